@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { toWireError } from '../shared/errors.ts';
-import { allRecipes } from './backend/all-recipes.ts';
-import { exitCodeOf } from './cli/process/exit-code.ts';
+import { createRecipeStore } from './backend/all-recipes.ts';
+import { getExitCodeForError } from './cli/process/exit-code.ts';
 import { ConnectedEngine } from './engines/routing/connected-engine.ts';
 import { EngineWatch } from './engines/routing/engine-watch.ts';
 import { Images } from './engines/images/images.ts';
-import { slimBase } from './engines/images/mmdebstrap.ts';
-import { makeImages, nodeImages } from './core/recipes/node-images.ts';
+import { slimBaseTar } from './engines/images/mmdebstrap.ts';
+import { buildImagesInOrder, listPrebuiltImages } from './core/recipes/node-images.ts';
 import { packageRoot } from './lib/package-root.ts';
 import { setStatusLine } from './lib/status-line.ts';
 
@@ -22,13 +22,13 @@ const watch = new EngineWatch();
 const abortController = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => abortController.abort());
 const engine = new ConnectedEngine(watch).engine;
-const recipes = allRecipes();
+const recipes = createRecipeStore();
 const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images'), others: recipes.images });
 
 async function ensureBaseImage(isOnStdin: boolean): Promise<string> {
   if (isOnStdin)
     await engine.images.import(
-      { tag: await images.tag('base:trixie'), tar: await slimBase(process.stdin) },
+      { tag: await images.tag('base:trixie'), tar: await slimBaseTar(process.stdin) },
       abortController.signal,
     );
   return images.ensure('base:trixie', () => undefined, abortController.signal);
@@ -40,7 +40,7 @@ async function prepareBase(isOnStdin: boolean): Promise<void> {
     (error: unknown) => ({ error: toWireError(error) }),
   );
   process.stdout.write(`${JSON.stringify(result)}\n`);
-  if ('error' in result) process.exitCode = exitCodeOf(result.error.code);
+  if ('error' in result) process.exitCode = getExitCodeForError(result.error.code);
 }
 
 async function prepareNodeImages(names: readonly string[]): Promise<void> {
@@ -49,7 +49,7 @@ async function prepareNodeImages(names: readonly string[]): Promise<void> {
     await images.prebuild(name, showProgress, abortController.signal).finally(() => showProgress(''));
     process.stderr.write(`  ${await images.tag(name)} (${((performance.now() - startedAt) / 1000).toFixed(1)} s)\n`);
   };
-  const failures = await makeImages(names, build, abortController.signal);
+  const failures = await buildImagesInOrder(names, build, abortController.signal);
   const errors = [...failures.values()].map(toWireError);
   // Images with the same parent image fail with the same error, so each distinct text is printed once.
   const texts = errors.map(({ message, detail, fix }) =>
@@ -58,7 +58,7 @@ async function prepareNodeImages(names: readonly string[]): Promise<void> {
   for (const text of new Set(texts)) process.stderr.write(`\n${text}\n`);
   if (failures.size > 0) process.stderr.write(`\nNot built: ${[...failures.keys()].join(', ')}.\n`);
   const code = abortController.signal.aborted ? 'cancelled' : errors[0]?.code;
-  if (code !== undefined) process.exitCode = exitCodeOf(code);
+  if (code !== undefined) process.exitCode = getExitCodeForError(code);
 }
 
 /**
@@ -78,8 +78,9 @@ function showProgress(line: string): void {
 try {
   const options = { base: { type: 'boolean' }, stdin: { type: 'boolean' }, next: { type: 'boolean' } } as const;
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
-  const names = positionals.length > 0 ? positionals.map(resolveImageName) : nodeImages(recipes, values.next === true);
-  await watch.look();
+  const names =
+    positionals.length > 0 ? positionals.map(resolveImageName) : listPrebuiltImages(recipes, values.next === true);
+  await watch.check();
   await (values.base === true ? prepareBase(values.stdin === true) : prepareNodeImages(names));
 } finally {
   await watch.close();

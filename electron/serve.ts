@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { runScript } from './cli/process/code-cache.ts';
+import { runWithCodeCache } from './cli/process/code-cache.ts';
 
 /** Entry of the web server: `node dist/serve.js [--port N]` is `quorate serve`. */
 process.argv.splice(2, 0, 'serve');
-runScript(join(import.meta.dirname, 'cli.cjs'), null);
+runWithCodeCache(join(import.meta.dirname, 'cli.cjs'), null);

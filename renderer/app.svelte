@@ -6,9 +6,9 @@
   import Home from './home/home.svelte';
   import OptionsDialog from './home/options-dialog.svelte';
   import ScriptDialog from './home/script-dialog.svelte';
-  import { forgetStored } from './lab/stored.ts';
-  import { keyOf, takesKeys } from './lib/keys.ts';
-  import { inTerminal, nextRegion } from './lib/regions.ts';
+  import { removeStored } from './lab/stored.ts';
+  import { findShortcut, handlesPlainKeys } from './lib/keys.ts';
+  import { isInsideTerminal, focusNextRegion } from './lib/regions.ts';
   import { setShell, type Shell } from './lib/shell.svelte.ts';
   import { words } from './lib/words.ts';
   import Sprite from './parts/sprite.svelte';
@@ -19,11 +19,11 @@
   import About from './shell/about.svelte';
   import AwayBar from './shell/away-bar.svelte';
   import Confirm from './shell/confirm.svelte';
-  import { pageActions } from './shell/page-actions.ts';
+  import { buildGlobalPaletteActions } from './shell/page-actions.ts';
   import DropZone from './shell/drop-zone.svelte';
   import KeyList from './shell/key-list.svelte';
   import Manual from './shell/manual/manual.svelte';
-  import { firstPage } from './shell/manual/pages.ts';
+  import { firstManualPage } from './shell/manual/pages.ts';
   import Palette from './shell/palette.svelte';
   import Toasts from './shell/toasts.svelte';
   import TopBar from './shell/top-bar.svelte';
@@ -71,14 +71,14 @@
 
   $effect(() =>
     shell.actions.offer(() =>
-      pageActions(
+      buildGlobalPaletteActions(
         shell,
         {
           options: (recipe) => (options = { recipe, asked: {} }),
           script: (name) => (scriptLab = name),
           documents: showDocuments,
           importFile: () => runOnHome((page) => page.pickFile()),
-          manual: (page = firstPage, heading = '') => {
+          manual: (page = firstManualPage, heading = '') => {
             manualPage = page;
             anchor = heading;
           },
@@ -91,9 +91,9 @@
   );
 
   $effect(() => {
-    const action = shell.actions.wanted;
+    const action = shell.actions.requested;
     if (action === undefined) return;
-    shell.actions.forget();
+    shell.actions.clearRequested();
     untrack(() => action.run());
   });
 
@@ -116,8 +116,8 @@
     if (!shell.canDeploy || shell.stores.labs === null) return;
     const names = shell.stores.labs.map(({ name }) => name);
     for (const gone of knownLabs.filter((name) => !names.includes(name))) {
-      forgetStored(sessionStorage, gone, 'dock');
-      forgetStored(localStorage, gone, 'walkthrough');
+      removeStored(sessionStorage, gone, 'dock');
+      removeStored(localStorage, gone, 'walkthrough');
     }
     knownLabs = names;
   });
@@ -161,12 +161,12 @@
   }
 
   function onkeydown(event: KeyboardEvent): void {
-    const key = keyOf('page', event);
+    const key = findShortcut('page', event);
     if (key === 'palette') isPaletteOpen = true;
-    else if (key === null || event.defaultPrevented || inTerminal(event.target)) return;
-    else if (key === 'region') nextRegion(document, event.shiftKey);
-    else if (key === 'manual') manualPage ??= firstPage;
-    else if (takesKeys(event.target)) return;
+    else if (key === null || event.defaultPrevented || isInsideTerminal(event.target)) return;
+    else if (key === 'region') focusNextRegion(document, event.shiftKey);
+    else if (key === 'manual') manualPage ??= firstManualPage;
+    else if (handlesPlainKeys(event.target)) return;
     else isKeyListOpen = true;
     event.preventDefault();
   }
@@ -191,7 +191,7 @@
     {...chip === null ? {} : { chip }}
     {...lab === null ? { engine: shell.stores.engine } : {}}
     onFind={() => (isPaletteOpen = true)}
-    onManual={() => (manualPage = firstPage)}
+    onManual={() => (manualPage = firstManualPage)}
   />
   <AwayBar />
   {#if route.page === 'lab'}
@@ -209,7 +209,7 @@
         onRun={(run) => (runLab = run.lab)}
         onScript={(name) => (scriptLab = name)}
         onShell={(name, node) => {
-          shell.actions.want(`shell:${node}`);
+          shell.actions.request(`shell:${node}`);
           shell.router.go({ page: 'lab', lab: name });
         }}
       />

@@ -1,13 +1,13 @@
 import './lib/base.css';
 import { mount } from 'svelte';
 import App from './app.svelte';
-import { Connection } from './lib/connection.svelte.ts';
+import { BackendConnection } from './lib/connection.svelte.ts';
 import { dialBridge, dialSocket, takeToken } from './lib/dial.ts';
 import { Router } from './lib/route.svelte.ts';
 import { Shell } from './lib/shell.svelte.ts';
 import { loadFonts, loadStyles } from './lib/styles.ts';
 import { Theme } from './lib/theme.svelte.ts';
-import { showWholeTexts } from './lib/whole-text.ts';
+import { installTruncationTooltips } from './lib/truncation-tooltips.ts';
 
 // The entry point of the page: connects to the backend (through the desktop app's bridge, or else a WebSocket) and
 // mounts the app. The token is removed from the address first, before the router reads it.
@@ -16,9 +16,9 @@ const theme = new Theme(document.documentElement, localStorage, matchMedia('(pre
 // Read this before mounting: afterwards, `window.quorate` could also resolve to an element with the id "quorate".
 const bridge = window.quorate;
 const dial = bridge === undefined ? dialSocket(location.origin, token) : dialBridge(bridge);
-const shell = new Shell(new Connection(dial), new Router(window), theme, bridge ?? null);
+const shell = new Shell(new BackendConnection(dial), new Router(window), theme, bridge ?? null);
 
-showWholeTexts(document);
+installTruncationTooltips(document);
 await loadStyles(document);
 await loadFonts(document);
 const target = document.getElementById('app');

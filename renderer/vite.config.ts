@@ -2,14 +2,18 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vite';
-import { buildPage } from './shell/manual/build-page.ts';
+import { buildManualPage } from './shell/manual/build-page.ts';
 
 /** A plugin that converts the manual's Markdown files, which `shell/manual/pages.ts` imports, into page objects. */
 const manual: Plugin = {
   name: 'manual',
   transform: {
     filter: { id: /\.md\?manual$/ },
-    handler: (text) => ({ code: `export default ${JSON.stringify(buildPage(text))};`, map: null, moduleType: 'js' }),
+    handler: (text) => ({
+      code: `export default ${JSON.stringify(buildManualPage(text))};`,
+      map: null,
+      moduleType: 'js',
+    }),
   },
 };
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { labView, type Shape } from '../test/e2e/lab/views.ts';
-import { connectionsOf } from './connections.ts';
-import type { Connection } from './model/recipe.ts';
+import { listLabConnections } from './connections.ts';
+import type { ConnectionTemplate } from './model/recipe.ts';
 
 const leaders = { cluster: 1, nb: 2, sb: 3 };
 function labWith(fate: Shape['fate'] = {}, leaderless = false) {
@@ -13,10 +13,10 @@ function labWith(fate: Shape['fate'] = {}, leaderless = false) {
   }));
   return { ...view, databases, request: { ...view.request, settings: { tls: false, api: 60_000 } } };
 }
-const client: Connection = { title: 'A', port: 7001, commands: ['c $lab-key ${node} :$port $ports $HOME'] };
+const client: ConnectionTemplate = { title: 'A', port: 7001, commands: ['c $lab-key ${node} :$port $ports $HOME'] };
 
 it('fills in the three values and no others, and follows the leader of the port', () => {
-  expect(connectionsOf([client], labWith())).toEqual([
+  expect(listLabConnections([client], labWith())).toEqual([
     {
       title: 'A',
       port: 7001,
@@ -28,13 +28,13 @@ it('fills in the three values and no others, and follows the leader of the port'
 
 it('names a node that works if the port has no leader', () => {
   const lab = labWith({ 1: 'killed', 2: 'cut' }, true);
-  expect(connectionsOf([client], lab)[0]?.forward).toBe('quorate forward demo node-3 7001:17001');
-  expect(connectionsOf([{ ...client, port: 'api' }], labWith())[0]?.forward).toBe(
+  expect(listLabConnections([client], lab)[0]?.forward).toBe('quorate forward demo node-3 7001:17001');
+  expect(listLabConnections([{ ...client, port: 'api' }], labWith())[0]?.forward).toBe(
     'quorate forward demo node-1 60000:60000',
   );
 });
 
 it('leaves out what needs another setting, and everything while no node runs', () => {
-  expect(connectionsOf([{ ...client, where: { setting: 'tls', is: true } }], labWith())).toEqual([]);
-  expect(connectionsOf([client], labWith({ 1: 'killed', 2: 'killed', 3: 'paused' }))).toEqual([]);
+  expect(listLabConnections([{ ...client, where: { setting: 'tls', is: true } }], labWith())).toEqual([]);
+  expect(listLabConnections([client], labWith({ 1: 'killed', 2: 'killed', 3: 'paused' }))).toEqual([]);
 });

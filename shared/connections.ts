@@ -1,6 +1,6 @@
 import type { DatabaseView } from './model/database.ts';
 import type { LabConnection, LabView } from './model/lab.ts';
-import { isFor, type Connection } from './model/recipe.ts';
+import { appliesToSettings, type ConnectionTemplate } from './model/recipe.ts';
 
 /**
  * Returns the database whose leader serves a port. Each database of a lab can have another leader. Null if that is not
@@ -21,8 +21,8 @@ const localPort = (port: number): number => (port + 10_000 > 65_535 ? port : por
  * Fills in a recipe's connection templates: the commands with which a user connects to the lab from their computer.
  * There are none while no member runs.
  */
-export function connectionsOf(
-  connections: readonly Connection[],
+export function listLabConnections(
+  connections: readonly ConnectionTemplate[],
   { name: lab, request, nodes, databases }: Pick<LabView, 'name' | 'request' | 'nodes' | 'databases'>,
 ): readonly LabConnection[] {
   const running = nodes.filter(
@@ -31,7 +31,7 @@ export function connectionsOf(
   const node = (running.find(({ cut }) => !cut) ?? running[0])?.name;
   if (node === undefined) return [];
   return connections
-    .filter((connection) => isFor(connection, request.settings))
+    .filter((connection) => appliesToSettings(connection, request.settings))
     .map(({ title, port: portOrSetting, commands }) => {
       const port = typeof portOrSetting === 'number' ? portOrSetting : Number(request.settings[portOrSetting]);
       // None of these values needs quotes.

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { unsigned } from './der.ts';
+import { derUnsigned } from './der.ts';
 
 test.each([
   [[0x01], '020101'],
@@ -8,5 +8,5 @@ test.each([
   [[0x00, 0x80], '02020080'],
   [[0x00, 0x00], '020100'],
 ])('an integer takes the fewest bytes that keep it positive: %j', (magnitude, hex) => {
-  expect(Buffer.from(unsigned(Uint8Array.from(magnitude))).toString('hex')).toBe(hex);
+  expect(Buffer.from(derUnsigned(Uint8Array.from(magnitude))).toString('hex')).toBe(hex);
 });

@@ -3,7 +3,7 @@
  * certificates, so this file encodes them.
  */
 
-export const tag = {
+export const derTag = {
   boolean: 0x01,
   integer: 0x02,
   bitString: 0x03,
@@ -34,12 +34,12 @@ function encodeLength(length: number): readonly number[] {
   return [0x80 + bytes.length, ...bytes];
 }
 
-export function sequence(...contents: readonly Uint8Array[]): Uint8Array {
-  return der(tag.sequence, ...contents);
+export function derSequence(...contents: readonly Uint8Array[]): Uint8Array {
+  return der(derTag.sequence, ...contents);
 }
 
 /** Encodes an object identifier. @param dotted e.g. `2.5.4.3` */
-export function oid(dotted: string): Uint8Array {
+export function derOid(dotted: string): Uint8Array {
   const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
   const bytes = [first * 40 + second];
   for (const arc of rest) {
@@ -47,7 +47,7 @@ export function oid(dotted: string): Uint8Array {
     for (let high = Math.floor(arc / 128); high > 0; high = Math.floor(high / 128)) groups.unshift((high % 128) + 128);
     bytes.push(...groups);
   }
-  return der(tag.oid, Uint8Array.from(bytes));
+  return der(derTag.oid, Uint8Array.from(bytes));
 }
 
 /**
@@ -55,22 +55,22 @@ export function oid(dotted: string): Uint8Array {
  * @param magnitude big-endian. Leading zeros are removed, because DER needs the shortest form, and OpenSSL rejects
  *   others
  */
-export function unsigned(magnitude: Uint8Array): Uint8Array {
+export function derUnsigned(magnitude: Uint8Array): Uint8Array {
   const first = magnitude.findIndex((byte) => byte !== 0);
   const significant = first === -1 ? new Uint8Array(0) : magnitude.subarray(first);
   // The first bit is the sign, so a leading zero byte keeps the number positive.
   const isPadded = (significant[0] ?? 0x80) >= 0x80;
-  return der(tag.integer, new Uint8Array(isPadded ? 1 : 0), significant);
+  return der(derTag.integer, new Uint8Array(isPadded ? 1 : 0), significant);
 }
 
 /** Encodes a bit string. @param unused number of unused bits in the last byte */
-export function bitString(bytes: Uint8Array, unused = 0): Uint8Array {
-  return der(tag.bitString, Uint8Array.from([unused]), bytes);
+export function derBitString(bytes: Uint8Array, unused = 0): Uint8Array {
+  return der(derTag.bitString, Uint8Array.from([unused]), bytes);
 }
 
 /** Encodes a time as RFC 5280 section 4.1.2.5 requires: UTCTime up to 2049, GeneralizedTime after. */
-export function time(at: Date): Uint8Array {
+export function derTime(at: Date): Uint8Array {
   const digits = at.toISOString().replace(/[-:T]|\.\d+/g, '');
   const ascii = Uint8Array.from(digits, (digit) => digit.charCodeAt(0));
-  return at.getUTCFullYear() < 2050 ? der(tag.utcTime, ascii.subarray(2)) : der(tag.generalizedTime, ascii);
+  return at.getUTCFullYear() < 2050 ? der(derTag.utcTime, ascii.subarray(2)) : der(derTag.generalizedTime, ascii);
 }

@@ -116,7 +116,7 @@ export class LabError extends Error {
 }
 
 /** Builds the {@link LabErrorOptions} for an error whose fix is to use another value. */
-export const suggesting = (value: string | number): { readonly fix: string; readonly suggestion: string } => ({
+export const suggestValue = (value: string | number): { readonly fix: string; readonly suggestion: string } => ({
   fix: `Use ${value}`,
   suggestion: String(value),
 });

@@ -1,5 +1,5 @@
 import type { NodeAddress } from './model/node.ts';
-import { macOf } from './network/mac-address.ts';
+import { deriveMacAddress } from './network/mac-address.ts';
 import type { NodeAction } from './model/node-action.ts';
 
 /**
@@ -7,11 +7,11 @@ import type { NodeAction } from './model/node-action.ts';
  * lines that cut and reconnect a node are repeated for each network, and can also have `{network}`, `{address}` and
  * `{mac}`.
  */
-export type NodeLines = Readonly<Record<NodeAction, readonly string[]>>;
+export type NodeCommandTemplates = Readonly<Record<NodeAction, readonly string[]>>;
 
 /** Fills in the templates for an action on one node, e.g. `docker kill ha-node-1`. @param node its full name */
-export function nodeLines(
-  lines: NodeLines,
+export function fillNodeCommandTemplates(
+  lines: NodeCommandTemplates,
   action: NodeAction,
   node: string,
   addresses: readonly NodeAddress[] = [],
@@ -25,7 +25,7 @@ export function nodeLines(
         line
           .replaceAll('{network}', network)
           .replaceAll('{address}', address)
-          .replaceAll('{mac}', () => macOf(address)),
+          .replaceAll('{mac}', () => deriveMacAddress(address)),
       ),
     );
 }

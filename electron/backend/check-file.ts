@@ -1,13 +1,13 @@
 import type { CheckedFile } from '../../shared/model/checked-file.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import { plural } from '../../shared/text/sentences.ts';
-import { checkWithoutLab } from '../features/trials/experiment/file/check-steps.ts';
-import { isExperiment, readExperiment } from '../features/trials/experiment/file/read-experiment.ts';
+import { checkStepsWithoutLab } from '../features/trials/experiment/file/check-steps.ts';
+import { isExperimentFile, readExperiment } from '../features/trials/experiment/file/read-experiment.ts';
 import type { PlainText } from '../lib/files/decode-text.ts';
-import { problemsOf } from '../lib/files/mistakes.ts';
-import { notesOn, readWalkthrough } from '../features/walkthroughs/parsing/read-walkthrough.ts';
-import { sizeOf } from '../features/walkthroughs/tasks.ts';
-import { AllErrors } from '../lib/all-errors.ts';
+import { toSortedProblems } from '../lib/files/validation-errors.ts';
+import { listAuthorHints, readWalkthrough } from '../features/walkthroughs/parsing/read-walkthrough.ts';
+import { describeWalkthroughSize } from '../features/walkthroughs/tasks.ts';
+import { ErrorCollector } from '../lib/error-collector.ts';
 import { checkLabFile, readLabFile } from '../core/requests/lab-file.ts';
 import { readRequest, type RequestContext } from '../core/requests/request.ts';
 
@@ -20,28 +20,28 @@ export function checkFile({ text, note }: PlainText, name: string, recipes: Requ
   const context = { recipes, taken: [] };
   if (isWalkthrough(text, name)) {
     const { walkthrough, problems, warnings } = readWalkthrough(text, recipes);
-    const allNotes = [...notes, ...(walkthrough === null ? [] : notesOn(walkthrough))];
+    const allNotes = [...notes, ...(walkthrough === null ? [] : listAuthorHints(walkthrough))];
     return {
       kind: 'walkthrough',
       problems,
       warnings,
       notes: allNotes,
       lab: null,
-      ...(walkthrough && { size: sizeOf(walkthrough) }),
+      ...(walkthrough && { size: describeWalkthroughSize(walkthrough) }),
     };
   }
-  if (isExperiment(text, name)) return { ...checkExperiment(text, recipes), notes };
+  if (isExperimentFile(text, name)) return { ...checkExperiment(text, recipes), notes };
   const preseed = detectPreseed(text, recipes);
   if (preseed !== null) {
-    const errors = new AllErrors();
+    const errors = new ErrorCollector();
     errors.of(() => readRequest(preseed, context), null);
     // Report only errors located in this text. The others depend on the preseeds of the other nodes.
-    const problems = problemsOf(errors.all.filter(({ at }) => at !== undefined));
+    const problems = toSortedProblems(errors.all.filter(({ at }) => at !== undefined));
     return { kind: 'preseed', problems, notes, lab: toLabSummary(preseed) };
   }
   const file = readLabFile(text);
   const mistakes = checkLabFile(file, context);
-  const problems = problemsOf(mistakes);
+  const problems = toSortedProblems(mistakes);
   if (file.nearest !== null) return { kind: null, problems, notes, lab: toLabSummary(file.nearest) };
   return {
     kind: 'lab file',
@@ -61,7 +61,7 @@ function checkExperiment(text: string, recipes: RequestContext['recipes']): Omit
   const { experiment, mistakes } = readExperiment(text);
   const { schedule } = experiment;
   const steps = 'steps' in schedule ? schedule.steps : [];
-  const problems = problemsOf([...mistakes, ...checkWithoutLab(steps, recipes.values())]);
+  const problems = toSortedProblems([...mistakes, ...checkStepsWithoutLab(steps, recipes.values())]);
   const size =
     'seed' in schedule
       ? `${schedule.faults} random ${plural(schedule.faults, 'fault', 'faults')}`

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
-import { createHandlers, type HandlerParts } from './handlers.ts';
-import { directClient } from '../lib/rpc/direct-client.ts';
+import { createHandlers, type HandlerDependencies } from './handlers.ts';
+import { createDirectClient } from '../lib/rpc/direct-client.ts';
 
 it.each([
   [{}, ['bound', 'unbound']],
@@ -12,8 +12,8 @@ it.each([
     { name: 'unbound', node: null },
   ];
   const watch = (_lab: string, onView: (view: unknown) => void) => (onView({ logical: { ports } }), () => {});
-  const handlers = createHandlers({ labs: { watch } } as unknown as HandlerParts);
-  const client = directClient(() => handlers);
+  const handlers = createHandlers({ labs: { watch } } as unknown as HandlerDependencies);
+  const client = createDirectClient(() => handlers);
   const view = await new Promise<LabView>((resolve) => client.subscribe('lab', { lab: 'a', ...options }, resolve));
   expect(view.logical.ports.map(({ name }) => name)).toEqual(names);
 });

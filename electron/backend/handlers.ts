@@ -7,42 +7,42 @@ import type { Captures } from '../features/captures/captures.ts';
 import type { Challenges } from '../features/challenges/challenges.ts';
 import type { CaptureResults } from '../features/trials/capture-results.ts';
 import type { Incidents } from '../core/labs/incidents.ts';
-import { labDocuments } from '../core/labs/documents.ts';
+import { getLabDocuments } from '../core/labs/documents.ts';
 import type { Results } from '../features/trials/results.ts';
 import type { Engines } from '../engines/engine.ts';
 import type { EngineTargets } from '../engines/routing/engine-targets.ts';
 import { netImage, type Images } from '../engines/images/images.ts';
 import type { Trials } from '../features/trials/trials.ts';
-import type { Writings } from '../features/trials/writing/writings.ts';
+import type { KeepWritingService } from '../features/trials/writing/keep-writing-service.ts';
 import { watchImages } from '../core/recipes/node-images.ts';
-import { readText } from '../lib/files/read-text-file.ts';
-import { fullCheck } from '../lib/all-errors.ts';
+import { decodeUserFile } from '../lib/files/read-text-file.ts';
+import { validateWithFallback } from '../lib/error-collector.ts';
 import { checkFile } from './check-file.ts';
 import type { Labs } from '../core/labs/labs.ts';
 import { Networks } from '../products/index.ts';
 import { previewLinks } from '../core/links/change-links.ts';
-import { checkKernel } from '../core/links/check-kernel.ts';
+import { checkLinkKernelSupport } from '../core/links/check-kernel.ts';
 import { watchLogs } from '../features/logs/watch-logs.ts';
-import { beside } from '../core/recipes/catalogue.ts';
+import { withBaseDirectory } from '../core/recipes/catalogue.ts';
 import { Uploads } from '../engines/nodes/uploads.ts';
 import { RecipeCards } from './recipe-cards.ts';
 import type { RecipeStore } from '../core/recipe-folders/recipe-store.ts';
 import { readRequest } from '../core/requests/request.ts';
-import type { Handlers } from '../lib/rpc/door.ts';
+import type { RpcHandlers } from '../lib/rpc/handlers.ts';
 import type { DataTransfers } from '../core/runs/data/transfers.ts';
-import type { History } from '../core/runs/history/history.ts';
+import type { CommandHistory } from '../core/runs/history/history.ts';
 import type { DirectChanges } from '../core/runs/history/direct-changes.ts';
 import type { Runs } from '../core/runs/runs.ts';
 import type { DamagedFiles } from '../lib/state/damaged-files.ts';
 import type { Terminals } from '../features/terminals/terminals.ts';
 import type { Walkthroughs } from '../features/walkthroughs/walkthroughs.ts';
-import { resolveWords } from '../core/labs/resolve-words.ts';
+import { resolveLabNodeNames } from '../core/labs/resolve-node-names.ts';
 
 /** How long `lab.inspect` waits for unresponsive sources. */
 const inspectTimeoutMs = 10_000;
 
 /** The backend services that the RPC handlers delegate to. */
-export interface HandlerParts {
+export interface HandlerDependencies {
   readonly engine: Engines;
   readonly health: {
     /** Checks the health of the engine, or searches for one if there is none yet. */
@@ -62,16 +62,16 @@ export interface HandlerParts {
   /** Records the incidents of watched labs. Present only in the app, not on the command line. */
   readonly incidents?: Incidents;
   readonly trials: Trials;
-  readonly writings: Writings;
+  readonly writings: KeepWritingService;
   readonly results: Results;
-  readonly history: Pick<History, 'watch'>;
+  readonly history: Pick<CommandHistory, 'watch'>;
   readonly damaged: DamagedFiles;
   readonly walkthroughs: Walkthroughs;
   readonly challenges: Challenges;
 }
 
 /** Maps each call and topic (subscription) of the RPC contract to the backend service that implements it. */
-export function createHandlers(deps: HandlerParts): Handlers {
+export function createHandlers(deps: HandlerDependencies): RpcHandlers {
   const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = deps;
   const { challenges, actions, transfers } = deps;
   const networks = new Networks(deps);
@@ -96,15 +96,15 @@ export function createHandlers(deps: HandlerParts): Handlers {
       'engine.forget': () => targets.forgetRemoved(),
       'damaged.remove': ({ path }) => deps.damaged.remove(path),
       'recipe.list': () => cards.list(),
-      'recipe.look': async (source) => recipes.look(source),
+      'recipe.look': async (source) => recipes.review(source),
       'recipe.approve': (approval) => recipes.approve(approval),
       'recipe.remove': ({ name }) => recipes.remove(name),
-      'recipe.keepTest': ({ hash, result }) => recipes.keepTest(hash, result),
-      'lab.recipe': ({ lab }) => cards.ofLab(lab),
-      'image.old': () => images.old(),
-      'image.removeOld': () => images.removeOld(),
+      'recipe.keepTest': ({ hash, result }) => recipes.storeTestResult(hash, result),
+      'lab.recipe': ({ lab }) => cards.getLabRecipe(lab),
+      'image.old': () => images.listOutdated(),
+      'image.removeOld': () => images.removeOutdated(),
       'lab.check': (input) =>
-        fullCheck(
+        validateWithFallback(
           () => runs.check(input),
           () => validated(input),
         ),
@@ -114,19 +114,19 @@ export function createHandlers(deps: HandlerParts): Handlers {
         await captures.discard(started.lab);
         deps.writings.discard(started.lab);
         // The deploy is already running, so a failure to write the walkthrough's progress file is only a warning.
-        const warning = await walkthroughs.deployed(started.lab);
+        const warning = await walkthroughs.handleLabDeployed(started.lab);
         return warning === null ? started : { ...started, warning };
       },
       'file.check': async ({ content, fileName, path }) => {
-        const text = readText(Buffer.from(content, 'base64'), fileName);
-        return checkFile(text, fileName, path === undefined ? recipes : beside(recipes, dirname(path)));
+        const text = decodeUserFile(Buffer.from(content, 'base64'), fileName);
+        return checkFile(text, fileName, path === undefined ? recipes : withBaseDirectory(recipes, dirname(path)));
       },
       'lab.inspect': ({ lab, usage = true, warnings = true, afresh = false }) =>
         labs.inspect(lab, { timeout: inspectTimeoutMs, warnings, usage, afresh }),
       'lab.past': async ({ lab, at }) => labs.past(lab, at),
       'lab.script': async (target) => ({ script: await runs.script(target) }),
-      'lab.documents': ({ lab }) => labDocuments(deps, lab),
-      'lab.nodeLines': async ({ lab }) => (await deps.engine.of(lab)).traits.lines.actions,
+      'lab.documents': ({ lab }) => getLabDocuments(deps, lab),
+      'lab.nodeLines': async ({ lab }) => (await deps.engine.getForLab(lab)).traits.lines.actions,
       'lab.followUps': ({ lab }) => runs.followUps(lab),
       'lab.finish': ({ lab, from }) => runs.finish(lab, from),
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
@@ -138,8 +138,8 @@ export function createHandlers(deps: HandlerParts): Handlers {
         if (force !== true) await runs.guardNodes(lab, action, [node]);
         await actions.onNode(lab, node, action);
       },
-      'node.resolve': (input) => resolveWords(deps, input),
-      'upload.existing': (target, signal) => uploads.existing(target, signal),
+      'node.resolve': (input) => resolveLabNodeNames(deps, input),
+      'upload.existing': (target, signal) => uploads.findExistingNames(target, signal),
       'upload.start': async (request) => ({ id: await uploads.start(request) }),
       'upload.write': (part) => uploads.write(part),
       'upload.end': ({ id }) => uploads.end(id),
@@ -148,9 +148,10 @@ export function createHandlers(deps: HandlerParts): Handlers {
       'links.set': (input, signal) => actions.setLinks(input, signal),
       'links.partition': (input, signal) => actions.partition(input, signal),
       'links.heal': (input, signal) => actions.heal(input, signal),
-      'links.preview': async (input) => previewLinks({ engine: await deps.engine.of(input.lab), labs, images }, input),
+      'links.preview': async (input) =>
+        previewLinks({ engine: await deps.engine.getForLab(input.lab), labs, images }, input),
       'links.check': async ({ on, build = false }, signal) =>
-        checkKernel({ engine: await deps.engine.at(on), images }, build, signal),
+        checkLinkKernelSupport({ engine: await deps.engine.getByTarget(on), images }, build, signal),
       'network.inspect': ({ lab }) => networks.inspect(lab),
       'network.past': async ({ lab, at }) => labs.network(lab, at),
       'network.flows': ({ lab, id }, signal) => networks.flows(lab, id, signal),
@@ -158,9 +159,9 @@ export function createHandlers(deps: HandlerParts): Handlers {
       'capture.start': ({ lab, ...request }, signal) => captures.start(lab, request, signal),
       'capture.stop': ({ lab }) => captures.stop(lab),
       'capture.discard': ({ lab }) => captures.dismiss(lab),
-      'capture.packets': async ({ id, from, count }) => captures.need(id).rows(from, count),
-      'capture.sequence': async ({ id, service, ...shown }) => captures.need(id).sequence(service, shown),
-      'capture.file': async ({ id, from }) => captures.need(id).file(from),
+      'capture.packets': async ({ id, from, count }) => captures.require(id).rows(from, count),
+      'capture.sequence': async ({ id, service, ...shown }) => captures.require(id).sequence(service, shown),
+      'capture.file': async ({ id, from }) => captures.require(id).file(from),
       'member.add': ({ lab }) => runs.addMember(lab),
       'member.replace': ({ lab, node, force }) => runs.replaceMember(lab, node, force ?? false),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
@@ -175,7 +176,7 @@ export function createHandlers(deps: HandlerParts): Handlers {
       'lab.experiment': ({ lab, ...request }) => trials.experiment(lab, request),
       'experiment.report': ({ id }) => results.experiment(id),
       'result.report': ({ kind, id }) => results.report(kind, id),
-      'result.file': ({ id, from }) => deps.captureResults.file(id, from),
+      'result.file': ({ id, from }) => deps.captureResults.readChunk(id, from),
       'proof.preview': ({ lab, ...request }) => trials.previewProof(lab, request),
       'lab.prove': ({ lab, ...request }) => trials.prove(lab, request),
       'writing.start': ({ lab }) => deps.writings.start(lab),
@@ -204,7 +205,7 @@ export function createHandlers(deps: HandlerParts): Handlers {
       'terminal.list': async ({ lab }) => terminals.list(lab),
       'challenge.list': async () => challenges.list(),
       'challenge.start': (input) => challenges.start(input),
-      'challenge.again': ({ lab }, signal) => challenges.again(lab, signal),
+      'challenge.again': ({ lab }, signal) => challenges.restart(lab, signal),
       'challenge.check': ({ lab }, signal) => challenges.check(lab, signal),
       'challenge.hint': ({ lab }, signal) => challenges.hint(lab, signal),
       'challenge.giveUp': ({ lab }, signal) => challenges.giveUp(lab, signal),
@@ -254,8 +255,8 @@ export function createHandlers(deps: HandlerParts): Handlers {
       walkthroughs: (_input, push) => walkthroughs.watchCards(push),
       walkthrough: ({ lab }, push) => walkthroughs.watch(lab, push),
       challenge: ({ lab }, push) => {
-        push(challenges.of(lab));
-        return challenges.onChange(() => push(challenges.of(lab)));
+        push(challenges.find(lab));
+        return challenges.onChange(() => push(challenges.find(lab)));
       },
       recording: ({ lab }, push) => walkthroughs.recorders.watch(lab, push),
       walkthroughFile: ({ name }, push) => walkthroughs.watchFile(name, push),

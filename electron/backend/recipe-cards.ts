@@ -2,10 +2,10 @@ import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import type { LabRecipe, RecipeCard } from '../../shared/model/recipe-card.ts';
 import type { Images } from '../engines/images/images.ts';
 import type { Labs } from '../core/labs/labs.ts';
-import { labelledRequest } from '../core/labs/lab-view.ts';
-import { listingOf } from '../products/index.ts';
+import { readRequestOrGuess } from '../core/labs/lab-view.ts';
+import { getRecipeListing } from '../products/index.ts';
 import type { RecipeStore } from '../core/recipe-folders/recipe-store.ts';
-import { recipeOf } from '../core/recipes/catalogue.ts';
+import { getLabRecipe } from '../core/recipes/catalogue.ts';
 import type { Recipe } from '../core/recipes/recipe.ts';
 
 /** How often the recipe folder of a watched lab is polled for changes. */
@@ -32,17 +32,17 @@ export class RecipeCards {
    * Returns the card of the recipe that a lab was deployed with, or the reason why that is unavailable.
    * @throws LabError 'input/unknown' if there is no such lab
    */
-  async ofLab(lab: string): Promise<LabRecipe> {
+  async getLabRecipe(lab: string): Promise<LabRecipe> {
     const { labs, recipes } = this.deps;
     const found = await labs.find(lab);
     let recipe: Recipe;
     try {
-      recipe = recipeOf(recipes, labelledRequest(lab, found), found);
+      recipe = getLabRecipe(recipes, readRequestOrGuess(lab, found), found);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       return { card: null, problem: [error.message, error.fix ?? []].flat().join(' ') };
     }
-    const changed = recipes.changeOf(recipe);
+    const changed = recipes.describeChangeSinceDeploy(recipe);
     return { card: await this.#card(recipe), ...(changed === undefined ? {} : { changed }) };
   }
 
@@ -64,7 +64,7 @@ export class RecipeCards {
       if (value.card?.version?.folder !== undefined) timer = setInterval(recipe.update, folderPollIntervalMs).unref();
       push(value);
     };
-    const recipe = new LatestValue(() => this.ofLab(lab), pushAndWait, end);
+    const recipe = new LatestValue(() => this.getLabRecipe(lab), pushAndWait, end);
     let lastCreatedAt: number | null | undefined;
     const stops = [
       this.deps.recipes.onChange(recipe.update),
@@ -83,17 +83,26 @@ export class RecipeCards {
   }
 
   async #card(recipe: Recipe): Promise<RecipeCard> {
-    const version = this.deps.recipes.versionOf(recipe);
-    const card = await cardOf(recipe, this.deps.images.state(recipe.image));
+    const version = this.deps.recipes.describeVersion(recipe);
+    const card = await buildRecipeCard(recipe, this.deps.images.state(recipe.image));
     return version === undefined ? card : { ...card, version };
   }
 }
 
 /** Builds the card of a recipe. The state of its image is `unknown` while there is no engine. */
-export async function cardOf({ info, canary, data }: Recipe, state: ReturnType<Images['state']>): Promise<RecipeCard> {
+export async function buildRecipeCard(
+  { info, canary, data }: Recipe,
+  state: ReturnType<Images['state']>,
+): Promise<RecipeCard> {
   const drills = canary === undefined ? {} : { drills: { database: canary.database } };
   const loads = data === undefined ? {} : ({ loadsData: true, addsData: data.accepts.includes('add') } as const);
-  return { ...info, ...listingOf(info.kind), ...drills, ...loads, image: await state.catch(() => 'unknown' as const) };
+  return {
+    ...info,
+    ...getRecipeListing(info.kind),
+    ...drills,
+    ...loads,
+    image: await state.catch(() => 'unknown' as const),
+  };
 }
 
 /**

@@ -1,15 +1,20 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import { folderWith, mine, OwnRecipes, writeFiles } from '../../test/fakes/own-recipes.ts';
+import {
+  createFolderWithFiles,
+  buildMinimalRecipeFiles,
+  UserRecipeFixture,
+  writeFiles,
+} from '../../test/fakes/own-recipes.ts';
 
 const unapproved = { code: 'input/unapproved' };
 const needs = (...names: readonly string[]) => `needs: { ${names.map((name) => `${name}: Because`).join(', ')} }`;
 
 describe('a folder that is not approved', () => {
   it('is neither built nor deployed, and no name is taken for it', async () => {
-    const [own, folder] = [new OwnRecipes(), folderWith(mine())];
-    const { hash, approved } = await own.look(folder);
+    const [own, folder] = [new UserRecipeFixture(), createFolderWithFiles(buildMinimalRecipeFiles())];
+    const { hash, approved } = await own.review(folder);
     expect(approved).toBe(false);
     await expect(own.deploy(folder)).rejects.toMatchObject({ ...unapproved, recipeVersion: hash });
     await expect(own.deploy('mine', { recipeVersion: hash })).rejects.toMatchObject(unapproved);
@@ -19,10 +24,10 @@ describe('a folder that is not approved', () => {
   });
 
   it('is not started by a walkthrough that the user has confirmed', async () => {
-    const own = new OwnRecipes();
+    const own = new UserRecipeFixture();
     const text = '---\ntitle: T\nminutes: 1\nrecipe: ./r\n---\n\nAbout it.\n\n## One\n\nLook.\n';
-    const folder = folderWith({ 'w.md': text });
-    writeFiles(join(folder, 'r'), mine());
+    const folder = createFolderWithFiles({ 'w.md': text });
+    writeFiles(join(folder, 'r'), buildMinimalRecipeFiles());
     await own.client.call('engine.look', {});
     const start = own.client.call('walkthrough.start', {
       name: join(folder, 'w.md'),
@@ -33,20 +38,20 @@ describe('a folder that is not approved', () => {
   });
 
   it('cannot be approved after it has changed', async () => {
-    const [own, folder] = [new OwnRecipes(), folderWith(mine())];
-    const { hash } = await own.look(folder);
-    writeFiles(folder, mine('', 'other'));
+    const [own, folder] = [new UserRecipeFixture(), createFolderWithFiles(buildMinimalRecipeFiles())];
+    const { hash } = await own.review(folder);
+    writeFiles(folder, buildMinimalRecipeFiles('', 'other'));
     await expect(own.client.call('recipe.approve', { hash })).rejects.toThrow('have changed or are gone');
   });
 
   it('is shown with all its files, without characters that hide text', async () => {
     const files = {
-      ...mine(needs('net-raw', 'other-users')),
+      ...buildMinimalRecipeFiles(needs('net-raw', 'other-users')),
       'a.md': 'Hi',
       run: '#!/bin/sh\nrm x\rok\u202e\0\n',
       z: '\0',
     };
-    const review = await new OwnRecipes().look(folderWith(files));
+    const review = await new UserRecipeFixture().review(createFolderWithFiles(files));
     expect(review.files.map(({ path, text }) => [path, text])).toEqual([
       ['Dockerfile', files.Dockerfile],
       ['recipe.yaml', files['recipe.yaml']],
@@ -63,15 +68,15 @@ describe('a folder that is not approved', () => {
 
 describe('an approval', () => {
   it('is for one version, and the next one is shown as a difference', async () => {
-    const [own, folder] = [new OwnRecipes(), folderWith({ ...mine(), old: 'x' })];
+    const [own, folder] = [new UserRecipeFixture(), createFolderWithFiles({ ...buildMinimalRecipeFiles(), old: 'x' })];
     const first = await own.approve(folder);
     await own.restart();
     await own.deploy(folder);
     expect(own.images()).toHaveLength(1);
-    writeFiles(folder, { ...mine(needs('tun'), 'other'), added: 'y' });
+    writeFiles(folder, { ...buildMinimalRecipeFiles(needs('tun'), 'other'), added: 'y' });
     rmSync(join(folder, 'old'));
     await expect(own.deploy(folder, { name: 'b' })).rejects.toMatchObject(unapproved);
-    expect(await own.look(folder)).toMatchObject({
+    expect(await own.review(folder)).toMatchObject({
       earlier: { hash: first.hash, removedFiles: ['old'] },
       files: [
         { change: 'changed', difference: ['@ line 1', ' FROM quorate/node', '-RUN true', '+RUN other', ' '] },
@@ -83,18 +88,21 @@ describe('an approval', () => {
   });
 
   it('of a folder holds for its later versions, until their needs grow', async () => {
-    const [own, folder] = [new OwnRecipes(), folderWith(mine(needs('tun')))];
+    const [own, folder] = [new UserRecipeFixture(), createFolderWithFiles(buildMinimalRecipeFiles(needs('tun')))];
     await own.approve(folder, { trustFolder: true });
-    writeFiles(folder, mine('', 'other'));
+    writeFiles(folder, buildMinimalRecipeFiles('', 'other'));
     await own.restart();
     await own.deploy(folder);
-    expect((await own.look(folderWith(mine('', 'third')))).approved).toBe(false);
-    writeFiles(folder, mine(needs('tun', 'low-ports')));
+    expect((await own.review(createFolderWithFiles(buildMinimalRecipeFiles('', 'third')))).approved).toBe(false);
+    writeFiles(folder, buildMinimalRecipeFiles(needs('tun', 'low-ports')));
     await expect(own.deploy(folder, { name: 'b' })).rejects.toMatchObject(unapproved);
   });
 
   it('grants a need that reaches the host only if it names it', async () => {
-    const [own, folder] = [new OwnRecipes(), folderWith(mine(needs('containers', 'net-settings')))];
+    const [own, folder] = [
+      new UserRecipeFixture(),
+      createFolderWithFiles(buildMinimalRecipeFiles(needs('containers', 'net-settings'))),
+    ];
     await own.approve(folder, { allow: ['net-settings'] });
     await expect(own.deploy(folder)).rejects.toMatchObject({
       ...unapproved,
@@ -106,7 +114,7 @@ describe('an approval', () => {
   });
 
   it('ends when the recipe is removed', async () => {
-    const [own, folder] = [new OwnRecipes(), folderWith(mine())];
+    const [own, folder] = [new UserRecipeFixture(), createFolderWithFiles(buildMinimalRecipeFiles())];
     await own.approve(folder, { add: true, trustFolder: true });
     await own.client.call('recipe.remove', { name: 'mine' });
     await expect(own.deploy(folder)).rejects.toMatchObject(unapproved);
@@ -115,10 +123,10 @@ describe('an approval', () => {
 });
 
 it("needs an approval for new nodes in somebody else's lab, which does not cover the build", async () => {
-  const [own, folder] = [new OwnRecipes(), folderWith(mine())];
+  const [own, folder] = [new UserRecipeFixture(), createFolderWithFiles(buildMinimalRecipeFiles())];
   const { hash } = await own.approve(folder);
   await own.deploy(folder);
-  await own.done(() => own.client.call('snapshot.take', { lab: 'a', name: 's' }));
+  await own.runToCompletion(() => own.client.call('snapshot.take', { lab: 'a', name: 's' }));
   vi.stubEnv('SUDO_USER', 'somebody-else');
   await own.loseState();
   const changes = [
@@ -127,35 +135,38 @@ it("needs an approval for new nodes in somebody else's lab, which does not cover
     () => own.client.call('snapshot.restore', { lab: 'a', name: 's' }),
   ] as const;
   for (const change of changes)
-    await expect(own.done(change)).rejects.toMatchObject({ ...unapproved, recipeVersion: hash });
+    await expect(own.runToCompletion(change)).rejects.toMatchObject({ ...unapproved, recipeVersion: hash });
   const { review } = await own.client.call('recipe.look', { hash });
   expect(review).toMatchObject({ origin: 'lab', partial: true, files: [{ path: 'recipe.yaml' }] });
   await own.client.call('recipe.approve', { hash });
-  await own.done(changes[0]);
-  expect((await own.look(folder)).approved).toBe(false);
+  await own.runToCompletion(changes[0]);
+  expect((await own.review(folder)).approved).toBe(false);
 });
 
 describe('the command line', () => {
   it('shows the scripts and the privileges, and does nothing after a no', async () => {
-    const [own, folder] = [new OwnRecipes(), folderWith(mine(needs('net-admin')))];
+    const [own, folder] = [new UserRecipeFixture(), createFolderWithFiles(buildMinimalRecipeFiles(needs('net-admin')))];
     const { error, stderr } = await own.quorate('deploy', folder);
     expect(error).toMatchObject({ code: 'cancelled' });
     expect(stderr).toMatch(/│ RUN true\n[^]*join-it[^]*WARNING: net-admin: NET_ADMIN[^]*Approve mine\? \[y\/N\]/);
-    expect([own.images(), (await own.look(folder)).approved]).toEqual([[], false]);
+    expect([own.images(), (await own.review(folder)).approved]).toEqual([[], false]);
   });
 
   it('takes --yes for the approval, but not for a need that reaches the host', async () => {
-    const [own, folder] = [new OwnRecipes(), folderWith(mine(needs('containers')))];
+    const [own, folder] = [
+      new UserRecipeFixture(),
+      createFolderWithFiles(buildMinimalRecipeFiles(needs('containers'))),
+    ];
     const words = ['deploy', folder, '--set', 'form=false', '--yes'];
     expect((await own.quorate(...words)).error).toMatchObject(unapproved);
     expect(await own.quorate(...words, '--allow', 'containers')).toMatchObject({ error: null, stdout: 'mine-1\n' });
   });
 
   it('keeps the old lab if the recipe of its replacement is refused', async () => {
-    const [own, folder] = [new OwnRecipes(), folderWith(mine())];
+    const [own, folder] = [new UserRecipeFixture(), createFolderWithFiles(buildMinimalRecipeFiles())];
     await own.approve(folder);
     await own.deploy(folder);
-    writeFiles(folder, mine(needs('containers')));
+    writeFiles(folder, buildMinimalRecipeFiles(needs('containers')));
     expect((await own.quorate('deploy', folder, '--name', 'a', '--replace', '--yes')).error).toMatchObject(unapproved);
     expect((await own.engine.list('a')).nodes).toHaveLength(1);
   });

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { lastingCommand } from '../lib/lasting-command.ts';
+import { buildDetachedCommand } from '../lib/detached-command.ts';
 import { packageRoot } from '../lib/package-root.ts';
 
 /**
@@ -22,7 +22,7 @@ export async function startJob(stateFolder: string, job: JobName, lab: string): 
   await mkdir(stateFolder, { recursive: true, mode: 0o700 });
   const log = await open(join(stateFolder, 'jobs.log'), 'a', 0o600);
   try {
-    const [program = '', ...args] = lastingCommand(join(packageRoot, 'dist', 'job.js'), process.env);
+    const [program = '', ...args] = buildDetachedCommand(join(packageRoot, 'dist', 'job.js'), process.env);
     const child = spawn(program, [...args, job, lab], {
       detached: true,
       windowsHide: true,

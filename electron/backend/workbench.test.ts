@@ -4,10 +4,10 @@ import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../lib/deferred.ts';
-import type { Detected } from '../engines/target.ts';
+import type { DetectedEngine } from '../engines/target.ts';
 import { EngineWatch } from '../engines/routing/engine-watch.ts';
 import { EngineTargets } from '../engines/routing/engine-targets.ts';
-import { memoryTransports } from '../lib/rpc/memory-transport.ts';
+import { createMemoryTransports } from '../lib/rpc/memory-transport.ts';
 import { serveClient } from '../lib/rpc/rpc-server.ts';
 import { createWorkbench, type Workbench } from './workbench.ts';
 
@@ -33,9 +33,9 @@ afterEach(async () => {
 
 /** A workbench whose search for an engine is ended by the test. */
 function open() {
-  const search = deferred<Detected>();
+  const search = deferred<DetectedEngine>();
   workbench = createWorkbench({ watch: new EngineWatch(() => search.promise) });
-  const [near, far] = memoryTransports();
+  const [near, far] = createMemoryTransports();
   serveClient(far, workbench.handlers);
   client = new RpcClient(near);
   return { found: (health: EngineHealth) => search.resolve({ health, engine: null, close: () => Promise.resolve() }) };
@@ -81,7 +81,7 @@ it('builds node images in the background on request, and cancels the build when 
   const health = await engine.health();
   const watch = new EngineWatch(() => Promise.resolve({ health, engine, close: () => Promise.resolve() }));
   workbench = createWorkbench({ watch, makesImages: true });
-  const [near, far] = memoryTransports();
+  const [near, far] = createMemoryTransports();
   serveClient(far, workbench.handlers);
   client = new RpcClient(near);
   client.subscribe('images', {}, ({ microovn, 'ovn-active-backup': next }) => {
@@ -135,10 +135,10 @@ it('does not ask the engines of its caller again if they have responded', async 
   const health = await engine.health();
   const main = new EngineWatch(async () => ({ health, engine, close: () => Promise.resolve() }));
   const targets = new EngineTargets({ main });
-  await targets.look();
+  await targets.checkAll();
   const asked = vi.spyOn(engine, 'health');
   workbench = createWorkbench({ targets });
-  const [near, far] = memoryTransports();
+  const [near, far] = createMemoryTransports();
   serveClient(far, workbench.handlers);
   client = new RpcClient(near);
   expect(await client.call('engine.look', {})).toMatchObject({ state: 'ready' });

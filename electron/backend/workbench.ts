@@ -1,49 +1,49 @@
 import { join } from 'node:path';
-import { allRecipes } from './all-recipes.ts';
+import { createRecipeStore } from './all-recipes.ts';
 import { Captures } from '../features/captures/captures.ts';
 import { openCapture, type OpenCapture } from '../features/captures/open-capture.ts';
 import { Challenges } from '../features/challenges/challenges.ts';
-import { concealing } from '../features/challenges/conceal.ts';
-import { recordsIn } from '../features/challenges/record.ts';
+import { withChallengeConcealment } from '../features/challenges/conceal.ts';
+import { openChallengeRecords } from '../features/challenges/record.ts';
 import type { Engines } from '../engines/engine.ts';
 import { EngineTargets } from '../engines/routing/engine-targets.ts';
 import type { EngineWatch } from '../engines/routing/engine-watch.ts';
 import { thisHost } from '../lib/host.ts';
 import { joinEngines } from '../engines/routing/joined-engine.ts';
-import { userTargets } from '../engines/routing/user-targets.ts';
+import { createUserEngineTargets } from '../engines/routing/user-targets.ts';
 import { createHandlers } from './handlers.ts';
 import { Images } from '../engines/images/images.ts';
-import { makeImages, nodeImages } from '../core/recipes/node-images.ts';
+import { buildImagesInOrder, listPrebuiltImages } from '../core/recipes/node-images.ts';
 import type { InventoryScope } from '../core/labs/inventory.ts';
 import { Labs } from '../core/labs/labs.ts';
 import { packageRoot } from '../lib/package-root.ts';
 import type { Catalogue } from '../core/recipes/catalogue.ts';
 import type { Recipe } from '../core/recipes/recipe.ts';
-import { directClient } from '../lib/rpc/direct-client.ts';
-import type { Handlers } from '../lib/rpc/door.ts';
-import { removeEarlierData } from '../core/runs/data/earlier-data.ts';
+import { createDirectClient } from '../lib/rpc/direct-client.ts';
+import type { RpcHandlers } from '../lib/rpc/handlers.ts';
+import { removeDataBackups } from '../core/runs/data/data-backup.ts';
 import { DataTransfers } from '../core/runs/data/transfers.ts';
-import { History } from '../core/runs/history/history.ts';
-import { keepRun } from '../core/runs/history/run-entries.ts';
-import { changingWarning, lockLab } from '../core/runs/lab-lock.ts';
+import { CommandHistory } from '../core/runs/history/history.ts';
+import { recordRunInHistory } from '../core/runs/history/run-entries.ts';
+import { lockedLabWarning, lockLab } from '../core/runs/lab-lock.ts';
 import type { LiveRun } from '../core/runs/live-run.ts';
 import { Runs } from '../core/runs/runs.ts';
 import { DamagedFiles } from '../lib/state/damaged-files.ts';
-import { stateFolder } from '../lib/user-folders.ts';
-import { commandEvent } from '../features/terminals/command-event.ts';
+import { getStateFolder } from '../lib/user-folders.ts';
+import { buildCommandEvent } from '../features/terminals/command-event.ts';
 import { Terminals } from '../features/terminals/terminals.ts';
 import { createWalkthroughs } from '../features/walkthroughs/create-walkthroughs.ts';
-import { trialRules, trialWarning } from '../features/trials/beside-trials.ts';
-import { OpenTrials, recordFiles } from '../features/trials/open-trials.ts';
+import { createTrialRules, findTrialWarning } from '../features/trials/trial-rules.ts';
+import { OpenTrials, createTrialRecordFiles } from '../features/trials/open-trials.ts';
 import { Results } from '../features/trials/results.ts';
 import { RunResults } from '../features/trials/run-results.ts';
 import { Trials } from '../features/trials/trials.ts';
-import { turnsIn } from '../features/trials/writing/turns.ts';
+import { createWritingCoordinator } from '../features/trials/writing/writing-coordinator.ts';
 import { CaptureResults } from '../features/trials/capture-results.ts';
 import { Incidents } from '../core/labs/incidents.ts';
-import { Writings } from '../features/trials/writing/writings.ts';
-import { beingTaken } from '../core/runs/snapshots/being-taken.ts';
-import { interruptedWarning, OpenChanges } from '../core/runs/recovery/open-changes.ts';
+import { KeepWritingService } from '../features/trials/writing/keep-writing-service.ts';
+import { findSnapshotInProgress } from '../core/runs/snapshots/snapshot-in-progress.ts';
+import { interruptedChangeWarning, OpenChanges } from '../core/runs/recovery/open-changes.ts';
 import type { Warning } from '../../shared/model/warning.ts';
 import { guardTimedLinks } from '../core/runs/guard-timed-links.ts';
 import { DirectChanges } from '../core/runs/history/direct-changes.ts';
@@ -67,19 +67,19 @@ export interface WorkbenchOptions {
   readonly keepsIncidents?: boolean;
   /** Which labs to list. With `asked`, a command about one lab does not list the others. */
   readonly scope?: InventoryScope;
-  /** See `LabsParts.keepsPast`. */
+  /** See `LabsDependencies.keepsPast`. */
   readonly keepsPast?: boolean;
 }
 
 /** Returns the workbench options of the app, including those that `npm start` passes in the environment. */
-export const startOptions = (): WorkbenchOptions => ({
+export const getAppWorkbenchOptions = (): WorkbenchOptions => ({
   makesImages: process.env['QUORATE_MAKE_IMAGES'] === 'yes',
   keepsIncidents: true,
 });
 
 /** The whole backend, as used by all entry points: the browser, the desktop app and the command line. */
 export interface Workbench {
-  readonly handlers: Handlers;
+  readonly handlers: RpcHandlers;
   /** The engines that are currently available. Calls throw `engine/unreachable` while there is none. */
   readonly engine: Engines;
   /** The recipe catalogue, for validating the user's files in this process. */
@@ -99,46 +99,47 @@ export interface Workbench {
  * with `engine/unreachable` until one responds. Topics then update automatically.
  */
 export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
-  const recipes = allRecipes(options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null });
+  const recipes = createRecipeStore(options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null });
   // If the caller passes an engine, no others are used.
   const targets =
-    options.targets ?? (options.watch === undefined ? userTargets() : new EngineTargets({ main: options.watch }));
+    options.targets ??
+    (options.watch === undefined ? createUserEngineTargets() : new EngineTargets({ main: options.watch }));
   const engine = joinEngines(targets);
   const images = new Images({
     engine: targets.main,
     resources: join(options.resources ?? join(packageRoot, 'resources'), 'images'),
     others: recipes.images,
   });
-  const openTrials = new OpenTrials(recordFiles(stateFolder(thisHost())));
-  const results = new Results(stateFolder(thisHost()));
-  const turns = turnsIn(stateFolder(thisHost()));
-  const history = new History(join(stateFolder(thisHost()), 'history'));
-  const openChanges = new OpenChanges(stateFolder(thisHost()));
+  const openTrials = new OpenTrials(createTrialRecordFiles(getStateFolder(thisHost())));
+  const results = new Results(getStateFolder(thisHost()));
+  const turns = createWritingCoordinator(getStateFolder(thisHost()));
+  const history = new CommandHistory(join(getStateFolder(thisHost()), 'history'));
+  const openChanges = new OpenChanges(getStateFolder(thisHost()));
   const findChangeWarning = async (lab: string): Promise<Warning | null> => {
-    if (await runs.isChangedElsewhere(lab, await engine.of(lab))) return changingWarning(lab);
-    const openChange = await openChanges.of(lab, () => engine.list(lab));
-    return openChange === null || (await runs.isChanging(lab, await engine.of(lab)))
+    if (await runs.isChangedElsewhere(lab, await engine.getForLab(lab))) return lockedLabWarning(lab);
+    const openChange = await openChanges.findApplicable(lab, () => engine.list(lab));
+    return openChange === null || (await runs.isChanging(lab, await engine.getForLab(lab)))
       ? null
-      : interruptedWarning(lab, openChange);
+      : interruptedChangeWarning(lab, openChange);
   };
   const labs = new Labs({
     engine,
     recipes,
     scope: options.scope,
     keepsPast: options.keepsPast,
-    openRun: async (lab) => (await trialWarning(engine, openTrials, lab)) ?? findChangeWarning(lab),
-    beingTaken: async (lab) => beingTaken(await engine.of(lab), lab),
+    openRun: async (lab) => (await findTrialWarning(engine, openTrials, lab)) ?? findChangeWarning(lab),
+    beingTaken: async (lab) => findSnapshotInProgress(await engine.getForLab(lab), lab),
     watchHistory: (lab, onHistory) => history.watch(lab, onHistory),
   });
   const terminals = new Terminals({
     engine,
-    onEntered: (lab, node, text) => labs.record(lab, commandEvent(node, text)),
+    onEntered: (lab, node, text) => labs.record(lab, buildCommandEvent(node, text)),
   });
   const closeTerminals = (lab: string, node?: string) => terminals.closeAll(lab, node);
   const holdTerminals = (lab: string) => terminals.hold(lab);
   const runResults = new RunResults(results);
   const onRun = (run: LiveRun) => {
-    keepRun(history, engine, run);
+    recordRunInHistory(history, engine, run);
     runResults.follow(run);
   };
   const runs = new Runs({
@@ -149,30 +150,31 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     closeTerminals,
     holdTerminals,
     openChanges,
-    trials: trialRules(openTrials, turns),
+    trials: createTrialRules(openTrials, turns),
     onRun,
-    onDestroyed: (lab) => removeEarlierData(stateFolder(thisHost()), lab),
-    warningsOf: async (lab): Promise<readonly Warning[]> => (challenges.conceals(lab) ? [] : labs.productWarnings(lab)),
+    onDestroyed: (lab) => removeDataBackups(getStateFolder(thisHost()), lab),
+    warningsOf: async (lab): Promise<readonly Warning[]> =>
+      challenges.isConcealed(lab) ? [] : labs.productWarnings(lab),
     // An engine that the caller passes in is not shared with other processes, so it needs no lock.
     ...(options.watch === undefined ? { lockLab } : {}),
   });
   const openLabCapture: OpenCapture = (...args) => openCapture({ engine, labs, images, recipes }, ...args);
-  const captureResults = new CaptureResults(stateFolder(thisHost()), results);
+  const captureResults = new CaptureResults(getStateFolder(thisHost()), results);
   const captures = new Captures(openLabCapture, (lab, capture) =>
-    captureResults.keep(lab, capture).catch((error: unknown) => {
+    captureResults.store(lab, capture).catch((error: unknown) => {
       // Report the failure through Results too, since no page may be left to show it, e.g. when the backend exits.
-      results.notStored(error);
+      results.reportStoreFailure(error);
       throw error;
     }),
   );
   const incidents = new Incidents(labs, async (incident): Promise<void> => {
     // Do not store it, because Results would reveal the trouble that a challenge conceals.
-    if (challenges.conceals(incident.lab)) return;
-    await results.lines.incident.add(incident).catch((error: unknown) => results.notStored(error));
+    if (challenges.isConcealed(incident.lab)) return;
+    await results.lines.incident.add(incident).catch((error: unknown) => results.reportStoreFailure(error));
   });
-  const writings = new Writings(runs, turns, results);
+  const writings = new KeepWritingService(runs, turns, results);
   const health = {
-    look: () => (options.targets === undefined ? targets.look() : targets.find()),
+    look: () => (options.targets === undefined ? targets.checkAll() : targets.checkUnready()),
     watch: (onHealth: Parameters<EngineTargets['onChange']>[0]) => {
       onHealth(targets.current());
       return targets.onChange(onHealth);
@@ -188,19 +190,24 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const closing = new AbortController();
   const prebuildImages = async () => {
     await targets.whenReady(closing.signal);
-    await makeImages(nodeImages(recipes), (name) => images.prebuild(name, () => {}, closing.signal), closing.signal);
+    await buildImagesInOrder(
+      listPrebuiltImages(recipes),
+      (name) => images.prebuild(name, () => {}, closing.signal),
+      closing.signal,
+    );
   };
   // `images` stores the error of a failed build for the recipe's card. This promise rejects only on close.
   const prebuilding = options.makesImages === true ? prebuildImages().catch(() => undefined) : Promise.resolve();
-  const client = directClient(() => handlers);
+  const client = createDirectClient(() => handlers);
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
-  const records = recordsIn(stateFolder(thisHost()));
+  const records = openChallengeRecords(getStateFolder(thisHost()));
   const runJob: Workbench['runJob'] = async (job, lab) => {
-    if (job === 'notice-challenge') return targets.look().then(() => challenges.notice(lab, closing.signal));
-    const connect = () => targets.look().then(() => runs.depsOf(lab));
+    if (job === 'notice-challenge')
+      return targets.checkAll().then(() => challenges.waitUntilNoticed(lab, closing.signal));
+    const connect = () => targets.checkAll().then(() => runs.getLabDeps(lab));
     return guardTimedLinks(connect, lab, () => actions.keepLinks(lab, closing.signal), closing.signal);
   };
-  const createJobStarter = (job: JobName) => (lab: string) => startJob(stateFolder(thisHost()), job, lab);
+  const createJobStarter = (job: JobName) => (lab: string) => startJob(getStateFolder(thisHost()), job, lab);
   const actions = new DirectChanges({ engine, labs, images }, history, {
     refuseDuringTrial: (lab) => runs.refuseDuringTrial(lab),
     guardLinks: (...args) => runs.guardLinks(...args),
@@ -216,7 +223,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     recipes,
     labs,
     runs,
-    transfers: new DataTransfers(runs, stateFolder(thisHost())),
+    transfers: new DataTransfers(runs, getStateFolder(thisHost())),
     actions,
     terminals,
     captures,
@@ -226,12 +233,12 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     trials: new Trials(runs, { open: openTrials, results }),
     results,
     history,
-    damaged: new DamagedFiles(stateFolder(thisHost())),
+    damaged: new DamagedFiles(getStateFolder(thisHost())),
     walkthroughs,
     challenges,
   });
   return {
-    handlers: concealing(handlers, challenges),
+    handlers: withChallengeConcealment(handlers, challenges),
     engine,
     recipes,
     openCapture: openLabCapture,
@@ -245,8 +252,8 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       await terminals.dispose();
       await captures.close();
       await writings.close();
-      await history.written();
-      await runResults.written();
+      await history.flush();
+      await runResults.flush();
       await incidents.written();
       labs.close();
       await targets.close();

@@ -1,11 +1,11 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc/client.ts';
+import type { BackendClient } from '../../shared/rpc/client.ts';
 import type { OpenCapture } from '../features/captures/open-capture.ts';
 import type { Engines, LabListing } from '../engines/engine.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
 import type { Catalogue } from '../core/recipes/catalogue.ts';
-import { jsonOf, type OutputName, type ResultFor } from './json/outputs.ts';
+import { formatJsonOutput, type OutputName, type OutputSource } from './json/outputs.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
 import type { OpenTrials } from '../features/trials/open-trials.ts';
 
@@ -13,15 +13,15 @@ import type { OpenTrials } from '../features/trials/open-trials.ts';
  * The context that every command of the command line receives: the backend's client, the standard streams and the abort
  * signal.
  */
-export interface Cli {
-  readonly client: Client;
+export interface CliContext {
+  readonly client: BackendClient;
   /**
    * A client that skips JSON serialisation. `quorate data` uses it, because converting its files to JSON and back would
    * double the time of a transfer.
    */
-  readonly directClient: Pick<Client, 'call' | 'subscribe'>;
+  readonly directClient: Pick<BackendClient, 'call' | 'subscribe'>;
   /** Direct access to the engine, for the commands that stream a process's bytes: `exec` and `shell`. */
-  readonly engine: LabListing & NodeAccess & Pick<Engines, 'of'>;
+  readonly engine: LabListing & NodeAccess & Pick<Engines, 'getForLab'>;
   /** Starts a packet capture without going through `client`, because the reader of `quorate capture` can be slow. */
   readonly openCapture: OpenCapture;
   /** Opens the trials of `quorate recipe test`. If that command is killed, `quorate finish` removes their labs. */
@@ -43,29 +43,29 @@ export interface Cli {
 /**
  * The smaller context of a command that only passes bytes to and from a node, and so does not start the whole backend.
  */
-export interface EngineCli extends Pick<Cli, 'stdin' | 'stdout' | 'stderr' | 'signal'> {
-  readonly engine: Cli['engine'] & Pick<Engines, 'at' | 'networks'>;
+export interface EngineCliContext extends Pick<CliContext, 'stdin' | 'stdout' | 'stderr' | 'signal'> {
+  readonly engine: CliContext['engine'] & Pick<Engines, 'getByTarget' | 'networks'>;
   /** Searches for a container engine, and returns its health. */
-  readonly look: () => Promise<EngineHealth>;
+  readonly detectEngine: () => Promise<EngineHealth>;
   /** Starts the whole backend for the duration of one request. */
-  readonly withBackend: <T>(request: (cli: Cli) => Promise<T>) => Promise<T>;
+  readonly withBackend: <T>(request: (cli: CliContext) => Promise<T>) => Promise<T>;
 }
 
 /**
  * Prints a command's result to stdout: with `--json` as one JSON document that has only the public keys of `output`,
  * otherwise as the text that `lines` returns.
  */
-export function print<Name extends OutputName>(
-  cli: Cli,
+export function printResult<Name extends OutputName>(
+  cli: CliContext,
   output: Name,
-  result: ResultFor<Name>,
+  result: OutputSource<Name>,
   lines: () => readonly string[],
 ): void {
-  cli.write((cli.json ? [jsonOf(output, result, 2)] : lines()).map((line) => `${line}\n`).join(''));
+  cli.write((cli.json ? [formatJsonOutput(output, result, 2)] : lines()).map((line) => `${line}\n`).join(''));
 }
 
 /** Prints a message that is not part of the result to stderr. */
-export function note(cli: Cli, line: string): void {
+export function printNote(cli: CliContext, line: string): void {
   cli.stderr.write(`${line}\n`);
 }
 
@@ -73,15 +73,15 @@ export function note(cli: Cli, line: string): void {
  * Checks that an engine responds.
  * @throws LabError 'engine/denied' | 'engine/unreachable' with the reason and the fix
  */
-export async function needEngine(cli: Cli): Promise<void> {
-  needReady(await cli.client.call('engine.look', {}));
+export async function requireEngine(cli: CliContext): Promise<void> {
+  assertEngineReady(await cli.client.call('engine.look', {}));
 }
 
 /**
  * Checks that an engine's health is `ready`.
  * @throws LabError 'engine/denied' | 'engine/unreachable' with the reason and the fix
  */
-export function needReady(health: EngineHealth): void {
+export function assertEngineReady(health: EngineHealth): void {
   if (health.state === 'ready') return;
   const error: WireError = {
     code: health.state === 'denied' ? 'engine/denied' : 'engine/unreachable',
@@ -93,7 +93,7 @@ export function needReady(health: EngineHealth): void {
 }
 
 /** Formats an error for stderr: its message, detail and fix, followed by the further errors in `error.others`. */
-export function errorLines(error: WireError): string[] {
+export function formatErrorLines(error: WireError): string[] {
   const lines = [`quorate: ${error.message}`];
   if (error.detail !== undefined && error.detail.trim() !== '')
     lines.push(
@@ -104,11 +104,11 @@ export function errorLines(error: WireError): string[] {
         .map((line) => `  ${line}`),
     );
   if (error.fix !== undefined && error.fix !== '') lines.push(`  fix: ${error.fix}`);
-  return [...lines, ...(error.others ?? []).flatMap(errorLines)];
+  return [...lines, ...(error.others ?? []).flatMap(formatErrorLines)];
 }
 
 /** Formats rows as aligned columns. The first row is the heading. */
-export function table(rows: readonly (readonly string[])[]): string[] {
+export function formatTable(rows: readonly (readonly string[])[]): string[] {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   return rows.map((row) =>
     row
@@ -124,19 +124,20 @@ export function table(rows: readonly (readonly string[])[]): string[] {
  * @throws LabError 'cancelled' if the user says no
  */
 export async function requireConsent(
-  cli: Cli,
+  cli: CliContext,
   options: { readonly yes?: true },
   question: string,
   refusalMessage: string,
 ): Promise<void> {
-  if (options.yes !== true && !(await confirm(cli, question))) throw new LabError('cancelled', refusalMessage);
+  if (options.yes !== true && !(await askYesOrNo(cli, question))) throw new LabError('cancelled', refusalMessage);
 }
 
-/** Whether there is an interactive terminal in which the user can answer {@link confirm}. */
-export const canAsk = ({ stdin, stderr }: Cli): boolean => (stdin.isTTY ? stderr.isTTY : isInWindowsConsole());
+/** Whether there is an interactive terminal in which the user can answer {@link askYesOrNo}. */
+export const canPrompt = ({ stdin, stderr }: CliContext): boolean =>
+  stdin.isTTY ? stderr.isTTY : isInWindowsConsole();
 
 /** Asks a yes-or-no question. Without a terminal nobody can answer, so the result is yes. */
-export async function confirm(cli: Cli, question: string): Promise<boolean> {
+export async function askYesOrNo(cli: CliContext, question: string): Promise<boolean> {
   const isYes = (answer: string) => /^y(es)?$/i.test(answer.trim());
   if (!cli.stdin.isTTY && isInWindowsConsole()) return isYes(await askInWindowsConsole(`${question} [y/N] `));
   if (!cli.stdin.isTTY || !cli.stderr.isTTY) return true;

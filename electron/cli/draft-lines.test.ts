@@ -1,6 +1,6 @@
 import xterm from '@xterm/headless';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { draftLines } from './draft-lines.ts';
+import { createDraftWriter } from './draft-lines.ts';
 
 function openTerminal() {
   vi.stubEnv('TERM', 'xterm');
@@ -12,7 +12,7 @@ function openTerminal() {
   const write = (bytes: Uint8Array | string) => terminal.write(bytes);
   const stdout = { isTTY: true, rows: 6, columns: 10, write };
   const narrow = (columns: number) => terminal.resize((stdout.columns = columns), stdout.rows);
-  return { screen, write, narrow, draft: draftLines(stdout as unknown as NodeJS.WriteStream) };
+  return { screen, write, narrow, draft: createDraftWriter(stdout as unknown as NodeJS.WriteStream) };
 }
 
 it('wraps long lines, and replaces all of their rows', async () => {

@@ -1,5 +1,5 @@
-import { printable } from '../../shared/text/printable.ts';
-import { statOf } from '../lib/process-stat.ts';
+import { escapeControlCharacters } from '../../shared/text/printable.ts';
+import { readProcessStat } from '../lib/process-stat.ts';
 
 /**
  * The xterm control sequences DECSC and DECRC. Moving the cursor up by a row count would miss the rows that the user
@@ -32,7 +32,7 @@ const draftWidths = new Map<NodeJS.WriteStream, number>();
 const abandonedTerminals = new WeakSet<NodeJS.WriteStream>();
 
 /** Whether this stream is a terminal on which a draft (see {@link createDraftWriter}) can be drawn and erased. */
-export const showsDrafts = (stdout: NodeJS.WriteStream): boolean =>
+export const canShowDrafts = (stdout: NodeJS.WriteStream): boolean =>
   stdout.isTTY &&
   process.env['TERM'] !== 'dumb' &&
   !abandonedTerminals.has(stdout) &&
@@ -40,7 +40,7 @@ export const showsDrafts = (stdout: NodeJS.WriteStream): boolean =>
 
 /** Whether another process group is in the terminal's foreground, as after `quorate list &`. */
 function isInBackground(): boolean {
-  const stat = statOf('self');
+  const stat = readProcessStat('self');
   return stat !== null && stat.foregroundGroup !== -1 && stat.foregroundGroup !== stat.group;
 }
 
@@ -59,16 +59,16 @@ function onSuspend(): void {
  * @returns a function that replaces the draft, or erases it if given no lines. It does nothing if stdout is not a
  *   terminal, or if the shell has taken the terminal back
  */
-export function draftLines(stdout: NodeJS.WriteStream): (lines: readonly string[]) => void {
+export function createDraftWriter(stdout: NodeJS.WriteStream): (lines: readonly string[]) => void {
   return (lines) => {
     // A terminal without a size reports 0.
     const [height, width] = [stdout.rows || 24, stdout.columns || 80];
     // A window that has become narrower rewraps the rows, so the saved cursor is no longer at the start of the draft.
     if (width < (draftWidths.get(stdout) ?? 0)) abandonedTerminals.add(stdout);
-    if (!showsDrafts(stdout)) return;
+    if (!canShowDrafts(stdout)) return;
     const rowPattern = new RegExp(`.{1,${width}}`, 'gu');
     // Rows that scroll away could not be replaced.
-    const rows = lines.flatMap((line) => printable(line).match(rowPattern) ?? ['']).slice(0, height - 1);
+    const rows = lines.flatMap((line) => escapeControlCharacters(line).match(rowPattern) ?? ['']).slice(0, height - 1);
     const reservedRows = Math.min(rows.length + spareRows, height - 1);
     const erase = draftWidths.delete(stdout) ? `${restoreCursor}${eraseBelow}` : '';
     if (rows.length > 0) draftWidths.set(stdout, Math.max(...rows.map(({ length }) => length)));

@@ -2,7 +2,7 @@ import { fromWireError, LabError, type WireError } from '../../shared/errors.ts'
 import type { TopicInput, TopicName, TopicValue } from '../../shared/rpc/topics.ts';
 import { deferred } from '../lib/deferred.ts';
 import { withTimeout } from '../lib/with-timeout.ts';
-import type { Cli } from './cli.ts';
+import type { CliContext } from './cli.ts';
 
 interface FirstValueOptions<T> {
   /** What is being waited for, as named in the error message, e.g. `the list of labs`. */
@@ -17,8 +17,8 @@ interface FirstValueOptions<T> {
  * Subscribes to a backend topic, returns the first value that `fits` accepts, and unsubscribes.
  * @throws LabError the topic's error, 'cancelled', or 'engine/unreachable' on timeout
  */
-export async function firstValue<N extends TopicName>(
-  { client, signal }: Pick<Cli, 'client' | 'signal'>,
+export async function awaitFirstValue<N extends TopicName>(
+  { client, signal }: Pick<CliContext, 'client' | 'signal'>,
   topic: N,
   input: TopicInput<N>,
   { what, timeout = 45_000, fits = () => true }: FirstValueOptions<TopicValue<N>>,

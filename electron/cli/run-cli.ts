@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { toWireError } from '../../shared/errors.ts';
-import { interruptSignal } from '../lib/interrupt.ts';
+import { createInterruptSignal } from '../lib/interrupt.ts';
 import { packageRoot } from '../lib/package-root.ts';
-import { errorLines } from './cli.ts';
-import { exitCodeOf } from './process/exit-code.ts';
-import { guardOutput } from './process/guard-output.ts';
+import { formatErrorLines } from './cli.ts';
+import { getExitCodeForError } from './process/exit-code.ts';
+import { escapeControlCharactersOnWrite } from './process/guard-output.ts';
 import { createProgram } from './program/program.ts';
 import { withHelpOption, withOptionNames } from './program/usage.ts';
-import { jsonOf } from './json/outputs.ts';
+import { formatJsonOutput } from './json/outputs.ts';
 
 /**
  * Runs one command line and returns its exit code: 0 success, 1 failure, 2 invalid input, 3 no engine. `exec` and
@@ -18,8 +18,8 @@ import { jsonOf } from './json/outputs.ts';
  * @param outputClosed aborts when the reader of the output is gone, which stops the command as Ctrl-C does
  */
 export async function runCli(argv: readonly string[], outputClosed: AbortSignal): Promise<number> {
-  for (const stream of [process.stdout, process.stderr]) guardOutput(stream);
-  const signal = AbortSignal.any([interruptSignal(), outputClosed]);
+  for (const stream of [process.stdout, process.stderr]) escapeControlCharactersOnWrite(stream);
+  const signal = AbortSignal.any([createInterruptSignal(), outputClosed]);
   let exitCode = 0;
   let isJson = false;
   let hasPrinted = false;
@@ -35,8 +35,8 @@ export async function runCli(argv: readonly string[], outputClosed: AbortSignal)
         const { withEngine } = await import('./process/with-engine.ts');
         exitCode = await withEngine(signal, async (cli, targets) => {
           await before?.(cli);
-          const { inWorkbench } = await import('./process/in-workbench.ts');
-          return (await inWorkbench({ json, write, signal }, verb, targets)) ?? 0;
+          const { runWithWorkbench } = await import('./process/in-workbench.ts');
+          return (await runWithWorkbench({ json, write, signal }, verb, targets)) ?? 0;
         });
       },
       withEngine: async (verb, json = false) => {
@@ -59,9 +59,9 @@ export async function runCli(argv: readonly string[], outputClosed: AbortSignal)
     // Commander has already printed the message. `--help` and `--version` also end here, with exit code 0.
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : 2;
     const error = toWireError(thrown);
-    if (isJson && !hasPrinted) write(`${jsonOf('error', { error })}\n`);
-    process.stderr.write(`${withOptionNames(errorLines(error).join('\n'), argv)}\n`);
-    return exitCodeOf(error.code);
+    if (isJson && !hasPrinted) write(`${formatJsonOutput('error', { error })}\n`);
+    process.stderr.write(`${withOptionNames(formatErrorLines(error).join('\n'), argv)}\n`);
+    return getExitCodeForError(error.code);
   }
 }
 

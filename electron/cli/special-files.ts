@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
 /** The destination of the bytes of `quorate capture` or `quorate cp`: a file, a pipe, a device or stdout. */
-export interface Output {
+export interface ByteOutput {
   /** Resolves when the destination can take more bytes: to true, or to false if its reader is gone. */
   write(bytes: Buffer): Promise<boolean>;
   /**
@@ -20,7 +20,7 @@ export interface Output {
  * Wraps a pipe or stdout as an output. Once `signal` has aborted, a write waits at most one second for a stalled
  * reader.
  */
-export function streamOutput(stream: Writable, signal: AbortSignal): Output {
+export function createStreamOutput(stream: Writable, signal: AbortSignal): ByteOutput {
   const write = (bytes: Buffer) =>
     new Promise<boolean>((resolve) => {
       const settle = (isRead: boolean) => {
@@ -38,7 +38,7 @@ export function streamOutput(stream: Writable, signal: AbortSignal): Output {
 /**
  * Opens a named pipe for writing once it has a reader. It polls, because Ctrl-C could not interrupt a blocking `open`.
  */
-export async function openPipe(path: string | Buffer, signal: AbortSignal, onWait: () => void): Promise<Output> {
+export async function openPipe(path: string | Buffer, signal: AbortSignal, onWait: () => void): Promise<ByteOutput> {
   const timeoutSeconds = 60;
   for (let tries = 0; tries < timeoutSeconds * 10; tries++) {
     const fd = await promisify(openFd)(path, constants.O_WRONLY | constants.O_NONBLOCK).catch(
@@ -47,7 +47,7 @@ export async function openPipe(path: string | Buffer, signal: AbortSignal, onWai
     if (fd !== null) {
       const pipe = new Socket({ fd, readable: false });
       // The error event only destroys the socket, because `write` already reports a reader that is gone.
-      const { write } = streamOutput(
+      const { write } = createStreamOutput(
         pipe.on('error', () => pipe.destroy()),
         signal,
       );
@@ -66,7 +66,7 @@ export async function openPipe(path: string | Buffer, signal: AbortSignal, onWai
  * @param onWait called if nobody reads the pipe yet
  * @throws the errors of `node:fs`
  */
-export async function openSpecial(path: Buffer, signal: AbortSignal, onWait: () => void): Promise<Output> {
+export async function openSpecialFile(path: Buffer, signal: AbortSignal, onWait: () => void): Promise<ByteOutput> {
   if ((await stat(path)).isFIFO()) return openPipe(path, signal, onWait);
   const device = await open(path, constants.O_WRONLY | constants.O_NOCTTY);
   return {
@@ -79,4 +79,5 @@ export async function openSpecial(path: Buffer, signal: AbortSignal, onWait: () 
  * Returns the reason in an error of `node:fs` without the code and the path: `no space left on device` for
  * `ENOSPC: no space left on device, write`.
  */
-export const reasonOf = (thrown: unknown): string => (thrown as Error).message.replace(/^[A-Z]+: ([^,]*),.*/s, '$1');
+export const describeFsError = (thrown: unknown): string =>
+  (thrown as Error).message.replace(/^[A-Z]+: ([^,]*),.*/s, '$1');

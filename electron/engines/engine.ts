@@ -2,15 +2,15 @@ import type { Readable } from 'node:stream';
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import type {
   EngineEvent,
-  Found,
+  FoundResources,
   FoundImage,
   FoundNetwork,
   FoundNode,
   FoundSnapshot,
   SnapshotId,
-  SnapshotWork,
-} from './found.ts';
-import type { EngineLinks, EngineSidecars, LinkWork } from './links.ts';
+  SnapshotOperation,
+} from './found-resources.ts';
+import type { EngineLinks, EngineSidecars, LinkChangeOptions } from './links.ts';
 import type { NodeAccess } from './node-access.ts';
 import type { NetworkSpec, NodeSpec } from './specs.ts';
 import type { EngineTraits } from './traits.ts';
@@ -19,7 +19,7 @@ import type { EngineTraits } from './traits.ts';
  * Seconds that a node gets to shut down its daemons before it is killed. Most nodes need less than one second, but on a
  * busy machine some need more than five.
  */
-export const graceSeconds = 10;
+export const stopGraceSeconds = 10;
 
 /** The input from which an engine builds or imports an image. */
 export interface ImageSource {
@@ -89,7 +89,7 @@ export interface EngineNodes {
    * Starts a node and resolves when its first process runs. Starting a running node succeeds.
    * @param onCommand is notified of the additional engine calls that reapply the node's link faults
    */
-  start(id: string, onCommand?: LinkWork['onCommand']): Promise<void>;
+  start(id: string, onCommand?: LinkChangeOptions['onCommand']): Promise<void>;
   /** SIGTERM, then SIGKILL after `graceSeconds`. */
   stop(id: string, graceSeconds: number): Promise<void>;
   kill(id: string): Promise<void>;
@@ -142,7 +142,7 @@ export interface EngineSnapshots {
    * Records that a snapshot operation has started or, with null, that it has finished. The marker is a volume of the
    * lab and is removed with the lab.
    */
-  note(snapshot: SnapshotId, work: SnapshotWork | null): Promise<void>;
+  markOperation(snapshot: SnapshotId, work: SnapshotOperation | null): Promise<void>;
 }
 
 /** The read-only part of an engine: its health, the nodes and networks that exist, and their events. */
@@ -152,12 +152,12 @@ export interface LabListing {
    * Lists the nodes and networks that have Quorate's labels, for one lab or all labs. An unreachable engine is reported
    * in `missing` instead of by an exception.
    */
-  list(lab?: string): Promise<Found>;
+  list(lab?: string): Promise<FoundResources>;
   /**
    * Returns the current state of one node, or null if it is gone or was not created by Quorate.
    * @throws LabError 'engine/unreachable'
    */
-  look(id: string): Promise<FoundNode | null>;
+  inspectNode(id: string): Promise<FoundNode | null>;
   /**
    * Subscribes to the events of nodes and networks that have Quorate's labels, until the signal aborts or the
    * connection closes (`onEnd`).
@@ -186,7 +186,7 @@ export interface Engine extends LabListing, NodeAccess {
 }
 
 /** Container engines other than the default one. */
-export interface Alternatives {
+export interface AlternativeEngines {
   /** The engines that respond, in order of preference. */
   readonly others: readonly Engine[];
   /** If Docker is installed but unusable, the command that repairs it, in backticks. */
@@ -205,12 +205,12 @@ export interface Engines extends LabListing, NodeAccess {
    * if necessary.
    * @throws LabError 'input/unknown' | 'engine/*' with the field `on`
    */
-  at(target?: string): Promise<Engine>;
+  getByTarget(target?: string): Promise<Engine>;
   /**
    * Finds other engines that could run a lab which the default engine cannot. Finds none if the user chose the default
    * engine explicitly.
    */
-  alternatives(): Promise<Alternatives>;
+  alternatives(): Promise<AlternativeEngines>;
   /** Returns the engine that has this lab or its snapshots, or the default engine if there is no such lab. */
-  of(lab: string): Promise<Engine>;
+  getForLab(lab: string): Promise<Engine>;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { auxiliaryRole, label } from './labels.ts';
+import { getAuxiliaryRole, label } from './labels.ts';
 
 describe('auxiliaryRole', () => {
   it.each([
@@ -7,6 +7,6 @@ describe('auxiliaryRole', () => {
     [{ [label.role]: 'node' }, null],
     [{ [label.role]: 'balancer' }, 'balancer'],
   ])('of a node with the labels %j is %s', (labels, role) => {
-    expect(auxiliaryRole(labels)).toBe(role);
+    expect(getAuxiliaryRole(labels)).toBe(role);
   });
 });

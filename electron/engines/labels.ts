@@ -60,7 +60,7 @@ export const label = {
 const labelVersion = '1';
 
 /** Returns the role of an auxiliary node (one that is not a cluster member), e.g. `balancer`, or null for a member. */
-export function auxiliaryRole(labels: Readonly<Record<string, string>>): string | null {
+export function getAuxiliaryRole(labels: Readonly<Record<string, string>>): string | null {
   const role = labels[label.role] ?? 'node';
   return role === 'node' ? null : role;
 }
@@ -68,7 +68,7 @@ export function auxiliaryRole(labels: Readonly<Record<string, string>>): string 
 /**
  * Builds the labels for a node or network of a lab. The Docker Compose labels let other tools group the lab's objects.
  */
-export function labLabels(request: LabRequest, part: { node?: string; role: string }): Record<string, string> {
+export function buildLabLabels(request: LabRequest, part: { node?: string; role: string }): Record<string, string> {
   return {
     [label.lab]: request.name,
     [label.recipe]: request.recipe,
@@ -84,7 +84,7 @@ export function labLabels(request: LabRequest, part: { node?: string; role: stri
  * Parses a node's addresses, keyed by network name, from its labels. Returns an empty object if the label is missing or
  * malformed.
  */
-export function addressesIn(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+export function parseAddressLabel(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   try {
     const value: unknown = JSON.parse(labels[label.addresses] ?? '{}');
     return typeof value === 'object' && value !== null ? (value as Record<string, string>) : {};

@@ -1,12 +1,12 @@
 import * as v from 'valibot';
 import { LabError } from '../../shared/errors.ts';
-import { sortedLinks } from '../../shared/links/change.ts';
-import { linksIn, networkWith } from '../../shared/links/reach.ts';
+import { normaliseLinks } from '../../shared/links/change.ts';
+import { listNetworkLinks, withNetworkLinks } from '../../shared/links/reach.ts';
 import { linkInput, type LabLink } from '../../shared/model/link.ts';
 import { withTimeout } from '../lib/with-timeout.ts';
-import type { Found } from './found.ts';
-import { label, addressesIn } from './labels.ts';
-import type { Attached } from './node-access.ts';
+import type { FoundResources } from './found-resources.ts';
+import { label, parseAddressLabel } from './labels.ts';
+import type { AttachedProcess } from './node-access.ts';
 import type { SidecarSpec } from './specs.ts';
 
 /**
@@ -26,7 +26,7 @@ const isAtSender = ({ delayMs, rateKbit, network }: LabLink): boolean =>
   delayMs > 0 || rateKbit !== undefined || network === 'underlay';
 
 /** Returns the name of the node whose sidecar applies a fault. */
-export const holderOf = (link: LabLink): string => (isAtSender(link) ? link.from : link.to);
+export const getFaultHolder = (link: LabLink): string => (isAtSender(link) ? link.from : link.to);
 
 const storedLinks = v.pipe(
   v.string(),
@@ -35,27 +35,27 @@ const storedLinks = v.pipe(
 );
 
 /** Parses the link faults that an engine stores as JSON. Returns null if the text is missing or malformed. */
-export function readStoredLinks(text: string | undefined): readonly LabLink[] | null {
+export function parseStoredLinks(text: string | undefined): readonly LabLink[] | null {
   const links = v.safeParse(storedLinks, text);
   return links.success ? (links.output as LabLink[]) : null;
 }
 
 /** Returns the faults that have not expired. */
-export const lasting = (links: readonly LabLink[], now = Date.now()): readonly LabLink[] =>
+export const filterUnexpiredLinks = (links: readonly LabLink[], now = Date.now()): readonly LabLink[] =>
   links.filter(({ until = Infinity }) => until > now);
 
 /**
  * Builds the `quorate-links` command for the faults of one node, and lists the capabilities that its sidecar needs.
  * @throws LabError 'input/invalid' if a peer has no address
  */
-export function linkProgram(
+export function buildLinkProgram(
   links: readonly LabLink[],
-  lab: Pick<Found, 'nodes' | 'networks'>,
+  lab: Pick<FoundResources, 'nodes' | 'networks'>,
 ): Pick<SidecarSpec, 'command' | 'needs'> {
   const getPeerAddress = (name: string, role: string) => {
     const peer = lab.nodes.find((one) => one.node === name);
     const network = lab.networks.find(({ labels }) => labels[label.role] === role);
-    const address = peer && addressesIn(peer.labels)[network?.name ?? ''];
+    const address = peer && parseAddressLabel(peer.labels)[network?.name ?? ''];
     if (address !== undefined) return address;
     throw new LabError('input/invalid', `${name} has no address in the network ${role}.`, { field: 'network' });
   };
@@ -76,7 +76,7 @@ export function linkProgram(
  * time.
  * @throws LabError 'engine/refused' with the program's output
  */
-export function untilReady(program: Attached, node: string, links: readonly LabLink[]): Promise<void> {
+export function waitForLinkProgram(program: AttachedProcess, node: string, links: readonly LabLink[]): Promise<void> {
   let output = '';
   const fix = links.some(isAtSender)
     ? 'Delays, rates and faults of an underlay need Linux 5.16; cuts and loss in the management network need 5.13.'
@@ -103,16 +103,16 @@ export function untilReady(program: Attached, node: string, links: readonly LabL
  * Returns the networks with their link faults filled in. Expired faults and those of nodes that no longer exist are
  * left out.
  */
-export function withHeldLinks(
-  { networks, nodes }: Pick<Found, 'networks' | 'nodes'>,
+export function addLinksToNetworks(
+  { networks, nodes }: Pick<FoundResources, 'networks' | 'nodes'>,
   storedFaults: readonly { readonly lab: string; readonly links: readonly LabLink[] }[],
-): Found['networks'] {
+): FoundResources['networks'] {
   if (storedFaults.length === 0) return networks;
   return networks.map((network) => {
     const { lab, labels } = network;
     const names = new Set(nodes.filter((node) => node.lab === lab).map(({ node }) => node));
-    const labFaults = storedFaults.filter((one) => one.lab === lab).flatMap(({ links }) => lasting(links));
-    const activeFaults = sortedLinks(labFaults).filter(({ from, to }) => names.has(from) && names.has(to));
-    return networkWith(network, linksIn(activeFaults, labels[label.role] ?? ''));
+    const labFaults = storedFaults.filter((one) => one.lab === lab).flatMap(({ links }) => filterUnexpiredLinks(links));
+    const activeFaults = normaliseLinks(labFaults).filter(({ from, to }) => names.has(from) && names.has(to));
+    return withNetworkLinks(network, listNetworkLinks(activeFaults, labels[label.role] ?? ''));
   });
 }

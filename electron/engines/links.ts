@@ -1,14 +1,14 @@
 import { LabError } from '../../shared/errors.ts';
-import { labLinks } from '../../shared/links/reach.ts';
+import { listLabLinks } from '../../shared/links/reach.ts';
 import type { KernelCheck, LabLink } from '../../shared/model/link.ts';
 import { withProcessLock } from '../lib/state/process-lock.mjs';
-import type { Found } from './found.ts';
+import type { FoundResources } from './found-resources.ts';
 import { label } from './labels.ts';
-import type { Attached } from './node-access.ts';
+import type { AttachedProcess } from './node-access.ts';
 import type { SidecarSpec } from './specs.ts';
 
 /** The options of an operation that changes link faults. */
-export interface LinkWork {
+export interface LinkChangeOptions {
   /** Cancels a change that has not started yet. A change that has started runs to completion. */
   readonly signal: AbortSignal;
   /** Returns the tag of the image `net`, and builds it if necessary. Only needed, and only called, for new faults. */
@@ -31,13 +31,13 @@ export interface EngineLinks {
    * @returns the faults after the change
    * @throws LabError 'engine/refused' if the kernel lacks a required feature | 'engine/*'
    */
-  change(lab: string, edit: LinkEdit, work: LinkWork): Promise<readonly LabLink[]>;
+  change(lab: string, edit: LinkEdit, work: LinkChangeOptions): Promise<readonly LabLink[]>;
   /**
    * Returns the shell commands that `change` would report, without changing anything.
    * @param image tag of the image `net`
    * @throws as `change`
    */
-  lines(lab: string, edit: LinkEdit, image: string): Promise<readonly string[]>;
+  previewCommands(lab: string, edit: LinkEdit, image: string): Promise<readonly string[]>;
   /**
    * Tests the kernel features that sidecars need. Absent if the engine cannot test them without a node.
    * @param image tag of the image `net`, which has to exist
@@ -46,8 +46,8 @@ export interface EngineLinks {
 }
 
 /** Returns the link faults in the listing of one lab. */
-export const linksFound = ({ networks }: Pick<Found, 'networks'>): readonly LabLink[] =>
-  labLinks({ networks: networks.map((network) => ({ ...network, role: network.labels[label.role] ?? '' })) });
+export const listFoundLinks = ({ networks }: Pick<FoundResources, 'networks'>): readonly LabLink[] =>
+  listLabLinks({ networks: networks.map((network) => ({ ...network, role: network.labels[label.role] ?? '' })) });
 
 /** How long to wait for another change to the same lab's links. */
 const lockTimeoutMs = 180_000;
@@ -56,7 +56,7 @@ const lockTimeoutMs = 180_000;
  * Runs `work` under a machine-wide lock on the link faults of a lab.
  * @throws LabError 'lab/busy' | 'cancelled'
  */
-export function linksInTurn<T>(lab: string, signal: AbortSignal | null, work: () => Promise<T>): Promise<T> {
+export function withLinksLock<T>(lab: string, signal: AbortSignal | null, work: () => Promise<T>): Promise<T> {
   const tooLong = () => new LabError('lab/busy', `Another change of the links of ${lab} does not end.`);
   const begin = () => (signal?.aborted === true ? Promise.reject(new LabError('cancelled', 'Cancelled.')) : work());
   return withProcessLock(`links of ${lab}`, begin, { limit: lockTimeoutMs, tooLong });
@@ -74,7 +74,7 @@ export interface EngineSidecars {
    * @throws LabError 'node/not-running' | 'input/invalid' if the engine has no sidecars (`EngineTraits.hasSidecars`) |
    *   'engine/*'
    */
-  run(spec: SidecarSpec, signal: AbortSignal): Promise<Attached>;
+  run(spec: SidecarSpec, signal: AbortSignal): Promise<AttachedProcess>;
   /** Full names of all sidecars of a lab, running or not. */
   list(lab: string): Promise<readonly string[]>;
   remove(name: string): Promise<void>;
@@ -84,7 +84,7 @@ export interface EngineSidecars {
  * Creates the `EngineSidecars` of an engine whose nodes cannot share their network namespace. It refuses to run any.
  * @param nodes names the kind of node in the error message, e.g. `Virtual machines`
  */
-export const noSidecars = (nodes: string): EngineSidecars => ({
+export const createUnsupportedSidecars = (nodes: string): EngineSidecars => ({
   run: () =>
     Promise.reject(
       new LabError('input/invalid', `${nodes} cannot share their network with a container of Quorate.`, {

@@ -1,7 +1,7 @@
 import type { FileEnd } from '../lib/file-end.ts';
 
 /** The exit code of a program that got SIGKILL. */
-export const killedCode = 137;
+export const sigkillExitCode = 137;
 
 /** The outcome of a command that ran to completion in a node. */
 export interface ExecResult {
@@ -33,7 +33,7 @@ export interface ExecOptions {
 }
 
 /** A running command in a node, with its streams. */
-export interface Attached {
+export interface AttachedProcess {
   /** Writes to stdin. @param sent called when more can be written. It may never be called if the command exits */
   write(bytes: Uint8Array, sent?: () => void): void;
   /** Closes stdin: the command sees end of file. */
@@ -84,7 +84,7 @@ export interface LargeFile {
 export interface NodeAccess {
   /** Runs a command to completion. A non-zero exit code is returned, not thrown. @throws LabError 'node/not-running' */
   exec(id: string, command: readonly string[], options: ExecOptions): Promise<ExecResult>;
-  attach(id: string, command: readonly string[], options: AttachOptions): Promise<Attached>;
+  attach(id: string, command: readonly string[], options: AttachOptions): Promise<AttachedProcess>;
   /** Writes files owned by root. Paths below `/run` do not work, because it is a tmpfs. */
   copyInto(
     id: string,
@@ -110,6 +110,6 @@ export interface NodeAccess {
    * Lists the names of all entries in a folder, including folders and links, whatever their size. Otherwise behaves
    * like `copyFolderFrom`.
    */
-  namesIn(id: string, path: string): Promise<readonly string[] | null>;
+  listFolder(id: string, path: string): Promise<readonly string[] | null>;
   stats(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }>;
 }

@@ -1,8 +1,8 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { NodeState } from '../../shared/model/node.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
-import { actOnLab, actOnNode, type NodeActionDeps } from './node-actions.ts';
-import type { FoundNode, FoundSnapshot } from './found.ts';
+import { actOnLab, actOnNode, type NodeActionDependencies } from './node-actions.ts';
+import type { FoundNode, FoundSnapshot } from './found-resources.ts';
 import { label } from './labels.ts';
 
 let calls: string[] = [];
@@ -38,7 +38,7 @@ function node(name: string, state: NodeState, attached: FoundNode['attached'] = 
 }
 
 /** Dependencies with an engine that records all calls. */
-function deps(...nodes: FoundNode[]): NodeActionDeps {
+function deps(...nodes: FoundNode[]): NodeActionDependencies {
   const write =
     (what: string) =>
     (...words: unknown[]): Promise<void> => {

@@ -1,17 +1,17 @@
 import { assertNever, LabError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/verdict/remedy.ts';
+import { quoteRemedy } from '../../shared/verdict/remedy.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
-import { unknownNode } from '../lib/unknown.ts';
-import { graceSeconds, type EngineNodes, type EngineSnapshots } from './engine.ts';
-import type { Found, FoundNode } from './found.ts';
+import { unknownNode } from '../lib/unknown-errors.ts';
+import { stopGraceSeconds, type EngineNodes, type EngineSnapshots } from './engine.ts';
+import type { FoundResources, FoundNode } from './found-resources.ts';
 import { label } from './labels.ts';
 
-export interface NodeActionDeps {
+export interface NodeActionDependencies {
   readonly engine: {
     readonly nodes: Omit<EngineNodes, 'create' | 'remove'>;
     readonly snapshots: Pick<EngineSnapshots, 'list'>;
   };
-  readonly labs: { find(lab: string): Promise<Found> };
+  readonly labs: { find(lab: string): Promise<FoundResources> };
 }
 
 /**
@@ -21,7 +21,7 @@ export interface NodeActionDeps {
  *   a snapshot is being taken | 'engine/*'
  */
 export async function actOnNode(
-  deps: NodeActionDeps,
+  deps: NodeActionDependencies,
   lab: string,
   nodeName: string,
   action: NodeAction,
@@ -36,7 +36,11 @@ export async function actOnNode(
  * Stops, starts or restarts all nodes of a lab at the same time. Starting also resumes paused nodes.
  * @throws LabError of the first node that failed, after all nodes are done
  */
-export async function actOnLab(deps: NodeActionDeps, lab: string, action: 'stop' | 'start' | 'restart'): Promise<void> {
+export async function actOnLab(
+  deps: NodeActionDependencies,
+  lab: string,
+  action: 'stop' | 'start' | 'restart',
+): Promise<void> {
   const { nodes } = await deps.labs.find(lab);
   const results = await Promise.allSettled(
     nodes.map((node) => actOnFound(deps, node, action === 'start' && node.state === 'paused' ? 'resume' : action)),
@@ -45,12 +49,12 @@ export async function actOnLab(deps: NodeActionDeps, lab: string, action: 'stop'
 }
 
 /** Like {@link actOnNode}, for a node that the caller has just looked up. */
-export async function actOnFound(deps: NodeActionDeps, node: FoundNode, action: NodeAction): Promise<void> {
+export async function actOnFound(deps: NodeActionDependencies, node: FoundNode, action: NodeAction): Promise<void> {
   const { engine } = deps;
   const isUp = node.state === 'running' || node.state === 'paused';
   switch (action) {
     case 'stop':
-      if (isUp) await engine.nodes.stop(node.id, graceSeconds);
+      if (isUp) await engine.nodes.stop(node.id, stopGraceSeconds);
       return;
     case 'kill':
       if (isUp) await engine.nodes.kill(node.id);
@@ -61,7 +65,7 @@ export async function actOnFound(deps: NodeActionDeps, node: FoundNode, action: 
       return;
     case 'restart':
       if (node.state === 'paused') throw createStateError(node, 'is paused', 'resume');
-      if (isUp) await engine.nodes.stop(node.id, graceSeconds);
+      if (isUp) await engine.nodes.stop(node.id, stopGraceSeconds);
       await engine.nodes.start(node.id);
       return;
     case 'pause':
@@ -87,7 +91,7 @@ export async function actOnFound(deps: NodeActionDeps, node: FoundNode, action: 
  * Resumes a paused node, unless a snapshot is being taken, possibly by another backend. Taking a snapshot pauses the
  * nodes so that all are saved at the same moment, and they stay paused if that backend is killed.
  */
-async function resume(engine: NodeActionDeps['engine'], { id, lab, node }: FoundNode): Promise<void> {
+async function resume(engine: NodeActionDependencies['engine'], { id, lab, node }: FoundNode): Promise<void> {
   const snapshotInProgress = (await engine.snapshots.list(lab)).find(({ underWay }) => underWay === 'take');
   if (snapshotInProgress === undefined) return engine.nodes.unpause(id);
   throw new LabError('lab/busy', `${node} is paused because the snapshot ${snapshotInProgress.name} is being taken.`, {
@@ -96,7 +100,7 @@ async function resume(engine: NodeActionDeps['engine'], { id, lab, node }: Found
 }
 
 /** Reattaches a node to each network in its address label that it is not attached to, with its original address. */
-async function reconnect(deps: NodeActionDeps, node: FoundNode): Promise<void> {
+async function reconnect(deps: NodeActionDependencies, node: FoundNode): Promise<void> {
   const missing = Object.entries(parseAddresses(node)).filter(
     ([network]) => !node.attached.some((attached) => attached.network === network),
   );
@@ -118,6 +122,6 @@ function parseAddresses(node: FoundNode): Record<string, string> {
 function createStateError(node: FoundNode, state: string, remedy: 'start' | 'resume'): LabError {
   return new LabError('input/invalid', `${node.node} ${state}.`, {
     field: 'action',
-    fix: `First: ${quoted(node.lab, { do: remedy, nodes: [node.node] })}`,
+    fix: `First: ${quoteRemedy(node.lab, { do: remedy, nodes: [node.node] })}`,
   });
 }

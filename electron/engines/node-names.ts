@@ -6,7 +6,7 @@ import type { NodeSpec } from './specs.ts';
  * entries cover every node that the lab could ever have, so nodes added later resolve too: in the first network, the
  * last byte of the address of `node-K` is 10 + K.
  */
-export function hostsWithoutDns({ node, networks, hosts }: NodeSpec): Readonly<Record<string, string>> {
+export function buildStaticHosts({ node, networks, hosts }: NodeSpec): Readonly<Record<string, string>> {
   const subnet = networks[0]?.address.replace(/\d+$/, '');
   if (subnet === undefined) return hosts ?? {};
   const possibleNodes = Array.from(

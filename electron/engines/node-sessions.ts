@@ -1,8 +1,8 @@
 import type { Duplex } from 'node:stream';
-import type { FoundNode } from './found.ts';
+import type { FoundNode } from './found-resources.ts';
 
 /** Environment variable that identifies the processes of a command in the node. */
-export const markName = 'QUORATE_EXEC';
+export const execMarkerVariable = 'QUORATE_EXEC';
 
 /**
  * A shell script that terminates the process session of a command in a node.
@@ -18,7 +18,7 @@ mark=$1 signal=$2
 stat_of() { read -r stat 2>/dev/null <"/proc/$1/stat" || return 1; stat=\${stat##*) }; }
 started_by_us() { [ "$1" = 0 ] || { read -r name 2>/dev/null <"/proc/$1/comm" && [ "$name" = quorate-agent ]; }; }
 sessions=
-for file in $(grep -lsxzF "${markName}=$mark" /proc/[0-9]*/environ); do
+for file in $(grep -lsxzF "${execMarkerVariable}=$mark" /proc/[0-9]*/environ); do
   pid=\${file#/proc/}; pid=\${pid%/environ}
   stat_of "$pid" || continue
   set -- $stat
@@ -58,7 +58,7 @@ export interface NodeProcess {
 }
 
 /** A command started through the engine's exec API rather than through the node's agent. */
-export interface Session extends NodeProcess {
+export interface ExecSession extends NodeProcess {
   /** Changes the size of its terminal, in characters. */
   resize(cols: number, rows: number): Promise<void>;
 }
@@ -74,9 +74,9 @@ export interface SessionOptions {
 /** How an engine starts commands in its nodes. */
 export interface NodeSessions {
   /** @throws LabError 'node/not-running' when the node is stopped or paused */
-  start(id: string, command: readonly string[], options: SessionOptions): Promise<Session>;
+  start(id: string, command: readonly string[], options: SessionOptions): Promise<ExecSession>;
   /** See `Engine.inspectNode`. */
-  look(id: string): Promise<FoundNode | null>;
+  inspectNode(id: string): Promise<FoundNode | null>;
 }
 
 /** Signals the processes of a command until `limit.ended` returns true or the deadline `limit.until` passes. */
@@ -104,7 +104,7 @@ export async function killSession(
  * @returns a function that dismisses the watchdog. Call it when the session has ended, so that its background processes
  *   are left alone
  */
-export async function guardSession(sessions: NodeSessions, id: string, mark: string): Promise<() => void> {
+export async function startSessionWatchdog(sessions: NodeSessions, id: string, mark: string): Promise<() => void> {
   const command = ['sh', '-c', `if read -r _; then exit 0; fi${killSessionScript}`, 'sh', mark, 'HUP'];
   const { stream } = await sessions.start(id, command, { tty: false, stdin: true });
   stream.on('error', () => stream.destroy());

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { FoundNetwork } from './found.ts';
+import type { FoundNetwork } from './found-resources.ts';
 import { label } from './labels.ts';
-import { currentUser, ownerOf } from './owner.ts';
+import { getCurrentUser, readLabOwner } from './owner.ts';
 
 const network = (labels: Record<string, string>): FoundNetwork => ({
   id: '1',
@@ -12,7 +12,8 @@ const network = (labels: Record<string, string>): FoundNetwork => ({
 });
 
 it('knows whose lab it is, and that labs of earlier versions do not tell', () => {
-  const of = (labels: Record<string, string>) => ownerOf({ networks: [network({}), network(labels)] }, 'anna@laptop');
+  const of = (labels: Record<string, string>) =>
+    readLabOwner({ networks: [network({}), network(labels)] }, 'anna@laptop');
   expect([of({ [label.owner]: 'anna@laptop' }), of({ [label.owner]: 'ben@laptop' }), of({})]).toEqual([
     { owner: { name: 'anna@laptop', isYou: true } },
     { owner: { name: 'ben@laptop', isYou: false } },
@@ -21,6 +22,6 @@ it('knows whose lab it is, and that labs of earlier versions do not tell', () =>
 });
 
 it('with sudo, the user is the one who called it', () => {
-  expect(currentUser({ SUDO_USER: 'anna' })).toBe('anna');
-  expect(currentUser({})).not.toBe('');
+  expect(getCurrentUser({ SUDO_USER: 'anna' })).toBe('anna');
+  expect(getCurrentUser({})).not.toBe('');
 });

@@ -1,5 +1,5 @@
 import type { EngineNote } from '../../shared/model/engine.ts';
-import type { FoundNode } from './found.ts';
+import type { FoundNode } from './found-resources.ts';
 
 /**
  * What a node needs, named by purpose. Engines translate it to capabilities, devices and writable paths
@@ -14,7 +14,7 @@ import type { FoundNode } from './found.ts';
  * - `containers`: run containers inside the node. Root in such a node can take over the host.
  * - `other-roots`: map root to a user of a container. LXC does that if it can write cgroups.
  */
-export type Need =
+export type NodeCapability =
   | 'net-admin'
   | 'net-raw'
   | 'tun'
@@ -35,8 +35,8 @@ export type Need =
  * - `traffic`, `internal-traffic`: forward packets between nodes, in networks with and without an external route.
  * - `downloads`: let an image build reach package servers.
  */
-export type Ability =
-  | Need
+export type EngineAbility =
+  | NodeCapability
   | 'networks'
   | 'nodes'
   | 'traffic'
@@ -51,9 +51,9 @@ export type Ability =
  * A feature that an engine does not support in its present configuration. Its text serves both as a note in the
  * engine's health and as the error when the feature is needed.
  */
-export interface Lack extends EngineNote {
+export interface UnsupportedFeature extends EngineNote {
   /** The abilities that are affected. Empty if nothing is certain to fail. */
-  readonly abilities: readonly Ability[];
+  readonly abilities: readonly EngineAbility[];
 }
 
 /** The description from which an engine creates a network. */
@@ -84,7 +84,7 @@ export interface NodeSpec {
   readonly image: string;
   /** The node's networks in the order of its interfaces (eth0, eth1). Every address is static. */
   readonly networks: readonly { readonly name: string; readonly address: string }[];
-  readonly needs: readonly Need[];
+  readonly needs: readonly NodeCapability[];
   /** Enables IPv6 on interfaces that the node creates, if the kernel supports it. */
   readonly ipv6?: boolean;
   readonly memoryMiB: number;
@@ -126,6 +126,6 @@ export interface SidecarSpec {
   /** Tag of the image `net`. */
   readonly image: string;
   readonly command: readonly string[];
-  readonly needs: readonly Extract<Need, 'net-admin' | 'net-raw' | 'tun'>[];
+  readonly needs: readonly Extract<NodeCapability, 'net-admin' | 'net-raw' | 'tun'>[];
   readonly labels?: Readonly<Record<string, string>>;
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { chooseSubnets, chosenRange, overlaps, readRoutes, subnetsOf } from './subnets.ts';
+import { chooseSubnets, getConfiguredRange, overlapsAnySubnet, parseProcRoutes, deriveLabSubnets } from './subnets.ts';
 
 const pair = ['mgmt', 'underlay'];
 const taken = (subnets: readonly string[]) => subnets.map((subnet) => ({ subnet, name: 'tun0' }));
@@ -28,9 +28,9 @@ it('chooses one subnet for each role', () => {
 });
 
 it('finds overlapping subnets', () => {
-  expect(overlaps('172.28.2.0/24', ['172.28.0.0/16'])).toBe(true);
-  expect(overlaps('172.28.0.0/16', ['172.28.2.0/24'])).toBe(true);
-  expect(overlaps('172.28.2.0/24', ['172.28.3.0/24', 'fd00::/8', 'nonsense'])).toBe(false);
+  expect(overlapsAnySubnet('172.28.2.0/24', ['172.28.0.0/16'])).toBe(true);
+  expect(overlapsAnySubnet('172.28.0.0/16', ['172.28.2.0/24'])).toBe(true);
+  expect(overlapsAnySubnet('172.28.2.0/24', ['172.28.3.0/24', 'fd00::/8', 'nonsense'])).toBe(false);
 });
 
 it('uses another range if a VPN has routes to all private addresses', () => {
@@ -46,10 +46,10 @@ it('says what is in the way if no subnet is free', () => {
 });
 
 it('reads the range that the user has chosen', () => {
-  expect(chosenRange({})).toBeNull();
-  expect(chosenRange({ QUORATE_SUBNETS: '10.99.0.0/16' })).toBe('10.99.0.0/16');
+  expect(getConfiguredRange({})).toBeNull();
+  expect(getConfiguredRange({ QUORATE_SUBNETS: '10.99.0.0/16' })).toBe('10.99.0.0/16');
   for (const QUORATE_SUBNETS of ['10.99.0.0', '10.99.0.0/24', '300.1.0.0/16', 'nonsense'])
-    expect(() => chosenRange({ QUORATE_SUBNETS })).toThrow('is not a range for labs');
+    expect(() => getConfiguredRange({ QUORATE_SUBNETS })).toThrow('is not a range for labs');
 });
 
 it('reads the routes of Linux, except catch-all routes', () => {
@@ -60,7 +60,7 @@ tun1\t00000000\t0100080A\t0003\t0\t0\t0\t00000080\t0\t0\t0
 tun1\t00000080\t0100080A\t0003\t0\t0\t0\t00000080\t0\t0\t0
 tun0\t00001CAC\t00000000\t0001\t0\t0\t0\t0000FEFF\t0\t0\t0
 `;
-  expect(readRoutes(text)).toEqual([
+  expect(parseProcRoutes(text)).toEqual([
     { subnet: '192.168.0.0/24', name: 'route through eth0' },
     { subnet: '172.28.0.0/15', name: 'route through tun0' },
   ]);
@@ -75,12 +75,15 @@ it('finds the subnets of a lab from the labels of its networks', () => {
     labels: { 'io.quorate.role': role },
   });
   const networks = [network('underlay', '172.28.9.0/24'), network('mgmt', '172.28.8.0/24')];
-  expect(subnetsOf({ nodes: [], networks, missing: [] }, pair)).toEqual({ mgmt: '172.28.8', underlay: '172.28.9' });
+  expect(deriveLabSubnets({ nodes: [], networks, missing: [] }, pair)).toEqual({
+    mgmt: '172.28.8',
+    underlay: '172.28.9',
+  });
   for (const networksLeft of [networks.slice(0, 1), networks.slice(1)]) {
-    expect(subnetsOf({ nodes: [], networks: networksLeft, missing: [] }, pair)).toEqual({
+    expect(deriveLabSubnets({ nodes: [], networks: networksLeft, missing: [] }, pair)).toEqual({
       mgmt: '172.28.8',
       underlay: '172.28.9',
     });
   }
-  expect(subnetsOf({ nodes: [], networks: [], missing: [] }, pair)).toBeNull();
+  expect(deriveLabSubnets({ nodes: [], networks: [], missing: [] }, pair)).toBeNull();
 });

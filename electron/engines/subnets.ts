@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { LabError } from '../../shared/errors.ts';
-import type { Found } from './found.ts';
+import type { FoundResources } from './found-resources.ts';
 import { label } from './labels.ts';
 
 /** The subnets of a lab by the role of the network, as their first three bytes, e.g. `172.28.31`. */
-export type Subnets<R extends string = string> = Readonly<Record<R, string>>;
+export type LabSubnets<R extends string = string> = Readonly<Record<R, string>>;
 
 /** An IPv4 range as first and last address. */
 interface AddressRange {
@@ -40,7 +40,7 @@ export function chooseSubnets(
   taken: readonly TakenSubnet[],
   roles: readonly string[],
   ranges: readonly string[] = defaultRanges,
-): Subnets {
+): LabSubnets {
   const used = taken.flatMap((one) => ({ ...one, range: toRange(one.subnet) }));
   const size = roles.length * 256;
   const conflicts = new Set<string>();
@@ -60,7 +60,7 @@ export function chooseSubnets(
 }
 
 /** Returns the range set in `QUORATE_SUBNETS`, or null if it is unset. @throws LabError 'input/invalid' */
-export function chosenRange(env: Readonly<Record<string, string | undefined>> = process.env): string | null {
+export function getConfiguredRange(env: Readonly<Record<string, string | undefined>> = process.env): string | null {
   const value = env[rangeVariable] ?? '';
   if (value === '') return null;
   const range = toRange(value);
@@ -71,7 +71,7 @@ export function chosenRange(env: Readonly<Record<string, string | undefined>> = 
 }
 
 /** Checks whether a CIDR overlaps any of the others. Malformed CIDRs are ignored. */
-export function overlaps(cidr: string, others: readonly string[]): boolean {
+export function overlapsAnySubnet(cidr: string, others: readonly string[]): boolean {
   const range = toRange(cidr);
   if (range === null) return false;
   return others.some((other) => {
@@ -84,7 +84,7 @@ export function overlaps(cidr: string, others: readonly string[]): boolean {
  * Derives the subnets of a lab from its networks. They are adjacent, so one existing network determines all of them.
  * Returns null if the lab has no networks.
  */
-export function subnetsOf(found: Found, roles: readonly string[]): Subnets | null {
+export function deriveLabSubnets(found: FoundResources, roles: readonly string[]): LabSubnets | null {
   for (const [index, role] of roles.entries()) {
     const known = found.networks.find((network) => network.labels[label.role] === role);
     if (known === undefined) continue;
@@ -95,7 +95,7 @@ export function subnetsOf(found: Found, roles: readonly string[]): Subnets | nul
 }
 
 /** Lists the subnets that this machine uses: those of its interfaces and, on Linux, of its routes. */
-export async function hostSubnets(): Promise<readonly TakenSubnet[]> {
+export async function listHostSubnets(): Promise<readonly TakenSubnet[]> {
   const interfaces = Object.entries(networkInterfaces()).flatMap(([name, addresses]) =>
     (addresses ?? []).flatMap(({ family, cidr }) =>
       family === 'IPv4' && cidr !== null ? [{ subnet: cidr, name }] : [],
@@ -107,7 +107,7 @@ export async function hostSubnets(): Promise<readonly TakenSubnet[]> {
 /** Destinations in `/proc/net/route`; empty on systems without this file. */
 async function listRouteSubnets(): Promise<readonly TakenSubnet[]> {
   const text = await readFile('/proc/net/route', 'utf8').catch(() => '');
-  return readRoutes(text);
+  return parseProcRoutes(text);
 }
 
 /**
@@ -115,7 +115,7 @@ async function listRouteSubnets(): Promise<readonly TakenSubnet[]> {
  * mask in little-endian hex, e.g. `eth0 0000A8C0 00000000 0001 0 0 0 00FFFFFF …` for 192.168.0.0/24. Skips prefixes
  * shorter than /8: the default route, and the few large routes with which VPNs replace it.
  */
-export function readRoutes(text: string): readonly TakenSubnet[] {
+export function parseProcRoutes(text: string): readonly TakenSubnet[] {
   return text
     .split('\n')
     .slice(1)

@@ -11,20 +11,20 @@ export interface EngineTarget {
   /** Checks whether lists of targets show this one; by default they do. Only inspects files. */
   isOffered?(): Promise<boolean>;
   /** Checks whether labs can run on this target. The default is to connect to the engine. */
-  look?(): Promise<EngineHealth>;
+  checkHealth?(): Promise<EngineHealth>;
   /**
    * Connects to the target's engine within a few seconds. Never throws: on failure, `health` gives the reason and the
    * fix.
    * @param containers the node images of the default container engine
    */
-  connect(containers: EngineImages): Promise<Detected>;
+  connect(containers: EngineImages): Promise<DetectedEngine>;
 }
 
 /** Lists the targets of one kind. Only reads files, so that it is fast. */
 export type TargetSource = (host: Host) => Promise<readonly EngineTarget[]>;
 
 /** The result of engine discovery. */
-export interface Detected {
+export interface DetectedEngine {
   readonly health: EngineHealth;
   /** Null unless `health.state` is `ready`. */
   readonly engine: Engine | null;
@@ -33,9 +33,9 @@ export interface Detected {
   /** The target on which the engine was found; absent if there is no engine. */
   readonly target?: Pick<EngineTarget, 'name' | 'title'>;
   /** Repeats discovery for the same engine. */
-  readonly again?: () => Promise<Detected>;
+  readonly redetect?: () => Promise<DetectedEngine>;
   /** Identifies the engine itself, so it is equal for all routes to it, e.g. through different sockets. */
   readonly identity?: string;
   /** Other engines that responded during discovery, in order of preference. */
-  readonly others?: readonly Detected[];
+  readonly others?: readonly DetectedEngine[];
 }

@@ -1,13 +1,13 @@
-import type { NodeLines } from '../../shared/node-lines.ts';
-import type { FoundNode, SnapshotId } from './found.ts';
-import type { Lack, NetworkSpec, NodeSpec } from './specs.ts';
+import type { NodeCommandTemplates } from '../../shared/node-lines.ts';
+import type { FoundNode, SnapshotId } from './found-resources.ts';
+import type { UnsupportedFeature, NetworkSpec, NodeSpec } from './specs.ts';
 
 /**
  * Formats the shell commands that are equivalent to the engine's API calls, for showing to the user. Nodes are given by
  * their full names.
  */
-export interface EngineLines {
-  readonly actions: NodeLines;
+export interface EngineCommandLines {
+  readonly actions: NodeCommandTemplates;
   /** Returns a command that fails if the image is missing. */
   findImage(tag: string, vm: true | undefined): string;
   createNetwork(network: NetworkSpec): string;
@@ -25,7 +25,7 @@ export interface EngineLines {
 }
 
 /** The additional shell commands that an exported script needs to deploy a lab without Quorate. */
-export interface ScriptLines extends EngineLines {
+export interface ScriptCommandLines extends EngineCommandLines {
   readonly loadImage: string;
   startAll(nodes: readonly string[]): string;
   /** Returns the prefix that runs a command in a node. */
@@ -38,9 +38,9 @@ export interface EngineTraits {
   readonly kind: 'docker' | 'podman' | 'vm' | 'incus' | 'fake';
   /** The engine's CLI as a user would type it, with options, e.g. `docker` or `docker --context far`. */
   readonly cli: string;
-  readonly lines: EngineLines;
+  readonly lines: EngineCommandLines;
   /** The commands for exported scripts. They are another engine's if this engine's CLI cannot deploy a lab. */
-  readonly script: ScriptLines;
+  readonly script: ScriptCommandLines;
   /** How much slower the engine can be than local containers. Timeouts are multiplied by this. Default 1. */
   readonly timeoutFactor?: number;
   /** Whether `Engine.sidecars` is supported. */
@@ -51,9 +51,9 @@ export interface EngineTraits {
    * The features that the engine does not support in its present configuration. Calls that need one are refused, except
    * that unsupported resource limits are omitted.
    */
-  readonly lacks?: readonly Lack[];
+  readonly lacks?: readonly UnsupportedFeature[];
 }
 
 /** Checks whether an engine itself builds images and runs containers from them. */
-export const runsContainers = ({ kind }: Pick<EngineTraits, 'kind'>): boolean =>
+export const isContainerEngine = ({ kind }: Pick<EngineTraits, 'kind'>): boolean =>
   kind === 'docker' || kind === 'podman' || kind === 'fake';

@@ -2,8 +2,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { firstTarFile } from './tar.ts';
-import { hashContext, packContext, readContext } from './build-context.ts';
+import { readFirstTarFile } from './tar.ts';
+import { hashBuildContext, packBuildContext, readBuildContext } from './build-context.ts';
 
 describe('a build context', () => {
   let folder = '';
@@ -11,7 +11,7 @@ describe('a build context', () => {
     await mkdir(join(folder, path, '..'), { recursive: true });
     await writeFile(join(folder, path), text);
   };
-  const hash = async (parent = 'quorate/base:trixie') => hashContext(await readContext(folder, 'x'), parent);
+  const hash = async (parent = 'quorate/base:trixie') => hashBuildContext(await readBuildContext(folder, 'x'), parent);
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'quorate-test-'));
     await write('Dockerfile', 'ARG PARENT\nFROM ${PARENT}\nCOPY root/ /\n');
@@ -48,9 +48,9 @@ describe('a build context', () => {
     ['ARG PARENT=quorate/base:bookworm\nFROM ${PARENT}\n', 'base:bookworm', 'ARG PARENT=quorate/p:1\nFROM ${PARENT}\n'],
   ])('has the parent that its Dockerfile names (%j)', async (text, parent, packed) => {
     await write('Dockerfile', text);
-    const context = await readContext(folder, 'x');
+    const context = await readBuildContext(folder, 'x');
     expect(context.parent).toBe(parent);
-    const dockerfile = (await firstTarFile(await packContext(context, 'quorate/p:1'), 10_000))?.bytes;
+    const dockerfile = (await readFirstTarFile(await packBuildContext(context, 'quorate/p:1'), 10_000))?.bytes;
     expect(Buffer.from(dockerfile ?? []).toString()).toBe(packed);
   });
 
@@ -63,7 +63,7 @@ describe('a build context', () => {
     folder = join(root, 'incus');
     try {
       const before = await hash();
-      expect((await readContext(folder, 'x')).files.map(({ path }) => path)).toEqual([
+      expect((await readBuildContext(folder, 'x')).files.map(({ path }) => path)).toEqual([
         'Dockerfile',
         'common/root/b',
         'root/c',
@@ -71,7 +71,7 @@ describe('a build context', () => {
       await write('../lxd/common/root/b', 'other');
       expect(await hash()).not.toBe(before);
       await rm(join(root, 'lxd'), { recursive: true });
-      await expect(readContext(folder, 'x')).rejects.toMatchObject({ code: 'input/unknown' });
+      await expect(readBuildContext(folder, 'x')).rejects.toMatchObject({ code: 'input/unknown' });
     } finally {
       folder = root;
     }
@@ -79,7 +79,7 @@ describe('a build context', () => {
 
   it('has executable scripts, whatever their mode in the checkout', async () => {
     await write('root/run', '#!/bin/sh\n');
-    const { files } = await readContext(folder, 'x');
+    const { files } = await readBuildContext(folder, 'x');
     expect(Object.fromEntries(files.map(({ path, mode }) => [path, mode]))).toEqual({
       Dockerfile: 0o644,
       'root/etc/a': 0o644,
@@ -88,8 +88,8 @@ describe('a build context', () => {
   });
 
   it('is refused without a folder or a Dockerfile', async () => {
-    await expect(readContext(join(folder, 'none'), 'none')).rejects.toMatchObject({ code: 'input/unknown' });
+    await expect(readBuildContext(join(folder, 'none'), 'none')).rejects.toMatchObject({ code: 'input/unknown' });
     await rm(join(folder, 'Dockerfile'));
-    await expect(readContext(folder, 'x')).rejects.toMatchObject({ code: 'input/unknown' });
+    await expect(readBuildContext(folder, 'x')).rejects.toMatchObject({ code: 'input/unknown' });
   });
 });

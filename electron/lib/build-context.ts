@@ -33,7 +33,7 @@ const withLine = /^# with \.\.\/((?:\.\.\/recipes\/)?[a-z0-9-]+)\/([a-z0-9-]+)$/
  * begin with `#!` are executable, since a checkout may have lost their mode.
  * @throws LabError 'input/unknown' if there is no such folder or no Dockerfile in it
  */
-export async function readContext(folder: string, name: string): Promise<BuildContext> {
+export async function readBuildContext(folder: string, name: string): Promise<BuildContext> {
   const files = await readFiles(folder, '').catch((cause: unknown) => {
     throw new LabError('input/unknown', `There is no image "${name}".`, { cause });
   });
@@ -56,7 +56,7 @@ export async function readContext(folder: string, name: string): Promise<BuildCo
 }
 
 /** Returns the first 8 hexadecimal digits of the SHA-256 of the context and the parent's tag. */
-export function hashContext(context: BuildContext, parentTag: string): string {
+export function hashBuildContext(context: BuildContext, parentTag: string): string {
   const hash = createHash('sha256').update(`${parentTag}\n`);
   for (const { path, content, mode } of context.files) {
     hash.update(`${path}\0${mode.toString(8)}\0${content.length}\0`).update(content);
@@ -65,7 +65,7 @@ export function hashContext(context: BuildContext, parentTag: string): string {
 }
 
 /** Packs the context as a tar, with `parentTag` as the parent in its Dockerfile. */
-export function packContext(context: BuildContext, parentTag: string): Promise<Buffer> {
+export function packBuildContext(context: BuildContext, parentTag: string): Promise<Buffer> {
   return packTar(
     context.files.map((file) => {
       if (file.path !== 'Dockerfile') return file;

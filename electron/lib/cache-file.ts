@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import zlib from 'node:zlib';
-import { cacheFolder } from './user-folders.ts';
+import { getCacheFolder } from './user-folders.ts';
 
 /** The size of a cache file's header: one CRC-32 over the source and the cached content. */
 const checksumBytes = 4;
@@ -11,19 +11,19 @@ const checksumBytes = 4;
  * Returns the checksum that identifies the source of a cache file. Call it only after {@link getCacheFilePath} has
  * returned a path, since older versions of Node have no `zlib.crc32`.
  */
-export const checksum = (source: Buffer | string): number => zlib.crc32(source);
+export const checksumCacheSource = (source: Buffer | string): number => zlib.crc32(source);
 
 /**
  * Returns the path of a file in the user's code cache, which speeds up the start of later processes.
  * @returns null if nothing may be cached: with the home folder of another user, as under `sudo` on macOS, and without
  *   `zlib.crc32` (before Node 22.2, except in 20)
  */
-export function cacheFile(name: string): string | null {
+export function getCacheFilePath(name: string): string | null {
   if (zlib.crc32 === undefined) return null;
   return tryOrNull(() => {
     const { platform, env } = process;
     const home = homedir();
-    return isOwnedByUser(home) ? join(cacheFolder({ platform, env, home }), 'code', name) : null;
+    return isOwnedByUser(home) ? join(getCacheFolder({ platform, env, home }), 'code', name) : null;
   });
 }
 

@@ -2,9 +2,9 @@
 const suites = ['trixie', 'bookworm'] as const;
 
 /** A release of Debian, `trixie` (13) or `bookworm` (12). */
-export type Suite = (typeof suites)[number];
+export type DebianSuite = (typeof suites)[number];
 
 /** Returns the Debian release with this name, or null if node images do not support it. */
-export function suiteOf(name: string): Suite | null {
+export function findDebianSuite(name: string): DebianSuite | null {
   return suites.find((suite) => suite === name) ?? null;
 }

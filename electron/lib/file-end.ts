@@ -8,10 +8,10 @@ export interface FileEnd {
 }
 
 /** The size of the largest file in a node that is loaded as a whole. */
-export const wholeFileLimit = 64 * 2 ** 20;
+export const maxWholeFileBytes = 64 * 2 ** 20;
 
 /** Reads a stream to its end, and returns its last `maxBytes`. It never holds much more than that in memory. */
-export async function keepEnd(stream: AsyncIterable<Uint8Array>, maxBytes: number): Promise<FileEnd> {
+export async function readStreamTail(stream: AsyncIterable<Uint8Array>, maxBytes: number): Promise<FileEnd> {
   const chunks: Uint8Array[] = [];
   let [size, retainedBytes] = [0, 0];
   for await (const chunk of stream) {
@@ -29,14 +29,14 @@ export async function keepEnd(stream: AsyncIterable<Uint8Array>, maxBytes: numbe
  * exist.
  * @throws LabError 'source/unreadable' if it was larger, so that its beginning is missing
  */
-export function wholeFile(end: FileEnd | null, path: string): Uint8Array | null {
+export function requireWholeFile(end: FileEnd | null, path: string): Uint8Array | null {
   if (end === null || end.size === end.bytes.length) return end?.bytes ?? null;
-  throw tooLarge(path);
+  throw createFileTooLargeError(path);
 }
 
 /** Creates the error for a file above {@link maxWholeFileBytes}. */
-export const tooLarge = (path: string): LabError =>
+export const createFileTooLargeError = (path: string): LabError =>
   new LabError(
     'source/unreadable',
-    `${path} is too large to be loaded: it has more than ${wholeFileLimit / 2 ** 20} MiB.`,
+    `${path} is too large to be loaded: it has more than ${maxWholeFileBytes / 2 ** 20} MiB.`,
   );

@@ -8,7 +8,7 @@ import ipaddr from 'ipaddr.js';
 const mayBeIpv6 = /^(?=.*::|(?:[^:]*:){6})[^%]*$/;
 
 /** Whether a text is an IP address in a form that OVN accepts. `10.1` and `0x0a000001` are not. */
-export const isAddress = (text: string): boolean => isIPv4(text) || (mayBeIpv6.test(text) && isIPv6(text));
+export const isIpAddress = (text: string): boolean => isIPv4(text) || (mayBeIpv6.test(text) && isIPv6(text));
 
 /** Whether a valid address or subnet is IPv6. */
 export const isIpv6 = (address: string): boolean => address.includes(':');
@@ -16,9 +16,9 @@ export const isIpv6 = (address: string): boolean => address.includes(':');
 /**
  * Returns the subnet of an address with a prefix length, e.g. `10.1.0.0/24` for `10.1.0.1/24`. Null for any other text.
  */
-export function subnetOf(cidr: string): string | null {
+export function getSubnet(cidr: string): string | null {
   const [address = '', length] = cidr.split('/');
-  if (!isAddress(address) || !ipaddr.isValidCIDR(cidr)) return null;
+  if (!isIpAddress(address) || !ipaddr.isValidCIDR(cidr)) return null;
   const family = isIpv6(address) ? ipaddr.IPv6 : ipaddr.IPv4;
   return `${family.networkAddressFromCIDR(cidr).toString()}/${length}`;
 }
@@ -27,9 +27,9 @@ export function subnetOf(cidr: string): string | null {
  * Whether `address` is in the subnet `cidr`. A `cidr` without a prefix length is a single address. False if either is
  * not valid.
  */
-export function contains(cidr: string, address: string): boolean {
+export function isInSubnet(cidr: string, address: string): boolean {
   const withPrefix = cidr.includes('/') ? cidr : `${cidr}/${isIpv6(cidr) ? 128 : 32}`;
-  if (!isAddress(address) || subnetOf(withPrefix) === null || isIpv6(withPrefix) !== isIpv6(address)) return false;
+  if (!isIpAddress(address) || getSubnet(withPrefix) === null || isIpv6(withPrefix) !== isIpv6(address)) return false;
   return ipaddr.parse(address).match(ipaddr.parseCIDR(withPrefix));
 }
 
@@ -37,17 +37,17 @@ export function contains(cidr: string, address: string): boolean {
 export const isMulticast = (address: string): boolean => ipaddr.parse(address).range() === 'multicast';
 
 /** Whether an address is the broadcast address of an IPv4 subnet. With /31 and /32 there is none. */
-export const isBroadcastOf = (subnet: string, address: string): boolean =>
+export const isBroadcastAddress = (subnet: string, address: string): boolean =>
   !isIpv6(subnet) &&
-  contains(subnet, address) &&
+  isInSubnet(subnet, address) &&
   !isHostAddress(`${address}/${subnet.split('/')[1]}`) &&
   !subnet.startsWith(`${address}/`);
 
 /** Returns the 4 or 16 bytes of a valid address. */
-export const bytesOf = (address: string): readonly number[] => ipaddr.parse(address).toByteArray();
+export const getAddressBytes = (address: string): readonly number[] => ipaddr.parse(address).toByteArray();
 
 /** Splits `10.0.0.1:80`, `[fd00::1]:80` or a plain address, as load balancers write them. */
-export function endpointOf(text: string): { readonly address: string; readonly port: number | null } {
+export function parseEndpoint(text: string): { readonly address: string; readonly port: number | null } {
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|([\d.]+))(?::(\d+))?$/.exec(text) ?? [];
   return { address: bracketed ?? plain ?? text, port: port === undefined ? null : Number(port) };
 }
@@ -63,7 +63,7 @@ export function isHostAddress(cidr: string): boolean {
 }
 
 /** Yields the addresses of an IPv4 subnet that a host can have, lowest first. */
-export function* hostsOf(subnet: string): Generator<string> {
+export function* iterateHostAddresses(subnet: string): Generator<string> {
   const toNumber = (address: ipaddr.IPv4) => Buffer.from(address.toByteArray()).readUInt32BE();
   const broadcast = toNumber(ipaddr.IPv4.broadcastAddressFromCIDR(subnet));
   for (let current = toNumber(ipaddr.IPv4.networkAddressFromCIDR(subnet)) + 1; current < broadcast; current += 1)

@@ -5,7 +5,7 @@
 const maxNameLength = 32;
 
 /** Returns why a name is not valid for a lab or snapshot, e.g. `it is empty`; null if it is valid. */
-export function invalidNameReason(name: string): string | null {
+export function describeInvalidName(name: string): string | null {
   if (name === '') return 'it is empty';
   if (!/^[a-z]/.test(name)) return 'it must begin with a lowercase letter';
   if (!/^[a-z0-9-]+$/.test(name)) return 'use only lowercase letters, digits and hyphens';
@@ -29,14 +29,14 @@ export function suggestName(name: string): string | null {
 }
 
 /** Returns the first of `<stem>-1`, `<stem>-2`, … that is not taken. */
-export function freeName(stem: string, taken: readonly string[]): string {
+export function findFreeName(stem: string, taken: readonly string[]): string {
   let number = 1;
   while (taken.includes(`${stem}-${number}`)) number++;
   return `${stem}-${number}`;
 }
 
 /** Returns a free name similar to one that is taken, e.g. `demo-2` for `demo`. */
-export function nextFree(name: string, taken: readonly string[]): string {
+export function findSimilarFreeName(name: string, taken: readonly string[]): string {
   const stem = name.replace(/-\d+$/, '').slice(0, maxNameLength - 4);
   let number = 2;
   while (taken.includes(`${stem}-${number}`)) number++;

@@ -13,7 +13,7 @@ export const nodeTimers: Timers = {
  * Returns the time until the next wall-clock multiple of an interval. Sources that poll often use it to wake up
  * together, because waking the process costs more than a small query.
  */
-export function untilBeat(intervalMs: number): number {
+export function getMsUntilAlignedTick(intervalMs: number): number {
   const remainingMs = intervalMs - (Date.now() % intervalMs);
   // A timer can fire just before its tick. Skip to the next tick then, so that it does not fire twice.
   return remainingMs < intervalMs / 10 ? remainingMs + intervalMs : remainingMs;

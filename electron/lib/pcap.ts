@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 
 /** A captured Ethernet frame. */
-export interface Frame {
+export interface CapturedFrame {
   /** Microseconds since 1970. */
   readonly micros: number;
   /** The frame's length on the wire. `bytes` can be shorter. */
@@ -17,7 +17,7 @@ const linkTypeEthernet = 1;
 const snapLengthBytes = 262_144;
 
 /** Builds the header of a pcap file with Ethernet frames. */
-export function pcapHeader(): Buffer {
+export function buildPcapHeader(): Buffer {
   const header = Buffer.alloc(pcapSizes.header);
   header.writeUInt32LE(magic.micros, 0);
   header.writeUInt16LE(2, 4);
@@ -28,7 +28,7 @@ export function pcapHeader(): Buffer {
 }
 
 /** Encodes frames as the pcap records that follow {@link buildPcapHeader}. */
-export function pcapRecords(frames: readonly Frame[]): Buffer {
+export function buildPcapRecords(frames: readonly CapturedFrame[]): Buffer {
   return Buffer.concat(
     frames.flatMap(({ micros, length, bytes }) => {
       const record = Buffer.allocUnsafe(pcapSizes.record);
@@ -47,19 +47,19 @@ export class PcapReader {
   #format: { readonly isBig: boolean; readonly perMicro: number } | null = null;
 
   /** Whether the file header has been read. */
-  get hasBegun(): boolean {
+  get hasReadHeader(): boolean {
     return this.#format !== null;
   }
 
   /** Adds a chunk, and returns the frames that it completes. @throws LabError 'source/unreadable' */
-  push(piece: Uint8Array): readonly Frame[] {
+  push(piece: Uint8Array): readonly CapturedFrame[] {
     const buffer = Buffer.concat([this.#unparsed, piece]);
     let offset = 0;
     if (this.#format === null && buffer.length >= pcapSizes.header) {
       this.#format = parseFileHeader(buffer);
       offset = pcapSizes.header;
     }
-    const frames: Frame[] = [];
+    const frames: CapturedFrame[] = [];
     while (this.#format !== null && buffer.length >= offset + pcapSizes.record) {
       const { isBig, perMicro } = this.#format;
       const field = (index: number) => readUint32(buffer, offset + 4 * index, isBig);

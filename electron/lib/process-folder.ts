@@ -1,6 +1,6 @@
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isAlive } from './is-alive.ts';
+import { isPidAlive } from './process-liveness.ts';
 
 /**
  * Creates a temporary folder named after this process, `<parent>/<prefix><pid>-XXXXXX`. First calls `remove` for the
@@ -13,7 +13,7 @@ export async function makeProcessFolder(
 ): Promise<string> {
   for (const name of await readdir(parent)) {
     const ownerPid = name.startsWith(prefix) ? /^(\d+)-/.exec(name.slice(prefix.length))?.[1] : undefined;
-    if (ownerPid !== undefined && !isAlive(Number(ownerPid))) await remove(join(parent, name));
+    if (ownerPid !== undefined && !isPidAlive(Number(ownerPid))) await remove(join(parent, name));
   }
   return mkdtemp(join(parent, `${prefix}${process.pid}-`));
 }

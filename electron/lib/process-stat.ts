@@ -16,7 +16,7 @@ export interface ProcessStat {
 }
 
 /** Parses the content of `/proc/PID/stat`. Returns null for any other text. */
-export function parseStat(text: string): ProcessStat | null {
+export function parseProcessStat(text: string): ProcessStat | null {
   // The name can contain spaces and parentheses.
   const [, name, state, rest] = /^\d+ \((.*)\) (\S) ([^)]*)$/s.exec(text) ?? [];
   if (name === undefined || state === undefined || rest === undefined) return null;
@@ -29,9 +29,9 @@ export function parseStat(text: string): ProcessStat | null {
  * Reads the statistics of a process of this machine. Null if it is gone, or if there is no `/proc`: only Linux has it,
  * and not in every chroot.
  */
-export function statOf(pid: number | 'self'): ProcessStat | null {
+export function readProcessStat(pid: number | 'self'): ProcessStat | null {
   try {
-    return parseStat(readFileSync(`/proc/${pid}/stat`, 'utf8'));
+    return parseProcessStat(readFileSync(`/proc/${pid}/stat`, 'utf8'));
   } catch {
     return null;
   }

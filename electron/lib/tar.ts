@@ -1,7 +1,7 @@
 import { pipeline, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { extract, pack, type Entry, type Extract } from 'tar-stream';
-import { keepEnd, tooLarge, wholeFileLimit, type FileEnd } from './file-end.ts';
+import { readStreamTail, createFileTooLargeError, maxWholeFileBytes, type FileEnd } from './file-end.ts';
 
 /** A file in an archive. */
 export interface TarFile {
@@ -39,10 +39,10 @@ function openEntries(archive: Archive): Extract {
 }
 
 /** Returns the last `maxBytes` of the first regular file in a tar, or null if there is none. */
-export async function firstTarFile(archive: Archive, maxBytes: number): Promise<FileEnd | null> {
+export async function readFirstTarFile(archive: Archive, maxBytes: number): Promise<FileEnd | null> {
   let firstFile: FileEnd | null = null;
   for await (const entry of openEntries(archive)) {
-    if (entry.header.type === 'file' && firstFile === null) firstFile = await keepEnd(entry, maxBytes);
+    if (entry.header.type === 'file' && firstFile === null) firstFile = await readStreamTail(entry, maxBytes);
     else entry.resume();
   }
   return firstFile;
@@ -70,11 +70,11 @@ async function visitFolderEntries(archive: Archive, visit: (name: string, entry:
  * folder.
  * @throws LabError 'source/unreadable' if a file is too large to be loaded
  */
-export async function tarFolder(archive: Archive): Promise<ReadonlyMap<string, Uint8Array> | null> {
+export async function readTarFolder(archive: Archive): Promise<ReadonlyMap<string, Uint8Array> | null> {
   const files = new Map<string, Uint8Array>();
   const isFolder = await visitFolderEntries(archive, async (relativeName, entry) => {
     const { name, type, size = 0 } = entry.header;
-    if (size > wholeFileLimit) throw tooLarge(name);
+    if (size > maxWholeFileBytes) throw createFileTooLargeError(name);
     if (type === 'file') files.set(relativeName, await buffer(entry));
   });
   return isFolder ? files : null;
@@ -84,7 +84,7 @@ export async function tarFolder(archive: Archive): Promise<ReadonlyMap<string, U
  * Lists the names of the direct children of the folder that is a tar's first entry, whatever their size. Null if the
  * first entry is not a folder.
  */
-export async function tarNames(archive: Archive): Promise<readonly string[] | null> {
+export async function listTarFolder(archive: Archive): Promise<readonly string[] | null> {
   const names: string[] = [];
   return (await visitFolderEntries(archive, (name) => names.push(name))) ? names : null;
 }

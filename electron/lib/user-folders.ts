@@ -5,7 +5,7 @@ import type { Host } from './host.ts';
  * Returns the folder for what Quorate stores about this user outside the engines. On Linux it is
  * `$XDG_STATE_HOME/quorate`, the place for histories in the XDG base directory specification.
  */
-export function stateFolder({ platform, env, home }: Pick<Host, 'platform' | 'env' | 'home'>): string {
+export function getStateFolder({ platform, env, home }: Pick<Host, 'platform' | 'env' | 'home'>): string {
   const state = env['XDG_STATE_HOME'] ?? '';
   if (state !== '') return join(state, 'quorate');
   if (platform === 'darwin') return join(home, 'Library', 'Application Support', 'Quorate');
@@ -14,7 +14,7 @@ export function stateFolder({ platform, env, home }: Pick<Host, 'platform' | 'en
 }
 
 /** Returns the user's cache folder, for files that can be recreated. */
-export function cacheFolder({ platform, env, home }: Pick<Host, 'platform' | 'env' | 'home'>): string {
+export function getCacheFolder({ platform, env, home }: Pick<Host, 'platform' | 'env' | 'home'>): string {
   const cache = env['XDG_CACHE_HOME'] ?? '';
   if (cache !== '') return join(cache, 'quorate');
   if (platform === 'darwin') return join(home, 'Library', 'Caches', 'Quorate');

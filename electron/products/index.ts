@@ -8,7 +8,7 @@ import { openattic } from './openattic/openattic.ts';
 import { postgres } from './postgres/postgres.ts';
 import type { Recipe } from '../core/recipes/recipe.ts';
 
-export { listingOf } from './listings.ts';
+export { getRecipeListing } from './listings.ts';
 export { Networks } from './ovn/trace/networks.ts';
 
 /** The built-in recipes by their kind, in the order in which the Home screen shows them. */

@@ -1,10 +1,10 @@
-import type { Listing } from '../../shared/model/recipe.ts';
+import type { RecipeListing } from '../../shared/model/recipe.ts';
 
 /**
  * The group and the one-line description under which the Home screen lists each shipped recipe, including the shipped
  * recipe folders. Within a group, the recipes keep their order.
  */
-const listings: ReadonlyMap<string, Listing> = new Map([
+const listings: ReadonlyMap<string, RecipeListing> = new Map([
   ['microovn', { group: 'networks', line: 'OVN, set up with a few commands' }],
   ['ovn-raft', { group: 'networks', line: 'Two databases that elect their leaders' }],
   ['ovn-active-backup', { group: 'networks', line: 'One active server; you promote' }],
@@ -22,7 +22,7 @@ const listings: ReadonlyMap<string, Listing> = new Map([
  * Returns the `listing` field of a recipe's card on the Home screen, or an empty object for a recipe that is not
  * shipped with Quorate.
  */
-export function listingOf(kind: string): { readonly listing?: Listing } {
+export function getRecipeListing(kind: string): { readonly listing?: RecipeListing } {
   const listing = listings.get(kind);
   return listing === undefined ? {} : { listing };
 }

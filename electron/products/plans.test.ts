@@ -1,32 +1,45 @@
 import { describe, expect, it } from 'vitest';
-import { dockerLines } from '../engines/docker/lines.ts';
+import { createDockerCommandLines } from '../engines/docker/command-lines.ts';
 import { hasVotes } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { ledger } from '../core/steps/ledger.ts';
+import { listLedgerCommands } from '../core/steps/ledger.ts';
 import { emptyLab } from '../core/runs/read-lab.ts';
 import { recipes } from './index.ts';
-import { requestedNodes } from '../core/recipes/lab-objects.ts';
-import { found, labOf, names, node, requestFor, running, typed, viewOf } from '../../test/fakes/products/plans.ts';
+import { listNodesToDeploy } from '../core/recipes/lab-objects.ts';
+import {
+  sampleListing,
+  buildSamplePlanInput,
+  sampleNodeNames,
+  sampleFoundNode,
+  buildSampleRequest,
+  runningSampleListing,
+  listPlannedNodeCommands,
+  buildSamplePlanView,
+} from '../../test/fakes/products/plans.ts';
 
 describe('requestedNodes', () => {
   it('contains all requested nodes until one has run, and only existing ones afterwards', () => {
-    const request = requestFor('ovn-raft');
-    expect(requestedNodes(request, found())).toEqual(names);
-    expect(requestedNodes(request, found(node('node-2', 'created')))).toEqual(
+    const request = buildSampleRequest('ovn-raft');
+    expect(listNodesToDeploy(request, sampleListing())).toEqual(sampleNodeNames);
+    expect(listNodesToDeploy(request, sampleListing(sampleFoundNode('node-2', 'created')))).toEqual(
       ['node-2', 'node-1', 'node-3'].toSorted(),
     );
-    expect(requestedNodes(request, found(node('node-1', 'stopped'), node('node-4', 'created')))).toEqual([
-      'node-1',
-      'node-4',
-    ]);
+    expect(
+      listNodesToDeploy(
+        request,
+        sampleListing(sampleFoundNode('node-1', 'stopped'), sampleFoundNode('node-4', 'created')),
+      ),
+    ).toEqual(['node-1', 'node-4']);
   });
 });
 
 describe('the plan of a deploy', () => {
   it('lets a node of MicroOVN join again if it died during its join', () => {
-    const whole = viewOf(names);
+    const whole = buildSamplePlanView(sampleNodeNames);
     const members = whole.members.map((one) => (one.name === 'node-3' ? { ...one, joining: true as const } : one));
-    const steps = recipes.get('microovn')?.deploy(labOf('microovn', { found: running, view: { ...whole, members } }));
+    const steps = recipes
+      .get('microovn')
+      ?.deploy(buildSamplePlanInput('microovn', { found: runningSampleListing, view: { ...whole, members } }));
     expect(steps?.map(({ id }) => id).filter((id) => /^(ready|bootstrap|join)/.test(id))).toEqual([
       'ready',
       'join:node-3',
@@ -34,14 +47,15 @@ describe('the plan of a deploy', () => {
   });
 
   it('creates the logical ports of MicroOVN before the joins, unless an existing cluster may need them for its quorum', () => {
-    const whole = viewOf(names);
-    const incomplete = { found: running, view: { ...whole, members: whole.members.slice(0, 2) } };
-    const orders = [labOf('microovn', emptyLab), labOf('microovn', incomplete)].map((lab) =>
-      recipes
-        .get('microovn')
-        ?.deploy(lab)
-        .map(({ id }) => id)
-        .filter((id) => /^(switch|join)/.test(id)),
+    const whole = buildSamplePlanView(sampleNodeNames);
+    const incomplete = { found: runningSampleListing, view: { ...whole, members: whole.members.slice(0, 2) } };
+    const orders = [buildSamplePlanInput('microovn', emptyLab), buildSamplePlanInput('microovn', incomplete)].map(
+      (lab) =>
+        recipes
+          .get('microovn')
+          ?.deploy(lab)
+          .map(({ id }) => id)
+          .filter((id) => /^(switch|join)/.test(id)),
     );
     expect(orders).toEqual([
       ['switch', 'join:node-2', 'join:node-3'],
@@ -51,28 +65,38 @@ describe('the plan of a deploy', () => {
 
   it('does not set up a complete lab again', () => {
     for (const [kind, recipe] of recipes) {
-      const steps = recipe.deploy(labOf(kind, { found: running, view: viewOf(names) }));
+      const steps = recipe.deploy(
+        buildSamplePlanInput(kind, { found: runningSampleListing, view: buildSamplePlanView(sampleNodeNames) }),
+      );
       expect(
-        typed(steps).filter((line) => /create-cluster|join-cluster|bootstrap|cluster (add|join)| rm /.test(line)),
+        listPlannedNodeCommands(steps).filter((line) =>
+          /create-cluster|join-cluster|bootstrap|cluster (add|join)| rm /.test(line),
+        ),
       ).toEqual([]);
     }
   });
 
   it('is refused if a node does not respond, since it may be a member', () => {
     const recipe = recipes.get('ovn-raft');
-    const plan = () => recipe?.deploy(labOf('ovn-raft', { found: running, view: viewOf(names, ['node-2']) }));
+    const plan = () =>
+      recipe?.deploy(
+        buildSamplePlanInput('ovn-raft', {
+          found: runningSampleListing,
+          view: buildSamplePlanView(sampleNodeNames, ['node-2']),
+        }),
+      );
     expect(plan).toThrow('node-2 does not respond, so it is unknown whether it is a member.');
   });
 
   /** The commands of ovn-raft if the servers of some nodes do not run. */
   function finishWith(kinds: Readonly<Record<string, 'stopped' | 'none'>>): string {
-    const view = viewOf(names, Object.keys(kinds));
+    const view = buildSamplePlanView(sampleNodeNames, Object.keys(kinds));
     const databases = view.databases.map((database) => ({
       ...database,
       replicas: database.replicas.map((one) => ({ ...one, kind: kinds[one.node] ?? one.kind })),
     }));
-    const lab = labOf('ovn-raft', { found: running, view: { ...view, databases } });
-    return typed(recipes.get('ovn-raft')?.deploy(lab) ?? []).join('\n');
+    const lab = buildSamplePlanInput('ovn-raft', { found: runningSampleListing, view: { ...view, databases } });
+    return listPlannedNodeCommands(recipes.get('ovn-raft')?.deploy(lab) ?? []).join('\n');
   }
 
   it('starts a server that has its file but does not run, and keeps the file', () => {
@@ -88,23 +112,23 @@ describe('the plan of a deploy', () => {
 
   it("uses the kernel's datapath only in virtual machines", () => {
     const recipe = recipes.get('ovn-raft');
-    const lab = labOf('ovn-raft', emptyLab, { datapath: 'kernel' });
+    const lab = buildSamplePlanInput('ovn-raft', emptyLab, { datapath: 'kernel' });
     expect(() => recipe?.check?.(lab.request)).toThrow("The kernel's datapath needs virtual machines");
     const steps = recipe?.deploy({ ...lab, request: { ...lab.request, on: 'vm' } }) ?? [];
-    expect(typed(steps).filter((line) => line.includes('datapath_type=system'))).toHaveLength(3);
-    expect(typed(steps).join('\n')).not.toContain('datapath_type=netdev');
+    expect(listPlannedNodeCommands(steps).filter((line) => line.includes('datapath_type=system'))).toHaveLength(3);
+    expect(listPlannedNodeCommands(steps).join('\n')).not.toContain('datapath_type=netdev');
   });
 
   it('only starts the nodes of microovn if the user forms the cluster', () => {
     const recipe = recipes.get('microovn');
-    const steps = recipe?.deploy(labOf('microovn', emptyLab, { form: false })) ?? [];
+    const steps = recipe?.deploy(buildSamplePlanInput('microovn', emptyLab, { form: false })) ?? [];
     expect(steps.map(({ id }) => id)).toEqual(['image', 'networks', 'nodes', 'ready']);
-    expect(recipe?.formsCluster?.(requestFor('microovn', { form: false }))).toBe(false);
-    expect(recipe?.formsCluster?.(requestFor('microovn'))).toBe(true);
+    expect(recipe?.formsCluster?.(buildSampleRequest('microovn', { form: false }))).toBe(false);
+    expect(recipe?.formsCluster?.(buildSampleRequest('microovn'))).toBe(true);
   });
 
   it('for microovn waits for the daemons while nodes start, and joins all nodes except the first in parallel', () => {
-    const steps = recipes.get('microovn')?.deploy(labOf('microovn', emptyLab, { demo: false })) ?? [];
+    const steps = recipes.get('microovn')?.deploy(buildSamplePlanInput('microovn', emptyLab, { demo: false })) ?? [];
     const order = steps.map((step) => {
       if (step.kind !== 'commands') return step.id;
       return `${step.id}${step.asNodesStart === true ? ' as nodes start' : ''}${step.beside === true ? ' beside' : ''}`;
@@ -124,7 +148,7 @@ describe('the plan of a deploy', () => {
   });
 
   it('for microovn lets the first three nodes become members before the others join', () => {
-    const lab = labOf('microovn', emptyLab);
+    const lab = buildSamplePlanInput('microovn', emptyLab);
     const steps = recipes.get('microovn')?.deploy({ ...lab, request: { ...lab.request, nodes: 5 } }) ?? [];
     const joins = steps.filter(({ id }) => id.startsWith('join:'));
     expect(joins.map((step) => 'beside' in step)).toEqual([false, true, false, true]);
@@ -134,19 +158,27 @@ describe('the plan of a deploy', () => {
 describe('removing a member', () => {
   it('lets the node leave, or kicks it if it is not running', () => {
     const recipe = recipes.get('ovn-raft');
-    const leave = typed(
+    const leave = listPlannedNodeCommands(
       recipe?.removeMember({
-        ...labOf('ovn-raft', { found: running, view: viewOf(names) }, { transport: 'ssl' }),
+        ...buildSamplePlanInput(
+          'ovn-raft',
+          { found: runningSampleListing, view: buildSamplePlanView(sampleNodeNames) },
+          { transport: 'ssl' },
+        ),
         node: 'node-3',
         force: false,
       }) ?? [],
     );
     expect(leave).toContain('node-3: ovs-appctl -t /var/run/ovn/ovnnb_db.ctl cluster/leave OVN_Northbound');
-    const dead = found(node('node-1', 'running'), node('node-2', 'running'), node('node-3', 'stopped'));
-    const view = viewOf(names, ['node-3']);
-    const kick = typed(
+    const dead = sampleListing(
+      sampleFoundNode('node-1', 'running'),
+      sampleFoundNode('node-2', 'running'),
+      sampleFoundNode('node-3', 'stopped'),
+    );
+    const view = buildSamplePlanView(sampleNodeNames, ['node-3']);
+    const kick = listPlannedNodeCommands(
       recipe?.removeMember({
-        ...labOf('ovn-raft', { found: dead, view }, { transport: 'ssl' }),
+        ...buildSamplePlanInput('ovn-raft', { found: dead, view }, { transport: 'ssl' }),
         node: 'node-3',
         force: false,
       }) ?? [],
@@ -155,8 +187,8 @@ describe('removing a member', () => {
   });
 
   it('of microovn works for the only voter if the other node can take over its vote', () => {
-    const pair = found(node('node-1', 'running'), node('node-2', 'running'));
-    const [alone, both] = [viewOf(['node-1']), viewOf(['node-1', 'node-2'])];
+    const pair = sampleListing(sampleFoundNode('node-1', 'running'), sampleFoundNode('node-2', 'running'));
+    const [alone, both] = [buildSamplePlanView(['node-1']), buildSamplePlanView(['node-1', 'node-2'])];
     const databases = both.databases.map(
       (one) => alone.databases.find(({ id }) => id === 'cluster' && id === one.id) ?? one,
     );
@@ -164,7 +196,10 @@ describe('removing a member', () => {
       const members = both.members.map((member) => ({ ...member, status }));
       const view = { ...both, databases, members };
       const recipe = recipes.get('microovn');
-      return typed(recipe?.removeMember({ ...labOf('microovn', { found: pair, view }), node: 'node-1', force }) ?? []);
+      return listPlannedNodeCommands(
+        recipe?.removeMember({ ...buildSamplePlanInput('microovn', { found: pair, view }), node: 'node-1', force }) ??
+          [],
+      );
     };
     expect(plan('ONLINE', false)()).toContain('node-2: microovn cluster remove node-1');
     expect(plan('UNREACHABLE', false)).toThrow('would lose its quorum');
@@ -172,15 +207,17 @@ describe('removing a member', () => {
   });
 
   it.each(['node-2', 'node-3'])('of microovn first kicks a replaced server of node-2, if %s leaves', (leaving) => {
-    const whole = viewOf(names);
+    const whole = buildSamplePlanView(sampleNodeNames);
     const old = { id: 'dead', address: 'ssl:172.28.2.12:6645', node: 'node-2' };
     const databases = whole.databases.map((one) =>
       one.id === 'cluster'
         ? { ...one, replicas: one.replicas.map((replica) => ({ ...replica, servers: [...replica.servers, old] })) }
         : one,
     );
-    const lab = labOf('microovn', { found: running, view: { ...whole, databases } });
-    const lines = typed(recipes.get('microovn')?.removeMember({ ...lab, node: leaving, force: false }) ?? []);
+    const lab = buildSamplePlanInput('microovn', { found: runningSampleListing, view: { ...whole, databases } });
+    const lines = listPlannedNodeCommands(
+      recipes.get('microovn')?.removeMember({ ...lab, node: leaving, force: false }) ?? [],
+    );
     expect(lines.filter((line) => /cluster\/kick|cluster remove/.test(line))).toEqual([
       'node-1: microovn.ovn-appctl -t /var/snap/microovn/common/run/cluster/db.ctl cluster/kick MicroOVN dead',
       `node-1: microovn cluster remove ${leaving}`,
@@ -191,17 +228,23 @@ describe('removing a member', () => {
 
   it.each(voting.map(([kind]) => kind))('of %s is refused if a database would lose its quorum', (kind) => {
     const remove = (view: LabView, name: string) => () =>
-      recipes.get(kind)?.removeMember({ ...labOf(kind, { found: running, view }), node: name, force: true });
-    expect(remove(viewOf(names, ['node-3']), 'node-2')).toThrow(
+      recipes.get(kind)?.removeMember({
+        ...buildSamplePlanInput(kind, { found: runningSampleListing, view }),
+        node: name,
+        force: true,
+      });
+    expect(remove(buildSamplePlanView(sampleNodeNames, ['node-3']), 'node-2')).toThrow(
       'would lose its quorum: 1 of 2 servers would respond, 2 are needed.',
     );
-    expect(remove(viewOf(names, ['node-2', 'node-3']), 'node-3')).toThrow('has no quorum');
+    expect(remove(buildSamplePlanView(sampleNodeNames, ['node-2', 'node-3']), 'node-3')).toThrow('has no quorum');
     // Without a quorum, a product may not list its members.
-    expect(remove({ ...viewOf(names, ['node-2', 'node-3']), members: [] }, 'node-3')).toThrow('has no quorum');
-    expect(remove(viewOf(names, ['node-1']), 'node-1')).toThrow(
+    expect(remove({ ...buildSamplePlanView(sampleNodeNames, ['node-2', 'node-3']), members: [] }, 'node-3')).toThrow(
+      'has no quorum',
+    );
+    expect(remove(buildSamplePlanView(sampleNodeNames, ['node-1']), 'node-1')).toThrow(
       /^node-1 cannot be removed, because .* has no leader\.$/,
     );
-    expect(remove(viewOf(['node-1']), 'node-1')).toThrow('node-1 is the only node.');
+    expect(remove(buildSamplePlanView(['node-1']), 'node-1')).toThrow('node-1 is the only node.');
   });
 });
 
@@ -238,9 +281,11 @@ it.each([
     ],
   ],
 ])('%s needs only these privileges: %o', (kind, settings, needs) => {
-  const steps = recipes.get(kind)?.deploy(labOf(kind, { found: found(), view: null }, settings));
+  const steps = recipes.get(kind)?.deploy(buildSamplePlanInput(kind, { found: sampleListing(), view: null }, settings));
   const create =
-    steps?.flatMap((step) => (step.kind === 'nodes' ? ledger(step, dockerLines('docker'), 'a') : []))[0]?.line ?? '';
+    steps?.flatMap((step) =>
+      step.kind === 'nodes' ? listLedgerCommands(step, createDockerCommandLines('docker'), 'a') : [],
+    )[0]?.line ?? '';
   const given =
     create.match(
       /--cap-\S+ \S+|--device \S+|--device-cgroup-rule '[^']+'|--privileged|--volume \S+|--security-opt \S+/g,

@@ -2,7 +2,13 @@ import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { StepOf } from '../core/steps/step.ts';
 import { recipes } from './index.ts';
-import { found, labOf, node, typed, viewOf } from '../../test/fakes/products/plans.ts';
+import {
+  sampleListing,
+  buildSamplePlanInput,
+  sampleFoundNode,
+  listPlannedNodeCommands,
+  buildSamplePlanView,
+} from '../../test/fakes/products/plans.ts';
 import type { Recipe } from '../core/recipes/recipe.ts';
 
 const four = ['node-1', 'node-2', 'node-3', 'node-4'];
@@ -19,7 +25,7 @@ function recipe(kind: string): Recipe {
  * `docker kill`.
  */
 function ovnView(down: readonly string[], facts: Partial<LabView> = {}): LabView {
-  const view = viewOf(four, down);
+  const view = buildSamplePlanView(four, down);
   const status = (name: string) => (down.includes(name) ? 'UNREACHABLE' : 'ONLINE');
   return {
     ...view,
@@ -43,10 +49,10 @@ function lastWait(steps: ReturnType<Recipe['addMember']>): StepOf<'wait'>['unmet
 describe.each(kinds)('while a node of %s is down', (kind) => {
   const present = {
     // The container of node-2 is running, but does not respond.
-    found: found(...four.slice(0, 3).map((name) => node(name, 'running'))),
-    view: viewOf(['node-1', 'node-2', 'node-3'], ['node-2']),
+    found: sampleListing(...four.slice(0, 3).map((name) => sampleFoundNode(name, 'running'))),
+    view: buildSamplePlanView(['node-1', 'node-2', 'node-3'], ['node-2']),
   };
-  const add = () => recipe(kind).addMember({ ...labOf(kind, present), node: 'node-4' });
+  const add = () => recipe(kind).addMember({ ...buildSamplePlanInput(kind, present), node: 'node-4' });
 
   it('adding another one only waits for the new node', () => {
     const unmet = lastWait(add());
@@ -58,10 +64,15 @@ describe.each(kinds)('while a node of %s is down', (kind) => {
   });
 
   it('another one can be removed', () => {
-    const present = { found: found(...four.map((name) => node(name, 'running'))), view: ovnView([]) };
-    const unmet = lastWait(recipe(kind).removeMember({ ...labOf(kind, present), node: 'node-4', force: false }));
+    const present = {
+      found: sampleListing(...four.map((name) => sampleFoundNode(name, 'running'))),
+      view: ovnView([]),
+    };
+    const unmet = lastWait(
+      recipe(kind).removeMember({ ...buildSamplePlanInput(kind, present), node: 'node-4', force: false }),
+    );
     const left = ovnView(['node-2']);
-    const view = { ...left, ...viewOf(four.slice(0, 3), ['node-2']) };
+    const view = { ...left, ...buildSamplePlanView(four.slice(0, 3), ['node-2']) };
     expect(unmet({ ...view, logical: { ...left.logical, chassis: left.logical.chassis.slice(0, 3) } })).toBeNull();
     expect(unmet({ ...view, logical: left.logical })).toBe('the chassis of node-4 is still registered');
     expect(unmet(left)).toContain('node-4');
@@ -69,9 +80,15 @@ describe.each(kinds)('while a node of %s is down', (kind) => {
 });
 
 it('adding a node to ovn-raft keeps the address of a node that is down, because it will have the same one again', () => {
-  const withDead = found(node('node-1', 'running'), node('node-2', 'stopped'), node('node-3', 'running'));
-  const present = { found: withDead, view: viewOf(['node-1', 'node-2', 'node-3'], ['node-2']) };
-  const lines = typed(recipe('ovn-raft').addMember({ ...labOf('ovn-raft', present), node: 'node-4' }));
+  const withDead = sampleListing(
+    sampleFoundNode('node-1', 'running'),
+    sampleFoundNode('node-2', 'stopped'),
+    sampleFoundNode('node-3', 'running'),
+  );
+  const present = { found: withDead, view: buildSamplePlanView(['node-1', 'node-2', 'node-3'], ['node-2']) };
+  const lines = listPlannedNodeCommands(
+    recipe('ovn-raft').addMember({ ...buildSamplePlanInput('ovn-raft', present), node: 'node-4' }),
+  );
   const remotes = lines.filter((line) => line.startsWith('node-1: ovs-vsctl set open_vswitch'));
   expect(remotes).toHaveLength(1);
   expect(remotes[0]).toContain('tcp:172.28.0.11:6642,tcp:172.28.0.12:6642,tcp:172.28.0.13:6642,tcp:172.28.0.14:6642');
@@ -83,10 +100,12 @@ it('microovn gets the token from a member that is ONLINE, connected and has a co
   const nodes = view.nodes.filter(({ name }) => name !== 'node-4');
   const asked = (facts: Partial<LabView>) => {
     const present = {
-      found: found(...nodes.map(({ name }) => node(name, 'running'))),
+      found: sampleListing(...nodes.map(({ name }) => sampleFoundNode(name, 'running'))),
       view: { ...view, members, nodes, ...facts },
     };
-    const lines = typed(recipe('microovn').addMember({ ...labOf('microovn', present), node: 'node-4' }));
+    const lines = listPlannedNodeCommands(
+      recipe('microovn').addMember({ ...buildSamplePlanInput('microovn', present), node: 'node-4' }),
+    );
     return lines.find((line) => line.includes('cluster add'));
   };
   const but = (name: string, change: object) => members.map((one) => (one.name === name ? { ...one, ...change } : one));
@@ -99,13 +118,13 @@ it('microovn gets the token from a member that is ONLINE, connected and has a co
 });
 
 it.each(kinds)('%s repeats commands that failed because a database had no leader', (kind) => {
-  const present = { found: found(...four.map((name) => node(name, 'running'))), view: ovnView([]) };
+  const present = { found: sampleListing(...four.map((name) => sampleFoundNode(name, 'running'))), view: ovnView([]) };
   const refused = 'ovn-nbctl: tcp:172.28.0.11:6641: database connection failed ()';
   const steps = [
-    ...recipe(kind).addMember({ ...labOf(kind, present), node: 'node-5' }),
-    ...recipe(kind).removeMember({ ...labOf(kind, present), node: 'node-4', force: true }),
+    ...recipe(kind).addMember({ ...buildSamplePlanInput(kind, present), node: 'node-5' }),
+    ...recipe(kind).removeMember({ ...buildSamplePlanInput(kind, present), node: 'node-4', force: true }),
   ].filter((step) => step.kind === 'commands');
-  const asking = steps.filter((step) => typed([step]).some((line) => /ovn-[ns]bctl/.test(line)));
+  const asking = steps.filter((step) => listPlannedNodeCommands([step]).some((line) => /ovn-[ns]bctl/.test(line)));
   expect(asking.map(({ id, busy }) => [id, busy?.(refused)])).toEqual(asking.map(({ id }) => [id, true]));
   expect(asking).toHaveLength(2);
 });
@@ -113,15 +132,20 @@ it.each(kinds)('%s repeats commands that failed because a database had no leader
 it.each(kinds)('%s kills a node that is removed by force before it deletes its chassis', (kind) => {
   const view = ovnView([]);
   const members = view.members.map((one) => (one.name === 'node-4' ? { ...one, status: 'UNREACHABLE' } : one));
-  const present = { found: found(...four.map((name) => node(name, 'running'))), view: { ...view, members } };
+  const present = {
+    found: sampleListing(...four.map((name) => sampleFoundNode(name, 'running'))),
+    view: { ...view, members },
+  };
   const order = recipe(kind)
-    .removeMember({ ...labOf(kind, present), node: 'node-4', force: true })
-    .flatMap((step) => (step.kind === 'power-cut' ? 'kill' : (/chassis-del/.exec(typed([step]).join())?.[0] ?? [])));
+    .removeMember({ ...buildSamplePlanInput(kind, present), node: 'node-4', force: true })
+    .flatMap((step) =>
+      step.kind === 'power-cut' ? 'kill' : (/chassis-del/.exec(listPlannedNodeCommands([step]).join())?.[0] ?? []),
+    );
   expect(order).toEqual(['kill', 'chassis-del']);
 });
 
 describe('removing the only copy of a database', () => {
-  const all = found(...four.map((name) => node(name, 'running')));
+  const all = sampleListing(...four.map((name) => sampleFoundNode(name, 'running')));
   const central = (...names: readonly string[]) => {
     const view = ovnView([]);
     const nodes = view.nodes.map((one) => ({ ...one, services: names.includes(one.name) ? ['central'] : ['chassis'] }));
@@ -130,7 +154,11 @@ describe('removing the only copy of a database', () => {
   const remove =
     (view: LabView, from = all) =>
     () =>
-      recipe('microovn').removeMember({ ...labOf('microovn', { found: from, view }), node: 'node-1', force: false });
+      recipe('microovn').removeMember({
+        ...buildSamplePlanInput('microovn', { found: from, view }),
+        node: 'node-1',
+        force: false,
+      });
 
   it('is refused for microovn until another node has one', () => {
     expect(remove(central('node-1'))).toThrow(
@@ -140,7 +168,10 @@ describe('removing the only copy of a database', () => {
       }),
     );
     expect(remove(central('node-1', 'node-3'))).not.toThrow();
-    const dead = found(node('node-1', 'stopped'), ...four.slice(1).map((name) => node(name, 'running')));
+    const dead = sampleListing(
+      sampleFoundNode('node-1', 'stopped'),
+      ...four.slice(1).map((name) => sampleFoundNode(name, 'running')),
+    );
     expect(remove(central('node-1'), dead)).toThrow(
       expect.objectContaining({
         fix: 'Start node-1, then run `microovn enable central` on another node, e.g. on node-2.',
@@ -149,9 +180,13 @@ describe('removing the only copy of a database', () => {
   });
 
   it('is refused for ovn-raft', () => {
-    const view = { ...ovnView([]), databases: viewOf(['node-1']).databases };
+    const view = { ...ovnView([]), databases: buildSamplePlanView(['node-1']).databases };
     expect(() =>
-      recipe('ovn-raft').removeMember({ ...labOf('ovn-raft', { found: all, view }), node: 'node-1', force: false }),
+      recipe('ovn-raft').removeMember({
+        ...buildSamplePlanInput('ovn-raft', { found: all, view }),
+        node: 'node-1',
+        force: false,
+      }),
     ).toThrow('nb would lose its quorum: node-1 is its only voter.');
   });
 });
@@ -159,7 +194,7 @@ describe('removing the only copy of a database', () => {
 describe.each(kinds)('removing a node of %s whose server was recreated', (kind) => {
   /** The last of these nodes has a new server, but the old one is still listed. */
   const rebuilt = (names: readonly string[], down: readonly string[] = []): LabView => {
-    const view = viewOf(names, down);
+    const view = buildSamplePlanView(names, down);
     const old = { id: 'dead', address: 'its address', node: names.at(-1) ?? null };
     const databases = view.databases.map((database) => ({
       ...database,
@@ -169,17 +204,23 @@ describe.each(kinds)('removing a node of %s whose server was recreated', (kind) 
   };
   const three = four.slice(0, 3);
   const kicks = (view: LabView, force = false) => {
-    const nodes = view.nodes.map(({ name }) => node(name, 'running'));
-    const present = { found: found(...nodes), view };
-    const steps = recipe(kind).removeMember({ ...labOf(kind, present), node: nodes.at(-1)?.node ?? '', force });
-    return typed(steps).flatMap((line) => /^(node-\d): .*cluster\/kick (.*)/.exec(line)?.slice(1).join(' ') ?? []);
+    const nodes = view.nodes.map(({ name }) => sampleFoundNode(name, 'running'));
+    const present = { found: sampleListing(...nodes), view };
+    const steps = recipe(kind).removeMember({
+      ...buildSamplePlanInput(kind, present),
+      node: nodes.at(-1)?.node ?? '',
+      force,
+    });
+    return listPlannedNodeCommands(steps).flatMap(
+      (line) => /^(node-\d): .*cluster\/kick (.*)/.exec(line)?.slice(1).join(' ') ?? [],
+    );
   };
 
   const ofCluster = kind === 'microovn' ? ['node-1 MicroOVN dead'] : [];
 
   it('also removes the old server', () => {
     expect(kicks(rebuilt(three))).toEqual([...ofCluster, 'node-1 OVN_Northbound dead', 'node-1 OVN_Southbound dead']);
-    expect(kicks(viewOf(three))).toEqual([]);
+    expect(kicks(buildSamplePlanView(three))).toEqual([]);
   });
 
   it('kicks both servers if the node cannot leave by itself', () => {

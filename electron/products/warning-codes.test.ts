@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { genericWarnings, warningsOf } from '../../shared/model/warning-codes.ts';
+import { genericWarnings, getRecipeWarningCodes } from '../../shared/model/warning-codes.ts';
 import { packageRoot } from '../lib/package-root.ts';
 import { recipes } from './index.ts';
 
@@ -27,7 +27,7 @@ it('the code that all products share only gives generic warnings', () => {
 });
 
 it('keeps the released codes that scripts and walkthroughs can contain', () => {
-  const all = [...recipes.values()].flatMap(({ info }) => Object.keys(warningsOf(info)));
+  const all = [...recipes.values()].flatMap(({ info }) => Object.keys(getRecipeWarningCodes(info)));
   expect(all).toEqual(expect.arrayContaining(released));
 });
 

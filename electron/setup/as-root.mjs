@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { hasTerminal } from './permission.mjs';
-import { has, runInTerminal, runQuietly, say, SetupError } from './say.mjs';
+import { isOnPath, runInTerminal, runQuietly, say, SetupError } from './say.mjs';
 
 /** The proxy variables. sudo drops them by default, but apt and Docker need them behind a proxy. */
 const proxyVariables = ['http_proxy', 'https_proxy', 'no_proxy'].flatMap((name) => [name, name.toUpperCase()]);
@@ -9,10 +9,10 @@ const proxyVariables = ['http_proxy', 'https_proxy', 'no_proxy'].flatMap((name) 
 export const isRoot = () => process.getuid?.() === 0;
 
 /** Whether this is Linux, and the user is root or can try sudo. */
-export const canBeRoot = () => process.platform === 'linux' && (isRoot() || has('sudo'));
+export const canBeRoot = () => process.platform === 'linux' && (isRoot() || isOnPath('sudo'));
 
 /** Formats a root command as this user has to type it: with `sudo`, unless the user is root. @param {string} command */
-export const typed = (command) => (isRoot() ? command : `sudo ${command}`);
+export const formatRootCommand = (command) => (isRoot() ? command : `sudo ${command}`);
 
 /**
  * Lets sudo prompt for the password if it needs one, so that the next commands run without a prompt.

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { bootstrapPackages, canInstall, ensurePackages, missingPackages } from './packages.mjs';
+import { bootstrapPackages, canInstall, ensurePackages, listMissingPackages } from './packages.mjs';
 import { runForOutput, SetupError } from './say.mjs';
 
 /**
@@ -11,7 +11,7 @@ import { runForOutput, SetupError } from './say.mjs';
  */
 export async function ensureBaseImage(root, tar = null) {
   let { tag, error } = await runPrepareBase(root, tar);
-  if (error?.code === 'image/unavailable' && canInstall() && missingPackages(bootstrapPackages()).length > 0) {
+  if (error?.code === 'image/unavailable' && canInstall() && listMissingPackages(bootstrapPackages()).length > 0) {
     await ensurePackages(bootstrapPackages());
     ({ tag, error } = await runPrepareBase(root));
   }

@@ -3,7 +3,7 @@
  * test/bench/parts.ts), or all of them.
  */
 import { join } from 'node:path';
-import { fail, runInTerminal } from './say.mjs';
+import { exitOnSetupError, runInTerminal } from './say.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';
 
 try {
@@ -32,5 +32,5 @@ try {
     process.exitCode = await runBench(...parts);
   }
 } catch (error) {
-  fail(error);
+  exitOnSetupError(error);
 }

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { ownGroup, say, untilClosed } from './say.mjs';
+import { ownProcessGroupOptions, say, waitForChildExit } from './say.mjs';
 
 const opener = { darwin: 'open', win32: 'explorer.exe' }[process.platform] ?? 'xdg-open';
 
@@ -15,14 +15,14 @@ const opener = { darwin: 'open', win32: 'explorer.exe' }[process.platform] ?? 'x
  */
 export async function runInBrowser(root, args, opens) {
   const server = spawn(process.execPath, [join(root, 'dist', 'serve.js'), ...args], {
-    ...ownGroup,
+    ...ownProcessGroupOptions,
     stdio: ['inherit', 'pipe', 'inherit'],
   });
   const folder = opens ? createPrivateFolder(root) : null;
   const lines = createInterface({ input: server.stdout }).on('line', (line) => process.stdout.write(`${line}\n`));
   if (folder !== null) lines.once('line', (url) => openInBrowser(url, folder));
   try {
-    return await untilClosed(server);
+    return await waitForChildExit(server);
   } finally {
     if (folder !== null) rmSync(folder, { recursive: true, force: true });
   }

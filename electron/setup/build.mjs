@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { withLock } from './lock.mjs';
-import { ensureModules, needWritable } from './modules.mjs';
-import { fail, step } from './say.mjs';
-import { fingerprint, isFresh, writeStamp } from './stamp.mjs';
+import { ensureModules, assertProjectWritable } from './modules.mjs';
+import { exitOnSetupError, runSetupStep } from './say.mjs';
+import { fingerprintSources, isFresh, writeStamp } from './stamp.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
@@ -42,7 +42,7 @@ export function ensureBuild(run = (_title, work) => work(), later = []) {
   return withLock(root, async () => {
     const stale = listStaleParts().filter(({ name }) => !later.includes(name));
     if (stale.length === 0) return 'up to date';
-    needWritable(root);
+    assertProjectWritable(root);
     return run('Building', async () => {
       for (const { work, stamp, print } of stale) {
         await work();
@@ -80,16 +80,16 @@ function listStaleParts() {
     .map((part) => ({
       ...part,
       stamp: join(cache, part.name.replace(' ', '-')),
-      print: fingerprint([...part.sources, ...commonSources]),
+      print: fingerprintSources([...part.sources, ...commonSources]),
     }))
     .filter(({ stamp, print, outputs }) => !isFresh(stamp, print, outputs));
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   try {
-    if (!existsSync(join(root, 'node_modules', 'esbuild'))) await ensureModules(root, step);
-    await ensureBuild(step);
+    if (!existsSync(join(root, 'node_modules', 'esbuild'))) await ensureModules(root, runSetupStep);
+    await ensureBuild(runSetupStep);
   } catch (error) {
-    fail(error);
+    exitOnSetupError(error);
   }
 }

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { isRoot, runAsRoot } from './as-root.mjs';
-import { askToInstall, bootstrapPackages, installPackages, missingPackages, systemFile } from './packages.mjs';
-import { has } from './say.mjs';
+import { askToInstall, bootstrapPackages, installPackages, listMissingPackages, readSystemFile } from './packages.mjs';
+import { isOnPath } from './say.mjs';
 
 export const dockerSocket = '/var/run/docker.sock';
 const dockerdLogPath = '/var/log/quorate-dockerd.log';
@@ -14,7 +14,8 @@ const hasSystemd = () => existsSync('/run/systemd/system');
 export const dockerLog = () => (hasSystemd() ? 'journalctl -u docker' : dockerdLogPath);
 
 /** Describes the effect of {@link joinDockerGroup}, as part of a permission prompt. */
-export const joining = () => `add ${userInfo().username} to the group docker, whose members have root access`;
+export const describeJoiningDockerGroup = () =>
+  `add ${userInfo().username} to the group docker, whose members have root access`;
 
 /**
  * Lists paths that reveal a container engine. Every engine in `engines/discovery/known-sockets.ts`, and every Docker
@@ -28,14 +29,14 @@ export function engineTraces() {
 
 /** Whether this machine certainly has no container engine. If false, only the built app can tell whether it has one. */
 export const hasNoTraceOfEngine = () =>
-  !['docker', 'dockerd', 'podman'].some(has) && !process.env.DOCKER_CONFIG && !engineTraces().some(existsSync);
+  !['docker', 'dockerd', 'podman'].some(isOnPath) && !process.env.DOCKER_CONFIG && !engineTraces().some(existsSync);
 
 /** Returns `docker.io`, and the packages that it only recommends but needs on this system. */
 function dockerPackages() {
-  const system = systemFile('/etc/os-release');
+  const system = readSystemFile('/etc/os-release');
   const version = /^VERSION_ID="?(\d+)/m.exec(system)?.[1];
   const hasOwnCli = /^ID=debian$/m.test(system) && (version === undefined || Number(version) >= 13);
-  const hasAppArmor = systemFile('/sys/module/apparmor/parameters/enabled').startsWith('Y');
+  const hasAppArmor = readSystemFile('/sys/module/apparmor/parameters/enabled').startsWith('Y');
   return ['docker.io', ...(hasOwnCli ? ['docker-cli'] : []), 'ca-certificates', ...(hasAppArmor ? ['apparmor'] : [])];
 }
 
@@ -47,8 +48,8 @@ function dockerPackages() {
  * @throws SetupError if the user does not agree
  */
 export async function askToInstallDocker(others) {
-  const missing = missingPackages([...dockerPackages(), ...bootstrapPackages(), ...others]);
-  await askToInstall(missing, isRoot() ? ', and start Docker' : `, start Docker, and ${joining()}`);
+  const missing = listMissingPackages([...dockerPackages(), ...bootstrapPackages(), ...others]);
+  await askToInstall(missing, isRoot() ? ', and start Docker' : `, start Docker, and ${describeJoiningDockerGroup()}`);
   return async () => {
     const startedAt = performance.now();
     const remark = await installPackages(missing);

@@ -3,8 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { canBeRoot, isRoot } from './as-root.mjs';
 import * as docker from './docker.mjs';
 import { canInstall } from './packages.mjs';
-import { askPermission, isAgreed } from './permission.mjs';
-import { has, SetupError } from './say.mjs';
+import { askPermission, isPreapproved } from './permission.mjs';
+import { isOnPath, SetupError } from './say.mjs';
 
 /**
  * The part of `EngineHealth` that the set-up reads.
@@ -60,9 +60,9 @@ const describeReady = (health) => `${health.engine} ${health.version} responds`;
  * @param {Health} health
  */
 function prefersDocker({ engine, notes = [] }) {
-  if (engine !== 'podman' || isEngineChosen() || !canBeRoot() || !has('dockerd')) return false;
+  if (engine !== 'podman' || isEngineChosen() || !canBeRoot() || !isOnPath('dockerd')) return false;
   if (notes.some(({ fix }) => fix !== '')) return true;
-  return isAgreed() && (notes.length > 0 || !spawnSync('podman', ['ps', '--quiet'], { encoding: 'utf8' }).stdout);
+  return isPreapproved() && (notes.length > 0 || !spawnSync('podman', ['ps', '--quiet'], { encoding: 'utf8' }).stdout);
 }
 
 /**
@@ -76,9 +76,12 @@ async function repairDocker(cli, health, reason = '') {
   if (isEngineChosen() || !canBeRoot()) throw refusal;
   if (health.state === 'denied') {
     if (!canJoinDockerGroup(health)) throw refusal;
-    await askPermission(`${reason}You cannot use Docker yet. May the set-up ${docker.joining()}?`, health.fix);
-  } else if (has('dockerd')) {
-    const groupText = isRoot() ? '' : `, and if necessary ${docker.joining()}`;
+    await askPermission(
+      `${reason}You cannot use Docker yet. May the set-up ${docker.describeJoiningDockerGroup()}?`,
+      health.fix,
+    );
+  } else if (isOnPath('dockerd')) {
+    const groupText = isRoot() ? '' : `, and if necessary ${docker.describeJoiningDockerGroup()}`;
     await askPermission(`${reason}Docker is installed, but it does not respond. Start it${groupText}?`, health.fix);
     await docker.startDocker();
   } else if (canInstall()) await (await docker.askToInstallDocker([]))();

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { thisHost } from '../lib/host.ts';
-import { knownSockets } from '../engines/discovery/known-sockets.ts';
+import { listKnownSockets } from '../engines/discovery/known-sockets.ts';
 
 /** Imported dynamically, since the setup scripts are JavaScript without type declarations. */
 const { ensureEngine } = (await import(join(import.meta.dirname, 'engine.mjs'))) as {
@@ -129,7 +129,7 @@ describe.runIf(process.platform === 'linux')('with Podman beside a stopped Docke
 
 it.runIf(process.platform === 'linux')('knows a trace of every engine that the app would find', () => {
   vi.stubEnv('XDG_RUNTIME_DIR', '/run/user/1000');
-  const unknown = knownSockets(thisHost()).filter(
+  const unknown = listKnownSockets(thisHost()).filter(
     ({ path }) => !engineTraces().some((trace) => path.startsWith(trace)),
   );
   expect(unknown).toEqual([]);

@@ -14,14 +14,14 @@ export const passedEarlier = 'it has passed earlier in this run';
  * @param {string} file an absolute path
  * @param {string} [test] the test's full name
  */
-export const entryOf = (file, test) => JSON.stringify(test === undefined ? [file] : [file, test]);
+export const buildJournalEntry = (file, test) => JSON.stringify(test === undefined ? [file] : [file, test]);
 
 /** Whether the journal has this entry. @param {string} entry @param {string | undefined} [journal] */
 export const hasPassed = (entry, journal = process.env['TEST_JOURNAL']) =>
   journal !== undefined && existsSync(journal) && readFileSync(journal, 'utf8').split('\n').includes(entry);
 
 /** Appends an entry to the journal, if there is one. @param {string} entry @param {string | undefined} [journal] */
-export function notePassed(entry, journal = process.env['TEST_JOURNAL']) {
+export function recordJournalPass(entry, journal = process.env['TEST_JOURNAL']) {
   if (journal === undefined) return;
   mkdirSync(dirname(journal), { recursive: true });
   // The line break comes first, because a kill may have truncated the last line.

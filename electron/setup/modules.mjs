@@ -38,7 +38,7 @@ export async function ensureModules(root, run = (_title, work) => work()) {
     .digest('hex');
   const isInstalled = () => existsSync(stamp) && readFileSync(stamp, 'utf8') === lockfileHash;
   if (isInstalled()) return 'present';
-  needWritable(root);
+  assertProjectWritable(root);
   return run('Installing node modules, which takes a minute or two', () =>
     withLock(root, async () => {
       if (isInstalled()) return 'present';
@@ -55,7 +55,7 @@ export async function ensureModules(root, run = (_title, work) => work()) {
  * @param {string} root the project's top folder
  * @throws SetupError that names the owner, if this user may not write to the folder
  */
-export function needWritable(root) {
+export function assertProjectWritable(root) {
   try {
     accessSync(root, constants.W_OK);
   } catch {

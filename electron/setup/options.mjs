@@ -8,14 +8,14 @@ import { say } from './say.mjs';
  * @param {string} usage
  * @returns {{ flags: Set<string>; names: string[] }} the flags that are set, and the other arguments
  */
-export function readOptions(known, usage) {
+export function parseScriptOptions(known, usage) {
   const args = process.argv.slice(2).filter((arg) => !yesFlags.includes(arg));
   const unknown = args.find((arg) => arg.startsWith('-') && !known.some((flag) => arg === `--${flag}`));
   if (unknown === '--help' || unknown === '-h') {
     process.stdout.write(`${usage}\n`);
     process.exit(0);
   }
-  if (unknown !== undefined) refuse(`Unknown option "${unknown}".`, usage);
+  if (unknown !== undefined) exitWithUsage(`Unknown option "${unknown}".`, usage);
   const isSet = (flag) => args.includes(`--${flag}`) || process.env[`npm_config_${flag}`] === 'true';
   return { flags: new Set(known.filter(isSet)), names: args.filter((arg) => !arg.startsWith('-')) };
 }
@@ -26,7 +26,7 @@ export function readOptions(known, usage) {
  * @param {string} usage
  * @returns {never}
  */
-export function refuse(message, usage) {
+export function exitWithUsage(message, usage) {
   say(`${message}\n\n${usage}`);
   process.exit(2);
 }

@@ -5,7 +5,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkNode, ensureModules, runNpm } from './modules.mjs';
-import { fail, runInTerminal, runQuietly, step } from './say.mjs';
+import { exitOnSetupError, runInTerminal, runQuietly, runSetupStep } from './say.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -22,11 +22,11 @@ async function packForNpm() {
 
 try {
   checkNode();
-  await ensureModules(root, step);
-  await step('npm package', packForNpm);
+  await ensureModules(root, runSetupStep);
+  await runSetupStep('npm package', packForNpm);
   const builder = join(root, 'node_modules', 'electron-builder', 'cli.js');
   const args = [builder, '--publish', 'never', ...process.argv.slice(2)];
   process.exitCode = await runInTerminal(process.execPath, args, { cwd: root });
 } catch (error) {
-  fail(error);
+  exitOnSetupError(error);
 }

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { becomeRoot, canBeRoot, isRoot, runAsRoot, typed } from './as-root.mjs';
+import { becomeRoot, canBeRoot, isRoot, runAsRoot, formatRootCommand } from './as-root.mjs';
 import { askPermission } from './permission.mjs';
-import { has, SetupError } from './say.mjs';
+import { isOnPath, SetupError } from './say.mjs';
 
 /**
  * The apt command. It waits for the dpkg lock, which unattended-upgrades often holds on a machine that has just booted.
@@ -16,7 +16,7 @@ const install = ['install', '-y', '--no-install-recommends'];
 let aptUpdate;
 
 /** Returns the Debian packages that are not installed. @param {readonly string[]} names */
-export function missingPackages(names) {
+export function listMissingPackages(names) {
   return [...new Set(names)].filter((name) => {
     const query = spawnSync('dpkg-query', ['-W', '-f', '${db:Status-Status}', name], { encoding: 'utf8' });
     return query.stdout !== 'installed';
@@ -24,13 +24,13 @@ export function missingPackages(names) {
 }
 
 /** Whether this process can install Debian packages: as root or with sudo, on a system with apt. */
-export const canInstall = () => canBeRoot() && has('apt-get');
+export const canInstall = () => canBeRoot() && isOnPath('apt-get');
 
 /** Lists the packages with which this user can build Debian's image without a registry. */
 export const bootstrapPackages = () => ['mmdebstrap', 'debian-archive-keyring', ...(isRoot() ? [] : ['uidmap'])];
 
 /** Reads a system file. Returns an empty string if this system does not have it. @param {string} path */
-export function systemFile(path) {
+export function readSystemFile(path) {
   try {
     return readFileSync(path, 'utf8');
   } catch {
@@ -44,7 +44,7 @@ export function systemFile(path) {
  * @throws SetupError as {@link askToInstall} and {@link installPackages} do
  */
 export async function ensurePackages(names) {
-  const missing = missingPackages(names);
+  const missing = listMissingPackages(names);
   if (missing.length === 0) return 'present';
   await askToInstall(missing);
   return installPackages(missing);
@@ -61,7 +61,10 @@ export async function askToInstall(missing, questionSuffix = '') {
   const list = missing.join(' ');
   if (!canInstall()) throw new SetupError(`These packages are missing: ${list}.`, `As root: apt-get install ${list}`);
   assertNoRemovals(missing);
-  await askPermission(`Install the Debian packages ${list}${questionSuffix}?`, typed(`apt-get install ${list}`));
+  await askPermission(
+    `Install the Debian packages ${list}${questionSuffix}?`,
+    formatRootCommand(`apt-get install ${list}`),
+  );
   await becomeRoot();
 }
 
@@ -79,7 +82,7 @@ export async function installPackages(missing) {
   } catch (error) {
     // Simulate again, because with the updated lists apt may want to remove packages.
     assertNoRemovals(missing);
-    throw new SetupError(`${updateError}${error.message}`, typed(`apt-get install ${missing.join(' ')}`));
+    throw new SetupError(`${updateError}${error.message}`, formatRootCommand(`apt-get install ${missing.join(' ')}`));
   }
   return `installed ${missing.join(' ')}`;
 }

@@ -5,7 +5,7 @@ import { SetupError } from './say.mjs';
 export const yesFlags = ['--yes', '-y'];
 
 /** Whether the user has agreed to every change beforehand: `--yes` or `-y`, before or after `--`, or `CI=true`. */
-export const isAgreed = () =>
+export const isPreapproved = () =>
   process.env.npm_config_yes === 'true' ||
   process.argv.slice(2).some((word) => yesFlags.includes(word)) ||
   /^(true|1)$/.test(process.env.CI ?? '');
@@ -20,7 +20,7 @@ export const hasTerminal = () => process.stdin.isTTY === true && process.stderr.
  * @throws SetupError with that command if the user says no, or if there is no terminal to ask in
  */
 export async function askPermission(question, command) {
-  if (isAgreed()) return;
+  if (isPreapproved()) return;
   const { stdin, stderr } = process;
   if (!hasTerminal()) {
     const message = `${question} There is no terminal to ask in, so nothing was changed.`;

@@ -3,7 +3,7 @@
  * test/pictures).
  */
 import { join } from 'node:path';
-import { fail, runInTerminal } from './say.mjs';
+import { exitOnSetupError, runInTerminal } from './say.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';
 import { browserPackage } from './test-browser.mjs';
 
@@ -15,5 +15,5 @@ try {
   const args = ['test', '--config', config, ...process.argv.slice(2)];
   process.exitCode = await runInTerminal(process.execPath, [playwright, ...args]);
 } catch (error) {
-  fail(error);
+  exitOnSetupError(error);
 }

@@ -1,16 +1,16 @@
 /** `npm run --silent quorate -- VERB`: runs the command line. Builds it first if its sources have changed. */
 import { join } from 'node:path';
 import { checkNode, ensureModules } from './modules.mjs';
-import { fail, step } from './say.mjs';
+import { exitOnSetupError, runSetupStep } from './say.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
 try {
   checkNode();
-  await ensureModules(root, step);
+  await ensureModules(root, runSetupStep);
   const { ensureBuild } = await import('./build.mjs');
-  await ensureBuild(step);
+  await ensureBuild(runSetupStep);
 } catch (error) {
-  fail(error);
+  exitOnSetupError(error);
 }
 process.argv.splice(1, 1, join(root, 'dist', 'cli.js'));
 await import('../../dist/cli.js');

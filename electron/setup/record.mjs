@@ -2,7 +2,7 @@
  * `npm run record`: stages each trouble of the named recipes in a real lab, and renews its recording of observations if
  * the test passes.
  */
-import { readOptions, refuse } from './options.mjs';
+import { parseScriptOptions, exitWithUsage } from './options.mjs';
 import { runResumable } from './resumable-run.mjs';
 import { recipeSuites } from './suites.mjs';
 import { recipeNames } from './test-parts.mjs';
@@ -14,9 +14,9 @@ const usage = `Usage: npm run record -- RECIPE…              renews the record
 To renew one recording, delete its file and use --missing.
 Recipes: ${recipeNames.join(', ')}`;
 
-const { flags, names } = readOptions(['missing', 'all'], usage);
+const { flags, names } = parseScriptOptions(['missing', 'all'], usage);
 const unknown = names.find((name) => !recipeNames.includes(name));
-if (unknown !== undefined) refuse(`Unknown recipe "${unknown}".`, usage);
-if (flags.size + names.length === 0) refuse('Say what to record.', usage);
+if (unknown !== undefined) exitWithUsage(`Unknown recipe "${unknown}".`, usage);
+if (flags.size + names.length === 0) exitWithUsage('Say what to record.', usage);
 process.env['RECORD'] = flags.has('missing') ? 'missing' : 'all';
 await runResumable(`record-${process.env['RECORD']}`, recipeSuites(names.length > 0 ? names : recipeNames), []);

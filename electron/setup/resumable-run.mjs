@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { entryOf, hasPassed, sourcesHash } from './journal.mjs';
-import { readOptions } from './options.mjs';
+import { buildJournalEntry, hasPassed, sourcesHash } from './journal.mjs';
+import { parseScriptOptions } from './options.mjs';
 import { say } from './say.mjs';
 import { root } from './setup.mjs';
-import { namesOf } from './test-choice.mjs';
+import { listSuiteNames } from './test-choice.mjs';
 import { runTests } from './test-run.mjs';
 
 /**
@@ -17,10 +17,10 @@ export function readParts(script, suites) {
   const usage = `Usage: npm run ${script} -- [PART…]  runs these parts, or all; after an interruption, it continues
        npm run ${script} -- --list   prints the names of the parts as JSON
 
-Parts: ${namesOf(suites).join(', ')}`;
-  const { flags, names } = readOptions(['list'], usage);
+Parts: ${listSuiteNames(suites).join(', ')}`;
+  const { flags, names } = parseScriptOptions(['list'], usage);
   if (!flags.has('list')) return names;
-  process.stdout.write(`${JSON.stringify(namesOf(suites))}\n`);
+  process.stdout.write(`${JSON.stringify(listSuiteNames(suites))}\n`);
   process.exit(0);
 }
 
@@ -36,7 +36,7 @@ export async function runResumable(name, suites, args) {
   // The journal is not in `test/output`, because every run empties that folder.
   const journal = join(root, 'node_modules', '.cache', 'test-journals', encodeURIComponent(key));
   process.env['TEST_JOURNAL'] = journal;
-  const isPending = (file) => !hasPassed(entryOf(join(root, file)));
+  const isPending = (file) => !hasPassed(buildJournalEntry(join(root, file)));
   const passedFiles = suites.flatMap(({ files = [] }) => files).filter((file) => !isPending(file));
   if (passedFiles.length > 0)
     say(`Resuming without ${passedFiles.length} files that have passed. To start again, remove ${journal}.`);

@@ -11,7 +11,7 @@ export function say(text) {
  * @param {string} title
  * @param {() => Promise<string | void>} work can return a short remark to print
  */
-export async function step(title, work) {
+export async function runSetupStep(title, work) {
   const startedAt = process.hrtime.bigint();
   process.stderr.write(`  ${title} … `);
   try {
@@ -35,7 +35,7 @@ export class SetupError extends Error {
 }
 
 /** Prints the message and fix of a SetupError, and exits the process. Rethrows any other error. */
-export function fail(error) {
+export function exitOnSetupError(error) {
   if (error instanceof SetupError) {
     say(`\n${error.message}`);
     if (error.fix) say(`→ ${error.fix}`);
@@ -71,14 +71,14 @@ export function runQuietly(command, args, options = {}) {
 
 /**
  * Spawn options for a program that cleans up at its first signal and exits at once at its second. In its own process
- * group it gets a Ctrl+C only once, forwarded by {@link untilClosed}. Not used on Windows, where `detached` would open
- * another console.
+ * group it gets a Ctrl+C only once, forwarded by {@link waitForChildExit}. Not used on Windows, where `detached` would
+ * open another console.
  */
-export const ownGroup = { detached: process.platform !== 'win32' };
+export const ownProcessGroupOptions = { detached: process.platform !== 'win32' };
 
 /** Runs a program in this terminal. Resolves to its exit code, or 143 if it was killed by a signal. */
 export function runInTerminal(command, args, options = {}) {
-  return untilClosed(spawn(command, args, { stdio: 'inherit', ...options }));
+  return waitForChildExit(spawn(command, args, { stdio: 'inherit', ...options }));
 }
 
 /**
@@ -87,12 +87,16 @@ export function runInTerminal(command, args, options = {}) {
  * @returns {Promise<{ code: number; stdout: string }>}
  */
 export async function runForOutput(command, args, { cwd, input } = {}) {
-  const child = spawn(command, args, { ...ownGroup, cwd, stdio: [input ? 'pipe' : 'inherit', 'pipe', 'inherit'] });
+  const child = spawn(command, args, {
+    ...ownProcessGroupOptions,
+    cwd,
+    stdio: [input ? 'pipe' : 'inherit', 'pipe', 'inherit'],
+  });
   // A write error is ignored: if the program exits before it has read everything, its exit code reports the failure.
   child.stdin?.on('error', () => undefined).end(input);
   let stdout = '';
   child.stdout.setEncoding('utf8').on('data', (text) => (stdout += text));
-  return { code: await untilClosed(child), stdout };
+  return { code: await waitForChildExit(child), stdout };
 }
 
 /**
@@ -101,7 +105,7 @@ export async function runForOutput(command, args, { cwd, input } = {}) {
  * @param {import('node:child_process').ChildProcess} child
  * @returns {Promise<number>}
  */
-export function untilClosed(child) {
+export function waitForChildExit(child) {
   const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
   let forwardedAt = -Infinity;
   const forward = (signal) => {
@@ -119,6 +123,6 @@ export function untilClosed(child) {
 }
 
 /** Whether a program is on the PATH. */
-export function has(program) {
+export function isOnPath(program) {
   return spawnSync(process.platform === 'win32' ? 'where' : 'which', [program], { stdio: 'ignore' }).status === 0;
 }

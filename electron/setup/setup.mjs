@@ -6,8 +6,8 @@ import { beginBaseImage } from './early-base.mjs';
 import { ensureEngine, needsDocker, waitForDocker } from './engine.mjs';
 import { checkNode, ensureModules } from './modules.mjs';
 import { ensurePackages } from './packages.mjs';
-import { isAgreed } from './permission.mjs';
-import { runInTerminal, say, SetupError, step } from './say.mjs';
+import { isPreapproved } from './permission.mjs';
+import { runInTerminal, say, SetupError, runSetupStep } from './say.mjs';
 import { browserPackage, ensureOtherBrowser, usesBrowserPackage } from './test-browser.mjs';
 
 /** The project's top folder. */
@@ -40,24 +40,24 @@ export async function setUp({ packages = [], engine = 'any', getsBase = false, l
   if (getsBase && installing !== null) earlyBase = installing.then(beginBaseImage, () => null);
   const installed = Promise.allSettled([installing]);
   try {
-    await step('node modules', () => ensureModules(root));
+    await runSetupStep('node modules', () => ensureModules(root));
     const { ensureBuild } = await import('./build.mjs');
-    await step('build', () => ensureBuild(undefined, later));
+    await runSetupStep('build', () => ensureBuild(undefined, later));
   } catch (error) {
     // Wait for the Docker installation, since exiting now would interrupt dpkg.
     await installed;
     throw error;
   }
-  await step('container engine', async () =>
+  await runSetupStep('container engine', async () =>
     installing === null ? ensureEngine(cli, engine) : `${await installing}, ${await waitForDocker(cli)}`,
   );
-  if (debianPackages.length > 0) await step('Debian packages', () => ensurePackages(debianPackages));
-  if (needsOtherBrowser) await step('browser', () => ensureOtherBrowser(root));
+  if (debianPackages.length > 0) await runSetupStep('Debian packages', () => ensurePackages(debianPackages));
+  if (needsOtherBrowser) await runSetupStep('browser', () => ensureOtherBrowser(root));
 }
 
 /** Sets the environment variables that this process and the programs that it starts need. */
 function prepareEnvironment() {
-  if (isAgreed()) process.env.npm_config_yes = 'true';
+  if (isPreapproved()) process.env.npm_config_yes = 'true';
   if (process.platform !== 'linux') return;
   // Debian installs dockerd in these folders, which only root has on the PATH.
   const folders = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin', '/sbin'];
@@ -69,7 +69,7 @@ function prepareEnvironment() {
  * @throws SetupError
  */
 export async function setUpBaseImage() {
-  await step('base image', async () => ensureBaseImage(root, await earlyBase));
+  await runSetupStep('base image', async () => ensureBaseImage(root, await earlyBase));
   earlyBase = null;
 }
 

@@ -18,7 +18,7 @@ function* describeFiles(path) {
  * Returns a hash that changes when a file below these paths is added, removed or modified. The build compares it with a
  * stamp file to skip work.
  */
-export function fingerprint(paths) {
+export function fingerprintSources(paths) {
   const hash = createHash('sha256');
   for (const path of paths) for (const line of describeFiles(path)) hash.update(`${line}\n`);
   return hash.digest('hex');

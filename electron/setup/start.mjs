@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { runInBrowser } from './browser.mjs';
 import { ensureBuild } from './build.mjs';
 import { yesFlags } from './permission.mjs';
-import { fail, say, SetupError, step, runForOutput, runInTerminal } from './say.mjs';
+import { exitOnSetupError, say, SetupError, runSetupStep, runForOutput, runInTerminal } from './say.mjs';
 import { root, setUp, setUpBaseImage } from './setup.mjs';
 import { electronBinary, fetchElectron, hasDisplay, runWindow, sandboxProblem } from './window.mjs';
 
@@ -38,7 +38,7 @@ async function openApp(args) {
   process.env.QUORATE_MAKE_IMAGES = 'yes';
   let problem = wantsWindow ? null : hasDisplay() ? '--port is for the browser' : 'there is no display';
   if (fetching !== null)
-    await step('Electron', async () => ((problem = await fetching) === null ? 'downloaded' : 'failed'));
+    await runSetupStep('Electron', async () => ((problem = await fetching) === null ? 'downloaded' : 'failed'));
   problem ??= sandboxProblem(electronBinary(root));
   if (problem === null) {
     const window = await runWindow(electronBinary(root), root);
@@ -77,7 +77,7 @@ try {
   await setUp({ getsBase: true, later: deploys ? ['renderer'] : [] });
   process.exitCode = await (deploys ? deploy(args.slice(1)) : openApp(args));
 } catch (error) {
-  fail(error);
+  exitOnSetupError(error);
 }
 
 /**

@@ -1,9 +1,9 @@
 import { join, relative } from 'node:path';
 import { root } from './setup.mjs';
-import { casesOf, everyCommit, filesMatching, filesOf, longParts, parts, wordsOf } from './test-parts.mjs';
+import { buildRecipeCasesPart, everyCommit, filesMatching, filesOf, longParts, parts, wordsOf } from './test-parts.mjs';
 
 /** The folder for the reports, screenshots and traces of the tests. */
-export const output = join(root, 'test', 'output');
+export const testOutputFolder = join(root, 'test', 'output');
 
 /**
  * @typedef {object} Run how to run a suite
@@ -83,7 +83,7 @@ const isSpec = (file) => file.endsWith('.spec.ts');
  * @returns {Suite[]}
  */
 export function recipeSuites(names) {
-  const part = casesOf(names);
+  const part = buildRecipeCasesPart(names);
   return buildPartSuites({ ...part, name: 'troubles' }, filesMatching(part, root));
 }
 
@@ -155,13 +155,13 @@ function playwright(projects) {
   return (label, files = [], again = undefined) => {
     const fileArgs = again === undefined ? files : ['--workers=1', relative(root, again)];
     // Playwright empties its output folder first, so each run gets its own.
-    return withReport(label, [...line, `--output=${join(output, label)}`, ...fileArgs]);
+    return withReport(label, [...line, `--output=${join(testOutputFolder, label)}`, ...fileArgs]);
   };
 }
 
 /** Adds the path of the JSON report to a command's environment. @returns {Run} */
 function withReport(label, command, environment = {}) {
-  const report = join(output, `${label}.json`);
+  const report = join(testOutputFolder, `${label}.json`);
   return { command, environment: { ...environment, TEST_REPORT: report }, report };
 }
 

@@ -29,7 +29,7 @@ export function summary(results, root) {
     ['Flaky: failed, then passed alone', flaky],
     ['FAILED', failures],
   ];
-  const counts = countsOf(results);
+  const counts = countTestResults(results);
   return {
     text: parts.flatMap(([title, entries]) => (entries.length === 0 ? [] : [`\n${title}`, ...entries])).join('\n'),
     last: counts.skipped > 0 ? describeCounts(counts) : describeCounts(counts).replace(', 0 skipped', ''),
@@ -38,7 +38,7 @@ export function summary(results, root) {
 }
 
 /** Counts the passed, failed and skipped tests and checks of several suites. @param {readonly Result[]} results */
-export function countsOf(results) {
+export function countTestResults(results) {
   const total = { passed: 0, failed: 0, skipped: 0 };
   for (const { report } of results) {
     total.passed += report.checks ?? 0;

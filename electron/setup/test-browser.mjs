@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { runAsRoot, typed } from './as-root.mjs';
-import { systemFile } from './packages.mjs';
+import { runAsRoot, formatRootCommand } from './as-root.mjs';
+import { readSystemFile } from './packages.mjs';
 import { askPermission } from './permission.mjs';
 import { runQuietly } from './say.mjs';
 
@@ -13,7 +13,7 @@ export const browserPackage = 'chromium-headless-shell';
  * set `QUORATE_CHROMIUM`.
  */
 export const usesBrowserPackage = () =>
-  !process.env.QUORATE_CHROMIUM && !/^ID(_LIKE)?=.*ubuntu/m.test(systemFile('/etc/os-release'));
+  !process.env.QUORATE_CHROMIUM && !/^ID(_LIKE)?=.*ubuntu/m.test(readSystemFile('/etc/os-release'));
 
 /**
  * Provides a browser for the tests where Debian's package is not used: downloads Playwright's Chromium unless the user
@@ -25,7 +25,7 @@ export async function ensureOtherBrowser(root) {
   process.env.QUORATE_CHROMIUM ||= (await import('@playwright/test')).chromium.executablePath();
   if (existsSync(process.env.QUORATE_CHROMIUM)) return process.env.QUORATE_CHROMIUM;
   const playwright = join(root, 'node_modules', '@playwright', 'test', 'cli.js');
-  const command = `${typed('npx playwright install-deps chromium')} && npx playwright install chromium`;
+  const command = `${formatRootCommand('npx playwright install-deps chromium')} && npx playwright install chromium`;
   await askPermission("Download Playwright's Chromium, and install the libraries that it needs?", command);
   await runAsRoot([process.execPath, playwright, 'install-deps', 'chromium']);
   await runQuietly(process.execPath, [playwright, 'install', '--no-shell', 'chromium']);

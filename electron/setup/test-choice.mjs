@@ -4,7 +4,7 @@
 const yesFlags = ['--yes', '-y'];
 
 /** Lists the names of the suites, without duplicates. @param {readonly Suite[]} suites */
-export const namesOf = (suites) => [...new Set(suites.map(({ name }) => name))];
+export const listSuiteNames = (suites) => [...new Set(suites.map(({ name }) => name))];
 
 /**
  * Selects the test suites that the arguments name, or all if they name none.
@@ -16,7 +16,7 @@ export function choose(available, args) {
   const requestedNames = args.filter((arg) => !yesFlags.includes(arg));
   return {
     chosen: available.filter(({ name }) => requestedNames.length === 0 || requestedNames.includes(name)),
-    unknown: requestedNames.filter((arg) => !namesOf(available).includes(arg)),
+    unknown: requestedNames.filter((arg) => !listSuiteNames(available).includes(arg)),
   };
 }
 

@@ -53,7 +53,7 @@ export const recipeNames = Object.keys(imagesByRecipe);
  * @param {readonly string[]} recipes
  * @returns {Part}
  */
-export const casesOf = (recipes) => ({
+export const buildRecipeCasesPart = (recipes) => ({
   name: `cases-${recipes.join('-')}`,
   files: recipes.map((recipe) => `endurance/cases-${recipe}`).join(' '),
   images: `${recipes.map((recipe) => imagesByRecipe[recipe]).join(' ')} net`,
@@ -65,7 +65,7 @@ export const casesOf = (recipes) => ({
  * @type {readonly Part[]}
  */
 export const longParts = [
-  { ...casesOf(recipeNames), name: 'cases' },
+  { ...buildRecipeCasesPart(recipeNames), name: 'cases' },
   {
     name: 'operations',
     files: `engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker engine/recipe-incus
@@ -103,7 +103,7 @@ export const parts = [
     files: 'engine/postgres-* engine/openattic-*',
     images: 'postgres openattic patroni',
   },
-  ...recipeNames.map((recipe) => casesOf([recipe])),
+  ...recipeNames.map((recipe) => buildRecipeCasesPart([recipe])),
   { name: 'links', files: 'engine/links* endurance/links-*', images: 'ovn net', packages: `${podman} ${keyring}` },
   {
     name: 'daily-work',

@@ -3,14 +3,14 @@ import { availableParallelism } from 'node:os';
 import { basename, join } from 'node:path';
 import { spawnSync } from 'node:child_process';
 import { stopAll, runGroup } from './group.mjs';
-import { fail, say } from './say.mjs';
+import { exitOnSetupError, say } from './say.mjs';
 import { withSecondRun } from './second-run.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';
-import { output } from './suites.mjs';
-import { summary, countsOf, describeCounts } from './summary.mjs';
-import { choose, joinQueues, namesOf, needsOf } from './test-choice.mjs';
+import { testOutputFolder } from './suites.mjs';
+import { summary, countTestResults, describeCounts } from './summary.mjs';
+import { choose, joinQueues, listSuiteNames, needsOf } from './test-choice.mjs';
 import { readReport } from './report.mjs';
-import { entryOf, notePassed } from './journal.mjs';
+import { buildJournalEntry, recordJournalPass } from './journal.mjs';
 
 /** Builds the report of a check, such as a linter, which has no test files. It counts as one test. */
 const buildCheckReport = (failure, output) =>
@@ -29,13 +29,13 @@ export async function runTests(available, args, noun) {
   const { chosen: named, unknown } = choose(available, args);
   const chosen = named.filter(({ files }) => files?.length !== 0);
   if (unknown.length > 0) {
-    say(`Unknown ${noun} "${unknown.join('", "')}". Available: "${namesOf(available).join('", "')}".`);
+    say(`Unknown ${noun} "${unknown.join('", "')}". Available: "${listSuiteNames(available).join('", "')}".`);
     process.exit(2);
   }
   const needs = needsOf(chosen);
-  await setUp({ packages: needs.packages, engine: 'docker' }).catch(fail);
-  rmSync(output, { recursive: true, force: true });
-  mkdirSync(output, { recursive: true });
+  await setUp({ packages: needs.packages, engine: 'docker' }).catch(exitOnSetupError);
+  rmSync(testOutputFolder, { recursive: true, force: true });
+  mkdirSync(testOutputFolder, { recursive: true });
   const labsBefore = needs.makesLabs ? listLabNames() : [];
 
   /**
@@ -137,7 +137,7 @@ async function runSuite(suite, label, again) {
     report: report ? readReport(report, failure) : buildCheckReport(failure, output),
   };
   for (const { file, failed } of result.report.files)
-    if (failed === 0 && result.report.outside.length === 0) notePassed(entryOf(file));
-  say(`${label}: ${describeCounts(countsOf([result]))} (${((Date.now() - startedAt) / 1000).toFixed(1)} s)`);
+    if (failed === 0 && result.report.outside.length === 0) recordJournalPass(buildJournalEntry(file));
+  say(`${label}: ${describeCounts(countTestResults([result]))} (${((Date.now() - startedAt) / 1000).toFixed(1)} s)`);
   return result;
 }

@@ -6,7 +6,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isRoot } from './as-root.mjs';
-import { runQuietly, untilClosed } from './say.mjs';
+import { runQuietly, waitForChildExit } from './say.mjs';
 
 /** Whether a window can be shown. */
 export const hasDisplay = ({ env, platform } = process) =>
@@ -94,7 +94,7 @@ export async function runWindow(binary, root, startupMs = 10_000) {
     startupOutput = null;
   }, startupMs);
   try {
-    const code = await untilClosed(child);
+    const code = await waitForChildExit(child);
     if (code === 0 || startupOutput === null || child.killed || child.signalCode === 'SIGINT')
       return { code, problem: null };
     const lines = startupOutput.trim().split('\n');

@@ -8,8 +8,8 @@ import { pino } from 'pino';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { WebSocket, type ClientOptions } from 'ws';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
-import { handlersWith } from '../../test/fakes/rpc/handlers.ts';
-import { websocketTransport } from '../lib/rpc/websocket-transport.ts';
+import { createStubHandlers } from '../../test/fakes/rpc/handlers.ts';
+import { createWebSocketTransport } from '../lib/rpc/websocket-transport.ts';
 import { contentSecurityPolicy } from '../lib/security-policy.ts';
 import { openBrowserDoor } from './browser-door.ts';
 
@@ -30,7 +30,7 @@ beforeEach(async () => {
   symlinkSync(join(above, 'secret.json'), join(folder, 'link.json'));
   logged = [];
   const log = pino({}, { write: (line) => void logged.push(JSON.parse(line) as { reason?: string }) });
-  const handlers = handlersWith({ calls: { 'lab.script': async () => ({ script: '#!/bin/sh' }) } });
+  const handlers = createStubHandlers({ calls: { 'lab.script': async () => ({ script: '#!/bin/sh' }) } });
   const door = await openBrowserDoor({ handlers, folder, port: 0, log });
   const url = new URL(door.url);
   origin = url.origin;
@@ -140,7 +140,7 @@ it('answers calls of a page with the token, and never logs the token or sends it
   const socket = dial(['quorate', `token.${token}`]);
   await once(socket, 'open');
   expect(socket.protocol).toBe('quorate');
-  const rpc = new RpcClient(websocketTransport(socket));
+  const rpc = new RpcClient(createWebSocketTransport(socket));
   expect(await rpc.call('lab.script', { recipe: 'microovn' })).toEqual({ script: '#!/bin/sh' });
   expect(JSON.stringify(logged)).not.toContain(token);
 });
@@ -216,7 +216,7 @@ it('closes the connection after bytes that are not a WebSocket frame', async () 
 
 it('closes all connections when it is closed', async () => {
   const log = pino({ enabled: false });
-  const door = await openBrowserDoor({ handlers: handlersWith({}), folder: tmpdir(), port: 0, log });
+  const door = await openBrowserDoor({ handlers: createStubHandlers({}), folder: tmpdir(), port: 0, log });
   const url = new URL(door.url);
   const socket = new WebSocket(`ws://${url.host}/rpc`, ['quorate', `token.${url.hash.slice(7)}`], {
     origin: url.origin,

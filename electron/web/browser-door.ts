@@ -5,9 +5,9 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { maxFrameBytes } from '../../shared/rpc/frames.ts';
-import type { Handlers } from '../lib/rpc/door.ts';
+import type { RpcHandlers } from '../lib/rpc/handlers.ts';
 import { serveClient } from '../lib/rpc/rpc-server.ts';
-import { websocketTransport } from '../lib/rpc/websocket-transport.ts';
+import { createWebSocketTransport } from '../lib/rpc/websocket-transport.ts';
 import { contentSecurityPolicy } from '../lib/security-policy.ts';
 import { refuseRequest, refuseUpgrade, subProtocol } from './guard.ts';
 import { readStatic } from './static-files.ts';
@@ -41,7 +41,7 @@ const headers = {
 
 /** The options of `startWebServer`. */
 export interface BrowserDoorOptions {
-  readonly handlers: Handlers;
+  readonly handlers: RpcHandlers;
   /** Absolute path of the built renderer. */
   readonly folder: string;
   /** 0 for any free port. */
@@ -119,7 +119,7 @@ export async function openBrowserDoor(options: BrowserDoorOptions): Promise<Brow
   const accept = (webSocket: WebSocket, request: IncomingMessage) => {
     webSocket.on('error', (error) => logRefusal(request, error.message));
     startHeartbeat(webSocket);
-    serveClient(websocketTransport(webSocket), options.handlers, {
+    serveClient(createWebSocketTransport(webSocket), options.handlers, {
       onRefused: (reason) => logRefusal(request, reason),
       onDefect: (error, call) => log.error({ err: error, call }, 'a handler failed'),
     });

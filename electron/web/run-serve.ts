@@ -4,8 +4,8 @@ import { hostname } from 'node:os';
 import { destination, pino, type Logger } from 'pino';
 import { LabError } from '../../shared/errors.ts';
 import { packageRoot } from '../lib/package-root.ts';
-import { createWorkbench, startOptions } from '../backend/workbench.ts';
-import { currentUser } from '../engines/owner.ts';
+import { createWorkbench, getAppWorkbenchOptions } from '../backend/workbench.ts';
+import { getCurrentUser } from '../engines/owner.ts';
 import { openBrowserDoor } from './browser-door.ts';
 
 interface LoginSession {
@@ -17,7 +17,7 @@ interface LoginSession {
 
 const thisSession = (): LoginSession => {
   const { platform, env } = process;
-  return { platform, env, user: currentUser(env), hostname: hostname() };
+  return { platform, env, user: getCurrentUser(env), hostname: hostname() };
 };
 
 /**
@@ -30,7 +30,7 @@ export async function runServe(port: string, print: (line: string) => void, sign
   const number = /^\d{1,5}$/.test(port) ? Number(port) : NaN;
   if (!(number <= 65_535))
     throw new LabError('input/invalid', `"${port}" is not a valid port. Use 0 to 65535.`, { field: 'port' });
-  const workbench = createWorkbench(startOptions());
+  const workbench = createWorkbench(getAppWorkbenchOptions());
   try {
     const server = await startServer(number, workbench.handlers);
     print(server.url);

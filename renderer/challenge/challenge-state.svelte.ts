@@ -59,14 +59,14 @@ export class ChallengeState {
   }
 
   /** After confirmation, destroys the lab and deploys the same challenge again. */
-  async again(): Promise<void> {
+  async restart(): Promise<void> {
     const { shell, lab } = this;
     const question = { title: text.againAsk, lead: text.againLead(lab), keep: words.common.cancel, go: text.againGo };
     if (!(await shell.questions.ask({ ...question, danger: true }))) return;
     // During this call, the run page of the old lab's destruction replaces this screen, so navigate back afterwards.
     const started = await shell.attempt(shell.callApproved('challenge.again', { lab }));
     if (started === undefined) return;
-    shell.follow(lab, started.runId, 'deploy');
+    shell.followRun(lab, started.runId, 'deploy');
     shell.router.go({ page: 'lab', lab });
   }
 }

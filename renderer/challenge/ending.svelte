@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Cause, TypedCommand } from '../../shared/model/challenge.ts';
+  import type { ChallengeCause, TypedCommand } from '../../shared/model/challenge.ts';
   import { words } from '../lib/words.ts';
   import RichText from '../parts/rich-text.svelte';
   import Unbroken from '../parts/unbroken.svelte';
@@ -12,7 +12,7 @@
    */
   interface Props {
     /** The faults behind the challenge. Empty while they are not revealed. */
-    causes: readonly Cause[];
+    causes: readonly ChallengeCause[];
     typed: readonly TypedCommand[];
   }
   let { causes, typed }: Props = $props();

@@ -1,6 +1,6 @@
 <script lang="ts">
-  import type { ChallengeView, Goal } from '../../shared/model/challenge.ts';
-  import { clockTime } from '../lib/format.ts';
+  import type { ChallengeView, ChallengeGoalView } from '../../shared/model/challenge.ts';
+  import { formatTimeOfDay } from '../lib/format.ts';
   import { words } from '../lib/words.ts';
   import Mark from '../parts/mark.svelte';
   import Part from './part.svelte';
@@ -10,11 +10,11 @@
 
   const text = words.challenge;
   const marks = { met: 'ok', unmet: 'danger', unknown: 'warn', unchecked: 'todo' } as const;
-  const getGoalState = ({ isMet }: Goal) =>
+  const getGoalState = ({ isMet }: ChallengeGoalView) =>
     checkedAt === null ? 'unchecked' : isMet === null ? 'unknown' : isMet ? 'met' : 'unmet';
 </script>
 
-<Part title={text.goals} note={checkedAt === null ? '' : text.checkedAt(clockTime(checkedAt))}>
+<Part title={text.goals} note={checkedAt === null ? '' : text.checkedAt(formatTimeOfDay(checkedAt))}>
   <ul aria-live="polite">
     {#each goals as goal (goal.id)}
       <li>

@@ -50,7 +50,7 @@
       id: 'again',
       title: text.again,
       disabled: isBusy || view.state === 'starting',
-      run: () => void challenge.again(),
+      run: () => void challenge.restart(),
     },
     { id: 'destroy', title: text.destroy, run: () => void labTasks.destroy(view.lab) },
   ]);
@@ -90,7 +90,7 @@
     <Goals goals={view.goals} checkedAt={view.checkedAt} />
   {/if}
   {#if view.state === 'failed' || hasErased(view.goals)}
-    <div><Button disabled={isBusy} onclick={() => void challenge.again()}>{text.again}</Button></div>
+    <div><Button disabled={isBusy} onclick={() => void challenge.restart()}>{text.again}</Button></div>
   {/if}
   {#if view.ending !== null}<Ending causes={view.ending.causes} typed={view.ending.typed} />{/if}
   {#each hints as { kind, lines } (kind)}

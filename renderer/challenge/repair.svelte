@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { readRemedy } from '../../shared/verdict/remedy.ts';
+  import { parseRemedyCommand } from '../../shared/verdict/remedy.ts';
   import { words } from '../lib/words.ts';
   import TypedCommand from '../parts/typed-command.svelte';
 
@@ -13,7 +13,7 @@
   /** A command that only runs something in a node is shown as the node plus the command to type in its terminal. */
   const steps = $derived(
     commands.map((command) => {
-      const remedy = readRemedy(command)?.remedy;
+      const remedy = parseRemedyCommand(command)?.remedy;
       return remedy?.do === 'type' ? remedy : { node: undefined, command };
     }),
   );

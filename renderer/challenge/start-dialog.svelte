@@ -1,8 +1,8 @@
 <script lang="ts">
-  import { optionAmount } from '../../shared/amounts/read-amount.ts';
+  import { parseOptionAmount } from '../../shared/amounts/parse-amount.ts';
   import { toWireError, type WireError } from '../../shared/errors.ts';
-  import { levels, seedLimits, type Level } from '../../shared/model/challenge.ts';
-  import { latestAnswer } from '../lib/latest-answer.svelte.ts';
+  import { challengeLevels, seedLimits, type ChallengeLevel } from '../../shared/model/challenge.ts';
+  import { trackLatestResponse } from '../lib/latest-response.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -14,8 +14,8 @@
   // The dialog that starts a challenge. The user picks a level, optionally a seed, and the recipe to deploy.
   const shell = getShell();
   const text = words.challenge;
-  const offers = latestAnswer(() => shell.client.call('challenge.list', {}));
-  let level = $state<Level>('easy');
+  const offers = trackLatestResponse(() => shell.client.call('challenge.list', {}));
+  let level = $state<ChallengeLevel>('easy');
   let seed = $state('');
   let starting = $state<string | null>(null);
   let error = $state.raw<WireError | null>(null);
@@ -25,9 +25,9 @@
   async function start(recipe: string): Promise<void> {
     [starting, error] = [recipe, null];
     try {
-      const seedOption = seed.trim() === '' ? {} : { seed: optionAmount('seed', seed.trim(), seedLimits) };
+      const seedOption = seed.trim() === '' ? {} : { seed: parseOptionAmount('seed', seed.trim(), seedLimits) };
       const { lab, runId } = await shell.callApproved('challenge.start', { recipe, level, ...seedOption });
-      shell.follow(lab, runId, 'deploy');
+      shell.followRun(lab, runId, 'deploy');
       shell.router.go({ page: 'lab', lab });
       onClose();
     } catch (thrown) {
@@ -40,7 +40,7 @@
 
 <Dialog open title={text.title} lead={text.lead} width={680} {onClose}>
   <div class="levels" role="radiogroup" aria-label={text.level}>
-    {#each levels as one (one)}
+    {#each challengeLevels as one (one)}
       <Choice
         group="level"
         title={text.levels[one]}

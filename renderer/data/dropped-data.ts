@@ -1,9 +1,9 @@
 import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import { uploadLimits } from '../../shared/model/upload.ts';
 import type { DataSource } from '../../shared/rpc/transfer-data.ts';
-import { partOf } from '../lab/upload/send-files.ts';
+import { readFileChunk } from '../lab/upload/send-files.ts';
 import { toBase64 } from '../lib/base64.ts';
-import { namesOf, type Picked } from '../lib/picked-files.ts';
+import { listPickedNames, type PickedEntry } from '../lib/picked-files.ts';
 
 /**
  * Whether a lab of this recipe may be able to load data. The recipe is undefined while the page loads, or if it is a
@@ -23,8 +23,8 @@ export const isDataFile = ({ name }: Pick<File, 'name'>, recipe: Pick<RecipeCard
  * Groups dropped files into one data source per top-level file or folder. A drop is unordered, so the sources are
  * sorted by name.
  */
-export function sourcesOf(picked: readonly Picked[]): readonly DataSource[] {
-  const names = namesOf(picked).toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+export function buildDataSources(picked: readonly PickedEntry[]): readonly DataSource[] {
+  const names = listPickedNames(picked).toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   return names.map((name) => ({
     name,
     entries: picked
@@ -39,5 +39,5 @@ export function sourcesOf(picked: readonly Picked[]): readonly DataSource[] {
 
 async function* readBase64Chunks(file: File, path: string): AsyncGenerator<string> {
   for (let offset = 0; offset < file.size; offset += uploadLimits.chunkBytes)
-    yield toBase64(await partOf(file, path, offset));
+    yield toBase64(await readFileChunk(file, path, offset));
 }

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { errorWords, type DataError } from '../../shared/model/data.ts';
+  import { formatDataError, type DataError } from '../../shared/model/data.ts';
 
   /** The errors from checking or loading data, one per line, in the load dialog and the load's result. */
   interface Props {
@@ -9,7 +9,7 @@
 </script>
 
 <ul class="mono t12">
-  {#each errors as error, index (index)}<li>{errorWords(error)}</li>{/each}
+  {#each errors as error, index (index)}<li>{formatDataError(error)}</li>{/each}
 </ul>
 
 <style>

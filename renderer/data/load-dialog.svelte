@@ -1,7 +1,7 @@
 <script lang="ts">
   import ArrowUp from '@lucide/svelte/icons/arrow-up';
   import { onMount, untrack } from 'svelte';
-  import { countWords, errorCountWords } from '../../shared/model/data.ts';
+  import { formatDataCounts, formatDataErrorCount } from '../../shared/model/data.ts';
   import type { DataSource } from '../../shared/rpc/transfer-data.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
@@ -87,13 +87,13 @@
       <DataFacts
         facts={[
           [text.format, `${database}, ${format}`],
-          [load.add ? text.adds : text.has, countWords(has)],
-          [text.replaces, countWords(replaces)],
+          [load.add ? text.adds : text.has, formatDataCounts(has)],
+          [text.replaces, formatDataCounts(replaces)],
         ]}
         findings={load.preview}
       />
       {#if load.losses.length > 0}
-        <Notice kind="warn" urgent title={errorCountWords(load.losses.length, true)} text={fix ?? ''}>
+        <Notice kind="warn" urgent title={formatDataErrorCount(load.losses.length, true)} text={fix ?? ''}>
           <ErrorList errors={load.losses} />
         </Notice>
       {/if}

@@ -1,6 +1,6 @@
 <script lang="ts">
-  import { countWords, type LoadResult } from '../../shared/model/data.ts';
-  import { shellLine } from '../../shared/text/shell-line.ts';
+  import { formatDataCounts, type LoadResult } from '../../shared/model/data.ts';
+  import { formatShellLine } from '../../shared/text/shell-line.ts';
   import { words } from '../lib/words.ts';
   import CommandLine from '../parts/command-line.svelte';
   import Fold from '../parts/fold.svelte';
@@ -22,10 +22,10 @@
 </script>
 
 <div class="result">
-  <DataFacts facts={[[text.result, countWords(result.has)]]} findings={result} />
+  <DataFacts facts={[[text.result, formatDataCounts(result.has)]]} findings={result} />
   <Fold title={text.losses} count={losses.length}><ErrorList errors={losses} /></Fold>
   <p class="sub t12">{text.earlierData}</p>
-  <CommandLine command={shellLine(['quorate', 'data', 'load', lab, result.earlierData])} />
+  <CommandLine command={formatShellLine(['quorate', 'data', 'load', lab, result.earlierData])} />
 </div>
 
 <style>

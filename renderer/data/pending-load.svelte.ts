@@ -1,5 +1,5 @@
 import { toWireError, type WireError } from '../../shared/errors.ts';
-import { inputWords, type DataPreview } from '../../shared/model/data.ts';
+import { formatInputNames, type DataPreview } from '../../shared/model/data.ts';
 import { withCheckedFiles, type DataSource } from '../../shared/rpc/transfer-data.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 
@@ -16,7 +16,7 @@ export class PendingLoad {
   preview = $state.raw<DataPreview | null>(null);
   error = $state.raw<WireError | null>(null);
   isStarting = $state(false);
-  readonly name = $derived(inputWords(this.sources.map(({ name }) => name)));
+  readonly name = $derived(formatInputNames(this.sources.map(({ name }) => name)));
   readonly losses = $derived(this.preview?.errors.filter(({ losesData }) => losesData) ?? []);
 
   #checkAborter = new AbortController();
@@ -57,7 +57,7 @@ export class PendingLoad {
       client: shell.client,
       signal,
       onProgress: (text: string) => void (this.progress = text),
-      onCleanupError: (error: unknown) => shell.fail(toWireError(error)),
+      onCleanupError: (error: unknown) => shell.showError(toWireError(error)),
     };
     try {
       await withCheckedFiles(context, { lab, add, sources }, async (preview, id) => {
@@ -65,12 +65,12 @@ export class PendingLoad {
         this.preview = preview;
         if (!(await new Promise<boolean>((decide) => (this.#resolveConfirmation = decide)))) return;
         const { runId } = await shell.client.call('data.load', { id, ignoreErrors: this.losses.length > 0 });
-        shell.follow(lab, runId, 'load-data');
+        shell.followRun(lab, runId, 'load-data');
         this.onStarted();
       });
     } catch (thrown) {
       if (!signal.aborted) [this.preview, this.error] = [null, toWireError(thrown)];
-      else if (this.isStarting) shell.fail(toWireError(thrown));
+      else if (this.isStarting) shell.showError(toWireError(thrown));
       this.isStarting = false;
     }
   }

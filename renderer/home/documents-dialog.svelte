@@ -15,7 +15,7 @@
   import Dialog from '../parts/dialog.svelte';
   import Notice from '../parts/notice.svelte';
   import RichText from '../parts/rich-text.svelte';
-  import { requestLike } from './redeploy.ts';
+  import { buildRedeployRequest } from './redeploy.ts';
 
   /**
    * A dialog that shows the files that a lab was deployed with, e.g. the preseeds of LXD. The user can copy or save a
@@ -62,7 +62,7 @@
   });
 
   function deploy(source: LabDocuments): void {
-    onDeploy(recipe, requestLike(recipe, source), words.documents.lead(title, lab));
+    onDeploy(recipe, buildRedeployRequest(recipe, source), words.documents.lead(title, lab));
   }
 
   /** Splits the text at placeholders such as `$NAME`. Every second part is a placeholder. */

@@ -14,7 +14,7 @@ export interface DrawnNode {
  * The layout of a small cluster drawing: nodes in centred rows, with the shortest row at the top, so that three form a
  * triangle.
  */
-export interface Drawing {
+export interface ClusterDrawing {
   readonly nodes: readonly DrawnNode[];
   /** The size of each node. */
   readonly box: { readonly width: number; readonly height: number };
@@ -23,7 +23,7 @@ export interface Drawing {
 }
 
 /** The size of a glyph, and the distance from one glyph to the next, in pixels. */
-export const glyph = { size: 14, pitch: 16 } as const;
+export const glyphMetrics = { size: 14, pitch: 16 } as const;
 
 /**
  * Lays out nodes in a roughly square grid.
@@ -31,9 +31,16 @@ export const glyph = { size: 14, pitch: 16 } as const;
  * @param padding the space around the glyphs of a node
  * @param gap the space between nodes
  */
-export function draw(nodes: readonly (readonly GlyphKind[])[], padding: number, gap: number): Drawing {
+export function layOutClusterDrawing(
+  nodes: readonly (readonly GlyphKind[])[],
+  padding: number,
+  gap: number,
+): ClusterDrawing {
   const maxGlyphs = Math.max(1, ...nodes.map(({ length }) => length));
-  const box = { width: (maxGlyphs - 1) * glyph.pitch + glyph.size + 2 * padding, height: glyph.size + 2 * padding };
+  const box = {
+    width: (maxGlyphs - 1) * glyphMetrics.pitch + glyphMetrics.size + 2 * padding,
+    height: glyphMetrics.size + 2 * padding,
+  };
   const [columnPitch, rowPitch] = [box.width + gap, box.height + gap];
   const columns = Math.min(nodes.length, Math.max(2, Math.round(Math.sqrt((nodes.length * rowPitch) / columnPitch))));
   const rows = Math.ceil(nodes.length / Math.max(1, columns));
@@ -54,7 +61,7 @@ export function draw(nodes: readonly (readonly GlyphKind[])[], padding: number, 
 /**
  * Returns the role glyphs of a recipe's default lab, for the database that clients write to. At most 5 nodes are drawn.
  */
-export function recipeGlyphs(
+export function getRecipeGlyphs(
   recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes'> & { readonly drills?: { readonly database: string } },
 ): GlyphKind[][] {
   const database = recipe.databases.find(({ id }) => id === recipe.drills?.database) ?? recipe.databases[0];
@@ -66,7 +73,7 @@ export function recipeGlyphs(
 }
 
 /** Returns the role glyphs of a running lab: for each node, its observed role in each database. */
-export function labGlyphs(
+export function getLabGlyphs(
   nodes: readonly { readonly name: string }[],
   databases: readonly DatabaseView[],
 ): GlyphKind[][] {

@@ -21,7 +21,7 @@
 
   async function checkAgain(): Promise<void> {
     isChecking = true;
-    await shell.attempt(shell.stores.lookAgain());
+    await shell.attempt(shell.stores.recheckEngine());
     isChecking = false;
   }
 </script>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import RefreshCw from '@lucide/svelte/icons/refresh-cw';
   import type { EngineHealth } from '../../shared/model/engine.ts';
-  import { engineName, engineReason } from '../lib/engine-text.ts';
+  import { getEngineDisplayName, describeEngineProblem } from '../lib/engine-text.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -23,19 +23,19 @@
   const title = $derived.by(() => {
     switch (health.state) {
       case 'denied':
-        return words.home.engineTitle.denied(engineName(health));
+        return words.home.engineTitle.denied(getEngineDisplayName(health));
       case 'stopped':
-        return words.home.engineTitle.stopped(engineName(health));
+        return words.home.engineTitle.stopped(getEngineDisplayName(health));
       default:
         return words.home.engineTitle.missing;
     }
   });
 
-  const reason = $derived(engineReason(health, title));
+  const reason = $derived(describeEngineProblem(health, title));
 
   async function checkAgain(): Promise<void> {
     isChecking = true;
-    await shell.attempt(shell.stores.lookAgain());
+    await shell.attempt(shell.stores.recheckEngine());
     isChecking = false;
   }
 </script>

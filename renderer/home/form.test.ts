@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { WireError } from '../../shared/errors.ts';
 import type { Parameter } from '../../shared/model/request.ts';
-import { emptyForm, errorsOf, formOf, inputOf } from './form.ts';
+import { createEmptyDeployForm, groupDeployFormErrors, createDeployForm, toDeployRequestInput } from './form.ts';
 
 const timer: Parameter = {
   key: 'electionTimer',
@@ -15,14 +15,16 @@ const timer: Parameter = {
 };
 
 test('empty fields are not sent, and typed text is sent as it is', () => {
-  const form = emptyForm([timer], 3);
-  expect(inputOf('ovn-raft', form, [timer])).toEqual({
+  const form = createEmptyDeployForm([timer], 3);
+  expect(toDeployRequestInput('ovn-raft', form, [timer])).toEqual({
     recipe: 'ovn-raft',
     nodes: '3',
     settings: { electionTimer: 1000 },
   });
   expect(
-    inputOf('ovn-raft', { ...form, name: ' my_lab ', nodes: 'x', settings: { electionTimer: '' } }, [timer]),
+    toDeployRequestInput('ovn-raft', { ...form, name: ' my_lab ', nodes: 'x', settings: { electionTimer: '' } }, [
+      timer,
+    ]),
   ).toEqual({
     recipe: 'ovn-raft',
     name: 'my_lab',
@@ -31,7 +33,7 @@ test('empty fields are not sent, and typed text is sent as it is', () => {
 });
 
 test('a lab file fills in the form, and everything else has its default', () => {
-  expect(formOf({ name: 'a', nodes: 5, memoryMiB: 512, settings: {} }, [timer], 3)).toEqual({
+  expect(createDeployForm({ name: 'a', nodes: 5, memoryMiB: 512, settings: {} }, [timer], 3)).toEqual({
     name: 'a',
     on: '',
     vm: false,
@@ -43,7 +45,7 @@ test('a lab file fills in the form, and everything else has its default', () => 
 
 test('each error is shown at its field, with the title of the field', () => {
   const error = (field: string, message = 'wrong'): WireError => ({ code: 'input/invalid', message, field });
-  const errors = errorsOf(
+  const errors = groupDeployFormErrors(
     {
       ...error('line 4: memoryMiB', '`memoryMiB` must be at least 128 MiB.'),
       others: [error('settings.electionTimer', '`settings.electionTimer` must be at least 100 ms.'), error('colour')],
@@ -55,7 +57,7 @@ test('each error is shown at its field, with the title of the field', () => {
     ['electionTimer', 'Election timer must be at least 100 ms.'],
   ]);
   expect(errors.others).toEqual([error('colour')]);
-  expect(errorsOf(null, [timer])).toEqual({ byField: new Map(), others: [] });
+  expect(groupDeployFormErrors(null, [timer])).toEqual({ byField: new Map(), others: [] });
 });
 
 test('all mistakes in a text are shown at its field, with their lines', () => {
@@ -75,12 +77,12 @@ test('all mistakes in a text are shown at its field, with their lines', () => {
     at: { line, column: 1 },
     ...(fix === undefined ? {} : { fix }),
   });
-  const { byField } = errorsOf({ ...at(2, 'Remove it.'), others: [at(5)] }, [preseed]);
+  const { byField } = groupDeployFormErrors({ ...at(2, 'Remove it.'), others: [at(5)] }, [preseed]);
   expect(byField.get('preseed')).toMatchObject({ message: 'Line 2: Wrong. Remove it.\nLine 5: Wrong.' });
 });
 
 test('virtual machines are only asked for while an Incus cluster is chosen', () => {
-  const form = formOf({ on: 'incus:lab', vm: true }, [], 3);
-  expect(inputOf('lxd', form, [])).toMatchObject({ on: 'incus:lab', vm: true });
-  expect(inputOf('lxd', { ...form, on: 'docker' }, [])).not.toHaveProperty('vm');
+  const form = createDeployForm({ on: 'incus:lab', vm: true }, [], 3);
+  expect(toDeployRequestInput('lxd', form, [])).toMatchObject({ on: 'incus:lab', vm: true });
+  expect(toDeployRequestInput('lxd', { ...form, on: 'docker' }, [])).not.toHaveProperty('vm');
 });

@@ -1,23 +1,30 @@
 import type { WireError } from '../../shared/errors.ts';
 import { offersBothKinds, type LabRequest, type Parameter, type RequestInput } from '../../shared/model/request.ts';
-import { defaultsOf, fieldAmong, filledIn, inTitles, titlesOf, type Values } from '../lib/parameters.ts';
+import {
+  getParameterDefaults,
+  findErrorField,
+  omitEmptyValues,
+  replaceKeysWithTitles,
+  listParameterTitles,
+  type ParameterValues,
+} from '../lib/parameters.ts';
 import { words } from '../lib/words.ts';
 
 /**
  * The values of the deploy options dialog. They are kept as text, so that an error can be shown beside what was typed.
  */
-export interface Form {
+export interface DeployForm {
   name: string;
   /** The engine target on which the lab runs; empty for the default. */
   on: string;
   vm: boolean;
   nodes: string;
   memoryMiB: string;
-  settings: Values;
+  settings: ParameterValues;
 }
 
 /** The validation errors of the deploy form. */
-export interface FormErrors {
+export interface DeployFormErrors {
   /** The errors by field: `name`, `on`, `vm`, `nodes`, `memoryMiB`, or the key of a parameter. */
   readonly byField: ReadonlyMap<string, WireError>;
   /** Errors that belong to no field of the form. */
@@ -25,13 +32,24 @@ export interface FormErrors {
 }
 
 /** Creates a form in which every field is empty or at its default. The backend fills in the empty ones. */
-export function emptyForm(parameters: readonly Parameter[], defaultNodes: number): Form {
-  return { name: '', on: '', vm: false, nodes: String(defaultNodes), memoryMiB: '', settings: defaultsOf(parameters) };
+export function createEmptyDeployForm(parameters: readonly Parameter[], defaultNodes: number): DeployForm {
+  return {
+    name: '',
+    on: '',
+    vm: false,
+    nodes: String(defaultNodes),
+    memoryMiB: '',
+    settings: getParameterDefaults(parameters),
+  };
 }
 
 /** Creates a form that is filled in from a request, which comes from a lab file, a link or another lab. */
-export function formOf(request: Partial<LabRequest>, parameters: readonly Parameter[], defaultNodes: number): Form {
-  const form = emptyForm(parameters, defaultNodes);
+export function createDeployForm(
+  request: Partial<LabRequest>,
+  parameters: readonly Parameter[],
+  defaultNodes: number,
+): DeployForm {
+  const form = createEmptyDeployForm(parameters, defaultNodes);
   return {
     name: request.name ?? form.name,
     on: request.on ?? form.on,
@@ -43,8 +61,8 @@ export function formOf(request: Partial<LabRequest>, parameters: readonly Parame
 }
 
 /** Converts the form to the deploy request. Empty fields are left out, so that the backend uses its defaults. */
-export function inputOf(recipe: string, form: Form, parameters: readonly Parameter[]): RequestInput {
-  const settings = filledIn(form.settings, parameters);
+export function toDeployRequestInput(recipe: string, form: DeployForm, parameters: readonly Parameter[]): RequestInput {
+  const settings = omitEmptyValues(form.settings, parameters);
   return {
     recipe,
     ...(form.name.trim() === '' ? {} : { name: form.name.trim() }),
@@ -57,12 +75,12 @@ export function inputOf(recipe: string, form: Form, parameters: readonly Paramet
 }
 
 /** Groups the errors of `lab.check` by form field, and rewrites their messages to use the form's labels. */
-export function errorsOf(error: WireError | null, parameters: readonly Parameter[]): FormErrors {
+export function groupDeployFormErrors(error: WireError | null, parameters: readonly Parameter[]): DeployFormErrors {
   const byField = new Map<string, WireError>();
   const others: WireError[] = [];
   const keys = ['name', 'on', 'vm', 'nodes', 'memoryMiB', ...parameters.map(({ key }) => key)];
   for (const one of error === null ? [] : [error, ...(error.others ?? [])]) {
-    const field = fieldAmong(one, keys);
+    const field = findErrorField(one, keys);
     const labelled = { ...one, message: withFormLabels(one.message, parameters) };
     if (field === null) others.push(labelled);
     else if (one.at === undefined) byField.set(field, labelled);
@@ -85,11 +103,11 @@ function withLine({ fix = '', ...one }: WireError, line: number, earlier: WireEr
  * per node must be at least 128 MiB".
  */
 function withFormLabels(text: string, parameters: readonly Parameter[]): string {
-  return inTitles(text, [
+  return replaceKeysWithTitles(text, [
     ['name', words.options.name],
     ['on', words.options.on],
     ['nodes', words.options.nodes],
     ['memoryMiB', words.options.memory],
-    ...titlesOf(parameters),
+    ...listParameterTitles(parameters),
   ]);
 }

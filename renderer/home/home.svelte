@@ -17,10 +17,10 @@
   import FilterField from './filter-field.svelte';
   import HomeSection from './home-section.svelte';
   import ImportFile from './import-file.svelte';
-  import { countLabs } from './lab-row.ts';
+  import { formatLabCounts } from './lab-row.ts';
   import Labs, { mostCards } from './labs.svelte';
   import Learn from './learn.svelte';
-  import { upNext } from './learn.ts';
+  import { listNextWalkthroughs } from './learn.ts';
   import Recipes from './recipes.svelte';
   import RefusedFile from './refused-file.svelte';
 
@@ -44,12 +44,12 @@
   /** The engine's problems that have a fix. Those without one are only shown by `quorate doctor`. */
   const notes = $derived(engine?.state === 'ready' ? (engine.notes ?? []).filter(({ fix }) => fix !== '') : []);
   const counts = $derived(
-    countLabs(shell.stores.labs ?? [], shell.stores.runs ?? [], (lab) => snapshots.restoring(lab)),
+    formatLabCounts(shell.stores.labs ?? [], shell.stores.runs ?? [], (lab) => snapshots.findPartialRestore(lab)),
   );
 
   const walkthroughs = $derived(shell.stores.walkthroughs);
 
-  const nextWalkthroughs = $derived(upNext(walkthroughs));
+  const nextWalkthroughs = $derived(listNextWalkthroughs(walkthroughs));
   const labCount = $derived(shell.stores.labs?.length);
   /** The walkthrough that is offered instead of the list of labs to a user who has none. */
   const featured = $derived(

@@ -1,6 +1,6 @@
 <script lang="ts">
   import Download from '@lucide/svelte/icons/download';
-  import { largestFile, type CheckedFile } from '../../shared/model/checked-file.ts';
+  import { maxUserFileBytes, type CheckedFile } from '../../shared/model/checked-file.ts';
   import type { LabRequest } from '../../shared/model/request.ts';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import { toBase64 } from '../lib/base64.ts';
@@ -28,7 +28,7 @@
 
   async function importFile(file: File): Promise<void> {
     if (isRecipeFile(file)) return openRecipeFile(shell, file);
-    if (file.size > largestFile) throw new Error(words.home.fileTooLarge(largestFile / 1024));
+    if (file.size > maxUserFileBytes) throw new Error(words.home.fileTooLarge(maxUserFileBytes / 1024));
     const content = toBase64(new Uint8Array(await file.arrayBuffer()));
     const path = shell.desktop?.pathOf(file) ?? '';
     const checked = await shell.client.call('file.check', {

@@ -1,4 +1,4 @@
-import type { LabGroup, RowContent } from './lab-row.ts';
+import type { LabGroup, LabRowContent } from './lab-row.ts';
 
 const groupOrder: readonly LabGroup[] = ['needs attention', 'changing', 'running', 'stopped'];
 
@@ -6,7 +6,10 @@ const groupOrder: readonly LabGroup[] = ['needs attention', 'changing', 'running
  * Sorts the labs on the home page by urgency: those in danger first, then those that need attention, are changing, are
  * running, and are stopped. Labs of equal rank keep their order.
  */
-export function troubleFirst<T>(labs: readonly T[], getRow: (lab: T) => Pick<RowContent, 'group' | 'tone'>): T[] {
+export function sortLabsByUrgency<T>(
+  labs: readonly T[],
+  getRow: (lab: T) => Pick<LabRowContent, 'group' | 'tone'>,
+): T[] {
   return labs
     .map((lab) => {
       const { group, tone } = getRow(lab);

@@ -1,12 +1,12 @@
 import type { LabSummary } from '../../shared/model/lab.ts';
 import { LabTasks } from '../lib/lab-tasks.ts';
-import { Remedies } from '../lib/remedies.ts';
+import { RemedyRunner } from '../lib/remedies.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import type { MenuItem } from '../parts/kinds.ts';
-import { snapshotItems } from '../snapshots/items.ts';
+import { buildSnapshotMenuItems } from '../snapshots/items.ts';
 import { SnapshotTasks } from '../snapshots/snapshot-tasks.ts';
-import type { RowContent } from './lab-row.ts';
+import type { LabRowContent } from './lab-row.ts';
 
 /** The actions behind the buttons and the menu of one lab on the home page. */
 export class LabRowActions {
@@ -26,13 +26,13 @@ export class LabRowActions {
   }
 
   /** Runs the action that the row suggests for the lab's state. */
-  async runSuggestion(suggestion: RowContent['help']): Promise<void> {
+  async runSuggestion(suggestion: LabRowContent['help']): Promise<void> {
     if (suggestion.do === 'open') return this.open();
     const { name } = this.getLab();
     this.isBusy = true;
     if (suggestion.do === 'finish-restore') await new SnapshotTasks(this.shell).finishRestore(name);
     else if (suggestion.do === 'start-all') await this.#tasks.start(name);
-    else await new Remedies(this.shell).apply(name, suggestion.remedy);
+    else await new RemedyRunner(this.shell).apply(name, suggestion.remedy);
     this.isBusy = false;
   }
 
@@ -40,12 +40,12 @@ export class LabRowActions {
   menuItems(showScript: () => void): readonly MenuItem[] {
     const { name, runId } = this.getLab();
     const tasks = this.#tasks;
-    const disabled = this.shell.stores.savingOf(name) !== undefined;
+    const disabled = this.shell.stores.findSnapshotRun(name) !== undefined;
     return [
       { id: 'open', title: words.row.open, run: () => this.open() },
       { id: 'start', title: words.row.startAll, separator: true, disabled, run: () => void tasks.start(name) },
       { id: 'stop', title: words.row.stopAll, disabled, run: () => void tasks.stop(name) },
-      ...snapshotItems(this.shell, name, runId !== null),
+      ...buildSnapshotMenuItems(this.shell, name, runId !== null),
       { id: 'script', title: words.row.script, separator: true, run: showScript },
       { id: 'destroy', title: words.row.destroy, danger: true, separator: true, run: () => void tasks.destroy(name) },
     ];

@@ -1,11 +1,11 @@
-import { foreignOwner } from '../../shared/model/foreign-owner.ts';
+import { getForeignOwner } from '../../shared/model/foreign-owner.ts';
 import type { LabSummary, LabView } from '../../shared/model/lab.ts';
-import { seconds } from '../lib/clock.svelte.ts';
-import { ago } from '../lib/format.ts';
+import { secondsClock } from '../lib/clock.svelte.ts';
+import { formatTimeAgo } from '../lib/format.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
-import { labGlyphs } from './drawing.ts';
-import { rowContent, type RowContent } from './lab-row.ts';
+import { getLabGlyphs } from './drawing.ts';
+import { buildLabRowContent, type LabRowContent } from './lab-row.ts';
 
 /** The props of `lab-row.svelte` that its status depends on. */
 interface RowProps {
@@ -40,9 +40,9 @@ export class LabRowStatus {
   }
 
   /** The headline and the suggested action. */
-  readonly content: RowContent = $derived.by(() => {
+  readonly content: LabRowContent = $derived.by(() => {
     const { lab, restoring } = this.props;
-    return rowContent(lab, {
+    return buildLabRowContent(lab, {
       run: this.shell.stores.runs?.find((run) => run.lab === lab.name),
       databases: this.#view?.databases ?? lab.databases,
       engineAnswers: this.#isEngineReady,
@@ -56,19 +56,19 @@ export class LabRowStatus {
   /** The nodes of the card's drawing. They have roles only while the lab is watched. */
   readonly glyphs = $derived.by(() => {
     const { nodes, databases } = this.props.lab;
-    return labGlyphs(nodes, this.#isEngineReady && this.#isWatched ? (this.#view?.databases ?? databases) : []);
+    return getLabGlyphs(nodes, this.#isEngineReady && this.#isWatched ? (this.#view?.databases ?? databases) : []);
   });
 
   /** The lab's recipe, size, owner, engine and age, in one line. */
   get description(): string {
     const { lab } = this.props;
-    const owner = foreignOwner(lab);
+    const owner = getForeignOwner(lab);
     return [
       lab.recipeTitle === '' ? lab.recipe : lab.recipeTitle,
       this.content.nodes,
       ...(owner === null ? [] : [words.row.of(owner)]),
       ...(lab.place === undefined ? [] : [words.row.on(lab.place)]),
-      ...(lab.createdAt === null ? [] : [words.row.created(ago(seconds.now - lab.createdAt))]),
+      ...(lab.createdAt === null ? [] : [words.row.created(formatTimeAgo(secondsClock.now - lab.createdAt))]),
     ]
       .filter((part) => part !== '')
       .join(' · ');
@@ -80,7 +80,7 @@ export class LabRowStatus {
     if (!isObserved || this.#view !== null) return note;
     const replicas = this.props.lab.databases.flatMap((database) => database.replicas);
     const observedAt = Math.max(0, ...replicas.map((replica) => replica.observedAt ?? 0));
-    return observedAt > 0 ? `${words.row.checked(ago(seconds.now - observedAt))} ${note}` : note;
+    return observedAt > 0 ? `${words.row.checked(formatTimeAgo(secondsClock.now - observedAt))} ${note}` : note;
   }
 
   /** The engine counts as ready until the backend has reported on it. */

@@ -3,10 +3,10 @@ import { activeBackup, cluster, replica } from '../../test/fakes/shared/replicas
 import type { LabSummary } from '../../shared/model/lab.ts';
 import type { NodeState } from '../../shared/model/node.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import { severityOf, verdictOf } from '../../shared/verdict/verdict.ts';
-import { progressOf } from '../lib/progress.ts';
+import { getVerdictSeverity, computeVerdict } from '../../shared/verdict/verdict.ts';
+import { getRunProgress } from '../lib/progress.ts';
 import { words } from '../lib/words.ts';
-import { countLabs, rowContent, type RowFacts } from './lab-row.ts';
+import { formatLabCounts, buildLabRowContent, type LabRowFacts } from './lab-row.ts';
 
 function lab(states: readonly NodeState[], more: Partial<LabSummary> = {}): LabSummary {
   return {
@@ -23,11 +23,11 @@ function lab(states: readonly NodeState[], more: Partial<LabSummary> = {}): LabS
   };
 }
 
-const healthy: RowFacts = { run: undefined, databases: [], engineAnswers: true, isWatched: true };
+const healthy: LabRowFacts = { run: undefined, databases: [], engineAnswers: true, isWatched: true };
 const northbound = (answers: readonly boolean[]) => cluster(answers.map((answering) => (answering ? 'up' : 'silent')));
 
 test('a healthy lab shows its headline and a button to open it', () => {
-  const row = rowContent(lab(['running', 'running', 'running']), {
+  const row = buildLabRowContent(lab(['running', 'running', 'running']), {
     ...healthy,
     databases: [northbound([true, true, true])],
   });
@@ -35,7 +35,7 @@ test('a healthy lab shows its headline and a button to open it', () => {
 });
 
 test('with one stopped node, the row names it and offers to start it', () => {
-  const row = rowContent(lab(['running', 'running', 'stopped']), {
+  const row = buildLabRowContent(lab(['running', 'running', 'stopped']), {
     ...healthy,
     databases: [northbound([true, true, false])],
   });
@@ -44,7 +44,7 @@ test('with one stopped node, the row names it and offers to start it', () => {
 });
 
 test('with two of three nodes stopped, the row reports the lost quorum and offers to start both', () => {
-  const row = rowContent(lab(['running', 'stopped', 'stopped']), {
+  const row = buildLabRowContent(lab(['running', 'stopped', 'stopped']), {
     ...healthy,
     databases: [northbound([true, false, false])],
   });
@@ -65,31 +65,33 @@ test.each([
   ],
 ] as const)('a lab with %s has the same mark and colour as its strip', (_what, states, database, mark) => {
   const summary = lab(states, { databases: [database] });
-  const verdict = verdictOf(summary, 0);
-  const row = rowContent(summary, { ...healthy, databases: [database] });
+  const verdict = computeVerdict(summary, 0);
+  const row = buildLabRowContent(summary, { ...healthy, databases: [database] });
   expect([row.mark, verdict.mark]).toEqual([mark, mark]);
-  expect(row.tone === 'plain' ? 'none' : row.tone).toBe(severityOf(verdict));
+  expect(row.tone === 'plain' ? 'none' : row.tone).toBe(getVerdictSeverity(verdict));
 });
 
 test('a lab with only stopped nodes counts as stopped, not as broken', () => {
-  const row = rowContent(lab(['stopped', 'stopped']), { ...healthy, databases: [northbound([false, false])] });
+  const row = buildLabRowContent(lab(['stopped', 'stopped']), { ...healthy, databases: [northbound([false, false])] });
   expect([row.mark, row.group, row.help.do]).toEqual(['stopped', 'stopped', 'start-all']);
 });
 
 test('the row offers to resume a paused node, and to reconnect a disconnected one', () => {
-  const paused = rowContent(lab(['running', 'paused', 'running']), healthy);
+  const paused = buildLabRowContent(lab(['running', 'paused', 'running']), healthy);
   expect(paused.help).toMatchObject({ title: 'Resume node-2' });
   const summary = lab(['running', 'running', 'running']);
   const cut = { ...summary, nodes: summary.nodes.map((node, index) => ({ ...node, cut: index === 1 })) };
-  expect(rowContent(cut, healthy).help).toMatchObject({ title: 'Reconnect node-2' });
+  expect(buildLabRowContent(cut, healthy).help).toMatchObject({ title: 'Reconnect node-2' });
 });
 
 test('if a node was never started, the row offers to finish the deploy', () => {
-  expect(rowContent(lab(['created', 'created'], { state: 'incomplete' }), healthy).help.title).toBe('Finish deploy');
+  expect(buildLabRowContent(lab(['created', 'created'], { state: 'incomplete' }), healthy).help.title).toBe(
+    'Finish deploy',
+  );
 });
 
 test('the row of an incomplete lab offers to finish the deploy', () => {
-  const row = rowContent(lab(['running', 'running'], { state: 'incomplete' }), healthy);
+  const row = buildLabRowContent(lab(['running', 'running'], { state: 'incomplete' }), healthy);
   expect([row.headline, row.note, row.help.title]).toEqual([
     'The lab is incomplete',
     'Its deploy was interrupted, or another Quorate process is still working on it.',
@@ -99,7 +101,7 @@ test('the row of an incomplete lab offers to finish the deploy', () => {
 
 test('the row of a lab that another process is deploying offers no repair', () => {
   const warnings = [{ code: 'change/running', message: '' }] as const;
-  const row = rowContent(lab(['running', 'running'], { state: 'incomplete', warnings }), healthy);
+  const row = buildLabRowContent(lab(['running', 'running'], { state: 'incomplete', warnings }), healthy);
   expect([row.headline, row.help.do]).toEqual([words.row.changing, 'open']);
 });
 
@@ -119,7 +121,7 @@ test('there is no number of nodes to lose while a voter has not responded, wheth
   const half = { ...facts, replicas: [first, second, replica(3, { ...silent, asking: true })] };
   const southbound = { ...cluster(['up', 'up', 'up']), short: 'OVN SB' };
   const shown = (isWatched: boolean) => {
-    const row = rowContent(up, { ...healthy, databases: [half, southbound], isWatched });
+    const row = buildLabRowContent(up, { ...healthy, databases: [half, southbound], isWatched });
     return [row.mark, row.headline];
   };
   expect(shown(true)).toEqual(['run', 'Checking…']);
@@ -129,7 +131,7 @@ test('there is no number of nodes to lose while a voter has not responded, wheth
 test('the row warns if a database cannot lose a node, or has no leader', () => {
   const up = lab(['running', 'running', 'running']);
   const shown = (database: ReturnType<typeof cluster>) => {
-    const row = rowContent(up, { ...healthy, databases: [database] });
+    const row = buildLabRowContent(up, { ...healthy, databases: [database] });
     return [row.mark, row.headline];
   };
   expect(shown(cluster(['up', 'up', 'silent']))).toEqual(['warn', 'Cannot lose another node']);
@@ -139,21 +141,21 @@ test('the row warns if a database cannot lose a node, or has no leader', () => {
 test('a row that does not watch its lab does not say that it checks the nodes', () => {
   const up = lab(['running', 'running', 'running']);
   const none = cluster(['silent', 'silent', 'silent']);
-  expect(rowContent(up, { ...healthy, isWatched: false })).toMatchObject({
+  expect(buildLabRowContent(up, { ...healthy, isWatched: false })).toMatchObject({
     mark: 'todo',
     note: words.row.neverChecked,
   });
-  expect(rowContent(up, { ...healthy, databases: [none], isWatched: false })).toMatchObject({ mark: 'todo' });
-  expect(rowContent(up, { ...healthy, databases: [none], isWatched: false }).note).not.toContain('Checking');
+  expect(buildLabRowContent(up, { ...healthy, databases: [none], isWatched: false })).toMatchObject({ mark: 'todo' });
+  expect(buildLabRowContent(up, { ...healthy, databases: [none], isWatched: false }).note).not.toContain('Checking');
 });
 
 test('if the engine of a lab does not respond, the row does not claim that its nodes are down', () => {
-  const row = rowContent(lab(['unreachable', 'unreachable']), healthy);
+  const row = buildLabRowContent(lab(['unreachable', 'unreachable']), healthy);
   expect([row.mark, row.note]).toEqual(['warn', 'They may still be running.']);
 });
 
 test('without an engine the row shows no status', () => {
-  const row = rowContent(lab(['running', 'running']), {
+  const row = buildLabRowContent(lab(['running', 'running']), {
     ...healthy,
     databases: [northbound([true, true])],
     engineAnswers: false,
@@ -183,8 +185,8 @@ test('a failed run shows at which step it stopped, and why', () => {
       note: '',
     })),
   };
-  expect(progressOf(run)).toEqual({ at: 2, all: 3 });
-  const row = rowContent(lab(['running', 'running'], { runId: 'r' }), { ...healthy, run });
+  expect(getRunProgress(run)).toEqual({ at: 2, all: 3 });
+  const row = buildLabRowContent(lab(['running', 'running'], { runId: 'r' }), { ...healthy, run });
   expect([row.mark, row.headline, row.note]).toEqual([
     'danger',
     'Stopped at step 2 of 3',
@@ -193,13 +195,13 @@ test('a failed run shows at which step it stopped, and why', () => {
 });
 
 test('an interrupted restore is reported before the problems it causes, and can be finished', () => {
-  const row = rowContent(lab(['running', 'created']), { ...healthy, restoring: 'before-upgrade' });
+  const row = buildLabRowContent(lab(['running', 'created']), { ...healthy, restoring: 'before-upgrade' });
   expect([row.mark, row.headline, row.help.do]).toEqual([
     'warn',
     'Only partly restored to before-upgrade',
     'finish-restore',
   ]);
-  const changing = rowContent(lab(['running'], { runId: 'r' }), { ...healthy, restoring: 'before-upgrade' });
+  const changing = buildLabRowContent(lab(['running'], { runId: 'r' }), { ...healthy, restoring: 'before-upgrade' });
   expect(changing.group).toBe('changing');
 });
 
@@ -211,5 +213,5 @@ test('the heading counts labs by what they need', () => {
     { ...lab(['running']), name: 'restoring' },
   ];
   const restoring = (name: string) => (name === 'restoring' ? 'before-upgrade' : undefined);
-  expect(countLabs(labs, [], restoring)).toBe('1 running, 2 need attention, 1 stopped');
+  expect(formatLabCounts(labs, [], restoring)).toBe('1 running, 2 need attention, 1 stopped');
 });

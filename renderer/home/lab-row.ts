@@ -1,21 +1,21 @@
 import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
 import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
-import { repairsOf } from '../../shared/verdict/repairs.ts';
+import { listRepairs } from '../../shared/verdict/repairs.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import { listed } from '../../shared/text/sentences.ts';
-import { hasNoCopies } from '../../shared/verdict/strip-cell.ts';
-import { severityOf, verdictOf } from '../../shared/verdict/verdict.ts';
-import type { Judged } from '../../shared/verdict/judged.ts';
-import { progressOf } from '../lib/progress.ts';
-import { remedyTitle } from '../lib/remedy-title.ts';
+import { formatList } from '../../shared/text/sentences.ts';
+import { hasNoReplicas } from '../../shared/verdict/strip-cell.ts';
+import { getVerdictSeverity, computeVerdict } from '../../shared/verdict/verdict.ts';
+import type { VerdictInput } from '../../shared/verdict/verdict-types.ts';
+import { getRunProgress } from '../lib/progress.ts';
+import { formatRemedyTitle } from '../lib/remedy-title.ts';
 import { words } from '../lib/words.ts';
 import type { MarkKind } from '../parts/kinds.ts';
 
 /** The one action that a lab's row on the home page suggests, with the title of its button. */
-export type Help =
+export type SuggestedLabAction =
   | { readonly do: 'open'; readonly title: string }
   | { readonly do: 'finish-restore'; readonly title: string }
   | { readonly do: 'start-all'; readonly title: string }
@@ -25,7 +25,7 @@ export type Help =
 export type LabGroup = 'running' | 'needs attention' | 'stopped' | 'changing';
 
 /** The content of a row in "Your labs": a status mark, a headline with a note, and the suggested action. */
-export interface RowContent {
+export interface LabRowContent {
   readonly mark: MarkKind;
   readonly group: LabGroup;
   readonly tone: 'plain' | 'warn' | 'danger';
@@ -36,17 +36,17 @@ export interface RowContent {
   readonly note: string;
   /** Whether the headline or the note is based on an observation of the databases, and so can be out of date. */
   readonly isObserved: boolean;
-  readonly help: Help;
+  readonly help: SuggestedLabAction;
 }
 
 /** What is known about a lab besides its summary. */
-export interface RowFacts {
+export interface LabRowFacts {
   /** The run that is changing the lab, or is waiting for the user. */
   readonly run: RunView | undefined;
   /** The databases of the current observation, or else of the last one. Empty if the lab was never observed. */
   readonly databases: readonly DatabaseView[];
   /** The nodes of the current observation, which also say whether they respond. */
-  readonly nodes?: Judged['nodes'] | undefined;
+  readonly nodes?: VerdictInput['nodes'] | undefined;
   /** The actions of the lab's recipe. */
   readonly actions?: readonly ActionInfo[] | undefined;
   readonly engineAnswers: boolean;
@@ -62,7 +62,7 @@ export interface RowFacts {
  * Decides what a lab's row on the home page shows. The worst problem wins: no engine, a run that waits for the user, an
  * interrupted restore, then what the lab's own screen shows, with the same colour and the same first repair.
  */
-export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
+export function buildLabRowContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
   const content = selectContent(lab, facts);
   return { ...content, headline: content.headline.replace(/\.$/, '') };
 }
@@ -71,14 +71,18 @@ export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
  * Decides what a lab's row shows from its last observation alone, for sorting and counting labs that may not be
  * watched.
  */
-export function lastKnown(lab: LabSummary, runs: readonly RunView[], restoring: string | undefined): RowContent {
+export function buildLastKnownLabRow(
+  lab: LabSummary,
+  runs: readonly RunView[],
+  restoring: string | undefined,
+): LabRowContent {
   const run = runs.find((candidate) => candidate.lab === lab.name);
-  return rowContent(lab, { run, databases: lab.databases, engineAnswers: true, isWatched: false, restoring });
+  return buildLabRowContent(lab, { run, databases: lab.databases, engineAnswers: true, isWatched: false, restoring });
 }
 
-function selectContent(lab: LabSummary, facts: RowFacts): RowContent {
+function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
   const { run, databases, engineAnswers, isWatched, restoring } = facts;
-  const open: Help = { do: 'open', title: words.row.open };
+  const open: SuggestedLabAction = { do: 'open', title: words.row.open };
   const runningCount = lab.nodes.filter((node) => node.state === 'running').length;
   const total = lab.nodes.length;
   const nodes =
@@ -101,17 +105,23 @@ function selectContent(lab: LabSummary, facts: RowFacts): RowContent {
 
   // A challenge hides the lab's status, so the row must not reveal it either.
   if (lab.concealed === true)
-    return { ...base, mark: 'todo', group: runningCount > 0 ? 'running' : 'stopped', headline: verdictOf(lab, 0).text };
+    return {
+      ...base,
+      mark: 'todo',
+      group: runningCount > 0 ? 'running' : 'stopped',
+      headline: computeVerdict(lab, 0).text,
+    };
   if (lab.warnings[0]?.code === 'proof/interrupted') return { ...base, ...incompleteContent(lab) };
 
   // From here on the verdict decides, unless nodes that are down say more about the lab.
   const judged = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
-  const verdict = verdictOf(judged, 0);
-  const severity = severityOf(verdict);
+  const verdict = computeVerdict(judged, 0);
+  const severity = getVerdictSeverity(verdict);
   const actions = facts.actions ?? [];
-  const [remedy] = repairsOf(judged, actions);
-  const help: Help = remedy === undefined ? open : { do: 'remedy', title: remedyTitle(remedy, actions), remedy };
-  const quorums = databases.map(quorumOf);
+  const [remedy] = listRepairs(judged, actions);
+  const help: SuggestedLabAction =
+    remedy === undefined ? open : { do: 'remedy', title: formatRemedyTitle(remedy, actions), remedy };
+  const quorums = databases.map(getQuorum);
   const observed = { ...base, isObserved: true, headline: verdict.text, note: verdict.detail && `${verdict.detail}.` };
   const down = describeDownNodes(lab);
   if (runningCount > 0 && severity === 'danger')
@@ -124,7 +134,7 @@ function selectContent(lab: LabSummary, facts: RowFacts): RowContent {
   )
     return { ...base, ...incompleteContent(lab) };
   if (runningCount === 0 && down !== null && down.isAtRest) {
-    const start: Help = { do: 'start-all', title: words.row.start };
+    const start: SuggestedLabAction = { do: 'start-all', title: words.row.start };
     return {
       ...base,
       mark: 'stopped',
@@ -153,7 +163,7 @@ function selectContent(lab: LabSummary, facts: RowFacts): RowContent {
     };
   }
   if (severity === 'warn' && remedy?.do === 'finish') return { ...base, ...incompleteContent(lab) };
-  if (databases.length > 0 && databases.every(hasNoCopies))
+  if (databases.length > 0 && databases.every(hasNoReplicas))
     return { ...base, mark: 'todo', group: 'running', headline: verdict.text };
   // All nodes are running. Without a usable observation, a watched row is still checking, and any other is unknown.
   const unobserved = isWatched
@@ -176,12 +186,12 @@ function selectContent(lab: LabSummary, facts: RowFacts): RowContent {
  * Formats the counts beside the heading of "Your labs", e.g. `2 running, 1 needs attention`.
  * @param restoring returns the snapshot to which a lab is only partly restored
  */
-export function countLabs(
+export function formatLabCounts(
   labs: readonly LabSummary[],
   runs: readonly RunView[],
   restoring: (lab: string) => string | undefined,
 ): string {
-  const groups = labs.map((lab) => lastKnown(lab, runs, restoring(lab.name)).group);
+  const groups = labs.map((lab) => buildLastKnownLabRow(lab, runs, restoring(lab.name)).group);
   const counted: readonly (readonly [LabGroup, (number: number) => string])[] = [
     ['running', words.home.running],
     ['changing', words.home.changing],
@@ -197,7 +207,7 @@ export function countLabs(
 const needsAttention = { mark: 'warn', group: 'needs attention', tone: 'warn' } as const;
 
 /** Returns the row of a lab whose deploy or other change did not finish. */
-function incompleteContent({ warnings: [warning] }: LabSummary): Omit<RowContent, 'nodes' | 'isObserved'> {
+function incompleteContent({ warnings: [warning] }: LabSummary): Omit<LabRowContent, 'nodes' | 'isObserved'> {
   return {
     ...needsAttention,
     headline: words.row.incomplete,
@@ -206,9 +216,9 @@ function incompleteContent({ warnings: [warning] }: LabSummary): Omit<RowContent
   };
 }
 
-function runContent(run: RunView): Pick<RowContent, 'mark' | 'group' | 'tone' | 'headline' | 'note' | 'help'> {
-  const { at, all } = progressOf(run);
-  const help: Help = { do: 'open', title: words.row.show };
+function runContent(run: RunView): Pick<LabRowContent, 'mark' | 'group' | 'tone' | 'headline' | 'note' | 'help'> {
+  const { at, all } = getRunProgress(run);
+  const help: SuggestedLabAction = { do: 'open', title: words.row.show };
   if (run.state === 'failed') {
     const headline = `${words.run.stoppedAt(at, all)}.`;
     return { ...needsAttention, mark: 'danger', tone: 'danger', headline, note: run.error?.message ?? '', help };
@@ -228,6 +238,6 @@ function describeDownNodes(lab: LabSummary): { headline: string; isAtRest: boole
     .filter((node) => (state === undefined ? node.cut : node.state === state))
     .map(({ name }) => name);
   if (names.length === 0) return null;
-  const headline = words.row.nodeIs[state ?? 'cut'](listed(names), names.length > 1);
+  const headline = words.row.nodeIs[state ?? 'cut'](formatList(names), names.length > 1);
   return { headline, isAtRest: state === 'stopped' || state === 'created' };
 }

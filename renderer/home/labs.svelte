@@ -10,10 +10,10 @@
   import Empty from '../parts/empty.svelte';
   import Mark from '../parts/mark.svelte';
   import type { SnapshotList } from '../snapshots/snapshot-list.svelte.ts';
-  import { troubleFirst } from './lab-order.ts';
+  import { sortLabsByUrgency } from './lab-order.ts';
   import LabRow from './lab-row.svelte';
-  import { lastKnown } from './lab-row.ts';
-  import { matches } from './matches.ts';
+  import { buildLastKnownLabRow } from './lab-row.ts';
+  import { matchesFilter } from './matches.ts';
 
   /** The list of the user's labs on the home page. As rows, the labs are filtered and sorted by urgency. */
   interface Props {
@@ -36,8 +36,12 @@
   const areCards = $derived((labs?.length ?? 0) <= mostCards);
   const shown = $derived.by(() => {
     if (areCards) return labs ?? [];
-    const matching = (labs ?? []).filter((lab) => matches(filter, [lab.name, lab.recipe, lab.recipeTitle, lab.place]));
-    return troubleFirst(matching, (lab) => lastKnown(lab, shell.stores.runs ?? [], snapshots.restoring(lab.name)));
+    const matching = (labs ?? []).filter((lab) =>
+      matchesFilter(filter, [lab.name, lab.recipe, lab.recipeTitle, lab.place]),
+    );
+    return sortLabsByUrgency(matching, (lab) =>
+      buildLastKnownLabRow(lab, shell.stores.runs ?? [], snapshots.findPartialRestore(lab.name)),
+    );
   });
   const names = $derived(String(shown.map(({ name }) => name).sort()));
   /**
@@ -62,7 +66,7 @@
         {lab}
         isCard={areCards}
         live={liveLabNames.includes(lab.name)}
-        restoring={snapshots.restoring(lab.name)}
+        restoring={snapshots.findPartialRestore(lab.name)}
         onScript={() => onScript(lab.name)}
       />
     {/each}

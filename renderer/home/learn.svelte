@@ -9,9 +9,9 @@
   import Dialog from '../parts/dialog.svelte';
   import Cards from '../walkthrough/cards.svelte';
   import { chooseWalkthrough } from '../walkthrough/open-file.ts';
-  import { isFinished } from '../walkthrough/walkthrough-tasks.ts';
+  import { isWalkthroughFinished } from '../walkthrough/walkthrough-tasks.ts';
   import HomeSection from './home-section.svelte';
-  import { partsOf } from './learn.ts';
+  import { groupIntoCourseParts } from './learn.ts';
 
   /**
    * The walkthroughs section of the home page: the next walkthrough, and a tile with the progress for each part of the
@@ -32,7 +32,7 @@
   const maxBars = 6;
   /** The title of the part that the dialog lists, `''` for all parts, or null while the dialog is closed. */
   let openedPart = $state<string | null>(null);
-  const parts = $derived(partsOf(cards));
+  const parts = $derived(groupIntoCourseParts(cards));
   /**
    * The parts that get a tile. The first walkthrough is a part by itself and gets none, since it is offered anyway
    * until it is finished.
@@ -44,7 +44,7 @@
 <HomeSection
   id="learn"
   title={text.section}
-  note={text.sectionNote(cards.length, cards.filter(isFinished).length)}
+  note={text.sectionNote(cards.length, cards.filter(isWalkthroughFinished).length)}
   isRegion
 >
   {#snippet actions()}
@@ -66,12 +66,12 @@
     {#if tiles.length > 0}
       <ul class="parts" class:alone={next === undefined}>
         {#each tiles as { title, topic, goal, cards: own } (title)}
-          {@const done = text.partDone(own.filter(isFinished).length, own.length)}
+          {@const done = text.partDone(own.filter(isWalkthroughFinished).length, own.length)}
           <li>
             <button type="button" aria-haspopup="dialog" title="{title}. {done}" onclick={() => (openedPart = title)}>
               <b class="cut">{topic}</b>
               <span class="bars" aria-hidden="true">
-                {#each own.slice(0, maxBars) as card (card.name)}<i class:done={isFinished(card)}></i>{/each}
+                {#each own.slice(0, maxBars) as card (card.name)}<i class:done={isWalkthroughFinished(card)}></i>{/each}
               </span>
               <span class="goal dim t12 cut" title={goal || done}>{goal || done}</span>
               {#if goal !== ''}<span class="unseen">{done}</span>{/if}

@@ -1,9 +1,9 @@
 import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 import { words } from '../lib/words.ts';
-import { isBegun, isFinished } from '../walkthrough/walkthrough-tasks.ts';
+import { isWalkthroughInProgress, isWalkthroughFinished } from '../walkthrough/walkthrough-tasks.ts';
 
 /** A group of walkthroughs on the home page: a part of the built-in course, or the user's own files. */
-export interface Part {
+export interface CoursePart {
   /** The whole title. */
   readonly title: string;
   /** The part of the title before its colon, e.g. the product. */
@@ -14,7 +14,7 @@ export interface Part {
 }
 
 /** Groups walkthroughs into the parts of the course, in their order. */
-export function partsOf(cards: readonly WalkthroughCard[]): readonly Part[] {
+export function groupIntoCourseParts(cards: readonly WalkthroughCard[]): readonly CoursePart[] {
   return [...new Set(cards.map(({ group }) => group))].map((group) => {
     const title = group ?? words.walkthrough.ownFiles;
     const [topic = title, goal = ''] = title.split(/: (.*)/);
@@ -28,7 +28,7 @@ export function partsOf(cards: readonly WalkthroughCard[]): readonly Part[] {
 }
 
 /** Lists the unfinished walkthroughs: first those that can be continued, then the others in the order of the course. */
-export const upNext = (cards: readonly WalkthroughCard[]): readonly WalkthroughCard[] => [
-  ...cards.filter(isBegun),
-  ...cards.filter((card) => !isBegun(card) && !isFinished(card)),
+export const listNextWalkthroughs = (cards: readonly WalkthroughCard[]): readonly WalkthroughCard[] => [
+  ...cards.filter(isWalkthroughInProgress),
+  ...cards.filter((card) => !isWalkthroughInProgress(card) && !isWalkthroughFinished(card)),
 ];

@@ -1,5 +1,5 @@
 /** Whether every word of a filter occurs in at least one of the texts, ignoring case. */
-export function matches(filter: string, texts: readonly (string | undefined)[]): boolean {
+export function matchesFilter(filter: string, texts: readonly (string | undefined)[]): boolean {
   const haystack = texts.join(' ').toLowerCase();
   return filter
     .toLowerCase()

@@ -1,10 +1,10 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { toWireError, type WireError } from '../../shared/errors.ts';
-  import { actionsToFollow } from '../../shared/model/member-actions.ts';
+  import { listLabFileActions } from '../../shared/model/member-actions.ts';
   import {
     memoryLimits,
-    nodeLimitsOf,
+    getNodeLimits,
     offersBothKinds,
     type LabRequest,
     type Parameter,
@@ -19,7 +19,7 @@
   import Notice from '../parts/notice.svelte';
   import ParameterField from '../parts/parameter-field.svelte';
   import RichText from '../parts/rich-text.svelte';
-  import { errorsOf, formOf, inputOf } from './form.ts';
+  import { groupDeployFormErrors, createDeployForm, toDeployRequestInput } from './form.ts';
   import PlaceFields from './place-fields.svelte';
 
   /**
@@ -38,7 +38,7 @@
   const shell = getShell();
   const tasks = new LabTasks(shell);
 
-  let form = $state(untrack(() => formOf(asked, recipe.parameters, recipe.defaultNodes)));
+  let form = $state(untrack(() => createDeployForm(asked, recipe.parameters, recipe.defaultNodes)));
   let validRequest = $state.raw<LabRequest | null>(null);
   let error = $state.raw<WireError | null>(null);
   /** Why the deploy was refused although the input is valid. The user can try again. */
@@ -50,11 +50,11 @@
   /** The actions of a lab file that run after the deploy. The form shows them, but they cannot be edited. */
   const followUps = $derived(asked.then ?? []);
   const input = $derived({
-    ...inputOf(recipe.kind, form, recipe.parameters),
+    ...toDeployRequestInput(recipe.kind, form, recipe.parameters),
     ...(recipe.version === undefined ? {} : { recipeVersion: recipe.version.hash }),
     ...(followUps.length === 0 ? {} : { then: followUps.map((followUp) => ({ ...followUp })) }),
   });
-  const errors = $derived(errorsOf(error ?? refusal, recipe.parameters));
+  const errors = $derived(groupDeployFormErrors(error ?? refusal, recipe.parameters));
   const errorAt = (field: string) => ({
     error: errors.byField.get(field)?.message,
     fix: errors.byField.get(field)?.fix,
@@ -66,8 +66,8 @@
     type: 'integer',
     title: words.options.nodes,
     unit: '',
-    ...nodeLimitsOf(recipe),
-    help: words.options.nodesHelp(nodeLimitsOf(recipe).min, nodeLimitsOf(recipe).max),
+    ...getNodeLimits(recipe),
+    help: words.options.nodesHelp(getNodeLimits(recipe).min, getNodeLimits(recipe).max),
     default: recipe.defaultNodes,
   });
   /**
@@ -188,7 +188,7 @@
           {words.options.afterDeploy}
           <ol>
             {#each followUps as followUp, at (at)}
-              {@const title = actionsToFollow(recipe).find(({ id }) => id === followUp.do)?.title ?? followUp.do}
+              {@const title = listLabFileActions(recipe).find(({ id }) => id === followUp.do)?.title ?? followUp.do}
               <li>{words.options.nextAction(title, followUp.on, followUp.with)}</li>
             {/each}
           </ol>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { PlaceInfo } from '../../shared/model/engine.ts';
+  import type { EngineTargetInfo } from '../../shared/model/engine.ts';
   import { offersBothKinds, type Parameter } from '../../shared/model/request.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
@@ -19,7 +19,7 @@
   const shell = getShell();
 
   /** The engine targets on which labs can run. The field is only shown if there is a choice. */
-  let targets = $state.raw<readonly PlaceInfo[]>([]);
+  let targets = $state.raw<readonly EngineTargetInfo[]>([]);
   /**
    * Whether to query the health of the engines. That can take seconds, so it is only done once the user has chosen one.
    */

@@ -1,8 +1,8 @@
-import { isOwn } from '../../shared/model/recipe-folder.ts';
+import { isUserRecipe } from '../../shared/model/recipe-folder.ts';
 import { listingGroups } from '../../shared/model/recipe.ts';
 import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import { words } from '../lib/words.ts';
-import { matches } from './matches.ts';
+import { matchesFilter } from './matches.ts';
 
 /** A column of recipes on the home page. */
 export interface RecipeGroup {
@@ -13,10 +13,10 @@ export interface RecipeGroup {
 /**
  * Groups the recipes that match a filter into columns. The user's own recipes come last, and empty groups are left out.
  */
-export function recipeGroups(recipes: readonly RecipeCard[], filter: string): readonly RecipeGroup[] {
-  const getGroupId = (recipe: RecipeCard) => (isOwn(recipe) ? 'own' : (recipe.listing?.group ?? 'databases'));
+export function groupRecipes(recipes: readonly RecipeCard[], filter: string): readonly RecipeGroup[] {
+  const getGroupId = (recipe: RecipeCard) => (isUserRecipe(recipe) ? 'own' : (recipe.listing?.group ?? 'databases'));
   const matching = recipes.filter((one) =>
-    matches(filter, [one.kind, one.title, lineOf(one), one.purpose, one.summary]),
+    matchesFilter(filter, [one.kind, one.title, getRecipeTagline(one), one.purpose, one.summary]),
   );
   return [...listingGroups, 'own' as const]
     .map((id) => ({ id, recipes: matching.filter((recipe) => getGroupId(recipe) === id) }))
@@ -24,5 +24,5 @@ export function recipeGroups(recipes: readonly RecipeCard[], filter: string): re
 }
 
 /** Returns the one-line description that a recipe's row shows below its title. */
-export const lineOf = (recipe: RecipeCard): string =>
-  (isOwn(recipe) ? undefined : recipe.listing?.line) ?? recipe.purpose ?? recipe.summary;
+export const getRecipeTagline = (recipe: RecipeCard): string =>
+  (isUserRecipe(recipe) ? undefined : recipe.listing?.line) ?? recipe.purpose ?? recipe.summary;

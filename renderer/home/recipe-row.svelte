@@ -1,7 +1,7 @@
 <script lang="ts">
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import SlidersHorizontal from '@lucide/svelte/icons/sliders-horizontal';
-  import { isOwn } from '../../shared/model/recipe-folder.ts';
+  import { isUserRecipe } from '../../shared/model/recipe-folder.ts';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
@@ -10,11 +10,11 @@
   import type { MenuItem } from '../parts/kinds.ts';
   import Menu from '../parts/menu.svelte';
   import RichText from '../parts/rich-text.svelte';
-  import { removeRecipe } from '../recipes/remove-recipe.ts';
+  import { confirmAndRemoveRecipe } from '../recipes/remove-recipe.ts';
   import TestLine from '../recipes/test-line.svelte';
-  import { recipeGlyphs } from './drawing.ts';
+  import { getRecipeGlyphs } from './drawing.ts';
   import ImageFailure from './image-failure.svelte';
-  import { lineOf } from './recipe-groups.ts';
+  import { getRecipeTagline } from './recipe-groups.ts';
   import SmallDrawing from './small-drawing.svelte';
 
   /**
@@ -37,19 +37,19 @@
     const isBuiltOnDeploy = recipe.version !== undefined && recipe.image === 'to-build';
     return isBuiltOnDeploy ? words.home.imageLater : words.home.image[recipe.image];
   });
-  const tagline = $derived(lineOf(recipe));
+  const tagline = $derived(getRecipeTagline(recipe));
   const items: readonly MenuItem[] = [
     {
       id: 'show',
       title: words.recipe.show,
       run: () => void shell.recipeDialogs.review({ source: { name: recipe.kind }, purpose: 'show' }),
     },
-    { id: 'remove', title: words.recipe.remove, danger: true, run: () => void removeRecipe(shell, recipe) },
+    { id: 'remove', title: words.recipe.remove, danger: true, run: () => void confirmAndRemoveRecipe(shell, recipe) },
   ];
 </script>
 
 <article aria-label={recipe.title}>
-  <div class="tile"><SmallDrawing nodes={recipeGlyphs(recipe)} /></div>
+  <div class="tile"><SmallDrawing nodes={getRecipeGlyphs(recipe)} /></div>
   <div class="about">
     <div class="title">
       <h3>{recipe.title}</h3>
@@ -85,7 +85,7 @@
     />
   </div>
   {#if recipe.recreated !== undefined}<p class="more dim t11"><RichText text={recipe.recreated} /></p>{/if}
-  {#if recipe.version !== undefined && isOwn(recipe)}
+  {#if recipe.version !== undefined && isUserRecipe(recipe)}
     <div class="more own sub t11">
       <span class="grow"><code>{recipe.kind}</code><TestLine version={recipe.version} /></span>
       <Menu {items} name={words.common.more(recipe.title)}>

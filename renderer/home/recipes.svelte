@@ -8,11 +8,11 @@
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Notice from '../parts/notice.svelte';
-  import { chooseRecipe } from '../recipes/open-folder.ts';
+  import { chooseRecipeFolder } from '../recipes/open-folder.ts';
   import FilterField from './filter-field.svelte';
   import HomeSection from './home-section.svelte';
   import Legend from './legend.svelte';
-  import { recipeGroups } from './recipe-groups.ts';
+  import { groupRecipes } from './recipe-groups.ts';
   import RecipeRow from './recipe-row.svelte';
 
   /** The section of the home page that lists the recipes in columns, ready to be deployed. */
@@ -32,7 +32,7 @@
   let deploying = $state<string | null>(null);
   let filterText = $state('');
   const hasFilter = $derived((stores.recipes?.length ?? 0) > maxRecipesWithoutFilter);
-  const groups = $derived(recipeGroups(stores.recipes ?? [], hasFilter ? filterText : ''));
+  const groups = $derived(groupRecipes(stores.recipes ?? [], hasFilter ? filterText : ''));
 
   async function deploy(recipe: RecipeCard): Promise<void> {
     deploying = recipe.kind;
@@ -48,7 +48,7 @@
       small
       kind="quiet"
       icon={FolderPlus}
-      onclick={() => void attempt(words.recipe.cannotRead, () => chooseRecipe(shell))}
+      onclick={() => void attempt(words.recipe.cannotRead, () => chooseRecipeFolder(shell))}
     >
       {words.recipe.add}
     </Button>

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Parameter } from '../../shared/model/request.ts';
-import { requestLike } from './redeploy.ts';
+import { buildRedeployRequest } from './redeploy.ts';
 
 const text = (key: string): Parameter => ({
   key,
@@ -30,7 +30,7 @@ test('the form for another lab is filled in with the settings and texts of this 
   };
   const parameters = [text('separate'), text('boot'), text('join')];
   const documents = [document('boot.yaml', 'boot'), document('join.yaml', 'join'), document('boot-node-1.yaml')];
-  expect(requestLike({ parameters }, { request, documents })).toEqual({
+  expect(buildRedeployRequest({ parameters }, { request, documents })).toEqual({
     nodes: 5,
     memoryMiB: 512,
     settings: { separate: true, boot: 'of: boot.yaml\n', join: 'of: join.yaml\n' },

@@ -7,7 +7,7 @@ import type { LabDocuments } from '../../shared/rpc/calls/lab-calls.ts';
  * text settings. Leaves out settings that the recipe does not have any more, and the actions that ran after the deploy,
  * which were meant for the existing lab only.
  */
-export function requestLike(
+export function buildRedeployRequest(
   recipe: Pick<RecipeCard, 'parameters'>,
   { request, documents }: LabDocuments,
 ): Partial<LabRequest> {

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { GlyphKind } from '../parts/kinds.ts';
-  import { draw, glyph } from './drawing.ts';
+  import { layOutClusterDrawing, glyphMetrics } from './drawing.ts';
 
   /** A small SVG drawing of a cluster for the home page, in which each node is a row of role glyphs. */
   interface Props {
@@ -11,7 +11,7 @@
   }
   let { nodes, boxes = false }: Props = $props();
   const padding = $derived(boxes ? 6 : 0);
-  const { nodes: drawn, box, width, height } = $derived(draw(nodes, padding, boxes ? 8 : 3));
+  const { nodes: drawn, box, width, height } = $derived(layOutClusterDrawing(nodes, padding, boxes ? 8 : 3));
   /** The drawing with boxes, which is used on the cards of labs, has room to be larger. */
   const zoom = $derived(boxes ? 1.25 : 1);
 </script>
@@ -28,10 +28,10 @@
       <use
         href="#g-{kind}"
         class:leads={kind === 'leader' || kind === 'active'}
-        x={x + padding + at * glyph.pitch}
+        x={x + padding + at * glyphMetrics.pitch}
         y={y + padding}
-        width={glyph.size}
-        height={glyph.size}
+        width={glyphMetrics.size}
+        height={glyphMetrics.size}
       />
     {/each}
   {/each}

@@ -1,11 +1,11 @@
 import { tick } from 'svelte';
-import { keyOf, takesKeys } from '../lib/keys.ts';
+import { findShortcut, handlesPlainKeys } from '../lib/keys.ts';
 import type { DockState } from './dock/dock-state.svelte.ts';
 import type { LabState } from './lab-state.svelte.ts';
-import { stepEvent } from './recorder/marks.ts';
+import { findAdjacentEventTime } from './recorder/marks.ts';
 
 /** The callbacks for shortcuts that do more than change the screen's state. */
-export interface KeyDoors {
+export interface LabKeyCallbacks {
   openBreak(): void;
   addNode(): void;
 }
@@ -15,17 +15,17 @@ export class LabKeys {
   constructor(
     private readonly lab: LabState,
     private readonly dock: DockState,
-    private readonly callbacks: KeyDoors,
+    private readonly callbacks: LabKeyCallbacks,
   ) {}
 
   /**
    * Handles a key pressed in a terminal. Returns true if it is one of the page's shortcuts, which must not reach the
    * shell.
    */
-  takes(event: KeyboardEvent): boolean {
-    if (keyOf('page', event) === 'palette') return true;
+  handleTerminalKey(event: KeyboardEvent): boolean {
+    if (findShortcut('page', event) === 'palette') return true;
     const session = this.#findFocusedSession();
-    switch (keyOf('terminal', event)) {
+    switch (findShortcut('terminal', event)) {
       case 'copy': {
         const text = session?.terminal.getSelection() ?? '';
         // Ignore a rejection: the browser itself tells the user if clipboard access is denied.
@@ -50,14 +50,14 @@ export class LabKeys {
 
   /** Handles keys outside of terminals. */
   onkeydown(event: KeyboardEvent): void {
-    if (event.defaultPrevented || this.#handleDockKey(event) || takesKeys(event.target)) return;
+    if (event.defaultPrevented || this.#handleDockKey(event) || handlesPlainKeys(event.target)) return;
     if (this.#handleLabKey(event)) event.preventDefault();
   }
 
   /** Runs the lab shortcut for this key, and returns whether it was handled. */
   #handleLabKey(event: KeyboardEvent): boolean {
     const { lab, callbacks } = this;
-    switch (keyOf('lab', event)) {
+    switch (findShortcut('lab', event)) {
       case 'break':
         callbacks.openBreak();
         return true;
@@ -70,14 +70,14 @@ export class LabKeys {
         lab.toggleLayer('logical');
         return true;
       case 'event': {
-        const to = stepEvent(lab.events, lab.past.cursor, event.key === '[' ? -1 : 1);
-        if (to === null) lab.past.live();
-        else lab.past.go(to, true);
+        const to = findAdjacentEventTime(lab.events, lab.past.cursor, event.key === '[' ? -1 : 1);
+        if (to === null) lab.past.returnToLive();
+        else lab.past.seek(to, true);
         return true;
       }
       case 'back':
         if (lab.past.cursor === null) return lab.deselect();
-        lab.past.live();
+        lab.past.returnToLive();
         return true;
       case 'undoMove': // The canvas handles it.
       case null:
@@ -89,7 +89,7 @@ export class LabKeys {
   #handleDockKey(event: KeyboardEvent): boolean {
     const { lab, dock } = this;
     let focused = this.#findFocusedSession()?.key ?? dock.tabs.left;
-    switch (keyOf('dock', event)) {
+    switch (findShortcut('dock', event)) {
       case 'toggle':
         lab.resize({ dockShown: !lab.sizes.dockShown });
         break;

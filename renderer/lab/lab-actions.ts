@@ -1,11 +1,11 @@
-import type { Action } from '../lib/actions.svelte.ts';
-import { keyLabel } from '../lib/keys.ts';
-import { leaderNote, leadersOf } from './breaking/expect.ts';
+import type { PaletteAction } from '../lib/actions.svelte.ts';
+import { formatShortcut } from '../lib/keys.ts';
+import { describeLeadership, listDatabaseLeaders } from './breaking/forecast.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
 import type { DockState } from './dock/dock-state.svelte.ts';
 import { dockWords } from './dock/words.ts';
 import type { ActionTasks } from './actions/action-tasks.svelte.ts';
-import { layersOf } from './canvas/layers.ts';
+import { listCanvasLayers } from './canvas/layers.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { labWords } from './words.ts';
 
@@ -15,26 +15,26 @@ const words = labWords.palette;
  * Builds the command palette's actions for the open lab: those for its nodes and databases, the recipe's actions, and
  * the canvas and dock toggles. The run page relies on the ids `shell:NODE` too.
  */
-export function labActions(
+export function buildLabPaletteActions(
   lab: LabState,
   dock: DockState,
   tasks: NodeTasks,
   actions: ActionTasks,
   open: { openShell(node: string): void; openLogs(node: string): void; openUpload(node: string): void },
-): readonly Action[] {
+): readonly PaletteAction[] {
   const view = lab.live;
   if (view === null) return [];
   const running = view.nodes.filter((node) => node.state === 'running').map((node) => node.name);
-  const nodes = view.nodes.flatMap((node): readonly Action[] => {
+  const nodes = view.nodes.flatMap((node): readonly PaletteAction[] => {
     const name = node.name;
-    const leadershipNote = leaderNote(view, name);
-    const ledDatabases = leadersOf(view).filter((one) => one.node === name);
+    const leadershipNote = describeLeadership(view, name);
+    const ledDatabases = listDatabaseLeaders(view).filter((one) => one.node === name);
     return [
       {
         id: `shell:${name}`,
         title: words.shell(name),
         group: name,
-        keys: keyLabel('node', 'shell'),
+        keys: formatShortcut('node', 'shell'),
         run: () => open.openShell(name),
       },
       {
@@ -54,7 +54,7 @@ export function labActions(
             },
           ]
         : []),
-      ...tasks.changes(name).map((item): Action => ({
+      ...tasks.listPaletteItems(name).map((item): PaletteAction => ({
         id: `${item.id}:${name}`,
         title: item.title,
         group: leadershipNote === null ? name : `${name}, ${leadershipNote}`,
@@ -63,32 +63,32 @@ export function labActions(
       })),
     ];
   });
-  const databases = view.databases.map((database): Action => ({
+  const databases = view.databases.map((database): PaletteAction => ({
     id: `database:${database.id}`,
     title: (database.traits.leaderless ? words.show : words.leaderByNode)(database.short),
     group: words.groups.databases,
     run: () => lab.selectDatabase(database.id),
   }));
-  const screen: readonly Action[] = [
-    ...(lab.canvas === 'cluster' ? layersOf(view, lab.recipe) : []).map(([layer, title]): Action => ({
+  const screen: readonly PaletteAction[] = [
+    ...(lab.canvas === 'cluster' ? listCanvasLayers(view, lab.recipe) : []).map(([layer, title]): PaletteAction => ({
       id: `layer:${layer}`,
       title: (lab.layers[layer] ? words.hide : words.show)(words.layer(title)),
       group: words.groups.canvas,
-      ...(layer === 'logical' ? { keys: keyLabel('lab', 'logical') } : {}),
+      ...(layer === 'logical' ? { keys: formatShortcut('lab', 'logical') } : {}),
       run: () => lab.toggleLayer(layer),
     })),
     {
       id: 'dock',
       title: (lab.sizes.dockShown ? words.hide : words.show)(words.dock),
       group: words.groups.dock,
-      keys: keyLabel('dock', 'toggle'),
+      keys: formatShortcut('dock', 'toggle'),
       run: () => lab.resize({ dockShown: !lab.sizes.dockShown }),
     },
     {
       id: 'dock:maximise',
       title: lab.isDockMaximised ? dockWords.unmaximise : dockWords.maximise,
       group: words.groups.dock,
-      keys: keyLabel('dock', 'maximise'),
+      keys: formatShortcut('dock', 'maximise'),
       run: () => lab.maximiseDock(!lab.isDockMaximised),
     },
     {
@@ -122,21 +122,21 @@ export function labActions(
       group: words.groups.dock,
       run: () => dock.toggleBroadcast(running),
     },
-    ...dock.options.offered.map((option): Action => ({
+    ...dock.options.offered.map((option): PaletteAction => ({
       id: `dock:${option}`,
       title: words.option(dockWords.menu.option[option], dock.options.chosen[option]),
       group: words.groups.dock,
       run: () => dock.toggleOption(option),
     })),
   ];
-  const addNodeActions: readonly Action[] =
+  const addNodeActions: readonly PaletteAction[] =
     lab.recipe?.canResize === true
       ? [
           {
             id: 'member:add',
             title: words.addNode,
             group: view.name,
-            keys: keyLabel('lab', 'addNode'),
+            keys: formatShortcut('lab', 'addNode'),
             run: () => void tasks.addMember(),
           },
         ]

@@ -11,7 +11,7 @@
   import type { MenuEntry } from '../parts/kinds.ts';
   import Menu from '../parts/menu.svelte';
   import BreakMenu from './breaking/break-menu.svelte';
-  import type { LabParts } from './lab-parts.svelte.ts';
+  import type { LabScreenServices } from './lab-parts.svelte.ts';
   import { getLab } from './lab-state.svelte.ts';
   import ViewTabs from './view-tabs.svelte';
   import { labWords } from './words.ts';
@@ -21,7 +21,7 @@
    * walkthroughs, faults and tests.
    */
   interface Props {
-    parts: Pick<LabParts, 'breaks' | 'tests' | 'walkthrough' | 'recording'>;
+    parts: Pick<LabScreenServices, 'breaks' | 'tests' | 'walkthrough' | 'recording'>;
     /** The entries of the menu under the lab's name. */
     items: readonly MenuEntry[];
   }

@@ -7,7 +7,7 @@ import History from '@lucide/svelte/icons/history';
 import Play from '@lucide/svelte/icons/play';
 import Square from '@lucide/svelte/icons/square';
 import Trash2 from '@lucide/svelte/icons/trash-2';
-import { isFor } from '../../shared/model/recipe.ts';
+import { appliesToSettings } from '../../shared/model/recipe.ts';
 import type { LabTasks } from '../lib/lab-tasks.ts';
 import type { MenuEntry, MenuItem } from '../parts/kinds.ts';
 import type { ActionTasks } from './actions/action-tasks.svelte.ts';
@@ -32,7 +32,7 @@ interface LabMenuDependencies {
 }
 
 /** Builds the entries of the menu under the lab's name in the top bar. */
-export function labItems({
+export function buildLabMenuItems({
   lab,
   actions,
   labTasks,
@@ -49,7 +49,7 @@ export function labItems({
   return [
     ...actions.labItems(),
     { id: 'script', title: words.script, icon: Copy, run: () => onScript(lab.name) },
-    ...(documents === undefined || !isFor(documents, lab.live?.request.settings ?? {})
+    ...(documents === undefined || !appliesToSettings(documents, lab.live?.request.settings ?? {})
       ? []
       : [
           {

@@ -1,7 +1,7 @@
 import { tick, untrack } from 'svelte';
 import { ChallengeState } from '../challenge/challenge-state.svelte.ts';
 import { LabTasks } from '../lib/lab-tasks.ts';
-import type { Picked } from '../lib/picked-files.ts';
+import type { PickedEntry } from '../lib/picked-files.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { BreakState } from './breaking/break-state.svelte.ts';
 import { NodeTasks } from './breaking/node-tasks.svelte.ts';
@@ -12,19 +12,19 @@ import { TerminalOptions } from './dock/terminal-options.svelte.ts';
 import { DrillTasks } from './drill/drill-tasks.svelte.ts';
 import { DoubleClick } from './double-click.svelte.ts';
 import { IncidentState } from './incident/incident-state.svelte.ts';
-import { FirstState } from './first/first-state.svelte.ts';
+import { FirstStepsState } from './first/first-steps-state.svelte.ts';
 import { ActionTasks } from './actions/action-tasks.svelte.ts';
 import { LabKeys } from './keys.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { LinkTasks } from './links/link-tasks.svelte.ts';
-import { Made } from './made.svelte.ts';
+import { LabOrigin } from './lab-origin.svelte.ts';
 import { NetworkState } from './network/network-state.svelte.ts';
 import { RecordingState } from '../walkthrough/recording.svelte.ts';
 import { WalkthroughState } from '../walkthrough/walkthrough-state.svelte.ts';
 import { RepairTasks } from './actions/repair-tasks.svelte.ts';
 import { TestState } from './test/test-state.svelte.ts';
 import { PointMenus } from './point-menus.svelte.ts';
-import { Upload } from './upload/upload.svelte.ts';
+import { UploadState } from './upload/upload.svelte.ts';
 import { WritingState } from './writing/writing-state.svelte.ts';
 import { DiskTasks } from './breaking/disk-tasks.svelte.ts';
 
@@ -32,11 +32,11 @@ import { DiskTasks } from './breaking/disk-tasks.svelte.ts';
  * Creates and wires together the state and task objects of one lab screen. It also has the operations that several of
  * them share: opening a shell, an upload or the logs.
  */
-export class LabParts {
+export class LabScreenServices {
   readonly captures: CaptureState;
   readonly dock: DockState;
   readonly labTasks: LabTasks;
-  readonly made: Made;
+  readonly made: LabOrigin;
   readonly network: NetworkState;
   readonly actions: ActionTasks;
   readonly repairs: RepairTasks;
@@ -48,14 +48,14 @@ export class LabParts {
   readonly tasks: NodeTasks;
   readonly breaks: BreakState;
   readonly menus: PointMenus;
-  readonly first: FirstState;
+  readonly first: FirstStepsState;
   readonly walkthrough: WalkthroughState;
   readonly recording: RecordingState;
   readonly challenge: ChallengeState;
   readonly keys: LabKeys;
   readonly writing: WritingState;
   /** The state of the upload dialog, or null while it is closed. */
-  upload = $state.raw<Upload | null>(null);
+  upload = $state.raw<UploadState | null>(null);
   readonly logs = new LogsState(() => {
     this.lab.resize({ dockShown: true });
     this.dock.show('logs');
@@ -70,9 +70,11 @@ export class LabParts {
       lab.resize({ dockShown: true });
       this.dock.show('capture');
     });
-    this.dock = new DockState(shell, lab, this.captures, sessionStorage, options, (event) => this.keys.takes(event));
+    this.dock = new DockState(shell, lab, this.captures, sessionStorage, options, (event) =>
+      this.keys.handleTerminalKey(event),
+    );
     this.labTasks = new LabTasks(shell);
-    this.made = new Made(lab);
+    this.made = new LabOrigin(lab);
     this.writing = new WritingState(lab);
     this.network = new NetworkState(lab, this.dock);
     this.repairs = new RepairTasks(shell, lab, this);
@@ -82,7 +84,7 @@ export class LabParts {
     this.incident = new IncidentState(
       lab,
       this.repairs,
-      () => this.hasPanel || !this.dock.isLow || shell.runOf(lab.name) !== null,
+      () => this.hasPanel || !this.dock.isLow || shell.findRun(lab.name) !== null,
     );
     this.links = new LinkTasks(shell, lab);
     this.tests = new TestState(shell, lab);
@@ -95,11 +97,11 @@ export class LabParts {
       hasActions: (node) => this.actions.has(node),
       // Wait one frame, so that the calling menu closes and restores the focus first.
       openBreak: (node) => requestAnimationFrame(() => this.breaks.open(node)),
-      bringBack: (node) => this.repairs.bringBack(node),
+      bringBack: (node) => this.repairs.findRejoinRepair(node),
     });
     this.breaks = new BreakState(lab, this.tasks, this.drills, this.links, new DiskTasks(shell, lab));
     this.menus = new PointMenus(lab, this);
-    this.first = new FirstState(lab, this, localStorage);
+    this.first = new FirstStepsState(lab, this, localStorage);
     this.walkthrough = new WalkthroughState(shell, lab, this, localStorage);
     this.recording = new RecordingState(shell, lab.name);
     this.challenge = new ChallengeState(shell, lab.name, () => {
@@ -145,9 +147,9 @@ export class LabParts {
   }
 
   /** Opens the dialog that uploads files to a node. @param files the files that were dropped on the node, if any */
-  readonly openUpload = (node: string, files?: Promise<readonly Picked[]>): void => {
-    this.upload = new Upload(this.lab.client, this.lab.name, node);
-    if (files !== undefined) void this.upload.take(files);
+  readonly openUpload = (node: string, files?: Promise<readonly PickedEntry[]>): void => {
+    this.upload = new UploadState(this.lab.client, this.lab.name, node);
+    if (files !== undefined) void this.upload.setFiles(files);
   };
 
   openLogs(node: string): void {

@@ -1,19 +1,19 @@
 import { createContext } from 'svelte';
 import type { WireError } from '../../shared/errors.ts';
-import { overviewOf, type LinkOverview } from '../../shared/links/overview.ts';
+import { buildLinkOverview, type LinkOverview } from '../../shared/links/overview.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import { followLab } from '../../shared/rpc/follow-lab.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import type { NodeLines } from '../../shared/node-lines.ts';
+import type { NodeCommandTemplates } from '../../shared/node-lines.ts';
 import type { LabRecipe, RecipeCard } from '../../shared/model/recipe-card.ts';
-import type { Client } from '../../shared/rpc/client.ts';
-import { seconds, tenths } from '../lib/clock.svelte.ts';
-import { cardsOf, noCards, type Card } from './canvas/card.ts';
-import { defaultLayers, type Layer } from './canvas/layers.ts';
-import { linksOf, type ReplicationLink } from './canvas/replication/links.ts';
-import { Past } from './past.svelte.ts';
-import { sharedParts } from './shared-parts.ts';
-import { keepStored, layersSchema, readStored, sizesSchema } from './stored.ts';
+import type { BackendClient } from '../../shared/rpc/client.ts';
+import { secondsClock, tenthsClock } from '../lib/clock.svelte.ts';
+import { buildNodeCards, noCards, type NodeCardModel } from './canvas/card.ts';
+import { getDefaultLayers, type CanvasLayer } from './canvas/layers.ts';
+import { listReplicationLinks, type ReplicationLink } from './canvas/replication/links.ts';
+import { PastViewState } from './past.svelte.ts';
+import { shareUnchangedParts } from './structural-sharing.ts';
+import { writeStored, layersSchema, readStored, sizesSchema } from './stored.ts';
 
 /** The views of the canvas. Only labs with OVN have the `network` view. */
 export type CanvasView = 'cluster' | 'network';
@@ -40,18 +40,18 @@ export class LabState {
   /** The recipe version that `#recipe` is subscribed to, and the function that unsubscribes. */
   #recipeSubscription: { readonly version: string; readonly stop: () => void } | null = null;
   #events = $state.raw<readonly LabEvent[]>([]);
-  #nodeLines = $state.raw<NodeLines | null>(null);
+  #nodeLines = $state.raw<NodeCommandTemplates | null>(null);
   /** The engine's CLI for which `#nodeLines` was requested, or null if it must be requested again. */
   #nodeLinesRequest: Pick<LabView, 'cli'> | null = null;
-  #cards: ReadonlyMap<string, Card> = noCards;
+  #cards: ReadonlyMap<string, NodeCardModel> = noCards;
   readonly #shownCards = $derived.by(() => {
-    this.#cards = this.view === null ? noCards : cardsOf(this.view, this.#cards);
+    this.#cards = this.view === null ? noCards : buildNodeCards(this.view, this.#cards);
     return this.#cards;
   });
-  readonly #links = $derived.by(() => (this.view === null ? [] : linksOf(this.view)));
+  readonly #links = $derived.by(() => (this.view === null ? [] : listReplicationLinks(this.view)));
   #faults = noFaults;
   readonly #shownFaults = $derived.by(() => {
-    this.#faults = this.view === null ? noFaults : sharedParts(this.#faults, overviewOf(this.view));
+    this.#faults = this.view === null ? noFaults : shareUnchangedParts(this.#faults, buildLinkOverview(this.view));
     return this.#faults;
   });
   #end = $state.raw<{ readonly error: WireError | null } | null>(null);
@@ -63,8 +63,8 @@ export class LabState {
   #isWhole = $state(false);
   #canvas = $state.raw<CanvasView>('cluster');
   /** The canvas layers that the user has turned on or off, overriding the defaults. */
-  #layers = $state.raw<Partial<Record<Layer, boolean>>>({});
-  readonly #shownLayers = $derived.by(() => ({ ...defaultLayers(this.#live), ...this.#layers }));
+  #layers = $state.raw<Partial<Record<CanvasLayer, boolean>>>({});
+  readonly #shownLayers = $derived.by(() => ({ ...getDefaultLayers(this.#live), ...this.#layers }));
   #sizes = $state.raw<LayoutSizes>({
     side: null,
     steps: null,
@@ -74,15 +74,15 @@ export class LabState {
   #isDockMaximised = $state(false);
   /** How far the backend's clock is ahead of this page's. */
   #clockSkewMs = 0;
-  readonly past: Past;
+  readonly past: PastViewState;
 
   constructor(
-    readonly client: Client,
+    readonly client: BackendClient,
     readonly name: string,
     private readonly storage: Storage,
     private readonly findRecipe: (kind: string) => RecipeCard | undefined,
   ) {
-    this.past = new Past(client, name);
+    this.past = new PastViewState(client, name);
     this.#layers = readStored(storage, name, 'layers', layersSchema) ?? this.#layers;
     this.#sizes = readStored(storage, name, 'sizes', sizesSchema) ?? this.#sizes;
   }
@@ -104,7 +104,7 @@ export class LabState {
   }
 
   #applyView(next: LabView): void {
-    const view = this.#live === null ? next : sharedParts(this.#live, next);
+    const view = this.#live === null ? next : shareUnchangedParts(this.#live, next);
     this.#clockSkewMs = view.at - Date.now();
     this.#end = null;
     this.#live = view;
@@ -164,13 +164,13 @@ export class LabState {
   /**
    * The command lines that a user would type for actions on nodes, or null until the lab's engine has reported them.
    */
-  get nodeLines(): NodeLines | null {
+  get nodeLines(): NodeCommandTemplates | null {
     return this.#nodeLines;
   }
   get events(): readonly LabEvent[] {
     return this.#events;
   }
-  get cards(): ReadonlyMap<string, Card> {
+  get cards(): ReadonlyMap<string, NodeCardModel> {
     return this.#shownCards;
   }
   get links(): readonly ReplicationLink[] {
@@ -201,7 +201,7 @@ export class LabState {
 
   /** The time of the shown view by the backend's clock. While live, it changes ten times a second. */
   get nowFine(): number {
-    return this.past.shown ?? tenths.now + this.#clockSkewMs;
+    return this.past.shown ?? tenthsClock.now + this.#clockSkewMs;
   }
   /** The time of the shown view by the backend's clock. While live, it changes once a second. */
   get now(): number {
@@ -209,7 +209,7 @@ export class LabState {
   }
   /** The current time by the backend's clock, even while a past view is shown. It changes once a second. */
   get present(): number {
-    return seconds.now + this.#clockSkewMs;
+    return secondsClock.now + this.#clockSkewMs;
   }
 
   /** The names of the selected nodes, in the order in which they were selected. */
@@ -314,12 +314,12 @@ export class LabState {
     this.#canvas = view;
   }
 
-  get layers(): Readonly<Record<Layer, boolean>> {
+  get layers(): Readonly<Record<CanvasLayer, boolean>> {
     return this.#shownLayers;
   }
-  toggleLayer(layer: Layer): void {
+  toggleLayer(layer: CanvasLayer): void {
     this.#layers = { ...this.#layers, [layer]: !this.layers[layer] };
-    keepStored(this.storage, this.name, 'layers', this.#layers);
+    writeStored(this.storage, this.name, 'layers', this.#layers);
   }
 
   get sizes(): LayoutSizes {
@@ -327,7 +327,7 @@ export class LabState {
   }
   resize(change: Partial<LayoutSizes>): void {
     this.#sizes = { ...this.#sizes, ...change };
-    keepStored(this.storage, this.name, 'sizes', this.#sizes);
+    writeStored(this.storage, this.name, 'sizes', this.#sizes);
   }
 
   /** Whether the dock replaces the canvas. This is not stored, so that a lab always opens with its canvas. */

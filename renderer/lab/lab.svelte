@@ -1,14 +1,14 @@
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
-  import type { Client } from '../../shared/rpc/client.ts';
-  import { isChangedElsewhere } from '../../shared/verdict/elsewhere.ts';
+  import type { BackendClient } from '../../shared/rpc/client.ts';
+  import { isChangedByOtherProcess } from '../../shared/verdict/other-process.ts';
   import ChallengePane from '../challenge/pane.svelte';
-  import { isUnformed } from '../lib/members.ts';
+  import { isClusterUnformed } from '../lib/members.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Results from '../results/results.svelte';
   import ActionRun from '../run/action-run.svelte';
-  import { snapshotItems } from '../snapshots/items.ts';
+  import { buildSnapshotMenuItems } from '../snapshots/items.ts';
   import Highlight from '../walkthrough/highlight.svelte';
   import Pane from '../walkthrough/pane.svelte';
   import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
@@ -23,11 +23,11 @@
   import IncidentCard from './incident/incident-card.svelte';
   import IncidentLine from './incident/incident-line.svelte';
   import { setIncident } from './incident/incident-state.svelte.ts';
-  import { labActions } from './lab-actions.ts';
+  import { buildLabPaletteActions } from './lab-actions.ts';
   import LabBar from './lab-bar.svelte';
-  import { labItems } from './lab-items.ts';
+  import { buildLabMenuItems } from './lab-items.ts';
   import LabLayout from './lab-layout.svelte';
-  import { LabParts } from './lab-parts.svelte.ts';
+  import { LabScreenServices } from './lab-parts.svelte.ts';
   import { LabState, setLab } from './lab-state.svelte.ts';
   import { setLinks } from './links/link-tasks.svelte.ts';
   import PartitionDialog from './links/partition-dialog.svelte';
@@ -37,7 +37,7 @@
   import Side from './side/side.svelte';
   import Stage from './stage.svelte';
   import Strip from './strip/strip.svelte';
-  import { askedAgain } from './test/test-state.svelte.ts';
+  import { getPresetForResult } from './test/test-state.svelte.ts';
   import TestSheet from './test/test-sheet.svelte';
   import NodeDrop from './upload/node-drop.svelte';
   import UploadDialog from './upload/upload-dialog.svelte';
@@ -51,7 +51,7 @@
   interface Props {
     /** The name of the lab. It is read once, so another lab needs a new instance of this component. */
     lab: string;
-    client: Client;
+    client: BackendClient;
     onScript: (lab: string) => void;
     /** Opens the dialog with the files that the lab was created from, starting at `file`. */
     onDocuments: (lab: string, recipe: RecipeCard, file?: string) => void;
@@ -65,7 +65,7 @@
   const shell = getShell();
   const lab = untrack(() => new LabState(client, name, localStorage, (kind) => shell.stores.recipe(kind)));
   setLab(lab);
-  const parts = new LabParts(shell, lab);
+  const parts = new LabScreenServices(shell, lab);
   const { dock, actions, drills, tests, tasks, breaks, made, menus, keys, first, walkthrough, recording } = parts;
   const { challenge } = parts;
   const walkthroughTasks = new WalkthroughTasks(shell);
@@ -91,21 +91,24 @@
    */
   const isUnfinished = $derived(
     lab.live?.runId === null &&
-      !isChangedElsewhere(lab.live) &&
+      !isChangedByOtherProcess(lab.live) &&
       !hasPane &&
-      (isUnformed(lab.live) || lab.live.state === 'incomplete' || made.isOpen || lab.recipeNotes.problem !== undefined),
+      (isClusterUnformed(lab.live) ||
+        lab.live.state === 'incomplete' ||
+        made.hasPendingFollowUps ||
+        lab.recipeNotes.problem !== undefined),
   );
   const items = $derived(
-    labItems({
+    buildLabMenuItems({
       lab,
       actions,
-      snapshots: snapshotItems(shell, name, lab.live?.runId !== null),
+      snapshots: buildSnapshotMenuItems(shell, name, lab.live?.runId !== null),
       onScript,
       onDocuments: showDocuments,
       labTasks: parts.labTasks,
       recording,
       walkthroughs: lab.live === null ? [] : walkthroughTasks.menu(lab.live),
-      isSaving: shell.stores.savingOf(name) !== undefined,
+      isSaving: shell.stores.findSnapshotRun(name) !== undefined,
     }),
   );
 
@@ -142,7 +145,7 @@
   $effect(() =>
     shell.actions.offer(
       () => [
-        ...labActions(lab, dock, tasks, actions, parts),
+        ...buildLabPaletteActions(lab, dock, tasks, actions, parts),
         ...parts.links.actions(),
         ...parts.network.actions(),
         ...parts.captures.actions(),
@@ -211,7 +214,7 @@
     <Results
       lab={name}
       id={route.result}
-      {...tests.isOffered && lab.end === null ? { onRunAgain: (result) => tests.open(askedAgain(result)) } : {}}
+      {...tests.isOffered && lab.end === null ? { onRunAgain: (result) => tests.open(getPresetForResult(result)) } : {}}
     />
   {:else if lab.end === null || lab.live !== null}
     <Strip>

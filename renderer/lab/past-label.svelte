@@ -11,7 +11,7 @@
 {#if lab.past.shown !== null}
   <div class="past-label" role="status">
     <b>{(lab.past.why === '' ? words.asItWas : words.unseen)(lab.past.shown)}</b>
-    <Button small onclick={() => lab.past.live()}>{words.backToLive}</Button>
+    <Button small onclick={() => lab.past.returnToLive()}>{words.backToLive}</Button>
   </div>
 {/if}
 

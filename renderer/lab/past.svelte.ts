@@ -1,6 +1,6 @@
 import type { LabView, PastView } from '../../shared/model/lab.ts';
-import type { Client } from '../../shared/rpc/client.ts';
-import { together } from './recorder/marks.ts';
+import type { BackendClient } from '../../shared/rpc/client.ts';
+import { eventBurstMs } from './recorder/marks.ts';
 import { labWords } from './words.ts';
 
 /**
@@ -23,14 +23,14 @@ interface PastViewResponse {
  * Time travel on the lab screen: holds the time selected in the flight recorder, and fetches the view of the lab that
  * the backend recorded at that time.
  */
-export class Past {
+export class PastViewState {
   #cursor = $state.raw<number | null>(null);
   #response = $state.raw<PastViewResponse | null>(null);
   #pendingRequest: { readonly at: number; readonly asked: number } | null = null;
   #isFetching = false;
 
   constructor(
-    private readonly client: Client,
+    private readonly client: BackendClient,
     private readonly lab: string,
   ) {}
 
@@ -69,9 +69,9 @@ export class Past {
    * Selects a time, and fetches its view unless the current one covers it.
    * @param event whether `at` is the time of an event, in which case the lab is shown as it was just after it
    */
-  go(at: number, event = false): void {
+  seek(at: number, event = false): void {
     this.#cursor = at;
-    const asked = event ? at + together : at;
+    const asked = event ? at + eventBurstMs : at;
     const previous = this.#response;
     if (
       previous !== null &&
@@ -88,7 +88,7 @@ export class Past {
   }
 
   /** Returns to the live view. */
-  live(): void {
+  returnToLive(): void {
     this.#cursor = null;
     this.#pendingRequest = null;
     this.#response = null;

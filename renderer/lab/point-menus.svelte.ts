@@ -5,13 +5,13 @@ import type { LabState } from './lab-state.svelte.ts';
 import { labWords } from './words.ts';
 
 /** A point of the window, in CSS pixels. */
-export interface Point {
+export interface WindowPoint {
   readonly x: number;
   readonly y: number;
 }
 
 interface OpenMenu {
-  readonly at: Point;
+  readonly at: WindowPoint;
   readonly name: string;
   /** Called again whenever the lab changes while the menu is open. */
   readonly content: () => { readonly head?: MenuHead; readonly items: readonly MenuEntry[] };
@@ -46,12 +46,12 @@ export class PointMenus {
 
   /** Opens a menu. Its actions apply to the present, so the canvas returns to the live view. */
   #show(menu: OpenMenu): void {
-    this.lab.past.live();
+    this.lab.past.returnToLive();
     this.#open = menu;
   }
 
   /** Opens the menu of everything that can be done with a node. */
-  openNode(node: string, at: Point): void {
+  openNode(node: string, at: WindowPoint): void {
     const content = () => ({ items: this.parts.tasks.items(node) });
     this.#show({ name: labWords.lab.actionsFor(node), at, content });
   }
@@ -70,7 +70,7 @@ export class PointMenus {
 }
 
 /** Returns the point below a node's card, or a point in the upper left of the window if the card is not shown. */
-function getPointBelowNode(node: string): Point {
+function getPointBelowNode(node: string): WindowPoint {
   const card = document.querySelector(`[data-node="${CSS.escape(node)}"]`);
   const box = card?.getBoundingClientRect();
   return { x: box?.left ?? window.innerWidth / 3, y: box === undefined ? window.innerHeight / 3 : box.bottom + 4 };

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { keyOf } from '../lib/keys.ts';
+  import { findShortcut } from '../lib/keys.ts';
 
   /** A divider of the lab screen that resizes a panel, by dragging or with the arrow keys. */
   interface Props {
@@ -35,7 +35,7 @@
   function onkeydown(event: KeyboardEvent): void {
     const keys = axis === 'x' ? ['ArrowLeft', 'ArrowRight'] : ['ArrowUp', 'ArrowDown'];
     const [growKey, shrinkKey] = before ? keys.toReversed() : keys;
-    const key = keyOf('splitter', event);
+    const key = findShortcut('splitter', event);
     if (key === 'move' && event.key === growKey) onSize(clamp(size + 16));
     else if (key === 'move' && event.key === shrinkKey) onSize(clamp(size - 16));
     else if (key === 'reset') onSize(null);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { keepStored, placesSchema, readStored, sizesSchema } from './stored.ts';
+import { writeStored, positionsSchema, readStored, sizesSchema } from './stored.ts';
 
 function memory(): Storage {
   const map = new Map<string, string>();
@@ -18,14 +18,14 @@ function memory(): Storage {
 
 it('stores values separately for each lab', () => {
   const storage = memory();
-  keepStored(storage, 'a', 'places', { 'node-1': { x: 16, y: 32 } });
-  expect(readStored(storage, 'a', 'places', placesSchema)).toEqual({ 'node-1': { x: 16, y: 32 } });
-  expect(readStored(storage, 'b', 'places', placesSchema)).toBeNull();
+  writeStored(storage, 'a', 'places', { 'node-1': { x: 16, y: 32 } });
+  expect(readStored(storage, 'a', 'places', positionsSchema)).toEqual({ 'node-1': { x: 16, y: 32 } });
+  expect(readStored(storage, 'b', 'places', positionsSchema)).toBeNull();
 });
 
 it('reads sizes from an older version, which have no width for the steps', () => {
   const storage = memory();
-  keepStored(storage, 'a', 'sizes', { side: 300, dock: null, dockShown: true, sideShown: false });
+  writeStored(storage, 'a', 'sizes', { side: 300, dock: null, dockShown: true, sideShown: false });
   expect(readStored(storage, 'a', 'sizes', sizesSchema)).toEqual({
     side: 300,
     steps: null,
@@ -37,8 +37,8 @@ it('reads sizes from an older version, which have no width for the steps', () =>
 it('ignores damaged values and survives a full storage', () => {
   const storage = memory();
   storage.setItem('quorate.lab.a.places', '{"node-1": 3}');
-  expect(readStored(storage, 'a', 'places', placesSchema)).toBeNull();
+  expect(readStored(storage, 'a', 'places', positionsSchema)).toBeNull();
   storage.setItem('quorate.lab.a.places', '{');
-  expect(readStored(storage, 'a', 'places', placesSchema)).toBeNull();
-  keepStored(storage, 'a', 'places', 'x'.repeat(200));
+  expect(readStored(storage, 'a', 'places', positionsSchema)).toBeNull();
+  writeStored(storage, 'a', 'places', 'x'.repeat(200));
 });

@@ -25,7 +25,7 @@ export function readStored<T>(
  * Stores a value for a lab in the browser. A full or forbidden storage is ignored, because these values are only
  * conveniences.
  */
-export function keepStored(storage: Storage, lab: string, part: string, value: unknown): void {
+export function writeStored(storage: Storage, lab: string, part: string, value: unknown): void {
   try {
     storage.setItem(`quorate.lab.${lab}.${part}`, JSON.stringify(value));
   } catch {
@@ -34,7 +34,7 @@ export function keepStored(storage: Storage, lab: string, part: string, value: u
 }
 
 /** Removes a stored value of a destroyed lab, so that a new lab with the same name does not inherit it. */
-export function forgetStored(storage: Storage, lab: string, part: string): void {
+export function removeStored(storage: Storage, lab: string, part: string): void {
   try {
     storage.removeItem(`quorate.lab.${lab}.${part}`);
   } catch {
@@ -43,7 +43,7 @@ export function forgetStored(storage: Storage, lab: string, part: string): void 
 }
 
 /** The stored positions of the cards that the user has moved on the canvas. */
-export const placesSchema = v.record(v.string(), v.object({ x: v.number(), y: v.number() }));
+export const positionsSchema = v.record(v.string(), v.object({ x: v.number(), y: v.number() }));
 /** The stored choice of canvas layers. */
 export const layersSchema = v.record(v.picklist(['replication', 'management', 'tunnels', 'logical']), v.boolean());
 /** The stored sizes of the lab screen's panels. */

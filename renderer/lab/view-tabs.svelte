@@ -1,7 +1,7 @@
 <script lang="ts">
   import { resultsRoute } from '../lib/route.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
-  import { resultCount } from '../results/links.ts';
+  import { countResults } from '../results/links.ts';
   import { getLab, type CanvasView } from './lab-state.svelte.ts';
   import { networkWords } from './network/words.ts';
   import { labWords } from './words.ts';
@@ -12,7 +12,7 @@
   const words = networkWords.views;
   const views = $derived<readonly CanvasView[]>(lab.recipe?.hasNetwork === true ? ['cluster', 'network'] : ['cluster']);
   const isResults = $derived('view' in shell.router.route);
-  const results = $derived(resultCount(shell, lab.name));
+  const results = $derived(countResults(shell, lab.name));
 
   function show(view: CanvasView): void {
     lab.showCanvas(view);

@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import type { DatabaseView } from '../../shared/model/database.ts';
 import { activeBackup, type SyncCondition } from '../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { consequences, forecast, removal } from './breaking/expect.ts';
-import { cardsOf } from './canvas/card.ts';
-import { beliefs, explain } from './side/beliefs.ts';
-import { replicaFacts } from './side/replica-facts.ts';
+import { describeNodeLoss, forecastNodeLoss, describeMemberRemoval } from './breaking/forecast.ts';
+import { buildNodeCards } from './canvas/card.ts';
+import { listLeaderBeliefs, explainDisagreement } from './side/beliefs.ts';
+import { listReplicaFacts } from './side/replica-facts.ts';
 
 /** How the lab's screens show active-backup databases, which have no elections. */
 function lab(database: DatabaseView): LabView {
@@ -27,7 +27,9 @@ function lab(database: DatabaseView): LabView {
 }
 
 const roles = (database: DatabaseView) =>
-  [...cardsOf(lab(database)).values()].flatMap((card) => card.roles.map(({ kind, word, tone }) => [kind, word, tone]));
+  [...buildNodeCards(lab(database)).values()].flatMap((card) =>
+    card.roles.map(({ kind, word, tone }) => [kind, word, tone]),
+  );
 
 /** node-2 is this many rows behind. */
 function behind(rows: number, conditions: readonly SyncCondition[] = ['active', 'backup', 'backup']): DatabaseView {
@@ -50,7 +52,7 @@ describe('node cards', () => {
   test('show that a backup of a dead server is not in sync, whatever it says itself', () => {
     const dead = activeBackup(['dead', 'backup']);
     expect(roles(dead)[1]).toEqual(['standby', 'not in sync', 'warn']);
-    expect(cardsOf(lab(dead)).get('node-2')?.roles[0]?.label).toBe(
+    expect(buildNodeCards(lab(dead)).get('node-2')?.roles[0]?.label).toBe(
       'OVN NB on node-2: not in sync: node-1 does not respond',
     );
   });
@@ -63,26 +65,28 @@ describe('node cards', () => {
 describe('leader according to each node', () => {
   test('a backup names its source; only a split, a lost source and no active copy need a sentence', () => {
     const well = activeBackup(['active', 'backup', 'backup']);
-    expect(beliefs(well).map(({ names, disagrees }) => [names, disagrees])).toEqual([
+    expect(listLeaderBeliefs(well).map(({ names, disagrees }) => [names, disagrees])).toEqual([
       ['itself', false],
       ['node-1', false],
       ['node-1', false],
     ]);
-    expect(explain(well)).toBeNull();
-    expect(explain(activeBackup(['active', 'active']))).toBe(
+    expect(explainDisagreement(well)).toBeNull();
+    expect(explainDisagreement(activeBackup(['active', 'active']))).toBe(
       'node-1 and node-2 are active: each accepts writes that the others do not get.',
     );
-    expect(explain(activeBackup(['dead', 'backup']))).toBe(
+    expect(explainDisagreement(activeBackup(['dead', 'backup']))).toBe(
       'No copy of OVN NB is active: writes fail until one is promoted. node-2 is not in sync: node-1 does not respond.',
     );
-    expect(explain(activeBackup(['cut', 'backup']))).toContain('node-1 is active, but no other node can reach it');
+    expect(explainDisagreement(activeBackup(['cut', 'backup']))).toContain(
+      'node-1 is active, but no other node can reach it',
+    );
   });
 });
 
 test('facts of a backup contain no measurements while it is not in sync', () => {
   const facts = (database: DatabaseView): Readonly<Record<string, string>> => {
     const [, backup] = database.replicas;
-    const { main, more } = backup === undefined ? { main: [], more: [] } : replicaFacts(backup, database);
+    const { main, more } = backup === undefined ? { main: [], more: [] } : listReplicaFacts(backup, database);
     return Object.fromEntries([...main, ...more].map(({ name, value }) => [name, value]));
   };
   expect(facts(behind(2))).toMatchObject({
@@ -98,17 +102,21 @@ describe('what breaking it would do', () => {
   const well = lab(activeBackup(['active', 'backup', 'backup']));
 
   test('without the active server, writes fail until another one is promoted', () => {
-    expect(forecast(well, ['node-1'])).toEqual(['OVN NB takes no writes until you promote one of the 2 backups']);
-    expect(forecast(well, ['node-2'])).toEqual(['OVN NB keeps its active copy, and 1 backup can take over']);
-    expect(consequences(well, 'node-1')).toBe(
+    expect(forecastNodeLoss(well, ['node-1'])).toEqual([
+      'OVN NB takes no writes until you promote one of the 2 backups',
+    ]);
+    expect(forecastNodeLoss(well, ['node-2'])).toEqual(['OVN NB keeps its active copy, and 1 backup can take over']);
+    expect(describeNodeLoss(well, 'node-1')).toBe(
       'node-1 is the active server. OVN NB takes no writes until you promote one of the 2 backups.',
     );
-    expect(consequences(well, 'node-1', true)).toContain('until the drill promotes one of the 2 backups');
+    expect(describeNodeLoss(well, 'node-1', true)).toContain('until the drill promotes one of the 2 backups');
     const managed = lab(activeBackup(['active', 'backup'], 1, { promotedBy: 'Pacemaker' }));
-    expect(forecast(managed, ['node-1'])).toEqual(['OVN NB takes no writes until Pacemaker promotes the backup']);
+    expect(forecastNodeLoss(managed, ['node-1'])).toEqual([
+      'OVN NB takes no writes until Pacemaker promotes the backup',
+    ]);
   });
 
   test('a removal does not count votes', () => {
-    expect(removal(well, 'node-2')).toBe('No database counts its vote.');
+    expect(describeMemberRemoval(well, 'node-2')).toBe('No database counts its vote.');
   });
 });

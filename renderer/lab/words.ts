@@ -1,4 +1,4 @@
-import { ago } from '../lib/format.ts';
+import { formatTimeAgo } from '../lib/format.ts';
 import { breakWords } from './words/breaking.ts';
 import { drillWords } from './words/drill.ts';
 import { entityWords } from './words/entities.ts';
@@ -20,8 +20,8 @@ import { uploadWords } from './words/upload.ts';
  * Formats the age of a timestamp, e.g. `0.3 s ago`. Returns an empty string for null and for ages below 0.2 s, which
  * count as the present. Both times are in milliseconds by the same clock.
  */
-export function age(at: number | null, now: number): string {
-  return at === null || now - at < 200 ? '' : ago(now - at);
+export function formatObservationAge(at: number | null, now: number): string {
+  return at === null || now - at < 200 ? '' : formatTimeAgo(now - at);
 }
 
 /**

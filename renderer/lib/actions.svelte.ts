@@ -1,7 +1,7 @@
 import { SvelteSet } from 'svelte/reactivity';
 
 /** An entry of the command palette: an action, or a node or lab to go to. */
-export interface Action {
+export interface PaletteAction {
   readonly id: string;
   /** The title, which begins with a verb, e.g. `Destroy microovn-1…`. */
   readonly title: string;
@@ -28,36 +28,36 @@ export interface Action {
  * The registry of the command palette's entries. Each screen registers its own while it is shown, as a function that is
  * called each time the palette needs them.
  */
-export class Actions {
-  readonly #sources = new SvelteSet<() => readonly Action[]>();
+export class PaletteActions {
+  readonly #sources = new SvelteSet<() => readonly PaletteAction[]>();
   #requestedId = $state.raw<string | null>(null);
 
   /**
    * Registers a source of entries. Returns a function that removes it, for use as the clean-up of an `$effect`.
    * @param lab the lab that all of them are about
    */
-  offer(source: () => readonly Action[], lab?: string): () => void {
+  offer(source: () => readonly PaletteAction[], lab?: string): () => void {
     const entries = lab === undefined ? source : () => source().map((action) => ({ ...action, lab }));
     this.#sources.add(entries);
     return () => this.#sources.delete(entries);
   }
 
-  get all(): readonly Action[] {
+  get all(): readonly PaletteAction[] {
     return [...this.#sources].flatMap((source) => source());
   }
 
   /** Requests an action of a screen that is still being opened. It runs as soon as the screen registers it. */
-  want(id: string): void {
+  request(id: string): void {
     this.#requestedId = id;
   }
 
   /** The requested action, once a screen has registered it. `app.svelte` runs it. Reactive. */
-  get wanted(): Action | undefined {
+  get requested(): PaletteAction | undefined {
     return this.#requestedId === null ? undefined : this.all.find((action) => action.id === this.#requestedId);
   }
 
   /** Clears the requested action, after it has been run. */
-  forget(): void {
+  clearRequested(): void {
     this.#requestedId = null;
   }
 }

@@ -58,7 +58,7 @@ export async function chooseFile(
 }
 
 /** Returns the first file of a drop, or null if something else was dropped. Has to be called during the drop event. */
-export function droppedFile({ files, items }: DataTransfer): Promise<ChosenFile> | null {
+export function readDroppedFile({ files, items }: DataTransfer): Promise<ChosenFile> | null {
   const [file] = files;
   if (file === undefined) return null;
   const item = [...items].find(({ kind }) => kind === 'file');

@@ -4,7 +4,7 @@ import { createSubscriber } from 'svelte/reactivity';
  * Creates a reactive clock. Its `now` is the current time in milliseconds, and updates every `everyMs` while something
  * on the screen uses it.
  */
-export function clock(everyMs: number): { readonly now: number } {
+export function createReactiveClock(everyMs: number): { readonly now: number } {
   const subscribe = createSubscriber((update) => {
     const timer = setInterval(update, everyMs);
     return () => clearInterval(timer);
@@ -18,6 +18,6 @@ export function clock(everyMs: number): { readonly now: number } {
 }
 
 /** A clock that ticks ten times a second, for showing ages of a few seconds. */
-export const tenths = clock(100);
+export const tenthsClock = createReactiveClock(100);
 /** A clock that ticks once a second, for showing ages in minutes. */
-export const seconds = clock(1000);
+export const secondsClock = createReactiveClock(1000);

@@ -1,5 +1,5 @@
 import { LabError, type WireError } from '../../shared/errors.ts';
-import type { CancelSignal, Client } from '../../shared/rpc/client.ts';
+import type { CancelSignal, BackendClient } from '../../shared/rpc/client.ts';
 import type { CallInput, CallName, CallOutput } from '../../shared/rpc/rpc.ts';
 import type { TopicInput, TopicName, TopicValue } from '../../shared/rpc/topics.ts';
 import type { TerminalStream } from '../../shared/rpc/terminal-stream.ts';
@@ -16,7 +16,7 @@ export type ConnectionState = 'connecting' | 'open' | 'away' | 'refused';
  * Connects to the backend.
  * @throws LabError 'auth/refused' if the backend refuses, 'door/closed' if it is not reachable
  */
-export type Dial = () => Promise<Transport>;
+export type BackendDialer = () => Promise<Transport>;
 
 /** The delays between reconnection attempts. The last one repeats. */
 const retryDelaysMs = [250, 500, 1000, 2000] as const;
@@ -26,10 +26,10 @@ const retryDelaysMs = [250, 500, 1000, 2000] as const;
  * again, so that the screens get current values. Calls before the first connection wait for it. Later calls without a
  * connection reject with `door/closed`.
  */
-export class Connection implements Client {
+export class BackendConnection implements BackendClient {
   #state = $state.raw<ConnectionState>('connecting');
   #refusal = $state.raw('');
-  #inner: Client | null = null;
+  #inner: BackendClient | null = null;
   #attempts = 0;
   /**
    * The number of consecutive refusals. A single one can also mean that the backend was starting, or that a network
@@ -41,7 +41,7 @@ export class Connection implements Client {
   #subscriptions: readonly (() => void)[] = [];
   #waiting: (() => void)[] = [];
 
-  constructor(private readonly dial: Dial) {
+  constructor(private readonly dial: BackendDialer) {
     void this.#open();
   }
 

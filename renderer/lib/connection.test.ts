@@ -1,19 +1,19 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import type { ClientFrame, ServerFrame } from '../../shared/rpc/frames.ts';
-import type { Frame, Transport } from '../../shared/rpc/transport.ts';
-import { Connection } from './connection.svelte.ts';
+import type { RpcFrame, Transport } from '../../shared/rpc/transport.ts';
+import { BackendConnection } from './connection.svelte.ts';
 
 /** A connection that is controlled by the test. */
 class Pipe implements Transport {
   readonly sent: ClientFrame[] = [];
-  #onFrame: (frame: Frame) => void = () => undefined;
+  #onFrame: (frame: RpcFrame) => void = () => undefined;
   #onClose: (reason: string) => void = () => undefined;
 
-  send = (frame: Frame) => {
+  send = (frame: RpcFrame) => {
     if (typeof frame === 'string') this.sent.push(JSON.parse(frame) as ClientFrame);
   };
-  onFrame = (listener: (frame: Frame) => void) => (this.#onFrame = listener);
+  onFrame = (listener: (frame: RpcFrame) => void) => (this.#onFrame = listener);
   onClose = (listener: (reason: string) => void) => (this.#onClose = listener);
   close = () => undefined;
   buffered = () => 0;
@@ -40,7 +40,7 @@ afterEach(() => {
 
 test('a call before the first connection waits for it', async () => {
   const pipe = new Pipe();
-  const connection = new Connection(() => Promise.resolve(pipe));
+  const connection = new BackendConnection(() => Promise.resolve(pipe));
   const answer = connection.call('recipe.list', {});
   expect(connection.state).toBe('connecting');
   await vi.waitFor(() => expect(pipe.sent).toHaveLength(1));
@@ -52,7 +52,7 @@ test('a call before the first connection waits for it', async () => {
 test('after a lost connection, topics are subscribed again and do not end', async () => {
   const pipes = [new Pipe(), new Pipe()];
   let dialled = 0;
-  const connection = new Connection(() => Promise.resolve(pipes[dialled++] ?? new Pipe()));
+  const connection = new BackendConnection(() => Promise.resolve(pipes[dialled++] ?? new Pipe()));
   const values: unknown[] = [];
   const onEnd = vi.fn();
   connection.subscribe('labs', {}, (value) => values.push(value), onEnd);
@@ -70,7 +70,7 @@ test('after a lost connection, topics are subscribed again and do not end', asyn
 
 test('a topic that was unsubscribed stays closed', async () => {
   const pipe = new Pipe();
-  const connection = new Connection(() => Promise.resolve(pipe));
+  const connection = new BackendConnection(() => Promise.resolve(pipe));
   connection.subscribe('labs', {}, () => undefined)();
   await vi.waitFor(() => expect(connection.state).toBe('open'));
   expect(labs(pipe)).toHaveLength(0);
@@ -79,7 +79,7 @@ test('a topic that was unsubscribed stays closed', async () => {
 test('pauses longer after each failure, and distinguishes a refusal from an unreachable backend', async () => {
   const errors = [new LabError('door/closed', 'away'), new LabError('auth/refused', 'no')];
   const dial = vi.fn(() => Promise.reject(errors[Math.min(dial.mock.calls.length - 1, 1)] as LabError));
-  const connection = new Connection(dial);
+  const connection = new BackendConnection(dial);
   await vi.advanceTimersByTimeAsync(0);
   expect(connection.state).toBe('away');
   await vi.advanceTimersByTimeAsync(250);
@@ -95,7 +95,7 @@ test('tries again after a single refusal', async () => {
   const dial = vi.fn(() =>
     Promise.reject(new LabError(dial.mock.calls.length === 8 ? 'auth/refused' : 'door/closed', 'no')),
   );
-  const connection = new Connection(dial);
+  const connection = new BackendConnection(dial);
   await vi.advanceTimersByTimeAsync(60_000);
   expect(dial.mock.calls.length).toBeGreaterThan(20);
   expect(connection.state).toBe('away');
@@ -104,7 +104,7 @@ test('tries again after a single refusal', async () => {
 
 test('stops trying a refused token until the user asks for it', async () => {
   const dial = vi.fn(() => Promise.reject(new LabError('auth/refused', 'no')));
-  const connection = new Connection(dial);
+  const connection = new BackendConnection(dial);
   await vi.advanceTimersByTimeAsync(60_000);
   expect([connection.state, dial.mock.calls.length]).toEqual(['refused', 5]);
   connection.tryNow();

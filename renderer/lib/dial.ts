@@ -1,13 +1,13 @@
 import { LabError } from '../../shared/errors.ts';
-import type { Frame, Transport } from '../../shared/rpc/transport.ts';
-import type { Dial } from './connection.svelte.ts';
+import type { RpcFrame, Transport } from '../../shared/rpc/transport.ts';
+import type { BackendDialer } from './connection.svelte.ts';
 import { words } from './words.ts';
 
 /**
  * The API that the desktop window's preload script exposes as `window.quorate`. It responds to `connect` by posting a
  * message port to the window.
  */
-export interface Bridge {
+export interface DesktopBridge {
   connect(): void;
   /** The absolute path of a file that the user chose or dropped; `''` if it has none. */
   pathOf(file: File): string;
@@ -15,7 +15,7 @@ export interface Bridge {
 
 declare global {
   interface Window {
-    readonly quorate?: Bridge;
+    readonly quorate?: DesktopBridge;
   }
 }
 
@@ -48,7 +48,7 @@ const retryDelaysMs = [50, 100, 200, 400];
  * Connects with a WebSocket to the same origin. The token is sent as a sub-protocol, so that it is not in the address
  * or in logs.
  */
-export function dialSocket(origin: string, token: string): Dial {
+export function dialSocket(origin: string, token: string): BackendDialer {
   const open = () =>
     new Promise<Transport | null>((resolve) => {
       const socket = new WebSocket(origin.replace(/^http/, 'ws') + '/rpc', ['quorate', `token.${token}`]);
@@ -90,7 +90,7 @@ function socketTransport(socket: WebSocket): Transport {
 }
 
 /** Connects with a message port from the preload script of the desktop window. */
-export function dialBridge(bridge: Bridge): Dial {
+export function dialBridge(bridge: DesktopBridge): BackendDialer {
   return () =>
     new Promise((resolve) => {
       const onMessage = (event: MessageEvent<unknown>) => {
@@ -125,6 +125,6 @@ function portTransport(port: MessagePort): Transport {
   };
 }
 
-function asFrame(data: string | Uint8Array | ArrayBuffer): Frame {
+function asFrame(data: string | Uint8Array | ArrayBuffer): RpcFrame {
   return data instanceof ArrayBuffer ? new Uint8Array(data) : data;
 }

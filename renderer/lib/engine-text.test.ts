@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { EngineHealth } from '../../shared/model/engine.ts';
-import { engineStatus, engineReason } from './engine-text.ts';
+import { buildEngineStatus, describeEngineProblem } from './engine-text.ts';
 
 const health: EngineHealth = {
   state: 'ready',
@@ -15,7 +15,7 @@ const health: EngineHealth = {
 };
 
 test('shows the name, cores and memory of an engine that is ready', () => {
-  expect(engineStatus(health)).toMatchObject({
+  expect(buildEngineStatus(health)).toMatchObject({
     mark: 'ok',
     title: 'Docker 20.10.24 is ready',
     facts: '2 cores · 24 GiB',
@@ -23,8 +23,8 @@ test('shows the name, cores and memory of an engine that is ready', () => {
 });
 
 test('an unknown engine is not shown as missing', () => {
-  expect(engineStatus(null).mark).toBe('run');
-  expect(engineStatus({ ...health, state: 'missing', engine: null }).title).toBe('No container engine');
+  expect(buildEngineStatus(null).mark).toBe('run');
+  expect(buildEngineStatus({ ...health, state: 'missing', engine: null }).title).toBe('No container engine');
 });
 
 test('a notice does not repeat a reason', () => {
@@ -36,16 +36,16 @@ test('a notice does not repeat a reason', () => {
   });
   const looked = ['/run/docker.sock: no such file', '/run/podman.sock: nobody listens'];
   const missing = away('No container engine found. Quorate looked at /run/docker.sock (no such file).', looked);
-  expect(engineReason(missing, 'No container engine found')).toEqual({
+  expect(describeEngineProblem(missing, 'No container engine found')).toEqual({
     text: 'Quorate looked at /run/docker.sock (no such file).',
     tried: ['/run/podman.sock: nobody listens'],
   });
   const stopped = away('Docker does not answer. /run/docker.sock: nobody listens.', [
     '/run/docker.sock: nobody listens',
   ]);
-  expect(engineReason(stopped, 'Docker does not answer')).toEqual({
+  expect(describeEngineProblem(stopped, 'Docker does not answer')).toEqual({
     text: '/run/docker.sock: nobody listens.',
     tried: [],
   });
-  expect(engineReason(stopped, 'No container engine found').text).toBe(stopped.message);
+  expect(describeEngineProblem(stopped, 'No container engine found').text).toBe(stopped.message);
 });

@@ -1,6 +1,6 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { MarkKind } from '../parts/kinds.ts';
-import { memory } from './format.ts';
+import { formatMemorySize } from './format.ts';
 import { words } from './words.ts';
 
 /** The state of the container engine, as the top bar shows it in one line. */
@@ -16,17 +16,17 @@ export interface EngineStatus {
 export const engineUnknown: EngineStatus = { mark: 'todo', tone: 'dim', title: words.engine.unknown, facts: '' };
 
 /** Builds the top bar's status from the engine's health. @param health null until the backend has sent it */
-export function engineStatus(health: EngineHealth | null): EngineStatus {
+export function buildEngineStatus(health: EngineHealth | null): EngineStatus {
   if (health === null || health.state === 'looking')
     return { mark: 'run', tone: 'dim', title: words.engine.looking, facts: '' };
-  const engine = engineName(health);
+  const engine = getEngineDisplayName(health);
   switch (health.state) {
     case 'ready':
       return {
         mark: 'ok',
         tone: 'plain',
         title: words.engine.ready(engine, health.version ?? ''),
-        facts: words.engine.facts(health.cores, health.memoryMiB === null ? null : memory(health.memoryMiB)),
+        facts: words.engine.facts(health.cores, health.memoryMiB === null ? null : formatMemorySize(health.memoryMiB)),
       };
     case 'missing':
       return { mark: 'danger', tone: 'danger', title: words.engine.none, facts: '' };
@@ -38,7 +38,7 @@ export function engineStatus(health: EngineHealth | null): EngineStatus {
 }
 
 /** Returns the engine's display name: `Docker`, `Podman`, or a general name if there is no engine. */
-export function engineName(health: EngineHealth): string {
+export function getEngineDisplayName(health: EngineHealth): string {
   if (health.engine === null) return words.engine.any;
   return health.engine.charAt(0).toUpperCase() + health.engine.slice(1);
 }
@@ -47,7 +47,7 @@ export function engineName(health: EngineHealth): string {
  * Builds the body of a notice about an unusable engine. `text` is the health message without a first sentence that
  * repeats the title; `tried` has the tried sockets that the message does not already mention.
  */
-export function engineReason(
+export function describeEngineProblem(
   { message, tried }: EngineHealth,
   title: string,
 ): Pick<EngineHealth, 'tried'> & { text: string } {

@@ -1,8 +1,15 @@
 import { expect, test } from 'vitest';
-import { ago, count, memory, moment, span, took } from './format.ts';
+import {
+  formatTimeAgo,
+  formatCountWithNoun,
+  formatMemorySize,
+  formatTimeWithDay,
+  formatRoughDuration,
+  formatPreciseDuration,
+} from './format.ts';
 
 test('ages have one unit and few digits', () => {
-  expect([0, 300, 9940, 14_400, 90_000, 7_200_000, 172_800_000].map(span)).toEqual([
+  expect([0, 300, 9940, 14_400, 90_000, 7_200_000, 172_800_000].map(formatRoughDuration)).toEqual([
     '0.0 s',
     '0.3 s',
     '9.9 s',
@@ -11,24 +18,28 @@ test('ages have one unit and few digits', () => {
     '2 h',
     '2 days',
   ]);
-  expect(ago(-5)).toBe('0.0 s ago');
+  expect(formatTimeAgo(-5)).toBe('0.0 s ago');
 });
 
 test('short durations have two decimals', () => {
-  expect([380, 12_400, 125_000].map(took)).toEqual(['0.38 s', '12.4 s', '2 min 5 s']);
+  expect([380, 12_400, 125_000].map(formatPreciseDuration)).toEqual(['0.38 s', '12.4 s', '2 min 5 s']);
 });
 
 test('counts and sizes read as English', () => {
-  expect([count(1, 'node'), count(3, 'node'), count(2, 'match', 'matches')]).toEqual([
-    '1 node',
-    '3 nodes',
-    '2 matches',
+  expect([
+    formatCountWithNoun(1, 'node'),
+    formatCountWithNoun(3, 'node'),
+    formatCountWithNoun(2, 'match', 'matches'),
+  ]).toEqual(['1 node', '3 nodes', '2 matches']);
+  expect([formatMemorySize(256), formatMemorySize(1536), formatMemorySize(21_504)]).toEqual([
+    '256 MiB',
+    '1.5 GiB',
+    '21 GiB',
   ]);
-  expect([memory(256), memory(1536), memory(21_504)]).toEqual(['256 MiB', '1.5 GiB', '21 GiB']);
 });
 
 test('a time on another day includes the date', () => {
   const at = new Date(2026, 0, 5, 12, 18, 7).getTime();
-  expect(moment(at, at + 3_600_000)).toBe('12:18:07');
-  expect(moment(at, at + 86_400_000)).toBe('5 Jan, 12:18:07');
+  expect(formatTimeWithDay(at, at + 3_600_000)).toBe('12:18:07');
+  expect(formatTimeWithDay(at, at + 86_400_000)).toBe('5 Jan, 12:18:07');
 });

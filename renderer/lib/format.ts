@@ -1,12 +1,12 @@
 /** Formats times, counts and lists, in the same way on all screens. */
 
 /** Formats an age, e.g. `0.3 s ago`, `14 s ago`, `3 min ago`, `2 h ago`. Negative values count as 0. */
-export function ago(ms: number): string {
-  return `${span(ms)} ago`;
+export function formatTimeAgo(ms: number): string {
+  return `${formatRoughDuration(ms)} ago`;
 }
 
 /** Formats a duration roughly, in one unit, e.g. `0.3 s`, `14 s`, `3 min`, `2 h`, `5 days`. */
-export function span(ms: number): string {
+export function formatRoughDuration(ms: number): string {
   const seconds = Math.max(0, ms) / 1000;
   if (seconds < 9.95) return `${seconds.toFixed(1)} s`;
   if (seconds < 59.5) return `${Math.round(seconds)} s`;
@@ -17,7 +17,7 @@ export function span(ms: number): string {
 }
 
 /** Formats a measured duration precisely, e.g. `0.38 s`, `12.4 s`, `2 min 5 s`. */
-export function took(ms: number): string {
+export function formatPreciseDuration(ms: number): string {
   const seconds = Math.max(0, ms) / 1000;
   if (seconds < 9.995) return `${seconds.toFixed(2)} s`;
   if (seconds < 59.95) return `${seconds.toFixed(1)} s`;
@@ -25,34 +25,35 @@ export function took(ms: number): string {
 }
 
 /** Formats how long something was observed, with seconds up to one hour, e.g. `4.1 s`, `1 min 18 s`, `2 h`. */
-export const lasted = (ms: number): string => (ms >= 60_000 && ms < 3_600_000 ? took(ms) : span(ms));
+export const formatObservedDuration = (ms: number): string =>
+  ms >= 60_000 && ms < 3_600_000 ? formatPreciseDuration(ms) : formatRoughDuration(ms);
 
 /** Formats the local time of day, e.g. `12:18:07`. */
-export function clockTime(at: number): string {
+export function formatTimeOfDay(at: number): string {
   const time = new Date(at);
   return [time.getHours(), time.getMinutes(), time.getSeconds()].map((part) => String(part).padStart(2, '0')).join(':');
 }
 
 /** Formats the local time of day, with the date if it was not today, e.g. `12:18:07`, `19 Dec, 12:18:07`. */
-export function moment(at: number, now: number): string {
+export function formatTimeWithDay(at: number, now: number): string {
   const day = new Date(at);
-  if (day.toDateString() === new Date(now).toDateString()) return clockTime(at);
-  return `${day.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })}, ${clockTime(at)}`;
+  if (day.toDateString() === new Date(now).toDateString()) return formatTimeOfDay(at);
+  return `${day.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })}, ${formatTimeOfDay(at)}`;
 }
 
 /** Formats a number with its noun in the singular or plural, e.g. `1 node`, `1,204 writes`. */
-export function count(number: number, singular: string, plural = `${singular}s`): string {
+export function formatCountWithNoun(number: number, singular: string, plural = `${singular}s`): string {
   return `${number.toLocaleString('en-US')} ${number === 1 ? singular : plural}`;
 }
 
 /** Formats an amount of memory, e.g. `256 MiB`, `1.5 GiB`. */
-export function memory(mib: number): string {
+export function formatMemorySize(mib: number): string {
   if (mib < 1024) return `${Math.round(mib)} MiB`;
   const gib = mib / 1024;
   return `${gib < 10 && gib % 1 !== 0 ? gib.toFixed(1) : Math.round(gib)} GiB`;
 }
 
 /** Capitalises the first letter, e.g. for a heading. */
-export function capitalised(text: string): string {
+export function capitaliseFirstLetter(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

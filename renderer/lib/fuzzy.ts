@@ -1,5 +1,5 @@
 /** A match of a search word in a text. */
-export interface Match {
+export interface FuzzyMatch {
   /** Higher is better. */
   readonly score: number;
   /** The indices of the matched characters, in ascending order. */
@@ -9,32 +9,32 @@ export interface Match {
 /**
  * The score of each kind of match: a whole word, the start of a word, a substring inside a word, or an abbreviation.
  */
-export const scores = { whole: 10, start: 8, inside: 3, letters: 2 } as const;
+export const fuzzyScores = { whole: 10, start: 8, inside: 3, letters: 2 } as const;
 
 /**
  * Finds a lower-case search word in a text: as a whole word, as the start of one, inside one, as some of its letters
  * (`dstry`), or as initials. Letters that are scattered over several words do not count, since they would find `help`
  * in "Use the light theme".
  */
-export function fuzzy(word: string, text: string): Match | null {
+export function findFuzzyMatch(word: string, text: string): FuzzyMatch | null {
   const lower = text.toLowerCase();
   return matchSubstring(word, lower) ?? matchAbbreviation(word, lower);
 }
 
 /** Finds a lower-case search word in a text, but only as a whole word. */
-export function whole(word: string, text: string): Match | null {
+export function findWholeWordMatch(word: string, text: string): FuzzyMatch | null {
   const match = matchSubstring(word, text.toLowerCase());
-  return match?.score === scores.whole ? match : null;
+  return match?.score === fuzzyScores.whole ? match : null;
 }
 
 const isWordCharacter = (character: string): boolean => /[\p{L}\p{N}]/u.test(character);
 
 /** Finds the best occurrence of the word. One that starts inside another word needs at least three letters. */
-function matchSubstring(word: string, text: string): Match | null {
-  let best: Match | null = null;
+function matchSubstring(word: string, text: string): FuzzyMatch | null {
+  let best: FuzzyMatch | null = null;
   for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1)) {
     const [begins, ends] = [!isWordCharacter(text.charAt(at - 1)), !isWordCharacter(text.charAt(at + word.length))];
-    const score = !begins ? scores.inside : ends ? scores.whole : scores.start;
+    const score = !begins ? fuzzyScores.inside : ends ? fuzzyScores.whole : fuzzyScores.start;
     if ((begins || word.length >= 3) && score > (best?.score ?? 0))
       best = { score, at: Array.from(word, (_letter, index) => at + index) };
   }
@@ -42,12 +42,12 @@ function matchSubstring(word: string, text: string): Match | null {
 }
 
 /** Matches the word as some letters of one word, beginning with its first, or as the initials of the text. */
-function matchAbbreviation(word: string, text: string): Match | null {
+function matchAbbreviation(word: string, text: string): FuzzyMatch | null {
   const parts = [...text.matchAll(/\S+/g)];
   for (const { 0: part, index } of parts) {
     const at: number[] = [];
     for (const letter of word) at.push(part.indexOf(letter, (at.at(-1) ?? -1) + 1));
-    if (at[0] === 0 && !at.includes(-1)) return { score: scores.letters, at: at.map((place) => index + place) };
+    if (at[0] === 0 && !at.includes(-1)) return { score: fuzzyScores.letters, at: at.map((place) => index + place) };
   }
   if (
     !parts
@@ -56,5 +56,5 @@ function matchAbbreviation(word: string, text: string): Match | null {
       .startsWith(word)
   )
     return null;
-  return { score: scores.letters, at: parts.slice(0, word.length).map(({ index }) => index) };
+  return { score: fuzzyScores.letters, at: parts.slice(0, word.length).map(({ index }) => index) };
 }

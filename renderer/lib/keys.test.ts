@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { keyLabel, keyOf, keyTable, type KeyScope } from './keys.ts';
+import { formatShortcut, findShortcut, keyTable, type KeyScope } from './keys.ts';
 
 const press = (key: string, held: Partial<KeyboardEvent> = {}) => ({
   key,
@@ -12,18 +12,18 @@ const press = (key: string, held: Partial<KeyboardEvent> = {}) => ({
 });
 
 test('a character counts with and without Shift, and never with Ctrl', () => {
-  expect(keyOf('page', press('?', { shiftKey: true }))).toBe('keys');
-  expect(keyOf('lab', press('b'))).toBe('break');
-  expect(keyOf('lab', press('b', { ctrlKey: true }))).toBeNull();
-  expect(keyOf('node', press('+', { shiftKey: true }))).toBe('zoom');
+  expect(findShortcut('page', press('?', { shiftKey: true }))).toBe('keys');
+  expect(findShortcut('lab', press('b'))).toBe('break');
+  expect(findShortcut('lab', press('b', { ctrlKey: true }))).toBeNull();
+  expect(findShortcut('node', press('+', { shiftKey: true }))).toBe('zoom');
 });
 
 test('Cmd works for Ctrl, but Ctrl+C and Ctrl+V stay with the shell', () => {
-  expect(keyOf('page', press('З', { code: 'KeyP', metaKey: true, shiftKey: true }))).toBe('palette');
-  expect(keyOf('terminal', press('v', { code: 'KeyV', metaKey: true }))).toBe('paste');
-  expect(keyOf('terminal', press('v', { code: 'KeyV', ctrlKey: true }))).toBeNull();
-  expect(keyOf('terminal', press('c', { code: 'KeyC', ctrlKey: true }))).toBeNull();
-  expect(keyOf('node', press('ArrowUp', { shiftKey: true }))).toBe('pan');
+  expect(findShortcut('page', press('З', { code: 'KeyP', metaKey: true, shiftKey: true }))).toBe('palette');
+  expect(findShortcut('terminal', press('v', { code: 'KeyV', metaKey: true }))).toBe('paste');
+  expect(findShortcut('terminal', press('v', { code: 'KeyV', ctrlKey: true }))).toBeNull();
+  expect(findShortcut('terminal', press('c', { code: 'KeyC', ctrlKey: true }))).toBeNull();
+  expect(findShortcut('node', press('ArrowUp', { shiftKey: true }))).toBe('pan');
 });
 
 test('no chord has two meanings in one place', () => {
@@ -36,10 +36,10 @@ test('no chord has two meanings in one place', () => {
 
 test('labels are written as on the keys', () => {
   const labels = [
-    keyLabel('page', 'palette'),
-    keyLabel('page', 'region'),
-    keyLabel('node', 'pan'),
-    keyLabel('dock', 'toggle'),
+    formatShortcut('page', 'palette'),
+    formatShortcut('page', 'region'),
+    formatShortcut('node', 'pan'),
+    formatShortcut('dock', 'toggle'),
   ];
   expect(labels).toEqual(['Ctrl+Shift+P', 'F6, Shift+F6', 'Shift+← → ↑ ↓', 'Ctrl+`']);
 });

@@ -79,14 +79,14 @@ type KeyPress = Pick<KeyboardEvent, 'key' | 'code' | 'ctrlKey' | 'metaKey' | 'al
 const getBindings = (scope: KeyScope): Readonly<Record<string, Binding>> => keyTable[scope];
 
 /** Returns the name of the scope's shortcut that a key event matches, or null if there is none. */
-export function keyOf<S extends KeyScope>(scope: S, event: KeyPress): KeyName<S> | null {
+export function findShortcut<S extends KeyScope>(scope: S, event: KeyPress): KeyName<S> | null {
   for (const [name, { chords, also = [] }] of Object.entries(getBindings(scope)))
     if ([...chords, ...also].some((chord) => isPressed(chord, event))) return name as KeyName<S>;
   return null;
 }
 
 /** Formats a shortcut for display, e.g. `Ctrl+Shift+P`, `F6, Shift+F6`, `Shift+← → ↑ ↓`. */
-export function keyLabel<S extends KeyScope>(scope: S, name: KeyName<S>): string {
+export function formatShortcut<S extends KeyScope>(scope: S, name: KeyName<S>): string {
   const { chords = [], label } = getBindings(scope)[name] ?? {};
   if (label !== undefined) return label;
   const parts = chords.map(parseChord);
@@ -99,7 +99,7 @@ export function keyLabel<S extends KeyScope>(scope: S, name: KeyName<S>): string
  * Whether the element handles plain keys itself (a field, dialog, menu or terminal), so that they must not act as
  * shortcuts.
  */
-export function takesKeys(target: EventTarget | null): boolean {
+export function handlesPlainKeys(target: EventTarget | null): boolean {
   const selector = 'input, textarea, select, [role="dialog"], [role="menu"], .xterm';
   return target instanceof Element && target.closest(selector) !== null;
 }

@@ -1,11 +1,11 @@
-import { diskSize, totalBytes } from '../../shared/text/disk-size.ts';
-import { foreignOwner } from '../../shared/model/foreign-owner.ts';
+import { formatDiskSize, sumDiskBytes } from '../../shared/text/disk-size.ts';
+import { getForeignOwner } from '../../shared/model/foreign-owner.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
-import type { Client } from '../../shared/rpc/client.ts';
+import type { BackendClient } from '../../shared/rpc/client.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
-import { firstView } from './first-view.ts';
-import type { Question } from './questions.svelte.ts';
-import { Remedies } from './remedies.ts';
+import { fetchCurrentLabView } from './first-view.ts';
+import type { ConfirmationQuestion } from './questions.svelte.ts';
+import { RemedyRunner } from './remedies.ts';
 import type { Shell } from './shell.svelte.ts';
 import { words } from './words.ts';
 
@@ -20,7 +20,7 @@ export class LabTasks {
   async deploy(request: RequestInput): Promise<void> {
     const { lab, runId, warning } = await this.shell.callApproved('lab.deploy', request);
     if (warning !== undefined) this.shell.toasts.show({ mark: 'warn', title: warning });
-    this.shell.follow(lab, runId);
+    this.shell.followRun(lab, runId);
     this.shell.router.go({ page: 'lab', lab });
   }
 
@@ -29,14 +29,14 @@ export class LabTasks {
    * @param from the follow-up action to continue with, counted from 1. Default: the first that is not done
    */
   finish(lab: string, from?: number): Promise<void> {
-    return new Remedies(this.shell).apply(lab, { do: 'finish', ...(from === undefined ? {} : { from }) });
+    return new RemedyRunner(this.shell).apply(lab, { do: 'finish', ...(from === undefined ? {} : { from }) });
   }
 
   /** Starts all nodes at once, and resumes those that are paused. */
   async start(lab: string): Promise<void> {
     const { shell } = this;
     const nodes = shell.stores.lab(lab)?.nodes.map(({ name }) => name) ?? [];
-    if ((await new Remedies(shell).check(lab, { do: 'start', nodes }, words.ask.startAll)) === 'no') return;
+    if ((await new RemedyRunner(shell).check(lab, { do: 'start', nodes }, words.ask.startAll)) === 'no') return;
     await shell.attempt(shell.client.call('lab.act', { lab, action: 'start' }));
   }
 
@@ -59,7 +59,7 @@ export class LabTasks {
   }
 }
 
-function stopQuestion(lab: string, summary: LabSummary | undefined): Question {
+function stopQuestion(lab: string, summary: LabSummary | undefined): ConfirmationQuestion {
   const activeNodes = (summary?.nodes ?? []).filter(({ state }) => state === 'running' || state === 'paused');
   return {
     title: words.ask.stopAll(lab),
@@ -71,15 +71,15 @@ function stopQuestion(lab: string, summary: LabSummary | undefined): Question {
   };
 }
 
-async function destroyQuestion(shell: Shell, lab: string): Promise<Question> {
+async function destroyQuestion(shell: Shell, lab: string): Promise<ConfirmationQuestion> {
   const [view, terminals, snapshots] = await Promise.all([
-    firstView(shell.client, lab),
+    fetchCurrentLabView(shell.client, lab),
     shell.client.call('terminal.list', { lab }).catch(() => []),
     describeSnapshots(shell.client, lab),
   ]);
   const summary = shell.stores.lab(lab);
-  const owner = summary === undefined ? null : foreignOwner(summary);
-  const containers = containerNames(lab, view?.nodes ?? summary?.nodes ?? []);
+  const owner = summary === undefined ? null : getForeignOwner(summary);
+  const containers = formatContainerNames(lab, view?.nodes ?? summary?.nodes ?? []);
   const networks = view?.networks.map((network) => network.name) ?? [];
   const openTerminalCount = terminals.filter((terminal) => terminal.state !== 'closed').length;
   const removedObjects = [
@@ -111,7 +111,7 @@ async function destroyQuestion(shell: Shell, lab: string): Promise<Question> {
  * Formats the names of a lab's containers, e.g. `microovn-1-node-1, -node-2, -node-3`, or `''` if it has none. Nodes
  * that are gone have no container.
  */
-export function containerNames(lab: string, nodes: LabSummary['nodes']): string {
+export function formatContainerNames(lab: string, nodes: LabSummary['nodes']): string {
   return nodes
     .filter(({ state }) => state !== 'gone')
     .map(({ name }, index) => (index === 0 ? `${lab}-${name}` : `-${name}`))
@@ -122,12 +122,12 @@ export function containerNames(lab: string, nodes: LabSummary['nodes']): string 
 const snapshotsTimeoutMs = 3000;
 
 /** Formats the names and total size of a lab's snapshots. Returns null if there are none. */
-async function describeSnapshots(client: Client, lab: string): Promise<string | null> {
+async function describeSnapshots(client: BackendClient, lab: string): Promise<string | null> {
   const timeout = new Promise<null>((resolve) => setTimeout(() => resolve(null), snapshotsTimeoutMs));
   const listing = client.call('snapshot.list', { lab }).catch(() => null);
   const snapshots = await Promise.race([listing, timeout]);
   // If the list is not known, there may be snapshots that would be removed.
   if (snapshots === null) return words.ask.snapshotsUnknown;
   if (snapshots.length === 0) return null;
-  return `${snapshots.map(({ name }) => name).join(', ')} (${diskSize(totalBytes(snapshots))})`;
+  return `${snapshots.map(({ name }) => name).join(', ')} (${formatDiskSize(sumDiskBytes(snapshots))})`;
 }

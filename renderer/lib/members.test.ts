@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { MemberView } from '../../shared/model/member-view.ts';
-import { domainsOf, isOnline, isUnformed, commonFacts, distinctFacts } from './members.ts';
+import {
+  mapFailureDomains,
+  isOnline,
+  isClusterUnformed,
+  listCommonMemberFacts,
+  listDistinctMemberFacts,
+} from './members.ts';
 
 const member = (name: string, message: string, domain: string): MemberView => ({
   name,
@@ -24,8 +30,8 @@ test('recognises the status for a working member of all products', () => {
 });
 
 test('there are only failure domains if they differ', () => {
-  expect(domainsOf([member('a', '', 'default'), member('b', '', 'default')]).size).toBe(0);
-  expect([...domainsOf([member('a', '', 'rack-1'), member('b', '', 'default')])]).toEqual([
+  expect(mapFailureDomains([member('a', '', 'default'), member('b', '', 'default')]).size).toBe(0);
+  expect([...mapFailureDomains([member('a', '', 'rack-1'), member('b', '', 'default')])]).toEqual([
     ['a', 'rack-1'],
     ['b', 'default'],
   ]);
@@ -33,13 +39,13 @@ test('there are only failure domains if they differ', () => {
 
 test('facts that are the same for all members are shown once', () => {
   const two = [member('a', 'Fully operational', 'rack-1'), member('b', 'Fully operational', 'rack-2')];
-  expect(commonFacts(two)).toEqual(['Fully operational', 'Groups default']);
-  expect(commonFacts(two.slice(1))).toEqual([]);
+  expect(listCommonMemberFacts(two)).toEqual(['Fully operational', 'Groups default']);
+  expect(listCommonMemberFacts(two.slice(1))).toEqual([]);
   const three = [...two, member('c', 'No heartbeat', 'rack-2')].map((one, index) => ({
     ...one,
     facts: [...(one.facts ?? []), { label: 'Raft ID', value: String(index + 1) }],
   }));
-  expect(three.map((one) => distinctFacts(one, three))).toEqual([
+  expect(three.map((one) => listDistinctMemberFacts(one, three))).toEqual([
     ['Fully operational', 'Failure domain rack-1'],
     ['Fully operational', 'Failure domain rack-2'],
     ['No heartbeat', 'Failure domain rack-2'],
@@ -49,7 +55,9 @@ test('facts that are the same for all members are shown once', () => {
 test('distinguishes nodes without a cluster from nodes that do not respond', () => {
   const view = (kind: string, answers: boolean) =>
     ({ runId: null, databases: [{ replicas: [{ kind, answers }] }] }) as unknown as LabView;
-  expect([isUnformed(view('none', true)), isUnformed(view('unknown', false)), isUnformed(view('voter', true))]).toEqual(
-    [true, false, false],
-  );
+  expect([
+    isClusterUnformed(view('none', true)),
+    isClusterUnformed(view('unknown', false)),
+    isClusterUnformed(view('voter', true)),
+  ]).toEqual([true, false, false]);
 });

@@ -10,13 +10,13 @@ export function isOnline(status: string | null | undefined): boolean {
 }
 
 /** The products' name for the location of a member, which they use to spread replicas. */
-export const domainLabel = 'Failure domain';
+export const failureDomainLabel = 'Failure domain';
 
 /**
  * Maps each node to its failure domain. Returns an empty map if all nodes have the same one, since it is then not worth
  * showing.
  */
-export function domainsOf(members: readonly MemberView[]): ReadonlyMap<string, string> {
+export function mapFailureDomains(members: readonly MemberView[]): ReadonlyMap<string, string> {
   const domains = members.flatMap(({ name, failureDomain }) =>
     failureDomain === undefined ? [] : [[name, failureDomain] as const],
   );
@@ -27,7 +27,7 @@ export function domainsOf(members: readonly MemberView[]): ReadonlyMap<string, s
  * Lists the facts (labelled values that the product reports) that are the same for all members, so that they are shown
  * only once. Empty for fewer than two members.
  */
-export function commonFacts(members: readonly MemberView[]): readonly string[] {
+export function listCommonMemberFacts(members: readonly MemberView[]): readonly string[] {
   const [first, ...otherMembers] = members.map(listFacts);
   if (first === undefined || otherMembers.length === 0) return [];
   return first.filter((fact) => otherMembers.every((other) => other.includes(fact)));
@@ -37,8 +37,8 @@ export function commonFacts(members: readonly MemberView[]): readonly string[] {
  * Lists the facts to show below one member: those that differ between members, except ids. A fact counts as an id if it
  * is different for every member, and so says nothing about its state.
  */
-export function distinctFacts(member: MemberView, members: readonly MemberView[]): readonly string[] {
-  const sharedFacts = commonFacts(members);
+export function listDistinctMemberFacts(member: MemberView, members: readonly MemberView[]): readonly string[] {
+  const sharedFacts = listCommonMemberFacts(members);
   const isId = (label: string): boolean =>
     members.length > 2 && new Set(members.map((one) => getFactValue(one, label))).size === members.length;
   const { facts = [], ...memberWithoutFacts } = member;
@@ -58,7 +58,7 @@ function listFacts({ message, facts = [] }: MemberView): readonly string[] {
 }
 
 /** Whether no node has joined a cluster yet, as in a lab whose cluster the user forms by hand. */
-export function isUnformed(view: LabView): boolean {
+export function isClusterUnformed(view: LabView): boolean {
   const replicas = view.databases.flatMap((database) => database.replicas);
   return (
     view.runId === null &&

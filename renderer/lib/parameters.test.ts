@@ -1,6 +1,12 @@
 import { expect, test } from 'vitest';
 import type { Parameter } from '../../shared/model/request.ts';
-import { defaultsOf, fieldAmong, filledIn, inTitles, titlesOf } from './parameters.ts';
+import {
+  getParameterDefaults,
+  findErrorField,
+  omitEmptyValues,
+  replaceKeysWithTitles,
+  listParameterTitles,
+} from './parameters.ts';
 
 const parameters: readonly Parameter[] = [
   { key: 'voters', title: 'Voters', help: '', type: 'integer', default: 3, min: 3, max: 9, unit: '' },
@@ -9,9 +15,9 @@ const parameters: readonly Parameter[] = [
 ];
 
 test('an empty number gets its default, but an empty text stays empty', () => {
-  expect(defaultsOf(parameters)).toEqual({ voters: 3, name: 'c1', preseed: '' });
-  expect(filledIn({ voters: '', name: '', preseed: '' }, parameters)).toEqual({ name: '' });
-  expect(filledIn({ voters: '5', name: 'c2', preseed: 'a: b\n' }, parameters)).toEqual({
+  expect(getParameterDefaults(parameters)).toEqual({ voters: 3, name: 'c1', preseed: '' });
+  expect(omitEmptyValues({ voters: '', name: '', preseed: '' }, parameters)).toEqual({ name: '' });
+  expect(omitEmptyValues({ voters: '5', name: 'c2', preseed: 'a: b\n' }, parameters)).toEqual({
     voters: '5',
     name: 'c2',
     preseed: 'a: b\n',
@@ -20,9 +26,11 @@ test('an empty number gets its default, but an empty text stays empty', () => {
 
 test('an error is assigned to its field, and contains the title of the field', () => {
   const error = (field: string) => ({ code: 'input/invalid', message: 'm', field }) as const;
-  expect(fieldAmong(error('settings.voters'), ['voters'])).toBe('voters');
-  expect(fieldAmong(error('line 3: settings.voters'), ['voters'])).toBe('voters');
-  expect(fieldAmong(error('node'), ['voters'])).toBeNull();
+  expect(findErrorField(error('settings.voters'), ['voters'])).toBe('voters');
+  expect(findErrorField(error('line 3: settings.voters'), ['voters'])).toBe('voters');
+  expect(findErrorField(error('node'), ['voters'])).toBeNull();
   for (const key of ['voters', 'settings.voters'])
-    expect(inTitles(`\`${key}\` must be at least 3.`, titlesOf(parameters))).toBe('Voters must be at least 3.');
+    expect(replaceKeysWithTitles(`\`${key}\` must be at least 3.`, listParameterTitles(parameters))).toBe(
+      'Voters must be at least 3.',
+    );
 });

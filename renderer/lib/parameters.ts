@@ -1,4 +1,4 @@
-import { numberIn, readAmount, type Wanted } from '../../shared/amounts/read-amount.ts';
+import { parseYamlNumber, parseAmount, type AmountSpec } from '../../shared/amounts/parse-amount.ts';
 import type { WireError } from '../../shared/errors.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
 
@@ -6,10 +6,10 @@ import type { Parameter, Setting } from '../../shared/model/request.ts';
  * The values of a form for a recipe's or action's parameters. They are kept as typed, so that an error can be shown
  * beside them.
  */
-export type Values = Record<string, Setting>;
+export type ParameterValues = Record<string, Setting>;
 
 /** Returns the form values with every parameter at its default. */
-export function defaultsOf(parameters: readonly Parameter[]): Values {
+export function getParameterDefaults(parameters: readonly Parameter[]): ParameterValues {
   return Object.fromEntries(parameters.map(({ key, default: value }) => [key, value]));
 }
 
@@ -17,7 +17,7 @@ export function defaultsOf(parameters: readonly Parameter[]): Values {
  * Returns the form values to send. Empty fields are left out, so that their defaults apply, except for a text with a
  * non-empty default, which the user may have cleared on purpose.
  */
-export function filledIn(values: Values, parameters: readonly Parameter[]): Record<string, Setting> {
+export function omitEmptyValues(values: ParameterValues, parameters: readonly Parameter[]): Record<string, Setting> {
   const clearableKeys = new Set(
     parameters.filter(({ type, default: value }) => type === 'text' && value !== '').map(getKey),
   );
@@ -28,9 +28,9 @@ export function filledIn(values: Values, parameters: readonly Parameter[]): Reco
  * Returns the suffix that is shown after a numeric field: its unit, or the converted value if the text has its own
  * unit, e.g. `= 1024 MiB` for `1G`.
  */
-export function unitAfter(text: string, amountSpec: Wanted): string {
-  if (text.trim() === '' || !Number.isNaN(numberIn(text.trim()))) return amountSpec.unit;
-  const read = readAmount(text, amountSpec);
+export function formatUnitSuffix(text: string, amountSpec: AmountSpec): string {
+  if (text.trim() === '' || !Number.isNaN(parseYamlNumber(text.trim()))) return amountSpec.unit;
+  const read = parseAmount(text, amountSpec);
   return 'value' in read ? `= ${read.value} ${amountSpec.unit}` : '';
 }
 
@@ -38,7 +38,7 @@ export function unitAfter(text: string, amountSpec: Wanted): string {
  * Returns the key of the form field that an error belongs to, ignoring the prefixes `settings.` and `line N:`. Returns
  * null if it is not one of `keys`.
  */
-export function fieldAmong(error: WireError | null, keys: readonly string[]): string | null {
+export function findErrorField(error: WireError | null, keys: readonly string[]): string | null {
   if (error?.field === undefined) return null;
   const key = error.field.replace(/^line \d+:\s*/, '').replace(/^settings\./, '');
   return keys.includes(key) ? key : null;
@@ -48,7 +48,10 @@ export function fieldAmong(error: WireError | null, keys: readonly string[]): st
  * Replaces the keys in an error message with the titles of the form's fields, e.g. "`settings.electionTimer` must be …"
  * becomes "Election timer must be …".
  */
-export function inTitles(text: string, titles: readonly (readonly [key: string, title: string])[]): string {
+export function replaceKeysWithTitles(
+  text: string,
+  titles: readonly (readonly [key: string, title: string])[],
+): string {
   return titles.reduce(
     (titled, [key, title]) => titled.replaceAll(`\`${key}\``, title).replaceAll(`\`settings.${key}\``, title),
     text,
@@ -56,7 +59,7 @@ export function inTitles(text: string, titles: readonly (readonly [key: string, 
 }
 
 /** Pairs the key of each parameter with its title, for {@link replaceKeysWithTitles}. */
-export function titlesOf(parameters: readonly Parameter[]): readonly (readonly [string, string])[] {
+export function listParameterTitles(parameters: readonly Parameter[]): readonly (readonly [string, string])[] {
   return parameters.map(({ key, title }) => [key, title] as const);
 }
 

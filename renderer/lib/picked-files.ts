@@ -1,7 +1,7 @@
 import { words } from './words.ts';
 
 /** A file or a folder that the user chose or dropped, or one inside such a folder. */
-export interface Picked {
+export interface PickedEntry {
   /** The path, separated by `/`. It begins with the name of the file or folder that was chosen. */
   readonly path: string;
   /** The file, or null for a folder. Its content is only read when it is used. */
@@ -15,7 +15,7 @@ const maxFiles = 10_000;
  * Shows the system's dialog for choosing files, or one folder. Resolves to an empty list if the user cancels it. Only
  * works right after a click or a key press.
  */
-export function pickFiles(what: 'files' | 'folder'): Promise<readonly Picked[]> {
+export function pickFiles(what: 'files' | 'folder'): Promise<readonly PickedEntry[]> {
   const input = document.createElement('input');
   input.type = 'file';
   input.multiple = true;
@@ -30,7 +30,7 @@ export function pickFiles(what: 'files' | 'folder'): Promise<readonly Picked[]> 
 }
 
 /** Whether a drag carries files, rather than a text or a link. */
-export const hasFiles = ({ dataTransfer }: DragEvent): boolean => dataTransfer?.types.includes('Files') === true;
+export const isFileDrag = ({ dataTransfer }: DragEvent): boolean => dataTransfer?.types.includes('Files') === true;
 
 /** Whether the first item of a drop is a folder. Has to be called during the drop event. */
 export const isFolderDrop = ({ items }: DataTransfer): boolean =>
@@ -41,12 +41,12 @@ export const isFolderDrop = ({ items }: DataTransfer): boolean =>
  * @param isLeftOut decides by its name whether an entry inside a folder is skipped
  * @throws Error if there are too many entries, or one cannot be read
  */
-export async function droppedFiles(
+export async function listDroppedFiles(
   { items }: DataTransfer,
   isLeftOut: (name: string) => boolean = () => false,
-): Promise<Picked[]> {
+): Promise<PickedEntry[]> {
   const roots = [...items].flatMap((item) => item.webkitGetAsEntry() ?? item.getAsFile() ?? []);
-  const picked: Picked[] = [];
+  const picked: PickedEntry[] = [];
   const add = async (entry: FileSystemEntry, path: string): Promise<void> => {
     if (picked.length >= maxFiles) throw new Error(words.files.tooMany(maxFiles));
     if (entry.isFile) {
@@ -76,10 +76,10 @@ async function readFolderEntries(folder: FileSystemDirectoryEntry): Promise<read
 }
 
 /** Lists the names of the top-level files and folders that were chosen. */
-export const namesOf = (picked: readonly Picked[]): string[] => [
+export const listPickedNames = (picked: readonly PickedEntry[]): string[] => [
   ...new Set(picked.map(({ path }) => path.replace(/\/.*/s, ''))),
 ];
 
 /** Returns the total size of the chosen files in bytes. */
-export const bytesOf = (picked: readonly Picked[]): number =>
+export const sumPickedBytes = (picked: readonly PickedEntry[]): number =>
   picked.reduce((sum, { file }) => sum + (file?.size ?? 0), 0);

@@ -4,7 +4,7 @@ import type { RunView } from '../../shared/model/run.ts';
  * Returns the progress of a run: `at` is the current step, counted from 1, and `all` the number of steps. A proof
  * counts its nodes instead, since it does not know its steps in advance.
  */
-export function progressOf(run: RunView): { readonly at: number; readonly all: number } {
+export function getRunProgress(run: RunView): { readonly at: number; readonly all: number } {
   if (run.proof !== undefined) {
     const { nodes, current, trials } = run.proof;
     return { at: Math.max(1, trials.length, nodes.indexOf(current ?? '') + 1), all: nodes.length };

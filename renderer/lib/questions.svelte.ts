@@ -2,7 +2,7 @@
 type Facts = readonly (readonly [kind: string, names: string])[];
 
 /** The content of a confirmation dialog, which is shown before something is removed or broken. */
-export interface Question {
+export interface ConfirmationQuestion {
   /** The question, including the name of its subject, e.g. `Destroy microovn-1?`. */
   readonly title: string;
   readonly lead?: string;
@@ -28,14 +28,14 @@ export interface Question {
  * The user's response to a confirmation. `with-option`: confirmed with the checkbox checked. `instead`: chose the safe
  * alternative of a risky question.
  */
-export type Answer = 'no' | 'yes' | 'with-option' | 'instead';
+export type ConfirmationAnswer = 'no' | 'yes' | 'with-option' | 'instead';
 
 /** The state of the confirmation dialog, which shows one question at a time. */
-export class Questions {
-  #asked = $state.raw<Question | null>(null);
-  #answer: (answer: Answer) => void = () => undefined;
+export class ConfirmationDialogs {
+  #asked = $state.raw<ConfirmationQuestion | null>(null);
+  #answer: (answer: ConfirmationAnswer) => void = () => undefined;
 
-  get asked(): Question | null {
+  get asked(): ConfirmationQuestion | null {
     return this.#asked;
   }
 
@@ -43,20 +43,20 @@ export class Questions {
    * Shows a question. Resolves to true if the user confirmed, and to false after the cancel button or Esc, or if
    * another question replaced this one.
    */
-  async ask(question: Question): Promise<boolean> {
+  async ask(question: ConfirmationQuestion): Promise<boolean> {
     return (await this.choose(question)) !== 'no';
   }
 
   /**
    * Shows a question, and resolves to the exact response. Use it for a question with an option or a safe alternative.
    */
-  choose(question: Question): Promise<Answer> {
+  choose(question: ConfirmationQuestion): Promise<ConfirmationAnswer> {
     this.#answer('no');
     this.#asked = question;
     return new Promise((resolve) => (this.#answer = resolve));
   }
 
-  answer(answer: Answer): void {
+  answer(answer: ConfirmationAnswer): void {
     this.#asked = null;
     const resolve = this.#answer;
     this.#answer = () => undefined;

@@ -1,5 +1,5 @@
 /** Moves the focus to the next or previous visible region (`data-region`) in reading order, for F6 and Shift+F6. */
-export function nextRegion(document: Document, backwards: boolean): void {
+export function focusNextRegion(document: Document, backwards: boolean): void {
   const regions = [...document.querySelectorAll<HTMLElement>('[data-region]')].filter(
     (region) => region.offsetParent !== null || region.getClientRects().length > 0,
   );
@@ -14,6 +14,6 @@ export function nextRegion(document: Document, backwards: boolean): void {
 }
 
 /** Whether an element is in a terminal, whose program needs all keys. */
-export function inTerminal(target: EventTarget | null): boolean {
+export function isInsideTerminal(target: EventTarget | null): boolean {
   return target instanceof Element && target.closest('.xterm') !== null;
 }

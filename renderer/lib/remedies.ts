@@ -1,7 +1,7 @@
-import { type Remedy, offers } from '../../shared/verdict/remedy.ts';
+import { type Remedy, mentionsRemedy } from '../../shared/verdict/remedy.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import { checkComeback } from './comebacks.ts';
-import { resultsRoute, snapshotsId } from './route.svelte.ts';
+import { confirmNodeReturn } from './node-return.ts';
+import { resultsRoute, snapshotsResultId } from './route.svelte.ts';
 import type { Shell } from './shell.svelte.ts';
 
 type NodeRemedy = Extract<Remedy, { nodes: unknown }>;
@@ -10,18 +10,18 @@ type NodeRemedy = Extract<Remedy, { nodes: unknown }>;
  * Applies a remedy (a suggested repair of a lab) from any screen. Remedies that need a dialog or a terminal are handed
  * to the lab's own screen, which is opened for them.
  */
-export class Remedies {
+export class RemedyRunner {
   constructor(private readonly shell: Shell) {}
 
   async apply(lab: string, remedy: Remedy): Promise<void> {
     const { shell } = this;
-    if (remedy.do === 'snapshots') return shell.router.go(resultsRoute(lab, snapshotsId));
+    if (remedy.do === 'snapshots') return shell.router.go(resultsRoute(lab, snapshotsResultId));
     if (remedy.do === 'heal') return void (await shell.attempt(shell.client.call('links.heal', { lab })));
     if ('nodes' in remedy && remedy.do !== 'restart' && remedy.do !== 'kill') return this.#bringUp(lab, remedy);
     const failedRun = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
     if (failedRun !== undefined && !(await this.#endFailedRun(failedRun))) return;
     if (remedy.do === 'finish') return this.#finish(lab, remedy.from);
-    const refusal = offers(failedRun?.error?.fix ?? '', lab, remedy) ? (failedRun?.error?.message ?? '') : '';
+    const refusal = mentionsRemedy(failedRun?.error?.fix ?? '', lab, remedy) ? (failedRun?.error?.message ?? '') : '';
     shell.remedyHandover.give({ lab, remedy, refusal });
     shell.router.go({ page: 'lab', lab });
   }
@@ -33,7 +33,7 @@ export class Remedies {
    * @returns `no` if the caller must not continue
    */
   async check(lab: string, remedy: NodeRemedy, buttonTitle?: string): Promise<'harmless' | 'agreed' | 'no'> {
-    const decision = await checkComeback(this.shell, lab, remedy, buttonTitle);
+    const decision = await confirmNodeReturn(this.shell, lab, remedy, buttonTitle);
     if (decision.to === 'go') return decision.asked ? 'agreed' : 'harmless';
     if (decision.to === 'instead') await this.apply(lab, decision.remedy);
     return 'no';
@@ -43,7 +43,7 @@ export class Remedies {
     const request = { lab, ...(from === undefined ? {} : { from }) };
     const started = await this.shell.attempt(this.shell.callApproved('lab.finish', request));
     if (started === undefined) return;
-    this.shell.follow(lab, started.runId);
+    this.shell.followRun(lab, started.runId);
     this.shell.router.go({ page: 'lab', lab });
   }
 
@@ -63,7 +63,7 @@ export class Remedies {
   async #endFailedRun({ id, lab }: RunView): Promise<boolean> {
     const { shell } = this;
     const kept = await shell.attempt(shell.client.call('run.keep', { runId: id }).then(() => true));
-    if (kept === true) shell.leave(lab);
+    if (kept === true) shell.dismissRun(lab);
     return kept === true;
   }
 }

@@ -1,8 +1,8 @@
 <script lang="ts">
   import type { Remedy } from '../../shared/verdict/remedy.ts';
-  import { remedyTitle } from './remedy-title.ts';
+  import { formatRemedyTitle } from './remedy-title.ts';
   import { getShell } from './shell.svelte.ts';
-  import { Remedies } from './remedies.ts';
+  import { RemedyRunner } from './remedies.ts';
 
   /** An inline button inside a sentence that applies a remedy to a lab. */
   interface Props {
@@ -20,12 +20,12 @@
 </script>
 
 <!-- The command line shows a command at this point of a sentence; the app shows a button. -->
-{#if isName}<b>{remedyTitle(remedy, actions).replace(/…$/, '')}</b>{:else}<button
+{#if isName}<b>{formatRemedyTitle(remedy, actions).replace(/…$/, '')}</b>{:else}<button
     type="button"
     data-remedy={remedy.do}
-    onclick={() => void new Remedies(shell).apply(lab, remedy)}
+    onclick={() => void new RemedyRunner(shell).apply(lab, remedy)}
   >
-    {remedyTitle(remedy, actions)}
+    {formatRemedyTitle(remedy, actions)}
   </button>{/if}
 
 <style>

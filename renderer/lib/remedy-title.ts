@@ -2,7 +2,7 @@ import { actionTitle, bringBackTitle } from '../../shared/text/action-title.ts';
 import { nodeVerbs } from '../../shared/text/node-verbs.ts';
 import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
-import { listed } from '../../shared/text/sentences.ts';
+import { formatList } from '../../shared/text/sentences.ts';
 
 /** Whether the user has to confirm a remedy before it is applied to nodes. */
 const needsConfirmation = (remedy: Extract<Remedy, { nodes: unknown }>): boolean =>
@@ -12,7 +12,7 @@ const needsConfirmation = (remedy: Extract<Remedy, { nodes: unknown }>): boolean
  * Whether an action runs without opening its dialog. That is so if it brings back an old primary and has a `force`
  * setting, without which it refuses to erase writes.
  */
-export const runsAtOnce = (
+export const canRunWithoutDialog = (
   { action, backAs, settings }: Extract<Remedy, { do: 'action' }>,
   actions: readonly ActionInfo[],
 ): boolean =>
@@ -25,14 +25,14 @@ export const runsAtOnce = (
  * follows.
  * @param actions the actions of the lab's recipe
  */
-export function remedyTitle(remedy: Remedy, actions: readonly ActionInfo[]): string {
+export function formatRemedyTitle(remedy: Remedy, actions: readonly ActionInfo[]): string {
   switch (remedy.do) {
     case 'action': {
       const action = actions.find(({ id }) => id === remedy.action) ?? { title: remedy.action };
       const forced = String(remedy.settings?.['force']) === 'true';
       const { node = null, backAs } = remedy;
       const title = node === null || backAs === undefined ? actionTitle(action, node) : bringBackTitle(node, backAs);
-      return `${title}${forced ? ' by force' : ''}${runsAtOnce(remedy, actions) ? '' : '…'}`;
+      return `${title}${forced ? ' by force' : ''}${canRunWithoutDialog(remedy, actions) ? '' : '…'}`;
     }
     case 'type':
       return `Type ${remedy.command}`;
@@ -50,7 +50,7 @@ export function remedyTitle(remedy: Remedy, actions: readonly ActionInfo[]): str
       return 'Snapshots…';
     default: {
       const { nodes } = remedy;
-      const nodesText = nodes.length > 2 ? `${nodes.length} nodes` : listed(nodes);
+      const nodesText = nodes.length > 2 ? `${nodes.length} nodes` : formatList(nodes);
       return `${nodeVerbs[remedy.do]} ${nodesText}${needsConfirmation(remedy) ? '…' : ''}`;
     }
   }

@@ -20,7 +20,7 @@ export type Route =
 export type ResultsRoute = Extract<Route, { page: 'lab' | 'results' }>;
 
 /** A special result id, with which Results lists only the snapshots. */
-export const snapshotsId = 'snapshots';
+export const snapshotsResultId = 'snapshots';
 
 /** Builds the route to Results: inside a lab's page, or as a page of its own if `lab` is null. */
 export function resultsRoute(lab: string | null, result?: string): ResultsRoute {
@@ -29,7 +29,7 @@ export function resultsRoute(lab: string | null, result?: string): ResultsRoute 
 }
 
 /** Parses the fragment of a URL into a route. An unknown fragment leads to the home page. */
-export function readRoute(hash: string): Route {
+export function parseRoute(hash: string): Route {
   if (hash.startsWith('#/link?')) return readLink(new URLSearchParams(hash.slice('#/link?'.length)));
   const results = /^#(?:\/lab\/([^/]+))?\/results(?:\/([^/]+))?$/.exec(hash);
   if (results !== null) return readResults(results[1], results[2]);
@@ -60,7 +60,7 @@ function readLink(params: URLSearchParams): Route {
  * Formats a route as a URL fragment, the inverse of {@link parseRoute}. Link routes are excluded, because the app never
  * navigates to them.
  */
-export function routeHash(route: Exclude<Route, { page: 'link' }>): string {
+export function formatRouteHash(route: Exclude<Route, { page: 'link' }>): string {
   if (route.page === 'home') return '#/';
   if (route.page === 'run') return `#/run/${encodeURIComponent(route.runId)}`;
   const results = ['results', ...(route.result === undefined ? [] : [route.result])];
@@ -81,8 +81,8 @@ export class Router {
   #route = $state.raw<Route>({ page: 'home' });
 
   constructor(private readonly window: Window) {
-    this.#route = readRoute(window.location.hash);
-    window.addEventListener('hashchange', () => (this.#route = readRoute(window.location.hash)));
+    this.#route = parseRoute(window.location.hash);
+    window.addEventListener('hashchange', () => (this.#route = parseRoute(window.location.hash)));
   }
 
   get route(): Route {
@@ -90,12 +90,12 @@ export class Router {
   }
 
   go(route: Exclude<Route, { page: 'link' }>): void {
-    this.window.location.hash = routeHash(route);
+    this.window.location.hash = formatRouteHash(route);
   }
 
   /** Replaces the current page in the history, so that the back button skips it. */
   replace(route: Exclude<Route, { page: 'link' }>): void {
-    this.window.history.replaceState(null, '', routeHash(route));
+    this.window.history.replaceState(null, '', formatRouteHash(route));
     this.#route = route;
   }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readRoute, routeHash } from './route.svelte.ts';
+import { parseRoute, formatRouteHash } from './route.svelte.ts';
 
 test('a route can be read from its own hash', () => {
   for (const route of [
@@ -13,7 +13,7 @@ test('a route can be read from its own hash', () => {
     { page: 'results', result: '585fc921' },
     { page: 'run', runId: 'run-1' },
   ] as const)
-    expect(readRoute(routeHash(route))).toEqual(route);
+    expect(parseRoute(formatRouteHash(route))).toEqual(route);
 });
 
 test('unknown and invalid addresses lead to Home', () => {
@@ -28,14 +28,14 @@ test('unknown and invalid addresses lead to Home', () => {
     '#token=x',
     '#/link?name=a',
   ])
-    expect(readRoute(hash)).toEqual({ page: 'home' });
+    expect(parseRoute(hash)).toEqual({ page: 'home' });
 });
 
 test('a link only contains the request', () => {
-  expect(readRoute('#/link?recipe=microovn&nodes=5&name=a')).toEqual({
+  expect(parseRoute('#/link?recipe=microovn&nodes=5&name=a')).toEqual({
     page: 'link',
     asked: { recipe: 'microovn', nodes: 5, name: 'a' },
   });
-  expect(readRoute('#/link?recipe=microovn&nodes=x')).toEqual({ page: 'link', asked: { recipe: 'microovn' } });
-  expect(readRoute('#/link?recipe=microovn&nodes=1.000')).toEqual({ page: 'link', asked: { recipe: 'microovn' } });
+  expect(parseRoute('#/link?recipe=microovn&nodes=x')).toEqual({ page: 'link', asked: { recipe: 'microovn' } });
+  expect(parseRoute('#/link?recipe=microovn&nodes=1.000')).toEqual({ page: 'link', asked: { recipe: 'microovn' } });
 });

@@ -1,4 +1,4 @@
-import type { FilePart } from '../../shared/model/capture.ts';
+import type { PcapChunk } from '../../shared/model/capture.ts';
 import { fromBase64 } from './base64.ts';
 import { saveText } from './save-text.ts';
 
@@ -7,10 +7,10 @@ import { saveText } from './save-text.ts';
  * @param name the file name without an extension
  * @throws the errors of `fetchPart`
  */
-export async function savePcap(name: string, fetchPart: (from: number) => Promise<FilePart>): Promise<void> {
+export async function savePcap(name: string, fetchPart: (from: number) => Promise<PcapChunk>): Promise<void> {
   const parts: Uint8Array<ArrayBuffer>[] = [];
   for (let from: number | null = 0; from !== null;) {
-    const part: FilePart = await fetchPart(from);
+    const part: PcapChunk = await fetchPart(from);
     parts.push(fromBase64(part.base64));
     from = part.next;
   }

@@ -3,15 +3,15 @@ import { SvelteMap } from 'svelte/reactivity';
 import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import type { RunKind } from '../../shared/model/run.ts';
 import type { CallInput, CallName, CallOutput } from '../../shared/rpc/rpc.ts';
-import { Actions } from './actions.svelte.ts';
-import type { Connection } from './connection.svelte.ts';
-import type { Bridge } from './dial.ts';
-import { Questions } from './questions.svelte.ts';
+import { PaletteActions } from './actions.svelte.ts';
+import type { BackendConnection } from './connection.svelte.ts';
+import type { DesktopBridge } from './dial.ts';
+import { ConfirmationDialogs } from './questions.svelte.ts';
 import { RecipeDialogs } from './recipe-dialogs.svelte.ts';
-import { RemedyHandover } from './wanted-remedy.svelte.ts';
+import { RemedyHandover } from './remedy-handover.svelte.ts';
 import type { Router } from './route.svelte.ts';
 import { SnapshotDialogs } from './snapshot-dialogs.svelte.ts';
-import { Stores } from './stores.svelte.ts';
+import { BackendStores } from './stores.svelte.ts';
 import type { Theme } from './theme.svelte.ts';
 import { Toasts } from './toasts.svelte.ts';
 import { WalkthroughDialogs } from './walkthrough-dialogs.svelte.ts';
@@ -27,10 +27,10 @@ export interface FollowedRun {
  * router, and the page's singletons such as toasts, dialogs and the command palette.
  */
 export class Shell {
-  readonly stores: Stores;
+  readonly stores: BackendStores;
   readonly toasts = new Toasts();
-  readonly questions = new Questions();
-  readonly actions = new Actions();
+  readonly questions = new ConfirmationDialogs();
+  readonly actions = new PaletteActions();
   readonly remedyHandover = new RemedyHandover();
   readonly recipeDialogs = new RecipeDialogs();
   readonly snapshotDialogs = new SnapshotDialogs();
@@ -42,13 +42,13 @@ export class Shell {
   readonly #followed = new SvelteMap<string, FollowedRun>();
 
   constructor(
-    readonly client: Connection,
+    readonly client: BackendConnection,
     readonly router: Router,
     readonly theme: Theme,
     /** The desktop app's bridge, or null in a browser. */
-    readonly desktop: Pick<Bridge, 'pathOf'> | null = null,
+    readonly desktop: Pick<DesktopBridge, 'pathOf'> | null = null,
   ) {
-    this.stores = new Stores(client);
+    this.stores = new BackendStores(client);
   }
 
   /** Whether the backend is connected and its engine is ready. Reactive. */
@@ -57,20 +57,20 @@ export class Shell {
   }
 
   /** Remembers the run that changes a lab, so that its screen shows the steps immediately. */
-  follow(lab: string, id: string, kind: RunKind | null = null): void {
+  followRun(lab: string, id: string, kind: RunKind | null = null): void {
     // The read is untracked, because an effect that calls this method must not run again after `dismissRun`.
     const previous = untrack(() => this.#followed.get(lab));
     if (previous?.id !== id || previous.kind !== kind) this.#followed.set(lab, { id, kind });
   }
 
   /** Returns the run to show for a lab. Null if there is none, or after {@link dismissRun}. Reactive. */
-  runOf(lab: string): FollowedRun | null {
+  findRun(lab: string): FollowedRun | null {
     const listed = this.stores.runs?.find((run) => run.lab === lab);
     return listed === undefined ? (this.#followed.get(lab) ?? null) : { id: listed.id, kind: listed.kind };
   }
 
   /** Shows the lab again instead of its run, after the user has seen the run finish. */
-  leave(lab: string): void {
+  dismissRun(lab: string): void {
     this.#followed.delete(lab);
   }
 
@@ -99,12 +99,12 @@ export class Shell {
     try {
       return await work;
     } catch (thrown) {
-      this.fail(toWireError(thrown));
+      this.showError(toWireError(thrown));
       return undefined;
     }
   }
 
-  fail(error: WireError): void {
+  showError(error: WireError): void {
     if (error.code === 'cancelled') return;
     this.toasts.show({ mark: 'danger', title: error.message, ...(error.fix === undefined ? {} : { note: error.fix }) });
   }

@@ -4,8 +4,8 @@ import { toWireError, type WireError } from '../../shared/errors.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
 import type { ImageState } from '../../shared/model/recipe.ts';
 import type { RecipeCard } from '../../shared/model/recipe-card.ts';
-import type { Client } from '../../shared/rpc/client.ts';
-import type { Result } from '../../shared/model/result.ts';
+import type { BackendClient } from '../../shared/rpc/client.ts';
+import type { ResultEntry } from '../../shared/model/result.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 
@@ -13,11 +13,11 @@ import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
  * Reactive copies of the backend's topics that all screens need: the engine, labs, runs, results, recipes and
  * walkthroughs. Most are null until their first value arrives.
  */
-export class Stores {
+export class BackendStores {
   #engine = $state.raw<EngineHealth | null>(null);
   #labs = $state.raw<readonly LabSummary[] | null>(null);
   #runs = $state.raw<readonly RunView[] | null>(null);
-  #results = $state.raw<readonly Result[] | null>(null);
+  #results = $state.raw<readonly ResultEntry[] | null>(null);
   #recipes = $state.raw<readonly RecipeCard[] | null>(null);
   #images = $state.raw<Readonly<Record<string, ImageState | WireError>>>({});
   readonly #cards = $derived(
@@ -31,7 +31,7 @@ export class Stores {
   #damaged = $state.raw<readonly DamagedFile[] | null>(null);
   #onDamaged: (file: DamagedFile) => void = () => undefined;
 
-  constructor(private readonly client: Client) {
+  constructor(private readonly client: BackendClient) {
     client.subscribe('engine', {}, (value) => (this.#engine = value));
     client.subscribe('images', {}, (value) => (this.#images = value));
     client.subscribe('recipes', {}, (value) => (this.#recipes = value));
@@ -71,7 +71,7 @@ export class Stores {
   }
 
   /** The results of all labs, newest first. */
-  get results(): readonly Result[] | null {
+  get results(): readonly ResultEntry[] | null {
     return this.#results;
   }
 
@@ -84,7 +84,7 @@ export class Stores {
    * Finds the run that is taking a snapshot of a lab. That run has paused the nodes, and resuming one would corrupt the
    * snapshot.
    */
-  savingOf(lab: string): RunView | undefined {
+  findSnapshotRun(lab: string): RunView | undefined {
     return this.#runs?.find((run) => run.lab === lab && run.kind === 'take-snapshot' && run.state === 'running');
   }
 
@@ -104,7 +104,7 @@ export class Stores {
     return this.#cards?.find((recipe) => recipe.kind === kind);
   }
 
-  async lookAgain(): Promise<void> {
+  async recheckEngine(): Promise<void> {
     this.#engine = await this.client.call('engine.look', {});
     await this.loadRecipes();
   }

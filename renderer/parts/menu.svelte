@@ -6,7 +6,7 @@
   import type { MenuEntry, MenuHead } from './kinds.ts';
   import { DropdownMenu } from 'bits-ui';
   import type { Snippet } from 'svelte';
-  import { isLetter } from '../lib/letter.ts';
+  import { isPrintableKey } from '../lib/letter.ts';
   import MenuLines from './menu-lines.svelte';
 
   /** A button that opens a dropdown menu. */
@@ -40,7 +40,7 @@
   const id = $props.id();
 
   function onkeydown(event: KeyboardEvent): void {
-    if (!closesOnLetter || !isLetter(event)) return;
+    if (!closesOnLetter || !isPrintableKey(event)) return;
     event.preventDefault();
     open = false;
   }

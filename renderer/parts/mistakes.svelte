@@ -1,10 +1,10 @@
 <script lang="ts">
-  import type { Problem } from '../../shared/walkthrough/walkthrough.ts';
+  import type { ValidationProblem } from '../../shared/walkthrough/walkthrough.ts';
   import Mark from './mark.svelte';
   import RichText from './rich-text.svelte';
 
   interface Props {
-    problems: readonly (Problem & { readonly file: string })[];
+    problems: readonly (ValidationProblem & { readonly file: string })[];
     kind?: 'danger' | 'warn';
   }
   let { problems, kind = 'danger' }: Props = $props();

@@ -1,7 +1,7 @@
 <script lang="ts">
-  import { measureOf } from '../../shared/amounts/units.ts';
+  import { findMeasure } from '../../shared/amounts/units.ts';
   import type { Parameter, Setting } from '../../shared/model/request.ts';
-  import { unitAfter } from '../lib/parameters.ts';
+  import { formatUnitSuffix } from '../lib/parameters.ts';
   import { words } from '../lib/words.ts';
   import Field from './field.svelte';
 
@@ -19,7 +19,7 @@
   }
   let { parameter, value, error, fix, suggestion, grants = [], onValue }: Props = $props();
   const canApplySuggestion = $derived(parameter.type === 'integer' || (parameter.type === 'text' && !parameter.lines));
-  const hasUnits = $derived(parameter.type === 'integer' && measureOf(parameter.unit) !== null);
+  const hasUnits = $derived(parameter.type === 'integer' && findMeasure(parameter.unit) !== null);
 </script>
 
 <Field
@@ -45,7 +45,7 @@
         aria-describedby={describedBy}
         aria-invalid={invalid}
       />
-      <span class="dim">{unitAfter(String(value ?? ''), parameter)}</span>
+      <span class="dim">{formatUnitSuffix(String(value ?? ''), parameter)}</span>
     {:else if parameter.type === 'choice'}
       <select
         {id}

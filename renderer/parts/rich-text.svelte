@@ -1,6 +1,6 @@
 <script lang="ts">
-  import { readRemedy } from '../../shared/verdict/remedy.ts';
-  import { pieces } from '../lib/pieces.ts';
+  import { parseRemedyCommand } from '../../shared/verdict/remedy.ts';
+  import { splitCodeSpans } from '../lib/code-spans.ts';
   import RemedyLink from '../lib/remedy-link.svelte';
   import Unbroken from './unbroken.svelte';
 
@@ -19,8 +19,8 @@
   let { text, advice = false, offered = [] }: Props = $props();
 </script>
 
-{#each pieces(text) as piece, index (index)}{@const found =
-    advice && piece.code ? readRemedy(piece.text) : null}{#if found !== null}<RemedyLink
+{#each splitCodeSpans(text) as piece, index (index)}{@const found =
+    advice && piece.code ? parseRemedyCommand(piece.text) : null}{#if found !== null}<RemedyLink
       {...found}
       isName={offered.includes(piece.text)}
     />{:else if piece.code}<code><Unbroken text={piece.text} /></code>{:else}<Unbroken text={piece.text} />{/if}{/each}

@@ -1,13 +1,13 @@
 <script lang="ts">
-  import type { Conversation } from '../../shared/model/capture.ts';
-  import { byteSize } from '../../shared/text/capture-words.ts';
+  import type { CaptureConversation } from '../../shared/model/capture.ts';
+  import { formatByteSize } from '../../shared/text/capture-text.ts';
   import { compareNames } from '../../shared/text/name-order.ts';
   import { trafficWords as words } from '../lib/words/traffic.ts';
 
   /** The table of a packet capture that shows how much each node sent to each other node, by service. */
   interface Props {
     /** The conversations, sorted by bytes in descending order. */
-    conversations: readonly Conversation[];
+    conversations: readonly CaptureConversation[];
     /** Whether the table is part of a page, rather than in the drawer, where space is scarce. */
     isOnPage?: boolean;
   }
@@ -43,7 +43,7 @@
           <td>{from}</td>
           <td>{to}</td>
           <td class="figure">{packets.toLocaleString('en-US')}</td>
-          <td class="figure">{byteSize(bytes)}</td>
+          <td class="figure">{formatByteSize(bytes)}</td>
           <td class="share"><i style:width="{(100 * bytes) / maxBytes}%"></i></td>
         </tr>
       {/each}

@@ -1,21 +1,21 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import type { AskedReview } from '../lib/recipe-dialogs.svelte.ts';
+import type { RecipeReviewRequest } from '../lib/recipe-dialogs.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
-import { chooseRecipe } from './open-folder.ts';
+import { chooseRecipeFolder } from './open-folder.ts';
 
 afterEach(() => vi.unstubAllGlobals());
 
 /** Chooses a folder with one file. @param path of that file, which only the desktop app knows */
-async function choose(relative: string, path: string | null, bytes = 1): Promise<AskedReview | undefined> {
+async function choose(relative: string, path: string | null, bytes = 1): Promise<RecipeReviewRequest | undefined> {
   const file = Object.assign(new File([new Uint8Array(bytes)], 'name'), { webkitRelativePath: relative });
   const input = Object.assign(new EventTarget(), {
     files: [file],
     click: () => void input.dispatchEvent(new Event('change')),
   });
   vi.stubGlobal('document', { createElement: () => input });
-  const review = vi.fn<(asked: AskedReview) => void>();
+  const review = vi.fn<(asked: RecipeReviewRequest) => void>();
   const shell = { desktop: path === null ? null : { pathOf: () => path }, recipeDialogs: { review } };
-  await chooseRecipe(shell as unknown as Shell);
+  await chooseRecipeFolder(shell as unknown as Shell);
   return review.mock.calls[0]?.[0];
 }
 

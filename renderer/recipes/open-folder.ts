@@ -1,6 +1,6 @@
-import { folderLimits, isLeftOut, type RecipeSource } from '../../shared/model/recipe-folder.ts';
+import { folderLimits, isIgnoredRecipeFile, type RecipeSource } from '../../shared/model/recipe-folder.ts';
 import { toBase64 } from '../lib/base64.ts';
-import { bytesOf, pickFiles, type Picked } from '../lib/picked-files.ts';
+import { sumPickedBytes, pickFiles, type PickedEntry } from '../lib/picked-files.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 
@@ -8,7 +8,7 @@ import { words } from '../lib/words.ts';
 export const isRecipeFile = ({ name }: File): boolean => /^recipe\.ya?ml$/.test(name);
 
 /** Lets the user choose a recipe folder, and opens the review dialog that adds it. */
-export async function chooseRecipe(shell: Shell): Promise<void> {
+export async function chooseRecipeFolder(shell: Shell): Promise<void> {
   const picked = await pickFiles('folder');
   const [first] = picked;
   if (first?.file == null) return;
@@ -23,10 +23,10 @@ export async function chooseRecipe(shell: Shell): Promise<void> {
  * Opens the review dialog for a recipe folder that was dropped on the page.
  * @param list lists the dropped files. It is called synchronously, unless the desktop app knows the folder's path
  */
-export async function dropRecipe(
+export async function openDroppedRecipe(
   shell: Shell,
   folder: File | undefined,
-  list: () => Promise<readonly Picked[]>,
+  list: () => Promise<readonly PickedEntry[]>,
 ): Promise<void> {
   const path = folder === undefined ? '' : (shell.desktop?.pathOf(folder) ?? '');
   if (path !== '') return openReview(shell, { path });
@@ -48,12 +48,14 @@ const openReview = (shell: Shell, source: RecipeSource): void =>
   void shell.recipeDialogs.review({ source, purpose: 'add' });
 
 /** Reads the folder's files for upload to the backend, because a browser does not reveal paths. */
-async function readContents(picked: readonly Picked[]): Promise<RecipeSource> {
+async function readContents(picked: readonly PickedEntry[]): Promise<RecipeSource> {
   const recipeFiles = picked.flatMap(({ path, file }) =>
-    file === null || path.split('/').slice(1).some(isLeftOut) ? [] : { path: path.slice(path.indexOf('/') + 1), file },
+    file === null || path.split('/').slice(1).some(isIgnoredRecipeFile)
+      ? []
+      : { path: path.slice(path.indexOf('/') + 1), file },
   );
   if (recipeFiles.length > folderLimits.files) throw new Error(words.files.tooMany(folderLimits.files));
-  if (bytesOf(recipeFiles) > folderLimits.uploadBytes)
+  if (sumPickedBytes(recipeFiles) > folderLimits.uploadBytes)
     throw new Error(words.recipe.tooLarge(folderLimits.uploadBytes / 1024));
   const read = async ({ path, file }: (typeof recipeFiles)[number]) => ({
     path,

@@ -3,7 +3,7 @@ import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 
 /** After confirmation, removes one of the user's own recipes from the list of recipes. */
-export async function removeRecipe(shell: Shell, { kind: name, title }: RecipeCard): Promise<void> {
+export async function confirmAndRemoveRecipe(shell: Shell, { kind: name, title }: RecipeCard): Promise<void> {
   const labs = (shell.stores.labs ?? []).filter(({ recipe }) => recipe === name).map((lab) => lab.name);
   const agreed = await shell.questions.ask({
     title: words.recipe.removeQuestion(title),

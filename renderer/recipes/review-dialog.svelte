@@ -1,15 +1,15 @@
 <script lang="ts">
   import { tick, untrack } from 'svelte';
   import { toWireError, type WireError } from '../../shared/errors.ts';
-  import type { LookedAtRecipe, RecipeReview } from '../../shared/model/recipe-folder.ts';
-  import type { AskedReview } from '../lib/recipe-dialogs.svelte.ts';
+  import type { RecipeReadResult, RecipeReview } from '../../shared/model/recipe-folder.ts';
+  import type { RecipeReviewRequest } from '../lib/recipe-dialogs.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Dialog from '../parts/dialog.svelte';
   import Failure from '../parts/failure.svelte';
   import Mistakes from '../parts/mistakes.svelte';
-  import { chooseRecipe } from './open-folder.ts';
+  import { chooseRecipeFolder } from './open-folder.ts';
   import Review from './review.svelte';
 
   /**
@@ -18,7 +18,7 @@
    */
   interface Props {
     /** The recipe to review, and why. It is read once, so another review needs a new instance of this component. */
-    asked: AskedReview;
+    asked: RecipeReviewRequest;
   }
   let { asked: initialRequest }: Props = $props();
 
@@ -26,7 +26,7 @@
   const { source, purpose } = request;
   const shell = getShell();
   const text = words.recipe;
-  let inspection = $state.raw<LookedAtRecipe | null>(null);
+  let inspection = $state.raw<RecipeReadResult | null>(null);
   let error = $state.raw<WireError | null>(null);
   let isBusy = $state(false);
   let allowsHost = $state(false);
@@ -111,7 +111,7 @@
     {:else if review === null && 'path' in source}
       <Button kind="primary" busy={isBusy} onclick={() => void inspect()}>{text.checkAgain}</Button>
     {:else if review === null && 'files' in source}
-      <Button kind="primary" busy={isBusy} onclick={() => void shell.attempt(chooseRecipe(shell))}>
+      <Button kind="primary" busy={isBusy} onclick={() => void shell.attempt(chooseRecipeFolder(shell))}>
         {text.chooseAgain}
       </Button>
     {/if}

@@ -1,15 +1,15 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Result } from '../../shared/model/result.ts';
-  import { seconds } from '../lib/clock.svelte.ts';
-  import { moment } from '../lib/format.ts';
-  import { latestAnswer } from '../lib/latest-answer.svelte.ts';
+  import type { ResultEntry } from '../../shared/model/result.ts';
+  import { secondsClock } from '../lib/clock.svelte.ts';
+  import { formatTimeWithDay } from '../lib/format.ts';
+  import { trackLatestResponse } from '../lib/latest-response.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Failure from '../parts/failure.svelte';
-  import { runsBefore } from './answers.ts';
-  import { variantOf } from './drill/result-bars.ts';
+  import { listEarlierRuns } from './describe-result.ts';
+  import { describeDrillVariant } from './drill/result-bars.ts';
   import Comparison from './experiment/comparison.svelte';
-  import type { Row } from './rows.ts';
+  import type { ResultRow } from './rows.ts';
   import RunsTable from './runs-table.svelte';
   import { resultWords as words } from './words.ts';
 
@@ -19,10 +19,10 @@
    */
   interface Props {
     /** The result of a drill or an experiment. */
-    result: Result;
+    result: ResultEntry;
     /** All results of the same kind that have figures, including this one. */
-    peers: readonly Result[];
-    all: readonly Row[];
+    peers: readonly ResultEntry[];
+    all: readonly ResultRow[];
     lab: string | null;
   }
   let { result, peers, all, lab }: Props = $props();
@@ -30,16 +30,16 @@
   const { client } = getShell();
   const thisResult = untrack(() => result);
   const others = $derived(peers.filter(({ id }) => id !== thisResult.id));
-  let otherId = $state(untrack(() => (runsBefore(thisResult, peers, 1)[0] ?? others[0])?.id ?? ''));
-  const reports = latestAnswer(() =>
+  let otherId = $state(untrack(() => (listEarlierRuns(thisResult, peers, 1)[0] ?? others[0])?.id ?? ''));
+  const reports = trackLatestResponse(() =>
     thisResult.kind === 'experiment'
       ? Promise.all([thisResult.id, otherId].map((id) => client.call('experiment.report', { id })))
       : null,
   );
 
-  function getLabel(one: Result): string {
+  function getLabel(one: ResultEntry): string {
     const row = all.find(({ id }) => id === one.id);
-    const variant = one.kind === 'drill' && one.figures !== null ? variantOf(one.figures) : '';
+    const variant = one.kind === 'drill' && one.figures !== null ? describeDrillVariant(one.figures) : '';
     return [row?.labText, variant, row?.subject].filter(Boolean).join(' · ');
   }
 </script>
@@ -49,7 +49,7 @@
     {words.compare.other}
     <select bind:value={otherId}>
       {#each others as one (one.id)}<option value={one.id}>
-          {getLabel(one)} · {moment(one.at, seconds.now)}
+          {getLabel(one)} · {formatTimeWithDay(one.at, secondsClock.now)}
         </option>{/each}
     </select>
   </label>

@@ -7,10 +7,10 @@ import Puzzle from '@lucide/svelte/icons/puzzle';
 import ShieldCheck from '@lucide/svelte/icons/shield-check';
 import Timer from '@lucide/svelte/icons/timer';
 import Zap from '@lucide/svelte/icons/zap';
-import type { RowKind } from './rows.ts';
+import type { ResultRowKind } from './rows.ts';
 
 /** The icon for each kind of entry on the Results page. */
-export const kindIcons: Readonly<Record<RowKind, LucideIcon>> = {
+export const resultKindIcons: Readonly<Record<ResultRowKind, LucideIcon>> = {
   drill: Timer,
   proof: ShieldCheck,
   experiment: FlaskConical,

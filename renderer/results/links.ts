@@ -1,40 +1,40 @@
-import { resultOfRun, type Result } from '../../shared/model/result.ts';
+import { getRunResultRef, type ResultEntry } from '../../shared/model/result.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import type { Action } from '../lib/actions.svelte.ts';
+import type { PaletteAction } from '../lib/actions.svelte.ts';
 import { resultsRoute, type ResultsRoute } from '../lib/route.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import { resultWords } from './words.ts';
 
 /** Returns the route to a run's result, within the screen of its lab. Null for a run that produces no result. */
-export function routeOfResult(run: RunView): ResultsRoute | null {
-  const result = resultOfRun(run);
+export function findResultRoute(run: RunView): ResultsRoute | null {
+  const result = getRunResultRef(run);
   return result && resultsRoute(run.lab, result.id);
 }
 
 /** Finds the stored result of a run, once there is one. Reactive. */
-export function storedResultOf({ stores }: Shell, run: RunView): Result | undefined {
-  const id = resultOfRun(run)?.id;
+export function findStoredResult({ stores }: Shell, run: RunView): ResultEntry | undefined {
+  const id = getRunResultRef(run)?.id;
   return stores.results?.find((result) => result.id === id);
 }
 
 /** Whether a result belongs to the current lab of this name, rather than to an earlier one. */
-export const isOfLab = (result: Pick<Result, 'lab' | 'ofEarlierLab'>, lab: string): boolean =>
+export const belongsToLab = (result: Pick<ResultEntry, 'lab' | 'ofEarlierLab'>, lab: string): boolean =>
   result.lab === lab && result.ofEarlierLab !== true;
 
 /**
  * Counts the results of a lab or, for null, of all labs. Snapshots are not counted, because listing them takes the
  * engine some time. Reactive.
  */
-export function resultCount({ stores }: Shell, lab: string | null): number {
-  return (stores.results ?? []).filter((result) => lab === null || isOfLab(result, lab)).length;
+export function countResults({ stores }: Shell, lab: string | null): number {
+  return (stores.results ?? []).filter((result) => lab === null || belongsToLab(result, lab)).length;
 }
 
 /**
  * Returns the command palette's entries that open the Results page.
  * @param lab the lab whose screen is shown, if any
  */
-export function resultActions(shell: Shell, lab: string | null): readonly Action[] {
+export function buildResultsPaletteActions(shell: Shell, lab: string | null): readonly PaletteAction[] {
   const { all, of, also } = resultWords.palette;
   const group = words.palette.groups.go;
   const go = (to: string | null) => () => shell.router.go(resultsRoute(to));

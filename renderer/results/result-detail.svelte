@@ -3,9 +3,9 @@
   import Download from '@lucide/svelte/icons/download';
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import { untrack } from 'svelte';
-  import { trialKinds, type Result } from '../../shared/model/result.ts';
+  import { trialKinds, type ResultEntry } from '../../shared/model/result.ts';
   import ChallengeEnding from '../challenge/ending.svelte';
-  import { latestAnswer } from '../lib/latest-answer.svelte.ts';
+  import { trackLatestResponse } from '../lib/latest-response.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Button from '../parts/button.svelte';
   import Failure from '../parts/failure.svelte';
@@ -13,19 +13,19 @@
   import Icon from '../parts/icon.svelte';
   import Menu from '../parts/menu.svelte';
   import TrafficTable from '../parts/traffic-table.svelte';
-  import { describe, differences, runsBefore } from './answers.ts';
+  import { describeResult, listDistinguishingTraits, listEarlierRuns } from './describe-result.ts';
   import Compare from './compare.svelte';
   import DrillReport from './drill/report.svelte';
   import ExperimentReport from './experiment/report.svelte';
   import IncidentReport from './incident/report.svelte';
   import Part from './part.svelte';
   import ProofReport from './proof/report.svelte';
-  import type { Row } from './rows.ts';
+  import type { ResultRow } from './rows.ts';
   import RunsTable from './runs-table.svelte';
-  import { saveItems } from './saves.ts';
+  import { buildSaveMenuItems } from './save-menu.ts';
   import Sheet from './sheet.svelte';
   import StepList from './step-list.svelte';
-  import { leadOf, loadWhole } from './whole.ts';
+  import { describeReportLead, loadFullReport } from './full-report.ts';
   import { resultWords as words } from './words.ts';
   import WritingReport from './writing/report.svelte';
 
@@ -34,14 +34,14 @@
    * kind, and offers to save it, compare it or run the test again.
    */
   interface Props {
-    row: Row;
+    row: ResultRow;
     /** The result. Another result needs a new instance of this component. */
-    result: Result;
+    result: ResultEntry;
     /** The list entries of all labs. */
-    all: readonly Row[];
+    all: readonly ResultRow[];
     /** The lab in whose screen the result is shown, or null on the page of all labs. */
     lab: string | null;
-    onRunAgain: ((result: Result) => void) | undefined;
+    onRunAgain: ((result: ResultEntry) => void) | undefined;
   }
   let { row, result, all, lab, onRunAgain }: Props = $props();
 
@@ -56,13 +56,13 @@
    * brought back.
    */
   const reloadKey = $derived(JSON.stringify([result, stores.runs?.some((run) => run.lab === result.lab)]));
-  const loaded = latestAnswer(() => (reloadKey === '' ? null : untrack(() => loadWhole(client, result))));
+  const loaded = trackLatestResponse(() => (reloadKey === '' ? null : untrack(() => loadFullReport(client, result))));
   const report = $derived(loaded.value);
   const peers = $derived(
     (stores.results ?? []).filter(({ kind, figures }) => kind === result.kind && figures !== null),
   );
   const drills = $derived(peers.flatMap((one) => (one.kind === 'drill' ? (one.figures ?? []) : [])));
-  const sameTest = $derived([result, ...runsBefore(result, peers, maxEarlierRuns)]);
+  const sameTest = $derived([result, ...listEarlierRuns(result, peers, maxEarlierRuns)]);
   const comparison = $derived.by(() => {
     if (result.figures === null || peers.length < 2) return null;
     if (result.kind === 'drill') return { title: words.drill.all, lead: words.drill.allLead };
@@ -75,7 +75,7 @@
 
 {#snippet before()}
   {#if sameTest.length > 1}
-    {@const texts = differences(sameTest).map((traits) => traits.join(', ') || words.noValue)}
+    {@const texts = listDistinguishingTraits(sameTest).map((traits) => traits.join(', ') || words.noValue)}
     <Part title={words.before.title}>
       <RunsTable
         name={words.before.title}
@@ -97,11 +97,15 @@
 <Sheet
   {row}
   title={activeComparison?.title}
-  lead={activeComparison?.lead ?? describe(result).lead ?? leadOf(result, report)}
-  figures={activeComparison === null ? describe(result).figures : []}
+  lead={activeComparison?.lead ?? describeResult(result).lead ?? describeReportLead(result, report)}
+  figures={activeComparison === null ? describeResult(result).figures : []}
 >
   {#snippet actions()}
-    <Menu name={words.save.menu} kind="plain" items={report === null ? [] : saveItems(shell, result, report, drills)}>
+    <Menu
+      name={words.save.menu}
+      kind="plain"
+      items={report === null ? [] : buildSaveMenuItems(shell, result, report, drills)}
+    >
       {#snippet trigger()}<Icon icon={Download} />{words.save.menu}<Icon icon={ChevronDown} size={14} />{/snippet}
     </Menu>
     {#if comparison !== null}

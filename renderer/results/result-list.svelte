@@ -1,23 +1,23 @@
 <script lang="ts">
-  import { seconds } from '../lib/clock.svelte.ts';
-  import { clockTime } from '../lib/format.ts';
-  import { resultsRoute, routeHash } from '../lib/route.svelte.ts';
+  import { secondsClock } from '../lib/clock.svelte.ts';
+  import { formatTimeOfDay } from '../lib/format.ts';
+  import { resultsRoute, formatRouteHash } from '../lib/route.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Icon from '../parts/icon.svelte';
   import Mark from '../parts/mark.svelte';
   import Unbroken from '../parts/unbroken.svelte';
-  import { kindIcons } from './icons.ts';
-  import { byDay, type Row, type RowKind } from './rows.ts';
+  import { resultKindIcons } from './icons.ts';
+  import { groupRowsByDay, type ResultRow, type ResultRowKind } from './rows.ts';
   import { resultWords } from './words.ts';
 
   interface Filter {
     readonly showsAll: boolean;
-    readonly kind: RowKind | null;
+    readonly kind: ResultRowKind | null;
   }
   /** The list at the left of the Results page, grouped by day, with filters for the lab and the kind of result. */
   interface Props extends Filter {
     lab: string | null;
-    rows: readonly Row[];
+    rows: readonly ResultRow[];
     shownId: string | undefined;
     /** A note on what is missing from the list, or null. */
     note: string | null;
@@ -27,10 +27,10 @@
 
   const { router } = getShell();
   const words = resultWords.list;
-  const kinds = Object.keys(resultWords.kinds) as readonly RowKind[];
+  const kinds = Object.keys(resultWords.kinds) as readonly ResultRowKind[];
   /** The current minute, so that the day headings are recomputed once a minute instead of every second. */
-  const minute = $derived(Math.floor(seconds.now / 60_000));
-  const days = $derived(byDay(rows, minute * 60_000));
+  const minute = $derived(Math.floor(secondsClock.now / 60_000));
+  const days = $derived(groupRowsByDay(rows, minute * 60_000));
   const tabStop = $derived(rows.some(({ id }) => id === shownId) ? shownId : rows[0]?.id);
   let list = $state<HTMLElement | null>(null);
 
@@ -42,7 +42,7 @@
    * Moves through the list with the arrow keys, Home and End. The list is a single tab stop, because it can have
    * hundreds of rows.
    */
-  function onkeydown(event: KeyboardEvent, from: Row): void {
+  function onkeydown(event: KeyboardEvent, from: ResultRow): void {
     const index = rows.indexOf(from);
     const to = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: rows.length - 1 }[event.key];
     const row = to === undefined ? undefined : rows[to];
@@ -64,7 +64,7 @@
     {/if}
     <select
       aria-label={words.filter}
-      bind:value={() => kind, (chosen: RowKind | null) => onFilter({ showsAll, kind: chosen })}
+      bind:value={() => kind, (chosen: ResultRowKind | null) => onFilter({ showsAll, kind: chosen })}
     >
       <option value={null}>{words.allKinds}</option>
       {#each kinds as one (one)}<option value={one}>{resultWords.kinds[one][1]}</option>{/each}
@@ -78,17 +78,17 @@
           {@const about = [resultWords.kinds[row.kind][0], row.subject, row.labText].filter((part) => part !== '')}
           <li>
             <a
-              href={routeHash(resultsRoute(lab, row.id))}
+              href={formatRouteHash(resultsRoute(lab, row.id))}
               data-id={row.id}
               aria-current={row.id === shownId ? 'true' : undefined}
               tabindex={row.id === tabStop ? 0 : -1}
               onkeydown={(event) => onkeydown(event, row)}
             >
               <span class="sign">
-                {#if row.mark === null}<Icon icon={kindIcons[row.kind]} />{:else}<Mark kind={row.mark} />{/if}
+                {#if row.mark === null}<Icon icon={resultKindIcons[row.kind]} />{:else}<Mark kind={row.mark} />{/if}
               </span>
               <span class="title"><Unbroken text={row.title} /></span>
-              <time>{row.at === 0 ? '' : clockTime(row.at).slice(0, 5)}</time>
+              <time>{row.at === 0 ? '' : formatTimeOfDay(row.at).slice(0, 5)}</time>
               <span class="about"><Unbroken text={about.join(' · ')} /></span>
             </a>
           </li>

@@ -1,18 +1,18 @@
 <script lang="ts">
   import Camera from '@lucide/svelte/icons/camera';
   import { untrack } from 'svelte';
-  import { maxResults, type Result } from '../../shared/model/result.ts';
-  import { resultsRoute, snapshotsId } from '../lib/route.svelte.ts';
+  import { maxResults, type ResultEntry } from '../../shared/model/result.ts';
+  import { resultsRoute, snapshotsResultId } from '../lib/route.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words as pageWords } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Empty from '../parts/empty.svelte';
   import { SnapshotList } from '../snapshots/snapshot-list.svelte.ts';
   import { SnapshotTasks } from '../snapshots/snapshot-tasks.ts';
-  import { isOfLab } from './links.ts';
+  import { belongsToLab } from './links.ts';
   import ResultDetail from './result-detail.svelte';
   import ResultList from './result-list.svelte';
-  import { rowsOf, type RowKind } from './rows.ts';
+  import { buildResultRows, type ResultRowKind } from './rows.ts';
   import SnapshotDetail from './snapshot-detail.svelte';
   import { resultWords as words } from './words.ts';
 
@@ -29,7 +29,7 @@
      * The handler of "Run again…", which is offered for drills, proofs and experiments. If omitted, there is no such
      * button.
      */
-    onRunAgain?: (result: Result) => void;
+    onRunAgain?: (result: ResultEntry) => void;
   }
   let { lab, id, onRunAgain }: Props = $props();
 
@@ -38,22 +38,22 @@
   const snapshots = new SnapshotList(shell);
   snapshots.follow();
   let showsAll = $state(false);
-  let kind = $state<RowKind | null>(null);
+  let kind = $state<ResultRowKind | null>(null);
   let main = $state<HTMLElement | null>(null);
 
   /** Whether a lab is known to be destroyed. While no engine is available, a lab that is not listed can still exist. */
   const isGone = (name: string) => shell.canDeploy && stores.labs !== null && stores.lab(name) === undefined;
-  const allRows = $derived(rowsOf(stores.results ?? [], snapshots.all ?? [], isGone));
-  const labRows = $derived(allRows.filter((row) => lab === null || showsAll || isOfLab(row, lab)));
+  const allRows = $derived(buildResultRows(stores.results ?? [], snapshots.all ?? [], isGone));
+  const labRows = $derived(allRows.filter((row) => lab === null || showsAll || belongsToLab(row, lab)));
   const rows = $derived(labRows.filter((row) => kind === null || row.kind === kind));
-  const requestedId = $derived(id === snapshotsId ? undefined : id);
+  const requestedId = $derived(id === snapshotsResultId ? undefined : id);
   const shownRow = $derived(requestedId === undefined ? rows[0] : allRows.find((row) => row.id === requestedId));
   const shownId = $derived(shownRow?.id);
   const awaitsSnapshots = $derived(snapshots.all === null && snapshots.error === null && shell.canDeploy);
   const isLoading = $derived(stores.results === null || awaitsSnapshots);
 
   $effect.pre(() => {
-    if (id === snapshotsId) [kind, showsAll] = ['snapshot', false];
+    if (id === snapshotsResultId) [kind, showsAll] = ['snapshot', false];
   });
   // A link can lead to a result that the filters hide, so widen them.
   $effect.pre(() => {
@@ -64,13 +64,13 @@
     });
   });
 
-  function applyFilter(next: { readonly showsAll: boolean; readonly kind: RowKind | null }): void {
+  function applyFilter(next: { readonly showsAll: boolean; readonly kind: ResultRowKind | null }): void {
     ({ showsAll, kind } = next);
     if (!rows.some((row) => row.id === id)) router.replace(resultsRoute(lab));
   }
 
   async function onRemoved(): Promise<void> {
-    await snapshots.read();
+    await snapshots.reload();
     router.replace(resultsRoute(lab));
     // The button that had the focus has disappeared with the snapshot.
     main?.focus();

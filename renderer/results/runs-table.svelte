@@ -1,13 +1,13 @@
 <script lang="ts">
-  import type { Result } from '../../shared/model/result.ts';
-  import { seconds } from '../lib/clock.svelte.ts';
-  import { moment } from '../lib/format.ts';
-  import { resultsRoute, routeHash } from '../lib/route.svelte.ts';
+  import type { ResultEntry } from '../../shared/model/result.ts';
+  import { secondsClock } from '../lib/clock.svelte.ts';
+  import { formatTimeWithDay } from '../lib/format.ts';
+  import { resultsRoute, formatRouteHash } from '../lib/route.svelte.ts';
   import Unbroken from '../parts/unbroken.svelte';
-  import { describe } from './answers.ts';
+  import { describeResult } from './describe-result.ts';
   import ResultBar from './drill/result-bar.svelte';
-  import { barsOf } from './drill/result-bars.ts';
-  import { timeOf } from './drill/result-table.ts';
+  import { buildDrillBars } from './drill/result-bars.ts';
+  import { formatDrillTime } from './drill/result-table.ts';
   import { resultWords as words } from './words.ts';
 
   /**
@@ -17,7 +17,7 @@
   interface Props {
     name: string;
     /** The results to compare. They are of one kind, and all have figures. */
-    results: readonly Result[];
+    results: readonly ResultEntry[];
     /** The second column: its heading, and a text for each result. */
     column: readonly [string, readonly string[]];
     /** The id of the result that is currently open. */
@@ -27,8 +27,10 @@
   }
   let { name, results, column, own, lab }: Props = $props();
 
-  const rows = $derived(results.map((result) => ({ result, figures: describe(result).figures })));
-  const { end, bars } = $derived(barsOf(results.flatMap((one) => (one.kind === 'drill' ? (one.figures ?? []) : []))));
+  const rows = $derived(results.map((result) => ({ result, figures: describeResult(result).figures })));
+  const { end, bars } = $derived(
+    buildDrillBars(results.flatMap((one) => (one.kind === 'drill' ? (one.figures ?? []) : []))),
+  );
 </script>
 
 <table aria-label={name}>
@@ -36,7 +38,7 @@
     <tr>
       <th scope="col">{words.before.run}</th>
       <th scope="col">{column[0]}</th>
-      {#if end > 0}<th scope="col" class="bar">{words.drill.axis(timeOf(end))}</th>{/if}
+      {#if end > 0}<th scope="col" class="bar">{words.drill.axis(formatDrillTime(end))}</th>{/if}
       {#each rows[0]?.figures ?? [] as figure (figure.name)}<th scope="col" class="end">{figure.name}</th>{/each}
     </tr>
   </thead>
@@ -46,7 +48,9 @@
       <tr>
         <th scope="row">
           {#if result.id === own}<b>{words.before.own}</b>
-          {:else}<a href={routeHash(resultsRoute(lab, result.id))}>{moment(result.at, seconds.now)}</a>{/if}
+          {:else}<a href={formatRouteHash(resultsRoute(lab, result.id))}>
+              {formatTimeWithDay(result.at, secondsClock.now)}
+            </a>{/if}
         </th>
         <td class="sub"><Unbroken text={column[1][index] ?? ''} /></td>
         {#if end > 0 && bar !== undefined}<td><ResultBar {bar} /></td>{/if}

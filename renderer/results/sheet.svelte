@@ -1,13 +1,13 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { seconds } from '../lib/clock.svelte.ts';
-  import { moment } from '../lib/format.ts';
+  import { secondsClock } from '../lib/clock.svelte.ts';
+  import { formatTimeWithDay } from '../lib/format.ts';
   import Icon from '../parts/icon.svelte';
   import RichText from '../parts/rich-text.svelte';
   import Unbroken from '../parts/unbroken.svelte';
-  import { kindIcons } from './icons.ts';
-  import type { Figure } from './kind.ts';
-  import type { Row } from './rows.ts';
+  import { resultKindIcons } from './icons.ts';
+  import type { ResultFigure } from './kind.ts';
+  import type { ResultRow } from './rows.ts';
   import { resultWords as words } from './words.ts';
 
   /**
@@ -15,26 +15,26 @@
    * outcome as the title, the key figures, and the report.
    */
   interface Props {
-    row: Row;
+    row: ResultRow;
     /** A title that replaces the row's outcome. */
     title?: string | undefined;
     /** The sentences below the title. */
     lead: string;
-    figures: readonly Figure[];
+    figures: readonly ResultFigure[];
     actions: Snippet;
     children: Snippet;
   }
   let { row, title, lead, figures, actions, children }: Props = $props();
 
   const id = $props.id();
-  const about = $derived([row.subject, row.labText, row.at === 0 ? '' : moment(row.at, seconds.now)]);
+  const about = $derived([row.subject, row.labText, row.at === 0 ? '' : formatTimeWithDay(row.at, secondsClock.now)]);
 </script>
 
 <!-- Focusable, so that it can be scrolled with the keyboard. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <article tabindex="0" aria-labelledby={id}>
   <div class="head">
-    <span class="kind t12"><Icon icon={kindIcons[row.kind]} size={14} />{words.kinds[row.kind][0]}</span>
+    <span class="kind t12"><Icon icon={resultKindIcons[row.kind]} size={14} />{words.kinds[row.kind][0]}</span>
     <span class="sub grow"><Unbroken text={about.filter((part) => part !== '').join(' · ')} /></span>
     <div class="row">{@render actions()}</div>
   </div>

@@ -1,15 +1,15 @@
 <script lang="ts">
   import History from '@lucide/svelte/icons/history';
   import type { Snapshot } from '../../shared/model/snapshot.ts';
-  import { diskSize } from '../../shared/text/disk-size.ts';
-  import { seconds } from '../lib/clock.svelte.ts';
-  import { ago } from '../lib/format.ts';
+  import { formatDiskSize } from '../../shared/text/disk-size.ts';
+  import { secondsClock } from '../lib/clock.svelte.ts';
+  import { formatTimeAgo } from '../lib/format.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words as pageWords } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import { SnapshotTasks } from '../snapshots/snapshot-tasks.ts';
   import FigureTable from './figure-table.svelte';
-  import type { Row } from './rows.ts';
+  import type { ResultRow } from './rows.ts';
   import Sheet from './sheet.svelte';
   import { resultWords } from './words.ts';
 
@@ -17,7 +17,7 @@
    * The right half of the Results page for a snapshot: its size, age and nodes, with buttons to restore or remove it.
    */
   interface Props {
-    row: Row;
+    row: ResultRow;
     snapshot: Snapshot;
     /** Whether the snapshot's lab was destroyed. */
     isGone: boolean;
@@ -34,8 +34,8 @@
     complete ? [words.lead(lab), ...(isGone ? [words.gone(lab)] : [])].join(' ') : pageWords.snapshots.interrupted,
   );
   const figures = $derived([
-    { name: words.figures.taken, value: ago(seconds.now - takenAt) },
-    { name: words.figures.size, value: diskSize(bytes) },
+    { name: words.figures.taken, value: formatTimeAgo(secondsClock.now - takenAt) },
+    { name: words.figures.size, value: formatDiskSize(bytes) },
     { name: words.figures.recipe, value: recipeTitle },
   ]);
 

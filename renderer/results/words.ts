@@ -1,9 +1,9 @@
-import type { Fault } from '../../shared/model/drill.ts';
+import type { DrillFault } from '../../shared/model/drill.ts';
 import type { WriteEffect } from '../../shared/model/incident.ts';
-import type { ResultKind, Stop } from '../../shared/model/result.ts';
-import { count } from '../lib/format.ts';
+import type { ResultKind, RunStop } from '../../shared/model/result.ts';
+import { formatCountWithNoun } from '../lib/format.ts';
 
-const faults: Readonly<Record<Fault, (what: string) => string>> = {
+const faults: Readonly<Record<DrillFault, (what: string) => string>> = {
   kill: (what) => `Kill ${what}`,
   pause: (what) => `Pause ${what}`,
   cut: (what) => `Disconnect ${what}`,
@@ -75,8 +75,8 @@ export const resultWords = {
   again: 'Run again…',
   onlyFigures: 'Only these figures are left. An earlier version of Quorate kept no more, or the report was damaged.',
   stop: {
-    title: (kind: string, how: Stop['how']) => `The ${kind.toLowerCase()} ${how === 'failed' ? how : `was ${how}`}`,
-    killed: 'Its Quorate process ended before it did.',
+    title: (kind: string, how: RunStop['how']) => `The ${kind.toLowerCase()} ${how === 'failed' ? how : `was ${how}`}`,
+    killed: 'The Quorate process exited before the run had finished.',
     short: { failed: 'then failed', cancelled: 'then cancelled', interrupted: 'then interrupted' },
   },
   steps: 'Steps and their commands',
@@ -86,14 +86,14 @@ export const resultWords = {
   noValue: '–',
 
   drill: {
-    fault: (fault: Fault, node: string | null) => faults[fault](node ?? 'the leader'),
-    lost: (lost: number) => `${count(lost, 'write')} lost`,
+    fault: (fault: DrillFault, node: string | null) => faults[fault](node ?? 'the leader'),
+    lost: (lost: number) => `${formatCountWithNoun(lost, 'write')} lost`,
     stopped: (time: string) => `Writes stopped for ${time}`,
     back: (time: string) => `Writes worked again after ${time}`,
     noneFailed: 'No write failed',
     neverBack: 'Writes did not come back in time',
     notStable: 'The lab did not recover in time',
-    lead: (fault: Fault, node: string, database: string, from: string) =>
+    lead: (fault: DrillFault, node: string, database: string, from: string) =>
       `The fault was "${faults[fault](node)}", while a client on ${from} wrote to ${database}.`,
     figures: { gap: 'Without writes', leader: 'New leader', write: 'First good write', lost: 'Lost writes' },
     gap: { noneFailed: 'none failed', never: 'still failing' },
@@ -113,15 +113,16 @@ export const resultWords = {
   },
 
   proof: {
-    right: (nodes: number) => `The headline was right for ${nodes} of ${count(nodes, 'node')}`,
+    right: (nodes: number) => `The headline was right for ${nodes} of ${formatCountWithNoun(nodes, 'node')}`,
     claim: (headline: string) => `The headline was "${headline}".`,
     figures: { tried: 'Nodes tried', right: 'As predicted', longest: 'Longest without writes' },
     afterwards: 'The lab afterwards',
   },
 
   experiment: {
-    lost: (lost: number, of: number) => `${lost.toLocaleString('en-US')} of ${count(of, 'write')} lost`,
-    kept: (stale: number) => (stale === 0 ? 'No write lost' : `No write lost, ${count(stale, 'stale read')}`),
+    lost: (lost: number, of: number) => `${lost.toLocaleString('en-US')} of ${formatCountWithNoun(of, 'write')} lost`,
+    kept: (stale: number) =>
+      stale === 0 ? 'No write lost' : `No write lost, ${formatCountWithNoun(stale, 'stale read')}`,
     unknown: 'Unknown whether writes were lost',
     unchecked: 'The writes were not checked',
     incomplete: 'ended early',
@@ -162,14 +163,14 @@ export const resultWords = {
   writing: {
     soFar: (title: string) => `${title} so far`,
     none: 'No write was acknowledged',
-    atRisk: (writes: number) => `${count(writes, 'write')} at risk`,
-    alsoAtRisk: (writes: number) => `${count(writes, 'more write was', 'more writes were')} at risk.`,
+    atRisk: (writes: number) => `${formatCountWithNoun(writes, 'write')} at risk`,
+    alsoAtRisk: (writes: number) => `${formatCountWithNoun(writes, 'more write was', 'more writes were')} at risk.`,
     incidents: 'Incidents in this time',
     lead: (time: string) => `A client wrote for ${time}.`,
     running: (at: string) => `It was still writing at ${at}, when these counts were stored.`,
     interrupted: (at: string) =>
-      `Quorate ended while the client was writing. These counts are from ${at}. Later writes were not counted.`,
-    unchecked: (writes: number) => `${count(writes, 'acknowledged write')} could not be checked.`,
+      `Quorate exited while the client was writing. These counts are from ${at}. Later writes were not counted.`,
+    unchecked: (writes: number) => `${formatCountWithNoun(writes, 'acknowledged write')} could not be checked.`,
     figures: { acknowledged: 'Acknowledged', failed: 'Failed', lost: 'Lost writes', pause: 'Longest without writes' },
   },
 
@@ -180,7 +181,7 @@ export const resultWords = {
     noFault: 'Unknown cause',
     notMeasured: 'The times are those of the headline. An outage can be longer for a client: Keep writing measures it.',
     replaced: (at: string) => `Its faults had ended when the next incident began at ${at}.`,
-    repaired: (at: string) => `The lab was well again at ${at}.`,
+    repaired: (at: string) => `The lab was healthy again at ${at}.`,
     open: (at: string) => `It still had a fault at ${at}, when it was last seen.`,
     figures: { faults: 'Faults', observed: 'Observed for', red: 'Headline was red' },
     never: 'never',

@@ -2,7 +2,7 @@
   import { untrack } from 'svelte';
   import type { WireError } from '../../shared/errors.ts';
   import type { RunView } from '../../shared/model/run.ts';
-  import { resultOf } from '../lab/actions/result.ts';
+  import { findActionResult } from '../lab/actions/result.ts';
   import ExperimentPanel from '../lab/experiment/experiment-panel.svelte';
   import type { LabState } from '../lab/lab-state.svelte.ts';
   import ProofPanel from '../lab/proof/proof-panel.svelte';
@@ -28,7 +28,7 @@
   let run = $state.raw<RunView | null>(null);
   let subscriptionError = $state.raw<WireError | null>(null);
 
-  const close = () => shell.leave(lab.name);
+  const close = () => shell.dismissRun(lab.name);
 
   $effect(() => {
     subscriptionError = null;
@@ -45,7 +45,7 @@
         // Close a finished run unless there is output to read. The lab itself shows the result of a restore, whereas an
         // action's output stays.
         const staysOpen =
-          value.kind !== 'restore-snapshot' && (!untrack(() => isInWalkthrough) || resultOf(value) !== null);
+          value.kind !== 'restore-snapshot' && (!untrack(() => isInWalkthrough) || findActionResult(value) !== null);
         if (value.state !== 'done' || staysOpen) return;
         close();
         showDoneToast(shell, value);

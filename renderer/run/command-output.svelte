@@ -2,13 +2,13 @@
   import Eye from '@lucide/svelte/icons/eye';
   import EyeOff from '@lucide/svelte/icons/eye-off';
   import type { CommandView } from '../../shared/model/run.ts';
-  import { took } from '../lib/format.ts';
+  import { formatPreciseDuration } from '../lib/format.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import CopyButton from '../parts/copy-button.svelte';
   import Mark from '../parts/mark.svelte';
-  import { markOf } from './run-text.ts';
+  import { getStepMark } from './run-text.ts';
   import Unbroken from '../parts/unbroken.svelte';
 
   /**
@@ -61,7 +61,9 @@
   const line = $derived(revealed?.line ?? command.line);
   const output = $derived((revealed?.output ?? command.output).replace(/\n$/, ''));
   const time = $derived(
-    command.startedAt !== null && command.endedAt !== null ? took(command.endedAt - command.startedAt) : '',
+    command.startedAt !== null && command.endedAt !== null
+      ? formatPreciseDuration(command.endedAt - command.startedAt)
+      : '',
   );
   /**
    * An attachment that scrolls to the newest output, where the error is after a failure. The output of a successful
@@ -76,7 +78,7 @@
 
 <div class="command {command.state}">
   <div class="line">
-    {#if !alone}<Mark kind={markOf(command.state)} size={14} name={command.state} />{/if}
+    {#if !alone}<Mark kind={getStepMark(command.state)} size={14} name={command.state} />{/if}
     {#if showNode}<span class="on">{command.on}</span>{/if}
     <button
       class="text"

@@ -4,9 +4,9 @@
   import type { RunView } from '../../shared/model/run.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
   import ResultLink from '../lab/test/result-link.svelte';
-  import { seconds } from '../lib/clock.svelte.ts';
-  import { took } from '../lib/format.ts';
-  import type { Question } from '../lib/questions.svelte.ts';
+  import { secondsClock } from '../lib/clock.svelte.ts';
+  import { formatPreciseDuration } from '../lib/format.ts';
+  import type { ConfirmationQuestion } from '../lib/questions.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -23,7 +23,7 @@
     title: string;
     /** A line below the title. */
     about: string;
-    texts: { readonly close: string; readonly cancel: Omit<Question, 'keep'> };
+    texts: { readonly close: string; readonly cancel: Omit<ConfirmationQuestion, 'keep'> };
     onClose: () => void;
     /** Content shown below the title while the run is in progress. */
     progress?: Snippet;
@@ -35,7 +35,7 @@
 
   const isBusy = $derived(run.state === 'running' || run.state === 'undoing');
   const step = $derived(run.steps.findLast(({ state }) => state !== 'todo'));
-  const time = $derived(took(Math.max(0, (run.endedAt ?? seconds.now) - run.startedAt)));
+  const time = $derived(formatPreciseDuration(Math.max(0, (run.endedAt ?? secondsClock.now) - run.startedAt)));
 
   async function cancel(): Promise<void> {
     const agreed = await shell.questions.ask({ ...texts.cancel, keep: words.ask.continue });

@@ -1,5 +1,5 @@
 import type { RunView } from '../../shared/model/run.ts';
-import { took } from '../lib/format.ts';
+import { formatPreciseDuration } from '../lib/format.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 
@@ -7,7 +7,7 @@ import { words } from '../lib/words.ts';
 export function showDoneToast(shell: Shell, { id, title, startedAt, endedAt }: RunView): void {
   shell.toasts.show({
     mark: 'ok',
-    title: words.run.finished(title, took((endedAt ?? startedAt) - startedAt)),
+    title: words.run.finished(title, formatPreciseDuration((endedAt ?? startedAt) - startedAt)),
     action: { title: words.run.steps, run: () => shell.router.go({ page: 'run', runId: id }) },
   });
 }

@@ -1,11 +1,11 @@
 <script lang="ts">
   import type { RunView, StepView } from '../../shared/model/run.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
-  import { clockTime, took } from '../lib/format.ts';
+  import { formatTimeOfDay, formatPreciseDuration } from '../lib/format.ts';
   import { words } from '../lib/words.ts';
   import Glyph from '../parts/glyph.svelte';
   import Mark from '../parts/mark.svelte';
-  import { joiningNode, joinStages, type JoinStage } from './join-stages.ts';
+  import { findJoiningNode, listJoinStages, type JoinStage } from './join-stages.ts';
 
   /**
    * The row of stages under a step in which a node joins the cluster (token, trust, member, databases, role), each with
@@ -19,17 +19,19 @@
   }
   let { run, step, lab }: Props = $props();
 
-  const node = $derived(joiningNode(step) ?? '');
-  const stages = $derived(joinStages(run, step, lab.view, lab.events));
+  const node = $derived(findJoiningNode(step) ?? '');
+  const stages = $derived(listJoinStages(run, step, lab.view, lab.events));
   const marks = { done: 'ok', now: 'run', todo: 'todo' } as const;
   /** Formats the time from the start of the step until a stage was reached. */
   function formatStageTime({ at }: JoinStage): string {
     if (at === null || step.startedAt === null) return '';
-    return at <= step.startedAt ? words.run.join.earlier : took(at - step.startedAt);
+    return at <= step.startedAt ? words.run.join.earlier : formatPreciseDuration(at - step.startedAt);
   }
   function describeStage({ state, when, at }: JoinStage): string {
     if (state === 'none') return words.run.join.noCopy(node);
-    return state === 'done' ? words.run.join.done(when, at === null ? '' : clockTime(at)) : words.run.join.notYet(when);
+    return state === 'done'
+      ? words.run.join.done(when, at === null ? '' : formatTimeOfDay(at))
+      : words.run.join.notYet(when);
   }
 </script>
 

@@ -5,7 +5,7 @@ import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { MemberView } from '../../shared/model/member-view.ts';
 import type { RunView, StepState, StepView } from '../../shared/model/run.ts';
-import { joiningNode, joinStages } from './join-stages.ts';
+import { findJoiningNode, listJoinStages } from './join-stages.ts';
 
 const step = (id: string, state: StepState, startedAt: number, endedAt: number | null): StepView => ({
   id,
@@ -51,8 +51,8 @@ const event = (at: number, type: LabEvent['type'], action: string, attributes: R
   actor_name: '',
   attributes,
 });
-const stages = (...given: Parameters<typeof joinStages>) =>
-  joinStages(...given).map(({ title, state, at }) => `${title} ${state}${at === null ? '' : ` ${at}`}`);
+const stages = (...given: Parameters<typeof listJoinStages>) =>
+  listJoinStages(...given).map(({ title, state, at }) => `${title} ${state}${at === null ? '' : ` ${at}`}`);
 
 const first = member('node-1', 'voter', 'ONLINE');
 const record = [
@@ -63,7 +63,7 @@ const record = [
 ];
 
 test('recognises a join by the id of the step', () => {
-  expect([joiningNode(joining), joiningNode(step('add:node-2', 'done', 0, 1))]).toEqual(['node-2', null]);
+  expect([findJoiningNode(joining), findJoiningNode(step('add:node-2', 'done', 0, 1))]).toEqual(['node-2', null]);
 });
 
 describe('a join with a token', () => {
@@ -164,7 +164,7 @@ test('the stages for a product with one database are token, trust, member and ro
 test('there are no stages before the step begins, or if no node joins in it', () => {
   const todo = { ...joining, state: 'todo', startedAt: null } as StepView;
   const now = view([first, member('node-2', 'voter', 'ONLINE')], { nb: 2, sb: 2 });
-  expect(joinStages(tutorial(todo), todo, now, record)).toEqual([]);
-  expect(joinStages(tutorial(joining), step('health', 'running', 1, null), now, record)).toEqual([]);
-  expect(joinStages(tutorial(joining), joining, null, record)).toEqual([]);
+  expect(listJoinStages(tutorial(todo), todo, now, record)).toEqual([]);
+  expect(listJoinStages(tutorial(joining), step('health', 'running', 1, null), now, record)).toEqual([]);
+  expect(listJoinStages(tutorial(joining), joining, null, record)).toEqual([]);
 });

@@ -2,7 +2,7 @@ import type { DatabaseView, ReplicaKind } from '../../shared/model/database.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { Millis } from '../../shared/model/observed.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
 import type { RunView, StepView } from '../../shared/model/run.ts';
 import { isOnline } from '../lib/members.ts';
 import { words } from '../lib/words.ts';
@@ -35,13 +35,13 @@ interface StageDefinition {
    * Whether the current view shows the stage as done. This covers a missing event, because nobody was observing the lab
    * at the time.
    */
-  readonly isSo: boolean;
+  readonly isDoneInView: boolean;
   readonly at?: Millis | null;
   readonly none?: boolean;
 }
 
 /** Returns the node that joins in this step, or null for any other step. */
-export function joiningNode(step: StepView): string | null {
+export function findJoiningNode(step: StepView): string | null {
   return /^join:(.+)$/.exec(step.id)?.[1] ?? null;
 }
 
@@ -50,13 +50,13 @@ export function joiningNode(step: StepView): string | null {
  * stage is done when its command has finished. The others are done when an event or the current view of the lab shows
  * it. Empty if no node joins in this step, or the step has not begun.
  */
-export function joinStages(
+export function listJoinStages(
   run: RunView,
   step: StepView,
   view: LabView | null,
   events: readonly LabEvent[],
 ): readonly JoinStage[] {
-  const node = joiningNode(step);
+  const node = findJoiningNode(step);
   if (node === null || view === null || step.startedAt === null) return [];
   const tokenStep = run.steps.find(({ id }) => id === `add:${node}`);
   // A product with a member list stores it in its first database. Other products only have databases to join.
@@ -72,7 +72,7 @@ export function joinStages(
   const evaluated = stages.map((stage) => {
     const event = stage.event === undefined ? undefined : newEvents.find(stage.event);
     const at = event === undefined ? (stage.at ?? null) : Date.parse(event.timestamp);
-    return { stage, at, done: event !== undefined || stage.isSo };
+    return { stage, at, done: event !== undefined || stage.isDoneInView };
   });
   const next = step.state === 'running' ? evaluated.find(({ done }) => !done) : undefined;
   return evaluated.map((one): JoinStage => {
@@ -83,7 +83,7 @@ export function joinStages(
 }
 
 function tokenStage(step: StepView, node: string): StageDefinition {
-  return { id: 'token', ...words.run.join.token(node), isSo: step.state === 'done', at: step.endedAt };
+  return { id: 'token', ...words.run.join.token(node), isDoneInView: step.state === 'done', at: step.endedAt };
 }
 
 /** Builds the two stages in which the product accepts a node: it appears in the member list, and then it is online. */
@@ -96,13 +96,13 @@ function admissionStages(node: string, view: LabView): readonly StageDefinition[
       id: 'trust',
       ...trust(node),
       event: (event) => isMemberEvent(event) && event.action === 'added',
-      isSo: member !== undefined,
+      isDoneInView: member !== undefined,
     },
     {
       id: 'member',
       ...memberTexts(node),
       event: (event) => isMemberEvent(event) && event.action === 'status' && isOnline(event.attributes['is']),
-      isSo: isOnline(member?.status),
+      isDoneInView: isOnline(member?.status),
     },
   ];
 }
@@ -124,7 +124,7 @@ function replicaStages(
       when: words.run.join.copy(database.title, node),
       event: ({ action, attributes }: LabEvent) =>
         action === 'replica-added' && attributes['database'] === database.id && attributes['node'] === node,
-      isSo: quorumOf(database).members.includes(node),
+      isDoneInView: getQuorum(database).members.includes(node),
       none: step.state === 'done' && database.replicas.some((one) => one.node === node && one.kind === 'none'),
     }));
 }
@@ -168,6 +168,6 @@ function finalRoleStage(node: string, view: LabView, membershipDatabase: Databas
       name === node &&
       expectedRole !== noRole &&
       attributes['is'] === expectedRole,
-    isSo: role !== noRole && role === expectedRole,
+    isDoneInView: role !== noRole && role === expectedRole,
   };
 }

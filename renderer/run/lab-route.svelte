@@ -27,8 +27,8 @@
   let setAsideRunId = $state<string | null>(null);
   let latestRun = $state.raw<RunView | null>(null);
   // Derive primitive values, so that a new list with the same run triggers nothing.
-  const runId = $derived(shell.runOf(lab)?.id ?? null);
-  const kind = $derived(shell.runOf(lab)?.kind ?? null);
+  const runId = $derived(shell.findRun(lab)?.id ?? null);
+  const kind = $derived(shell.findRun(lab)?.kind ?? null);
   const isBeside = $derived(kind === 'action' || kind === 'load-data' || kind === 'prove' || kind === 'experiment');
   /**
    * Whether the run keeps the lab on the screen. The steps of an action or a restore are then shown beside the canvas.
@@ -43,7 +43,7 @@
   // Follow the run, because it leaves the list of runs when it ends, and its end must still be shown. For a snapshot, a
   // toast does that.
   $effect(() => {
-    if (runId !== null && kind !== 'take-snapshot') shell.follow(lab, runId, kind);
+    if (runId !== null && kind !== 'take-snapshot') shell.followRun(lab, runId, kind);
   });
 
   // While the run's page is not shown, subscribe here, because nothing else would notice the end of the run.
@@ -62,14 +62,14 @@
     if (run.state !== 'done' && run.state !== 'kept') return;
     if (run.state === 'done' && run.kind === 'deploy')
       rememberDeploy(localStorage, lab, shell.stores.labs?.every(({ name }) => name === lab) === true);
-    shell.leave(lab);
+    shell.dismissRun(lab);
     setAsideRunId = null;
     if (run.state === 'done') showDoneToast(shell, run);
   }
 
   function onShell(_lab: string, node: string): void {
     setAsideRunId = runId;
-    shell.actions.want(`shell:${node}`);
+    shell.actions.request(`shell:${node}`);
   }
 </script>
 

@@ -1,26 +1,26 @@
 import type { RunView } from '../../shared/model/run.ts';
-import { progressOf } from '../lib/progress.ts';
-import type { Question } from '../lib/questions.svelte.ts';
+import { getRunProgress } from '../lib/progress.ts';
+import type { ConfirmationQuestion } from '../lib/questions.svelte.ts';
 import { words } from '../lib/words.ts';
-import { createdObjects } from './run-text.ts';
+import { describeCreatedObjects } from './run-text.ts';
 
 const { ask, run: runWords, common } = words;
 
 /**
  * Builds the confirmation for cancelling a run that is in progress. It says what cancelling removes or leaves behind.
  */
-export function cancelQuestion(run: RunView): Question {
-  const { at: stepNumber, all: stepCount } = progressOf(run);
+export function buildCancelRunQuestion(run: RunView): ConfirmationQuestion {
+  const { at: stepNumber, all: stepCount } = getRunProgress(run);
   const base = { title: ask.cancel(runWords.what[run.kind], stepNumber, stepCount), keep: ask.continue, danger: true };
   if (run.kind === 'restore-snapshot') return { ...base, lead: ask.cancelRestore(run.lab), go: ask.cancelRestoreGo };
   if (run.kind === 'load-data') return { ...base, lead: words.data.cancelLead(run.lab), go: words.data.cancelGo };
   if (run.kind === 'take-snapshot') return { ...base, lead: ask.partOfSnapshot(run.lab), go: ask.cancelGo };
-  return { ...base, lead: ask.cancelLead(createdObjects(run)), go: ask.cancelGo };
+  return { ...base, lead: ask.cancelLead(describeCreatedObjects(run)), go: ask.cancelGo };
 }
 
 /** Builds the confirmation for undoing a failed run, which removes everything that the run created. */
-export function undoQuestion(run: RunView): Question {
+export function buildUndoRunQuestion(run: RunView): ConfirmationQuestion {
   const base = { title: ask.undo(runWords.what[run.kind]), keep: common.cancel, go: ask.undoGo, danger: true };
   if (run.kind === 'take-snapshot') return { ...base, lead: ask.partOfSnapshot(run.lab) };
-  return { ...base, lead: ask.undoLead(createdObjects(run)) };
+  return { ...base, lead: ask.undoLead(describeCreatedObjects(run)) };
 }

@@ -1,12 +1,12 @@
 <script lang="ts">
-  import type { Receipt } from '../../shared/model/run.ts';
-  import { took } from '../lib/format.ts';
+  import type { RemovalReceipt } from '../../shared/model/run.ts';
+  import { formatPreciseDuration } from '../lib/format.ts';
   import { words } from '../lib/words.ts';
   import Mark from '../parts/mark.svelte';
 
   /** The summary above a run's steps after a destroy or an undo: what was removed, and what remains and why. */
   interface Props {
-    receipt: Receipt;
+    receipt: RemovalReceipt;
   }
   let { receipt }: Props = $props();
   const kinds = ['container', 'network', 'volume', 'snapshot'] as const;
@@ -18,7 +18,9 @@
 </script>
 
 <section class="receipt" aria-label={words.run.receipt.title}>
-  <h3>{words.run.receipt.removed} <span class="dim t12">{words.run.receipt.in(took(receipt.ms))}</span></h3>
+  <h3>
+    {words.run.receipt.removed} <span class="dim t12">{words.run.receipt.in(formatPreciseDuration(receipt.ms))}</span>
+  </h3>
   <dl>
     {#each removed as [kind, names] (kind)}
       <dt>{words.run.receipt.kinds[kind]}</dt>

@@ -8,7 +8,7 @@
   import Mark from '../parts/mark.svelte';
   import Notice from '../parts/notice.svelte';
   import Beside from './beside.svelte';
-  import { runTitle } from './run-text.ts';
+  import { getRunHeading } from './run-text.ts';
   import Steps from './steps.svelte';
 
   /**
@@ -46,7 +46,7 @@
    */
   function getDeployProgress(runView: RunView): string | undefined {
     return runView.state === 'running' && (runView.kind === 'deploy' || runView.kind === 'finish')
-      ? runTitle(runView)
+      ? getRunHeading(runView)
       : undefined;
   }
 </script>

@@ -1,20 +1,20 @@
-import { afterStoppedLoad } from '../../shared/model/data.ts';
-import { failedStep, refusalOf } from '../../shared/model/refusal.ts';
+import { describeStoppedLoad } from '../../shared/model/data.ts';
+import { findFailedStep, findRunRefusal } from '../../shared/model/refusal.ts';
 import type { RunView, StepState, StepView } from '../../shared/model/run.ts';
-import { took } from '../lib/format.ts';
+import { formatPreciseDuration } from '../lib/format.ts';
 import { words } from '../lib/words.ts';
-import { progressOf } from '../lib/progress.ts';
+import { getRunProgress } from '../lib/progress.ts';
 import type { MarkKind } from '../parts/kinds.ts';
 
 /** Returns the heading above a run's steps, e.g. its progress or how it ended. */
-export function runTitle(run: RunView): string {
-  const { at: stepNumber, all: stepCount } = progressOf(run);
+export function getRunHeading(run: RunView): string {
+  const { at: stepNumber, all: stepCount } = getRunProgress(run);
   if (run.kind === 'load-data' && run.error !== undefined) return words.data.notLoaded;
   switch (run.state) {
     case 'running':
       return stepCount === 0 ? words.run.starting : words.run.step(stepNumber, stepCount);
     case 'failed':
-      return refusalOf(run) === null ? words.run.stoppedAt(stepNumber, stepCount) : words.run.refused;
+      return findRunRefusal(run) === null ? words.run.stoppedAt(stepNumber, stepCount) : words.run.refused;
     case 'undoing':
       return run.kind === 'load-data' ? words.data.puttingBack : words.run.undoing;
     case 'done':
@@ -32,7 +32,7 @@ export function runTitle(run: RunView): string {
  * itself.
  */
 function describeFailure(run: RunView): string {
-  const step = failedStep(run);
+  const step = findFailedStep(run);
   const isStepError = run.error === undefined || run.error.message === step?.error?.message;
   return isStepError ? words.run.failed(step?.title ?? run.title) : (run.error?.message ?? '');
 }
@@ -41,7 +41,7 @@ function describeFailure(run: RunView): string {
  * Returns why a step failed. The command's output, and the arguments of a long command, are removed from the message,
  * because they are shown directly above it.
  */
-export function causeOf(run: RunView, step: StepView | undefined): string {
+export function describeStepFailure(run: RunView, step: StepView | undefined): string {
   const message = (step?.error?.message ?? run.error?.message ?? '').replace(/^`(?=[^`]{60})([^\s`]+)[^`]*`/, '`$1 …`');
   const printed = (step?.commands ?? [])
     .map(({ output }) => output.trim())
@@ -53,7 +53,7 @@ export function causeOf(run: RunView, step: StepView | undefined): string {
 
 /** Whether an undone run was cancelled by the user, which is the case if no step failed. */
 function wasCancelled(run: RunView): boolean {
-  return failedStep(run) === undefined;
+  return findFailedStep(run) === undefined;
 }
 
 /** Whether a failed action has rolled back, by restarting what it had stopped. */
@@ -61,7 +61,7 @@ const wasRolledBack = ({ kind, state, steps }: RunView) =>
   kind === 'action' && state === 'failed' && steps.some((step) => step.state === 'undone');
 
 /** Whether a run replaces the lab's data, so that it cannot be undone. */
-export const replacesData = ({ kind }: RunView): boolean => kind === 'restore-snapshot' || kind === 'load-data';
+export const isDataReplacingRun = ({ kind }: RunView): boolean => kind === 'restore-snapshot' || kind === 'load-data';
 
 /** Describes the state in which a stopped run has left the lab. */
 function describeLabState(run: RunView): string {
@@ -69,7 +69,7 @@ function describeLabState(run: RunView): string {
   if (wasRolledBack(run)) return words.run.wentBack;
   if (steps[0]?.state === 'failed' && error?.code === 'input/invalid') return words.run.unchanged(lab);
   if (kind === 'restore-snapshot') return words.run.partlyRestored(lab);
-  if (kind === 'load-data') return afterStoppedLoad(run);
+  if (kind === 'load-data') return describeStoppedLoad(run);
   if (kind === 'take-snapshot') return words.run.unchanged(lab);
   return steps[0]?.state === 'failed' ? '' : words.run.earlierSteps;
 }
@@ -78,41 +78,41 @@ function describeLabState(run: RunView): string {
  * Returns the line below a run's heading: the elapsed or total time and, while it runs, how long the last such run
  * took. After a failure, it says what state the lab is in.
  */
-export function runNote(run: RunView, now: number, lastDurationMs: number | null): string {
-  const time = took((run.endedAt ?? now) - run.startedAt);
-  if (refusalOf(run) !== null) return describeLabState(run);
+export function getRunNote(run: RunView, now: number, lastDurationMs: number | null): string {
+  const time = formatPreciseDuration((run.endedAt ?? now) - run.startedAt);
+  if (findRunRefusal(run) !== null) return describeLabState(run);
   if (run.state === 'failed') return `${describeFailure(run)} ${describeLabState(run)}`.trim();
   if (run.kind === 'load-data' && (run.state === 'undone' || run.state === 'kept')) return describeLabState(run);
   if (run.state === 'undone')
     return `${words.run.undone(run.receipt?.remained.length ?? 0)} ${words.run.inTotal(time)}.`;
   if (run.state === 'cancelled')
-    return `${replacesData(run) ? describeLabState(run) : words.run.destroyCancelled} ${words.run.inTotal(time)}.`;
+    return `${isDataReplacingRun(run) ? describeLabState(run) : words.run.destroyCancelled} ${words.run.inTotal(time)}.`;
   if (run.state === 'undoing') return words.run.soFar(time);
   if (run.state !== 'running') return words.run.inTotal(time);
-  const before = lastDurationMs === null ? [] : [words.run.lastTime(took(lastDurationMs))];
+  const before = lastDurationMs === null ? [] : [words.run.lastTime(formatPreciseDuration(lastDurationMs))];
   return [words.run.soFar(time), ...before].join(' · ');
 }
 
 /** Describes what a run has created, which a cancel or an undo removes, e.g. `3 containers and 2 networks`. */
-export function createdObjects({ made }: RunView): string {
+export function describeCreatedObjects({ made }: RunView): string {
   const { containers, networks } = made;
   return containers + networks === 0 ? words.ask.nothing : words.run.created(containers, networks);
 }
 
 /** Returns the footer below a run's steps: what the run has created so far, and what removes it. */
-export function footerText(run: RunView): string {
+export function getRunFooter(run: RunView): string {
   const { kind, lab, state, title, made } = run;
   const isOpen = state === 'running' || state === 'failed';
   if (kind === 'restore-snapshot' && isOpen)
     return state === 'running' ? words.run.restoring(lab) : words.run.retryRestore;
   if (kind === 'take-snapshot' && isOpen) return state === 'running' ? words.run.saving : words.run.notSaved;
-  if (refusalOf(run) !== null) return title;
+  if (findRunRefusal(run) !== null) return title;
   if (kind === 'load-data' && isOpen) return words.data.footer;
   const hasCreated = made.containers + made.networks > 0;
   if (kind === 'action' && !hasCreated) return wasRolledBack(run) || state === 'done' ? title : words.run.actionChanges;
   if (!isOpen) return title;
   if (!hasCreated) return words.run.createdNothing;
-  const objects = createdObjects(run);
+  const objects = describeCreatedObjects(run);
   return state === 'running' ? words.run.createdSoFar(objects) : words.run.undoRemoves(objects);
 }
 
@@ -131,7 +131,7 @@ export interface StepText {
  * more there are.
  * @param previousStep its commands are not repeated, because parallel steps can begin with the same wait
  */
-export function stepText(step: StepView, previousStep?: StepView): StepText {
+export function getStepText(step: StepView, previousStep?: StepView): StepText {
   const current =
     step.commands.find((command) => command.state === 'failed') ??
     step.commands.find((command) => command.state === 'running') ??
@@ -143,11 +143,11 @@ export function stepText(step: StepView, previousStep?: StepView): StepText {
   // Omit a note that the command line already contains, such as the name of an image.
   const stepNote = current?.line.includes(step.note) === true ? '' : step.note;
   const note = [stepNote, more > 0 ? words.run.more(more) : ''].filter((part) => part !== '').join(' · ');
-  return { mark: markOf(step.state), command: current?.line ?? null, title: step.title, note };
+  return { mark: getStepMark(step.state), command: current?.line ?? null, title: step.title, note };
 }
 
 /** Returns the status mark for the state of a step or a command. */
-export function markOf(state: StepState): MarkKind {
+export function getStepMark(state: StepState): MarkKind {
   const marks: Record<StepState, MarkKind> = {
     todo: 'todo',
     running: 'run',
@@ -161,7 +161,7 @@ export function markOf(state: StepState): MarkKind {
 }
 
 /** Returns the progress within a step from 0 to 1, as the share of its commands that are done. */
-export function progressWithin(step: StepView): number {
+export function getStepProgress(step: StepView): number {
   if (step.state === 'done' || step.state === 'skipped') return 1;
   if (step.commands.length === 0) return 0;
   return step.commands.filter((command) => command.state === 'done').length / step.commands.length;

@@ -2,18 +2,18 @@
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import type { Snippet } from 'svelte';
-  import { refusalOf } from '../../shared/model/refusal.ts';
+  import { findRunRefusal } from '../../shared/model/refusal.ts';
   import type { RunView, StepView } from '../../shared/model/run.ts';
-  import { resultOf } from '../lab/actions/result.ts';
+  import { findActionResult } from '../lab/actions/result.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
-  import { tenths } from '../lib/clock.svelte.ts';
-  import { took } from '../lib/format.ts';
+  import { tenthsClock } from '../lib/clock.svelte.ts';
+  import { formatPreciseDuration } from '../lib/format.ts';
   import { words } from '../lib/words.ts';
   import Icon from '../parts/icon.svelte';
   import Mark from '../parts/mark.svelte';
   import CommandOutput from './command-output.svelte';
   import JoinAnatomy from './join-anatomy.svelte';
-  import { stepText } from './run-text.ts';
+  import { getStepText } from './run-text.ts';
 
   /**
    * One step in a run's list: its status, where it runs, its command or title, and its duration. It expands to show all
@@ -30,9 +30,9 @@
   let { run, step, lab, help }: Props = $props();
   const id = $props.id();
 
-  const text = $derived(stepText(step, run.steps[run.steps.indexOf(step) - 1]));
+  const text = $derived(getStepText(step, run.steps[run.steps.indexOf(step) - 1]));
   /** Whether the run was refused. The reason is then shown above the steps, which stay collapsed. */
-  const isRefused = $derived(refusalOf(run) !== null);
+  const isRefused = $derived(findRunRefusal(run) !== null);
   /**
    * Whether this step's failure stopped the run. If the run continues, the step is being retried, e.g. with another
    * subnet, and its failure does not matter.
@@ -45,7 +45,7 @@
   const hasResult = $derived(
     run.kind === 'action' &&
       run.state === 'done' &&
-      resultOf(run) === null &&
+      findActionResult(run) === null &&
       step === run.steps.findLast(({ commands: all }) => all.some(({ output }) => output.trim() !== '')),
   );
   /** Whether a command failed as expected. It is there to demonstrate its error, so the output is worth showing. */
@@ -62,7 +62,7 @@
       (step.state === 'running' ||
         stopped ||
         hasResult ||
-        (run.kind === 'action' && hasExpectedFailure && resultOf(run) === null)),
+        (run.kind === 'action' && hasExpectedFailure && findActionResult(run) === null)),
   );
   /**
    * Whether the row shows its title instead of its command. Loading a file and restoring the earlier data run the same
@@ -82,8 +82,8 @@
   const usesSeveralNodes = $derived(new Set(step.commands.map((command) => command.on)).size > 1);
   const time = $derived.by(() => {
     if (step.startedAt === null) return '';
-    if (step.endedAt !== null) return took(step.endedAt - step.startedAt);
-    return step.state === 'running' ? took(tenths.now - step.startedAt) : '';
+    if (step.endedAt !== null) return formatPreciseDuration(step.endedAt - step.startedAt);
+    return step.state === 'running' ? formatPreciseDuration(tenthsClock.now - step.startedAt) : '';
   });
   /** The commands to render, which is none while the step is collapsed. */
   const commands = $derived(open ? step.commands : []);

@@ -1,24 +1,24 @@
 <script lang="ts">
   import ScrollText from '@lucide/svelte/icons/scroll-text';
   import X from '@lucide/svelte/icons/x';
-  import { failedStep, refusalOf } from '../../shared/model/refusal.ts';
+  import { findFailedStep, findRunRefusal } from '../../shared/model/refusal.ts';
   import type { RunView } from '../../shared/model/run.ts';
   import LoadResult from '../data/load-result.svelte';
-  import { progressOf } from '../lib/progress.ts';
-  import { tenths } from '../lib/clock.svelte.ts';
+  import { getRunProgress } from '../lib/progress.ts';
+  import { tenthsClock } from '../lib/clock.svelte.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
-  import { resultOf } from '../lab/actions/result.ts';
+  import { findActionResult } from '../lab/actions/result.ts';
   import { labWords } from '../lab/words.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import RichText from '../parts/rich-text.svelte';
   import { SnapshotTasks } from '../snapshots/snapshot-tasks.ts';
-  import { LastTime } from './last-time.ts';
+  import { RunDurationStore } from './run-durations.ts';
   import Receipt from './receipt.svelte';
   import Refusal from './refusal.svelte';
-  import { cancelQuestion } from './questions.ts';
-  import { footerText, progressWithin, replacesData, runNote, runTitle } from './run-text.ts';
+  import { buildCancelRunQuestion } from './questions.ts';
+  import { getRunFooter, getStepProgress, isDataReplacingRun, getRunNote, getRunHeading } from './run-text.ts';
   import StepRow from './step-row.svelte';
   import WaysOut from './ways-out.svelte';
 
@@ -45,30 +45,30 @@
   const summary = $derived(shell.stores.lab(run.lab));
   const recipe = $derived(summary?.recipe ?? '');
   const nodeCount = $derived(summary?.nodes.length ?? 0);
-  const durations = new LastTime(localStorage);
+  const durations = new RunDurationStore(localStorage);
   // The key under which the duration is stored. Actions and drills use their title, because their durations differ
   // widely.
   const durationKey = $derived(run.kind === 'action' || run.kind === 'drill' ? run.title : run.kind);
   const lastDurationMs = $derived(recipe === '' ? null : durations.get(durationKey, recipe, nodeCount));
   $effect(() => {
     if (run.state === 'done' && run.endedAt !== null && recipe !== '')
-      durations.keep(durationKey, recipe, nodeCount, run.endedAt - run.startedAt);
+      durations.set(durationKey, recipe, nodeCount, run.endedAt - run.startedAt);
   });
 
-  const progress = $derived(progressOf(run));
+  const progress = $derived(getRunProgress(run));
   const currentStep = $derived(run.steps[progress.at - 1]);
   const cancelling = $derived(run.state === 'running' && cancellingRunId === run.id);
-  const title = $derived(cancelling ? words.run.cancelling : runTitle(run));
+  const title = $derived(cancelling ? words.run.cancelling : getRunHeading(run));
   const note = $derived.by(() => {
-    if (cancelling && replacesData(run)) return words.run.cancellingRestore;
+    if (cancelling && isDataReplacingRun(run)) return words.run.cancellingRestore;
     if (cancelling) return run.kind === 'destroy' ? words.run.cancellingDestroy : words.run.cancellingNote;
-    return runNote(run, run.endedAt === null ? tenths.now : run.startedAt, lastDurationMs);
+    return getRunNote(run, run.endedAt === null ? tenthsClock.now : run.startedAt, lastDurationMs);
   });
-  const result = $derived(resultOf(run));
-  const refusal = $derived(refusalOf(run));
+  const result = $derived(findActionResult(run));
+  const refusal = $derived(findRunRefusal(run));
   /** The error of a data load. A failed load leaves nothing to decide, so no step shows its error. */
   const loadError = $derived(run.kind === 'load-data' && run.state !== 'failed' ? run.error : undefined);
-  const footer = $derived(footerText(run));
+  const footer = $derived(getRunFooter(run));
   const isPartlyRestored = $derived(run.kind === 'restore-snapshot' && run.state === 'cancelled');
   const hasLab = $derived(run.kind !== 'destroy' && summary !== undefined);
 
@@ -93,14 +93,14 @@
   });
 
   async function cancel(): Promise<void> {
-    const agreed = await shell.questions.ask(cancelQuestion(run));
+    const agreed = await shell.questions.ask(buildCancelRunQuestion(run));
     // The run may have ended or failed before the user answered.
     if (agreed && run.state === 'running') {
       const { id } = run;
       cancellingRunId = id;
       await shell.attempt(shell.client.call('run.cancel', { runId: id }));
       if (cancellingRunId === id) cancellingRunId = null;
-    } else if (agreed && run.state === 'failed' && !replacesData(run))
+    } else if (agreed && run.state === 'failed' && !isDataReplacingRun(run))
       await shell.attempt(shell.client.call('run.undo', { runId: run.id }));
   }
 </script>
@@ -132,7 +132,7 @@
             small
             kind={isPartlyRestored ? 'plain' : 'primary'}
             onclick={() => {
-              shell.leave(run.lab);
+              shell.dismissRun(run.lab);
               shell.router.go({ page: 'lab', lab: run.lab });
             }}
           >
@@ -153,7 +153,7 @@
       aria-valuenow={run.steps.filter((step) => step.state === 'done' || step.state === 'skipped').length}
     >
       {#each run.steps as step (step.id)}
-        <i class={step.state} class:refused={refusal !== null}><b style="width:{progressWithin(step) * 100}%"></b></i>
+        <i class={step.state} class:refused={refusal !== null}><b style="width:{getStepProgress(step) * 100}%"></b></i>
       {/each}
     </div>
   </header>
@@ -163,7 +163,7 @@
     {#if run.receipt}<Receipt receipt={run.receipt} />{/if}
     {#if refusal !== null}
       <Refusal runId={run.id} error={refusal} />
-    {:else if run.state === 'failed' && failedStep(run) === undefined}
+    {:else if run.state === 'failed' && findFailedStep(run) === undefined}
       <div class="stopped"><WaysOut {run} step={undefined} {onShell} /></div>
     {:else if loadError !== undefined}
       <div class="stopped two" role="alert">

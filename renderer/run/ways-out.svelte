@@ -2,14 +2,14 @@
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import SquareTerminal from '@lucide/svelte/icons/square-terminal';
   import type { RunView, StepView } from '../../shared/model/run.ts';
-  import { secondPrimary } from '../../shared/verdict/second-primary.ts';
-  import { Remedies } from '../lib/remedies.ts';
+  import { findSecondPrimaryRisk } from '../../shared/verdict/second-primary.ts';
+  import { RemedyRunner } from '../lib/remedies.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import RichText from '../parts/rich-text.svelte';
-  import { undoQuestion } from './questions.ts';
-  import { causeOf, replacesData } from './run-text.ts';
+  import { buildUndoRunQuestion } from './questions.ts';
+  import { describeStepFailure, isDataReplacingRun } from './run-text.ts';
 
   /**
    * The cause of a failed run and the choices that it leaves, shown below the failed step: retry, open a shell, keep
@@ -38,7 +38,7 @@
   async function retry(nodeToStart?: string): Promise<void> {
     if (
       nodeToStart !== undefined &&
-      (await new Remedies(shell).check(run.lab, { do: 'start', nodes: [nodeToStart] })) === 'no'
+      (await new RemedyRunner(shell).check(run.lab, { do: 'start', nodes: [nodeToStart] })) === 'no'
     )
       return;
     busy = true;
@@ -46,7 +46,7 @@
       await shell.attempt(shell.client.call('node.act', { lab: run.lab, node: nodeToStart, action: 'start' }));
     const retried = await shell.attempt(shell.client.call('run.retry', { runId: run.id }));
     if (retried !== undefined) {
-      shell.follow(run.lab, retried.runId, run.kind);
+      shell.followRun(run.lab, retried.runId, run.kind);
       if (shell.router.route.page === 'run') shell.router.replace({ page: 'run', runId: retried.runId });
     }
     busy = false;
@@ -57,19 +57,19 @@
   }
 
   async function undo(): Promise<void> {
-    const agreed = await shell.questions.ask(undoQuestion(run));
+    const agreed = await shell.questions.ask(buildUndoRunQuestion(run));
     if (agreed) await shell.attempt(shell.client.call('run.undo', { runId: run.id }));
   }
 </script>
 
 <div class="ways-out">
   <p>
-    <b><RichText text={causeOf(run, step)} /></b>
+    <b><RichText text={describeStepFailure(run, step)} /></b>
     {#if fix}<RichText advice text={fix} />{/if}
   </p>
   <div class="row">
     {#if node !== undefined && isDown}
-      {@const isRisky = lab !== undefined && secondPrimary(lab, 'start', [node.name], []) !== null}
+      {@const isRisky = lab !== undefined && findSecondPrimaryRisk(lab, 'start', [node.name], []) !== null}
       <Button small kind={isRisky ? 'plain' : 'primary'} icon={RotateCw} {busy} onclick={() => void retry(node.name)}>
         {words.run.startAndRetry(node.name)}
       </Button>
@@ -87,7 +87,7 @@
       <Button small icon={SquareTerminal} onclick={() => onShell(node.name)}>{words.run.shell(node.name)}</Button>
     {/if}
     <Button small onclick={() => void keep()}>{words.run.keep}</Button>
-    {#if !replacesData(run)}
+    {#if !isDataReplacingRun(run)}
       <Button small kind="quiet" onclick={() => void undo()}>{words.run.undo}</Button>
     {/if}
   </div>

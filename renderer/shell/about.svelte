@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { engineStatus } from '../lib/engine-text.ts';
+  import { buildEngineStatus } from '../lib/engine-text.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -12,7 +12,7 @@
   }
   let { onClose }: Props = $props();
   const shell = getShell();
-  const engine = $derived(engineStatus(shell.stores.engine));
+  const engine = $derived(buildEngineStatus(shell.stores.engine));
 </script>
 
 <Dialog open title={words.about.title} lead={words.about.lead} {onClose}>

@@ -1,11 +1,11 @@
 <script lang="ts">
-  import { isLetter } from '../lib/letter.ts';
+  import { isPrintableKey } from '../lib/letter.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Button from '../parts/button.svelte';
   import Dialog from '../parts/dialog.svelte';
   import RichText from '../parts/rich-text.svelte';
   import RiskyButtons from '../parts/risky-buttons.svelte';
-  import type { Question } from '../lib/questions.svelte.ts';
+  import type { ConfirmationQuestion } from '../lib/questions.svelte.ts';
 
   /** The confirmation dialog. It shows the question that `shell.questions` holds, and reports the user's response. */
   const shell = getShell();
@@ -15,7 +15,7 @@
    * The question for which the checkbox is checked. Storing the question instead of a flag makes the next one begin
    * unchecked.
    */
-  let checkedFor = $state.raw<Question | null>(null);
+  let checkedFor = $state.raw<ConfirmationQuestion | null>(null);
   const isChecked = $derived(checkedFor !== null && checkedFor === question);
   const facts = $derived(isChecked ? question?.option?.facts : question?.facts);
   const note = $derived(isChecked ? question?.option?.note : question?.note);
@@ -25,7 +25,7 @@
    * not been read.
    */
   function onkeydown(event: KeyboardEvent): void {
-    if (question === null || event.defaultPrevented || !isLetter(event)) return;
+    if (question === null || event.defaultPrevented || !isPrintableKey(event)) return;
     event.preventDefault();
     shell.questions.answer('no');
   }

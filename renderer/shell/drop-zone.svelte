@@ -1,14 +1,14 @@
 <script lang="ts">
-  import { isLeftOut } from '../../shared/model/recipe-folder.ts';
+  import { isIgnoredRecipeFile } from '../../shared/model/recipe-folder.ts';
   import type { DataSource } from '../../shared/rpc/transfer-data.ts';
-  import { isDataFile, mayLoadData, sourcesOf } from '../data/dropped-data.ts';
+  import { isDataFile, mayLoadData, buildDataSources } from '../data/dropped-data.ts';
   import LoadDialog from '../data/load-dialog.svelte';
-  import { droppedFile } from '../lib/chosen-file.ts';
-  import { droppedFiles, hasFiles, isFolderDrop, type Picked } from '../lib/picked-files.ts';
+  import { readDroppedFile } from '../lib/chosen-file.ts';
+  import { listDroppedFiles, isFileDrag, isFolderDrop, type PickedEntry } from '../lib/picked-files.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
-  import { dropRecipe, isRecipeFile, openRecipeFile } from '../recipes/open-folder.ts';
-  import { isWalkthrough, openWalkthrough } from '../walkthrough/open-file.ts';
+  import { openDroppedRecipe, isRecipeFile, openRecipeFile } from '../recipes/open-folder.ts';
+  import { isWalkthroughFile, openWalkthrough } from '../walkthrough/open-file.ts';
 
   /**
    * Handles files and folders that are dropped anywhere on the window. Depending on what they are, it opens a
@@ -31,7 +31,7 @@
    * handled it.
    */
   function claim(event: DragEvent): boolean {
-    if (!hasFiles(event) || event.defaultPrevented) return false;
+    if (!isFileDrag(event) || event.defaultPrevented) return false;
     // Otherwise the browser would open the file in place of the app.
     event.preventDefault();
     return true;
@@ -48,31 +48,34 @@
   // The data of a drop can only be read during its event, so both functions read it before their first `await`.
   async function openFolder(drop: DataTransfer): Promise<void> {
     const [folder] = drop.files;
-    if (lab === null || !mayLoadData(recipe)) return dropRecipe(shell, folder, () => droppedFiles(drop, isLeftOut));
-    const picked = await droppedFiles(drop, isLeftOut);
+    if (lab === null || !mayLoadData(recipe))
+      return openDroppedRecipe(shell, folder, () => listDroppedFiles(drop, isIgnoredRecipeFile));
+    const picked = await listDroppedFiles(drop, isIgnoredRecipeFile);
     const isRecipe = picked.some(
       ({ path, file }) => file !== null && path.split('/').length === 2 && isRecipeFile(file),
     );
-    if (isRecipe) await dropRecipe(shell, folder, async () => picked);
+    if (isRecipe) await openDroppedRecipe(shell, folder, async () => picked);
     else await askToLoad(picked);
   }
 
   async function openFile(drop: DataTransfer): Promise<void> {
     const [first] = drop.files;
     if (first === undefined) return;
-    if (isWalkthrough(first)) await openWalkthrough(shell, (await droppedFile(drop)) ?? { file: first, handle: null });
+    if (isWalkthroughFile(first))
+      await openWalkthrough(shell, (await readDroppedFile(drop)) ?? { file: first, handle: null });
     else if (isRecipeFile(first)) openRecipeFile(shell, first);
-    else if (lab !== null && isDataFile(first, recipe)) await askToLoad(await droppedFiles(drop, isLeftOut));
+    else if (lab !== null && isDataFile(first, recipe))
+      await askToLoad(await listDroppedFiles(drop, isIgnoredRecipeFile));
     else onLabFile(first);
   }
 
-  async function askToLoad(picked: readonly Picked[]): Promise<void> {
+  async function askToLoad(picked: readonly PickedEntry[]): Promise<void> {
     const name = lab;
     if (name === null) return;
     // The list of recipes does not have a recipe folder that was deployed but never added, so it is requested for the
     // lab.
     const card = recipe ?? (await shell.client.call('lab.recipe', { lab: name })).card;
-    pendingLoad = { lab: name, sources: sourcesOf(picked), canAdd: card?.addsData === true };
+    pendingLoad = { lab: name, sources: buildDataSources(picked), canAdd: card?.addsData === true };
   }
 </script>
 

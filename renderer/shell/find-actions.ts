@@ -1,10 +1,10 @@
-import type { Action } from '../lib/actions.svelte.ts';
-import { fuzzy, scores, whole, type Match } from '../lib/fuzzy.ts';
-import { synonyms } from './synonyms.ts';
+import type { PaletteAction } from '../lib/actions.svelte.ts';
+import { findFuzzyMatch, fuzzyScores, findWholeWordMatch, type FuzzyMatch } from '../lib/fuzzy.ts';
+import { paletteSynonyms } from './synonyms.ts';
 
 /** An entry of the command palette that matches the query. */
-export interface Found {
-  readonly action: Action;
+export interface PaletteMatch {
+  readonly action: PaletteAction;
   /** The indices of the matched characters in the entry's title. */
   readonly at: readonly number[];
 }
@@ -30,15 +30,19 @@ const lookUpLimits = { most: 8, letters: 3 } as const;
  * come last.
  * @param lab the open lab, or null
  */
-export function findActions(actions: readonly Action[], query: string, lab: string | null): readonly Found[] {
+export function searchPaletteActions(
+  actions: readonly PaletteAction[],
+  query: string,
+  lab: string | null,
+): readonly PaletteMatch[] {
   const queryWords = query.toLowerCase().split(/\s+/).filter(Boolean);
-  const isDemoted = (action: Action) => isOfOtherLab(action, lab) || (lab !== null && action.reads === true);
+  const isDemoted = (action: PaletteAction) => isOfOtherLab(action, lab) || (lab !== null && action.reads === true);
   const ranked = actions
     .filter(({ lookUp }) => lookUp !== true || queryWords.join('').length >= lookUpLimits.letters)
     .flatMap((action) => {
       const matches = queryWords.map((word) => bestMatch(word, action));
       if (!matches.every((match) => match !== null)) return [];
-      if (action.lookUp === true && matches.some((match) => match.score < scores.inside)) return [];
+      if (action.lookUp === true && matches.some((match) => match.score < fuzzyScores.inside)) return [];
       const baseScore = action.lab === lab ? openLabBonus : action.reads === true ? -readingCost : 0;
       // Favour a title that begins with the first search word: "kill leader" means the entry that kills, even if
       // another title has both words.
@@ -57,30 +61,32 @@ export function findActions(actions: readonly Action[], query: string, lab: stri
  * Returns the index of the entry that Enter runs until the user selects one. Returns null if there is none, or if it
  * would change a lab other than the open one.
  */
-export function defaultOf([first]: readonly Found[], lab: string | null): number | null {
+export function getDefaultPaletteIndex([first]: readonly PaletteMatch[], lab: string | null): number | null {
   return first === undefined || (isOfOtherLab(first.action, lab) && first.action.changes === true) ? null : 0;
 }
 
-const isOfOtherLab = (action: Action, lab: string | null): boolean =>
+const isOfOtherLab = (action: PaletteAction, lab: string | null): boolean =>
   lab !== null && action.lab !== undefined && action.lab !== lab;
 
 /** Returns the best match of one search word in an entry: in its title, group or keywords, or through a synonym. */
-function bestMatch(word: string, { title, group, also = '' }: Action): Match | null {
-  const synonymScores = synonyms.flatMap(([typed, words]) => {
+function bestMatch(word: string, { title, group, also = '' }: PaletteAction): FuzzyMatch | null {
+  const synonymScores = paletteSynonyms.flatMap(([typed, words]) => {
     const isWhole = typed.includes(word);
     if (!isWhole && (word.length < 3 || !typed.some((one) => one.startsWith(word)))) return [];
     // A synonym scores almost like the word itself, so "terminal" finds the shell before an entry that only has
     // "terminals".
-    return words.map((one, index) => [one, (isWhole ? scores.whole : scores.start) - synonymCost - index / 2] as const);
+    return words.map(
+      (one, index) => [one, (isWhole ? fuzzyScores.whole : fuzzyScores.start) - synonymCost - index / 2] as const,
+    );
   });
-  const inGroup = fuzzy(word, group);
+  const inGroup = findFuzzyMatch(word, group);
   const matches = [
-    fuzzy(word, title),
-    inGroup !== null && inGroup.score >= scores.start ? { score: inGroup.score - 2, at: [] } : null,
-    whole(word, also) === null ? null : { score: scores.whole - synonymCost, at: [] },
+    findFuzzyMatch(word, title),
+    inGroup !== null && inGroup.score >= fuzzyScores.start ? { score: inGroup.score - 2, at: [] } : null,
+    findWholeWordMatch(word, also) === null ? null : { score: fuzzyScores.whole - synonymCost, at: [] },
     ...synonymScores.map(([one, score]) => {
-      const match = whole(one, title);
-      return match === null && whole(one, also) === null ? null : { score, at: match?.at ?? [] };
+      const match = findWholeWordMatch(one, title);
+      return match === null && findWholeWordMatch(one, also) === null ? null : { score, at: match?.at ?? [] };
     }),
   ].filter((match) => match !== null);
   const [best] = matches.toSorted((a, b) => b.score - a.score);

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { keyLabel, keyTable, type KeyName, type KeyScope } from '../lib/keys.ts';
+  import { formatShortcut, keyTable, type KeyName, type KeyScope } from '../lib/keys.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Dialog from '../parts/dialog.svelte';
@@ -13,7 +13,10 @@
   let close = $state<HTMLButtonElement | null>(null);
   const scopes = Object.keys(keyTable) as KeyScope[];
   const listShortcuts = <S extends KeyScope>(scope: S) =>
-    Object.entries<string>(words.keys.does[scope]).map(([name, does]) => [keyLabel(scope, name as KeyName<S>), does]);
+    Object.entries<string>(words.keys.does[scope]).map(([name, does]) => [
+      formatShortcut(scope, name as KeyName<S>),
+      does,
+    ]);
 </script>
 
 <Dialog open title={words.keys.title} lead={words.keys.lead} width={992} {onClose} focus={() => close}>

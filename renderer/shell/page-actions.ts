@@ -1,22 +1,22 @@
-import type { Action } from '../lib/actions.svelte.ts';
-import { keyLabel } from '../lib/keys.ts';
+import type { PaletteAction } from '../lib/actions.svelte.ts';
+import { formatShortcut } from '../lib/keys.ts';
 import { LabTasks } from '../lib/lab-tasks.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { themeChoices } from '../lib/theme.svelte.ts';
 import { words } from '../lib/words.ts';
-import { chooseRecipe } from '../recipes/open-folder.ts';
-import { removeRecipe } from '../recipes/remove-recipe.ts';
-import { resultActions } from '../results/links.ts';
-import { snapshotActions } from '../snapshots/items.ts';
+import { chooseRecipeFolder } from '../recipes/open-folder.ts';
+import { confirmAndRemoveRecipe } from '../recipes/remove-recipe.ts';
+import { buildResultsPaletteActions } from '../results/links.ts';
+import { buildSnapshotPaletteActions } from '../snapshots/items.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
-import { isOwn } from '../../shared/model/recipe-folder.ts';
+import { isUserRecipe } from '../../shared/model/recipe-folder.ts';
 import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
 import { manualPages } from './manual/pages.ts';
-import { sectionActions } from './manual/section-actions.ts';
+import { buildManualSectionActions } from './manual/section-actions.ts';
 
 /** The callbacks with which palette entries open the page's dialogs. */
-export interface Openers {
+export interface DialogOpeners {
   options(recipe: RecipeCard): void;
   script(lab: string): void;
   documents(lab: string, recipe: RecipeCard): void;
@@ -33,13 +33,17 @@ const { groups } = words.palette;
  * add their own. Of two equally good matches, the earlier one wins.
  * @param openLab the lab whose screen is shown, which has its own entries for its nodes
  */
-export function pageActions(shell: Shell, open: Openers, openLab: string | null): readonly Action[] {
+export function buildGlobalPaletteActions(
+  shell: Shell,
+  open: DialogOpeners,
+  openLab: string | null,
+): readonly PaletteAction[] {
   const tasks = new LabTasks(shell);
   const labs = shell.stores.labs ?? [];
   const engineAvailability = shell.canDeploy ? {} : { unavailable: words.engine.none };
   return [
     { id: 'home', group: groups.go, title: words.palette.goHome, run: () => shell.router.go({ page: 'home' }) },
-    ...resultActions(shell, openLab),
+    ...buildResultsPaletteActions(shell, openLab),
     ...labs.filter(({ name }) => name !== openLab).flatMap((lab) => navigationActions(shell, lab)),
     ...(shell.stores.recipes ?? []).flatMap((recipe) => [
       {
@@ -71,14 +75,14 @@ export function pageActions(shell: Shell, open: Openers, openLab: string | null)
       id: 'manual',
       group: groups.help,
       title: words.manual.title,
-      keys: keyLabel('page', 'manual'),
+      keys: formatShortcut('page', 'manual'),
       run: () => open.manual(),
     },
     {
       id: 'keys',
       group: groups.help,
       title: words.palette.keys,
-      keys: keyLabel('page', 'keys'),
+      keys: formatShortcut('page', 'keys'),
       run: () => open.keys(),
     },
     ...manualPages.map(({ path, title }) => ({
@@ -88,12 +92,12 @@ export function pageActions(shell: Shell, open: Openers, openLab: string | null)
       reads: true as const,
       run: () => open.manual(path),
     })),
-    ...sectionActions(manualPages, (path, anchor) => open.manual(path, anchor)),
+    ...buildManualSectionActions(manualPages, (path, anchor) => open.manual(path, anchor)),
     {
       id: 'look',
       group: groups.page,
       title: words.palette.refresh,
-      run: () => void shell.attempt(shell.stores.lookAgain()),
+      run: () => void shell.attempt(shell.stores.recheckEngine()),
     },
     ...themeChoices.map((choice) => ({
       id: `theme:${choice}`,
@@ -105,11 +109,16 @@ export function pageActions(shell: Shell, open: Openers, openLab: string | null)
   ];
 }
 
-function recipeActions(shell: Shell): readonly Action[] {
+function recipeActions(shell: Shell): readonly PaletteAction[] {
   const group = groups.deploy;
   return [
-    { id: 'recipe:add', group, title: words.recipe.addFolder, run: () => void shell.attempt(chooseRecipe(shell)) },
-    ...(shell.stores.recipes ?? []).filter(isOwn).flatMap((recipe) => [
+    {
+      id: 'recipe:add',
+      group,
+      title: words.recipe.addFolder,
+      run: () => void shell.attempt(chooseRecipeFolder(shell)),
+    },
+    ...(shell.stores.recipes ?? []).filter(isUserRecipe).flatMap((recipe) => [
       {
         id: `recipe:show:${recipe.kind}`,
         group,
@@ -120,14 +129,14 @@ function recipeActions(shell: Shell): readonly Action[] {
         id: `recipe:remove:${recipe.kind}`,
         group,
         title: words.recipe.removeOf(recipe.title),
-        run: () => void removeRecipe(shell, recipe),
+        run: () => void confirmAndRemoveRecipe(shell, recipe),
       },
     ]),
   ];
 }
 
 /** Builds the entries that go to a lab, or to one of its nodes. */
-function navigationActions(shell: Shell, { name: lab, nodes }: LabSummary): readonly Action[] {
+function navigationActions(shell: Shell, { name: lab, nodes }: LabSummary): readonly PaletteAction[] {
   const go = () => shell.router.go({ page: 'lab', lab });
   return [
     { id: `open:${lab}`, lab, group: groups.go, title: words.palette.openLab(lab), run: go },
@@ -137,7 +146,7 @@ function navigationActions(shell: Shell, { name: lab, nodes }: LabSummary): read
       group: groups.go,
       title: words.palette.showNode(name, lab),
       run: () => {
-        shell.actions.want(`select:${name}`);
+        shell.actions.request(`select:${name}`);
         go();
       },
     })),
@@ -148,12 +157,13 @@ function navigationActions(shell: Shell, { name: lab, nodes }: LabSummary): read
 function labOperationActions(
   shell: Shell,
   { name: lab, state, recipe: kind }: LabSummary,
-  open: Openers,
-): readonly Action[] {
+  open: DialogOpeners,
+): readonly PaletteAction[] {
   const tasks = new LabTasks(shell);
   const group = groups.labs;
-  const snapshotAvailability = shell.stores.savingOf(lab) === undefined ? {} : { unavailable: words.snapshots.busy };
-  const changes: readonly Action[] = [
+  const snapshotAvailability =
+    shell.stores.findSnapshotRun(lab) === undefined ? {} : { unavailable: words.snapshots.busy };
+  const changes: readonly PaletteAction[] = [
     ...(state === 'incomplete'
       ? [{ id: `finish:${lab}`, group, title: words.palette.finishLab(lab), run: () => void tasks.finish(lab) }]
       : []),
@@ -171,7 +181,7 @@ function labOperationActions(
       ...snapshotAvailability,
       run: () => void tasks.stop(lab),
     },
-    ...snapshotActions(shell, lab),
+    ...buildSnapshotPaletteActions(shell, lab),
     { id: `destroy:${lab}`, group, title: words.palette.destroyLab(lab), run: () => void tasks.destroy(lab) },
   ];
   return [
@@ -182,7 +192,7 @@ function labOperationActions(
       title: words.documents.open(recipe.documents?.title ?? '', lab),
       run: () => open.documents(lab, recipe),
     })),
-    ...changes.map((action): Action => ({ ...action, changes: true })),
+    ...changes.map((action): PaletteAction => ({ ...action, changes: true })),
   ];
 }
 

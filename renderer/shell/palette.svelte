@@ -1,11 +1,11 @@
 <script lang="ts">
   import Search from '@lucide/svelte/icons/search';
-  import type { Action } from '../lib/actions.svelte.ts';
+  import type { PaletteAction } from '../lib/actions.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Dialog from '../parts/dialog.svelte';
   import Icon from '../parts/icon.svelte';
-  import { defaultOf, findActions } from './find-actions.ts';
+  import { getDefaultPaletteIndex, searchPaletteActions } from './find-actions.ts';
 
   /** The command palette: a search field above the matching actions, nodes and labs. */
   interface Props {
@@ -25,14 +25,16 @@
   let selectedId = $state<string | null>(null);
   let field = $state<HTMLInputElement | null>(null);
 
-  const matches = $derived(findActions(shell.actions.all, query, lab));
+  const matches = $derived(searchPaletteActions(shell.actions.all, query, lab));
   /** The index of the entry that Enter runs, or -1 if there is none. */
   const activeIndex = $derived(
-    selectedId === null ? (defaultOf(matches, lab) ?? -1) : matches.findIndex(({ action }) => action.id === selectedId),
+    selectedId === null
+      ? (getDefaultPaletteIndex(matches, lab) ?? -1)
+      : matches.findIndex(({ action }) => action.id === selectedId),
   );
   const current = $derived(matches[activeIndex]);
 
-  function run(action: Action): void {
+  function run(action: PaletteAction): void {
     if (action.unavailable !== undefined) return;
     onClose();
     action.run();

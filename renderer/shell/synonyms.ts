@@ -2,7 +2,7 @@
  * Search synonyms of the command palette. Each pair has words that users may type, and the words that the entries use
  * for the same thing, best first.
  */
-export const synonyms: readonly (readonly [typed: readonly string[], meant: readonly string[]])[] = [
+export const paletteSynonyms: readonly (readonly [typed: readonly string[], meant: readonly string[]])[] = [
   [['terminal', 'console', 'ssh', 'bash', 'exec', 'login', 'attach', 'psql'], ['shell']],
   [
     ['delete', 'rm', 'erase', 'teardown', 'remove'],

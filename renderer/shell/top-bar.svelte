@@ -5,7 +5,7 @@
   import Search from '@lucide/svelte/icons/search';
   import Sun from '@lucide/svelte/icons/sun';
   import type { EngineHealth } from '../../shared/model/engine.ts';
-  import { engineStatus, engineUnknown } from '../lib/engine-text.ts';
+  import { buildEngineStatus, engineUnknown } from '../lib/engine-text.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { themeChoices } from '../lib/theme.svelte.ts';
   import { words } from '../lib/words.ts';
@@ -33,7 +33,7 @@
   const backendAway = $derived(shell.client.state === 'away' || shell.client.state === 'refused');
   const status = $derived.by(() => {
     if (engine === undefined) return null;
-    return backendAway ? engineUnknown : engineStatus(engine);
+    return backendAway ? engineUnknown : buildEngineStatus(engine);
   });
   const themeIcon = { system: Monitor, light: Sun, dark: Moon };
   function nextTheme(): void {

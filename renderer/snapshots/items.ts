@@ -1,5 +1,5 @@
-import type { Action } from '../lib/actions.svelte.ts';
-import { resultsRoute, snapshotsId } from '../lib/route.svelte.ts';
+import type { PaletteAction } from '../lib/actions.svelte.ts';
+import { resultsRoute, snapshotsResultId } from '../lib/route.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import type { MenuItem } from '../parts/kinds.ts';
@@ -11,7 +11,7 @@ const text = words.snapshots;
  * Builds the snapshot items of a lab's menu: take one, take one with a name, and restore.
  * @param isBusy whether a run is changing the lab
  */
-export function snapshotItems(shell: Shell, lab: string, isBusy: boolean): readonly MenuItem[] {
+export function buildSnapshotMenuItems(shell: Shell, lab: string, isBusy: boolean): readonly MenuItem[] {
   const [take, takeAs, restore] = createHandlers(shell, lab);
   return [
     { id: 'snapshot', title: text.take, separator: true, disabled: isBusy, run: take },
@@ -21,7 +21,7 @@ export function snapshotItems(shell: Shell, lab: string, isBusy: boolean): reado
 }
 
 /** Builds the command palette's entries for taking and restoring a lab's snapshots. */
-export function snapshotActions(shell: Shell, lab: string): readonly Action[] {
+export function buildSnapshotPaletteActions(shell: Shell, lab: string): readonly PaletteAction[] {
   const [take, takeAs, restore] = createHandlers(shell, lab);
   const group = words.palette.groups.labs;
   return [
@@ -35,5 +35,5 @@ const createHandlers = (shell: Shell, lab: string) =>
   [
     () => void shell.attempt(new SnapshotTasks(shell).take(lab)),
     () => void (shell.snapshotDialogs.lab = lab),
-    () => shell.router.go(resultsRoute(lab, snapshotsId)),
+    () => shell.router.go(resultsRoute(lab, snapshotsResultId)),
   ] as const;

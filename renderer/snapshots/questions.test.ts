@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { LabSummary } from '../../shared/model/lab.ts';
 import type { NodeState } from '../../shared/model/node.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
-import { removeQuestion, restoreQuestion } from './questions.ts';
+import { buildRemoveSnapshotQuestion, buildRestoreSnapshotQuestion } from './questions.ts';
 
 const takenAt = new Date(2026, 0, 5, 12, 18, 7).getTime();
 const snapshot: Snapshot = {
@@ -28,7 +28,8 @@ const lab = (nodes: Readonly<Record<string, NodeState>>): LabSummary => ({
 });
 
 test('the question before a restore says what is lost, and which nodes are removed and restored', () => {
-  const ask = (nodes: Readonly<Record<string, NodeState>>) => restoreQuestion(snapshot, lab(nodes), takenAt + 1000);
+  const ask = (nodes: Readonly<Record<string, NodeState>>) =>
+    buildRestoreSnapshotQuestion(snapshot, lab(nodes), takenAt + 1000);
   expect(ask({ 'node-1': 'running', 'node-2': 'stopped' })).toEqual({
     title: 'Restore demo to before-upgrade?',
     lead: 'All changes since 12:18:07 are lost.',
@@ -42,8 +43,10 @@ test('the question before a restore says what is lost, and which nodes are remov
 });
 
 test('the question before a snapshot is removed says whether the lab still exists', () => {
-  expect(removeQuestion(snapshot, true).lead).toBe('demo itself does not change. The snapshot uses 212 MB.');
-  expect(removeQuestion(snapshot, false).lead).toBe(
+  expect(buildRemoveSnapshotQuestion(snapshot, true).lead).toBe(
+    'demo itself does not change. The snapshot uses 212 MB.',
+  );
+  expect(buildRemoveSnapshotQuestion(snapshot, false).lead).toBe(
     'demo was destroyed. Without a snapshot it cannot be restored. The snapshot uses 212 MB.',
   );
 });

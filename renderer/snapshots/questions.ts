@@ -1,8 +1,8 @@
 import type { LabSummary } from '../../shared/model/lab.ts';
-import { diskSize } from '../../shared/text/disk-size.ts';
+import { formatDiskSize } from '../../shared/text/disk-size.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
-import { moment } from '../lib/format.ts';
-import type { Question } from '../lib/questions.svelte.ts';
+import { formatTimeWithDay } from '../lib/format.ts';
+import type { ConfirmationQuestion } from '../lib/questions.svelte.ts';
 import { words } from '../lib/words.ts';
 
 const text = words.snapshots;
@@ -12,7 +12,11 @@ const text = words.snapshots;
  * added or removed since.
  * @param now the current time in milliseconds since 1970
  */
-export function restoreQuestion({ lab, name, takenAt, nodes }: Snapshot, present: LabSummary, now: number): Question {
+export function buildRestoreSnapshotQuestion(
+  { lab, name, takenAt, nodes }: Snapshot,
+  present: LabSummary,
+  now: number,
+): ConfirmationQuestion {
   const snapshotNodes = nodes.map((node) => node.name);
   const currentNodes = present.nodes.filter(({ state }) => state !== 'gone').map((node) => node.name);
   const added = currentNodes.filter((node) => !snapshotNodes.includes(node));
@@ -20,7 +24,7 @@ export function restoreQuestion({ lab, name, takenAt, nodes }: Snapshot, present
   return {
     title: text.askRestore(lab, name),
     lead: [
-      text.lost(moment(takenAt, now)),
+      text.lost(formatTimeWithDay(takenAt, now)),
       ...(added.length > 0 ? [text.added(added)] : []),
       ...(removed.length > 0 ? [text.removed(removed)] : []),
     ].join(' '),
@@ -34,12 +38,12 @@ export function restoreQuestion({ lab, name, takenAt, nodes }: Snapshot, present
  * Builds the confirmation for removing a snapshot.
  * @param labExists false if the lab was destroyed, so that only its snapshots are left
  */
-export function removeQuestion({ lab, name, bytes }: Snapshot, labExists: boolean): Question {
+export function buildRemoveSnapshotQuestion({ lab, name, bytes }: Snapshot, labExists: boolean): ConfirmationQuestion {
   return {
     title: text.askRemove(name),
     lead: [
       (labExists ? text.labUnchanged : text.onlyCopy)(lab),
-      ...(bytes === null ? [] : [text.uses(diskSize(bytes))]),
+      ...(bytes === null ? [] : [text.uses(formatDiskSize(bytes))]),
     ].join(' '),
     keep: words.common.cancel,
     go: text.removeGo(name),

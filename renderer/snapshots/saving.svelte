@@ -10,7 +10,7 @@
   let { lab }: Props = $props();
   const text = words.snapshots;
   const shell = getShell();
-  const run = $derived(shell.stores.savingOf(lab));
+  const run = $derived(shell.stores.findSnapshotRun(lab));
   let cancelledRunId = $state<string | null>(null);
 
   /** Cancels without confirmation, because only the unfinished snapshot is lost. */

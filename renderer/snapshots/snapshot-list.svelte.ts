@@ -30,13 +30,13 @@ export class SnapshotList {
   }
 
   /** Returns the name of the snapshot to which a lab is only partly restored, after an interrupted restore. */
-  restoring(lab: string): string | undefined {
+  findPartialRestore(lab: string): string | undefined {
     const snapshotName = this.#all?.find((snapshot) => snapshot.lab === lab && snapshot.restoring === true)?.name;
     // If a run was changing the lab, the restore may have finished since. The next response will include its result.
     return this.#busyLabs.includes(lab) ? undefined : snapshotName;
   }
 
-  async read(): Promise<void> {
+  async reload(): Promise<void> {
     const requestId = (this.#lastRequestId += 1);
     const busyLabs = (this.shell.stores.runs ?? []).map((run) => run.lab);
     try {
@@ -58,7 +58,7 @@ export class SnapshotList {
     const engine = $derived(this.shell.stores.engine?.state);
     $effect(() => {
       // Snapshots can only be loaded once there is an engine.
-      if (engine !== undefined && labs !== undefined && runs !== undefined) untrack(() => void this.read());
+      if (engine !== undefined && labs !== undefined && runs !== undefined) untrack(() => void this.reload());
     });
   };
 }

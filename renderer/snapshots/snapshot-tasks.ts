@@ -2,7 +2,7 @@ import type { RunView } from '../../shared/model/run.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
-import { removeQuestion, restoreQuestion } from './questions.ts';
+import { buildRemoveSnapshotQuestion, buildRestoreSnapshotQuestion } from './questions.ts';
 
 /**
  * Takes, restores and removes snapshots from the user interface, with the confirmations and toasts that belong to each.
@@ -46,10 +46,11 @@ export class SnapshotTasks {
     const { lab, name } = snapshot;
     const { questions, router, stores } = this.shell;
     const current = stores.lab(lab);
-    if (current !== undefined && !(await questions.ask(restoreQuestion(snapshot, current, Date.now())))) return false;
+    if (current !== undefined && !(await questions.ask(buildRestoreSnapshotQuestion(snapshot, current, Date.now()))))
+      return false;
     const started = await this.shell.attempt(this.shell.callApproved('snapshot.restore', { lab, name }));
     if (started === undefined) return false;
-    this.shell.follow(lab, started.runId, 'restore-snapshot');
+    this.shell.followRun(lab, started.runId, 'restore-snapshot');
     router.go({ page: 'lab', lab });
     return true;
   }
@@ -58,7 +59,7 @@ export class SnapshotTasks {
   async finishRestore(lab: string): Promise<void> {
     const started = await this.shell.attempt(this.shell.callApproved('lab.finish', { lab }));
     if (started === undefined) return;
-    this.shell.follow(lab, started.runId, 'restore-snapshot');
+    this.shell.followRun(lab, started.runId, 'restore-snapshot');
     this.shell.router.go({ page: 'lab', lab });
   }
 
@@ -66,7 +67,7 @@ export class SnapshotTasks {
   async remove(snapshot: Snapshot): Promise<boolean> {
     const { lab, name } = snapshot;
     const { client, questions, stores } = this.shell;
-    if (!(await questions.ask(removeQuestion(snapshot, stores.lab(lab) !== undefined)))) return false;
+    if (!(await questions.ask(buildRemoveSnapshotQuestion(snapshot, stores.lab(lab) !== undefined)))) return false;
     const removing = client.call('snapshot.remove', { lab, name }).then(() => true);
     return (await this.shell.attempt(removing)) === true;
   }

@@ -1,8 +1,8 @@
 import { assertNever } from '../../shared/errors.ts';
-import { diskTitle } from '../../shared/model/disk.ts';
+import { formatDiskFaultTitle } from '../../shared/model/disk.ts';
 import { actionTitle as recipeActionTitle } from '../../shared/text/action-title.ts';
-import { capturePlace } from '../../shared/text/capture-words.ts';
-import { partitionWords, nodeOrRole } from '../../shared/text/link-words.ts';
+import { describeCaptureScope } from '../../shared/text/capture-text.ts';
+import { describePartitionRequest, formatNodeOrRole } from '../../shared/text/link-text.ts';
 import { nodeVerbs } from '../../shared/text/node-verbs.ts';
 import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
 import { words } from '../lib/words.ts';
@@ -10,39 +10,42 @@ import { words } from '../lib/words.ts';
 const text = words.walkthrough.action;
 
 /** Looks up the display titles of a recipe's action and of a recipe. */
-export interface ActionNames {
+export interface ActionTitleLookup {
   action(id: string): string | undefined;
   recipe(kind: string): string | undefined;
 }
 
 /** Describes what a `quorate` command in a walkthrough does, e.g. `Kill node-1`. */
-export function actionTitle(action: LabAction, names: ActionNames): string {
+export function describeWalkthroughAction(action: LabAction, names: ActionTitleLookup): string {
   switch (action.verb) {
     case 'node':
-      return `${nodeVerbs[action.action]} ${action.node === null ? text.allNodes : nodeOrRole(action.node)}`;
+      return `${nodeVerbs[action.action]} ${action.node === null ? text.allNodes : formatNodeOrRole(action.node)}`;
     case 'disk':
-      return diskTitle(action.fault, action.node === null ? text.allNodes : nodeOrRole(action.node));
+      return formatDiskFaultTitle(action.fault, action.node === null ? text.allNodes : formatNodeOrRole(action.node));
     case 'add-member':
       return text.add;
     case 'remove-member':
-      return text.remove(nodeOrRole(action.node), action.force);
+      return text.remove(formatNodeOrRole(action.node), action.force);
     case 'replace-member':
-      return text.replace(nodeOrRole(action.node), action.force);
+      return text.replace(formatNodeOrRole(action.node), action.force);
     case 'do': {
       const settings = Object.entries(action.settings).map(([key, value]) => `${key}=${value}`);
       return text.do(
-        recipeActionTitle({ title: names.action(action.id) ?? action.id }, action.node && nodeOrRole(action.node)),
+        recipeActionTitle(
+          { title: names.action(action.id) ?? action.id },
+          action.node && formatNodeOrRole(action.node),
+        ),
         settings,
       );
     }
     case 'capture':
-      return text.capture(capturePlace(action.request));
+      return text.capture(describeCaptureScope(action.request));
     case 'drill':
       return text.drill(action.asked);
     case 'link':
       return text.link(action.links);
     case 'partition':
-      return partitionWords(action.partition);
+      return describePartitionRequest(action.partition);
     case 'heal':
       return text.heal;
     case 'experiment':

@@ -23,9 +23,9 @@
 
   const view = $derived(walkthrough.view?.commands[command.id]);
   const progress = $derived(view?.state ?? 'todo');
-  const title = $derived(walkthrough.titleOf(action));
+  const title = $derived(walkthrough.getActionTitle(action));
   const verb = $derived(progress === 'failed' ? text.tryAgain : text.act);
-  const label = $derived(progress === 'done' ? text.ran : `${verb}${walkthrough.asks(action) ? '…' : ''}`);
+  const label = $derived(progress === 'done' ? text.ran : `${verb}${walkthrough.needsConfirmation(action) ? '…' : ''}`);
 </script>
 
 <div class="action" data-state={progress}>

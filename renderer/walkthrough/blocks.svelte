@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Block } from '../../shared/walkthrough/walkthrough.ts';
+  import type { WalkthroughBlock } from '../../shared/walkthrough/walkthrough.ts';
   import { words } from '../lib/words.ts';
   import Checks from './checks.svelte';
   import Command from './command.svelte';
@@ -12,7 +12,7 @@
    * collapsible parts.
    */
   interface Props {
-    blocks: readonly Block[];
+    blocks: readonly WalkthroughBlock[];
   }
   let { blocks }: Props = $props();
 </script>

@@ -10,7 +10,7 @@
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Icon from '../parts/icon.svelte';
-  import { isBegun, isFinished } from './walkthrough-tasks.ts';
+  import { isWalkthroughInProgress, isWalkthroughFinished } from './walkthrough-tasks.ts';
 
   /** A walkthrough on Home: its title, summary, duration and progress, with a button that starts or continues it. */
   interface Props {
@@ -27,8 +27,8 @@
 
   const text = words.walkthrough;
   const doneSteps = $derived(card.progress?.done ?? 0);
-  const finished = $derived(isFinished(card));
-  const buttonLabel = $derived(isBegun(card) ? text.resume : finished ? text.again : text.start);
+  const finished = $derived(isWalkthroughFinished(card));
+  const buttonLabel = $derived(isWalkthroughInProgress(card) ? text.resume : finished ? text.again : text.start);
 </script>
 
 <li class={form === 'row' ? 'listed' : form}>

@@ -1,6 +1,6 @@
 <script lang="ts">
-  import type { Check } from '../../shared/walkthrough/walkthrough.ts';
-  import { clockTime } from '../lib/format.ts';
+  import type { WalkthroughCheck } from '../../shared/walkthrough/walkthrough.ts';
+  import { formatTimeOfDay } from '../lib/format.ts';
   import { words } from '../lib/words.ts';
   import Mark from '../parts/mark.svelte';
   import { getWalkthrough } from './context.ts';
@@ -10,7 +10,7 @@
    * The checklist of a walkthrough step. Each check shows whether the lab currently meets it, and what was observed.
    */
   interface Props {
-    checks: readonly Check[];
+    checks: readonly WalkthroughCheck[];
   }
   let { checks }: Props = $props();
   const walkthrough = getWalkthrough();
@@ -38,7 +38,7 @@
             <p class="seen">{view.state === 'unknown' ? `${text.unknown}: ` : ''}{view.message}</p>
           {/if}
         </div>
-        {#if view?.state === 'done'}<time>{clockTime(view.since)}</time>{/if}
+        {#if view?.state === 'done'}<time>{formatTimeOfDay(view.since)}</time>{/if}
       </li>
     {/each}
   </ul>

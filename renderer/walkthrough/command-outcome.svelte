@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { CommandView } from '../../shared/walkthrough/view.ts';
+  import type { WalkthroughCommandView } from '../../shared/walkthrough/view.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import RichText from '../parts/rich-text.svelte';
@@ -11,7 +11,7 @@
    * earlier step, it offers to go to that step or to restart this one.
    */
   interface Props {
-    view: CommandView;
+    view: WalkthroughCommandView;
     /** Whether the walkthrough expects this command to fail. */
     fails: boolean;
   }

@@ -19,7 +19,7 @@
   const text = words.walkthrough;
 
   const skipped = $derived(view.steps.flatMap((step, index) => (step.state === 'done' ? [] : [{ step, index }])));
-  const next = $derived(walkthrough.cardOf(end.next));
+  const next = $derived(walkthrough.findCard(end.next));
   let isStarting = $state(false);
 
   async function start(card: WalkthroughCard): Promise<void> {

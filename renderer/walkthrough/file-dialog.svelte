@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { LabRequest } from '../../shared/model/request.ts';
-  import { rightsOf } from '../../shared/walkthrough/rights.ts';
+  import { getWalkthroughRights } from '../../shared/walkthrough/rights.ts';
   import type { WalkthroughFile } from '../../shared/walkthrough/walkthrough.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
@@ -42,7 +42,7 @@
    * confirmation.
    */
   let confirmedFile = $state.raw<WalkthroughFile | null>(null);
-  const rights = $derived(rightsOf(file?.labs ?? [], existingRequest));
+  const rights = $derived(getWalkthroughRights(file?.labs ?? [], existingRequest));
   const needsHostRights = $derived(rights.overHost.length > 0);
   const fileName = $derived(name.split(/[\\/]/).at(-1) ?? name);
   const walkthrough = $derived(file?.walkthrough ?? null);

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Target } from '../../shared/walkthrough/walkthrough.ts';
+  import type { PointerTarget } from '../../shared/walkthrough/walkthrough.ts';
   import { getLab } from '../lab/lab-state.svelte.ts';
   import type { WalkthroughState } from './walkthrough-state.svelte.ts';
 
@@ -12,10 +12,10 @@
   let box = $state.raw<DOMRect | null>(null);
 
   /** Finds the element on the screen that a target currently refers to. */
-  function findElement(target: Target): Element | null {
+  function findElement(target: PointerTarget): Element | null {
     if (target.kind === 'verdict') return document.querySelector('[data-verdict]');
     if (target.kind === 'database') return document.querySelector(`[data-database="${CSS.escape(target.database)}"]`);
-    const node = walkthrough.nodeOf(target);
+    const node = walkthrough.findTargetNode(target);
     return node === null ? null : document.querySelector(`[data-node="${CSS.escape(node)}"]`);
   }
 

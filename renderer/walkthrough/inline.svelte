@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Inline } from '../../shared/walkthrough/walkthrough.ts';
+  import type { WalkthroughInline } from '../../shared/walkthrough/walkthrough.ts';
   import Unbroken from '../parts/unbroken.svelte';
   import Self from './inline.svelte';
   import { getWalkthrough } from './context.ts';
@@ -9,7 +9,7 @@
    * click.
    */
   interface Props {
-    content: readonly Inline[];
+    content: readonly WalkthroughInline[];
   }
   let { content }: Props = $props();
   const walkthrough = getWalkthrough();
@@ -32,7 +32,7 @@
       onpointerleave={() => walkthrough.point(null)}
       onfocus={() => walkthrough.point(part.to)}
       onblur={() => walkthrough.point(null)}
-      onclick={() => walkthrough.choose(part.to)}
+      onclick={() => walkthrough.selectTarget(part.to)}
     >
       <Self content={part.content} />
     </button>

@@ -1,4 +1,4 @@
-import { largestFile } from '../../shared/model/checked-file.ts';
+import { maxUserFileBytes } from '../../shared/model/checked-file.ts';
 import { toBase64 } from '../lib/base64.ts';
 import { chooseFile, type ChosenFile } from '../lib/chosen-file.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
@@ -12,7 +12,7 @@ const extensions = ['.md', '.markdown'];
 const stopPollingByName = new Map<string, () => void>();
 
 /** Whether a file can be a walkthrough, judging by its extension. */
-export const isWalkthrough = ({ name }: File): boolean =>
+export const isWalkthroughFile = ({ name }: File): boolean =>
   extensions.some((extension) => name.toLowerCase().endsWith(extension));
 
 /** Lets the user choose a walkthrough's Markdown file, and opens it. */
@@ -34,7 +34,7 @@ export async function openWalkthrough(shell: Shell, { file, handle }: ChosenFile
 }
 
 async function uploadCopy(shell: Shell, file: File): Promise<string> {
-  if (file.size > largestFile) throw new Error(words.home.fileTooLarge(largestFile / 1024));
+  if (file.size > maxUserFileBytes) throw new Error(words.home.fileTooLarge(maxUserFileBytes / 1024));
   const bytes = new Uint8Array(await file.arrayBuffer());
   const { name } = await shell.client.call('walkthrough.keepFile', { fileName: file.name, base64: toBase64(bytes) });
   return name;

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Problem } from '../../shared/walkthrough/walkthrough.ts';
+  import type { ValidationProblem } from '../../shared/walkthrough/walkthrough.ts';
   import { words } from '../lib/words.ts';
   import Notice from '../parts/notice.svelte';
   import RichText from '../parts/rich-text.svelte';
@@ -8,7 +8,7 @@
   interface Props {
     /** The heading. In the walkthrough pane, it says which version of the file is shown instead. */
     title: string;
-    problems: readonly Problem[];
+    problems: readonly ValidationProblem[];
   }
   let { title, problems }: Props = $props();
 </script>

@@ -1,24 +1,24 @@
 import * as v from 'valibot';
 import { untrack } from 'svelte';
 import { SvelteSet } from 'svelte/reactivity';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
-import { keysFor } from '../../shared/walkthrough/terminal-keys.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
+import { buildKeystrokes } from '../../shared/walkthrough/terminal-keys.ts';
 import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
-import { secondPrimaryBy } from '../../shared/verdict/second-primary.ts';
-import { Remedies } from '../lib/remedies.ts';
-import type { CommandBlock, LabAction, Target, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
+import { findRemedySecondPrimaryRisk } from '../../shared/verdict/second-primary.ts';
+import { RemedyRunner } from '../lib/remedies.ts';
+import type { CommandBlock, LabAction, PointerTarget, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { isHarm } from '../lab/breaking/expect.ts';
-import { harmQuestion } from '../lab/breaking/question.ts';
+import { isDisruptiveAction } from '../lab/breaking/forecast.ts';
+import { buildFaultConfirmation } from '../lab/breaking/fault-confirmation.ts';
 import type { LabState } from '../lab/lab-state.svelte.ts';
-import { keepStored, readStored } from '../lab/stored.ts';
+import { writeStored, readStored } from '../lab/stored.ts';
 import { LabTasks } from '../lib/lab-tasks.ts';
 import { openLink } from '../lib/open-link.ts';
-import type { Question } from '../lib/questions.svelte.ts';
+import type { ConfirmationQuestion } from '../lib/questions.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
-import { actionTitle } from './action-title.ts';
-import { comebackOf, promotionQuestion, actionNow } from './splits.ts';
+import { describeWalkthroughAction } from './action-title.ts';
+import { findComebackRemedy, buildPromotionQuestion, resolveActionNode } from './action-risks.ts';
 import { WalkthroughTasks } from './walkthrough-tasks.ts';
 
 const text = words.walkthrough;
@@ -35,7 +35,7 @@ interface WalkthroughStateDependencies {
 export class WalkthroughState {
   #view = $state.raw<WalkthroughView | null>(null);
   #isOpen = $state(true);
-  #pointed = $state.raw<Target | null>(null);
+  #pointed = $state.raw<PointerTarget | null>(null);
   /**
    * The step, and the terminal of "Do it for me", for which a terminal was last shown. It is shown only once, so that
    * the learner can switch to another.
@@ -95,15 +95,15 @@ export class WalkthroughState {
 
   show(isOpen: boolean): void {
     this.#isOpen = isOpen;
-    keepStored(this.storage, this.lab.name, 'walkthrough', isOpen);
+    writeStored(this.storage, this.lab.name, 'walkthrough', isOpen);
   }
 
   /** The part of the lab that the hovered or focused words refer to, or null. */
-  get pointed(): Target | null {
+  get pointed(): PointerTarget | null {
     return this.#pointed;
   }
 
-  point(target: Target | null): void {
+  point(target: PointerTarget | null): void {
     this.#pointed = target;
   }
 
@@ -111,16 +111,16 @@ export class WalkthroughState {
    * Returns the node that a target currently refers to, e.g. the leader. Null for targets that are not nodes, and if
    * there is no such node.
    */
-  nodeOf(target: Target): string | null {
+  findTargetNode(target: PointerTarget): string | null {
     if (target.kind === 'node') return target.node;
     if (target.kind !== 'leader') return null;
     const database = this.lab.live?.databases.find(({ id }) => id === target.database);
-    return database === undefined ? null : quorumOf(database).leader;
+    return database === undefined ? null : getQuorum(database).leader;
   }
 
   /** Selects the node or database that a target refers to. */
-  choose(target: Target): void {
-    const node = this.nodeOf(target);
+  selectTarget(target: PointerTarget): void {
+    const node = this.findTargetNode(target);
     if (node !== null) this.lab.selectNode(node);
     else if (target.kind === 'database') this.lab.selectDatabase(target.database);
   }
@@ -150,52 +150,55 @@ export class WalkthroughState {
     const filled = await this.shell.attempt(
       this.shell.client.call('walkthrough.fill', { lab: this.lab.name, command: id }),
     );
-    if (filled !== undefined) this.parts.typeInto(filled.node, keysFor(filled.text, enter), filled.busy);
+    if (filled !== undefined) this.parts.typeInto(filled.node, buildKeystrokes(filled.text, enter), filled.busy);
   }
 
   /** Returns the title of an action, e.g. `Kill node-1`. */
-  titleOf(action: LabAction): string {
-    return actionTitle(action, {
+  getActionTitle(action: LabAction): string {
+    return describeWalkthroughAction(action, {
       action: (id) => this.lab.recipe?.actions.find((action) => action.id === id)?.title,
       recipe: (kind) => this.shell.stores.recipe(kind)?.title,
     });
   }
 
   /** Whether an action needs confirmation, because it can break something. */
-  asks(action: LabAction): boolean {
+  needsConfirmation(action: LabAction): boolean {
     const { live } = this.lab;
-    const comeback = comebackOf(action, live);
-    if (live !== null && comeback !== null && secondPrimaryBy(live, comeback, []) !== null) return true;
-    return action.verb === 'node' ? isHarm(action.action) : !['add-member', 'capture', 'heal'].includes(action.verb);
+    const comeback = findComebackRemedy(action, live);
+    if (live !== null && comeback !== null && findRemedySecondPrimaryRisk(live, comeback, []) !== null) return true;
+    return action.verb === 'node'
+      ? isDisruptiveAction(action.action)
+      : !['add-member', 'capture', 'heal'].includes(action.verb);
   }
 
   /** Runs a `quorate` command of the walkthrough, with the same confirmations as the menus. */
   async run({ id, action }: CommandBlock): Promise<void> {
     if (action === null) return;
-    const resolved = actionNow(action, this.lab.live);
-    const comeback = resolved && comebackOf(resolved, this.lab.live);
-    const checked = comeback && (await new Remedies(this.shell).check(this.lab.name, comeback, this.titleOf(action)));
+    const resolved = resolveActionNode(action, this.lab.live);
+    const comeback = resolved && findComebackRemedy(resolved, this.lab.live);
+    const checked =
+      comeback && (await new RemedyRunner(this.shell).check(this.lab.name, comeback, this.getActionTitle(action)));
     if (checked === 'no') return;
-    const mustConfirm = checked !== 'agreed' && this.asks(resolved ?? action);
+    const mustConfirm = checked !== 'agreed' && this.needsConfirmation(resolved ?? action);
     if (
       mustConfirm &&
       !(await this.shell.questions.ask(this.#buildQuestion(resolved ?? action, id, resolved && this.lab.live)))
     )
       return;
-    this.lab.past.live();
+    this.lab.past.returnToLive();
     await this.shell.attempt(this.shell.client.call('walkthrough.run', { lab: this.lab.name, command: id }));
   }
 
   /** Builds the confirmation for an action. @param view the lab's view, or null if nothing can be forecast */
-  #buildQuestion(action: LabAction, id: string, view: LabView | null): Question {
-    if (action.verb === 'node' && isHarm(action.action) && action.node !== null && view !== null)
-      return harmQuestion(view, action.node, action.action, { lines: this.lab.nodeLines, measured: false });
+  #buildQuestion(action: LabAction, id: string, view: LabView | null): ConfirmationQuestion {
+    if (action.verb === 'node' && isDisruptiveAction(action.action) && action.node !== null && view !== null)
+      return buildFaultConfirmation(view, action.node, action.action, { lines: this.lab.nodeLines, measured: false });
     const info = action.verb === 'do' ? this.lab.recipe?.actions.find((one) => one.id === action.id) : undefined;
     const command = [text.ownCommand, `\`${this.#view?.commands[id]?.line ?? ''}\``] as const;
-    const promotion = view && promotionQuestion(view, action, info?.promotes, this.titleOf(action));
+    const promotion = view && buildPromotionQuestion(view, action, info?.promotes, this.getActionTitle(action));
     if (promotion !== null) return { ...promotion, facts: [command] };
     return {
-      title: `${this.titleOf(action)}?`,
+      title: `${this.getActionTitle(action)}?`,
       lead: info?.help ?? text.actionLead[action.verb],
       facts: [...(info?.loses === undefined ? [] : [[text.loses, info.loses] as const]), command],
       keep: words.common.cancel,
@@ -231,7 +234,7 @@ export class WalkthroughState {
 
   /** Has Quorate perform the current step ("Do it for me"). */
   async solve(): Promise<void> {
-    this.lab.past.live();
+    this.lab.past.returnToLive();
     // Ignore a failure here, because the pane shows the error.
     await this.shell.client.call('walkthrough.solve', { lab: this.lab.name }).catch(() => undefined);
   }
@@ -248,7 +251,7 @@ export class WalkthroughState {
     await this.shell.attempt(this.shell.client.call('walkthrough.leave', { lab: this.lab.name }));
   }
 
-  cardOf(name: string | null): WalkthroughCard | undefined {
+  findCard(name: string | null): WalkthroughCard | undefined {
     return this.shell.stores.walkthroughs.find((card) => card.name === name);
   }
 

@@ -1,6 +1,6 @@
 import type { LabView } from '../../shared/model/lab.ts';
-import { whyUnfit, type WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
-import type { Action } from '../lib/actions.svelte.ts';
+import { explainUnsuitableLab, type WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
+import type { PaletteAction } from '../lib/actions.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import type { SubMenu } from '../parts/kinds.ts';
 import { words } from '../lib/words.ts';
@@ -33,17 +33,17 @@ export class WalkthroughTasks {
       ...(lab === undefined ? {} : { lab }),
     };
     const started = await this.shell.callApproved('walkthrough.start', input);
-    if (started.runId !== null) this.shell.follow(started.lab, started.runId, 'deploy');
+    if (started.runId !== null) this.shell.followRun(started.lab, started.runId, 'deploy');
     this.shell.router.go({ page: 'lab', lab: started.lab });
   }
 
   /** Returns the command palette's entries that start a walkthrough or open a walkthrough file. */
-  actions(cards: readonly WalkthroughCard[]): readonly Action[] {
+  actions(cards: readonly WalkthroughCard[]): readonly PaletteAction[] {
     return [
       ...cards.map((card) => ({
         id: `walkthrough:${card.name}`,
         group: text.group,
-        title: isBegun(card) ? text.resumeName(card.title) : text.startName(card.title),
+        title: isWalkthroughInProgress(card) ? text.resumeName(card.title) : text.startName(card.title),
         ...(this.shell.canDeploy ? {} : { unavailable: words.engine.none }),
         run: () => void this.shell.attempt(this.start(card)),
       })),
@@ -57,7 +57,7 @@ export class WalkthroughTasks {
   }
 
   /** Returns the command palette's entries for the walkthroughs that can be done in an open lab. */
-  labActions(lab: LabView): readonly Action[] {
+  labActions(lab: LabView): readonly PaletteAction[] {
     return this.#listSuitable(lab).map((card) => ({
       id: `walkthrough-in-lab:${card.name}`,
       group: text.group,
@@ -78,14 +78,14 @@ export class WalkthroughTasks {
   }
 
   #listSuitable({ request }: LabView): readonly WalkthroughCard[] {
-    return this.shell.stores.walkthroughs.filter(({ needs }) => whyUnfit(needs, request) === null);
+    return this.shell.stores.walkthroughs.filter(({ needs }) => explainUnsuitableLab(needs, request) === null);
   }
 }
 
 /** Whether the user has done all steps of a walkthrough. */
-export const isFinished = ({ progress, steps }: WalkthroughCard): boolean => progress?.done === steps.length;
+export const isWalkthroughFinished = ({ progress, steps }: WalkthroughCard): boolean => progress?.done === steps.length;
 
 /** Whether a walkthrough can be continued: its lab still exists, and some steps are not done. */
-export function isBegun({ progress, steps }: WalkthroughCard): boolean {
+export function isWalkthroughInProgress({ progress, steps }: WalkthroughCard): boolean {
   return progress !== null && progress.lab !== null && progress.done < steps.length;
 }

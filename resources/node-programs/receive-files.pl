@@ -1,4 +1,4 @@
-# Writes a copy into a node, as "cp -r" does (electron/engines/nodes/copy-in.ts). Everything is first written as a draft beside its place, and
+# Writes a copy into a node, as "cp -r" does (electron/engines/nodes/inbound-copy.ts). Everything is first written as a draft beside its place, and
 # only put there when all has arrived. electron/cli/nodes/copy-target.ts has the same rules for the user's computer.
 #
 # Arguments: the target; the name that the copy gets if that is a folder, or "." for the folder itself; names in it that must not exist.

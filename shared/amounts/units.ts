@@ -12,7 +12,7 @@ export interface Measure {
    * Returns a unit's size as a multiple of the smallest unit. Undefined if it is no unit of this quantity.
    * @param resultUnit the unit that the amount is converted to
    */
-  factorOf(unit: string, resultUnit: string): number | undefined;
+  getFactor(unit: string, resultUnit: string): number | undefined;
 }
 
 const microseconds: readonly (readonly [spellings: string, factor: number])[] = [
@@ -33,7 +33,7 @@ const duration: Measure = {
   units: ['us', 'ms', 's', 'min', 'h', 'd'],
   pattern: microseconds.map(([spellings]) => spellings).join('|'),
   hasSums: true,
-  factorOf: (unit) => durationUnits.find(([spellings]) => spellings.test(unit))?.[1],
+  getFactor: (unit) => durationUnits.find(([spellings]) => spellings.test(unit))?.[1],
 };
 
 const getPrefixPower = (prefix: string) => (prefix === '' ? 0 : 'kmgt'.indexOf(prefix.toLowerCase()) + 1);
@@ -43,7 +43,7 @@ const size: Measure = {
   units: ['B', 'kB', 'MB', 'GB', 'TB', 'KiB', 'MiB', 'GiB', 'TiB'],
   pattern: '[kKmMgGtT]i?[bB]?|[bB]|bytes?',
   hasSums: false,
-  factorOf(unit, resultUnit) {
+  getFactor(unit, resultUnit) {
     const parts = /^(?:([kmgt])(i?)b?|b|bytes?)$/i.exec(unit);
     if (parts === null) return undefined;
     const [, prefix = '', binary = ''] = parts;
@@ -57,7 +57,7 @@ const rate: Measure = {
   units: ['kbit', 'mbit', 'gbit'],
   pattern: '[kKmMgG]|[kKmMgG]?(?:bits?(?:/s)?|[bB](?:ps|/s))',
   hasSums: false,
-  factorOf(unit) {
+  getFactor(unit) {
     const [, prefix = '', rest = ''] = /^([kmg]?)(.*)$/is.exec(unit) ?? [];
     const isBits = (prefix !== '' && rest === '') || /^bits?(?:\/s)?$/i.test(rest) || /^b(?:ps|\/s)$/.test(rest);
     if (isBits) return 1000 ** getPrefixPower(prefix);
@@ -70,7 +70,7 @@ const percentage: Measure = {
   units: ['%'],
   pattern: '%|percent',
   hasSums: false,
-  factorOf: (unit) => (/^(?:%|percent)$/i.test(unit) ? 1 : undefined),
+  getFactor: (unit) => (/^(?:%|percent)$/i.test(unit) ? 1 : undefined),
 };
 
 /** All quantities that have units. */
@@ -80,7 +80,7 @@ export const measures = { duration, size, rate, percentage } as const;
  * Returns the quantity that a unit measures. Null for things that are counted, e.g. `replicas`, and for a letter such
  * as `m`, which is ambiguous.
  */
-export const measureOf = (unit: string): Measure | null =>
+export const findMeasure = (unit: string): Measure | null =>
   /^[kmgt]$/i.test(unit)
     ? null
-    : (Object.values(measures).find((measure) => measure.factorOf(unit, unit) !== undefined) ?? null);
+    : (Object.values(measures).find((measure) => measure.getFactor(unit, unit) !== undefined) ?? null);

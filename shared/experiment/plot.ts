@@ -37,7 +37,7 @@ export interface PlotLane {
  * The geometry of an experiment's plot: write latencies over time, with a lane for each client and the faults shaded
  * behind them. The app and the HTML report both draw this.
  */
-export interface Plot {
+export interface ExperimentPlot {
   readonly width: number;
   readonly height: number;
   /** The edges of all lanes together. */
@@ -71,7 +71,7 @@ type Plotted = Pick<ExperimentView, 'duration' | 'clients' | 'points' | 'stale' 
  * @param width in pixels
  * @param minDurationMs the shortest time axis, so that the scale does not change all the time while an experiment runs
  */
-export function plotOf(view: Plotted, width: number, minDurationMs = 1000): Plot {
+export function layOutPlot(view: Plotted, width: number, minDurationMs = 1000): ExperimentPlot {
   const [left, right] = [sizesPx.left, width - sizesPx.right];
   const endMs = Math.max(view.duration, minDurationMs);
   const x = (ms: number) => roundPixels(left + (Math.min(Math.max(ms, 0), endMs) / endMs) * (right - left));

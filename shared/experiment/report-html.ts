@@ -1,6 +1,12 @@
 import type { ExperimentView } from '../model/experiment.ts';
-import { plotOf, type Plot, type PlotLane } from './plot.ts';
-import { clientTable, faultTable, findings, timeWords, verdictWords } from './report-words.ts';
+import { layOutPlot, type ExperimentPlot, type PlotLane } from './plot.ts';
+import {
+  clientTable,
+  faultTable,
+  listExperimentFindings,
+  formatExperimentDuration,
+  describeExperimentVerdict,
+} from './report-text.ts';
 
 const plotWidthPx = 960;
 
@@ -27,13 +33,15 @@ svg .unknown { fill: none; stroke: var(--warn); stroke-width: 1.4; } svg .lost {
 svg .stale { fill: var(--stale); } svg .gap { fill: var(--bad); }`;
 
 /** Renders an experiment's report as a self-contained HTML page without scripts. */
-export function reportHtml(view: ExperimentView): string {
+export function renderExperimentReport(view: ExperimentView): string {
   const { lab, recipe, settings, seed, at, title, description, database, duration } = view;
   const about = [
     `${lab} (${[recipe, ...settings].join(', ')})`,
     database,
     ...(seed === undefined ? [] : [`seed ${seed}`]),
-    ...(at === null ? [] : [`${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`, timeWords(duration)]),
+    ...(at === null
+      ? []
+      : [`${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`, formatExperimentDuration(duration)]),
   ];
   return `<!doctype html>
 <html lang="en">
@@ -49,10 +57,10 @@ export function reportHtml(view: ExperimentView): string {
 <h1>${escapeHtml(title)}</h1>
 <p class="about">${escapeHtml(about.join(' · '))}</p>
 <p class="about">${escapeHtml(description)}</p>
-<p class="verdict ${view.verdict ?? 'unknown'}">${escapeHtml(verdictWords(view) ?? 'The writes were not checked')}</p>
-<ul>${[...findings(view), ...view.left].map((finding) => `<li>${escapeHtml(finding)}</li>`).join('')}</ul>
+<p class="verdict ${view.verdict ?? 'unknown'}">${escapeHtml(describeExperimentVerdict(view) ?? 'The writes were not checked')}</p>
+<ul>${[...listExperimentFindings(view), ...view.left].map((finding) => `<li>${escapeHtml(finding)}</li>`).join('')}</ul>
 <h2>Latency of each write</h2>
-${svg(plotOf(view, plotWidthPx))}
+${svg(layOutPlot(view, plotWidthPx))}
 ${legend()}
 <h2>Clients</h2>
 ${table(clientTable(view))}
@@ -71,7 +79,7 @@ function table([headings = [], ...rows]: readonly (readonly string[])[]): string
   return `<table>\n${[row(headings, 'th'), ...rows.map((cells) => row(cells, 'td'))].join('\n')}\n</table>`;
 }
 
-function svg(plot: Plot): string {
+function svg(plot: ExperimentPlot): string {
   const { width, height, bottom, faults } = plot;
   const parts = [
     ...faults.flatMap(({ kind, y, certain, ...whole }) =>
@@ -86,7 +94,7 @@ function svg(plot: Plot): string {
   return `<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${name}">\n${parts.join('\n')}\n</svg>`;
 }
 
-function lane({ left, right }: Plot, { node, titleY, ticks, dots, stale }: PlotLane): readonly string[] {
+function lane({ left, right }: ExperimentPlot, { node, titleY, ticks, dots, stale }: PlotLane): readonly string[] {
   return [
     `<text class="lane" x="${left}" y="${titleY}">${escapeHtml(node)}</text>`,
     ...ticks.flatMap(({ y, label }) => [

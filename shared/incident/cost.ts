@@ -1,33 +1,33 @@
 import { hasVotes, isCutFrom, type DatabaseView } from '../model/database.ts';
 import type { ActionInfo } from '../model/recipe.ts';
-import { listed } from '../text/sentences.ts';
-import { copyWords, logSize } from '../verdict/copy-words.ts';
-import type { Judged } from '../verdict/judged.ts';
-import { isCutOffAlone, promotionForecast } from '../verdict/promotion-forecast.ts';
-import { tallyOf } from '../verdict/quorum.ts';
-import { takesOut, type Remedy } from '../verdict/remedy.ts';
+import { formatList } from '../text/sentences.ts';
+import { getRolePhrases, formatLogSize } from '../verdict/role-phrases.ts';
+import type { VerdictInput } from '../verdict/verdict-types.ts';
+import { isCutOffAlone, forecastPromotion } from '../verdict/promotion-forecast.ts';
+import { getTally } from '../verdict/quorum.ts';
+import { isNodeRemoval, type Remedy } from '../verdict/remedy.ts';
 
 /**
  * Describes what a repair can cost in this lab, in whole sentences: a second primary, or acknowledged writes. Null if
  * it is safe. A safe action can still be refused by the guard, which compares the replicas.
  */
-export function costOf(lab: Judged, remedy: Remedy, actions: readonly ActionInfo[]): string | null {
+export function describeRepairCost(lab: VerdictInput, remedy: Remedy, actions: readonly ActionInfo[]): string | null {
   if ('caution' in remedy && remedy.caution !== undefined) return remedy.caution;
-  if (takesOut(remedy))
-    return remedy.force === true ? `Removes ${remedy.node} with its data, also if no other node has it.` : null;
+  if (isNodeRemoval(remedy))
+    return remedy.force === true ? `Removes ${remedy.node} with its data, even if no other node has it.` : null;
   if (remedy.do !== 'action') return null;
   const { node, settings = {} } = remedy;
   const { promotes, loses, repairs } = actions.find(({ id }) => id === remedy.action) ?? {};
   if (promotes !== undefined && node !== undefined) {
     const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
-    const forecast = promotionForecast(lab.databases, { node, promotes, settings, far });
+    const forecast = forecastPromotion(lab.databases, { node, promotes, settings, far });
     if (forecast?.split != null) return forecast.split;
     if (forecast !== null && forecast.leftBehind.length > 0)
       return [...forecast.leftBehind, ...new Set(lab.databases.flatMap((one) => describeLag(one, node)))].join(' ');
   }
   const lost = loses === undefined ? null : `What is lost: ${loses}`;
   if (String(settings['force']) === 'true') return lost ?? 'It goes on even if that erases acknowledged writes.';
-  if (repairs === 'old primary' && lab.databases.some((one) => tallyOf(one).state === 'split'))
+  if (repairs === 'old primary' && lab.databases.some((one) => getTally(one).state === 'split'))
     return `It is refused if ${node ?? 'the node'} has data of its own. Writes of Keep writing that only it has are lost.`;
   // An old primary is compared first, and only rejoins if nothing is lost.
   return remedy.backAs !== undefined || repairs === 'old primary' ? null : lost;
@@ -41,19 +41,22 @@ function describeLag(database: DatabaseView, node: string): readonly string[] {
   const lagBytes = compared.find((one) => one.node === node)?.sync?.lacks;
   const best = compared.filter(({ sync }) => sync?.lacks === 0).map((one) => one.node);
   if (lagBytes === undefined || best.length === 0) return [];
-  if (lagBytes > 0) return [`${node} is ${logSize(lagBytes)} behind ${listed(best)}.`];
-  if (best.length > 1) return [`${listed(best)} are equally up to date.`];
-  return [`${node} is the most up-to-date ${copyWords(database).backup}.`];
+  if (lagBytes > 0) return [`${node} is ${formatLogSize(lagBytes)} behind ${formatList(best)}.`];
+  if (best.length > 1) return [`${formatList(best)} are equally up to date.`];
+  return [`${node} is the most up-to-date ${getRolePhrases(database).backup}.`];
 }
 
 /**
  * Returns the promotion that an administrator might consider when a standby is cut off from the primary. No warning
  * advises it, since it causes split brain.
  */
-export function promotionsBeyondCut({ databases }: Judged, actions: readonly ActionInfo[]): readonly Remedy[] {
+export function listPromotionsBeyondCut(
+  { databases }: VerdictInput,
+  actions: readonly ActionInfo[],
+): readonly Remedy[] {
   const action = actions.find(({ promotes }) => promotes !== undefined)?.id;
   const database = databases.find((one) => !hasVotes(one) && one.promotedBy === undefined);
-  const [leader, another] = database === undefined ? [] : tallyOf(database).leaders;
+  const [leader, another] = database === undefined ? [] : getTally(database).leaders;
   if (action === undefined || database === undefined || leader === undefined || another !== undefined) return [];
   const cutOffStandby = database.replicas.find(
     (one) => one.answers && one.leads === false && isCutFrom(one, leader) && !isCutOffAlone(database, one.node),

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { between, linkedLab } from '../../test/fakes/shared/linked.ts';
+import { linkFaultBetween, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import type { Warning } from '../model/warning.ts';
-import { faultsOf } from './faults.ts';
+import { analyseFaults } from './faults.ts';
 
 const unheard = (node: string): Warning => {
   const quote = { node: 'node-1', text: `${node}: no response to inactivity probe` };
@@ -11,7 +11,8 @@ const unheard = (node: string): Warning => {
 
 it('a cut has the line of a server that it explains, and of no other', () => {
   const quoteOf = (...warnings: Warning[]) =>
-    faultsOf(linkedLab([cluster(['up', 'up', 'up'])], between(1, 3), { warnings }), []).faults[0]?.causes[0]?.quote;
+    analyseFaults(buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], linkFaultBetween(1, 3), { warnings }), [])
+      .faults[0]?.causes[0]?.quote;
   expect(quoteOf(unheard('node-2'), unheard('node-3'))?.text).toBe('node-3: no response to inactivity probe');
   expect(quoteOf(unheard('node-2'))).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-import { overviewOf, summaryOf } from '../links/overview.ts';
+import { buildLinkOverview, summariseLinkOverview } from '../links/overview.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { LabEvent } from '../model/event.ts';
 import type { LabView } from '../model/lab.ts';
@@ -6,19 +6,19 @@ import type { NodeView } from '../model/node.ts';
 import type { Millis } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
-import { someNodes } from '../text/link-summary.ts';
-import { listed, plural } from '../text/sentences.ts';
-import { copyWords } from '../verdict/copy-words.ts';
-import { isSymptom } from '../verdict/link-warnings.ts';
-import { tallyOf } from '../verdict/quorum.ts';
-import { beginningOf, timeOf, withoutRelinking } from './beginnings.ts';
-import { firstSentence, stateOf } from './warning-words.ts';
+import { formatNodeList } from '../text/link-summary.ts';
+import { formatList, plural } from '../text/sentences.ts';
+import { getRolePhrases } from '../verdict/role-phrases.ts';
+import { isLinkSymptom } from '../verdict/link-warnings.ts';
+import { getTally } from '../verdict/quorum.ts';
+import { findOnsetTime, getEventTime, dropRepeatedLinkEvents } from './onset.ts';
+import { getFirstSentence, summariseWarning } from './warning-text.ts';
 
 /**
  * A root cause of an incident: something that is wrong with a lab, and does not follow from anything else that is
  * known. Quorate may have caused it, or anybody else.
  */
-export interface Fault {
+export interface IncidentFault {
   /** Identifies the fault for as long as it lasts. */
   readonly key: string;
   readonly kind: 'node' | 'links' | 'warning';
@@ -35,9 +35,9 @@ export interface Fault {
 }
 
 /** The faults of a lab, and the warnings that follow from them. */
-export interface Faults {
+export interface FaultAnalysis {
   /** Oldest first. A fault's number is its position, counted from 1. */
-  readonly faults: readonly Fault[];
+  readonly faults: readonly IncidentFault[];
   readonly effects: readonly Warning[];
 }
 
@@ -65,15 +65,15 @@ const maxUngroupedNodes = 3;
  * effects.
  * @param events the lab's events, oldest first. They only supply times
  */
-export function faultsOf(lab: FaultInput, events: readonly LabEvent[]): Faults {
+export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): FaultAnalysis {
   // A snapshot pauses the nodes, which is no fault.
   const nodes = lab.saving === undefined ? lab.nodes : (lab.saving.before?.nodes ?? []);
-  const past = events.filter((event) => timeOf(event) <= lab.at);
+  const past = events.filter((event) => getEventTime(event) <= lab.at);
   const faultsOfNodes = nodeFaults(nodes, lab.warnings, (name) => {
     const cut = past.findLast(
       ({ type, action, actor_name }) => type === 'node' && action === 'cut' && actor_name === name,
     );
-    return cut === undefined ? null : timeOf(cut);
+    return cut === undefined ? null : getEventTime(cut);
   });
   const faultsOfLinks = linkFaults(lab, past);
   const known = [...faultsOfNodes, ...faultsOfLinks];
@@ -87,7 +87,7 @@ export function faultsOf(lab: FaultInput, events: readonly LabEvent[]): Faults {
   // Split brain and disk faults are always faults of their own.
   const isEffectOfKnownFault = (warning: Warning) =>
     !['database/split', 'disk/fault'].includes(warning.code) &&
-    (isAboutDownNode(warning) || (known.length > 0 && (isSymptom(warning) || isStoppedByManager(warning))));
+    (isAboutDownNode(warning) || (known.length > 0 && (isLinkSymptom(warning) || isStoppedByManager(warning))));
   const candidates = remaining.filter((warning) => !isEffectOfKnownFault(warning));
   const roots = rootCauses(candidates, known.length > 0);
   return {
@@ -103,7 +103,7 @@ export function faultsOf(lab: FaultInput, events: readonly LabEvent[]): Faults {
  * servers that it runs.
  */
 const stopsAllServers = (group: DatabaseView): boolean =>
-  group.traits.needsAllLinks === true && group.withoutQuorum === undefined && tallyOf(group).state === 'lost';
+  group.traits.needsAllLinks === true && group.withoutQuorum === undefined && getTally(group).state === 'lost';
 
 /**
  * Returns the warnings that no other one explains.
@@ -111,7 +111,7 @@ const stopsAllServers = (group: DatabaseView): boolean =>
  */
 function rootCauses(warnings: readonly Warning[], hasKnownFault: boolean): readonly Warning[] {
   const suspects = warnings.filter(({ code }) => !effectCodes.includes(code));
-  const causes = suspects.filter((warning) => !isSymptom(warning));
+  const causes = suspects.filter((warning) => !isLinkSymptom(warning));
   if (hasKnownFault) return causes;
   if (causes.length > 0) {
     // A status script only reports an outage of its own server, so a standby's outage does not explain why the primary
@@ -131,8 +131,8 @@ function rootCauses(warnings: readonly Warning[], hasKnownFault: boolean): reado
 }
 
 /** Whether a fault consists only of symptoms and effects, so it may just be left over from another fault. */
-export const isAftermath = ({ kind, causes }: Fault): boolean =>
-  kind === 'warning' && causes.every((warning) => isSymptom(warning) || effectCodes.includes(warning.code));
+export const isAftermath = ({ kind, causes }: IncidentFault): boolean =>
+  kind === 'warning' && causes.every((warning) => isLinkSymptom(warning) || effectCodes.includes(warning.code));
 
 /**
  * Describes what is wrong with a member, as a state (`is paused`) and as an event (`was paused`), for `count` nodes.
@@ -141,7 +141,7 @@ export const isAftermath = ({ kind, causes }: Fault): boolean =>
 function describeNodeFault(
   { state, cut, outside, ended }: NodeView,
   count = 1,
-): Pick<Fault, 'state' | 'happened'> | null {
+): Pick<IncidentFault, 'state' | 'happened'> | null {
   const [is, was] = [plural(count, 'is', 'are'), plural(count, 'was', 'were')];
   if (outside === true) return null;
   if (state === 'paused') return { state: `${is} paused`, happened: `${was} paused` };
@@ -160,12 +160,12 @@ function nodeFaults(
   nodes: readonly NodeView[],
   warnings: readonly Warning[],
   cutAt: (node: string) => Millis | null,
-): readonly Fault[] {
+): readonly IncidentFault[] {
   const downNodes = nodes.filter((node) => describeNodeFault(node) !== null);
   const groups = groupBy(downNodes, (node) =>
     downNodes.length > maxUngroupedNodes ? (describeNodeFault(node)?.happened ?? '') : node.name,
   );
-  return groups.flatMap(([first, ...others]): readonly Fault[] => {
+  return groups.flatMap(([first, ...others]): readonly IncidentFault[] => {
     const names = [first, ...others].map(({ name }) => name);
     const words = describeNodeFault(first, names.length);
     if (words === null) return [];
@@ -174,8 +174,8 @@ function nodeFaults(
         key: `node ${first.name}`,
         kind: 'node',
         nodes: names,
-        state: `${someNodes(names)} ${words.state}`,
-        happened: `${someNodes(names)} ${words.happened}`,
+        state: `${formatNodeList(names)} ${words.state}`,
+        happened: `${formatNodeList(names)} ${words.happened}`,
         at: first.state === 'running' ? cutAt(first.name) : first.since,
         causes: warnings.filter(({ code, node }) => code === 'node/out-of-memory' && names.includes(node ?? '')),
       },
@@ -183,10 +183,10 @@ function nodeFaults(
   });
 }
 
-function linkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly Fault[] {
+function linkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly IncidentFault[] {
   const warnings = lab.warnings.filter(({ code }) => code === 'link/cut' || code === 'link/slow');
   if (warnings.length === 0) return [];
-  const change = withoutRelinking(events).findLast(({ type, action }) => type === 'link' && action === 'change');
+  const change = dropRepeatedLinkEvents(events).findLast(({ type, action }) => type === 'link' && action === 'change');
   const shape = warnings.filter(({ code }) => code === 'link/cut').length === 1 ? describeCutTopology(lab) : null;
   return warnings.map((warning, index) => {
     const [isCut, message] = [warning.code === 'link/cut', warning.message.replace(/\.$/, '')];
@@ -196,7 +196,7 @@ function linkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly Faul
       nodes: [],
       state: message.length < maxStateLength ? message : isCut ? 'Links are cut' : 'Links are bad',
       happened: (isCut ? shape : null) ?? message,
-      at: beginningOf(change, events),
+      at: findOnsetTime(change, events),
       causes: [warning],
     };
   });
@@ -207,11 +207,13 @@ function linkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly Faul
  * and for single links.
  */
 function describeCutTopology(lab: FaultInput): string | null {
-  const overview = overviewOf(lab);
+  const overview = buildLinkOverview(lab);
   const { sides, ring, others } = overview;
   if (ring !== undefined) return `Links were cut to a ring of ${ring.length} nodes`;
   if (sides === null || others.some(({ loss }) => loss === 100)) return null;
-  return sides.groups.length > 2 || sides.bridges.length > 0 ? summaryOf({ ...overview, others: [] }) : null;
+  return sides.groups.length > 2 || sides.bridges.length > 0
+    ? summariseLinkOverview({ ...overview, others: [] })
+    : null;
 }
 
 /** Groups the warnings about one node into one fault, e.g. a full disk that each of its databases reports. */
@@ -219,13 +221,13 @@ function warningFaults(
   warnings: readonly Warning[],
   { databases }: FaultInput,
   events: readonly LabEvent[],
-): readonly Fault[] {
+): readonly IncidentFault[] {
   const getKey = ({ node, code }: Warning) => `warning ${node ?? code}`;
   return groupBy(warnings, getKey).map((causes) => {
     const [first] = causes;
     const { node, code } = first;
     const database = databases.find(({ id }) => id === first.database);
-    const [state, sentence] = [stateOf(first, databases), firstSentence(first)];
+    const [state, sentence] = [summariseWarning(first, databases), getFirstSentence(first)];
     const vague = `${node ?? database?.short ?? 'The lab'} has a problem`;
     return {
       key: getKey(first),
@@ -241,14 +243,14 @@ function warningFaults(
 }
 
 /** Says which node became the second primary of a split brain, and when, if the events show that. */
-function describeSplit(database: DatabaseView, events: readonly LabEvent[]): Pick<Fault, 'happened' | 'at'> {
-  const { leaders } = tallyOf(database);
-  const words = copyWords(database);
+function describeSplit(database: DatabaseView, events: readonly LabEvent[]): Pick<IncidentFault, 'happened' | 'at'> {
+  const { leaders } = getTally(database);
+  const words = getRolePhrases(database);
   const event = events.findLast(({ action, actor_id }) => action === 'split' && actor_id === database.id);
   const before = event?.attributes['was']?.split(', ') ?? [];
   const added = leaders.filter((node) => !before.includes(node));
   if (added.length !== 1 || leaders.length !== 2) return { happened: words.areActive(leaders), at: null };
-  return { happened: `${listed(added)} became a second ${words.missing}`, at: beginningOf(event, events) };
+  return { happened: `${formatList(added)} became a second ${words.missing}`, at: findOnsetTime(event, events) };
 }
 
 function groupBy<T>(items: readonly T[], getKey: (one: T) => string): readonly (readonly [T, ...T[]])[] {
@@ -258,7 +260,7 @@ function groupBy<T>(items: readonly T[], getKey: (one: T) => string): readonly (
 }
 
 /** Summarises all faults in one line. */
-export function faultsTitle(faults: readonly Fault[]): string {
+export function formatFaultsTitle(faults: readonly IncidentFault[]): string {
   const [first, second] = faults;
   if (first === undefined) return '';
   if (second === undefined) return first.state;

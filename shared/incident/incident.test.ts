@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
-import { labOf, notReplicating, withCopies } from '../../test/fakes/shared/judged.ts';
-import { apart, linkedLab } from '../../test/fakes/shared/linked.ts';
+import { buildVerdictInput, notReplicating, withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
+import { partitionFaults, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
 import type { Replica } from '../model/database.ts';
 import type { LabEvent } from '../model/event.ts';
 import type { NodeView } from '../model/node.ts';
 import type { Warning } from '../model/warning.ts';
 import type { ActionInfo } from '../model/recipe.ts';
-import type { Judged } from '../verdict/judged.ts';
+import type { VerdictInput } from '../verdict/verdict-types.ts';
 import type { Remedy } from '../verdict/remedy.ts';
-import { verdictOf } from '../verdict/verdict.ts';
-import { costOf, promotionsBeyondCut } from './cost.ts';
-import { faultsOf, faultsTitle } from './faults.ts';
-import { risksOf } from './risks.ts';
+import { computeVerdict } from '../verdict/verdict.ts';
+import { describeRepairCost, listPromotionsBeyondCut } from './cost.ts';
+import { analyseFaults, formatFaultsTitle } from './faults.ts';
+import { listIncidentRisks } from './risks.ts';
 
 describe('faults', () => {
   const killed = (since: number) => ({ state: 'stopped', ended: 'killed', since }) as const;
@@ -37,8 +37,8 @@ describe('faults', () => {
     actor_name: name,
     attributes,
   });
-  const told = (of: Parameters<typeof faultsOf>[0], events: readonly LabEvent[] = []) => {
-    const { faults, effects } = faultsOf(of, events);
+  const told = (of: Parameters<typeof analyseFaults>[0], events: readonly LabEvent[] = []) => {
+    const { faults, effects } = analyseFaults(of, events);
     return [faults.map(({ happened, at }) => `${happened} ${at ?? '?'}`), effects.map(({ code }) => code)];
   };
 
@@ -56,7 +56,7 @@ describe('faults', () => {
       ['node-1 was killed 5000', 'node-3 cannot write ?'],
       ['database/no-quorum', 'replica/offline', 'replica/unreachable'],
     ]);
-    expect(faultsTitle(faultsOf(broken, []).faults)).toBe('node-1 is down · node-3 cannot write');
+    expect(formatFaultsTitle(analyseFaults(broken, []).faults)).toBe('node-1 is down · node-3 cannot write');
   });
 
   test('a server that hangs is not hidden behind bad links', () => {
@@ -99,7 +99,7 @@ describe('faults', () => {
   test('a partition keeps its time when a node starts or the lab is opened again, and has none if it was found', () => {
     const links = (at: number, is: string) => event('link', 'change', 'links', at, { is });
     const opened = (at: number) => event('recorder', 'start', 'a', at);
-    const since = (...events: LabEvent[]) => faultsOf(lab([{}], warning('link/cut')), events).faults[0]?.at;
+    const since = (...events: LabEvent[]) => analyseFaults(lab([{}], warning('link/cut')), events).faults[0]?.at;
     const [made, start] = [links(7000, 'all'), event('node', 'start', 'node-1', 30_000)];
     expect([
       since(made, start, links(30_100, 'some'), links(31_000, 'all')),
@@ -128,15 +128,17 @@ describe('faults', () => {
 });
 
 test('what is at risk: the next loss, writes without a copy, and the sides of a split', () => {
-  const risks = (lab: Judged) => risksOf(lab, verdictOf(lab, 0));
-  expect(risks(labOf([cluster(['up', 'up', 'up'])]))).toEqual([]);
-  expect(risks(labOf([cluster(['up', 'up', 'silent'])], ['node-3']))).toEqual([
+  const risks = (lab: VerdictInput) => listIncidentRisks(lab, computeVerdict(lab, 0));
+  expect(risks(buildVerdictInput([cluster(['up', 'up', 'up'])]))).toEqual([]);
+  expect(risks(buildVerdictInput([cluster(['up', 'up', 'silent'])], ['node-3']))).toEqual([
     'Writes can stop if node-1 or node-2 fails.',
   ]);
-  expect(risks(labOf([withCopies(activeBackup(['active', 'backup']), { 'node-2': notReplicating })]))[0]).toBe(
-    'No other copy gets the writes of node-1. If it is replaced now, they are lost.',
-  );
-  expect(risks(labOf([activeBackup(['active', 'active'])]))).toEqual([
+  expect(
+    risks(
+      buildVerdictInput([withReplicaOverrides(activeBackup(['active', 'backup']), { 'node-2': notReplicating })]),
+    )[0],
+  ).toBe('No other copy gets the writes of node-1. If it is replaced now, they are lost.');
+  expect(risks(buildVerdictInput([activeBackup(['active', 'active'])]))).toEqual([
     'node-1 and node-2 each take writes. Only those of one can be kept.',
   ]);
 });
@@ -147,14 +149,14 @@ test('a repair has a cost if it can lose writes or split the lab', () => {
     { id: 'rejoin', repairs: 'old primary', loses: 'With Force, its own writes.' },
     { id: 'recover', loses: 'What only the others have.' },
   ] as unknown as ActionInfo[];
-  const dead = labOf([activeBackup(['dead', 'backup'])], ['node-1']);
-  const cost = (remedy: Remedy, lab = dead) => costOf(lab, remedy, actions);
+  const dead = buildVerdictInput([activeBackup(['dead', 'backup'])], ['node-1']);
+  const cost = (remedy: Remedy, lab = dead) => describeRepairCost(lab, remedy, actions);
   const promote = { do: 'action', action: 'promote', node: 'node-2' } as const;
   const rejoin = { do: 'action', action: 'rejoin', node: 'node-1', backAs: 'standby' } as const;
   expect([
     cost({ do: 'start', nodes: ['node-1'] }),
     cost({ do: 'action', action: 'rejoin', node: 'node-1' }),
-    cost(promote, labOf([activeBackup(['active', 'backup'])])),
+    cost(promote, buildVerdictInput([activeBackup(['active', 'backup'])])),
     cost({ do: 'remove-member', node: 'node-1' }),
   ]).toEqual([null, null, null, null]);
   expect([
@@ -168,19 +170,19 @@ test('a repair has a cost if it can lose writes or split the lab', () => {
     'Writes that node-1 has not replicated stay on it, and will be missing on node-2.',
     'What is lost: With Force, its own writes.',
     'What is lost: What only the others have.',
-    'Removes node-1 with its data, also if no other node has it.',
+    'Removes node-1 with its data, even if no other node has it.',
   ]);
 });
 
 test('a promotion is a risky way if the primary is cut off, and none if a standby is', () => {
   const actions = [{ id: 'promote', promotes: { ends: ['responding'] } }] as unknown as ActionInfo[];
   const cutOff = (alone: number, others: number[]) =>
-    linkedLab([activeBackup(['active', 'backup', 'backup'])], apart([alone], others));
+    buildViewWithLinkFaults([activeBackup(['active', 'backup', 'backup'])], partitionFaults([alone], others));
   const lab = cutOff(1, [2, 3]);
-  const ways = promotionsBeyondCut(lab, actions);
+  const ways = listPromotionsBeyondCut(lab, actions);
   expect(ways).toEqual([{ do: 'action', action: 'promote', node: 'node-2' }]);
-  expect(ways.map((way) => costOf(lab, way, actions))).toEqual([expect.stringContaining('split')]);
-  expect(promotionsBeyondCut(cutOff(3, [1, 2]), actions)).toEqual([]);
+  expect(ways.map((way) => describeRepairCost(lab, way, actions))).toEqual([expect.stringContaining('split')]);
+  expect(listPromotionsBeyondCut(cutOff(3, [1, 2]), actions)).toEqual([]);
 });
 
 test('the cost of a promotion says how its copy compares with the others', () => {
@@ -188,8 +190,11 @@ test('the cost of a promotion says how its copy compares with the others', () =>
   const lacking = (lacks: number) => ({ sync: { ...notReplicating.sync, lacks } }) as Partial<Replica>;
   const cost = (second: number, third: number) => {
     const changes = { 'node-2': lacking(second), 'node-3': lacking(third) };
-    const lab = labOf([withCopies(activeBackup(['dead', 'backup', 'backup']), changes)], ['node-1']);
-    return costOf(lab, { do: 'action', action: 'promote', node: 'node-2' }, actions)?.split('. ')[1];
+    const lab = buildVerdictInput(
+      [withReplicaOverrides(activeBackup(['dead', 'backup', 'backup']), changes)],
+      ['node-1'],
+    );
+    return describeRepairCost(lab, { do: 'action', action: 'promote', node: 'node-2' }, actions)?.split('. ')[1];
   };
   expect([cost(0, 3000), cost(0, 0), cost(3000, 0)]).toEqual([
     'node-2 is the most up-to-date backup.',

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LabLink } from '../model/link.ts';
-import { sortedLinks, withLinks, withPartition } from './change.ts';
-import { faultsOf, qualityOf, reaches } from './reach.ts';
+import { normaliseLinks, applyLinkFaults, applyPartition } from './change.ts';
+import { listLinkFaults, combineLinkFaults, canReach } from './reach.ts';
 
 const link = (more: Partial<LabLink> = {}): LabLink => ({
   from: 'a',
@@ -24,14 +24,14 @@ it.each([
   ['that is normal for one port repairs only that', [slow, port], [link({ port: 7 })], [slow]],
   ['leaves other directions and networks', [cut], [link({ from: 'b', to: 'a' }), link({ network: 'api' })], [cut]],
 ])('a fault %s', (_what, before, wanted, after) => {
-  expect(withLinks(before, wanted)).toEqual(after);
+  expect(applyLinkFaults(before, wanted)).toEqual(after);
 });
 
 it('a partition replaces the cuts of its networks, and no other fault', () => {
   const next = link({ loss: 100, to: 'c' });
   const others = [port, link({ loss: 100, network: 'api' }), link({ from: 'c', delayMs: 5 })];
-  expect(withPartition([cut, timed, ...others], [next])).toEqual([...others, next]);
-  expect(withPartition([cut, timed], [{ ...next, until: 20 }])).toEqual([cut, { ...next, until: 20 }]);
+  expect(applyPartition([cut, timed, ...others], [next])).toEqual([...others, next]);
+  expect(applyPartition([cut, timed], [{ ...next, until: 20 }])).toEqual([cut, { ...next, until: 20 }]);
 });
 
 it('a packet suffers all faults that apply to it', () => {
@@ -40,21 +40,21 @@ it('a packet suffers all faults that apply to it', () => {
     link({ delayMs: 5, loss: 50, port: 8, rateKbit: 3 }),
     port,
   ];
-  expect(qualityOf(faultsOf(links, 'a', 'b', { port: 8 }))).toEqual({
+  expect(combineLinkFaults(listLinkFaults(links, 'a', 'b', { port: 8 }))).toEqual({
     delayMs: 55,
     jitterMs: 0,
     loss: 75,
     rateKbit: 3,
   });
   expect([
-    reaches(links, 'a', 'b'),
-    reaches(links, 'a', 'b', { port: 7 }),
-    reaches(links, 'b', 'a', { port: 7 }),
+    canReach(links, 'a', 'b'),
+    canReach(links, 'a', 'b', { port: 7 }),
+    canReach(links, 'b', 'a', { port: 7 }),
   ]).toEqual([true, false, true]);
 });
 
 it('equal lists have equal JSON', () => {
   const one = [{ ...slow, port: 7, jitterMs: 1 }, cut];
   const other = [cut, { jitterMs: 1, port: 7, ...slow }];
-  expect(JSON.stringify(sortedLinks(one))).toBe(JSON.stringify(sortedLinks(other)));
+  expect(JSON.stringify(normaliseLinks(one))).toBe(JSON.stringify(normaliseLinks(other)));
 });

@@ -1,27 +1,27 @@
 import type { LabView } from '../model/lab.ts';
 import type { LabLink } from '../model/link.ts';
 import { compareNames } from '../text/name-order.ts';
-import { isNormal, isWholeCut, linksIn, networkWith } from './reach.ts';
-import { without } from '../without.ts';
+import { isFaultFree, isWholeCut, listNetworkLinks, withNetworkLinks } from './reach.ts';
+import { omitKeys } from '../omit-keys.ts';
 
 /**
  * Returns the link faults that result from applying `requested` to `before`. A fault replaces that of the same
  * direction, network and port, except that a timed one leaves a permanent one in place. A normal link without a port
  * also repairs all ports.
  */
-export function withLinks(before: readonly LabLink[], requested: readonly LabLink[]): LabLink[] {
+export function applyLinkFaults(before: readonly LabLink[], requested: readonly LabLink[]): LabLink[] {
   const keyOf = ({ network, from, to }: LabLink) => JSON.stringify([network, from, to]);
   const directions = new Map<string, readonly LabLink[]>();
   for (const link of before) directions.set(keyOf(link), [...(directions.get(keyOf(link)) ?? []), link]);
   for (const link of requested) {
     const kept = (directions.get(keyOf(link)) ?? []).filter((old) => !replaces(link, old));
-    directions.set(keyOf(link), isNormal(link) ? kept : [...kept, link]);
+    directions.set(keyOf(link), isFaultFree(link) ? kept : [...kept, link]);
   }
   return [...directions.values()].flat();
 }
 
 function replaces(link: LabLink, old: LabLink): boolean {
-  if (isNormal(link)) return link.port === undefined || link.port === old.port;
+  if (isFaultFree(link)) return link.port === undefined || link.port === old.port;
   return link.port === old.port && (link.until === undefined || old.until !== undefined);
 }
 
@@ -29,22 +29,23 @@ function replaces(link: LabLink, old: LabLink): boolean {
  * Returns the link faults after a partition. It replaces the earlier cuts in its networks, so that the lab has exactly
  * this shape. A timed partition leaves permanent cuts in place.
  */
-export function withPartition(before: readonly LabLink[], cuts: readonly LabLink[]): LabLink[] {
+export function applyPartition(before: readonly LabLink[], cuts: readonly LabLink[]): LabLink[] {
   const networks = new Set(cuts.map(({ network }) => network));
   const isPermanent = cuts.every(({ until }) => until === undefined);
   const isReplaced = (old: LabLink) =>
     isWholeCut(old) && networks.has(old.network) && (isPermanent || old.until !== undefined);
-  return withLinks(
+  return applyLinkFaults(
     before.filter((old) => !isReplaced(old)),
     cuts,
   );
 }
 
 /** Returns the faults with all timed ones made permanent. */
-export const withoutEnds = (before: readonly LabLink[]): LabLink[] => before.map((link) => without(link, 'until'));
+export const makeFaultsPermanent = (before: readonly LabLink[]): LabLink[] =>
+  before.map((link) => omitKeys(link, 'until'));
 
 /** Sorts faults and their keys, so that equal lists have equal JSON. */
-export const sortedLinks = (links: readonly LabLink[]): LabLink[] =>
+export const normaliseLinks = (links: readonly LabLink[]): LabLink[] =>
   links
     .map(({ from, to, delayMs, loss, network, ...optional }) => ({
       from,
@@ -65,6 +66,6 @@ export const sortedLinks = (links: readonly LabLink[]): LabLink[] =>
 
 /** Returns a view with exactly these faults, e.g. for a forecast. */
 export function viewWithLinks(view: LabView, faults: readonly LabLink[]): LabView {
-  const networks = view.networks.map((network) => networkWith(network, linksIn(faults, network.role)));
+  const networks = view.networks.map((network) => withNetworkLinks(network, listNetworkLinks(faults, network.role)));
   return { ...view, networks };
 }

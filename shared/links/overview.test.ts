@@ -3,9 +3,9 @@ import { cutsOf, withFaults } from '../../test/e2e/lab/links.ts';
 import { labView } from '../../test/e2e/lab/views.ts';
 import type { LabView } from '../model/lab.ts';
 import type { Partition } from '../model/link.ts';
-import { overviewOf, summaryOf } from './overview.ts';
+import { buildLinkOverview, summariseLinkOverview } from './overview.ts';
 
-const summary = (view: LabView) => summaryOf(overviewOf(view));
+const summary = (view: LabView) => summariseLinkOverview(buildLinkOverview(view));
 const split = (nodes: number, partition: Partition) => {
   const view = labView({ nodes });
   return withFaults(view, cutsOf(view, partition));

@@ -2,18 +2,18 @@ import type { NetworkView } from '../model/lab-network.ts';
 import type { NodeView } from '../model/node.ts';
 import type { LabLink, LinkState } from '../model/link.ts';
 import { compareNames } from '../text/name-order.ts';
-import { listed, plural } from '../text/sentences.ts';
-import { ring } from './partition.ts';
-import { isWholeCut, labLinks, sidesOf } from './reach.ts';
+import { formatList, plural } from '../text/sentences.ts';
+import { planRingPartition } from './partition.ts';
+import { isWholeCut, listLabLinks, findPartitionSides } from './reach.ts';
 
 /** The parts of a `LabView` that a link overview needs. */
-export interface LinkedLab {
+export interface LinkOverviewLab {
   readonly nodes: readonly Pick<NodeView, 'name' | 'auxiliary' | 'addresses'>[];
   readonly networks: readonly Pick<NetworkView, 'name' | 'role' | 'title' | 'links'>[];
 }
 
 /** The same fault in one or both directions between two nodes, in all networks that have it. */
-export interface BadLink extends LinkState {
+export interface FaultyLink extends LinkState {
   /** Unique in the lab. */
   readonly key: string;
   readonly isBothWays: boolean;
@@ -24,23 +24,23 @@ export interface BadLink extends LinkState {
 }
 
 /** Groups of nodes that cannot reach each other. */
-export interface Sides {
+export interface PartitionSides {
   readonly groups: readonly (readonly string[])[];
   /** The members that reach all groups. */
   readonly bridges: readonly string[];
-  /** See `BadLink.only`. */
+  /** See `FaultyLink.only`. */
   readonly only: readonly string[];
 }
 
 /** The link faults of a lab as a person would describe them: a partition, a ring, or single links. */
 export interface LinkOverview {
-  readonly all: readonly BadLink[];
+  readonly all: readonly FaultyLink[];
   /** Null if there is no partition. */
-  readonly sides: Sides | null;
+  readonly sides: PartitionSides | null;
   /** The members, if the cuts are those of a ring. They are among the `others`. */
   readonly ring?: readonly string[];
   /** The faults that the partition does not explain. */
-  readonly others: readonly BadLink[];
+  readonly others: readonly FaultyLink[];
 }
 
 /** A bridged partition with no more cuts than this is easier to understand as single links. */
@@ -50,7 +50,7 @@ const maxCutsListedSingly = 3;
  * Builds the overview of a lab's link faults: merges the directions and networks of each fault, and finds the sides of
  * a partition.
  */
-export function overviewOf(lab: LinkedLab): LinkOverview {
+export function buildLinkOverview(lab: LinkOverviewLab): LinkOverview {
   const all = mergeFaults(lab);
   const fullCuts = all.filter((link) => isWholeCut(link) && link.isBothWays);
   for (const networkKey of new Set(fullCuts.map(({ only }) => only.join()))) {
@@ -65,9 +65,9 @@ export function overviewOf(lab: LinkedLab): LinkOverview {
   return { all, sides: null, others: all, ...(isRing(all.filter(isWholeCut), members) ? { ring: members } : {}) };
 }
 
-function isRing(cuts: readonly BadLink[], members: readonly string[]): boolean {
+function isRing(cuts: readonly FaultyLink[], members: readonly string[]): boolean {
   if (cuts.length === 0 || members.length < 4 || cuts.some(({ isBothWays }) => !isBothWays)) return false;
-  const ringCuts = new Set(ring(members).links.map(({ from, to }) => `${from} ${to}`));
+  const ringCuts = new Set(planRingPartition(members).links.map(({ from, to }) => `${from} ${to}`));
   return ringCuts.size === 2 * cuts.length && cuts.every(({ from, to }) => ringCuts.has(`${from} ${to}`));
 }
 
@@ -75,16 +75,16 @@ function isRing(cuts: readonly BadLink[], members: readonly string[]): boolean {
  * Returns the sides around a single bridge node, in a lab so small that its overview lists the cuts one by one.
  * Otherwise null.
  */
-export function bridgeOf({ nodes }: LinkedLab, { others }: LinkOverview): Sides | null {
+export function findBridgedSides({ nodes }: LinkOverviewLab, { others }: LinkOverview): PartitionSides | null {
   if (!others.every((link) => isWholeCut(link) && link.isBothWays && link.only.length === 0)) return null;
   const sides = findSides(others, nodes);
   return sides?.bridges.length === 1 ? sides : null;
 }
 
-function findSides(cuts: readonly BadLink[], nodes: LinkedLab['nodes']): Sides | null {
+function findSides(cuts: readonly FaultyLink[], nodes: LinkOverviewLab['nodes']): PartitionSides | null {
   const ends = new Set(cuts.flatMap(({ from, to }) => [from, to]));
   const links = cuts.map((link): LabLink => ({ ...link, network: '' }));
-  const groups = sidesOf(
+  const groups = findPartitionSides(
     links,
     nodes.map(({ name }) => name).filter((name) => ends.has(name)),
   );
@@ -94,19 +94,19 @@ function findSides(cuts: readonly BadLink[], nodes: LinkedLab['nodes']): Sides |
   return { groups, bridges, only: cuts[0]?.only ?? [] };
 }
 
-function mergeFaults(lab: LinkedLab): readonly BadLink[] {
+function mergeFaults(lab: LinkOverviewLab): readonly FaultyLink[] {
   const keyOf = (from: string, to: string, { delayMs, loss, jitterMs, rateKbit, port, until }: LinkState) =>
     JSON.stringify([from, to, delayMs, loss, jitterMs, rateKbit, port, until]);
   const directions = new Map<string, { readonly link: LinkState; readonly roles: readonly string[] }>();
-  for (const { network, ...link } of labLinks(lab)) {
+  for (const { network, ...link } of listLabLinks(lab)) {
     const key = keyOf(link.from, link.to, link);
     directions.set(key, { link, roles: [...(directions.get(key)?.roles ?? []), network] });
   }
-  const joined = [...directions].flatMap(([key, { link, roles }]): BadLink[] => {
+  const joined = [...directions].flatMap(([key, { link, roles }]): FaultyLink[] => {
     const { from, to } = link;
     const isBothWays = directions.get(keyOf(to, from, link))?.roles.join() === roles.join();
     if (isBothWays && compareNames(from, to) > 0) return [];
-    const isEverywhere = sharedNetworks(lab, [from, to]).every(({ role }) => roles.includes(role));
+    const isEverywhere = listSharedNetworks(lab, [from, to]).every(({ role }) => roles.includes(role));
     const only = isEverywhere ? [] : lab.networks.filter(({ role }) => roles.includes(role)).map(({ title }) => title);
     return [{ ...link, key, isBothWays, only, short: `${describeEffect(link)}${inNetworks(only)}` }];
   });
@@ -114,14 +114,14 @@ function mergeFaults(lab: LinkedLab): readonly BadLink[] {
 }
 
 /** Lists the networks in which all these nodes have an address. */
-export function sharedNetworks(lab: LinkedLab, names: readonly string[]): LinkedLab['networks'] {
+export function listSharedNetworks(lab: LinkOverviewLab, names: readonly string[]): LinkOverviewLab['networks'] {
   const nodes = lab.nodes.filter(({ name }) => names.includes(name));
   return lab.networks.filter(({ name }) =>
     nodes.every(({ addresses }) => addresses.some(({ network }) => network === name)),
   );
 }
 
-const inNetworks = (only: readonly string[]): string => (only.length === 0 ? '' : ` in ${listed(only)}`);
+const inNetworks = (only: readonly string[]): string => (only.length === 0 ? '' : ` in ${formatList(only)}`);
 
 function describeEffect({ delayMs, loss, jitterMs = 0, rateKbit, port }: LinkState): string {
   const parts = [
@@ -134,7 +134,8 @@ function describeEffect({ delayMs, loss, jitterMs = 0, rateKbit, port }: LinkSta
 }
 
 /** Formats the two ends of a link, e.g. `node-1 → node-2`. */
-export const endsOf = ({ from, to, isBothWays }: BadLink): string => `${from} ${isBothWays ? '↔' : '→'} ${to}`;
+export const formatLinkEnds = ({ from, to, isBothWays }: FaultyLink): string =>
+  `${from} ${isBothWays ? '↔' : '→'} ${to}`;
 
 const formatNodes = (nodes: readonly string[]): string =>
   nodes.length > 3 ? `${nodes.length} nodes` : nodes.join(', ');
@@ -143,7 +144,7 @@ const formatNodes = (nodes: readonly string[]): string =>
  * Summarises link faults in one short line, e.g. `Partition node-1 | node-2, node-3`, `node-1 → node-2: 50 ms`. Empty
  * without faults.
  */
-export function summaryOf({ sides, others }: LinkOverview): string {
+export function summariseLinkOverview({ sides, others }: LinkOverview): string {
   if (sides === null) return summariseLinks(others);
   const { groups, bridges, only } = sides;
   return [
@@ -154,10 +155,10 @@ export function summaryOf({ sides, others }: LinkOverview): string {
   ].join('');
 }
 
-function summariseLinks(links: readonly BadLink[]): string {
+function summariseLinks(links: readonly FaultyLink[]): string {
   const [first] = links;
   if (first === undefined) return '';
-  if (links.length === 1) return `${endsOf(first)}: ${first.short}`;
+  if (links.length === 1) return `${formatLinkEnds(first)}: ${first.short}`;
   if (links.some(({ short }) => short !== first.short)) return `${links.length} bad links`;
   const isOneWay = links.every(({ to, isBothWays }) => to === first.to && !isBothWays);
   const senders = [...new Set(links.map(({ from }) => from))];

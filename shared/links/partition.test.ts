@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { raftWords, replicaWith, type DatabaseView, type Replica } from '../model/database.ts';
+import { raftRoleNames, createReplica, type DatabaseView, type Replica } from '../model/database.ts';
 import type { LabLink, Partition } from '../model/link.ts';
 import { planPartition, type PartitionedLab } from './partition.ts';
-import { canTalk, sidesOf } from './reach.ts';
+import { canTalk, findPartitionSides } from './reach.ts';
 
 const namesOf = (count: number) => Array.from({ length: count }, (_, at) => `n${at + 1}`);
 
@@ -10,11 +10,11 @@ const namesOf = (count: number) => Array.from({ length: count }, (_, at) => `n${
 function lab(count: number, leaders = ['n2'], auxiliary: readonly string[] = []): PartitionedLab {
   const replicas = namesOf(count).map((node): Replica => {
     const leads = leaders.includes(node);
-    return replicaWith({ node, kind: leads ? 'active' : 'standby', leads, source: '', observedAt: 1, answers: true });
+    return createReplica({ node, kind: leads ? 'active' : 'standby', leads, source: '', observedAt: 1, answers: true });
   });
   const database = {
     title: 'DB',
-    traits: { decides: 'promotion', label: '', words: raftWords },
+    traits: { decides: 'promotion', label: '', words: raftRoleNames },
     replicas,
   } as unknown as DatabaseView;
   const nodes = [
@@ -33,7 +33,7 @@ it('makes members that are not named one more side, and spares auxiliary nodes u
   const five = lab(5, ['n2'], ['lb']);
   const partition: Partition = { shape: 'groups', groups: [['n1'], ['leader', 'n4']] };
   expect(planPartition(five, partition).title).toBe('Partition n1 | n2, n4 | n3, n5; lb keeps its links');
-  expect(sidesOf(cutsOf(five, partition), namesOf(5))).toEqual([['n1'], ['n2', 'n4'], ['n3', 'n5']]);
+  expect(findPartitionSides(cutsOf(five, partition), namesOf(5))).toEqual([['n1'], ['n2', 'n4'], ['n3', 'n5']]);
   expect(directions(five, partition).join()).not.toContain('lb');
   expect(directions(lab(2, [], ['lb']), { shape: 'groups', groups: [['lb', 'n1']] })).toEqual([
     'lb>n2',

@@ -1,11 +1,11 @@
 import { assertNever, LabError } from '../errors.ts';
 import type { LinkInput, Partition } from '../model/link.ts';
-import { listed, plural } from '../text/sentences.ts';
-import { mainDatabases, resolveNodes, type Resolved, type RoledLab } from '../verdict/roles.ts';
+import { formatList, plural } from '../text/sentences.ts';
+import { listMainDatabases, resolveNodes, type ResolvedNode, type LabWithRoles } from '../verdict/roles.ts';
 
 /** The parts of a `LabView` that planning a partition needs. */
-export interface PartitionedLab extends RoledLab {
-  readonly nodes: readonly (RoledLab['nodes'][number] & { readonly auxiliary?: string })[];
+export interface PartitionedLab extends LabWithRoles {
+  readonly nodes: readonly (LabWithRoles['nodes'][number] & { readonly auxiliary?: string })[];
 }
 
 export interface PlannedPartition {
@@ -16,7 +16,7 @@ export interface PlannedPartition {
 }
 
 /** Lists the node names and roles that a partition mentions. A shape without a node means the leader. */
-export function wordsOf(partition: Partition): readonly string[] {
+export function listPartitionNames(partition: Partition): readonly string[] {
   if (partition.shape === 'ring') return [];
   return partition.shape === 'groups' ? partition.groups.flat() : [partition.node ?? 'leader'];
 }
@@ -25,11 +25,11 @@ export function wordsOf(partition: Partition): readonly string[] {
  * Resolves {@link listPartitionNames} to nodes. A role that names no database refers to the first one.
  * @throws LabError as `resolveNodes`
  */
-const resolvePartitionNodes = (lab: RoledLab, partition: Partition): readonly Resolved[] =>
-  resolveNodes(lab, wordsOf(partition), { database: mainDatabases(lab.databases)[0]?.id });
+const resolvePartitionNodes = (lab: LabWithRoles, partition: Partition): readonly ResolvedNode[] =>
+  resolveNodes(lab, listPartitionNames(partition), { database: listMainDatabases(lab.databases)[0]?.id });
 
 /** Returns the same partition with these nodes in place of {@link listPartitionNames}. */
-function withNodes(partition: Partition, nodes: readonly Resolved[]): Partition {
+function withNodes(partition: Partition, nodes: readonly ResolvedNode[]): Partition {
   const names = nodes.map(({ node }) => node);
   if (partition.shape === 'ring') return partition;
   if (partition.shape !== 'groups') return { ...partition, node: names[0] };
@@ -55,7 +55,7 @@ export function planPartition(lab: PartitionedLab, requested: Partition): Planne
     .filter(({ name, auxiliary }) => auxiliary !== undefined && !isCut(name) && !isBridge(name))
     .map(({ name }) => name);
   if (spared.length === 0) return { title, links };
-  return { title: `${title}; ${listed(spared)} ${plural(spared.length, 'keeps its', 'keep their')} links`, links };
+  return { title: `${title}; ${formatList(spared)} ${plural(spared.length, 'keeps its', 'keep their')} links`, links };
 }
 
 function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition {
@@ -64,7 +64,7 @@ function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition 
     const groups = completeGroups(members, partition.groups);
     return partition.oneWay === true ? splitOneWay(groups) : split(groups);
   }
-  if (partition.shape === 'ring') return ring(members);
+  if (partition.shape === 'ring') return planRingPartition(members);
   const { node = '' } = partition;
   const others = members.filter((name) => name !== node);
   if (others.length === 0) throw createTooFewMembersError('A partition', 2);
@@ -73,7 +73,7 @@ function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition 
       return split([[node], others]);
     case 'one-way':
       return {
-        title: `Partition one way: ${node} receives nothing from ${listed(others)}`,
+        title: `Partition one way: ${node} receives nothing from ${formatList(others)}`,
         links: buildCuts(others, [node]),
       };
     case 'bridge': {
@@ -105,7 +105,7 @@ function splitOneWay(groups: readonly (readonly string[])[]): PlannedPartition {
 }
 
 /** Plans the cuts that leave each member connected only to its neighbours in a ring. */
-export function ring(members: readonly string[]): PlannedPartition {
+export function planRingPartition(members: readonly string[]): PlannedPartition {
   const count = members.length;
   if (count < 4) throw createTooFewMembersError('A ring', 4);
   const reach = Math.ceil(Math.floor(count / 2) / 2);

@@ -5,14 +5,14 @@ import type { LabLink, LinkState } from '../model/link.ts';
  * Selects packets by network and port. Without a `network`, a link counts as cut if it is cut in any; without a `port`,
  * faults of single ports do not count.
  */
-export interface Traffic {
+export interface TrafficSelector {
   /** `NetworkView.role`. */
   readonly network?: string | undefined;
   readonly port?: number | undefined;
 }
 
 /** The combined effect of all faults on one direction of a link. */
-export interface Quality {
+export interface LinkQuality {
   readonly delayMs: number;
   readonly jitterMs: number;
   /** Percent. */
@@ -22,29 +22,34 @@ export interface Quality {
 }
 
 /** Lists the link faults in all networks of a lab. */
-export const labLinks = (view: { readonly networks: readonly Pick<NetworkView, 'role' | 'links'>[] }): LabLink[] =>
+export const listLabLinks = (view: { readonly networks: readonly Pick<NetworkView, 'role' | 'links'>[] }): LabLink[] =>
   view.networks.flatMap(({ role, links = [] }) => links.map((link) => ({ ...link, network: role })));
 
-/** The reverse of {@link labLinks}, for the network with this role. */
-export const linksIn = (links: readonly LabLink[], role: string): LinkState[] =>
+/** The reverse of {@link listLabLinks}, for the network with this role. */
+export const listNetworkLinks = (links: readonly LabLink[], role: string): LinkState[] =>
   links.flatMap(({ network, ...link }) => (network === role ? [link] : []));
 
 /** Returns a network with exactly these faults. It has no key `links` if there are none. */
-export function networkWith<T extends Pick<NetworkView, 'links'>>(network: T, links: readonly LinkState[]): T {
+export function withNetworkLinks<T extends Pick<NetworkView, 'links'>>(network: T, links: readonly LinkState[]): T {
   const changed: { links?: readonly LinkState[] } = { ...network, links };
   if (links.length === 0) delete changed.links;
   return changed as T;
 }
 
 /** Whether a link has no delay, loss or rate limit. Requesting such a link repairs it. */
-export const isNormal = (link: { delayMs: number; loss: number; rateKbit?: number | undefined }): boolean =>
+export const isFaultFree = (link: { delayMs: number; loss: number; rateKbit?: number | undefined }): boolean =>
   link.delayMs === 0 && link.loss === 0 && link.rateKbit === undefined;
 
 /** Whether a fault drops all packets, on any port. */
 export const isWholeCut = ({ loss, port }: LinkState): boolean => loss === 100 && port === undefined;
 
 /** Lists the faults that apply to what `from` sends to `to`. */
-export function faultsOf(links: readonly LabLink[], from: string, to: string, traffic: Traffic = {}): LabLink[] {
+export function listLinkFaults(
+  links: readonly LabLink[],
+  from: string,
+  to: string,
+  traffic: TrafficSelector = {},
+): LabLink[] {
   return links.filter(
     (link) =>
       link.from === from &&
@@ -55,7 +60,7 @@ export function faultsOf(links: readonly LabLink[], from: string, to: string, tr
 }
 
 /** Combines faults that apply to the same packets, which must be of one network. */
-export function qualityOf(faults: readonly LinkState[]): Quality {
+export function combineLinkFaults(faults: readonly LinkState[]): LinkQuality {
   const rates = faults.flatMap(({ rateKbit }) => rateKbit ?? []);
   return {
     delayMs: faults.reduce((sum, { delayMs }) => sum + delayMs, 0),
@@ -66,18 +71,22 @@ export function qualityOf(faults: readonly LinkState[]): Quality {
 }
 
 /** Whether any packets of `from` can arrive at `to`, even if late. This ignores the state of the nodes. */
-export const reaches = (links: readonly LabLink[], from: string, to: string, traffic: Traffic = {}): boolean =>
-  faultsOf(links, from, to, traffic).every(({ loss }) => loss < 100);
+export const canReach = (links: readonly LabLink[], from: string, to: string, traffic: TrafficSelector = {}): boolean =>
+  listLinkFaults(links, from, to, traffic).every(({ loss }) => loss < 100);
 
 /** Whether packets pass in both directions, as a connection needs. True for a node and itself. */
-export const canTalk = (links: readonly LabLink[], a: string, b: string, traffic: Traffic = {}): boolean =>
-  reaches(links, a, b, traffic) && reaches(links, b, a, traffic);
+export const canTalk = (links: readonly LabLink[], a: string, b: string, traffic: TrafficSelector = {}): boolean =>
+  canReach(links, a, b, traffic) && canReach(links, b, a, traffic);
 
 /**
  * Splits nodes into the groups between which no connection is possible, in the order of `nodes`. Within a group, two
  * nodes may only be connected through others, as in a bridge or a ring. Returns one group if there is no partition.
  */
-export function sidesOf(links: readonly LabLink[], nodes: readonly string[], traffic: Traffic = {}): string[][] {
+export function findPartitionSides(
+  links: readonly LabLink[],
+  nodes: readonly string[],
+  traffic: TrafficSelector = {},
+): string[][] {
   const cuts = links.filter(({ loss }) => loss === 100);
   const sides: string[][] = [];
   for (const first of nodes) {

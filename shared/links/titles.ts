@@ -1,13 +1,13 @@
-import { isNormal } from './reach.ts';
+import { isFaultFree } from './reach.ts';
 import type { LinkInput } from '../model/link.ts';
-import { faultWords } from '../text/link-words.ts';
+import { describeLinkEffect } from '../text/link-text.ts';
 
 /**
  * Returns the title of a change of links, e.g. `Set the link between node-1 and node-2: 50 ms later`, or
  * `Repair 6 links`.
  */
-export function linksTitle(links: readonly LinkInput[]): string {
-  const verb = links.every(isNormal) ? 'Repair' : 'Set';
+export function formatLinkChangeTitle(links: readonly LinkInput[]): string {
+  const verb = links.every(isFaultFree) ? 'Repair' : 'Set';
   const pairs = new Set(links.map(({ from, to }) => JSON.stringify([from, to].toSorted())));
   const isOneWay = new Set(links.map(({ from }) => from)).size === 1;
   const [{ from = '', to = '' } = {}] = links;
@@ -19,5 +19,5 @@ export function linksTitle(links: readonly LinkInput[]): string {
 function describeDetails(link: LinkInput): string {
   const { network, port } = link;
   const where = `${network === undefined ? '' : ` in ${network}`}${port === undefined ? '' : `, port ${port}`}`;
-  return isNormal(link) ? where : `${where}: ${faultWords(link)}`;
+  return isFaultFree(link) ? where : `${where}: ${describeLinkEffect(link)}`;
 }

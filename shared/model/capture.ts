@@ -51,7 +51,7 @@ export interface PacketRow {
 }
 
 /** The totals of what one side has sent to another. */
-export interface Conversation extends Pick<PacketRow, 'from' | 'to' | 'service'> {
+export interface CaptureConversation extends Pick<PacketRow, 'from' | 'to' | 'service'> {
   readonly encrypted: boolean;
   readonly packets: number;
   readonly bytes: number;
@@ -87,7 +87,7 @@ export interface CaptureView {
   /** What has happened to single nodes, in whole sentences. */
   readonly notes: readonly string[];
   /** Most bytes first. */
-  readonly conversations: readonly Conversation[];
+  readonly conversations: readonly CaptureConversation[];
   /** The services of which messages were decoded, in the order of the recipe. */
   readonly decoded: readonly string[];
   /** Grows whenever something has changed. */
@@ -102,7 +102,7 @@ export interface CaptureState {
 }
 
 /** A message of a protocol, as its decoder describes it. */
-export interface Message {
+export interface ProtocolMessage {
   /** The protocol's own name for it, e.g. `vote_request`. */
   readonly name: string;
   /** Its contents, e.g. `pre-vote, term 8`. Can be empty. */
@@ -122,7 +122,7 @@ export interface Message {
 }
 
 /** An arrow of a sequence diagram. `role` is only set if it is new for the sender. */
-export interface MessageRow extends Message, Pick<PacketRow, 'micros' | 'from' | 'to'> {
+export interface MessageRow extends ProtocolMessage, Pick<PacketRow, 'micros' | 'from' | 'to'> {
   readonly type: 'message';
   /** `PacketRow.number` of the packet in which the message ends. */
   readonly packet: number;
@@ -143,7 +143,7 @@ export interface FoldRow {
 }
 
 /** The sequence diagram of one service's messages. */
-export interface Sequence {
+export interface SequenceDiagram {
   /** The columns, sorted by name. */
   readonly parties: readonly string[];
   readonly rows: readonly (MessageRow | FoldRow)[];
@@ -155,7 +155,7 @@ export interface Sequence {
 export const ackText = 'ACK';
 
 /** A chunk of a pcap file. `next` is the value with which to request the following one, and is null after the last. */
-export interface FilePart {
+export interface PcapChunk {
   readonly base64: string;
   readonly next: number | null;
 }

@@ -9,8 +9,8 @@ const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.rea
  * The difficulty levels of challenges. `easy`: one trouble, which a restart may repair. `medium`: one that survives a
  * restart of all nodes. `hard`: such a trouble, plus an outage.
  */
-export const levels = ['easy', 'medium', 'hard'] as const;
-export type Level = (typeof levels)[number];
+export const challengeLevels = ['easy', 'medium', 'hard'] as const;
+export type ChallengeLevel = (typeof challengeLevels)[number];
 
 /** The same seed gives the same challenge of a recipe and level. */
 export const seedLimits = { unit: '', min: 0, max: 999_999 } as const;
@@ -18,7 +18,7 @@ export const seedLimits = { unit: '', min: 0, max: 999_999 } as const;
 export const challengeInput = v.strictObject({
   ...v.pick(requestInput, ['recipe', 'recipeVersion', 'name', 'on']).entries,
   /** Default: the lowest one that the recipe has. */
-  level: v.optional(v.picklist(levels)),
+  level: v.optional(v.picklist(challengeLevels)),
   /** Default: the seed of a challenge that is not solved yet. */
   seed: v.optional(v.pipe(v.number(), v.integer(), v.minValue(seedLimits.min), v.maxValue(seedLimits.max))),
 });
@@ -28,20 +28,20 @@ export type ChallengeInput = v.InferOutput<typeof challengeInput>;
 export interface ChallengeOffer {
   readonly recipe: string;
   readonly title: string;
-  readonly counts: Readonly<Record<Level, number>>;
+  readonly counts: Readonly<Record<ChallengeLevel, number>>;
 }
 
 /** The hints, in the order in which they are given. */
 export const hintKinds = ['where', 'line', 'repair'] as const;
 
-export interface Hint {
+export interface ChallengeHintView {
   readonly kind: (typeof hintKinds)[number];
   /** Sentences, quoted lines, or the commands of the repair. */
   readonly lines: readonly string[];
 }
 
 /** A trouble that was staged in the lab, as it is revealed at the end. */
-export const cause = v.object({
+export const challengeCause = v.object({
   /** The trouble's name. */
   name: v.string(),
   title: v.string(),
@@ -50,7 +50,7 @@ export const cause = v.object({
   /** The shortest repair, as commands of Quorate. */
   repair: list(v.string()),
 });
-export type Cause = v.InferOutput<typeof cause>;
+export type ChallengeCause = v.InferOutput<typeof challengeCause>;
 
 /**
  * A command that the learner has typed, with masked secrets. Without a node, `text` is the title of a change made
@@ -60,7 +60,7 @@ export const typedCommand = v.object({ at: v.number(), node: v.nullable(v.string
 export type TypedCommand = v.InferOutput<typeof typedCommand>;
 
 /** One of the three conditions that solve a challenge. */
-export const goal = v.object({
+export const challengeGoal = v.object({
   id: v.picklist(['client', 'margin', 'data']),
   text: v.string(),
   /** Null before the first check, and if the check was inconclusive. */
@@ -68,10 +68,10 @@ export const goal = v.object({
   /** Why the goal is not met, without naming the cause. Can be empty. */
   seen: v.string(),
 });
-export type Goal = v.InferOutput<typeof goal>;
+export type ChallengeGoalView = v.InferOutput<typeof challengeGoal>;
 
 /** Whether the last check found that the lab's original data was erased. */
-export const hasErased = (goals: readonly Goal[]): boolean =>
+export const hasErased = (goals: readonly ChallengeGoalView[]): boolean =>
   goals.some(({ id, isMet }) => id === 'data' && isMet === false);
 
 /**
@@ -83,7 +83,7 @@ export const storedChallenge = v.object({
   at: v.number(),
   until: v.number(),
   recipe: v.string(),
-  level: v.picklist(levels),
+  level: v.picklist(challengeLevels),
   seed: v.number(),
   outcome: v.picklist(['solved', 'given-up', 'left']),
   report: v.string(),
@@ -91,7 +91,7 @@ export const storedChallenge = v.object({
   checks: v.number(),
   hasErased: v.boolean(),
   /** Empty if the challenge was left, so that it can be tried again. */
-  causes: list(cause),
+  causes: list(challengeCause),
 });
 export type StoredChallenge = v.InferOutput<typeof storedChallenge>;
 
@@ -99,7 +99,7 @@ export type StoredChallenge = v.InferOutput<typeof storedChallenge>;
 export interface ChallengeView {
   readonly lab: string;
   readonly recipe: string;
-  readonly level: Level;
+  readonly level: ChallengeLevel;
   readonly seed: number;
   readonly state: 'starting' | 'failed' | 'running' | 'solved' | 'given-up';
   /** Why it could not be set up. */
@@ -108,14 +108,14 @@ export interface ChallengeView {
   readonly at: Millis;
   /** What a user would report. Empty until it runs. */
   readonly report: string;
-  readonly goals: readonly Goal[];
+  readonly goals: readonly ChallengeGoalView[];
   readonly checkedAt: Millis | null;
   /** The hints that the learner has requested. */
-  readonly hints: readonly Hint[];
+  readonly hints: readonly ChallengeHintView[];
   /** Null until it is solved or given up. */
   readonly ending: {
     readonly at: Millis;
-    readonly causes: readonly Cause[];
+    readonly causes: readonly ChallengeCause[];
     readonly typed: readonly TypedCommand[];
   } | null;
 }

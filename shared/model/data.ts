@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { listed, plural } from '../text/sentences.ts';
+import { formatList, plural } from '../text/sentences.ts';
 import { fileName, relativePath, uploadLimits } from './upload.ts';
 
 /** What a recipe can load besides one plain file. `archives` includes compressed files and folders. */
@@ -39,7 +39,7 @@ export interface DataCount {
 }
 
 /** Something that is not loaded or not saved. */
-export interface LeftOut {
+export interface OmittedData {
   /** E.g. `2 listeners (Connection)`. */
   readonly what: string;
   /** A sentence. */
@@ -61,7 +61,7 @@ export interface DataContents {
   /** The kind of file, e.g. `clustered database, schema 7.0.0`. */
   readonly format: string;
   readonly has: readonly DataCount[];
-  readonly leftOut: readonly LeftOut[];
+  readonly leftOut: readonly OmittedData[];
   /** Sentences about anything else that the user should know. */
   readonly notes: readonly string[];
 }
@@ -91,19 +91,19 @@ export interface SavedData extends DataContents {
 }
 
 /** Formats counts, e.g. `31 switches and 600 ports`. */
-export const countWords = (counts: readonly DataCount[]): string =>
-  counts.length === 0 ? 'nothing' : listed(counts.map(({ text }) => text));
+export const formatDataCounts = (counts: readonly DataCount[]): string =>
+  counts.length === 0 ? 'nothing' : formatList(counts.map(({ text }) => text));
 
 /** Formats the names of the user's files, e.g. `schema.sql and rows.sql`, or `a.sql and 11 more files`. */
-export const inputWords = (names: readonly string[]): string =>
-  names.length <= 3 ? listed(names) : `${names[0]} and ${names.length - 1} more files`;
+export const formatInputNames = (names: readonly string[]): string =>
+  names.length <= 3 ? formatList(names) : `${names[0]} and ${names.length - 1} more files`;
 
 /** Formats an error, e.g. `shop.sql:12: relation "orders" does not exist`. */
-export const errorWords = ({ file, line, message }: DataError): string =>
+export const formatDataError = ({ file, line, message }: DataError): string =>
   `${file}${line === null ? '' : `:${line}`}${file === '' ? '' : ': '}${message}`;
 
 /** Formats a number of errors, e.g. `2 errors that lose data`. */
-export const errorCountWords = (count: number, losesData: boolean): string =>
+export const formatDataErrorCount = (count: number, losesData: boolean): string =>
   `${count} ${plural(count, 'error that loses', 'errors that lose')} ${losesData ? 'data' : 'no data'}`;
 
 /** The id of the step that rolls a load back. A run appends the number of the attempt. */
@@ -116,7 +116,7 @@ interface StoppedLoad {
 }
 
 /** Says which data the lab has after a load that has failed or was cancelled. */
-export function afterStoppedLoad({ lab, state, steps }: StoppedLoad): string {
+export function describeStoppedLoad({ lab, state, steps }: StoppedLoad): string {
   if (state !== 'undone') return `${lab} has either its earlier data or all that the file brings, never a mix.`;
   const wasRolledBack = steps.some(({ id }) => id.startsWith(`${rollbackStepId}:`));
   const warning = ' The switch had begun, so what clients wrote after that data was saved may be lost.';

@@ -1,4 +1,4 @@
-import type { NeededFollowers, NeededPart, Prediction } from './dependencies.ts';
+import type { NeededFollowers, NeededPart, FailoverPrediction } from './dependencies.ts';
 import type { Observed } from './observed.ts';
 import type { Advice } from '../verdict/remedy.ts';
 
@@ -6,7 +6,7 @@ import type { Advice } from '../verdict/remedy.ts';
  * How a database replicates and chooses its leader, and the product's terms for that. Quorate's verdict depends only on
  * these traits, not on the product.
  */
-export interface Traits {
+export interface ReplicationTraits {
   /**
    * `majority`: voters elect a leader. `promotion`: one replica accepts writes, and an administrator or a cluster
    * manager promotes another.
@@ -14,7 +14,7 @@ export interface Traits {
   readonly decides: 'majority' | 'promotion';
   /** Shown beside the title, e.g. `dqlite`, `streaming`. */
   readonly label: string;
-  readonly words: RoleWords;
+  readonly words: ProductRoleNames;
   /**
    * Set if every server reports the list of voters (`servers`). The quorum is then unknown without that list, and a
    * listed server that no node runs any more is reported. Otherwise the replicas that vote are counted while there is
@@ -52,7 +52,7 @@ export interface Traits {
 }
 
 /** A product's names for roles, as they appear in the middle of a sentence. */
-export interface RoleWords {
+export interface ProductRoleNames {
   /** The replica that accepts writes: `leader`, `primary`, `active`. */
   readonly leader: string;
   /** The plural of `leader`. Missing if that is an adjective. */
@@ -68,7 +68,7 @@ export interface RoleWords {
 }
 
 /** The terms of the Raft paper. Products replace those that they do not use. */
-export const raftWords: RoleWords = {
+export const raftRoleNames: ProductRoleNames = {
   leader: 'leader',
   leaders: 'leaders',
   follower: 'follower',
@@ -81,7 +81,7 @@ export const raftWords: RoleWords = {
 export interface Replication {
   /** How it replicates, for scripts, e.g. `dqlite`. Quorate itself decides by `traits`. */
   readonly protocol: string;
-  readonly traits: Traits;
+  readonly traits: ReplicationTraits;
 }
 
 /** What is known of a database before it runs. The membership of a cluster counts as one if it has votes. */
@@ -93,11 +93,11 @@ export interface DatabaseInfo extends Replication {
   /** Short name on cards, e.g. `OVN NB`. */
   readonly short: string;
   /** The ports of its servers. If they are missing, a link fault on a single port is not taken into account. */
-  readonly ports?: Ports;
+  readonly ports?: DatabasePorts;
 }
 
 /** Where the servers of a database listen, on the first network of the lab. */
-export interface Ports {
+export interface DatabasePorts {
   /** The port for elections and replication. The port in the `address` of a voter overrides it. */
   readonly peers: number;
   /** The port for clients. Missing if it has none. */
@@ -143,7 +143,7 @@ export interface Impairment extends Advice {
 }
 
 /** Why clients cannot write to a database although one replica is active. */
-export interface Outage {
+export interface DatabaseOutage {
   /** The reason, without a full stop, e.g. `VirtualIP is on no node`. */
   readonly why: string;
   /** Only some writes fail. */
@@ -265,7 +265,7 @@ export interface Replica extends Observed {
     readonly value: string;
   }[];
   /** Where a backup replicates from. Missing for active replicas, and in databases with votes. */
-  readonly sync?: Sync;
+  readonly sync?: ReplicaSync;
 }
 
 /** Whether a cut link separates this replica from the one on `node`. */
@@ -273,7 +273,7 @@ export const isCutFrom = (replica: Replica | undefined, node: string): boolean =
   replica?.cutFrom?.includes(node) === true;
 
 /** Creates a replica from the given facts, with all other fields unknown. */
-export function replicaWith(known: Pick<Replica, 'node' | 'kind'> & Observed & Partial<Replica>): Replica {
+export function createReplica(known: Pick<Replica, 'node' | 'kind'> & Observed & Partial<Replica>): Replica {
   const { node, kind, ...facts } = known;
   return { node, kind, ...unknownFacts, ...facts };
 }
@@ -298,7 +298,7 @@ const unknownFacts = {
 } as const;
 
 /** The source of a backup's contents, and how far the backup is behind. */
-export interface Sync {
+export interface ReplicaSync {
   /** The source as printed, e.g. `tcp:172.28.31.11:6641`. */
   readonly from: string;
   /** Set if it has no source at all. `from` then says so as text. */
@@ -319,7 +319,7 @@ export interface Sync {
   /** Set if it keeps receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */
   readonly paused?: true;
   /** Set for PostgreSQL, which does not compare rows (`behind` is null). Null while unknown. */
-  readonly lag?: Lag | null;
+  readonly lag?: ReplicationLag | null;
   /**
    * As the source prints it, e.g. `async`, `sync`, `quorum`. It is from the source's last response. Missing while
    * unknown.
@@ -335,7 +335,7 @@ export interface Sync {
 }
 
 /** How much of the write-ahead log a standby has not applied yet, according to the primary (`pg_stat_replication`). */
-export interface Lag {
+export interface ReplicationLag {
   /** Size of what it has not applied. */
   readonly bytes: number;
   /** Age of the newest change that it has applied. Null if it has nothing to apply. */
@@ -398,7 +398,7 @@ export interface DatabaseView extends DatabaseInfo {
    * What the failover manager predicts it would do after the loss of certain nodes. A predicted failure also holds for
    * every larger set. Missing if it was not queried.
    */
-  readonly predictions?: readonly Prediction[];
+  readonly predictions?: readonly FailoverPrediction[];
   /** The programs that its changes need in order to take effect. Missing if there are none. */
   readonly parts?: readonly NeededPart[];
   /** How many backups have to confirm a commit. Missing if none has to. */
@@ -408,7 +408,7 @@ export interface DatabaseView extends DatabaseInfo {
    */
   readonly clientCheck?: ClientCheck;
   /** Why clients cannot write. Missing if they can, and if that is unknown. */
-  readonly outage?: Outage;
+  readonly outage?: DatabaseOutage;
   /**
    * Standbys without which commits would wait forever, because synchronous replication needs them. Missing if
    * there are none.

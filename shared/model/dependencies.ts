@@ -16,7 +16,7 @@ export interface NeededPart {
 }
 
 /** What the cluster's own failover manager predicts it would do after the loss of some nodes. */
-export interface Prediction {
+export interface FailoverPrediction {
   /** The lost nodes; usually one. */
   readonly without: readonly string[];
   /**

@@ -1,11 +1,11 @@
 import * as v from 'valibot';
-import { listed } from '../text/sentences.ts';
+import { formatList } from '../text/sentences.ts';
 
 /** The key of the lab setting that every disk fault needs, apart from a wipe. */
 export const diskFaultsKey = 'diskFaults';
 
 /** The range of the delay that can be added to each sync. */
-export const slowDisk = { unit: 'ms', min: 1, max: 60_000 } as const;
+export const slowDiskLimits = { unit: 'ms', min: 1, max: 60_000 } as const;
 
 /** The faults of one disk that last until they are healed. */
 export interface DiskFaults {
@@ -20,7 +20,9 @@ export interface DiskFaults {
 const fault = v.variant('is', [
   v.strictObject({
     is: v.literal('bad'),
-    slowMs: v.exactOptional(v.pipe(v.number(), v.integer(), v.minValue(slowDisk.min), v.maxValue(slowDisk.max))),
+    slowMs: v.exactOptional(
+      v.pipe(v.number(), v.integer(), v.minValue(slowDiskLimits.min), v.maxValue(slowDiskLimits.max)),
+    ),
     full: v.exactOptional(v.literal(true)),
     errors: v.exactOptional(v.literal(true)),
   }),
@@ -39,22 +41,23 @@ export const diskBreak = v.strictObject({
 });
 
 /** Describes disk faults, to follow "The disk", e.g. `is slow (300 ms for each sync) and is full`. */
-export const diskWords = ({ slowMs, full, errors }: DiskFaults): string =>
-  listed([
+export const describeDiskFaults = ({ slowMs, full, errors }: DiskFaults): string =>
+  formatList([
     ...(slowMs === undefined ? [] : [`is slow (${slowMs} ms for each sync)`]),
     ...(full ? ['is full'] : []),
     ...(errors ? ['fails each sync'] : []),
   ]);
 
 /** Labels a disk with its worst fault, in two words. */
-export const diskLabel = ({ full, errors }: DiskFaults): string => `disk ${errors ? 'fails' : full ? 'full' : 'slow'}`;
+export const formatDiskFaultLabel = ({ full, errors }: DiskFaults): string =>
+  `disk ${errors ? 'fails' : full ? 'full' : 'slow'}`;
 
 /** Returns the title of the change that injects a disk fault. @param nodes the formatted names of the nodes */
-export function diskTitle(fault: DiskFault, nodes: string): string {
+export function formatDiskFaultTitle(fault: DiskFault, nodes: string): string {
   if (fault.is === 'bad') {
     const slow = fault.slowMs === undefined ? [] : [`slow (${fault.slowMs} ms for each sync)`];
     const states = [...slow, ...(fault.full ? ['full'] : []), ...(fault.errors ? ['fail each sync'] : [])];
-    return `Make the disk of ${nodes} ${listed(states)}`;
+    return `Make the disk of ${nodes} ${formatList(states)}`;
   }
   return fault.is === 'wipe' ? `Wipe the data of ${nodes}` : `Cut the power of ${nodes}`;
 }

@@ -5,29 +5,29 @@ import type { Millis } from './observed.ts';
  * How a drill breaks its target. `process`: only the database server is killed (SIGKILL), and its node keeps
  * running.
  */
-export const faults = ['kill', 'pause', 'cut', 'process'] as const;
-export type Fault = (typeof faults)[number];
+export const drillFaults = ['kill', 'pause', 'cut', 'process'] as const;
+export type DrillFault = (typeof drillFaults)[number];
 
 /** The range and default of a drill's timeout, in seconds after the fault. */
-export const drillLimit = { unit: 's', min: 5, usual: 120, max: 600 } as const;
+export const drillTimeoutSeconds = { unit: 's', min: 5, usual: 120, max: 600 } as const;
 
 /** The input of a drill. `target` is the name of a node, or a role (`role-words.ts`). */
 export const drillInput = {
-  fault: v.picklist(faults),
+  fault: v.picklist(drillFaults),
   target: v.optional(v.pipe(v.string(), v.maxLength(63)), 'leader'),
   /** Whether to bring the broken node back at the end, and to check the writes again. */
   restore: v.optional(v.boolean(), false),
   /** Whether to continue even if the user's data would be lost. */
   force: v.optional(v.boolean()),
   limit: v.optional(
-    v.pipe(v.number(), v.integer(), v.minValue(drillLimit.min), v.maxValue(drillLimit.max)),
-    drillLimit.usual,
+    v.pipe(v.number(), v.integer(), v.minValue(drillTimeoutSeconds.min), v.maxValue(drillTimeoutSeconds.max)),
+    drillTimeoutSeconds.usual,
   ),
 } as const;
 
 /** The validated input of a drill, with its defaults filled in. `limit` is its timeout in seconds. */
-export interface DrillAsked {
-  readonly fault: Fault;
+export interface DrillParameters {
+  readonly fault: DrillFault;
   readonly target: string;
   readonly restore: boolean;
   readonly limit: number;
@@ -35,7 +35,7 @@ export interface DrillAsked {
 }
 
 /** An event during a drill. */
-export interface Lap {
+export interface DrillEvent {
   /**
    * `last-write`, `broken` (the fault was applied), `closed` (the canary's connection to the target),
    * `candidate`, `leader` (the new one, or the promotion), `address` (the address that clients write to moved),
@@ -48,7 +48,7 @@ export interface Lap {
 }
 
 /** One write of the canary (the drill's test client), or one ping. */
-export interface Tick {
+export interface DrillSample {
   /** When it was sent, in milliseconds after the fault. */
   readonly ms: number;
   /** Milliseconds until the response or the timeout. Null while there is no response. */
@@ -87,7 +87,7 @@ export interface ReadState {
  * `recovered`: writes failed and work again. `uninterrupted`: no write failed. `limit`: writes did not work again, or
  * the roles were not stable, before the timeout.
  */
-export type Outcome = 'recovered' | 'uninterrupted' | 'limit';
+export type DrillOutcome = 'recovered' | 'uninterrupted' | 'limit';
 
 /** Pings between two logical ports on surviving nodes. They show whether traffic flows while the databases are down. */
 export interface PathView {
@@ -103,7 +103,7 @@ export interface PathView {
    */
   readonly gap?: number;
   /** All pings, including those before the fault. */
-  readonly ticks: readonly Tick[];
+  readonly ticks: readonly DrillSample[];
 }
 
 /** The state or the result of a drill. Printed by `quorate drill --json`. Times are relative to the fault. */
@@ -113,18 +113,18 @@ export interface DrillView {
   readonly recipe: string;
   /** How clients reach the servers, if the recipe has several routes, e.g. `vip` or `haproxy`. */
   readonly way?: string;
-  readonly fault: Fault;
+  readonly fault: DrillFault;
   readonly target: { readonly asked: string; readonly node: string; readonly led: boolean };
   /** Title of the database that the canary writes to. */
   readonly database: string;
   /** When the fault was started. Null before that. */
   readonly at: Millis | null;
   /** Null until the drill has ended. */
-  readonly outcome: Outcome | null;
+  readonly outcome: DrillOutcome | null;
   /** When a drill ended without an outcome, because it was cancelled or failed. */
   readonly stoppedAt?: Millis;
   /** In chronological order. */
-  readonly laps: readonly Lap[];
+  readonly laps: readonly DrillEvent[];
   /** The canary's writes. Only `lost` covers all clients. */
   readonly writes: {
     readonly attempted: number;
@@ -153,7 +153,7 @@ export interface DrillView {
     readonly from: string;
     /** Time between two writes, in ms. */
     readonly every: number;
-    readonly ticks: readonly Tick[];
+    readonly ticks: readonly DrillSample[];
   };
   /** Null if the lab has no suitable ports, or `ping` printed nothing. */
   readonly path: PathView | null;
@@ -171,17 +171,21 @@ export interface DrillView {
  * Whether the broken node still considers itself active although another one was promoted by hand. Only
  * starting it causes a split brain.
  */
-export function returnsActive({ fault, restored, remedy }: Pick<DrillView, 'fault' | 'restored' | 'remedy'>): boolean {
+export function willReturnActive({
+  fault,
+  restored,
+  remedy,
+}: Pick<DrillView, 'fault' | 'restored' | 'remedy'>): boolean {
   return fault !== 'process' && !restored && remedy.some(({ on }) => on !== 'engine');
 }
 
 /** Counts the acknowledged writes of all clients. */
-export function acknowledgedIn({ writes, clients = [] }: Pick<DrillView, 'writes' | 'clients'>): number {
+export function countAcknowledgedWrites({ writes, clients = [] }: Pick<DrillView, 'writes' | 'clients'>): number {
   return clients.reduce((sum, { acknowledged }) => sum + acknowledged, writes.acknowledged);
 }
 
 /** Finds an event by its id. */
-export function lapOf(drill: Pick<DrillView, 'laps'>, id: string): Lap | undefined {
+export function findDrillEvent(drill: Pick<DrillView, 'laps'>, id: string): DrillEvent | undefined {
   return drill.laps.find((lap) => lap.id === id);
 }
 
@@ -192,7 +196,7 @@ export const storedDrill = v.object({
   lab: v.string(),
   recipe: v.string(),
   way: v.exactOptional(v.string()),
-  fault: v.picklist(faults),
+  fault: v.picklist(drillFaults),
   node: v.string(),
   led: v.boolean(),
   at: v.number(),
@@ -208,10 +212,10 @@ export const storedDrill = v.object({
 export type StoredDrill = v.InferOutput<typeof storedDrill>;
 
 /** Builds the result to store for a drill. Null if it did not finish. */
-export function storedResult(drill: DrillView): StoredDrill | null {
+export function toStoredDrill(drill: DrillView): StoredDrill | null {
   const { lab, recipe, way, fault, target, at, outcome, writes } = drill;
   if (at === null || outcome === null) return null;
-  const ms = (id: string) => lapOf(drill, id)?.ms ?? null;
+  const ms = (id: string) => findDrillEvent(drill, id)?.ms ?? null;
   return {
     lab,
     recipe,

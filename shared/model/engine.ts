@@ -30,7 +30,7 @@ export interface EngineNote {
 }
 
 /** An engine target: a container engine on which labs can run. */
-export interface PlaceInfo {
+export interface EngineTargetInfo {
   /** What `--on` takes, e.g. `docker`, `podman` or the name of a Docker context. */
   readonly name: string;
   /** The name to display, e.g. `Docker`. */

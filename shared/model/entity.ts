@@ -7,7 +7,7 @@ import type { Observed } from './observed.ts';
 export type FactId = 'address' | 'database' | 'clone' | 'constraints' | 'placement' | 'server';
 
 /** A labelled detail about an entity or a member. */
-export interface Fact {
+export interface EntityFact {
   /** Missing if the fact is only displayed. */
   readonly id?: FactId;
   /** What `value` is made of, in the product's own words, if code needs that. */
@@ -21,7 +21,7 @@ export interface Fact {
 }
 
 /** A node that has an entity. */
-export interface EntityPlace {
+export interface EntityPlacement {
   /** Short name of the node. */
   readonly node: string;
   /** As printed. Null if the product reports none per node. */
@@ -41,9 +41,9 @@ export interface EntityView {
   /** Whether the product reports it as defined but not created yet. */
   readonly pending: boolean;
   /** The nodes that have it. Each has a state if the product reports one per node. */
-  readonly on: readonly EntityPlace[];
+  readonly on: readonly EntityPlacement[];
   /** Further details. */
-  readonly facts: readonly Fact[];
+  readonly facts: readonly EntityFact[];
   /** The command that shows it on a node, e.g. `lxc storage show local`. */
   readonly command?: string;
 }

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { Problem } from '../walkthrough/walkthrough.ts';
+import type { ValidationProblem } from '../walkthrough/walkthrough.ts';
 import type { LinkInput } from './link.ts';
 
 const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
@@ -20,7 +20,7 @@ export const experimentSource = v.union([
 export type ExperimentSource = v.InferOutput<typeof experimentSource>;
 
 /** The request to run an experiment. */
-export interface ExperimentAsked {
+export interface ExperimentRequest {
   readonly source: ExperimentSource;
   /** Whether an action may erase data that the test clients did not write. */
   readonly force: boolean;
@@ -53,7 +53,7 @@ export interface ExperimentPreview extends ExperimentCard {
   /** Whether it can make one node's data replace another's. Only then does `force` matter. */
   readonly mayErase: boolean;
   /** All validation errors of the file, including those that depend on the lab. It can only be started without any. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ValidationProblem[];
 }
 
 /**
@@ -231,7 +231,7 @@ export const storedExperiment = v.object({
 export type StoredExperiment = v.InferOutput<typeof storedExperiment>;
 
 /** Extracts the figures to store from an experiment. Null if it has no verdict. */
-export function experimentFigures(view: ExperimentView): StoredExperiment | null {
+export function toStoredExperiment(view: ExperimentView): StoredExperiment | null {
   const { id, lab, recipe, settings, name, title, seed, at, duration, verdict, complete, writes, clients } = view;
   if (at === null || verdict === null) return null;
   const { acknowledged, refused, unknown, lost } = writes;

@@ -21,14 +21,14 @@ export type HistoryRow = v.InferOutput<typeof row>;
 /** One change of a lab, with the commands that it has begun. */
 export const historyEntry = v.object({
   id: v.string(),
-  /** The `publicKind` of a run, or `action` for a change without a plan, e.g. a kill. */
+  /** The `toPublicRunKind` of a run, or `action` for a change without a plan, e.g. a kill. */
   kind: v.string(),
   title: v.string(),
   state: outcome,
   ...times,
   /** Why it failed. */
   error: v.optional(v.string()),
-  /** The `repairKey` of a change that a warning can offer, if it was tried and has failed. */
+  /** The `getRepairKey` of a change that a warning can offer, if it was tried and has failed. */
   failedRepair: v.optional(v.string()),
   rows: v.array(row),
 });

@@ -31,7 +31,7 @@ export interface LabConnection {
 export type LabState = 'forming' | 'complete' | 'incomplete' | 'unknown';
 
 /** A snapshot that is being taken. */
-export interface Saving {
+export interface SnapshotPause {
   /** The state from which the headline was computed before the snapshot. Null if the lab was not observed then. */
   readonly before: Pick<LabView, 'state' | 'nodes' | 'databases'> | null;
 }
@@ -78,8 +78,8 @@ export interface LabView {
   /** A challenge hides all that the product reports. The view only has what the engine knows. */
   readonly concealed?: true;
   /** Set while a snapshot has paused the nodes, and until they respond again. `warnings` are then those from before. */
-  readonly saving?: Saving;
-  /** The repairs that have just failed, each as its `repairKey`. Missing if there are none. */
+  readonly saving?: SnapshotPause;
+  /** The repairs that have just failed, each as its `getRepairKey`. Missing if there are none. */
   readonly failedRepairs?: readonly string[];
   /** When this view was made. */
   readonly at: Millis;
@@ -128,7 +128,7 @@ export interface LabSummary {
   /** See `LabView.concealed`. */
   readonly concealed?: true;
   /** See `LabView.saving`. */
-  readonly saving?: Saving;
+  readonly saving?: SnapshotPause;
   /** See `LabView.place`. */
   readonly place?: string;
 }

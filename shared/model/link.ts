@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { Wanted } from '../amounts/read-amount.ts';
+import type { AmountSpec } from '../amounts/parse-amount.ts';
 import type { Millis } from './observed.ts';
 
 /**
@@ -42,7 +42,7 @@ export const linkAmounts = {
   rate: { unit: 'kbit', min: 1, max: linkLimits.rateKbit, needsUnit: true },
   port: { unit: '', min: 1, max: linkLimits.port },
   for: { unit: 's', min: 1, max: linkLimits.seconds, fractions: true },
-} as const satisfies Record<string, Wanted>;
+} as const satisfies Record<string, AmountSpec>;
 
 const whole = (least: number, most: number) => v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
 const name = v.pipe(v.string(), v.maxLength(200));

@@ -47,26 +47,26 @@ export interface LogBatch {
 }
 
 /** The maximum number of lines that a client keeps, or that are buffered for a slow client. */
-export const mostLogLines = 50_000;
+export const maxLogLines = 50_000;
 
 /** Sorts lines by time. Lines of the same time keep their order. */
-export const byTime = (lines: readonly LogLine[]): readonly LogLine[] => lines.toSorted((a, b) => a.at - b.at);
+export const sortLogLines = (lines: readonly LogLine[]): readonly LogLine[] => lines.toSorted((a, b) => a.at - b.at);
 
 /** Returns the later of two values of `completeFrom`. */
-export const laterOf = (a: Millis | null, b: Millis | null): Millis | null =>
+export const getLaterTime = (a: Millis | null, b: Millis | null): Millis | null =>
   a === null || b === null ? (a ?? b) : Math.max(a, b);
 
 /** Merges two batches into one. Beyond {@link maxLogLines}, the oldest lines are dropped. */
 export function joinLogs(older: LogBatch, newer: LogBatch): LogBatch {
   if (newer.first) return newer;
-  const merged = byTime([...older.lines, ...newer.lines]);
-  const lines = merged.slice(-mostLogLines);
+  const merged = sortLogLines([...older.lines, ...newer.lines]);
+  const lines = merged.slice(-maxLogLines);
   const oldestKeptAt = merged.length > lines.length ? (lines[0]?.at ?? null) : null;
   return {
     ...newer,
     first: older.first,
     lines,
-    completeFrom: [older.completeFrom, newer.completeFrom, oldestKeptAt].reduce(laterOf),
+    completeFrom: [older.completeFrom, newer.completeFrom, oldestKeptAt].reduce(getLaterTime),
   };
 }
 

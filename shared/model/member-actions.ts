@@ -36,7 +36,7 @@ export const memberActions = {
  * Lists the actions that a lab file can run after a deploy: those that add and remove nodes, and the actions of the
  * recipe.
  */
-export const actionsToFollow = ({
+export const listLabFileActions = ({
   canResize,
   actions,
 }: Pick<RecipeInfo, 'canResize' | 'actions'>): readonly ActionInfo[] =>

@@ -1,4 +1,4 @@
-import type { Fact } from './entity.ts';
+import type { EntityFact } from './entity.ts';
 import type { Observed } from './observed.ts';
 
 /** A member of the cluster, as the product reports it. */
@@ -28,5 +28,5 @@ export interface MemberView extends Observed {
   /** Its location, by which the product spreads the votes, e.g. `rack-1`. Missing if the product has no such thing. */
   readonly failureDomain?: string;
   /** Further details, e.g. `Architecture`: `x86_64`. */
-  readonly facts?: readonly Fact[];
+  readonly facts?: readonly EntityFact[];
 }

@@ -8,7 +8,7 @@ export const noRole = 'PENDING';
  * Whether the product responds and does not list this node as a member. Also compares addresses, because users
  * can choose any member names when they form a cluster by hand.
  */
-export function isOutside({ members }: Pick<LabView, 'members'>, { name, addresses }: NodeView): boolean {
+export function isUnlistedNode({ members }: Pick<LabView, 'members'>, { name, addresses }: NodeView): boolean {
   if (!members.some(({ answers }) => answers)) return false;
   return !members.some((member) => {
     return member.name === name || addresses.some(({ address }) => member.address.startsWith(`${address}:`));

@@ -8,7 +8,7 @@ import type { Millis, Observed } from './observed.ts';
 export type NodeState = 'created' | 'running' | 'paused' | 'stopped' | 'gone' | 'unreachable';
 
 /** Why a node has exited. */
-export type Ending = 'killed' | 'stopped' | 'out of memory' | `exit code ${string}`;
+export type NodeExitReason = 'killed' | 'stopped' | 'out of memory' | `exit code ${string}`;
 
 export interface NodeAddress {
   /** Full engine name of the network, e.g. `microovn-1-mgmt`. */
@@ -54,7 +54,7 @@ export interface NodeView {
    * Why the node exited, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it exit, so
    * `quorate inspect` usually has only `exitCode`.
    */
-  readonly ended: Ending | null;
+  readonly ended: NodeExitReason | null;
   /** Whether the node is disconnected from a network. */
   readonly cut: boolean;
   /** One for each of its networks. */

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 
 /** The range and default of a proof's timeout: the seconds in which writes must work again after a kill. */
-export const proofLimit = { unit: 's', min: 5, usual: 90, max: 600 } as const;
+export const proofTimeoutSeconds = { unit: 's', min: 5, usual: 90, max: 600 } as const;
 
 /**
  * The input of a proof, apart from its lab. A proof kills each node in turn, and checks that writes behave as the
@@ -12,13 +12,13 @@ export const proofInput = {
   nodes: v.optional(v.array(v.string()), []),
   force: v.optional(v.boolean()),
   limit: v.optional(
-    v.pipe(v.number(), v.integer(), v.minValue(proofLimit.min), v.maxValue(proofLimit.max)),
-    proofLimit.usual,
+    v.pipe(v.number(), v.integer(), v.minValue(proofTimeoutSeconds.min), v.maxValue(proofTimeoutSeconds.max)),
+    proofTimeoutSeconds.usual,
   ),
 } as const;
 
 /** The validated input of a proof, with its defaults filled in. */
-export interface ProofAsked {
+export interface ProofParameters {
   readonly nodes: readonly string[];
   /** The timeout in seconds; see {@link proofTimeoutSeconds}. */
   readonly limit: number;
@@ -35,12 +35,12 @@ export interface ProofAsked {
  *   another database.
  * - `no-first-write`: they failed before the kill, so the node was not killed.
  */
-export const happenings = ['writes', 'no-writes', 'lost-writes', 'other-outage', 'no-first-write'] as const;
-export type Happened = (typeof happenings)[number];
+export const proofOutcomes = ['writes', 'no-writes', 'lost-writes', 'other-outage', 'no-first-write'] as const;
+export type ProofOutcome = (typeof proofOutcomes)[number];
 
 /** How accurate the headline was. `too-much`: it promised more than the lab did. `too-careful`: it promised less. */
-export const judgements = ['right', 'too-much', 'too-careful'] as const;
-export type Judgement = (typeof judgements)[number];
+export const proofJudgements = ['right', 'too-much', 'too-careful'] as const;
+export type ProofJudgement = (typeof proofJudgements)[number];
 
 /** The result for one node that was killed, or was about to be. */
 export interface TrialResult {
@@ -56,8 +56,8 @@ export interface TrialResult {
   readonly reason: string | null;
   /** Set if the reason depends on which replica takes over, so writes that continue do not refute it. */
   readonly maybe?: true;
-  readonly happened: Happened;
-  readonly judgement: Judgement;
+  readonly happened: ProofOutcome;
+  readonly judgement: ProofJudgement;
   /**
    * The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If writes did not work
    * again, how long the proof waited for them.
@@ -100,7 +100,7 @@ export interface ProofView extends Omit<ProofPreview, 'held'> {
   readonly current: string | null;
   readonly trials: readonly TrialResult[];
   /** The worst judgement of the trials. Null until all have ended, and if there were none. */
-  readonly judgement: Judgement | null;
+  readonly judgement: ProofJudgement | null;
   /** Nodes that were killed and started again. */
   readonly restarted: readonly string[];
   /** Why the snapshot was restored, a sentence for each time. That restarts all nodes. */
@@ -109,7 +109,7 @@ export interface ProofView extends Omit<ProofPreview, 'held'> {
   readonly changes: readonly string[] | null;
 }
 
-const judgement = v.picklist(judgements);
+const judgement = v.picklist(proofJudgements);
 
 /** The stored result of a proof. The lab may not exist any more. */
 export const storedProof = v.object({
@@ -135,7 +135,7 @@ export interface OpenProof {
 export const proofTitle = (lab: string): string => `Prove ${lab}`;
 
 /** Returns the worst judgement of these trials. Null if there are none. */
-export function worstOf(trials: readonly Pick<TrialResult, 'judgement'>[]): Judgement | null {
+export function findWorstJudgement(trials: readonly Pick<TrialResult, 'judgement'>[]): ProofJudgement | null {
   const order = ['too-much', 'too-careful', 'right'] as const;
   return order.find((one) => trials.some(({ judgement }) => judgement === one)) ?? null;
 }

@@ -1,6 +1,6 @@
 import type { WireError } from '../errors.ts';
 import type { RecipeVersion } from './recipe-folder.ts';
-import type { ImageState, Listing, RecipeInfo } from './recipe.ts';
+import type { ImageState, RecipeListing, RecipeInfo } from './recipe.ts';
 
 /** A recipe as the Home screen shows it, with the state of its node image. */
 export interface RecipeCard extends RecipeInfo {
@@ -8,7 +8,7 @@ export interface RecipeCard extends RecipeInfo {
   /** Why the last build of one of its images failed. */
   readonly imageError?: WireError;
   /** Its group and tagline on Home. Missing if it does not ship with Quorate. */
-  readonly listing?: Listing;
+  readonly listing?: RecipeListing;
   /** The database that drills write to. Missing if the recipe has no drills. */
   readonly drills?: { readonly database: string };
   /** Set if its labs can load a user's data file (`data.load`). */

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { Problem } from '../walkthrough/walkthrough.ts';
+import type { ValidationProblem } from '../walkthrough/walkthrough.ts';
 
 /**
  * The limits of a recipe folder. `uploadBytes` applies in a browser, which reveals no paths and so sends the files, in
@@ -8,7 +8,8 @@ import type { Problem } from '../walkthrough/walkthrough.ts';
 export const folderLimits = { bytes: 128 * 1024 * 1024, files: 1000, uploadBytes: 600 * 1024 } as const;
 
 /** Whether a file is ignored in a recipe folder: hidden files such as `.git` and `.env`, and editors' backups. */
-export const isLeftOut = (name: string): boolean => name.startsWith('.') || name.endsWith('~') || /^#.*#$/.test(name);
+export const isIgnoredRecipeFile = (name: string): boolean =>
+  name.startsWith('.') || name.endsWith('~') || /^#.*#$/.test(name);
 
 /** The SHA-256 of the files of a recipe's folder, which names this version of it. */
 export const recipeHash = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, 'it must be 64 hexadecimal digits'));
@@ -32,7 +33,7 @@ export interface RecipeVersion {
 }
 
 /** Whether a recipe is the user's own, and does not ship with Quorate. */
-export const isOwn = ({ version }: { readonly version?: RecipeVersion }): boolean =>
+export const isUserRecipe = ({ version }: { readonly version?: RecipeVersion }): boolean =>
   version !== undefined && version.origin !== 'shipped';
 
 /** The stored result of a run of `quorate recipe test`. */
@@ -81,13 +82,13 @@ export const recipeSource = v.union([
 export type RecipeSource = v.InferOutput<typeof recipeSource>;
 
 /** A validation error in a recipe folder. */
-export interface FolderProblem extends Problem {
+export interface FolderProblem extends ValidationProblem {
   /** Relative to the folder, e.g. `recipe.yaml`. */
   readonly file: string;
 }
 
 /** The result of reading a recipe folder, without running any of it. */
-export interface LookedAtRecipe {
+export interface RecipeReadResult {
   /** Null if there are `problems`. */
   readonly review: RecipeReview | null;
   readonly problems: readonly FolderProblem[];

@@ -33,7 +33,7 @@ export interface RecipeInfo {
   /** Commands for nodes that are not members, by their role (`NodeView.auxiliary`). */
   readonly auxiliaryConsole?: Readonly<Record<string, readonly string[]>>;
   /** How programs on the user's computer connect. Missing if the recipe does not say. */
-  readonly connections?: readonly Connection[];
+  readonly connections?: readonly ConnectionTemplate[];
   /** The role of the node through which all clients connect, if labs can have one, e.g. `balancer`. */
   readonly entryRole?: string;
   /** The privileges of the nodes, each with its reason. */
@@ -54,7 +54,7 @@ export interface RecipeInfo {
     readonly title: string;
     readonly help: string;
     readonly none?: string;
-    readonly where?: Where;
+    readonly where?: SettingCondition;
   };
 }
 
@@ -62,7 +62,7 @@ export interface RecipeInfo {
 export const listingGroups = ['networks', 'databases', 'machines'] as const;
 
 /** How Home lists a shipped recipe. */
-export interface Listing {
+export interface RecipeListing {
   readonly group: (typeof listingGroups)[number];
   /** What sets it apart in its group, in at most 42 characters. */
   readonly line: string;
@@ -92,7 +92,7 @@ export interface LabDocument {
  * A template for using a lab from the user's computer: `quorate forward` to a port, then a client. Quorate only shows
  * these commands.
  */
-export interface Connection {
+export interface ConnectionTemplate {
   /** What it connects to, e.g. `OVN Northbound`. */
   readonly title: string;
   /** The TCP port in the nodes, or the key of the integer setting that has it. Its leader is used, if it has one. */
@@ -103,7 +103,7 @@ export interface Connection {
    */
   readonly commands: readonly string[];
   /** The setting that a lab needs for it. */
-  readonly where?: Where;
+  readonly where?: SettingCondition;
 }
 
 /** A privilege of a node, and its reason. */
@@ -136,7 +136,7 @@ export interface ActionInfo {
    */
   readonly repairs?: 'server' | 'old primary' | 'quorum';
   /** Set for the action that promotes its node manually. */
-  readonly promotes?: Promotes;
+  readonly promotes?: PromotionBehaviour;
   /** Set if its purpose is to create a second primary (split brain). */
   readonly splits?: true;
   readonly parameters: readonly Parameter[];
@@ -145,11 +145,11 @@ export interface ActionInfo {
   /** Set if it can have a warning that depends on the state of the lab (`action.caution`). */
   readonly warns?: true;
   /** The setting that a lab needs for this action. Other labs refuse it (`RecipeAction.check`). */
-  readonly where?: Where;
+  readonly where?: SettingCondition;
 }
 
 /** What a promotion does with the other servers, for its forecast. */
-export interface Promotes {
+export interface PromotionBehaviour {
   /**
    * The states in which it demotes or kills an old primary on its side of a partition. Empty if Quorate does not know
    * what its steps do.
@@ -160,14 +160,16 @@ export interface Promotes {
 }
 
 /** A setting and its required value. */
-export interface Where {
+export interface SettingCondition {
   readonly setting: string;
   readonly is: Setting;
 }
 
 /** Whether something with an optional `where` condition applies to a lab with these settings. */
-export const isFor = ({ where }: { readonly where?: Where }, settings: Readonly<Record<string, Setting>>): boolean =>
-  where === undefined || settings[where.setting] === where.is;
+export const appliesToSettings = (
+  { where }: { readonly where?: SettingCondition },
+  settings: Readonly<Record<string, Setting>>,
+): boolean => where === undefined || settings[where.setting] === where.is;
 
 /** A node image from another version of Quorate, e.g. `quorate/ovn:3f2a9c81`, and the containers that use it. */
 export interface OldImage {

@@ -2,7 +2,7 @@ import type { WireError } from '../errors.ts';
 import type { RunView, StepView } from './run.ts';
 
 /** Returns the step that stopped the run. Undefined if the run failed before its first step, or while it was undone. */
-export function failedStep({ steps }: RunView): StepView | undefined {
+export function findFailedStep({ steps }: RunView): StepView | undefined {
   return steps.find(({ state }) => state === 'failed');
 }
 
@@ -10,8 +10,8 @@ export function failedStep({ steps }: RunView): StepView | undefined {
  * Returns the error with which a safety check refused an action or a change of members. Null if the run failed for
  * another reason, or did not fail.
  */
-export function refusalOf(run: RunView): WireError | null {
-  const error = failedStep(run)?.error ?? run.error;
+export function findRunRefusal(run: RunView): WireError | null {
+  const error = findFailedStep(run)?.error ?? run.error;
   const isChecked = run.kind === 'action' || run.kind === 'add-node' || run.kind === 'remove-node';
   return isChecked && run.state === 'failed' && error?.code === 'input/invalid' ? error : null;
 }

@@ -4,7 +4,7 @@ import * as v from 'valibot';
 export const nodeLimits = { min: 1, usual: 9, max: 50 } as const;
 
 /** Returns the minimum and maximum number of nodes in a lab of a recipe. */
-export const nodeLimitsOf = (recipe?: {
+export const getNodeLimits = (recipe?: {
   readonly maxNodes?: number;
 }): { readonly min: number; readonly max: number } => ({
   min: nodeLimits.min,
@@ -87,7 +87,7 @@ export interface LabRequest {
 export const offersBothKinds = (on: string | undefined): boolean => on?.startsWith('incus:') === true;
 
 /** Whether the nodes are virtual machines, each with a kernel of its own. */
-export const hasMachines = ({ on, vm }: Pick<LabRequest, 'on' | 'vm'>): boolean => on === 'vm' || vm === true;
+export const usesVirtualMachines = ({ on, vm }: Pick<LabRequest, 'on' | 'vm'>): boolean => on === 'vm' || vm === true;
 
 /** An action with its node and all its settings. */
 export interface NextAction {
@@ -112,7 +112,7 @@ export interface FollowUp extends NextAction {
 }
 
 /** Maximum number of actions after a deploy. */
-export const nextLimit = 50;
+export const maxFollowUpActions = 50;
 
 /**
  * Checks settings, and keeps every key. valibot's own `record` silently drops `constructor`, `prototype` and
@@ -148,7 +148,7 @@ export const requestInput = v.strictObject({
   then: v.optional(
     v.pipe(
       v.array(v.strictObject({ do: v.string(), on: v.optional(v.string()), with: v.optional(settingsInput) })),
-      v.maxLength(nextLimit),
+      v.maxLength(maxFollowUpActions),
     ),
   ),
 });

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { typedCommand } from './challenge.ts';
-import { faults, storedDrill, type DrillView } from './drill.ts';
-import { happenings, judgements, type ProofView } from './proof.ts';
+import { drillFaults, storedDrill, type DrillView } from './drill.ts';
+import { proofOutcomes, proofJudgements, type ProofView } from './proof.ts';
 
 const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
 const [text, number] = [v.string(), v.number()];
@@ -14,7 +14,7 @@ const drill: v.GenericSchema<unknown, DrillView> = v.object({
   lab: text,
   recipe: text,
   way: v.exactOptional(text),
-  fault: v.picklist(faults),
+  fault: v.picklist(drillFaults),
   target: v.object({ asked: text, node: text, led: v.boolean() }),
   database: text,
   at: numberOrNull,
@@ -60,14 +60,14 @@ const proof: v.GenericSchema<unknown, ProofView> = v.object({
       predicted: v.boolean(),
       reason: textOrNull,
       maybe: v.exactOptional(v.literal(true)),
-      happened: v.picklist(happenings),
-      judgement: v.picklist(judgements),
+      happened: v.picklist(proofOutcomes),
+      judgement: v.picklist(proofJudgements),
       secondsWithoutWrites: number,
       from: text,
       why: textOrNull,
     }),
   ),
-  judgement: v.nullable(v.picklist(judgements)),
+  judgement: v.nullable(v.picklist(proofJudgements)),
   restarted: list(text),
   restores: list(text),
   changes: v.nullable(list(text)),

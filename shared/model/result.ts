@@ -26,7 +26,7 @@ export type ResultKind = keyof typeof schemas;
 export const resultKind = v.picklist(Object.keys(schemas) as ResultKind[]);
 
 /** The summary figures of a result, which lists and comparisons use. */
-export type Figures<K extends ResultKind> = v.InferOutput<(typeof schemas)[K]>;
+export type ResultFigures<K extends ResultKind> = v.InferOutput<(typeof schemas)[K]>;
 
 const idFromTime =
   (kind: ResultKind) =>
@@ -36,8 +36,8 @@ const idFromTime =
 /** The kinds of results. All are lines of one file, so a line of one kind has to fail the schemas of the others. */
 export const resultKinds: {
   readonly [K in ResultKind]: {
-    readonly schema: v.GenericSchema<unknown, Figures<K>> & { readonly entries: v.ObjectEntries };
-    readonly idOf: (figures: Figures<K>) => string;
+    readonly schema: v.GenericSchema<unknown, ResultFigures<K>> & { readonly entries: v.ObjectEntries };
+    readonly idOf: (figures: ResultFigures<K>) => string;
   };
 } = {
   drill: { schema: schemas.drill, idOf: idFromTime('drill') },
@@ -54,7 +54,7 @@ export const trialKinds = ['drill', 'proof', 'experiment'] as const;
 export type TrialKind = (typeof trialKinds)[number];
 
 /** Why a run did not reach its end. */
-export interface Stop {
+export interface RunStop {
   /** `interrupted`: its process was killed. */
   readonly how: 'failed' | 'cancelled' | 'interrupted';
   /** The run's title, e.g. `Drill: kill node-1`. */
@@ -72,20 +72,20 @@ interface ResultHeader {
 }
 
 /** A result that has figures. If `stop` is set, its run still ended early. */
-export type Answered<K extends ResultKind = ResultKind> = {
-  [One in K]: ResultHeader & { readonly kind: One; readonly figures: Figures<One>; readonly stop?: Stop };
+export type ResultWithFigures<K extends ResultKind = ResultKind> = {
+  [One in K]: ResultHeader & { readonly kind: One; readonly figures: ResultFigures<One>; readonly stop?: RunStop };
 }[K];
 
 /** An entry of the topic `results`. Its lab may not exist any more. */
-export type Result =
-  | Answered
-  | (ResultHeader & { readonly kind: TrialKind; readonly figures: null; readonly stop: Stop });
+export type ResultEntry =
+  | ResultWithFigures
+  | (ResultHeader & { readonly kind: TrialKind; readonly figures: null; readonly stop: RunStop });
 
 /**
  * Returns the kind and id of the result that a run produces. The id can change until the first fault. Null if the run
  * is no drill, proof or experiment.
  */
-export function resultOfRun(run: RunView): { readonly kind: TrialKind; readonly id: string } | null {
+export function getRunResultRef(run: RunView): { readonly kind: TrialKind; readonly id: string } | null {
   const { lab, drill, proof, experiment } = run;
   const buildId = (kind: TrialKind, at: Millis | null | undefined) =>
     at == null ? run.id : idFromTime(kind)({ lab, at });

@@ -1,10 +1,10 @@
 import type { DatabaseInfo } from './database.ts';
 
 /** A role that users can give instead of a node's name. `gateway`: the node with a distributed gateway port. */
-export type Role = 'leader' | 'follower' | 'gateway';
+export type SelectableRole = 'leader' | 'follower' | 'gateway';
 
 /** The role names that every lab understands, whatever its product calls these roles. */
-export const generalWords: Readonly<Record<string, Role>> = {
+export const generalRoleNames: Readonly<Record<string, SelectableRole>> = {
   leader: 'leader',
   primary: 'leader',
   active: 'leader',
@@ -18,14 +18,14 @@ export const generalWords: Readonly<Record<string, Role>> = {
 };
 
 /** Whether a word has the form of a member's name, e.g. `node-2`. Such a word is never a role. */
-export const isNumbered = (word: string): boolean => /^node-\d+$/.test(word);
+export const isNumberedNodeName = (word: string): boolean => /^node-\d+$/.test(word);
 
 /** The parts of a database's description that determine its role names. */
-export type WordedDatabase = Pick<DatabaseInfo, 'id' | 'traits'>;
+export type DatabaseWithRoleNames = Pick<DatabaseInfo, 'id' | 'traits'>;
 
 /** The role that a word stands for, and the databases that it refers to. */
-export interface Meaning<D> {
-  readonly role: Role;
+export interface ParsedRole<D> {
+  readonly role: SelectableRole;
   /**
    * The database that the word names, as in `leader-nb`, or those that use this name for the role. Empty if it fits
    * any.
@@ -40,7 +40,10 @@ const toTypedForm = (word: string): string => word.toLowerCase().replaceAll(' ',
  * Parses a role name, such as `primary` or `leader-nb`, for a lab with these databases. Undefined if it is no role. It
  * does not know the names of nodes.
  */
-export function meaningOf<D extends WordedDatabase>(word: string, databases: readonly D[]): Meaning<D> | undefined {
+export function parseRoleName<D extends DatabaseWithRoleNames>(
+  word: string,
+  databases: readonly D[],
+): ParsedRole<D> | undefined {
   const plain = parseUnqualified(word, databases);
   if (plain !== undefined) return plain;
   for (const database of databases.filter(({ id }) => word.endsWith(`-${id}`))) {
@@ -50,13 +53,16 @@ export function meaningOf<D extends WordedDatabase>(word: string, databases: rea
   return undefined;
 }
 
-function parseUnqualified<D extends WordedDatabase>(word: string, databases: readonly D[]): Meaning<D> | undefined {
+function parseUnqualified<D extends DatabaseWithRoleNames>(
+  word: string,
+  databases: readonly D[],
+): ParsedRole<D> | undefined {
   if (word === 'leader' || word === 'follower') return { role: word, databases: [] };
   for (const role of ['leader', 'follower'] as const) {
     const matching = databases.filter(({ traits }) => toTypedForm(traits.words[role]) === word);
     if (matching.length > 0) return { role, databases: matching };
   }
-  const general = Object.hasOwn(generalWords, word) ? generalWords[word] : undefined;
+  const general = Object.hasOwn(generalRoleNames, word) ? generalRoleNames[word] : undefined;
   return general === undefined ? undefined : { role: general, databases: [] };
 }
 
@@ -64,21 +70,21 @@ function parseUnqualified<D extends WordedDatabase>(word: string, databases: rea
  * Returns the role that a word stands for, e.g. `leader` for `primary`. Without databases, only the general names have
  * one.
  */
-export const roleOf = (word: string, databases: readonly WordedDatabase[] = []): Role | undefined =>
-  meaningOf(word, databases)?.role;
+export const findRole = (word: string, databases: readonly DatabaseWithRoleNames[] = []): SelectableRole | undefined =>
+  parseRoleName(word, databases)?.role;
 
 /** Qualifies a role name with a database, e.g. `leader-nb`. */
-export const wordIn = ({ id }: Pick<WordedDatabase, 'id'>, word: string): string => `${word}-${id}`;
+export const qualifyRoleName = ({ id }: Pick<DatabaseWithRoleNames, 'id'>, word: string): string => `${word}-${id}`;
 
 /**
  * Lists the role names to offer for a lab: `leader`, `follower`, those of its product, and with several databases also
  * the qualified ones.
  */
-export function offeredWords(databases: readonly WordedDatabase[]): readonly string[] {
-  const listNames = ({ traits: { words, leaderless } }: WordedDatabase) =>
+export function listRoleNames(databases: readonly DatabaseWithRoleNames[]): readonly string[] {
+  const listNames = ({ traits: { words, leaderless } }: DatabaseWithRoleNames) =>
     (leaderless === true ? [words.follower] : [words.leader, words.follower]).map(toTypedForm);
   const qualified =
-    databases.length < 2 ? [] : databases.flatMap((one) => listNames(one).map((word) => wordIn(one, word)));
+    databases.length < 2 ? [] : databases.flatMap((one) => listNames(one).map((word) => qualifyRoleName(one, word)));
   return [
     ...new Set([
       'leader',

@@ -57,7 +57,7 @@ export type RunKind =
   | 'destroy';
 
 /** Returns a run's kind as JSON output, events and the stored command history spell it: they call an action `flow`. */
-export const publicKind = (kind: RunKind) => (kind === 'action' ? 'flow' : kind);
+export const toPublicRunKind = (kind: RunKind) => (kind === 'action' ? 'flow' : kind);
 
 /**
  * `failed`: waits until the user chooses to retry, keep or undo it. `kept`: failed, and nothing was removed.
@@ -65,15 +65,15 @@ export const publicKind = (kind: RunKind) => (kind === 'action' ? 'flow' : kind)
  */
 export type RunState = 'running' | 'failed' | 'undoing' | 'done' | 'kept' | 'undone' | 'cancelled';
 
-export interface RemovedThing {
+export interface RemovedObject {
   readonly kind: 'container' | 'network' | 'volume' | 'snapshot';
   readonly name: string;
 }
 
 /** The objects that a destroy or an undo removed, and those that it could not remove. */
-export interface Receipt {
-  readonly removed: readonly RemovedThing[];
-  readonly remained: readonly (RemovedThing & { readonly why: string })[];
+export interface RemovalReceipt {
+  readonly removed: readonly RemovedObject[];
+  readonly remained: readonly (RemovedObject & { readonly why: string })[];
   /** Names of the snapshots that were kept at the user's request. Missing if there are none. */
   readonly keptSnapshots?: readonly string[];
   /** Number of terminals that were closed. */
@@ -99,7 +99,7 @@ export interface RunView {
   readonly error?: WireError;
   /** Number of objects that this run has created. Cancelling removes them. */
   readonly made: { readonly containers: number; readonly networks: number };
-  readonly receipt?: Receipt;
+  readonly receipt?: RemovalReceipt;
   /** The state or result of a drill. */
   readonly drill?: DrillView;
   /** The state or result of an experiment. */

@@ -32,16 +32,16 @@ export interface SnapshotNode {
 }
 
 /** Title of the run that takes a snapshot. */
-export const takeTitle = (lab: string, name: string): string => `Take snapshot ${name} of ${lab}`;
+export const takeSnapshotTitle = (lab: string, name: string): string => `Take snapshot ${name} of ${lab}`;
 
 /** Title of the run that restores a snapshot. */
-export const restoreTitle = (lab: string, name: string): string => `Restore ${lab} to ${name}`;
+export const restoreSnapshotTitle = (lab: string, name: string): string => `Restore ${lab} to ${name}`;
 
 /** Title of the run that completes an interrupted restore. */
 export const finishRestoreTitle = (lab: string, name: string): string => `Finish restoring ${lab} to ${name}`;
 
 /** Returns the number of the walkthrough step whose start this snapshot has saved. Null for a user's snapshot. */
-export function stepOfSnapshot(name: string): number | null {
+export function parseSnapshotStep(name: string): number | null {
   const step = /^step-(\d+)-[0-9a-f]{6}$/.exec(name)?.[1];
   return step === undefined ? null : Number(step);
 }

@@ -34,13 +34,13 @@ export const genericWarnings: WarningCodes = {
   'node/not-a-member': 'A node runs, but is not a member of the cluster.',
   'node/out-of-memory': 'A node, or a program in it, was killed because the node used up its memory.',
   'node/removed': 'A node was removed from the cluster, and still has its old database.',
-  'proof/interrupted': 'A proof did not put the lab back. Finishing the lab does.',
+  'proof/interrupted': 'A proof did not restore the lab. Finishing the lab does.',
   'proof/running': 'Another Quorate process is proving the lab.',
   'recipe-test/interrupted': 'A recipe test did not remove its lab. Finishing the lab does.',
-  'replica/behind': 'The copy of a server does not keep up.',
+  'replica/behind': 'The replica on a server does not keep up.',
   'replica/blocked': 'A server runs, but something keeps it from voting or taking over.',
   'replica/cannot-write': 'A server cannot write, e.g. because its disk is full.',
-  'replica/crashing': 'A server ends after each start.',
+  'replica/crashing': 'A server exits after each start.',
   'replica/damaged': 'A server cannot work, because its database is damaged or missing.',
   'replica/foreign': 'A server is in another cluster than the other nodes, and takes writes that they never see.',
   'replica/half-connected': 'Two servers respond, but one cannot connect to the other.',
@@ -48,13 +48,13 @@ export const genericWarnings: WarningCodes = {
   'replica/low-on-disk': 'The disk of a server is full, or will be with one of the next writes.',
   'replica/not-in-sync': 'A backup or standby does not replicate.',
   'replica/offline': 'The product counts a server as offline.',
-  'replica/paused': 'A copy receives the writes, but was told not to apply them.',
+  'replica/paused': 'A replica receives the writes, but was told not to apply them.',
   'replica/stopped': 'A node runs, but its server is stopped, does not start, or accepts no sessions.',
   'replica/unreachable': 'A server responds, but the leader gets no messages from it.',
 };
 
 /** Returns all warnings that labs of a recipe can have. */
-export const warningsOf = ({ warnings }: { readonly warnings?: WarningCodes }): WarningCodes => ({
+export const getRecipeWarningCodes = ({ warnings }: { readonly warnings?: WarningCodes }): WarningCodes => ({
   ...genericWarnings,
   ...warnings,
 });

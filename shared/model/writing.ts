@@ -60,7 +60,7 @@ export interface WritingClient extends WriteCounts {
 }
 
 /** A group of writes at risk that are on the same replicas. */
-export interface Risk {
+export interface WritesAtRisk {
   /** Empty if it is not known which server took them. */
   readonly nodes: readonly string[];
   readonly count: number;
@@ -95,7 +95,7 @@ export interface WritingView extends WriteCounts {
    */
   readonly unchecked: number;
   /** The writes of `atRisk`, the largest group first. */
-  readonly risks: readonly Risk[];
+  readonly risks: readonly WritesAtRisk[];
   /** One, or one for each side of a partition that has a running node. */
   readonly clients: readonly WritingClient[];
   /** The last time that writes stopped. Null if they never did. */
@@ -136,7 +136,7 @@ export const storedWriting = v.object({
 export type StoredWriting = v.InferOutput<typeof storedWriting>;
 
 /** Extracts the counts to store from the state of Keep writing. */
-export function writingFigures(lab: string, view: WritingView, now: Millis): StoredWriting {
+export function toStoredWriting(lab: string, view: WritingView, now: Millis): StoredWriting {
   const { startedAt: at, endedAt, acknowledged, failed, atRisk, lost, unchecked, pause, problem } = view;
   const until = endedAt ?? now;
   const longestPause = pause?.to === null ? Math.max(until - pause.from, view.longestPause ?? 0) : view.longestPause;

@@ -1,6 +1,13 @@
 import { expect, test } from 'vitest';
-import { gatewayOn, networkOf, routerOf, routerPort, special, switchOf } from '../../test/fakes/shared/networks.ts';
-import { dotOf, graphOf, mermaidOf } from './graph-text.ts';
+import {
+  gatewayOverrides,
+  buildTestNetwork,
+  buildTestRouter,
+  routerPort,
+  typedSwitchPort,
+  buildTestSwitch,
+} from '../../test/fakes/shared/networks.ts';
+import { renderDot, buildNetworkGraph, renderMermaid } from './graph-text.ts';
 import type { LogicalRouter, RouterPort, SwitchPort } from './network.ts';
 
 const dead = { chassis: 'node-2', node: 'node-2', runs: false };
@@ -13,14 +20,14 @@ interface Changes {
 }
 
 function printed({ router, port, peer, answers = true }: Changes): readonly string[] {
-  const graph = graphOf(
-    networkOf({
-      routers: [routerOf('edge', [routerPort('edge-db', '10.2.0.1/24', port)], router)],
-      switches: [switchOf('db', [{ ...special('db-edge', 'router', 'edge-db'), ...peer }])],
+  const graph = buildNetworkGraph(
+    buildTestNetwork({
+      routers: [buildTestRouter('edge', [routerPort('edge-db', '10.2.0.1/24', port)], router)],
+      switches: [buildTestSwitch('db', [{ ...typedSwitchPort('db-edge', 'router', 'edge-db'), ...peer }])],
       southbound: { answers, node: 'node-1', socket: '' },
     }),
   );
-  return [dotOf(graph), mermaidOf(graph)];
+  return [renderDot(graph), renderMermaid(graph)];
 }
 
 test.each<[string, Changes]>([
@@ -29,9 +36,9 @@ test.each<[string, Changes]>([
   ['edge-db disabled', { port: { enabled: false } }],
   ['db-edge disabled', { peer: { state: 'disabled' } }],
   ['not connected disabled', { port: { enabled: false }, peer: { peer: null } }],
-  ['no gateway', { port: { ...gatewayOn('node-2'), activeOn: null } }],
-  ['gateway node-2 down', { port: { ...gatewayOn('node-2'), activeOn: dead } }],
-  ['gateway unknown', { port: gatewayOn('node-2'), answers: false }],
+  ['no gateway', { port: { ...gatewayOverrides('node-2'), activeOn: null } }],
+  ['gateway node-2 down', { port: { ...gatewayOverrides('node-2'), activeOn: dead } }],
+  ['gateway unknown', { port: gatewayOverrides('node-2'), answers: false }],
 ])('the graph says "%s"', (words, changes) => {
   for (const text of printed(changes)) expect(text).toContain(words);
   for (const text of printed({})) expect(text).not.toContain(words);

@@ -1,8 +1,8 @@
-import { connectionsOf, isDisabled, portsByName, portTitle, type Connection } from './graph.ts';
-import { titleOf, type ChassisPlace, type LogicalNetwork, type RouterPort, type SwitchPort } from './network.ts';
+import { listPortConnections, isPortDisabled, indexPortsByName, portTitle, type PortConnection } from './graph.ts';
+import { getRowTitle, type ChassisPlace, type LogicalNetwork, type RouterPort, type SwitchPort } from './network.ts';
 
 /** The switches and routers with their connections, as `quorate graph` prints them. */
-export interface Graph {
+export interface NetworkGraph {
   readonly boxes: readonly {
     readonly id: string;
     readonly kind: 'switch' | 'router';
@@ -37,15 +37,15 @@ export interface GraphPort extends Pick<SwitchPort, 'name' | 'type' | 'state'> {
 }
 
 /** Builds the graph of a logical network, with each switch, router and port exactly once. */
-export function graphOf(network: LogicalNetwork): Graph {
-  const [connections, ports] = [connectionsOf(network), portsByName(network)];
+export function buildNetworkGraph(network: LogicalNetwork): NetworkGraph {
+  const [connections, ports] = [listPortConnections(network), indexPortsByName(network)];
   const joined = new Set(connections.flatMap(({ a, b }) => [a.port.id, b.port.id]));
   const unconnected = <T extends { readonly id: string }>(ownPorts: readonly T[]) =>
     ownPorts.filter(({ id }) => !joined.has(id));
   const switches = network.switches.map((one) => ({
     id: one.id,
     kind: 'switch' as const,
-    name: titleOf(one),
+    name: getRowTitle(one),
     subnets: one.subnets,
     faults: [],
     ports: unconnected(one.ports).map((port) => ({
@@ -54,14 +54,14 @@ export function graphOf(network: LogicalNetwork): Graph {
       state: port.state,
       addresses: port.ips,
       node: port.boundTo?.node ?? null,
-      title: titleOf(port),
+      title: getRowTitle(port),
       inTrunk: port.trunk === undefined ? '' : `VLAN ${port.trunk.tag} of ${portTitle(ports, port.trunk.parent)}`,
     })),
   }));
   const routers = network.routers.map((one) => ({
     id: one.id,
     kind: 'router' as const,
-    name: titleOf(one),
+    name: getRowTitle(one),
     subnets: [],
     faults: [...(one.enabled ? [] : ['disabled']), ...chassisFaults(one.pinnedTo)],
     ports: unconnected(one.ports).map(({ name, networks, enabled }) => ({
@@ -89,7 +89,7 @@ function gatewayFaults({ gateways, activeOn }: RouterPort, southboundAnswers: bo
   return activeOn === null ? ['no gateway'] : chassisFaults(activeOn).map((fault) => `gateway ${fault}`);
 }
 
-function toGraphConnection({ a, b }: Connection, southboundAnswers: boolean): Graph['connections'][number] {
+function toGraphConnection({ a, b }: PortConnection, southboundAnswers: boolean): NetworkGraph['connections'][number] {
   const routerPorts = [a, b].flatMap((one) => (one.kind === 'router' ? [one.port] : []));
   return {
     from: a.owner.id,
@@ -99,7 +99,7 @@ function toGraphConnection({ a, b }: Connection, southboundAnswers: boolean): Gr
     addresses: routerPorts.flatMap(({ networks }) => networks),
     gateway: routerPorts.find(({ activeOn }) => southboundAnswers && activeOn?.runs === true)?.activeOn?.node ?? null,
     faults: [
-      ...[a, b].filter(isDisabled).map(({ port }) => `${port.name} disabled`),
+      ...[a, b].filter(isPortDisabled).map(({ port }) => `${port.name} disabled`),
       ...routerPorts.flatMap((port) => gatewayFaults(port, southboundAnswers)),
     ],
   };
@@ -109,7 +109,7 @@ function toGraphConnection({ a, b }: Connection, southboundAnswers: boolean): Gr
 const isDangling = (kind: 'switch' | 'router', { type }: GraphPort) =>
   kind === 'router' || type === 'router' || type === 'switch';
 
-const boxLines = ({ kind, name, subnets, faults, ports }: Graph['boxes'][number]) => [
+const boxLines = ({ kind, name, subnets, faults, ports }: NetworkGraph['boxes'][number]) => [
   [name, ...subnets].join(' '),
   ...faults,
   ...ports.map((port) =>
@@ -126,14 +126,14 @@ const boxLines = ({ kind, name, subnets, faults, ports }: Graph['boxes'][number]
   ),
 ];
 
-const connectionLines = ({ addresses, gateway, faults }: Graph['connections'][number]) => [
+const connectionLines = ({ addresses, gateway, faults }: NetworkGraph['connections'][number]) => [
   ...addresses,
   ...(gateway === null ? [] : [`gateway on ${gateway}`]),
   ...faults,
 ];
 
 /** Renders a graph in the DOT language of Graphviz. In its labels a backslash begins an escape, and `&` an entity. */
-export function dotOf({ boxes, connections }: Graph): string {
+export function renderDot({ boxes, connections }: NetworkGraph): string {
   const escape = (text: string) =>
     text
       .replace(/["\\]/g, '\\$&')
@@ -156,7 +156,7 @@ export function dotOf({ boxes, connections }: Graph): string {
  * Renders a graph for Mermaid, which reads HTML and Markdown in labels. It shows `#60;` as the character with that
  * number.
  */
-export function mermaidOf({ boxes, connections }: Graph): string {
+export function renderMermaid({ boxes, connections }: NetworkGraph): string {
   const escape = (text: string) =>
     text.replace(/[^\p{L}\p{N} ./-]/gu, (one) => `#${/\p{Cc}/u.test(one) ? 32 : one.codePointAt(0)};`);
   const label = (lines: readonly string[]) => `"${lines.map(escape).join('<br>')}"`;

@@ -6,7 +6,7 @@ export type OwnedPort =
   | { readonly kind: 'router'; readonly owner: LogicalRouter; readonly port: RouterPort };
 
 /** Two ports that are patched together. If one of them is the port of a router, that is `a`. */
-export interface Connection {
+export interface PortConnection {
   /** The ids of both ports. */
   readonly id: string;
   readonly a: OwnedPort;
@@ -14,7 +14,7 @@ export interface Connection {
 }
 
 /** Indexes all ports by name. ovn-northd ignores a router port that has the name of a switch port, and so does this. */
-export function portsByName({ routers, switches }: LogicalNetwork): ReadonlyMap<string, OwnedPort> {
+export function indexPortsByName({ routers, switches }: LogicalNetwork): ReadonlyMap<string, OwnedPort> {
   return new Map<string, OwnedPort>([
     ...routers.flatMap((owner) => owner.ports.map((port) => [port.name, { kind: 'router', owner, port }] as const)),
     ...switches.flatMap((owner) => owner.ports.map((port) => [port.name, { kind: 'switch', owner, port }] as const)),
@@ -33,9 +33,9 @@ export function portTitle(ports: ReadonlyMap<string, OwnedPort>, name: string): 
 }
 
 /** Lists each connection once, even if both of its ports name each other. A port whose peer does not exist has none. */
-export function connectionsOf(network: LogicalNetwork): readonly Connection[] {
-  const ports = portsByName(network);
-  const connections = new Map<string, Connection>();
+export function listPortConnections(network: LogicalNetwork): readonly PortConnection[] {
+  const ports = indexPortsByName(network);
+  const connections = new Map<string, PortConnection>();
   for (const owned of ports.values()) {
     const other = ports.get(owned.port.peer ?? '');
     if (owned.port.peer === null || other === undefined || other === owned || other.kind !== peerKind(owned)) continue;
@@ -48,7 +48,7 @@ export function connectionsOf(network: LogicalNetwork): readonly Connection[] {
 }
 
 /** Whether the port itself is disabled, regardless of its router. */
-export const isDisabled = ({ kind, port }: OwnedPort): boolean =>
+export const isPortDisabled = ({ kind, port }: OwnedPort): boolean =>
   kind === 'router' ? !port.enabled : port.state === 'disabled';
 
 const peerKind = (one: OwnedPort) => (one.kind === 'switch' && one.port.type === 'switch' ? 'switch' : 'router');

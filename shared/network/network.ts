@@ -217,7 +217,7 @@ export interface LogicalFlows {
 }
 
 /** A row of the Northbound that has a name. */
-export interface Named {
+export interface NamedRow {
   readonly id: string;
   readonly name: string;
   readonly alias?: string;
@@ -227,7 +227,7 @@ export interface Named {
  * Returns the name to display for a row: its alias, its own name, or the start of its UUID, which `ovn-nbctl` accepts
  * too.
  */
-export const titleOf = ({ id, name, alias }: Named): string => alias ?? (name === '' ? id.slice(0, 8) : name);
+export const getRowTitle = ({ id, name, alias }: NamedRow): string => alias ?? (name === '' ? id.slice(0, 8) : name);
 
 /** Removes the prefix length from an address: `10.1.0.1` for `10.1.0.1/24`. */
-export const withoutLength = (address: string): string => address.replace(/\/\d+$/, '');
+export const stripPrefixLength = (address: string): string => address.replace(/\/\d+$/, '');

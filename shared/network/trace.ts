@@ -24,7 +24,7 @@ export type TraceInput = v.InferOutput<v.StrictObjectSchema<typeof traceInput, u
  * The path of the first packet of a connection, as `ovn-trace` simulates it, combined with the state of the ports and
  * nodes on that path.
  */
-export interface Trace {
+export interface PacketTrace {
   /** Name of the port. */
   readonly from: string;
   /** The destination as it was requested. */
@@ -43,12 +43,12 @@ export interface Trace {
   /** Without a full stop, e.g. `Delivered to db-1`, `Dropped at db`. */
   readonly headline: string;
   /** In the order of the packet. The first one is the port that sends it. */
-  readonly hops: readonly Hop[];
+  readonly hops: readonly TraceHop[];
   /**
    * The path of the reply, from the port that sends it. Empty unless the packet is delivered to one other port, or to a
    * router.
    */
-  readonly answer: readonly Hop[];
+  readonly answer: readonly TraceHop[];
   /**
    * The command as a user would type it in `node`, and all that it printed. Null if the packet would not even be sent.
    */
@@ -60,7 +60,7 @@ export interface Trace {
   readonly sent: SentPacket | null;
 }
 
-export interface Hop {
+export interface TraceHop {
   readonly kind: 'port' | 'switch' | 'router';
   /** The id of the port, switch or router. */
   readonly id: string;
@@ -93,11 +93,11 @@ export interface UnparsedRule {
 }
 
 /** Returns the hop at which a packet is dropped, or cannot be followed. */
-export const stopOf = (hops: readonly Hop[]): Hop | undefined =>
+export const findStoppingHop = (hops: readonly TraceHop[]): TraceHop | undefined =>
   hops.find(({ state }) => state === 'dropped' || state === 'unknown');
 
 /** Lists what is wrong with the rules on a packet's path, each sentence once. */
-export const warningsOf = (hops: readonly Hop[]): readonly string[] => [
+export const listTraceWarnings = (hops: readonly TraceHop[]): readonly string[] => [
   ...new Set(hops.flatMap(({ unparsed = [] }) => unparsed.map(({ text }) => text))),
 ];
 

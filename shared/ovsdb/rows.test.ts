@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { references, stringMap, Tables } from './rows.ts';
+import { readUuidColumn, readMapColumn, OvsdbTables } from './rows.ts';
 
 test('applies initial, insert, modify and delete, with sets and maps as differences', () => {
-  const tables = new Tables({ T: ['s'] });
+  const tables = new OvsdbTables({ T: ['s'] });
   tables.apply({
     T: {
       a: {
@@ -49,10 +49,14 @@ test('applies initial, insert, modify and delete, with sets and maps as differen
 });
 
 test('adds a second element to a set column, but replaces the value of an optional column', () => {
-  const tables = new Tables({ T: ['ports'] });
+  const tables = new OvsdbTables({ T: ['ports'] });
   tables.apply({ T: { a: { initial: { ports: ['uuid', 'u1'], up: true, chassis: ['uuid', 'c1'] } } } });
   tables.apply({ T: { a: { modify: { ports: ['uuid', 'u2'], up: false, chassis: ['set', []] } } } });
   const row = tables.table('T').get('a');
-  expect([references(row?.['ports']), row?.['up'], references(row?.['chassis'])]).toEqual([['u1', 'u2'], false, []]);
-  expect(stringMap(undefined)).toEqual(new Map());
+  expect([readUuidColumn(row?.['ports']), row?.['up'], readUuidColumn(row?.['chassis'])]).toEqual([
+    ['u1', 'u2'],
+    false,
+    [],
+  ]);
+  expect(readMapColumn(undefined)).toEqual(new Map());
 });

@@ -4,15 +4,15 @@ import type { Json } from './session.ts';
  * A row as OVSDB sends it, by column. Missing columns have their default value (RFC 7047, `update2` of
  * ovsdb-server(7)).
  */
-export type Row = Readonly<Record<string, Json>>;
+export type OvsdbRow = Readonly<Record<string, Json>>;
 /** Rows of one table by UUID. */
-export type Table = ReadonlyMap<string, Row>;
+export type OvsdbTable = ReadonlyMap<string, OvsdbRow>;
 
-type RowUpdate2 = { initial?: Row; insert?: Row; delete?: null; modify?: Row };
+type RowUpdate2 = { initial?: OvsdbRow; insert?: OvsdbRow; delete?: null; modify?: OvsdbRow };
 
 /** Contents of monitored tables, updated by `update2` notifications (ovsdb-server(7) section 4.1.13). */
-export class Tables {
-  readonly #tables = new Map<string, Map<string, Row>>();
+export class OvsdbTables {
+  readonly #tables = new Map<string, Map<string, OvsdbRow>>();
   #revision = 0;
 
   /**
@@ -26,21 +26,21 @@ export class Tables {
     return this.#revision;
   }
 
-  table(name: string): Table {
-    return this.#tables.get(name) ?? new Map<string, Row>();
+  table(name: string): OvsdbTable {
+    return this.#tables.get(name) ?? new Map<string, OvsdbRow>();
   }
 
   /** Applies a `table-updates2` object, or the response to `monitor_cond`. */
   apply(updates: Json): void {
     this.#revision += 1;
     for (const [name, rows] of Object.entries(updates as Record<string, Record<string, RowUpdate2>>)) {
-      const table = this.#tables.get(name) ?? new Map<string, Row>();
+      const table = this.#tables.get(name) ?? new Map<string, OvsdbRow>();
       this.#tables.set(name, table);
       for (const [uuid, update] of Object.entries(rows)) {
         if (update.initial !== undefined) table.set(uuid, update.initial);
         else if (update.insert !== undefined) table.set(uuid, update.insert);
         else if (update.modify !== undefined)
-          table.set(uuid, modified(table.get(uuid) ?? {}, update.modify, this.sets[name] ?? []));
+          table.set(uuid, applyRowDiff(table.get(uuid) ?? {}, update.modify, this.sets[name] ?? []));
         else table.delete(uuid);
       }
     }
@@ -52,7 +52,7 @@ export class Tables {
  * removed, others are added, and a map key with another value is replaced. Scalars and optional values are replaced
  * (`ovsdb_datum_diff` in ovsdb-data.c: only types with max > 1 use differences).
  */
-export function modified(row: Row, change: Row, sets: readonly string[]): Row {
+export function applyRowDiff(row: OvsdbRow, change: OvsdbRow, sets: readonly string[]): OvsdbRow {
   const next: Record<string, Json> = { ...row };
   for (const [column, value] of Object.entries(change)) {
     const before = row[column];
@@ -64,8 +64,8 @@ export function modified(row: Row, change: Row, sets: readonly string[]): Row {
 }
 
 function setDifference(before: Json | undefined, change: Json): Json {
-  const old = elements(before);
-  const flipped = elements(change);
+  const old = readSetColumn(before);
+  const flipped = readSetColumn(change);
   const keys = (list: readonly Json[]) => new Set(list.map((item) => JSON.stringify(item)));
   const without = (list: readonly Json[], others: ReadonlySet<string>) =>
     list.filter((item) => !others.has(JSON.stringify(item)));
@@ -89,7 +89,7 @@ function isTagged(value: Json | undefined, tag: 'set' | 'map' | 'uuid'): value i
 }
 
 /** Elements of a set column, which is `["set",[…]]`, a single value, or missing. */
-export function elements(value: Json | undefined): readonly Json[] {
+export function readSetColumn(value: Json | undefined): readonly Json[] {
   if (value === undefined) return [];
   return isTagged(value, 'set') ? (value[1] as readonly Json[]) : [value];
 }
@@ -99,32 +99,32 @@ function pairs(value: Json | undefined): readonly (readonly [Json, Json])[] {
 }
 
 /** A map column of strings, e.g. `external_ids`. */
-export function stringMap(value: Json | undefined): ReadonlyMap<string, string> {
+export function readMapColumn(value: Json | undefined): ReadonlyMap<string, string> {
   return new Map(pairs(value).map(([key, item]) => [String(key), String(item)]));
 }
 
 /** The UUIDs in a reference column. */
-export function references(value: Json | undefined): readonly string[] {
-  return elements(value).flatMap((item) => (isTagged(item, 'uuid') ? [String(item[1])] : []));
+export function readUuidColumn(value: Json | undefined): readonly string[] {
+  return readSetColumn(value).flatMap((item) => (isTagged(item, 'uuid') ? [String(item[1])] : []));
 }
 
 /** The value of a string column, or `''` if there is none. */
-export function text(value: Json | undefined): string {
-  const [first] = elements(value);
+export function readStringColumn(value: Json | undefined): string {
+  const [first] = readSetColumn(value);
   return typeof first === 'string' ? first : '';
 }
 
 /** The elements of a column of strings. */
-export const strings = (value: Json | undefined): readonly string[] => elements(value).map(String);
+export const readStringsColumn = (value: Json | undefined): readonly string[] => readSetColumn(value).map(String);
 
 /** The value of an optional boolean column. */
-export function flag(value: Json | undefined): boolean | null {
-  const [first] = elements(value);
+export function readBooleanColumn(value: Json | undefined): boolean | null {
+  const [first] = readSetColumn(value);
   return typeof first === 'boolean' ? first : null;
 }
 
 /** The value of an integer column, or 0 if there is none. */
-export function integer(value: Json | undefined): number {
-  const [first] = elements(value);
+export function readIntegerColumn(value: Json | undefined): number {
+  const [first] = readSetColumn(value);
   return typeof first === 'number' ? first : 0;
 }

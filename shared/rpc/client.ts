@@ -17,7 +17,7 @@ export interface CancelSignal {
  * The client side of the RPC contract with the backend (`rpc.ts`): calls, subscriptions to topics, and terminal
  * streams.
  */
-export interface Client {
+export interface BackendClient {
   call<N extends CallName>(name: N, input: CallInput<N>, signal?: CancelSignal): Promise<CallOutput<N>>;
   /**
    * Returns a function that unsubscribes. `onEnd` is called once if the backend ends the topic, e.g. because

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { followLab } from './follow-lab.ts';
-import type { Client } from './client.ts';
+import type { BackendClient } from './client.ts';
 
 it('continues with the next lab of the same name', () => {
   const open = new Map<string, { value: (value: unknown) => void; end: (error: null) => void }>();
@@ -9,7 +9,7 @@ it('continues with the next lab of the same name', () => {
     return () => open.delete(topic);
   };
   const seen: unknown[] = [];
-  const client = { subscribe } as unknown as Pick<Client, 'subscribe'>;
+  const client = { subscribe } as unknown as Pick<BackendClient, 'subscribe'>;
   const stop = followLab(
     client,
     'a',

@@ -1,6 +1,6 @@
 import type { WireError } from '../errors.ts';
 import type { LabView } from '../model/lab.ts';
-import type { Client } from './client.ts';
+import type { BackendClient } from './client.ts';
 
 /**
  * Calls back with each view of a lab, like the topic `lab`, and continues when a lab with the same name is deployed
@@ -9,7 +9,7 @@ import type { Client } from './client.ts';
  * @returns a function that stops this
  */
 export function followLab(
-  client: Pick<Client, 'subscribe'>,
+  client: Pick<BackendClient, 'subscribe'>,
   lab: string,
   onView: (view: LabView) => void,
   onEnd: (error: WireError | null) => void,

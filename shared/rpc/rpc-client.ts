@@ -1,10 +1,10 @@
 import { fromWireError, LabError, toWireError, type WireError } from '../errors.ts';
 import { binaryHeaderBytes, type ClientFrame, type ServerFrame } from './frames.ts';
-import type { CancelSignal, Client } from './client.ts';
+import type { CancelSignal, BackendClient } from './client.ts';
 import type { CallInput, CallName, CallOutput } from './rpc.ts';
 import type { TopicInput, TopicName, TopicValue } from './topics.ts';
 import { terminalCredit, type TerminalStream } from './terminal-stream.ts';
-import type { Frame, Transport } from './transport.ts';
+import type { RpcFrame, Transport } from './transport.ts';
 
 /**
  * Maximum size of terminal input in one frame, in bytes. Longer input is split, so that no frame exceeds the
@@ -25,7 +25,7 @@ const noop = () => undefined;
  * The client of the RPC contract, used by the browser, the desktop app, the command line and the tests. When
  * the transport closes, every call rejects, and every topic and stream ends, with `door/closed`.
  */
-export class RpcClient implements Client {
+export class RpcClient implements BackendClient {
   readonly #transport: Transport;
   readonly #pending = new Map<number, Pending>();
   #lastId = 0;
@@ -144,9 +144,9 @@ export class RpcClient implements Client {
     this.#transport.send(JSON.stringify(frame));
   }
 
-  #receive(frame: Frame): void {
+  #receive(frame: RpcFrame): void {
     if (typeof frame !== 'string') {
-      this.#pending.get(streamId(frame))?.bytes(frame.subarray(binaryHeaderBytes));
+      this.#pending.get(readStreamId(frame))?.bytes(frame.subarray(binaryHeaderBytes));
       return;
     }
     // Not validated, because the other side is always our own backend.
@@ -173,7 +173,7 @@ export function withStreamId(id: number, bytes: Uint8Array): Uint8Array {
 }
 
 /** Returns the stream id of a binary frame, or -1 if the frame is too short. */
-export function streamId(frame: Uint8Array): number {
+export function readStreamId(frame: Uint8Array): number {
   if (frame.length < binaryHeaderBytes) return -1;
   return new DataView(frame.buffer, frame.byteOffset, frame.byteLength).getUint32(0);
 }

@@ -13,14 +13,14 @@ import type { Millis } from '../model/observed.ts';
 import type { LogicalNetwork } from '../network/network.ts';
 import type { LogBatch } from '../model/logs.ts';
 import type { ImageState } from '../model/recipe.ts';
-import type { Result } from '../model/result.ts';
+import type { ResultEntry } from '../model/result.ts';
 import type { RunView } from '../model/run.ts';
 import type { WritingView } from '../model/writing.ts';
 import type { WalkthroughView } from '../walkthrough/view.ts';
 import type { WalkthroughCard, WalkthroughFile } from '../walkthrough/walkthrough.ts';
 import type { LabRecipe, RecipeCard } from '../model/recipe-card.ts';
 import type { TerminalInfo } from '../model/terminal.ts';
-import { labName, runId, terminalId, walkthroughName } from './names.ts';
+import { labNameInput, runIdInput, terminalIdInput, walkthroughName } from './names.ts';
 
 /** The inputs of the topics. A topic sends the current value immediately, then again after changes. */
 export const topicSchemas = {
@@ -28,7 +28,7 @@ export const topicSchemas = {
   /** `recipe.list`, and again when any process has added, removed or tested a recipe. */
   recipes: v.strictObject({}),
   /** `lab.recipe`, and again after each change. */
-  labRecipe: labName,
+  labRecipe: labNameInput,
   /** The state of the node image of each recipe, or why it could not be built. */
   images: v.strictObject({}),
   /**
@@ -42,22 +42,22 @@ export const topicSchemas = {
    */
   lab: v.strictObject({ lab: v.string(), boundPortsOnly: v.optional(v.boolean()), usage: v.optional(v.boolean()) }),
   /** The logical network of a lab with OVN, and again after each change. */
-  network: labName,
+  network: labNameInput,
   /** All events so far, then new ones, in batches. */
-  events: labName,
+  events: labNameInput,
   /** The end of the logs of all nodes or of one, then new lines, in batches. `long`: more of each file. */
   logs: v.strictObject({ lab: v.string(), node: v.optional(v.string()), long: v.optional(v.boolean()) }),
   /** The packet capture of a lab, without its packets. */
-  capture: labName,
+  capture: labNameInput,
   /** The state of Keep writing in a lab, even after it has ended; null if it was never on. */
-  writing: labName,
+  writing: labNameInput,
   /** What a node is doing for `data.preview` or `data.save`; null at first. */
   dataProgress: transferId,
-  run: runId,
+  run: runIdInput,
   /** Runs that are running or waiting for the user. */
   runs: v.strictObject({}),
   /** All changes of a lab with their commands, including those from the command line. */
-  history: labName,
+  history: labNameInput,
   /** Files of the state folder that were damaged, and have been set aside. */
   damaged: v.strictObject({}),
   /** Null at first, and then the cause whenever a result could not be stored. */
@@ -66,15 +66,15 @@ export const topicSchemas = {
   results: v.strictObject({}),
   /** The figures of the experiments among the results. */
   experiments: v.strictObject({}),
-  terminal: terminalId,
+  terminal: terminalIdInput,
   /** The shipped walkthroughs and the user's own that were started, with the progress. */
   walkthroughs: v.strictObject({}),
   /** The walkthrough of a lab; null if it has none. Its checks run only while somebody watches this topic. */
-  walkthrough: labName,
+  walkthrough: labNameInput,
   /** The challenge of a lab, even if another process started it; null if it has none. */
-  challenge: labName,
+  challenge: labNameInput,
   /** Since when a lab is recorded; null if it is not. */
-  recording: labName,
+  recording: labNameInput,
   /** A walkthrough as its file is now, and after each change of the file. */
   walkthroughFile: v.strictObject(walkthroughName),
 } as const;
@@ -98,7 +98,7 @@ interface TopicValues {
   history: LabHistory;
   damaged: readonly DamagedFile[];
   notStored: string | null;
-  results: readonly Result[];
+  results: readonly ResultEntry[];
   experiments: readonly StoredExperiment[];
   terminal: TerminalInfo;
   walkthroughs: readonly WalkthroughCard[];

@@ -1,6 +1,6 @@
 import type { DataPreview, DataRequest, SavedData } from '../model/data.ts';
-import { diskSize } from '../text/disk-size.ts';
-import type { CancelSignal, Client } from './client.ts';
+import { formatDiskSize } from '../text/disk-size.ts';
+import type { CancelSignal, BackendClient } from './client.ts';
 
 /** A file or a folder of the user. */
 export interface DataSource {
@@ -24,7 +24,7 @@ export interface DataEntry {
 
 /** How a transfer reaches the backend, and reports to the user. */
 export interface TransferContext {
-  readonly client: Pick<Client, 'call' | 'subscribe'>;
+  readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
   readonly signal?: CancelSignal;
   readonly onProgress?: (text: string) => void;
   /** Called if the temporary data could not be removed from the node. The transfer itself keeps its result. */
@@ -54,7 +54,7 @@ export function withCheckedFiles<T>(
         for await (const base64 of read?.() ?? []) {
           await client.call('data.write', { id, base64 }, signal);
           sent += decodedLength(base64);
-          onProgress?.(`Sending ${name}: ${diskSize(sent)}${sent > bytes ? '' : ` of ${diskSize(bytes)}`}`);
+          onProgress?.(`Sending ${name}: ${formatDiskSize(sent)}${sent > bytes ? '' : ` of ${formatDiskSize(bytes)}`}`);
         }
       }
     return use(await client.call('data.preview', { id }, signal), id);
@@ -73,7 +73,7 @@ export function saveLabData(
       const { base64 } = await client.call('data.read', { id }, signal);
       if (base64 === null) return;
       received += decodedLength(base64);
-      onProgress?.(`Writing the file: ${diskSize(received)}`);
+      onProgress?.(`Writing the file: ${formatDiskSize(received)}`);
       yield base64;
     }
   }

@@ -1,5 +1,5 @@
 /** A message: JSON text, or the bytes of a terminal after their stream id. */
-export type Frame = string | Uint8Array;
+export type RpcFrame = string | Uint8Array;
 
 /**
  * One end of a reliable, ordered connection for frames: a WebSocket, a MessagePort, or a pair in memory.
@@ -8,8 +8,8 @@ export type Frame = string | Uint8Array;
  */
 export interface Transport {
   /** Does nothing if the transport is closed. */
-  send(frame: Frame): void;
-  onFrame(listener: (frame: Frame) => void): void;
+  send(frame: RpcFrame): void;
+  onFrame(listener: (frame: RpcFrame) => void): void;
   /** Called once when either side closes the connection. The reason is empty if it was closed on purpose. */
   onClose(listener: (reason: string) => void): void;
   close(): void;

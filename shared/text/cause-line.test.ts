@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { causeLine } from './cause-line.ts';
-import { matches } from './matches.ts';
+import { findCauseLine } from './cause-line.ts';
+import { containsPattern } from './matches.ts';
 
 test.each([
   ['a plain error', 'connecting\nno route to host\n\n', 'no route to host'],
@@ -19,10 +19,14 @@ test.each([
   ['a refused psql', 'FATAL:  wrong\npassword retrieved from file "/root/.pgpass"\n', 'FATAL:  wrong'],
   ['an indented last line', 'usage:\n  x --help', 'x --help'],
   ['no output', '\n', ''],
-])('the cause in %s', (_what, output, cause) => expect(causeLine(output)).toBe(cause));
+])('the cause in %s', (_what, output, cause) => expect(findCauseLine(output)).toBe(cause));
 
 test('a pattern is text, apart from *', () => {
-  expect(matches('requested WAL segment 0001 has already been removed', 'WAL segment * removed')).toBe(true);
-  expect(matches('removed: WAL segment 1', 'WAL segment * removed')).toBe(false);
-  expect([matches('a.c', 'a.c'), matches('abc', 'a.c'), matches('a', 'a*a')]).toEqual([true, false, false]);
+  expect(containsPattern('requested WAL segment 0001 has already been removed', 'WAL segment * removed')).toBe(true);
+  expect(containsPattern('removed: WAL segment 1', 'WAL segment * removed')).toBe(false);
+  expect([containsPattern('a.c', 'a.c'), containsPattern('abc', 'a.c'), containsPattern('a', 'a*a')]).toEqual([
+    true,
+    false,
+    false,
+  ]);
 });

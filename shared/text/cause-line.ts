@@ -14,7 +14,7 @@ const psqlHintPattern = /^LINE \d+: |^\s*\^$|^password retrieved from file |^\s+
  * Returns the index of the line that says why a program has failed: its last one, or the one before a stack trace at
  * its end. -1 if there are no lines.
  */
-export function causeIndex(lines: readonly string[]): number {
+export function findCauseLineIndex(lines: readonly string[]): number {
   const last = lines.length - 1;
   if (!stackFramePattern.test(lines[last] ?? '')) return last;
   const cause = lines.findLastIndex((line) => errorLinePattern.test(line));
@@ -22,7 +22,7 @@ export function causeIndex(lines: readonly string[]): number {
 }
 
 /** Extracts from a program's output the line that says why it has failed. Empty if there is none. */
-export function causeLine(output: string): string {
+export function findCauseLine(output: string): string {
   const lines = output.split('\n').filter((line) => line.trim() !== '' && !psqlHintPattern.test(line));
-  return lines[causeIndex(lines)]?.trim() ?? '';
+  return lines[findCauseLineIndex(lines)]?.trim() ?? '';
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { diskSize, totalBytes } from './disk-size.ts';
+import { formatDiskSize, sumDiskBytes } from './disk-size.ts';
 
 test('formats disk space with at most three digits', () => {
-  expect([0, 900_000, 9_960_000, 212_400_000, 999_600_000, 21_400_000_000].map(diskSize)).toEqual([
+  expect([0, 900_000, 9_960_000, 212_400_000, 999_600_000, 21_400_000_000].map(formatDiskSize)).toEqual([
     '0.0 MB',
     '0.9 MB',
     '10 MB',
@@ -13,6 +13,6 @@ test('formats disk space with at most three digits', () => {
 });
 
 test('gives no total if a part is unknown', () => {
-  expect(diskSize(totalBytes([{ bytes: 1e6 }, { bytes: 2e6 }]))).toBe('3.0 MB');
-  expect(diskSize(totalBytes([{ bytes: null }, { bytes: 2e6 }]))).toBe('size unknown');
+  expect(formatDiskSize(sumDiskBytes([{ bytes: 1e6 }, { bytes: 2e6 }]))).toBe('3.0 MB');
+  expect(formatDiskSize(sumDiskBytes([{ bytes: null }, { bytes: 2e6 }]))).toBe('size unknown');
 });

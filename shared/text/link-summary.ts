@@ -1,7 +1,7 @@
-import { faultWords } from './link-words.ts';
+import { describeLinkEffect } from './link-text.ts';
 import type { LinkState } from '../model/link.ts';
 import { compareNames } from './name-order.ts';
-import { listed, plural } from './sentences.ts';
+import { formatList, plural } from './sentences.ts';
 
 type Direction = Pick<LinkState, 'from' | 'to'>;
 
@@ -12,29 +12,30 @@ const maxClauses = 3;
  * Formats a sorted list of nodes, abbreviated if it is long, e.g. `node-1 and node-2`, or
  * `node-1, node-2, node-3 and 22 others`.
  */
-export function someNodes(names: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
+export function formatNodeList(names: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
   const nodes = names.toSorted(compareNames);
-  return listed(nodes.length <= 4 ? nodes : [...nodes.slice(0, 3), `${nodes.length - 3} others`], conjunction);
+  return formatList(nodes.length <= 4 ? nodes : [...nodes.slice(0, 3), `${nodes.length - 3} others`], conjunction);
 }
 
 /**
  * Describes cut links in a sentence without a full stop, e.g. `The link between node-2 and node-3 is cut`,
  * `node-1 is cut off from node-2 and node-3`, or `node-1 receives nothing from node-2`.
  */
-export function cutSummary(cuts: readonly Direction[]): string {
+export function describeCuts(cuts: readonly Direction[]): string {
   const directions = new Set(cuts.map(({ from, to }) => `${from} ${to}`));
   const isTwoWay = ({ from, to }: Direction) => directions.has(`${to} ${from}`);
   const [first] = cuts;
   if (first !== undefined && directions.size === 2 && isTwoWay(first))
-    return `The link between ${listed([first.from, first.to].toSorted(compareNames))} is cut`;
+    return `The link between ${formatList([first.from, first.to].toSorted(compareNames))} is cut`;
   const oneWay = cuts.filter((one) => !isTwoWay(one));
   const clauses = [
     ...groupCuts(cuts.filter(isTwoWay)).map(
-      ([group, others]) => `${someNodes(group)} ${plural(group.length, 'is', 'are')} cut off from ${someNodes(others)}`,
+      ([group, others]) =>
+        `${formatNodeList(group)} ${plural(group.length, 'is', 'are')} cut off from ${formatNodeList(others)}`,
     ),
     ...groupCuts(oneWay).map(
       ([group, others]) =>
-        `${someNodes(group)} ${plural(group.length, 'receives', 'receive')} nothing from ${someNodes(others)}`,
+        `${formatNodeList(group)} ${plural(group.length, 'receives', 'receive')} nothing from ${formatNodeList(others)}`,
     ),
   ];
   return [...clauses.slice(0, maxClauses), ...(clauses.length > maxClauses ? ['more links are cut'] : [])].join('; ');
@@ -68,16 +69,16 @@ function groupCuts(cuts: readonly Direction[]): readonly (readonly [readonly str
 }
 
 /** Describes link faults other than cuts, e.g. `The link between node-1 and node-2 is delayed by 700 ms`. */
-export function slowSummary(links: readonly LinkState[]): string {
+export function describeSlowLinks(links: readonly LinkState[]): string {
   const nodes = [...new Set(links.flatMap(({ from, to }) => [from, to]))].toSorted(compareNames);
-  const faults = [...new Set(links.map(faultWords))];
+  const faults = [...new Set(links.map(describeLinkEffect))];
   const centre = nodes.find((node) => links.every(({ from, to }) => from === node || to === node));
   const subject =
     nodes.length === 2
-      ? `The link between ${listed(nodes)} is`
+      ? `The link between ${formatList(nodes)} is`
       : centre === undefined
-        ? `Links between ${someNodes(nodes)} are`
-        : `${centre}'s links to ${someNodes(nodes.filter((node) => node !== centre))} are`;
+        ? `Links between ${formatNodeList(nodes)} are`
+        : `${centre}'s links to ${formatNodeList(nodes.filter((node) => node !== centre))} are`;
   const delay = faults.length === 1 ? /^([^,]+) later$/.exec(faults.join())?.[1] : undefined;
   if (delay !== undefined) return `${subject} delayed by ${delay}`;
   const more = faults.length > maxClauses ? ['and more'] : [];

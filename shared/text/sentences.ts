@@ -1,5 +1,5 @@
 /** Joins names, e.g. `a, b and c`. */
-export function listed(names: readonly string[], conjunction = 'and'): string {
+export function formatList(names: readonly string[], conjunction = 'and'): string {
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} ${conjunction} ${names.at(-1) ?? ''}`;
 }
 

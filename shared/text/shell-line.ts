@@ -5,6 +5,6 @@ function quoteArgument(argument: string): string {
 }
 
 /** Joins arguments into one shell command line, e.g. `ovs-vsctl set open . 'external-ids:a="b"'`. */
-export function shellLine(argv: readonly string[]): string {
+export function formatShellLine(argv: readonly string[]): string {
   return argv.map(quoteArgument).join(' ');
 }

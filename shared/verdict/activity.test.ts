@@ -1,20 +1,28 @@
 import { describe, expect, test } from 'vitest';
-import { notReplicating, withCopies } from '../../test/fakes/shared/judged.ts';
+import { notReplicating, withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
 import { activeBackup, dqlite, type SyncCondition } from '../../test/fakes/shared/replicas.ts';
 import { frozen, hanging, impairedBy, syncFrom, twoBackups } from '../../test/fakes/shared/states.ts';
 import { corosync } from '../../test/fakes/shared/traits.ts';
-import type { DatabaseView, Replica, Sync } from '../model/database.ts';
-import { activityOf, followingOf, promotable, type Following } from './activity.ts';
-import { quorumOf } from './quorum.ts';
-import { verdictOf } from './verdict.ts';
+import type { DatabaseView, Replica, ReplicaSync } from '../model/database.ts';
+import {
+  tallyActiveReplicas,
+  getReplicationStatus,
+  listPromotableReplicas,
+  type ReplicationStatus,
+} from './activity.ts';
+import { getQuorum } from './quorum.ts';
+import { computeVerdict } from './verdict.ts';
 
 const following = (database: DatabaseView, node = 'node-2') => {
   const replica = database.replicas.find((one) => one.node === node);
-  return replica === undefined ? null : followingOf(replica, database);
+  return replica === undefined ? null : getReplicationStatus(replica, database);
 };
 
 /** Servers that copy from node-1, with changes to their `sync`. */
-function withSync(facts: Partial<Sync>, conditions: readonly SyncCondition[] = ['active', 'backup']): DatabaseView {
+function withSync(
+  facts: Partial<ReplicaSync>,
+  conditions: readonly SyncCondition[] = ['active', 'backup'],
+): DatabaseView {
   const base = activeBackup(conditions);
   const replicas = base.replicas.map((one) =>
     one.sync === undefined ? one : { ...one, sync: { ...one.sync, ...facts } },
@@ -82,7 +90,7 @@ describe('quorumOf a database without votes', () => {
     [['stopped', 'backup'], 'no-leader', null, []],
     [['cut'], 'quorum', 'node-1', ['node-1']],
   ])('%j is %s', (conditions, state, leader, leaders) => {
-    expect(quorumOf(activeBackup(conditions))).toMatchObject({
+    expect(getQuorum(activeBackup(conditions))).toMatchObject({
       state,
       leader,
       leaders,
@@ -95,7 +103,7 @@ describe('quorumOf a database without votes', () => {
   test('an active server that stopped responding may still accept writes', () => {
     const base = activeBackup(['active', 'backup', 'backup'], 1, { promotedBy: 'Pacemaker' });
     const hung = base.replicas.map((one, i) => (i === 0 ? { ...one, kind: 'unknown' as const, answers: false } : one));
-    expect(quorumOf({ ...base, replicas: hung })).toMatchObject({ state: 'unknown', leader: null, canLose: 0 });
+    expect(getQuorum({ ...base, replicas: hung })).toMatchObject({ state: 'unknown', leader: null, canLose: 0 });
     const virtual = hung.map((one) => (one.sync === undefined ? one : { ...one, sync: { ...one.sync, node: null } }));
     expect(following({ ...base, replicas: virtual })).toEqual({ state: 'outOfSync', why: 'node-1 does not respond' });
   });
@@ -103,18 +111,18 @@ describe('quorumOf a database without votes', () => {
   test('the state is unknown until the first response', () => {
     const base = activeBackup(['dead', 'backup']);
     const asked = base.replicas.map((one, i) => (i === 0 ? { ...one, asking: true as const } : one));
-    expect(quorumOf({ ...base, replicas: asked }).state).toBe('unknown');
+    expect(getQuorum({ ...base, replicas: asked }).state).toBe('unknown');
   });
 
   test('can only lose the active server with automatic promotion and a backup that is in sync', () => {
-    expect(quorumOf(activeBackup(['active', 'backup', 'backup'])).canLose).toBe(0);
-    expect(quorumOf(activeBackup(['active', 'backup', 'backup'], 1, { promotedBy: 'Pacemaker' })).canLose).toBe(2);
-    expect(quorumOf(activeBackup(['active', 'backup'], 2, { promotedBy: 'Pacemaker' })).canLose).toBe(0);
+    expect(getQuorum(activeBackup(['active', 'backup', 'backup'])).canLose).toBe(0);
+    expect(getQuorum(activeBackup(['active', 'backup', 'backup'], 1, { promotedBy: 'Pacemaker' })).canLose).toBe(2);
+    expect(getQuorum(activeBackup(['active', 'backup'], 2, { promotedBy: 'Pacemaker' })).canLose).toBe(0);
   });
 
   test('uses the number of needed votes that the software reports', () => {
-    expect(quorumOf({ ...dqlite(['up', 'silent']), ...corosync }).state).toBe('lost');
-    expect(quorumOf({ ...dqlite(['up', 'silent']), ...corosync, needed: 1 })).toMatchObject({
+    expect(getQuorum({ ...dqlite(['up', 'silent']), ...corosync }).state).toBe('lost');
+    expect(getQuorum({ ...dqlite(['up', 'silent']), ...corosync, needed: 1 })).toMatchObject({
       state: 'quorum',
       needed: 1,
       canLose: 0,
@@ -131,7 +139,7 @@ describe('verdictOf databases without votes', () => {
   const sb = { id: 'sb', short: 'OVN SB', title: 'OVN Southbound' } as const;
 
   test('can only lose the backups of an active server', () => {
-    const verdict = verdictOf(lab([activeBackup(['active', 'backup', 'backup'])]), 0);
+    const verdict = computeVerdict(lab([activeBackup(['active', 'backup', 'backup'])]), 0);
     expect(verdict).toMatchObject({
       text: 'Can lose only node-2 or node-3',
       detail: 'node-1 is active · promotion by hand',
@@ -151,9 +159,9 @@ describe('verdictOf databases without votes', () => {
     const lost = one.replicas.map((r, i) =>
       i === 2 && r.sync !== undefined ? { ...r, sync: { ...r.sync, connected: false } } : r,
     );
-    const cell = verdictOf(lab([{ ...one, replicas: lost }]), 0).cells[0];
+    const cell = computeVerdict(lab([{ ...one, replicas: lost }]), 0).cells[0];
     expect(cell).toMatchObject({ words: '1 active, 1 of 2 backups in sync · promotion by hand', ground: 'warn' });
-    expect(verdictOf(lab([activeBackup(['active', 'backup'], 2)], 2), 0).cells[0]).toMatchObject({
+    expect(computeVerdict(lab([activeBackup(['active', 'backup'], 2)], 2), 0).cells[0]).toMatchObject({
       words: '1 active, 0 of 1 backup in sync · promotion by hand',
       ground: 'warn',
     });
@@ -164,15 +172,18 @@ describe('verdictOf databases without votes', () => {
     const base = activeBackup(['active', 'backup', 'backup'], 1, { promotedBy: 'Pacemaker' });
     const without = (...nodes: readonly string[]) =>
       lab([{ ...base, replicas: base.replicas.map((one) => (nodes.includes(one.node) ? { ...one, impaired } : one)) }]);
-    expect(verdictOf(without('node-3'), 0)).toMatchObject({ text: 'Can lose any 1 node', detail: impaired.message });
-    expect(verdictOf(without('node-2', 'node-3'), 0)).toMatchObject({
+    expect(computeVerdict(without('node-3'), 0)).toMatchObject({
+      text: 'Can lose any 1 node',
+      detail: impaired.message,
+    });
+    expect(computeVerdict(without('node-2', 'node-3'), 0)).toMatchObject({
       text: 'Can lose only node-2 or node-3',
       cells: [{ words: '1 active, 0 of 2 backups can take over · promotion by Pacemaker', ground: 'warn' }],
     });
     const outOfSync = base.replicas.map((one) =>
       one.sync === undefined ? one : { ...one, sync: { ...one.sync, connected: false } },
     );
-    expect(verdictOf(lab([{ ...base, replicas: outOfSync }]), 0)).toMatchObject({
+    expect(computeVerdict(lab([{ ...base, replicas: outOfSync }]), 0)).toMatchObject({
       text: 'Can lose only node-2 or node-3',
       detail: 'node-2 is not in sync: no connection to node-1; node-3 is not in sync: no connection to node-1',
     });
@@ -180,13 +191,13 @@ describe('verdictOf databases without votes', () => {
 
   test('reports a split if two servers are active', () => {
     const split = activeBackup(['active', 'active', 'backup']);
-    expect(verdictOf(lab([split, { ...split, ...sb }]), 0)).toMatchObject({
+    expect(computeVerdict(lab([split, { ...split, ...sb }]), 0)).toMatchObject({
       text: 'OVN NB and OVN SB are split',
       detail: 'node-1 and node-2 both take writes',
       mark: 'danger',
       ground: 'danger',
     });
-    expect(verdictOf(lab([split]), 0).cells[0]).toMatchObject({
+    expect(computeVerdict(lab([split]), 0).cells[0]).toMatchObject({
       words: '2 active · split',
       leader: 'node-1 and node-2 are active',
       ground: 'danger',
@@ -195,16 +206,16 @@ describe('verdictOf databases without votes', () => {
 
   test('reports that writes fail if no server is active, and who promotes one', () => {
     const none = activeBackup(['dead', 'backup', 'backup'], 1, { leaderlessSince: 0 });
-    expect(verdictOf(lab([none]), 940)).toMatchObject({
+    expect(computeVerdict(lab([none]), 940)).toMatchObject({
       text: 'OVN NB has no active copy',
       detail: 'No writes · promotion by hand',
       ground: 'danger',
     });
-    expect(verdictOf(lab([none]), 940).cells[0]).toMatchObject({
+    expect(computeVerdict(lab([none]), 940).cells[0]).toMatchObject({
       words: 'none active · no writes',
       leader: 'none active for 0.94 s',
     });
-    expect(verdictOf(lab([activeBackup(['cut', 'backup', 'backup'])]), 0).cells[0]).toMatchObject({
+    expect(computeVerdict(lab([activeBackup(['cut', 'backup', 'backup'])]), 0).cells[0]).toMatchObject({
       words: '1 active · no writes',
       leader: 'node-1 is active but disconnected',
     });
@@ -213,21 +224,21 @@ describe('verdictOf databases without votes', () => {
   test('handles databases that are active on different nodes, a single node, and automatic promotion', () => {
     const nb = activeBackup(['active', 'backup', 'backup']);
     const other = activeBackup(['backup', 'active', 'backup'], 2, sb);
-    expect(verdictOf(lab([nb, other]), 0)).toMatchObject({
+    expect(computeVerdict(lab([nb, other]), 0)).toMatchObject({
       text: 'Can lose only node-3',
       detail: 'node-1 and node-2 are active · promotion by hand',
     });
-    expect(verdictOf(lab([activeBackup(['active'])], 1), 0).text).toBe('Single node, no redundancy');
+    expect(computeVerdict(lab([activeBackup(['active'])], 1), 0).text).toBe('Single node, no redundancy');
     const managed = activeBackup(['active', 'backup'], 1, { promotedBy: 'Pacemaker' });
-    expect(verdictOf(lab([managed], 2), 0)).toMatchObject({ text: 'Can lose any 1 node', detail: '' });
+    expect(computeVerdict(lab([managed], 2), 0)).toMatchObject({ text: 'Can lose any 1 node', detail: '' });
   });
 });
 
 const withFirstTwo = (first: Partial<Replica>, second: Partial<Replica>) =>
-  withCopies(twoBackups(), { 'node-1': first, 'node-2': second });
+  withReplicaOverrides(twoBackups(), { 'node-1': first, 'node-2': second });
 const cascading = syncFrom('node-3', { cascades: true });
 
-test.for<[Following['state'], why: string, primary: Partial<Replica>, own: Partial<Replica>]>([
+test.for<[ReplicationStatus['state'], why: string, primary: Partial<Replica>, own: Partial<Replica>]>([
   ['outOfSync', 'it is disconnected', {}, { cut: true }],
   ['outOfSync', 'it has no source', {}, syncFrom(null, { unset: true })],
   ['outOfSync', 'its link to node-1 is cut', {}, { ...syncFrom(null), cutFrom: ['node-1'] }],
@@ -246,7 +257,7 @@ test.for<[Following['state'], why: string, primary: Partial<Replica>, own: Parti
   ['behind', '1 row behind', {}, syncFrom('node-1', { behind: 1 })],
 ])('gives the reason for the state %s: %s', ([state, why, primary, own]) => {
   const view = withFirstTwo(primary, own);
-  expect(view.replicas.map((one) => followingOf(one, view))[1]).toEqual({ state, why });
+  expect(view.replicas.map((one) => getReplicationStatus(one, view))[1]).toEqual({ state, why });
 });
 
 test.for<[Partial<Replica>, boolean]>([
@@ -263,16 +274,16 @@ test.for<[Partial<Replica>, boolean]>([
   [{ ...hanging, leads: true }, false],
   [frozen, false],
 ])('a backup with %j could be promoted: %s', ([own, expected]) => {
-  expect(promotable(withFirstTwo({}, own)).some(({ node }) => node === 'node-2')).toBe(expected);
+  expect(listPromotableReplicas(withFirstTwo({}, own)).some(({ node }) => node === 'node-2')).toBe(expected);
 });
 
 test('does not count a server without a known role as working, nor a spare as a member', () => {
-  const view = withCopies(twoBackups(), { 'node-2': { leads: null }, 'node-3': { kind: 'spare' } });
-  expect(activityOf(view)).toMatchObject({ answering: 1, voting: ['node-1'], members: ['node-1', 'node-2'] });
+  const view = withReplicaOverrides(twoBackups(), { 'node-2': { leads: null }, 'node-3': { kind: 'spare' } });
+  expect(tallyActiveReplicas(view)).toMatchObject({ answering: 1, voting: ['node-1'], members: ['node-1', 'node-2'] });
 });
 
 test('blames no backup for a missing primary', () => {
-  expect(activityOf(activeBackup(['dead', 'backup']))).toMatchObject({
+  expect(tallyActiveReplicas(activeBackup(['dead', 'backup']))).toMatchObject({
     state: 'no-leader',
     impaired: [],
     disagreeing: [],

@@ -2,7 +2,7 @@ import { isCutFrom, type DatabaseView, type Replica } from '../model/database.ts
 import type { QuorumState, Tally } from '../model/quorum.ts';
 
 /** The replication state of a backup (standby): whether it is in sync with its source. */
-export interface Following {
+export interface ReplicationStatus {
   /**
    * `follows`: its source responds, is active, and is connected. `behind`: the same, but rows are missing.
    * `outOfSync`: not in sync, even if the backup claims to be. `unknown`: not all of this is known.
@@ -17,11 +17,14 @@ export interface Following {
  * sync-status still says `replicating` long after the source has died. Returns null for a replica that is not a backup
  * or does not respond.
  */
-export function followingOf(replica: Replica, { replicas }: Pick<DatabaseView, 'replicas'>): Following | null {
+export function getReplicationStatus(
+  replica: Replica,
+  { replicas }: Pick<DatabaseView, 'replicas'>,
+): ReplicationStatus | null {
   if (replica.kind !== 'standby' || !replica.answers) return null;
   const { sync } = replica;
   if (sync === undefined) return { state: 'unknown', why: '' };
-  const outOfSync = (why: string): Following => ({ state: 'outOfSync', why });
+  const outOfSync = (why: string): ReplicationStatus => ({ state: 'outOfSync', why });
   const active = replicas.filter((one) => one.answers && one.leads === true && one.cut !== true);
   const source = replicas.find(({ node }) => node === sync.node);
   if (sync.node === replica.node) return outOfSync('it copies from itself');
@@ -50,7 +53,7 @@ export function followingOf(replica: Replica, { replicas }: Pick<DatabaseView, '
     if (!source.leads && sync.cascades !== true) return outOfSync(`${source.node} is not active`);
     if (!source.leads) {
       // Cascading standbys can form a cycle. Marking this one as unresponsive ends the recursion.
-      const upstream = followingOf(source, {
+      const upstream = getReplicationStatus(source, {
         replicas: replicas.map((one) => (one === replica ? { ...one, answers: false } : one)),
       });
       if (upstream?.state === 'unknown') return upstream;
@@ -71,9 +74,9 @@ export function mayBeActive({ kind, answers, leads }: Replica): boolean {
 }
 
 /** Lists the backups that replicate from the active server, including those that are behind or impaired. */
-export function inSync(database: DatabaseView): readonly Replica[] {
+export function listReplicatingBackups(database: DatabaseView): readonly Replica[] {
   return database.replicas.filter((replica) =>
-    ['follows', 'behind'].includes(followingOf(replica, database)?.state ?? ''),
+    ['follows', 'behind'].includes(getReplicationStatus(replica, database)?.state ?? ''),
   );
 }
 
@@ -81,9 +84,9 @@ export function inSync(database: DatabaseView): readonly Replica[] {
  * Lists the nodes whose backups can take over: they replicate from the active server, are not impaired, and are not
  * excluded from promotion (`passedOver`).
  */
-export function followers(database: DatabaseView): readonly string[] {
-  return inSync(database)
-    .filter((replica) => replica.passedOver === undefined && whyUnfit(replica, database) === null)
+export function listFailoverReadyNodes(database: DatabaseView): readonly string[] {
+  return listReplicatingBackups(database)
+    .filter((replica) => replica.passedOver === undefined && explainUnfitCandidate(replica, database) === null)
     .map(({ node }) => node);
 }
 
@@ -91,7 +94,7 @@ export function followers(database: DatabaseView): readonly string[] {
  * Lists the replicas that a failover manager or an administrator could promote, whether or not they are up to date.
  * That includes an unresponsive one on a running node, since it may respond to them.
  */
-export function promotable({ replicas }: Pick<DatabaseView, 'replicas'>): readonly Replica[] {
+export function listPromotableReplicas({ replicas }: Pick<DatabaseView, 'replicas'>): readonly Replica[] {
   const isIsolated = (replica: Replica) =>
     replica.cut === true ||
     (replica.cutFrom !== undefined &&
@@ -112,7 +115,7 @@ export function promotable({ replicas }: Pick<DatabaseView, 'replicas'>): readon
 /** Whether a backup responds, but does not get or apply the writes. */
 export function hasStaleBackup(database: DatabaseView): boolean {
   return database.replicas.some((replica) => {
-    const following = followingOf(replica, database);
+    const following = getReplicationStatus(replica, database);
     return following !== null && (following.state === 'outOfSync' || replica.impaired?.cause === 'behind');
   });
 }
@@ -121,9 +124,9 @@ export function hasStaleBackup(database: DatabaseView): boolean {
  * Returns why a replica is unfit to become the primary, in a sentence without a full stop. Null if nothing is known
  * against it.
  */
-export function whyUnfit(replica: Replica, database: DatabaseView): string | null {
+export function explainUnfitCandidate(replica: Replica, database: DatabaseView): string | null {
   if (replica.impaired !== undefined) return replica.impaired.message;
-  const following = followingOf(replica, database);
+  const following = getReplicationStatus(replica, database);
   if (following?.state === 'outOfSync') return `${replica.node} is not in sync: ${following.why}`;
   return following === null ? null : (replica.refusesClients ?? null);
 }
@@ -133,7 +136,7 @@ export function whyUnfit(replica: Replica, database: DatabaseView): string | nul
  * active. A disconnected replica that claims to be active counts, too. It still accepts writes from its own node, so
  * two such replicas are a split brain.
  */
-export function activityOf(database: DatabaseView): Tally {
+export function tallyActiveReplicas(database: DatabaseView): Tally {
   const dataReplicas = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'spare');
   const responding = dataReplicas.filter(({ answers, leads }) => answers && leads !== null);
   const claimingActive = responding.filter(({ leads }) => leads === true);
@@ -158,7 +161,8 @@ export function activityOf(database: DatabaseView): Tally {
     leaders: active.map(({ node }) => node),
     term: null,
     voting: responding.map(({ node }) => node),
-    impaired: state === 'quorum' ? database.replicas.flatMap((replica) => whyUnfit(replica, database) ?? []) : [],
+    impaired:
+      state === 'quorum' ? database.replicas.flatMap((replica) => explainUnfitCandidate(replica, database) ?? []) : [],
     members: dataReplicas.map(({ node }) => node),
     asking,
     disagreeing: state === 'split' ? active.map(({ node }) => node) : [],

@@ -5,7 +5,7 @@ import { KnownLinks } from './known-links.ts';
  * Lists the nodes that an administrator on `node` cannot log in to because of cut links, not even by hopping through
  * other members. A fault that only affects one port does not count.
  */
-export function beyondCut(view: LabView | null, node: string): readonly string[] {
+export function listNodesBeyondCut(view: LabView | null, node: string): readonly string[] {
   if (view === null || view.networks.every(({ links }) => links === undefined)) return [];
   const links = new KnownLinks(view);
   const reachable = new Set([node]);

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { labOf, notReplicating, withCopies } from '../../test/fakes/shared/judged.ts';
+import { buildVerdictInput, notReplicating, withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
-import { judgeNeeds, needsOf } from './can-write.ts';
-import type { Judged } from './judged.ts';
-import { verdictOf } from './verdict.ts';
+import { evaluateRequirements, listWriteRequirements } from './can-write.ts';
+import type { VerdictInput } from './verdict-types.ts';
+import { computeVerdict } from './verdict.ts';
 
 const mostly = <T>(usual: T, ...rare: readonly T[]) =>
   fc.constantFrom(...Array<T>(rare.length * 3).fill(usual), ...rare);
@@ -31,7 +31,7 @@ const nameOf = (at: number) => `node-${at + 1}`;
 const choiceOf = ({ choice, nodes }: Case) =>
   choice !== null && ['ready', 'stale'].includes(nodes[choice]?.copy ?? '') ? choice : null;
 
-function build(given: Case): Judged {
+function build(given: Case): VerdictInput {
   const { nodes, withoutQuorum, promotion, confirmations, fatal } = given;
   const choice = choiceOf(given);
   const changes = (change: (node: Case['nodes'][number], at: number) => object) =>
@@ -58,12 +58,12 @@ function build(given: Case): Judged {
       ],
     },
   );
-  return labOf([
-    withCopies(
+  return buildVerdictInput([
+    withReplicaOverrides(
       voters,
       changes(({ vote }) => (vote === 'refuses' ? { refusesClients: 'It refuses' } : {})),
     ),
-    withCopies(
+    withReplicaOverrides(
       copies,
       changes(({ copy }, at) => {
         if (at === 0) return {};
@@ -103,12 +103,12 @@ it('agrees with playing through the loss of every set of nodes', () => {
     const lab = build(given);
     const all = given.nodes.map((_, at) => at);
     const sets = Array.from({ length: 2 ** all.length }, (_, bits) => all.filter((at) => (bits >> at) % 2 === 1));
-    const needs = needsOf(lab);
+    const needs = listWriteRequirements(lab);
     const fatal = sets.filter((lost) => !survives(given, lost));
-    expect(sets.filter((lost) => !judgeNeeds(needs, lost.map(nameOf)).can)).toEqual(fatal);
+    expect(sets.filter((lost) => !evaluateRequirements(needs, lost.map(nameOf)).can)).toEqual(fatal);
 
     const works = survives(given, []);
-    const { margin, expendable, mark } = verdictOf(lab, 0);
+    const { margin, expendable, mark } = computeVerdict(lab, 0);
     expect(margin).toBe(Math.max(0, Math.min(...fatal.map(({ length }) => length)) - 1));
     expect(expendable).toEqual(all.filter((at) => works && survives(given, [at])).map(nameOf));
     expect(works || mark !== 'ok').toBe(true);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { labOf, notReplicating, withCopies } from '../../test/fakes/shared/judged.ts';
-import { apart, between, linkedLab } from '../../test/fakes/shared/linked.ts';
+import { buildVerdictInput, notReplicating, withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
+import { partitionFaults, linkFaultBetween, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import {
   activeBackup,
   cluster,
@@ -13,9 +13,9 @@ import { ovsdbRaft } from '../../test/fakes/shared/traits.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { LinkState } from '../model/link.ts';
 import { canWrite, canWriteTo } from './can-write.ts';
-import type { Judged } from './judged.ts';
-import type { Cause } from './needs.ts';
-import { verdictOf } from './verdict.ts';
+import type { VerdictInput } from './verdict-types.ts';
+import type { ObstacleCause } from './write-requirements.ts';
+import { computeVerdict } from './verdict.ts';
 
 const up = (count: number) => Array<VoterCondition>(count).fill('up');
 const copies = (count: number): SyncCondition[] => ['active', ...Array<SyncCondition>(count - 1).fill('backup')];
@@ -29,32 +29,47 @@ describe('clusters that were killed and written to', () => {
   const valkey = (states = copies(3), facts: Partial<DatabaseView> = {}) =>
     activeBackup(states, 1, { promotedBy: 'Sentinel', promotesInSync: true, ...facts });
   const passOver = (database: DatabaseView, ...numbers: readonly number[]) =>
-    withCopies(database, Object.fromEntries(numbers.map((n) => [`node-${n}`, { passedOver: 'It is passed over' }])));
+    withReplicaOverrides(
+      database,
+      Object.fromEntries(numbers.map((n) => [`node-${n}`, { passedOver: 'It is passed over' }])),
+    );
   const others = 'Can lose only node-2 or node-3';
   const any = 'Can lose any 1 node';
 
-  it.each<[string, Judged, readonly number[], string | null, string]>([
-    ['healthy Valkey', labOf([sentinel(up(3)), valkey()]), [1], null, any],
-    ['healthy Galera', labOf([cluster(up(3), false, leaderless)]), [2], null, any],
+  it.each<[string, VerdictInput, readonly number[], string | null, string]>([
+    ['healthy Valkey', buildVerdictInput([sentinel(up(3)), valkey()]), [1], null, any],
+    ['healthy Galera', buildVerdictInput([cluster(up(3), false, leaderless)]), [2], null, any],
     [
       'Patroni with one synchronous standby',
-      labOf([etcd(up(5)), passOver(patroni(5), 3, 4, 5)]),
+      buildVerdictInput([etcd(up(5)), passOver(patroni(5), 3, 4, 5)]),
       [1, 2],
       'no-successor',
       any,
     ],
-    ['Patroni that is paused', labOf([etcd(up(3)), passOver(patroni(3), 2, 3)]), [1], 'no-successor', others],
+    [
+      'Patroni that is paused',
+      buildVerdictInput([etcd(up(3)), passOver(patroni(3), 2, 3)]),
+      [1],
+      'no-successor',
+      others,
+    ],
     [
       'Patroni without etcd on the primary',
-      labOf([etcd(['silent', 'up', 'up']), patroni(3)]),
+      buildVerdictInput([etcd(['silent', 'up', 'up']), patroni(3)]),
       [1],
       null,
       'Can lose only node-1',
     ],
-    ['Valkey with replica-priority 0', labOf([sentinel(up(3)), passOver(valkey(), 2, 3)]), [1], 'no-successor', others],
+    [
+      'Valkey with replica-priority 0',
+      buildVerdictInput([sentinel(up(3)), passOver(valkey(), 2, 3)]),
+      [1],
+      'no-successor',
+      others,
+    ],
     [
       'Valkey that needs its last replica',
-      labOf(
+      buildVerdictInput(
         [sentinel(['up', 'silent', 'up']), valkey(['active', 'silent', 'backup'], { needsFollowers: { count: 1 } })],
         ['node-2'],
       ),
@@ -64,24 +79,30 @@ describe('clusters that were killed and written to', () => {
     ],
     [
       'Valkey with a replica that does not replicate',
-      labOf([sentinel(up(3)), withCopies(valkey(), { 'node-3': notReplicating })]),
+      buildVerdictInput([sentinel(up(3)), withReplicaOverrides(valkey(), { 'node-3': notReplicating })]),
       [1],
       null,
       any,
     ],
-    ['Valkey without Sentinel on the primary', labOf([sentinel(['silent', 'up', 'up']), valkey()]), [1], null, any],
+    [
+      'Valkey without Sentinel on the primary',
+      buildVerdictInput([sentinel(['silent', 'up', 'up']), valkey()]),
+      [1],
+      null,
+      any,
+    ],
     [
       'Valkey without Sentinel on a replica',
-      labOf([sentinel(['up', 'silent', 'up']), valkey()]),
+      buildVerdictInput([sentinel(['up', 'silent', 'up']), valkey()]),
       [1],
       'no-promotion',
       'Can lose only node-3',
     ],
-    ['Valkey that needs all Sentinels', labOf([sentinel(up(3), 3), valkey()]), [1], 'no-promotion', others],
-    ['Valkey without a majority of Sentinels', labOf([sentinel(up(3)), valkey()]), [2, 3], null, any],
+    ['Valkey that needs all Sentinels', buildVerdictInput([sentinel(up(3), 3), valkey()]), [1], 'no-promotion', others],
+    ['Valkey without a majority of Sentinels', buildVerdictInput([sentinel(up(3)), valkey()]), [2, 3], null, any],
     [
       'Galera without a majority',
-      labOf([cluster(['cut', 'silent', 'silent'], false, leaderless)]),
+      buildVerdictInput([cluster(['cut', 'silent', 'silent'], false, leaderless)]),
       [],
       'no-quorum',
       'OVN NB has no quorum',
@@ -91,22 +112,23 @@ describe('clusters that were killed and written to', () => {
       lab,
       lost.map((n) => `node-${n}`),
     );
-    expect([result.can ? null : result.cause, verdictOf(lab, 0).text]).toEqual([cause, text]);
+    expect([result.can ? null : result.cause, computeVerdict(lab, 0).text]).toEqual([cause, text]);
   });
 
   it('does not complain of standbys that are passed over, unless all are', () => {
-    const some = verdictOf(labOf([etcd(up(5)), passOver(patroni(5), 3, 4, 5)]), 0);
+    const some = computeVerdict(buildVerdictInput([etcd(up(5)), passOver(patroni(5), 3, 4, 5)]), 0);
     expect(some).toMatchObject({ mark: 'ok', detail: '', healthy: true });
-    const all = verdictOf(labOf([etcd(up(3)), passOver(patroni(3), 2, 3)]), 0);
+    const all = computeVerdict(buildVerdictInput([etcd(up(3)), passOver(patroni(3), 2, 3)]), 0);
     expect(all).toMatchObject({ mark: 'warn', detail: 'It is passed over' });
   });
 });
 
 describe('a part that changes need', () => {
-  const lab = (part: object) => labOf([cluster(up(3), true, { parts: [{ name: 'northd', nodes: [], ...part }] })]);
+  const lab = (part: object) =>
+    buildVerdictInput([cluster(up(3), true, { parts: [{ name: 'northd', nodes: [], ...part }] })]);
 
   it('is a red headline if it works nowhere', () => {
-    expect(verdictOf(lab({ why: 'northd is paused' }), 0)).toMatchObject({
+    expect(computeVerdict(lab({ why: 'northd is paused' }), 0)).toMatchObject({
       text: 'Changes do not take effect',
       detail: 'northd is paused',
       ground: 'danger',
@@ -115,30 +137,30 @@ describe('a part that changes need', () => {
   });
 
   it('makes its only node indispensable', () => {
-    expect(verdictOf(lab({ nodes: ['node-2'] }), 0)).toMatchObject({
+    expect(computeVerdict(lab({ nodes: ['node-2'] }), 0)).toMatchObject({
       text: 'Can lose only node-1 or node-3',
       detail: 'northd works only on node-2',
       mark: 'warn',
     });
-    expect(verdictOf(lab({ nodes: ['node-2', 'node-3'] }), 0)).toMatchObject({ margin: 1, mark: 'ok' });
+    expect(computeVerdict(lab({ nodes: ['node-2', 'node-3'] }), 0)).toMatchObject({ margin: 1, mark: 'ok' });
   });
 
   it('is no alarm before it is known, or before a deploy has started it', () => {
-    expect(verdictOf(lab({ asking: true }), 0)).toMatchObject({ text: 'Checking…', detail: 'Waiting for northd' });
-    const during = (part: object) => verdictOf({ ...lab(part), state: 'forming' }, 0).mark;
+    expect(computeVerdict(lab({ asking: true }), 0)).toMatchObject({ text: 'Checking…', detail: 'Waiting for northd' });
+    const during = (part: object) => computeVerdict({ ...lab(part), state: 'forming' }, 0).mark;
     expect([during({ initial: true }), during({})]).toEqual(['run', 'danger']);
   });
 });
 
 describe('a manager that predicts', () => {
   const managed = activeBackup(copies(3), 1, { promotedBy: 'Pacemaker' });
-  const stale = withCopies(managed, { 'node-3': notReplicating });
+  const stale = withReplicaOverrides(managed, { 'node-3': notReplicating });
   const choosing = (active: string) => ({ ...stale, predictions: [{ without: ['node-1'], active }] });
 
   it('takes a promise away, also for larger sets', () => {
     const fenced = { ...managed, predictions: [{ without: ['node-1'], fails: 'It would wait for fencing' }] };
     expect(canWriteTo(fenced, ['node-1', 'node-2'])).toMatchObject({ can: false, cause: 'predicted' });
-    expect(verdictOf(labOf([fenced]), 0)).toMatchObject({
+    expect(computeVerdict(buildVerdictInput([fenced]), 0)).toMatchObject({
       text: 'Can lose only node-2 or node-3',
       detail: 'It would wait for fencing',
       mark: 'warn',
@@ -159,10 +181,12 @@ describe('a manager that predicts', () => {
 });
 
 it('cannot lose the leader while a voter that clients cannot use could be elected', () => {
-  const refusing = withCopies(cluster(up(5)), { 'node-3': { refusesClients: 'clients cannot reach node-3' } });
+  const refusing = withReplicaOverrides(cluster(up(5)), {
+    'node-3': { refusesClients: 'clients cannot reach node-3' },
+  });
   expect(canWriteTo(refusing, ['node-1'])).toMatchObject({ can: false, cause: 'bad-successor', maybe: true });
   expect(canWriteTo(refusing, ['node-1', 'node-3']).can).toBe(true);
-  expect(verdictOf(labOf([refusing]), 0)).toMatchObject({
+  expect(computeVerdict(buildVerdictInput([refusing]), 0)).toMatchObject({
     expendable: ['node-2', 'node-3', 'node-4', 'node-5'],
     detail: 'node-3 could become the leader of OVN NB, but clients cannot reach node-3',
     mark: 'warn',
@@ -173,7 +197,7 @@ it('cannot lose the leader while a voter that clients cannot use could be electe
 describe('the colour of a lab with one primary', () => {
   const byHand = activeBackup(copies(3));
   const colour = (...databases: readonly DatabaseView[]) => {
-    const { mark, healthy } = verdictOf(labOf(databases), 0);
+    const { mark, healthy } = computeVerdict(buildVerdictInput(databases), 0);
     return [mark, healthy];
   };
 
@@ -183,14 +207,17 @@ describe('the colour of a lab with one primary', () => {
   });
 
   it('is amber if a standby is out of sync or refuses clients', () => {
-    expect(colour(withCopies(byHand, { 'node-3': notReplicating }))).toEqual(['warn', false]);
-    expect(colour(withCopies(byHand, { 'node-3': { refusesClients: 'node-3 refuses' } }))).toEqual(['warn', false]);
+    expect(colour(withReplicaOverrides(byHand, { 'node-3': notReplicating }))).toEqual(['warn', false]);
+    expect(colour(withReplicaOverrides(byHand, { 'node-3': { refusesClients: 'node-3 refuses' } }))).toEqual([
+      'warn',
+      false,
+    ]);
     const checked = { ...byHand, promotedBy: 'Sentinel', promotesInSync: true } as const;
-    expect(colour(withCopies(checked, { 'node-3': notReplicating }))).toEqual(['warn', false]);
+    expect(colour(withReplicaOverrides(checked, { 'node-3': notReplicating }))).toEqual(['warn', false]);
   });
 
   it('is green if the other nodes are only clients, but amber beside a stand-by that cannot take over', () => {
-    expect(colour(withCopies(activeBackup(copies(2)), { 'node-2': { kind: 'none' } }))).toEqual(['ok', true]);
+    expect(colour(withReplicaOverrides(activeBackup(copies(2)), { 'node-2': { kind: 'none' } }))).toEqual(['ok', true]);
     expect(colour(dqlite(['up', 'up'], true, ['voter', 'stand-by']))).toEqual(['warn', true]);
   });
 
@@ -201,7 +228,10 @@ describe('the colour of a lab with one primary', () => {
 
 it('keeps its margin beside a warning, but is only green if that is a hint', () => {
   const beside = (code: `${string}/${string}`) =>
-    verdictOf({ ...labOf([cluster(up(3))]), warnings: [{ code, message: 'No packet reaches 10.0.0.1. It runs.' }] }, 0);
+    computeVerdict(
+      { ...buildVerdictInput([cluster(up(3))]), warnings: [{ code, message: 'No packet reaches 10.0.0.1. It runs.' }] },
+      0,
+    );
   const text = 'Can lose any 1 node';
   expect(beside('tunnel/down')).toMatchObject({
     text,
@@ -215,7 +245,7 @@ it('keeps its margin beside a warning, but is only green if that is a hint', () 
 it('has the margin of 50 voters, for which no search through all sets would end', () => {
   const predictions = up(50).map((_, at) => ({ without: [`node-${at + 1}`], active: at === 0 ? 'node-2' : 'node-1' }));
   const managed = activeBackup(copies(50), 1, { id: 'sb', promotedBy: 'Pacemaker', predictions });
-  expect(verdictOf(labOf([cluster(up(50)), managed]), 0).text).toBe('Can lose any 24 nodes');
+  expect(computeVerdict(buildVerdictInput([cluster(up(50)), managed]), 0).text).toBe('Can lose any 24 nodes');
 });
 
 it.each([
@@ -224,8 +254,8 @@ it.each([
   [{ cut: true }, 'disconnected'],
 ] as const)('the outage is certain if the only copy has %j and a client still runs', (facts, how) => {
   const client = { kind: 'none', leads: null, role: null } as const;
-  const database = withCopies(activeBackup(copies(2)), { 'node-1': facts, 'node-2': client });
-  expect(verdictOf(labOf([database]), 0)).toMatchObject({
+  const database = withReplicaOverrides(activeBackup(copies(2)), { 'node-1': facts, 'node-2': client });
+  expect(computeVerdict(buildVerdictInput([database]), 0)).toMatchObject({
     mark: 'danger',
     detail: `node-1 has the only copy, and is ${how}`,
   });
@@ -234,14 +264,18 @@ it.each([
 describe('a manager whose own links are cut', () => {
   const data = activeBackup(['backup', 'backup', 'active'], 3, byPacemaker);
   /** The manager loses the primary, while replication still works. */
-  const isolated = (manager: DatabaseView) => linkedLab([manager, data], apart([3], [1, 2], { port: 6643 }));
+  const isolated = (manager: DatabaseView) =>
+    buildViewWithLinkFaults([manager, data], partitionFaults([3], [1, 2], { port: 6643 }));
 
   it('has no successor in a backup outside its quorum', () => {
     const five = cluster(up(5), true, { id: 'corosync', short: 'Corosync', protocol: 'corosync' });
     const without = (links: readonly LinkState[]) =>
-      canWrite(linkedLab([five, twoBackups(byPacemaker)], links), ['node-1']);
-    const third = apart([3], [1, 2, 4, 5], { port: 6643 });
-    const lab = linkedLab([five, withCopies(twoBackups(byPacemaker), { 'node-2': { passedOver: 'Banned' } })], third);
+      canWrite(buildViewWithLinkFaults([five, twoBackups(byPacemaker)], links), ['node-1']);
+    const third = partitionFaults([3], [1, 2, 4, 5], { port: 6643 });
+    const lab = buildViewWithLinkFaults(
+      [five, withReplicaOverrides(twoBackups(byPacemaker), { 'node-2': { passedOver: 'Banned' } })],
+      third,
+    );
     expect(without(third)).toEqual({ can: true });
     expect(canWrite(lab, ['node-1'])).toMatchObject({
       cause: 'no-successor',
@@ -260,14 +294,16 @@ describe('a manager whose own links are cut', () => {
 
   it('only needs to reach one voter of the quorum if the voters are a separate store', () => {
     const store = threeVoters({ id: 'store', short: 'Store', traits: { ...ovsdbRaft.traits, manager: 'Pacemaker' } });
-    expect(canWrite(linkedLab([store, data], between(1, 3, { port: 6643 })), [])).toEqual({ can: true });
+    expect(canWrite(buildViewWithLinkFaults([store, data], linkFaultBetween(1, 3, { port: 6643 })), [])).toEqual({
+      can: true,
+    });
     expect(canWrite(isolated(store), [])).toMatchObject({
       why: 'node-3 is cut off from the quorum of Store',
     });
   });
 });
 
-it.for<[Cause, why: string, DatabaseView[], lost: string[]]>([
+it.for<[ObstacleCause, why: string, DatabaseView[], lost: string[]]>([
   ['unknown', 'No database was observed yet', [], []],
   ['unknown', 'The state of OVN NB is not known', [cluster(['silent'])], []],
   ['electing', 'OVN NB has no leader', [cluster(up(3), false)], []],
@@ -289,5 +325,5 @@ it.for<[Cause, why: string, DatabaseView[], lost: string[]]>([
     ['node-1', 'node-2'],
   ],
 ])('explains %s: %s', ([cause, why, databases, lost]) => {
-  expect(canWrite(labOf(databases), lost)).toMatchObject({ can: false, cause, why });
+  expect(canWrite(buildVerdictInput(databases), lost)).toMatchObject({ can: false, cause, why });
 });

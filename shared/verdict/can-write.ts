@@ -1,23 +1,24 @@
-import { waitingWords } from './activity-words.ts';
-import { followers } from './activity.ts';
-import { copyWords } from './copy-words.ts';
-import { databaseNeeds, voteNeed } from './database-needs.ts';
-import type { Judged } from './judged.ts';
+import { describeBlockedCommits } from './activity-text.ts';
+import { listFailoverReadyNodes } from './activity.ts';
+import { getRolePhrases } from './role-phrases.ts';
+import { listDatabaseRequirements, quorumRequirement } from './database-requirements.ts';
+import type { VerdictInput } from './verdict-types.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { Tally } from '../model/quorum.ts';
-import { impossible, obstaclesOf, type Need, type Obstacle } from './needs.ts';
-import { tallyOf } from './quorum.ts';
-import { listed, plural } from '../text/sentences.ts';
+import { unsatisfiable, listObstacles, type WriteRequirement, type WriteObstacle } from './write-requirements.ts';
+import { getTally } from './quorum.ts';
+import { formatList, plural } from '../text/sentences.ts';
 
 /** Whether clients can write, and the first reason if they cannot. */
-export type Writability = { readonly can: true } | ({ readonly can: false } & Obstacle);
+export type Writability = { readonly can: true } | ({ readonly can: false } & WriteObstacle);
 
 /**
  * Decides whether clients can write to every database if the `lost` nodes fail at once, and no administrator
  * intervenes. A pause for an election or an automatic promotion does not count. The headline, the margins and all
  * forecasts derive from this (docs/headline.md).
  */
-export const canWrite = (lab: Judged, lost: readonly string[]): Writability => judgeNeeds(needsOf(lab), lost);
+export const canWrite = (lab: VerdictInput, lost: readonly string[]): Writability =>
+  evaluateRequirements(listWriteRequirements(lab), lost);
 
 /** {@link canWrite} for one database, whatever happens to the rest of its lab. */
 export const canWriteTo = (database: DatabaseView, lost: readonly string[]): Writability =>
@@ -27,8 +28,8 @@ export const canWriteTo = (database: DatabaseView, lost: readonly string[]): Wri
  * {@link canWrite} with precomputed requirements, so that many sets of lost nodes can share one result of
  * {@link listWriteRequirements}.
  */
-export function judgeNeeds(requirements: readonly Need[], lost: readonly string[]): Writability {
-  const [first] = obstaclesOf(requirements, lost);
+export function evaluateRequirements(requirements: readonly WriteRequirement[], lost: readonly string[]): Writability {
+  const [first] = listObstacles(requirements, lost);
   return first === undefined ? { can: true } : { can: false, ...first };
 }
 
@@ -41,8 +42,8 @@ interface TalliedDatabase {
  * Lists all conditions that writes currently depend on. Each says how many nodes of a set must survive; a condition
  * that is already violated is marked `unsatisfiable`.
  */
-export function needsOf(lab: Judged): readonly Need[] {
-  const tallied = lab.databases.map((database) => ({ database, tally: tallyOf(database) }));
+export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirement[] {
+  const tallied = lab.databases.map((database) => ({ database, tally: getTally(database) }));
   return [
     ...entryRequirements(lab),
     ...tallied.flatMap((one) =>
@@ -58,14 +59,14 @@ export function needsOf(lab: Judged): readonly Need[] {
       })),
     ),
     ...(tallied.length === 0
-      ? [{ cause: 'unknown', why: 'No database was observed yet', ...impossible } as const]
+      ? [{ cause: 'unknown', why: 'No database was observed yet', ...unsatisfiable } as const]
       : []),
   ];
 }
 
 /** Returns a database's requirements on its own replicas, relaxed if it keeps running without a quorum. */
-function replicaRequirements({ database, tally }: TalliedDatabase): readonly Need[] {
-  const requirements = databaseNeeds(database, tally);
+function replicaRequirements({ database, tally }: TalliedDatabase): readonly WriteRequirement[] {
+  const requirements = listDatabaseRequirements(database, tally);
   // With `freezes` the quorum only matters for a failover (see `managerRequirements`); with `continues` one member is
   // enough.
   const others = requirements.filter(({ cause }) => cause !== 'no-quorum');
@@ -75,13 +76,19 @@ function replicaRequirements({ database, tally }: TalliedDatabase): readonly Nee
 }
 
 /** Returns an unsatisfiable requirement if the database's present state already prevents writes, or is unknown. */
-function stateRequirements({ database, tally }: TalliedDatabase): readonly Need[] {
+function stateRequirements({ database, tally }: TalliedDatabase): readonly WriteRequirement[] {
   const { state, votes, leaders, asking } = tally;
   const { short } = database;
-  const violated = (cause: Need['cause'], why: string): readonly Need[] => [{ cause, why, ...impossible }];
+  const violated = (cause: WriteRequirement['cause'], why: string): readonly WriteRequirement[] => [
+    { cause, why, ...unsatisfiable },
+  ];
   if (state === 'split')
-    return violated('split', `${short} is split: ${waitingWords(tally) ?? `${listed(leaders)} take writes`}`);
-  if (state === 'no-leader' && !votes) return violated('no-active', `${short} has no ${copyWords(database).missing}`);
+    return violated(
+      'split',
+      `${short} is split: ${describeBlockedCommits(tally) ?? `${formatList(leaders)} take writes`}`,
+    );
+  if (state === 'no-leader' && !votes)
+    return violated('no-active', `${short} has no ${getRolePhrases(database).missing}`);
   const outageReason = explainOnlyReplicaOutage(database);
   if (outageReason !== null) return violated('outage', outageReason);
   if (state === 'unknown' || asking) return violated('unknown', `The state of ${short} is not known`);
@@ -125,12 +132,12 @@ const listManagerDatabases = (
 function managerRequirements(
   { database, tally: { leader } }: TalliedDatabase,
   tallied: readonly TalliedDatabase[],
-): readonly Need[] {
+): readonly WriteRequirement[] {
   if (database.promotedBy === undefined || leader === null) return [];
   return listManagerDatabases(database, tallied)
     .filter((manager) => manager.database.withoutQuorum === 'freezes' && manager.tally.state !== 'unknown')
     .map((manager) => {
-      const votes = voteNeed(manager.database.short, manager.tally);
+      const votes = quorumRequirement(manager.database.short, manager.tally);
       return { ...votes, cause: 'no-promotion', why: `${votes.why} to promote a copy`, when: [leader] };
     });
 }
@@ -142,7 +149,7 @@ function managerRequirements(
 function partitionRequirements(
   { database, tally: { leader } }: TalliedDatabase,
   tallied: readonly TalliedDatabase[],
-): readonly Need[] {
+): readonly WriteRequirement[] {
   const manager = listManagerDatabases(database, tallied).find((one) => one.database.traits.manager !== undefined);
   if (database.promotedBy === undefined || leader === null || manager === undefined) return [];
   const { replicas, withoutQuorum, short, traits } = manager.database;
@@ -157,9 +164,9 @@ function partitionRequirements(
     (traits.needsAllLinks !== true && voting.some((voter) => cutFrom(node)?.includes(voter) !== true));
   const isLeaderCutOff = !hasQuorum(leader) && cutFrom(leader) !== undefined;
   if (isLeaderCutOff && withoutQuorum === undefined)
-    return [{ cause: 'outage', why: `${leader} is cut off from the quorum of ${short}`, ...impossible }];
-  const why = `No ${copyWords(database).backup} of ${database.short} is in the quorum of ${short}`;
-  const among = followers(database).filter(hasQuorum);
+    return [{ cause: 'outage', why: `${leader} is cut off from the quorum of ${short}`, ...unsatisfiable }];
+  const why = `No ${getRolePhrases(database).backup} of ${database.short} is in the quorum of ${short}`;
+  const among = listFailoverReadyNodes(database).filter(hasQuorum);
   return [{ cause: 'no-successor', why, among, count: 1, when: [leader] }];
 }
 
@@ -167,12 +174,12 @@ function partitionRequirements(
 function componentRequirements({
   database: { parts = [], replicas },
   tally: { leader },
-}: TalliedDatabase): readonly Need[] {
+}: TalliedDatabase): readonly WriteRequirement[] {
   const { reachedBy } = replicas.find(({ node }) => node === leader) ?? {};
-  return parts.map(({ name, nodes: partNodes, why, asking }): Need => {
+  return parts.map(({ name, nodes: partNodes, why, asking }): WriteRequirement => {
     const nodes = partNodes.filter((node) => node === leader || reachedBy?.includes(node) !== false);
-    if (asking === true) return { cause: 'unknown', why: `The state of ${name} is not known`, ...impossible };
-    const where = `${name} works ${nodes.length === 0 ? 'on no node' : `${plural(nodes.length, 'only ', '')}on ${listed(nodes)}`}`;
+    if (asking === true) return { cause: 'unknown', why: `The state of ${name} is not known`, ...unsatisfiable };
+    const where = `${name} works ${nodes.length === 0 ? 'on no node' : `${plural(nodes.length, 'only ', '')}on ${formatList(nodes)}`}`;
     return { cause: 'part', why: nodes.length === 0 ? (why ?? where) : where, among: nodes, count: 1 };
   });
 }
@@ -181,18 +188,21 @@ function componentRequirements({
  * Requires the entry nodes (e.g. a load balancer), through which all clients connect. If no node is running at all,
  * they are not reported as the cause.
  */
-function entryRequirements({ nodes, state }: Judged): readonly Need[] {
+function entryRequirements({ nodes, state }: VerdictInput): readonly WriteRequirement[] {
   if (nodes.every((node) => node.state !== 'running')) return [];
   return nodes
     .filter(({ entry }) => entry === true)
-    .map((node): Need => {
+    .map((node): WriteRequirement => {
       const condition = describeUnavailability(node, state === 'forming');
-      if (condition !== null) return { cause: 'entry', why: `${node.name} ${condition}`, ...impossible };
+      if (condition !== null) return { cause: 'entry', why: `${node.name} ${condition}`, ...unsatisfiable };
       return { cause: 'entry', why: `All clients connect through ${node.name}`, among: [node.name], count: 1 };
     });
 }
 
-function describeUnavailability({ state, cut, answers }: Judged['nodes'][number], isForming: boolean): string | null {
+function describeUnavailability(
+  { state, cut, answers }: VerdictInput['nodes'][number],
+  isForming: boolean,
+): string | null {
   if (state === 'unreachable') return null;
   if (state === 'paused') return 'is paused';
   if (state !== 'running') return 'is not running';

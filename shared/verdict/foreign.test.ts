@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import type { Replica } from '../model/database.ts';
-import { foreignIn } from './foreign.ts';
+import { listForeignReplicas } from './foreign.ts';
 
 function foreignWith(first: Partial<Replica>, others: Partial<Replica> = { clusterId: 'ours' }) {
   const whole = cluster(['up', 'up', 'up']);
   const replicas = whole.replicas.map((one) => ({ ...one, ...(one.node === 'node-1' ? first : others) }));
-  return foreignIn({ ...whole, replicas }).map(({ node }) => node);
+  return listForeignReplicas({ ...whole, replicas }).map(({ node }) => node);
 }
 
 it('finds the server with another cluster id, but none that is joining or silent', () => {

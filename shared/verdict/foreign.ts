@@ -5,7 +5,7 @@ import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts'
  * data. They acknowledge writes that the others never see. The lab's own cluster is the one that lists most of its
  * nodes.
  */
-export function foreignIn(database: DatabaseView): readonly Replica[] {
+export function listForeignReplicas(database: DatabaseView): readonly Replica[] {
   if (!hasVotes(database)) return [];
   const marked = database.replicas.filter(({ foreign }) => foreign === true);
   if (marked.length > 0) return marked;
@@ -27,9 +27,9 @@ export function foreignIn(database: DatabaseView): readonly Replica[] {
  * own cluster.
  * @param nodes the foreign nodes, if the recipe knows them better than {@link listForeignReplicas}
  */
-export function withoutForeign(
+export function markForeignReplicas(
   view: DatabaseView,
-  nodes: readonly string[] = foreignIn(view).map(({ node }) => node),
+  nodes: readonly string[] = listForeignReplicas(view).map(({ node }) => node),
 ): DatabaseView {
   if (nodes.length === 0) return view;
   const foreignFields = {

@@ -1,6 +1,6 @@
-import { listed, plural } from '../text/sentences.ts';
-import { isSound, type StripCell } from './strip-cell.ts';
-import type { Judged, Verdict } from './judged.ts';
+import { formatList, plural } from '../text/sentences.ts';
+import { isCellHealthy, type StripCell } from './strip-cell.ts';
+import type { VerdictInput, Verdict } from './verdict-types.ts';
 
 const withoutBackground = (cells: readonly StripCell[]) =>
   cells.map((cell): StripCell => ({ ...cell, ground: 'none' }));
@@ -9,9 +9,9 @@ const withoutBackground = (cells: readonly StripCell[]) =>
  * Adjusts a verdict for a lab that is not fully formed, which the votes do not show. An interrupted deploy gets a
  * warning colour. A cluster that the user is still forming by hand does not, although it cannot lose a node yet.
  */
-export function withState({ state, nodes, warnings = [] }: Judged, verdict: Verdict): Verdict {
+export function adjustForLabState({ state, nodes, warnings = [] }: VerdictInput, verdict: Verdict): Verdict {
   const nonMembers = nodes.filter((node) => node.outside === true && node.state === 'running').map(({ name }) => name);
-  const subject = nonMembers.length > 3 ? `${nonMembers.length} nodes` : listed(nonMembers);
+  const subject = nonMembers.length > 3 ? `${nonMembers.length} nodes` : formatList(nonMembers);
   const note =
     nonMembers.length === 0 ? '' : `${subject} ${plural(nonMembers.length, 'is not a member', 'are not members')}`;
   const detail = verdict.detail || note;
@@ -22,7 +22,7 @@ export function withState({ state, nodes, warnings = [] }: Judged, verdict: Verd
       warnings.some(({ remedies = [] }) => remedies.some((remedy) => remedy.do === 'finish'));
     if (isUnfinished) return { ...verdict, detail: detail || 'The lab is incomplete', mark: 'warn', ground: 'warn' };
   }
-  const isGrowing = state === 'complete' && nonMembers.length > 0 && verdict.cells.every(isSound);
+  const isGrowing = state === 'complete' && nonMembers.length > 0 && verdict.cells.every(isCellHealthy);
   if (!isGrowing || (verdict.ground !== 'warn' && verdict.mark !== 'ok')) return { ...verdict, detail };
   const mark = verdict.mark === 'warn' ? 'todo' : verdict.mark;
   return { ...verdict, detail: `${note} yet`, mark, ground: 'none', cells: withoutBackground(verdict.cells) };
@@ -32,7 +32,7 @@ export function withState({ state, nodes, warnings = [] }: Judged, verdict: Verd
  * Whether a lab that is being deployed has a real fault: a node that is down, or a server that cannot write. Elections,
  * and joining servers that count before they vote, are normal during a deploy.
  */
-export function isBroken({ nodes, databases }: Judged): boolean {
+export function hasFaultDuringDeploy({ nodes, databases }: VerdictInput): boolean {
   return (
     nodes.some(({ state, cut }) => state !== 'created' && (state !== 'running' || cut === true)) ||
     databases.some(({ replicas }) => replicas.some(({ impaired }) => impaired?.cause === 'cannot-write'))
@@ -40,7 +40,7 @@ export function isBroken({ nodes, databases }: Judged): boolean {
 }
 
 /** Builds the verdict that is shown while a deploy is forming the cluster. @param step e.g. `Step 3 of 11` */
-export function starting(text: string, step: string, cells: readonly StripCell[]): Verdict {
+export function formingVerdict(text: string, step: string, cells: readonly StripCell[]): Verdict {
   return {
     text,
     detail: step,

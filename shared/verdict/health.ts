@@ -1,8 +1,8 @@
-import { needsOf } from './can-write.ts';
-import type { Judged } from './judged.ts';
+import { listWriteRequirements } from './can-write.ts';
+import type { VerdictInput } from './verdict-types.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
-import { obstaclesOf, type Obstacle } from './needs.ts';
-import { cellOf, isSound, type StripCell } from './strip-cell.ts';
+import { listObstacles, type WriteObstacle } from './write-requirements.ts';
+import { buildStripCell, isCellHealthy, type StripCell } from './strip-cell.ts';
 
 /**
  * Informational warnings, which do not make a lab unhealthy: those about how it was built, about nodes that are not
@@ -20,23 +20,23 @@ const hintCodes: readonly WarningCode[] = [
 ];
 
 /** Whether a warning is only informational, and reports no additional fault. */
-export const isHint = ({ code }: { readonly code: WarningCode }): boolean => hintCodes.includes(code);
+export const isInformationalWarning = ({ code }: { readonly code: WarningCode }): boolean => hintCodes.includes(code);
 
 /**
  * Returns the first sentence of the first warning that reports a fault, without its full stop. Null if there is none.
  */
-export function faultOf({ warnings = [] }: Judged): string | null {
+export function describeFirstFault({ warnings = [] }: VerdictInput): string | null {
   return (
     warnings
-      .find((warning) => !isHint(warning))
+      .find((warning) => !isInformationalWarning(warning))
       ?.message.split(/\.(?: |$)/)[0]
       ?.replaceAll('`', '') ?? null
   );
 }
 
 /** Like {@link describeFirstFault}, but only for the link warnings with this code. Empty if there is none. */
-export const linkFaultOf = (lab: Judged, linkCode: WarningCode): string =>
-  faultOf({ ...lab, warnings: (lab.warnings ?? []).filter(({ code }) => code === linkCode) }) ?? '';
+export const describeLinkFault = (lab: VerdictInput, linkCode: WarningCode): string =>
+  describeFirstFault({ ...lab, warnings: (lab.warnings ?? []).filter(({ code }) => code === linkCode) }) ?? '';
 
 const unfinishedReasons = {
   forming: 'a run is changing the lab',
@@ -48,10 +48,10 @@ const unfinishedReasons = {
  * Returns the first reason why a lab is not healthy, without a full stop, or null if it is healthy. A healthy lab can
  * still be too small to lose a node.
  */
-export function whyUnhealthy(
-  lab: Judged,
-  cells: readonly StripCell[] = lab.databases.map((database) => cellOf(database, 0, false)),
-  obstacles: readonly Obstacle[] = obstaclesOf(needsOf(lab), []),
+export function explainUnhealthy(
+  lab: VerdictInput,
+  cells: readonly StripCell[] = lab.databases.map((database) => buildStripCell(database, 0, false)),
+  obstacles: readonly WriteObstacle[] = listObstacles(listWriteRequirements(lab), []),
 ): string | null {
   if (lab.concealed === true) return 'a challenge hides its status';
   if (lab.saving !== undefined) return 'a snapshot is being taken';
@@ -59,9 +59,9 @@ export function whyUnhealthy(
   if (down !== undefined) return `${down.name} is ${down.state === 'running' ? 'disconnected' : down.state}`;
   if (obstacles[0] !== undefined) return obstacles[0].why;
   if (lab.state !== 'complete') return unfinishedReasons[lab.state];
-  const degraded = cells.find((cell) => !isSound(cell));
+  const degraded = cells.find((cell) => !isCellHealthy(cell));
   if (degraded !== undefined) return degraded.quorum.impaired[0] ?? `${degraded.short}: ${degraded.words}`;
   const unresponsive = lab.nodes.find(({ answers, outside }) => answers?.answers === false && outside !== true);
   if (unresponsive !== undefined) return `${unresponsive.name} does not respond`;
-  return faultOf(lab) ?? (lab.unsettled === true ? 'some checks have not ended' : null);
+  return describeFirstFault(lab) ?? (lab.unsettled === true ? 'some checks have not ended' : null);
 }

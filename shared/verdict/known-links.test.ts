@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { between, linkedLab } from '../../test/fakes/shared/linked.ts';
+import { linkFaultBetween, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import { threeVoters } from '../../test/fakes/shared/states.ts';
 import type { LinkState } from '../model/link.ts';
 import { KnownLinks } from './known-links.ts';
@@ -10,8 +10,8 @@ it.for<[Partial<LinkState>, milliseconds: number]>([
   [{ rateKbit: 128 }, 500],
   [{ loss: 100, delayMs: 100 }, 0],
 ])('a link with %o slows a request down by %i ms', ([fault, milliseconds]) => {
-  const links = new KnownLinks(linkedLab([threeVoters()], between(1, 2, { loss: 0, ...fault })));
-  expect([links.slowest, links.isSlow('node-1', 'node-2'), links.isSlow('node-1', 'node-3')]).toEqual([
+  const links = new KnownLinks(buildViewWithLinkFaults([threeVoters()], linkFaultBetween(1, 2, { loss: 0, ...fault })));
+  expect([links.slowestMs, links.isSlow('node-1', 'node-2'), links.isSlow('node-1', 'node-3')]).toEqual([
     milliseconds,
     milliseconds > 0,
     false,

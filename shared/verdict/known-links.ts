@@ -1,4 +1,10 @@
-import { faultsOf, labLinks, qualityOf, type Quality, type Traffic } from '../links/reach.ts';
+import {
+  listLinkFaults,
+  listLabLinks,
+  combineLinkFaults,
+  type LinkQuality,
+  type TrafficSelector,
+} from '../links/reach.ts';
 import type { NetworkView } from '../model/lab-network.ts';
 import type { NodeState } from '../model/node.ts';
 import type { LabLink } from '../model/link.ts';
@@ -16,9 +22,9 @@ export interface LinkedLab {
 }
 
 /** The effect of link faults on a connection between two nodes. */
-export interface Connection {
+export interface ConnectionQuality {
   /** Milliseconds that the faults add to a round trip, on average. */
-  readonly roundTrip: number;
+  readonly roundTripMs: number;
   /** Packet loss in percent, in the worse direction. 100 if the link is cut. */
   readonly loss: number;
 }
@@ -41,14 +47,14 @@ export class KnownLinks {
   /** The role of the network that databases use. */
   readonly mainNetwork: string | undefined;
   /** About how many milliseconds the worst link that is not cut adds to a request and its response. */
-  readonly slowest: number;
+  readonly slowestMs: number;
   readonly #bySender = new Map<string, Map<string, LabLink[]>>();
 
   constructor(readonly lab: LinkedLab) {
-    this.all = labLinks(lab);
+    this.all = listLabLinks(lab);
     const firstNetwork = lab.nodes[0]?.addresses[0]?.network;
     this.mainNetwork = (lab.networks.find(({ name }) => name === firstNetwork) ?? lab.networks[0])?.role;
-    this.slowest = this.all.reduce((most, link) => Math.max(most, estimateDelayMs(link)), 0);
+    this.slowestMs = this.all.reduce((most, link) => Math.max(most, estimateDelayMs(link)), 0);
     for (const link of this.all) {
       const byReceiver = this.#bySender.get(link.from) ?? new Map<string, LabLink[]>();
       this.#bySender.set(link.from, byReceiver.set(link.to, [...(byReceiver.get(link.to) ?? []), link]));
@@ -59,24 +65,24 @@ export class KnownLinks {
    * Returns the combined effect of the faults in both directions.
    * @param traffic the port and network; by default the network of the databases
    */
-  between(a: string, b: string, traffic: Traffic = {}): Connection {
+  between(a: string, b: string, traffic: TrafficSelector = {}): ConnectionQuality {
     const [there, back] = [this.#quality(a, b, traffic), this.#quality(b, a, traffic)];
-    return { roundTrip: there.delayMs + back.delayMs, loss: Math.max(there.loss, back.loss) };
+    return { roundTripMs: there.delayMs + back.delayMs, loss: Math.max(there.loss, back.loss) };
   }
 
   /** Whether no connection is possible, which is so if either direction is cut. */
-  isCut(a: string, b: string, traffic: Traffic = {}): boolean {
+  isCut(a: string, b: string, traffic: TrafficSelector = {}): boolean {
     return this.between(a, b, traffic).loss === 100;
   }
 
   /** Whether packets from `from` are late or some are lost, but not all. */
-  isSlow(from: string, to: string, traffic: Traffic = {}): boolean {
+  isSlow(from: string, to: string, traffic: TrafficSelector = {}): boolean {
     const { delayMs, loss, rateKbit } = this.#quality(from, to, traffic);
     return loss < 100 && (delayMs > 0 || loss > 0 || rateKbit !== null);
   }
 
-  #quality(from: string, to: string, { network = this.mainNetwork, port }: Traffic): Quality {
-    return qualityOf(faultsOf(this.#bySender.get(from)?.get(to) ?? [], from, to, { network, port }));
+  #quality(from: string, to: string, { network = this.mainNetwork, port }: TrafficSelector): LinkQuality {
+    return combineLinkFaults(listLinkFaults(this.#bySender.get(from)?.get(to) ?? [], from, to, { network, port }));
   }
 }
 

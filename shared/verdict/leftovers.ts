@@ -1,12 +1,12 @@
 import type { DatabaseView } from '../model/database.ts';
-import { quorumOf } from './quorum.ts';
-import { listed, plural } from '../text/sentences.ts';
+import { getQuorum } from './quorum.ts';
+import { formatList, plural } from '../text/sentences.ts';
 
 /**
  * A server that a Raft database still counts although it no longer exists. It never votes again, so fewer others can
  * fail.
  */
-export interface Leftover {
+export interface LeftoverServer {
   /** The server's id in the short form that the product prints. */
   readonly id: string;
   readonly address: string;
@@ -18,9 +18,9 @@ export interface Leftover {
  * Lists the stale members of a database. Only the leader's member list is trusted, so this is empty without a leader,
  * and without `Traits.listsVoters`.
  */
-export function leftoversOf(database: DatabaseView): readonly Leftover[] {
+export function listLeftoverServers(database: DatabaseView): readonly LeftoverServer[] {
   if (database.traits.listsVoters !== true) return [];
-  const { leader } = quorumOf(database);
+  const { leader } = getQuorum(database);
   const { replicas } = database;
   const servers = replicas.find(({ node }) => node === leader)?.servers ?? [];
   const responding = replicas.filter(({ answers }) => answers);
@@ -37,20 +37,20 @@ export function leftoversOf(database: DatabaseView): readonly Leftover[] {
  * Returns a sentence for each stale member, without full stops, e.g.
  * `OVN NB and OVN SB still count an earlier server of node-2`. Empty if there are none.
  */
-export function leftoverWords(databases: readonly DatabaseView[]): string {
+export function describeLeftoverServers(databases: readonly DatabaseView[]): string {
   const countedBy = new Map<string, string[]>();
   for (const database of databases)
-    for (const leftover of leftoversOf(database)) {
-      const name = leftoverName(leftover);
+    for (const leftover of listLeftoverServers(database)) {
+      const name = formatLeftoverName(leftover);
       countedBy.set(name, [...new Set([...(countedBy.get(name) ?? []), database.short])]);
     }
   return [...countedBy]
-    .map(([name, names]) => `${listed(names)} still ${plural(names.length, 'counts', 'count')} ${name}`)
+    .map(([name, names]) => `${formatList(names)} still ${plural(names.length, 'counts', 'count')} ${name}`)
     .join('; ');
 }
 
 /** Names a stale member, e.g. `an earlier server of node-2`. */
-export function leftoverName({ address, node }: Leftover): string {
+export function formatLeftoverName({ address, node }: LeftoverServer): string {
   const host = /^\w+:\[?(.+?)\]?:\d+$/.exec(address)?.[1] ?? address;
   return node === null ? `a removed server at ${host}` : `an earlier server of ${node}`;
 }

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { notReplicating, withCopies } from '../../test/fakes/shared/judged.ts';
-import { apart, between, linkedLab } from '../../test/fakes/shared/linked.ts';
+import { notReplicating, withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
+import { partitionFaults, linkFaultBetween, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
 import { byPacemaker, hanging, impairedBy, membership } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { LinkState } from '../model/link.ts';
-import { linkForecast } from './link-forecast.ts';
+import { forecastLinkFaults } from './link-forecast.ts';
 
 const nb = cluster(['up', 'up', 'up'], true, { ports: { peers: 6643, clients: 6641 } });
 const raft = [
@@ -29,7 +29,7 @@ const managed = (facts: Partial<DatabaseView> = {}) => [
   }),
   copies({ promotedBy: 'Pacemaker' }),
 ];
-const isolated = apart([1], [2, 3]);
+const isolated = partitionFaults([1], [2, 3]);
 
 it.each([
   [
@@ -44,7 +44,7 @@ it.each([
   [
     'the followers are cut from each other',
     raft,
-    between(2, 3),
+    linkFaultBetween(2, 3),
     [
       'node-1, node-2 and node-3 keep the quorum of OVN NB and OVN SB (3 of 3), and writes go on without an election',
       'Afterwards, the lab can lose only node-2 or node-3',
@@ -53,25 +53,25 @@ it.each([
   [
     'every voter is alone',
     raft,
-    [...isolated, ...between(2, 3)],
+    [...isolated, ...linkFaultBetween(2, 3)],
     ['No side has the 2 of 3 votes for OVN NB and OVN SB, so writes stop'],
   ],
   [
     'the port of the clients is cut',
     raft,
-    apart([1], [2, 3], { port: 6641 }),
+    partitionFaults([1], [2, 3], { port: 6641 }),
     ['No other node reaches the leader, node-1, so other clients cannot write to OVN NB'],
   ],
   [
     'another port is cut',
     raft,
-    between(1, 2, { port: 22 }),
+    linkFaultBetween(1, 2, { port: 22 }),
     ['The databases are not affected', 'Afterwards, the lab can lose any 1 node'],
   ],
   [
     'a link is slow',
     raft,
-    between(1, 2, { loss: 0, delayMs: 50 }),
+    linkFaultBetween(1, 2, { loss: 0, delayMs: 50 }),
     [
       'Requests to OVN NB and OVN SB can take longer, and so can replication',
       'Afterwards, the lab can lose any 1 node',
@@ -100,7 +100,7 @@ it.each([
   [
     'a backup is isolated',
     [copies()],
-    apart([3], [1, 2]),
+    partitionFaults([3], [1, 2]),
     [
       'node-1 goes on taking writes to OVN NB',
       'node-3 gets no more writes',
@@ -130,7 +130,7 @@ it.each([
   [
     'a manager has a bridge',
     managed(),
-    between(1, 3),
+    linkFaultBetween(1, 3),
     [
       'Corosync needs all links within its group, and chooses 2 of 3 members for it',
       'If node-1 is left out, Pacemaker promotes another copy of OVN NB',
@@ -138,51 +138,57 @@ it.each([
     ],
   ],
 ])('says what happens if %s', (_title, databases, links, sentences) => {
-  expect(linkForecast(linkedLab(databases, []), links)).toEqual(sentences);
+  expect(forecastLinkFaults(buildViewWithLinkFaults(databases, []), links)).toEqual(sentences);
 });
 
 it('adds a link to the present cuts, but replaces them with a partition', () => {
-  const lab = linkedLab([nb], apart([3], [1, 2]));
-  expect(linkForecast(lab, between(1, 2))).toEqual(['No side has the 2 of 3 votes for OVN NB, so writes stop']);
-  expect(linkForecast(lab, isolated, 'partition')).toEqual(linkForecast(linkedLab([nb], []), isolated));
+  const lab = buildViewWithLinkFaults([nb], partitionFaults([3], [1, 2]));
+  expect(forecastLinkFaults(lab, linkFaultBetween(1, 2))).toEqual([
+    'No side has the 2 of 3 votes for OVN NB, so writes stop',
+  ]);
+  expect(forecastLinkFaults(lab, isolated, 'partition')).toEqual(
+    forecastLinkFaults(buildViewWithLinkFaults([nb], []), isolated),
+  );
 });
 
 it('leaves no client to a server that the load balancer does not reach', () => {
-  const lab = linkedLab(managed(), [], { entry: 'balancer' });
-  expect(linkForecast(lab, [{ from: 'balancer', to: 'node-1', delayMs: 0, loss: 100 }])).toEqual([
+  const lab = buildViewWithLinkFaults(managed(), [], { entry: 'balancer' });
+  expect(forecastLinkFaults(lab, [{ from: 'balancer', to: 'node-1', delayMs: 0, loss: 100 }])).toEqual([
     'Clients no longer reach the active server, node-1, so writes to OVN NB stop',
   ]);
 });
 
 const forecastFor = (databases: readonly DatabaseView[], links: readonly LinkState[] = isolated) =>
-  linkForecast(linkedLab(databases, []), links).join('. ');
+  forecastLinkFaults(buildViewWithLinkFaults(databases, []), links).join('. ');
 
 it('forgets the effects of the faults that a change replaces', () => {
-  const mild = between(2, 3, { loss: 1 });
-  expect(linkForecast(linkedLab([nb], between(2, 3, { loss: 80 })), mild).join('. ')).toBe(forecastFor([nb], mild));
-  const second = apart([2], [1, 3]);
+  const mild = linkFaultBetween(2, 3, { loss: 1 });
+  expect(forecastLinkFaults(buildViewWithLinkFaults([nb], linkFaultBetween(2, 3, { loss: 80 })), mild).join('. ')).toBe(
+    forecastFor([nb], mild),
+  );
+  const second = partitionFaults([2], [1, 3]);
   for (const [healthy, effects] of [
     [nb, { ...impairedBy('blocked'), role: 'candidate', peers: [], index: 1 }],
     [copies(), notReplicating],
   ] as const) {
-    const lab = linkedLab(
-      [withCopies({ ...healthy, outage: { why: 'Cut' } }, { 'node-3': effects })],
-      apart([3], [1, 2]),
+    const lab = buildViewWithLinkFaults(
+      [withReplicaOverrides({ ...healthy, outage: { why: 'Cut' } }, { 'node-3': effects })],
+      partitionFaults([3], [1, 2]),
     );
-    expect(linkForecast(lab, second, 'partition').join('. ')).toBe(forecastFor([healthy], second));
+    expect(forecastLinkFaults(lab, second, 'partition').join('. ')).toBe(forecastFor([healthy], second));
   }
 });
 
 it('keeps the problems that no link has caused', () => {
-  expect(forecastFor([withCopies(nb, { 'node-3': impairedBy('cannot-write') })])).toContain(
+  expect(forecastFor([withReplicaOverrides(nb, { 'node-3': impairedBy('cannot-write') })])).toContain(
     'No side has the 2 of 3 votes',
   );
-  expect(forecastFor([{ ...nb, outage: { why: 'No address' } }], between(2, 3))).not.toContain('Afterwards');
+  expect(forecastFor([{ ...nb, outage: { why: 'No address' } }], linkFaultBetween(2, 3))).not.toContain('Afterwards');
 });
 
 it('looks at the node that leads, whichever that is', () => {
-  const moved = withCopies(nb, { 'node-1': { leads: false }, 'node-2': { leads: true } });
-  expect(forecastFor([moved], apart([2], [1, 3], { port: 6641 }))).toContain(
+  const moved = withReplicaOverrides(nb, { 'node-1': { leads: false }, 'node-2': { leads: true } });
+  expect(forecastFor([moved], partitionFaults([2], [1, 3], { port: 6641 }))).toContain(
     'No other node reaches the leader, node-2',
   );
   expect(forecastFor([activeBackup(['backup', 'active', 'backup'], 2)])).toContain('node-2 goes on taking writes');
@@ -190,27 +196,27 @@ it('looks at the node that leads, whichever that is', () => {
 
 it('lets commits wait only if the cut takes a backup that has to confirm them', () => {
   const synchronous = [copies({ needsFollowers: { count: 1, among: ['node-2'] } })];
-  expect(forecastFor(synchronous, between(1, 2))).toContain('Commits to OVN NB on node-1 wait');
-  expect(forecastFor(synchronous, between(1, 3))).toContain('node-1 goes on taking writes');
-  expect(forecastFor(synchronous, between(2, 3))).toContain('Replication of OVN NB goes on');
+  expect(forecastFor(synchronous, linkFaultBetween(1, 2))).toContain('Commits to OVN NB on node-1 wait');
+  expect(forecastFor(synchronous, linkFaultBetween(1, 3))).toContain('node-1 goes on taking writes');
+  expect(forecastFor(synchronous, linkFaultBetween(2, 3))).toContain('Replication of OVN NB goes on');
 });
 
-const allAlone = [...isolated, ...between(2, 3)];
-const silent = withCopies(membership(), { 'node-1': hanging, 'node-2': hanging, 'node-3': hanging });
+const allAlone = [...isolated, ...linkFaultBetween(2, 3)];
+const silent = withReplicaOverrides(membership(), { 'node-1': hanging, 'node-2': hanging, 'node-3': hanging });
 
 it.for<[string, DatabaseView[], readonly LinkState[]]>([
   ['beyond the cut: split brain', managed({ withoutQuorum: 'freezes' }), isolated],
   ['Pacemaker stops OVN NB on all nodes', managed(), allAlone],
   ['votes for Corosync. node-1 goes on taking writes', managed({ withoutQuorum: 'freezes' }), allAlone],
-  ['node-3 gets no more writes. Afterwards', managed(), apart([3], [1, 2])],
-  ['Replication of OVN NB goes on', managed(), between(2, 3)],
+  ['node-3 gets no more writes. Afterwards', managed(), partitionFaults([3], [1, 2])],
+  ['Replication of OVN NB goes on', managed(), linkFaultBetween(2, 3)],
   [
     'node-1 is left out. No fencing',
     [membership(), copies({ ...byPacemaker, predictions: [{ without: ['node-1'], fails: 'No fencing' }] })],
     isolated,
   ],
-  ['The voters of Corosync may lose each other', managed(), between(1, 2, { loss: 5 })],
-  ['The voters of OVN NB may lose each other', [nb], between(1, 2, { loss: 60 })],
+  ['The voters of Corosync may lose each other', managed(), linkFaultBetween(1, 2, { loss: 5 })],
+  ['The voters of OVN NB may lose each other', [nb], linkFaultBetween(1, 2, { loss: 60 })],
 ])('foresees: %s', ([sentence, databases, links]) => {
   expect(forecastFor(databases, links)).toContain(sentence);
 });
@@ -219,11 +225,13 @@ it('says nothing about a manager that was not observed, or that has no voter on 
   expect(forecastFor([silent])).toContain('there is no forecast');
   expect(forecastFor([silent, copies(byPacemaker)])).not.toMatch(/Pacemaker|Corosync/);
   const fourth = activeBackup(['backup', 'backup', 'backup', 'active'], 4, byPacemaker);
-  expect(forecastFor([membership(), fourth], between(1, 4))).toContain('node-4 goes on taking writes');
+  expect(forecastFor([membership(), fourth], linkFaultBetween(1, 4))).toContain('node-4 goes on taking writes');
 });
 
 it('does not blame a cut for a voter that is down, or for clients whose port stays open', () => {
-  expect(forecastFor([cluster(['up', 'up', 'silent'])], between(2, 3))).not.toContain('Writes fail');
+  expect(forecastFor([cluster(['up', 'up', 'silent'])], linkFaultBetween(2, 3))).not.toContain('Writes fail');
   const twoPorts = copies({ ports: { peers: 7000, clients: 7001 } });
-  expect(forecastFor([twoPorts], apart([1], [2, 3], { port: 7000 }))).toContain('goes on taking writes to OVN NB. ');
+  expect(forecastFor([twoPorts], partitionFaults([1], [2, 3], { port: 7000 }))).toContain(
+    'goes on taking writes to OVN NB. ',
+  );
 });

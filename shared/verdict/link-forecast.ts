@@ -1,19 +1,19 @@
-import { followers, inSync } from './activity.ts';
+import { listFailoverReadyNodes, listReplicatingBackups } from './activity.ts';
 import { canWrite } from './can-write.ts';
-import { copyWords } from './copy-words.ts';
+import { getRolePhrases } from './role-phrases.ts';
 import { KnownLinks } from './known-links.ts';
-import { mayRegroup, reachWords } from './link-needs.ts';
-import { viewWithLinks, withLinks, withPartition } from '../links/change.ts';
-import { labLinks } from '../links/reach.ts';
-import { clientTraffic, markLinks, peerTraffic } from './mark-links.ts';
+import { mayRegroup, describeClientReach } from './link-requirements.ts';
+import { viewWithLinks, applyLinkFaults, applyPartition } from '../links/change.ts';
+import { listLabLinks } from '../links/reach.ts';
+import { getClientTraffic, markLinks, getPeerTraffic } from './mark-links.ts';
 import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts';
 import type { LabView } from '../model/lab.ts';
 import type { LabLink, LinkInput } from '../model/link.ts';
-import { tallyOf } from './quorum.ts';
-import { someNodes } from '../text/link-summary.ts';
-import { listed } from '../text/sentences.ts';
-import { verdictOf } from './verdict.ts';
-import { without } from '../without.ts';
+import { getTally } from './quorum.ts';
+import { formatNodeList } from '../text/link-summary.ts';
+import { formatList } from '../text/sentences.ts';
+import { computeVerdict } from './verdict.ts';
+import { omitKeys } from '../omit-keys.ts';
 
 /** A placeholder for the names of the databases, so that a sentence that applies to several appears only once. */
 const namesPlaceholder = '{databases}';
@@ -24,19 +24,19 @@ const namesPlaceholder = '{databases}';
  * @param requestedLinks a link without a network applies to all networks
  * @param mode a `partition` replaces the earlier cuts
  */
-export function linkForecast(
+export function forecastLinkFaults(
   view: LabView,
   requestedLinks: readonly LinkInput[],
   mode: 'link' | 'partition' = 'link',
 ): readonly string[] {
-  if (view.databases.every((one) => tallyOf(one).state === 'unknown'))
+  if (view.databases.every((one) => getTally(one).state === 'unknown'))
     return ['The state of the databases is not known, so there is no forecast'];
   const added = requestedLinks.flatMap((link) =>
     view.networks
       .filter(({ role }) => (link.network ?? role) === role)
       .map(({ role }) => ({ ...link, network: role }) as LabLink),
   );
-  const linked = viewWithLinks(view, (mode === 'link' ? withLinks : withPartition)(labLinks(view), added));
+  const linked = viewWithLinks(view, (mode === 'link' ? applyLinkFaults : applyPartition)(listLabLinks(view), added));
   const links = new KnownLinks(linked);
   const after = { ...linked, databases: view.databases.map((one) => markLinks(clearLinkEffects(one), links)) };
   const databasesBySentence = new Map<string, string[]>();
@@ -44,9 +44,9 @@ export function linkForecast(
     for (const sentence of forecastDatabase(database, after, links))
       databasesBySentence.set(sentence, [...(databasesBySentence.get(sentence) ?? []), database.short]);
   const sentences = [...databasesBySentence].map(([sentence, shorts]) =>
-    sentence.replace(namesPlaceholder, listed(shorts)),
+    sentence.replace(namesPlaceholder, formatList(shorts)),
   );
-  const margin = canWrite(after, []).can ? verdictOf({ ...after, warnings: [] }, 0).clause : undefined;
+  const margin = canWrite(after, []).can ? computeVerdict({ ...after, warnings: [] }, 0).clause : undefined;
   return [
     ...(sentences.length === 0 ? ['The databases are not affected'] : sentences),
     ...(margin === undefined ? [] : [`Afterwards, the lab ${margin}`]),
@@ -59,23 +59,23 @@ export function linkForecast(
  */
 function clearLinkEffects(database: DatabaseView): DatabaseView {
   const replicas = database.replicas.map((marked): Replica => {
-    const replica = without(marked, 'cutFrom', 'farFrom', 'reachedBy');
+    const replica = omitKeys(marked, 'cutFrom', 'farFrom', 'reachedBy');
     if (marked.cutFrom === undefined) return replica;
     const { role, sync } = replica;
     return {
-      ...without(replica, 'peers', 'impaired'),
+      ...omitKeys(replica, 'peers', 'impaired'),
       role: role === 'candidate' ? null : role,
       index: null,
       ...(sync === undefined ? {} : { sync: { ...sync, connected: true } }),
     };
   });
   const hasCuts = database.replicas.some(({ cutFrom, reachedBy }) => (cutFrom ?? reachedBy) !== undefined);
-  return { ...(hasCuts ? without(database, 'outage', 'predictions') : database), replicas };
+  return { ...(hasCuts ? omitKeys(database, 'outage', 'predictions') : database), replicas };
 }
 
 /** Predicts the effect on one database: of the cuts, on its clients, and of slow links. */
 function forecastDatabase(database: DatabaseView, lab: LabView, links: KnownLinks): readonly string[] {
-  const { state, leader } = tallyOf(database);
+  const { state, leader } = getTally(database);
   if (state === 'unknown') return [];
   const hasCuts = database.replicas.some(({ cutFrom }) => cutFrom !== undefined);
   const cuts = !hasCuts ? [] : hasVotes(database) ? forecastQuorum(database) : forecastReplication(database, lab);
@@ -86,14 +86,14 @@ function forecastDatabase(database: DatabaseView, lab: LabView, links: KnownLink
     leaderReplica.cutFrom === undefined &&
     database.traits.forwardsWrites !== true;
   const clients = isUnreachableForClients
-    ? [`${reachWords(database, leaderReplica)}, so other clients cannot write to ${namesPlaceholder}`]
+    ? [`${describeClientReach(database, leaderReplica)}, so other clients cannot write to ${namesPlaceholder}`]
     : [];
   return [...cuts, ...clients, ...forecastSlowLinks(database, links)];
 }
 
 /** Predicts the effect of cuts on a quorum-based database. */
 function forecastQuorum(database: DatabaseView): readonly string[] {
-  const { state, voting, voters, needed, leader, members } = tallyOf(database);
+  const { state, voting, voters, needed, leader, members } = getTally(database);
   const { manager } = database.traits;
   if (state === 'lost') {
     const effect = database.withoutQuorum === undefined ? ', so writes stop' : '';
@@ -102,14 +102,14 @@ function forecastQuorum(database: DatabaseView): readonly string[] {
   const excludedVoters = database.replicas.filter(
     ({ node, answers }) => answers && members.includes(node) && !voting.includes(node),
   );
-  if (mayRegroup(database, tallyOf(database)))
+  if (mayRegroup(database, getTally(database)))
     return [
       `${namesPlaceholder} needs all links within its group, and chooses ${voting.length} of ${voters} members for it`,
     ];
-  const side = `${someNodes(voting)} keep the quorum of ${namesPlaceholder} (${voting.length} of ${voters})`;
+  const side = `${formatNodeList(voting)} keep the quorum of ${namesPlaceholder} (${voting.length} of ${voters})`;
   if (manager !== undefined) return [side];
   const failingSide =
-    excludedVoters.length === 0 ? [] : [`Writes fail on ${someNodes(excludedVoters.map(({ node }) => node))}`];
+    excludedVoters.length === 0 ? [] : [`Writes fail on ${formatNodeList(excludedVoters.map(({ node }) => node))}`];
   return [
     `${side}, and ${leader === null ? 'elect a new leader' : 'writes go on without an election'}`,
     ...failingSide,
@@ -118,12 +118,12 @@ function forecastQuorum(database: DatabaseView): readonly string[] {
 
 /** Predicts the effect of cuts on a primary/standby database. */
 function forecastReplication(database: DatabaseView, lab: LabView): readonly string[] {
-  const { state, leader } = tallyOf(database);
+  const { state, leader } = getTally(database);
   const primary = database.replicas.find(({ node }) => node === leader);
   if (state !== 'quorum' || primary === undefined) return [];
-  const phrases = copyWords(database);
+  const phrases = getRolePhrases(database);
   const cutOffStandbys = database.replicas.filter(
-    (one) => one.kind === 'standby' && one.answers && !inSync(database).includes(one),
+    (one) => one.kind === 'standby' && one.answers && !listReplicatingBackups(database).includes(one),
   );
   const names = cutOffStandbys.map(({ node }) => node);
   const managed = forecastManager(database, lab, primary.node);
@@ -132,7 +132,7 @@ function forecastReplication(database: DatabaseView, lab: LabView): readonly str
   if (primary.reachedBy?.length === 0 && lab.nodes.some(({ entry }) => entry === true))
     return [`Clients no longer reach ${phrases.theActive}, ${primary.node}, so writes to ${namesPlaceholder} stop`];
   if (cutOffStandbys.length === 0) return [`Replication of ${namesPlaceholder} goes on`];
-  const { count = 0, among = followers(database) } = database.needsFollowers ?? {};
+  const { count = 0, among = listFailoverReadyNodes(database) } = database.needsFollowers ?? {};
   const commitsBlock =
     among.filter((node) => !names.includes(node) && primary.cutFrom?.includes(node) !== true).length < count;
   const clients = primary.reachedBy?.length === 0 ? ', but only from its own clients' : '';
@@ -140,10 +140,10 @@ function forecastReplication(database: DatabaseView, lab: LabView): readonly str
     commitsBlock
       ? `Commits to ${namesPlaceholder} on ${primary.node} wait, because too few ${phrases.backup}s confirm them`
       : `${primary.node} goes on taking writes to ${namesPlaceholder}${clients}`,
-    `${someNodes(names)} ${names.length === 1 ? 'gets' : 'get'} no more writes`,
+    `${formatNodeList(names)} ${names.length === 1 ? 'gets' : 'get'} no more writes`,
     ...(database.promotedBy === undefined
       ? [
-          `Promoting ${someNodes(names, 'or')} can cause split brain${commitsBlock ? '' : `, and loses what ${primary.node} acknowledges meanwhile`}`,
+          `Promoting ${formatNodeList(names, 'or')} can cause split brain${commitsBlock ? '' : `, and loses what ${primary.node} acknowledges meanwhile`}`,
         ]
       : []),
   ];
@@ -156,7 +156,7 @@ function forecastManager(database: DatabaseView, lab: LabView, active: string): 
   const { promotedBy, predictions = [] } = database;
   const group = lab.databases.find(({ traits }) => traits.manager !== undefined);
   if (promotedBy === undefined || group === undefined) return null;
-  const { state, voting } = tallyOf(group);
+  const { state, voting } = getTally(group);
   const cutFrom = group.replicas.find(({ node }) => node === active)?.cutFrom;
   if (cutFrom === undefined || state === 'unknown') return null;
   const { withoutQuorum } = group;
@@ -164,14 +164,14 @@ function forecastManager(database: DatabaseView, lab: LabView, active: string): 
   if (withoutQuorum === 'continues') return [split];
   if (state === 'lost')
     return withoutQuorum === undefined ? [`${promotedBy} stops ${namesPlaceholder} on all nodes`] : null;
-  if (mayRegroup(group, tallyOf(group)))
+  if (mayRegroup(group, getTally(group)))
     return [`If ${active} is left out, ${promotedBy} promotes another copy of ${namesPlaceholder}`];
   if (voting.includes(active)) return null;
   const fails = predictions.find((one) => one.without.join() === active)?.fails;
   if (fails !== undefined) return [`${active} is left out. ${fails}`];
   if (withoutQuorum === 'freezes') return [split];
   return [
-    `${promotedBy} stops ${namesPlaceholder} on ${active}, and promotes ${someNodes(voting, 'or')}`,
+    `${promotedBy} stops ${namesPlaceholder} on ${active}, and promotes ${formatNodeList(voting, 'or')}`,
     `What ${active} acknowledges until then is lost`,
   ];
 }
@@ -181,7 +181,11 @@ function forecastSlowLinks(database: DatabaseView, links: KnownLinks): readonly 
   const dataReplicas = database.replicas.filter(({ kind }) => kind !== 'none');
   const routes = dataReplicas.flatMap((server) =>
     dataReplicas.flatMap(({ node }) =>
-      [peerTraffic(database, server), clientTraffic(database, links)].map((traffic) => ({ node, server, traffic })),
+      [getPeerTraffic(database, server), getClientTraffic(database, links)].map((traffic) => ({
+        node,
+        server,
+        traffic,
+      })),
     ),
   );
   const isSlow = routes.some(({ node, server, traffic }) => links.isSlow(node, server.node, traffic));

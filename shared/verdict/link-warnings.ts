@@ -1,14 +1,14 @@
 import type { KnownLinks } from './known-links.ts';
-import { clientTraffic, peerTraffic } from './mark-links.ts';
+import { getClientTraffic, getPeerTraffic } from './mark-links.ts';
 import { isCutFrom, type DatabaseView } from '../model/database.ts';
 import type { LabView } from '../model/lab.ts';
 import type { Warning } from '../model/warning.ts';
 import type { LabLink } from '../model/link.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
-import { tallyOf } from './quorum.ts';
-import { advise, quoted, type Advice } from './remedy.ts';
-import { cutSummary, slowSummary } from '../text/link-summary.ts';
-import { listed } from '../text/sentences.ts';
+import { getTally } from './quorum.ts';
+import { advise, quoteRemedy, type Advice } from './remedy.ts';
+import { describeCuts, describeSlowLinks } from '../text/link-summary.ts';
+import { formatList } from '../text/sentences.ts';
 
 type WarnedLab = Pick<LabView, 'name' | 'networks' | 'databases' | 'warnings'>;
 
@@ -33,7 +33,7 @@ const symptoms: readonly WarningCode[] = [
 ];
 
 /** Whether a link fault can be the cause of a warning. */
-export const isSymptom = ({ code, peers }: Warning): boolean => symptoms.includes(code) || peers !== undefined;
+export const isLinkSymptom = ({ code, peers }: Warning): boolean => symptoms.includes(code) || peers !== undefined;
 
 /**
  * Rewrites the warnings of a lab whose links have faults. Warnings about the faults come first. Warnings that only
@@ -46,7 +46,7 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
   descriptionCache.set(links, faults);
   const cutDatabases = lab.databases.filter(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
   const explained = lab.warnings.filter(
-    (warning) => isSymptom(warning) && isExplainedByCut(warning, lab.databases, links),
+    (warning) => isLinkSymptom(warning) && isExplainedByCut(warning, lab.databases, links),
   );
   // Keep a server's own message about the cut, although its warning is dropped.
   const quote = explained.find((one) => one.quote !== undefined)?.quote;
@@ -56,7 +56,7 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
     if (code === 'database/no-quorum' && isAboutCutDatabase) return [];
     if (code === 'database/split' && isAboutCutDatabase) return [adviseHealingFirst(lab, warning)];
     if (explained.includes(warning)) return [];
-    return (isSymptom(warning) || code === 'client/unreachable') && hasFaultyLink(warning, links)
+    return (isLinkSymptom(warning) || code === 'client/unreachable') && hasFaultyLink(warning, links)
       ? [blameLinks(lab, warning)]
       : [warning];
   });
@@ -85,11 +85,11 @@ function describeFaults(lab: WarnedLab, faultyLinks: readonly LabLink[]): readon
       .map(({ title }) => title);
     const where = [
       ...(port === undefined ? [] : [` on port ${port}`]),
-      ...(titles.length === lab.networks.length ? [] : [` in the ${listed(titles)} network`]),
+      ...(titles.length === lab.networks.length ? [] : [` in the ${formatList(titles)} network`]),
     ];
     return {
       code: loss === 100 ? 'link/cut' : 'link/slow',
-      message: `${loss === 100 ? cutSummary(links) : slowSummary(links)}${where.join('')}.`,
+      message: `${loss === 100 ? describeCuts(links) : describeSlowLinks(links)}${where.join('')}.`,
       ends: links.every(({ until }) => until !== undefined),
     };
   });
@@ -100,9 +100,9 @@ function describeFaults(lab: WarnedLab, faultyLinks: readonly LabLink[]): readon
  * writes.
  */
 function healAdvice({ name, databases }: WarnedLab, ends: boolean): Advice {
-  const manager = databases.find((one) => one.promotedBy !== undefined && tallyOf(one).state === 'split')?.promotedBy;
+  const manager = databases.find((one) => one.promotedBy !== undefined && getTally(one).state === 'split')?.promotedBy;
   if (manager !== undefined)
-    return { fix: `After ${quoted(name, heal)}, ${manager} chooses which side loses its writes.` };
+    return { fix: `After ${quoteRemedy(name, heal)}, ${manager} chooses which side loses its writes.` };
   return advise(name, ends ? 'This ends by itself. To end it now' : 'To end this fault', heal);
 }
 
@@ -111,10 +111,10 @@ function healAdvice({ name, databases }: WarnedLab, ends: boolean): Advice {
  * late, and the recipe's advice assumes that voters are down.
  */
 function buildNoQuorumWarning({ name }: WarnedLab, database: DatabaseView): readonly Warning[] {
-  const { state, needed, voters, members } = tallyOf(database);
+  const { state, needed, voters, members } = getTally(database);
   if (state !== 'lost') return [];
   const down = database.replicas.filter(({ node, answers }) => !answers && members.includes(node));
-  const unresponsiveNote = down.length === 0 ? '' : ` No response from ${listed(down.map(({ node }) => node))}.`;
+  const unresponsiveNote = down.length === 0 ? '' : ` No response from ${formatList(down.map(({ node }) => node))}.`;
   const message = `${database.short} has no quorum: over these links, no leader gets ${needed} of ${voters} votes.${unresponsiveNote}`;
   return [
     {
@@ -132,14 +132,14 @@ function buildNoQuorumWarning({ name }: WarnedLab, database: DatabaseView): read
  */
 function adviseHealingFirst({ name, databases }: WarnedLab, warning: Warning): Warning {
   const database = databases.find(({ id }) => id === warning.database);
-  const { leaders = [] } = database === undefined ? {} : tallyOf(database);
+  const { leaders = [] } = database === undefined ? {} : getTally(database);
   const areLeadersCut = database?.replicas.some(
     (one) => leaders.includes(one.node) && leaders.some((node) => isCutFrom(one, node)),
   );
   if (areLeadersCut !== true || database?.promotedBy !== undefined) return warning;
   return {
     ...warning,
-    fix: `First the sides must reach each other: ${quoted(name, heal)}. ${warning.fix ?? ''}`,
+    fix: `First the sides must reach each other: ${quoteRemedy(name, heal)}. ${warning.fix ?? ''}`,
     remedies: [heal],
   };
 }
@@ -170,7 +170,7 @@ function isExplainedByCut(
         (other) =>
           isCutFrom(replica, other.node) ||
           (peers?.length === 0 &&
-            [peerTraffic(database, other), clientTraffic(database, links)].some((traffic) =>
+            [getPeerTraffic(database, other), getClientTraffic(database, links)].some((traffic) =>
               links.isCut(node, other.node, traffic),
             )),
       );

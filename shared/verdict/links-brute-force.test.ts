@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { linkedLab } from '../../test/fakes/shared/linked.ts';
+import { buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
-import { judgeNeeds, needsOf } from './can-write.ts';
-import { fewestToBreak, largestLeft } from './groups.ts';
+import { evaluateRequirements, listWriteRequirements } from './can-write.ts';
+import { countFailuresToBreakQuorum, findLargestSurvivingGroup } from './voter-groups.ts';
 import type { LabView } from '../model/lab.ts';
 import type { LinkState } from '../model/link.ts';
-import { verdictOf } from './verdict.ts';
+import { computeVerdict } from './verdict.ts';
 
 const ports = { peers: 6643, clients: 6641 };
 const nameOf = (at: number) => `node-${at + 1}`;
@@ -69,8 +69,8 @@ function raftSurvives(given: Case, lost: readonly number[]): boolean {
 
 /** @param isExact otherwise the verdict only must not promise too much */
 function compare(lab: LabView, size: number, survives: (lost: readonly number[]) => boolean, isExact = true): number {
-  const needs = needsOf(lab);
-  const refused = subsets(size).filter((lost) => !judgeNeeds(needs, lost.map(nameOf)).can);
+  const needs = listWriteRequirements(lab);
+  const refused = subsets(size).filter((lost) => !evaluateRequirements(needs, lost.map(nameOf)).can);
   const fatal = subsets(size).filter((lost) => !survives(lost));
   const [said, real] = [new Set(refused.map(String)), new Set(fatal.map(String))];
   expect(
@@ -82,13 +82,13 @@ function compare(lab: LabView, size: number, survives: (lost: readonly number[])
       [...said].filter((lost) => !real.has(lost)),
       'refused, but harmless',
     ).toEqual([]);
-  const { margin } = verdictOf(lab, 0);
+  const { margin } = computeVerdict(lab, 0);
   expect(margin).toBe(Math.max(0, Math.min(...refused.map(({ length }) => length)) - 1));
   return margin;
 }
 
 function compareRaft(given: Case, isExact: boolean): number {
-  const lab = linkedLab([cluster(Array(given.size).fill('up'), true, { ports })], linksOf(given));
+  const lab = buildViewWithLinkFaults([cluster(Array(given.size).fill('up'), true, { ports })], linksOf(given));
   return compare(lab, given.size, (lost) => raftSurvives(given, lost), isExact);
 }
 
@@ -119,7 +119,7 @@ it('agrees with playing through the loss of every set of standbys', () => {
       ports: { peers: 5432, clients: 5432 },
       needsFollowers: { count },
     });
-    compare(linkedLab([copies], linksOf(given)), given.size, (lost) => {
+    compare(buildViewWithLinkFaults([copies], linksOf(given)), given.size, (lost) => {
       const left = range(given.size).filter((at) => !lost.includes(at));
       const confirming = left.filter((at) => at > 0 && talk(given, 0, at, 5432));
       return left.includes(0) && confirming.length >= count && isReached(given, 0, left, 5432);
@@ -139,8 +139,8 @@ const groupsOf = (size: number, isCut: (a: number, b: number) => boolean) =>
 it('finds the smallest fatal set for nine voters', () => {
   const agrees = (pairs: readonly (readonly [number, number])[]) => {
     const groups = groupsOf(9, (a, b) => pairs.some((pair) => pair.includes(a) && pair.includes(b)));
-    const fatal = subsets(9).filter((lost) => largestLeft(groups, lost.map(nameOf)).length < 5);
-    expect(fewestToBreak(groups, 5)).toBe(Math.min(...fatal.map(({ length }) => length)));
+    const fatal = subsets(9).filter((lost) => findLargestSurvivingGroup(groups, lost.map(nameOf)).length < 5);
+    expect(countFailuresToBreakQuorum(groups, 5)).toBe(Math.min(...fatal.map(({ length }) => length)));
   };
   fc.assert(fc.property(fc.array(fc.tuple(fc.nat(8), fc.nat(8)), { maxLength: 30, size: 'max' }), agrees), {
     numRuns: 40,
@@ -149,15 +149,15 @@ it('finds the smallest fatal set for nine voters', () => {
 
 it('ends its search for 50 voters, with a number that is not too large', () => {
   expect(
-    fewestToBreak(
+    countFailuresToBreakQuorum(
       groupsOf(50, (a, b) => a + b === 1),
       26,
     ),
   ).toBe(25);
   const ring = groupsOf(50, (a, b) => Math.min(Math.abs(a - b), 50 - Math.abs(a - b)) > 18);
-  const fewest = fewestToBreak(ring, 26);
+  const fewest = countFailuresToBreakQuorum(ring, 26);
   const everyThird = range(17).map((at) => nameOf(3 * at));
-  expect(largestLeft(ring, everyThird).length).toBeLessThan(26);
+  expect(findLargestSurvivingGroup(ring, everyThird).length).toBeLessThan(26);
   expect(fewest).toBeGreaterThanOrEqual(12);
   expect(fewest).toBeLessThanOrEqual(everyThird.length);
 });

@@ -1,20 +1,20 @@
 import { expect, it } from 'vitest';
-import { labOf, withCopies } from '../../test/fakes/shared/judged.ts';
+import { buildVerdictInput, withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
 import { activeBackup, cluster, type VoterCondition } from '../../test/fakes/shared/replicas.ts';
 import { byPacemaker, hanging, membership, noReplica, twoBackups } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView } from '../model/database.ts';
-import type { Judged } from './judged.ts';
-import { verdictOf } from './verdict.ts';
+import type { VerdictInput } from './verdict-types.ts';
+import { computeVerdict } from './verdict.ts';
 
 /** The headline of a lab whose nodes are on these hosts. */
-function headline(hosts: readonly string[], databases: Judged['databases'], auxiliary?: number): string {
+function headline(hosts: readonly string[], databases: VerdictInput['databases'], auxiliary?: number): string {
   const nodes = hosts.map((host, index) => ({
     name: `node-${index + 1}`,
     state: 'running' as const,
     host,
     ...(index + 1 === auxiliary ? { auxiliary: 'balancer', entry: true as const } : {}),
   }));
-  return verdictOf({ state: 'complete', nodes, databases }, 0).text;
+  return computeVerdict({ state: 'complete', nodes, databases }, 0).text;
 }
 const up = (count: number) => [cluster(Array.from({ length: count }, (): VoterCondition => 'up'))];
 
@@ -37,10 +37,10 @@ it('counts a host as needed if it has the load balancer, or all backups that cou
 });
 
 it('shows a single node in green, unless a warning reports a fault', () => {
-  const single = labOf(up(1));
+  const single = buildVerdictInput(up(1));
   const text = 'Single node, no redundancy';
-  expect(verdictOf(single, 0)).toMatchObject({ text, detail: '', mark: 'ok', margin: 0 });
-  expect(verdictOf({ ...single, warnings: [{ code: 'link/slow', message: 'Slow.' }] }, 0)).toMatchObject({
+  expect(computeVerdict(single, 0)).toMatchObject({ text, detail: '', mark: 'ok', margin: 0 });
+  expect(computeVerdict({ ...single, warnings: [{ code: 'link/slow', message: 'Slow.' }] }, 0)).toMatchObject({
     text,
     detail: 'Slow',
     mark: 'warn',
@@ -49,25 +49,28 @@ it('shows a single node in green, unless a warning reports a fault', () => {
 
 it('takes the only replica as needed by design, but not a failure that a manager predicts', () => {
   const markOf = (facts: Partial<DatabaseView>) =>
-    verdictOf(labOf([withCopies(twoBackups(facts), { 'node-2': noReplica, 'node-3': noReplica })]), 0).mark;
+    computeVerdict(
+      buildVerdictInput([withReplicaOverrides(twoBackups(facts), { 'node-2': noReplica, 'node-3': noReplica })]),
+      0,
+    ).mark;
   expect([markOf({}), markOf({ predictions: [{ without: ['node-2'], fails: 'No fencing' }] })]).toEqual(['ok', 'warn']);
 });
 
 it.for<[string, DatabaseView[]]>([
   [
     'Corosync needs 2 of 3 votes to promote a copy',
-    [withCopies(membership({ withoutQuorum: 'freezes' }), { 'node-3': hanging }), twoBackups(byPacemaker)],
+    [withReplicaOverrides(membership({ withoutQuorum: 'freezes' }), { 'node-3': hanging }), twoBackups(byPacemaker)],
   ],
   ['Commits wait for 2 backups', [twoBackups({ ...byPacemaker, needsFollowers: { count: 2 } })]],
   ['No backup of OVN NB can take over', [activeBackup(['active', 'dead'], 1, byPacemaker)]],
 ])('says in the second line why a node is needed: %s', ([detail, databases]) => {
-  expect(verdictOf(labOf(databases), 0)).toMatchObject({ detail, margin: 0 });
+  expect(computeVerdict(buildVerdictInput(databases), 0)).toMatchObject({ detail, margin: 0 });
 });
 
 it.for([
   [3, 'node-2, node-3 or node-4'],
   [4, 'node-2, node-3 or 2 others'],
 ] as const)('lists %i backups as %s', ([count, names]) => {
-  const lab = labOf([activeBackup(['active', ...Array<'backup'>(count).fill('backup')])]);
-  expect(verdictOf(lab, 0).text).toBe(`Can lose only ${names}`);
+  const lab = buildVerdictInput([activeBackup(['active', ...Array<'backup'>(count).fill('backup')])]);
+  expect(computeVerdict(lab, 0).text).toBe(`Can lose only ${names}`);
 });

@@ -1,13 +1,19 @@
 import { hasStaleBackup } from './activity.ts';
-import { manualPromotionNote } from './activity-words.ts';
-import { judgeNeeds } from './can-write.ts';
-import { faultOf, linkFaultOf } from './health.ts';
-import type { Judged, Verdict } from './judged.ts';
-import { leftoverWords } from './leftovers.ts';
-import { marginOf, obstaclesOf, type Cause, type Need, type Obstacle } from './needs.ts';
-import { listed, plural } from '../text/sentences.ts';
-import { impairedWords, isSound, isWhole, type StripCell } from './strip-cell.ts';
-import { awayWords } from './away.ts';
+import { manualPromotionNote } from './activity-text.ts';
+import { evaluateRequirements } from './can-write.ts';
+import { describeFirstFault, describeLinkFault } from './health.ts';
+import type { VerdictInput, Verdict } from './verdict-types.ts';
+import { describeLeftoverServers } from './leftovers.ts';
+import {
+  computeMargin,
+  listObstacles,
+  type ObstacleCause,
+  type WriteRequirement,
+  type WriteObstacle,
+} from './write-requirements.ts';
+import { formatList, plural } from '../text/sentences.ts';
+import { describeImpairedServers, isCellHealthy, hasAllMembers, type StripCell } from './strip-cell.ts';
+import { describeUnavailableNodes } from './unavailable-nodes.ts';
 
 const green = { mark: 'ok', ground: 'none' } as const;
 const amber = { mark: 'warn', ground: 'warn' } as const;
@@ -16,19 +22,19 @@ const amber = { mark: 'warn', ground: 'warn' } as const;
  * Builds the headline of a lab whose clients can currently write: which nodes and hosts it can lose. The margin is the
  * number of arbitrary members that can fail at once.
  */
-export function marginVerdict(
-  lab: Judged,
+export function buildMarginVerdict(
+  lab: VerdictInput,
   cells: readonly StripCell[],
-  requirements: readonly Need[],
+  requirements: readonly WriteRequirement[],
 ): Omit<Verdict, 'cells' | 'healthy'> {
   const members = lab.nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
   const running = members.filter(({ state }) => state === 'running').map(({ name }) => name);
-  const obstaclesByNode = running.map((node) => obstaclesOf(requirements, [node]));
+  const obstaclesByNode = running.map((node) => listObstacles(requirements, [node]));
   const expendable = running.filter((_, index) => obstaclesByNode[index]?.length === 0);
   const auxiliary = lab.nodes.filter((node) => node.auxiliary !== undefined).map(({ name }) => name);
-  const margin = Math.min(marginOf(requirements, auxiliary), Math.max(0, members.length - 1));
+  const margin = Math.min(computeMargin(requirements, auxiliary), Math.max(0, members.length - 1));
   const numbers = { expendable, margin };
-  const fault = faultOf(lab);
+  const fault = describeFirstFault(lab);
   const bestColour = fault === null ? green : amber;
 
   if (cells.every(({ quorum }) => (quorum.votes ? quorum.voters : quorum.members.length) === 1)) {
@@ -46,16 +52,21 @@ export function marginVerdict(
   // Some node is essential, so name those that are not.
   const named = expendable.filter((node) => isWorthNaming(node, lab, cells));
   if (named.length === 0)
-    return { ...headline(`cannot lose ${cells.every(isWhole) ? 'a' : 'another'} node`), detail, ...amber, ...numbers };
+    return {
+      ...headline(`cannot lose ${cells.every(hasAllMembers) ? 'a' : 'another'} node`),
+      detail,
+      ...amber,
+      ...numbers,
+    };
   // In a ring partition, a voter that is cut from the leader can help to elect the next one. Leaving it out of the list
   // would read as "do not lose it".
   const listedNodes = expendable.filter((node) => named.includes(node) || isOnlyCutOff(node, lab));
   const shownNames =
     listedNodes.length <= 3 ? listedNodes : [...listedNodes.slice(0, 2), `${listedNodes.length - 2} others`];
   const colour = isLimitedByDesign(lab, cells, obstaclesByNode.flat()) ? bestColour : amber;
-  const unavailable = awayWords(lab.nodes).map(({ words }) => words);
+  const unavailable = describeUnavailableNodes(lab.nodes).map(({ words }) => words);
   const fullDetail = [...unavailable, detail].filter((part) => part !== '').join(' · ');
-  return { ...headline(`can lose only ${listed(shownNames, 'or')}`), detail: fullDetail, ...colour, ...numbers };
+  return { ...headline(`can lose only ${formatList(shownNames, 'or')}`), detail: fullDetail, ...colour, ...numbers };
 }
 
 const headline = (clause: string) => ({ text: `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`, clause });
@@ -64,7 +75,7 @@ const headline = (clause: string) => ({ text: `${clause.charAt(0).toUpperCase()}
  * Whether to name an expendable node in the headline. A voter that has already lost its vote is not named, unless it is
  * the primary of another database. Nor is a node that is still joining.
  */
-function isWorthNaming(node: string, { state }: Judged, cells: readonly StripCell[]): boolean {
+function isWorthNaming(node: string, { state }: VerdictInput, cells: readonly StripCell[]): boolean {
   const quorums = cells.map(({ quorum }) => quorum);
   if (state === 'forming' && !quorums.some(({ voting }) => voting.includes(node))) return false;
   const hasLostVote = quorums.some(
@@ -74,7 +85,7 @@ function isWorthNaming(node: string, { state }: Judged, cells: readonly StripCel
 }
 
 /** Whether the servers of a node work, and reach some others but not all. */
-function isOnlyCutOff(node: string, { databases }: Judged): boolean {
+function isOnlyCutOff(node: string, { databases }: VerdictInput): boolean {
   return databases.some(({ replicas }) => {
     const otherVoterCount = replicas.filter(({ votes }) => votes === true).length - 1;
     const { answers, impaired, cutFrom } = replicas.find((one) => one.node === node) ?? {};
@@ -87,43 +98,44 @@ function isOnlyCutOff(node: string, { databases }: Judged): boolean {
  * standbys that confirm its commits, or the server of a database that has no other replica.
  */
 function isLimitedByDesign(
-  { databases }: Judged,
+  { databases }: VerdictInput,
   cells: readonly StripCell[],
-  obstacles: readonly Obstacle[],
+  obstacles: readonly WriteObstacle[],
 ): boolean {
   const hasManager = cells.some(({ traits }) => traits.manager !== undefined);
   const hasOneCopy = (id: string | undefined) =>
     databases.find((one) => one.id === id)?.replicas.filter(({ kind }) => kind !== 'none').length === 1;
-  const isByDesign = ({ cause, database }: Obstacle) =>
+  const isByDesign = ({ cause, database }: WriteObstacle) =>
     cause === 'unconfirmed' || (cause === 'by-hand' && !hasManager) || (cause !== 'predicted' && hasOneCopy(database));
-  return cells.every((cell) => isSound(cell) && cell.ground === 'none') && obstacles.every(isByDesign);
+  return cells.every((cell) => isCellHealthy(cell) && cell.ground === 'none') && obstacles.every(isByDesign);
 }
 
 /** Says which hosts the lab can lose, as a suffix such as `, or host m2`. Empty if all nodes are on one machine. */
-function describeHostMargin({ nodes }: Judged, requirements: readonly Need[]): string {
+function describeHostMargin({ nodes }: VerdictInput, requirements: readonly WriteRequirement[]): string {
   const hosts = [...new Set(nodes.flatMap(({ host }) => host ?? []))].toSorted();
   if (hosts.length < 2) return '';
   const listHostNodes = (host: string) => nodes.filter((node) => node.host === host).map(({ name }) => name);
-  const expendable = hosts.filter((host) => judgeNeeds(requirements, listHostNodes(host)).can);
+  const expendable = hosts.filter((host) => evaluateRequirements(requirements, listHostNodes(host)).can);
   if (expendable.length === 0) return ', but no host';
-  return expendable.length === hosts.length ? ' or any 1 host' : `, or host ${listed(expendable, 'or')}`;
+  return expendable.length === hosts.length ? ' or any 1 host' : `, or host ${formatList(expendable, 'or')}`;
 }
 
 /**
  * Returns the headline's second line: the most important reason why the lab cannot lose more.
  * @param obstacles why single nodes cannot be lost
  */
-function buildDetail(lab: Judged, cells: readonly StripCell[], obstacles: readonly Obstacle[]): string {
-  const findReason = (...causes: readonly Cause[]) => obstacles.find(({ cause }) => causes.includes(cause))?.why ?? '';
+function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: readonly WriteObstacle[]): string {
+  const findReason = (...causes: readonly ObstacleCause[]) =>
+    obstacles.find(({ cause }) => causes.includes(cause))?.why ?? '';
   const passedOver = () => lab.databases.flatMap(({ replicas }) => replicas.flatMap((one) => one.passedOver ?? []));
   return (
     ignoredQuorumNote(cells) ||
-    linkFaultOf(lab, 'link/cut') ||
-    impairedWords(cells) ||
+    describeLinkFault(lab, 'link/cut') ||
+    describeImpairedServers(cells) ||
     findReason('predicted', 'bad-successor', 'part') ||
     (findReason('no-successor') && ([...new Set(passedOver())].join('; ') || findReason('no-successor'))) ||
-    leftoverWords(lab.databases) ||
-    faultOf(lab) ||
+    describeLeftoverServers(lab.databases) ||
+    describeFirstFault(lab) ||
     standbyNote(lab, cells) ||
     entryNote(lab) ||
     manualPromotionNote(
@@ -143,18 +155,18 @@ function ignoredQuorumNote(cells: readonly StripCell[]): string {
 }
 
 /** Returns a note that names the stand-bys, which can get the vote of a lost voter. Empty if there are none. */
-function standbyNote(lab: Judged, cells: readonly StripCell[]): string {
+function standbyNote(lab: VerdictInput, cells: readonly StripCell[]): string {
   const names = lab.databases
     // Only a leader can reassign a vote, and there is none once the only voter is lost.
     .filter((_, index) => (cells[index]?.quorum.voters ?? 0) > 1)
     .flatMap(({ replicas }) => replicas.filter(({ kind }) => kind === 'standby'))
     .map(({ node }) => node);
   const uniqueNames = [...new Set(names)];
-  return uniqueNames.length === 0 ? '' : `${listed(uniqueNames)} can replace a lost voter`;
+  return uniqueNames.length === 0 ? '' : `${formatList(uniqueNames)} can replace a lost voter`;
 }
 
 /** Returns a note that the cluster cannot lose the node through which clients connect. Empty if there is none. */
-function entryNote({ nodes }: Judged): string {
+function entryNote({ nodes }: VerdictInput): string {
   const names = nodes.filter(({ entry }) => entry === true).map(({ name }) => name);
-  return names.length === 0 ? '' : `but not ${listed(names)}: all clients connect through it`;
+  return names.length === 0 ? '' : `but not ${formatList(names)}: all clients connect through it`;
 }

@@ -1,8 +1,8 @@
 import type { KnownLinks } from './known-links.ts';
-import { reachWords } from './link-needs.ts';
-import type { Traffic } from '../links/reach.ts';
+import { describeClientReach } from './link-requirements.ts';
+import type { TrafficSelector } from '../links/reach.ts';
 import { hasVotes, type DatabaseView, type Impairment, type Replica } from '../model/database.ts';
-import { tallyOf } from './quorum.ts';
+import { getTally } from './quorum.ts';
 
 /** From this packet loss upwards, TCP needs many seconds for one exchange. */
 const heavyLossPercent = 50;
@@ -44,28 +44,33 @@ export function markLinks(database: DatabaseView, links: KnownLinks): DatabaseVi
 
 /** Adds an outage if no other node's clients can reach the leader. */
 function withOutage(database: DatabaseView): DatabaseView {
-  const { state, leader } = tallyOf(database);
+  const { state, leader } = getTally(database);
   const leaderReplica = database.replicas.find(({ node }) => node === leader);
   if (state !== 'quorum' || leaderReplica?.reachedBy?.length !== 0 || database.traits.forwardsWrites === true)
     return database;
-  return { outage: { why: reachWords(database, leaderReplica) }, ...database };
+  return { outage: { why: describeClientReach(database, leaderReplica) }, ...database };
 }
 
 /** Returns the port on which a server receives traffic from the other servers of its database. */
-export function peerTraffic(database: DatabaseView, { address }: Pick<Replica, 'address'>): Traffic {
+export function getPeerTraffic(database: DatabaseView, { address }: Pick<Replica, 'address'>): TrafficSelector {
   const addressPort = hasVotes(database) ? /:(\d+)$/.exec(address ?? '')?.[1] : undefined;
   return { port: addressPort === undefined ? database.ports?.peers : Number(addressPort) };
 }
 
 /** Returns the port and network of a database's client traffic. */
-export function clientTraffic({ ports }: DatabaseView, { lab }: KnownLinks): Traffic {
+export function getClientTraffic({ ports }: DatabaseView, { lab }: KnownLinks): TrafficSelector {
   return { port: ports?.clients, network: lab.networks.find(({ role }) => role === ports?.clientNetwork)?.role };
 }
 
 const findEntryNode = ({ lab }: KnownLinks) => lab.nodes.find(({ entry }) => entry === true)?.name;
 
 /** Whether the route between two nodes is cut. @param through the node that relays the connection, if there is one */
-function isRouteCut(links: KnownLinks, [a, b]: readonly [string, string], traffic: Traffic, through?: string): boolean {
+function isRouteCut(
+  links: KnownLinks,
+  [a, b]: readonly [string, string],
+  traffic: TrafficSelector,
+  through?: string,
+): boolean {
   if (through === undefined) return links.isCut(a, b, traffic);
   return links.isCut(a, through, traffic) || links.isCut(through, b, traffic);
 }
@@ -76,14 +81,14 @@ function isRouteCut(links: KnownLinks, [a, b]: readonly [string, string], traffi
  */
 function areCut(database: DatabaseView, links: KnownLinks, a: Replica, b: Replica): boolean {
   const through = hasVotes(database) ? undefined : findEntryNode(links);
-  return [a, b].some((one) => isRouteCut(links, [a.node, b.node], peerTraffic(database, one), through));
+  return [a, b].some((one) => isRouteCut(links, [a.node, b.node], getPeerTraffic(database, one), through));
 }
 
 /** Whether the link between two voters is too slow or lossy for an election. */
 function areTooSlowToElect(database: DatabaseView, links: KnownLinks, a: Replica, b: Replica): boolean {
   if (a.votes !== true || b.votes !== true) return false;
   const { electionTimer, traits } = database;
-  const { roundTrip: roundTripMs, loss } = links.between(a.node, b.node, peerTraffic(database, b));
+  const { roundTripMs, loss } = links.between(a.node, b.node, getPeerTraffic(database, b));
   // If a round trip exceeds a candidate's average election timeout, most responses to its vote requests arrive too
   // late.
   const averageElectionTimeoutMs =
@@ -95,7 +100,7 @@ function areTooSlowToElect(database: DatabaseView, links: KnownLinks, a: Replica
 function listReachingNodes(database: DatabaseView, links: KnownLinks, server: string): readonly string[] | null {
   if (database.ports !== undefined && database.ports.clients === undefined) return null;
   const entry = findEntryNode(links);
-  const traffic = clientTraffic(database, links);
+  const traffic = getClientTraffic(database, links);
   const clientNodes = links.lab.nodes
     .filter(({ name, state, cut }) => name !== server && name !== entry && state === 'running' && !cut)
     .map(({ name }) => name);

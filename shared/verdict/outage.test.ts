@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { DatabaseView, Impairment, Outage } from '../model/database.ts';
-import { labOf, withCopies } from '../../test/fakes/shared/judged.ts';
+import type { DatabaseView, Impairment, DatabaseOutage } from '../model/database.ts';
+import { buildVerdictInput, withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
 import { activeBackup, cluster, database, replica, type VoterCondition } from '../../test/fakes/shared/replicas.ts';
-import { quorumOf } from './quorum.ts';
-import { verdictOf } from './verdict.ts';
+import { getQuorum } from './quorum.ts';
+import { computeVerdict } from './verdict.ts';
 
 const managed = activeBackup(['active', 'backup', 'backup'], 1, { promotedBy: 'Pacemaker' });
 const lab = (databases: readonly DatabaseView[]) => ({
@@ -14,8 +14,8 @@ const lab = (databases: readonly DatabaseView[]) => ({
 
 describe('a lab whose clients cannot write although a copy is active', () => {
   const why = 'VirtualIP is on no node';
-  const verdict = (...outages: readonly Outage[]) =>
-    verdictOf(lab(outages.map((outage, index) => ({ ...managed, id: `${index}`, outage }))), 0);
+  const verdict = (...outages: readonly DatabaseOutage[]) =>
+    computeVerdict(lab(outages.map((outage, index) => ({ ...managed, id: `${index}`, outage }))), 0);
 
   it('cannot lose any node, and shows why', () => {
     expect(verdict({ why }, { why })).toMatchObject({
@@ -26,11 +26,12 @@ describe('a lab whose clients cannot write although a copy is active', () => {
       cells: [{ ground: 'danger' }, { ground: 'danger' }],
     });
     expect(verdict({ why, partly: true }).text).toBe('Some clients cannot write to OVN NB');
-    expect(quorumOf({ ...managed, outage: { why } }).canLose).toBe(0);
+    expect(getQuorum({ ...managed, outage: { why } }).canLose).toBe(0);
   });
 
   it('shows this during a run only if clients could write before', () => {
-    const during = (outage: Outage) => verdictOf({ ...lab([{ ...managed, outage }]), state: 'forming' as const }, 0);
+    const during = (outage: DatabaseOutage) =>
+      computeVerdict({ ...lab([{ ...managed, outage }]), state: 'forming' as const }, 0);
     expect(during({ why })).toMatchObject({ detail: why, ground: 'danger', cells: [{ ground: 'danger' }] });
     expect(during({ why, initial: true })).toMatchObject({
       text: 'Starting…',
@@ -49,7 +50,7 @@ describe('a cluster whose manager does not need a quorum', () => {
       protocol: 'corosync',
       withoutQuorum,
     });
-    return verdictOf(lab([corosync, ovn]), 0);
+    return computeVerdict(lab([corosync, ovn]), 0);
   };
   const two = activeBackup(['active', 'backup', 'silent'], 1, { promotedBy: 'Pacemaker' });
   const byHand = activeBackup(['active', 'silent', 'silent']);
@@ -85,13 +86,13 @@ describe('a backup that Pacemaker could promote although it lacks rows', () => {
   it('makes the loss of the active node unsafe', () => {
     const [, , third] = managed.replicas;
     const idle = third?.sync === undefined ? {} : { sync: { ...third.sync, connected: false } };
-    expect(quorumOf(managed).canLose).toBe(2);
-    expect(quorumOf(changed(idle)).canLose).toBe(0);
-    expect(quorumOf(impaired('cannot-write')).canLose).toBe(0);
+    expect(getQuorum(managed).canLose).toBe(2);
+    expect(getQuorum(changed(idle)).canLose).toBe(0);
+    expect(getQuorum(impaired('cannot-write')).canLose).toBe(0);
   });
 
   it('does no harm if Pacemaker will not promote it', () => {
-    expect(quorumOf(impaired('blocked')).canLose).toBe(1);
+    expect(getQuorum(impaired('blocked')).canLose).toBe(1);
   });
 });
 
@@ -100,8 +101,8 @@ describe('a server that cannot write', () => {
   it('is not a second active copy, although it calls itself active', () => {
     const both = activeBackup(['active', 'backup', 'active']);
     const replicas = both.replicas.map((one) => (one.node === 'node-3' ? { ...one, impaired } : one));
-    expect(quorumOf({ ...both, replicas })).toMatchObject({ state: 'quorum', leader: 'node-1', leaders: ['node-1'] });
-    expect(verdictOf(lab([{ ...both, replicas }]), 0).detail).toBe(impaired.message);
+    expect(getQuorum({ ...both, replicas })).toMatchObject({ state: 'quorum', leader: 'node-1', leaders: ['node-1'] });
+    expect(computeVerdict(lab([{ ...both, replicas }]), 0).detail).toBe(impaired.message);
   });
 });
 
@@ -113,7 +114,7 @@ it('the loss of the only voter is a certain outage, which its stand-by shows', (
   const markWith = (kind: 'gone' | 'unknown') => {
     const voter = replica(1, { kind, answers: false, votes: null, leads: null, serverId: null, servers: [] });
     const standby = replica(2, { kind: 'standby', votes: false, leads: false, leader: null, serverId: '2', servers });
-    return verdictOf(labOf([database([voter, standby])]), 0).mark;
+    return computeVerdict(buildVerdictInput([database([voter, standby])]), 0).mark;
   };
   expect([markWith('gone'), markWith('unknown')]).toEqual(['danger', 'todo']);
 });
@@ -121,6 +122,6 @@ it('the loss of the only voter is a certain outage, which its stand-by shows', (
 it('a leader is shown with its own term, and not with that of a candidate beyond a cut', () => {
   const whole = cluster(['up', 'up', 'up']);
   const candidate = { kind: 'candidate', role: 'candidate', term: 99, leader: null } as const;
-  const [cell] = verdictOf(labOf([withCopies(whole, { 'node-3': candidate })]), 0).cells;
+  const [cell] = computeVerdict(buildVerdictInput([withReplicaOverrides(whole, { 'node-3': candidate })]), 0).cells;
   expect(cell?.leader).toBe(`node-1 leads · term ${whole.replicas[0]?.term}`);
 });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { apart, between, linkedLab } from '../../test/fakes/shared/linked.ts';
+import { partitionFaults, linkFaultBetween, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import { activeBackup } from '../../test/fakes/shared/replicas.ts';
 import { byPacemaker, hanging, noReplica, threeVoters, twoBackups } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView, Replica } from '../model/database.ts';
 import type { LinkState } from '../model/link.ts';
-import { isCutOffAlone, promotionForecast, type AskedPromotion } from './promotion-forecast.ts';
+import { isCutOffAlone, forecastPromotion, type PromotionRequest } from './promotion-forecast.ts';
 
 const working = activeBackup(['active', 'backup', 'backup']);
 
@@ -13,8 +13,8 @@ const changed = (...facts: readonly Partial<Replica>[]): DatabaseView => ({
   replicas: working.replicas.map((one, at) => ({ ...one, ...facts[at] })),
 });
 
-const forecast = (database: DatabaseView, more: Partial<AskedPromotion> = {}) =>
-  promotionForecast([database], {
+const forecast = (database: DatabaseView, more: Partial<PromotionRequest> = {}) =>
+  forecastPromotion([database], {
     node: 'node-2',
     promotes: { ends: ['responding', 'hung'] },
     settings: {},
@@ -78,8 +78,8 @@ test('announces no effects for a node without a server that responds', () => {
 });
 
 test('covers all databases unless one is named, and says each effect once', () => {
-  const both = (settings: AskedPromotion['settings']) =>
-    promotionForecast([working, twoBackups({ id: 'sb', short: 'OVN SB' })], {
+  const both = (settings: PromotionRequest['settings']) =>
+    forecastPromotion([working, twoBackups({ id: 'sb', short: 'OVN SB' })], {
       node: 'node-2',
       promotes: { ends: ['responding'] },
       settings,
@@ -113,8 +113,8 @@ test('promises no follower if the action leaves the other servers alone', () => 
 
 test('only takes a node as cut off alone while others still work together', () => {
   const isAlone = (view: DatabaseView, links: readonly LinkState[]) =>
-    linkedLab([view], links).databases.some((one) => isCutOffAlone(one, 'node-2'));
-  expect(isAlone(working, apart([2], [1, 3]))).toBe(true);
-  expect(isAlone(working, [...apart([2], [1, 3]), ...between(1, 3)])).toBe(false);
-  expect(isAlone(changed({}, {}, hanging), apart([2], [1, 3]))).toBe(false);
+    buildViewWithLinkFaults([view], links).databases.some((one) => isCutOffAlone(one, 'node-2'));
+  expect(isAlone(working, partitionFaults([2], [1, 3]))).toBe(true);
+  expect(isAlone(working, [...partitionFaults([2], [1, 3]), ...linkFaultBetween(1, 3)])).toBe(false);
+  expect(isAlone(changed({}, {}, hanging), partitionFaults([2], [1, 3]))).toBe(false);
 });

@@ -1,14 +1,14 @@
 import { hasVotes, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
-import type { Promotes } from '../model/recipe.ts';
+import type { PromotionBehaviour } from '../model/recipe.ts';
 import type { Setting } from '../model/request.ts';
-import { listed, plural } from '../text/sentences.ts';
-import { copyWords } from './copy-words.ts';
-import { returnsLeading } from './second-primary.ts';
+import { formatList, plural } from '../text/sentences.ts';
+import { getRolePhrases } from './role-phrases.ts';
+import { willReturnAsPrimary } from './second-primary.ts';
 
 /** A manual promotion that the user is about to start. */
-export interface AskedPromotion {
+export interface PromotionRequest {
   readonly node: string;
-  readonly promotes: Promotes;
+  readonly promotes: PromotionBehaviour;
   /**
    * The action's settings. `others: false` leaves all other servers as they are, and `database` can name the only
    * database to promote.
@@ -50,9 +50,9 @@ export function isCutOffAlone({ replicas }: DatabaseView, node: string): boolean
  * Predicts what a manual promotion would do to each node, and whether it would cause split brain. Returns null for a
  * lab without a manually promoted database.
  */
-export function promotionForecast(
+export function forecastPromotion(
   databases: readonly DatabaseView[],
-  promotion: AskedPromotion,
+  promotion: PromotionRequest,
 ): PromotionForecast | null {
   const { node, settings } = promotion;
   const manualDatabases = databases.filter((one) => !hasVotes(one) && one.promotedBy === undefined);
@@ -60,7 +60,7 @@ export function promotionForecast(
   const chosen = named.length > 0 ? named : manualDatabases;
   const [first] = chosen;
   if (first === undefined) return null;
-  const { theActive } = copyWords(first);
+  const { theActive } = getRolePhrases(first);
   const withoutEffects = (lead: string) => ({ lead, effects: [], split: null, leftBehind: [], compared: [] });
   const candidateReplicas = chosen.map(({ replicas }) => replicas.find((one) => one.node === node));
   if (candidateReplicas.some((one) => one === undefined || !responds(one)))
@@ -72,7 +72,7 @@ export function promotionForecast(
   const forecasts = changed.map((database) => forecastDatabase(database, promotion));
   const splits = unique(forecasts.flatMap((one) => one.splits));
   return {
-    lead: `${node} becomes ${theActive} of ${listed(changed.map(({ short }) => short))}.`,
+    lead: `${node} becomes ${theActive} of ${formatList(changed.map(({ short }) => short))}.`,
     effects: unique(forecasts.flatMap((one) => one.effects)),
     split: splits.length === 0 ? null : splits.join(' '),
     leftBehind: unique(forecasts.flatMap((one) => one.leftBehind)),
@@ -80,17 +80,17 @@ export function promotionForecast(
   };
 }
 
-const leavesOthersUnchanged = ({ settings }: AskedPromotion) => String(settings['others']) === 'false';
-const replacesOthers = (promotion: AskedPromotion) =>
+const leavesOthersUnchanged = ({ settings }: PromotionRequest) => String(settings['others']) === 'false';
+const replacesOthers = (promotion: PromotionRequest) =>
   promotion.promotes.ends.length > 0 && !leavesOthersUnchanged(promotion);
 
 /** Predicts the effect of the promotion on the other replicas of one database. */
-function forecastDatabase(database: DatabaseView, promotion: AskedPromotion) {
+function forecastDatabase(database: DatabaseView, promotion: PromotionRequest) {
   const { node, far } = promotion;
   const others = database.replicas.filter((one) => one.node !== node && one.kind !== 'none');
   // If the role of an unresponsive server is unknown, it counts as a primary if a follower names it as its source.
   const isSource = (name: string) => database.replicas.some(({ sync }) => sync?.node === name);
-  const primaries = others.filter((one) => returnsLeading(one) ?? isSource(one.node));
+  const primaries = others.filter((one) => willReturnAsPrimary(one) ?? isSource(one.node));
   const fates = primaries.map((one) => forecastOldPrimary(one, database, promotion));
   const followers = others.filter((one) => responds(one) && !primaries.includes(one));
   const isReconfigured = (one: Replica) => !leavesOthersUnchanged(promotion) && !far.includes(one.node);
@@ -103,11 +103,13 @@ function forecastDatabase(database: DatabaseView, promotion: AskedPromotion) {
     splits: fates.flatMap(({ text, splits }) => (splits ? [text] : [])),
     effects: [
       ...fates.flatMap(({ text, splits }) => (splits ? [] : [text])),
-      ...(following.length === 0 || !replacesOthers(promotion) ? [] : [`${listed(following)} will follow ${node}.`]),
+      ...(following.length === 0 || !replacesOthers(promotion)
+        ? []
+        : [`${formatList(following)} will follow ${node}.`]),
       ...(notFollowing.length === 0
         ? []
         : [
-            `${listed(notFollowing)} ${leavesOthersUnchanged(promotion) ? 'will not follow' : plural(notFollowing.length, 'has no link to', 'have no link to')} ${node}.`,
+            `${formatList(notFollowing)} ${leavesOthersUnchanged(promotion) ? 'will not follow' : plural(notFollowing.length, 'has no link to', 'have no link to')} ${node}.`,
           ]),
     ],
     leftBehind: primaries.filter((one) => !responds(one)).map((one) => describeMissingWrites(one.node, node)),
@@ -124,10 +126,10 @@ const describeMissingWrites = (old: string, node: string) =>
 function forecastOldPrimary(
   old: Replica,
   database: DatabaseView,
-  promotion: AskedPromotion,
+  promotion: PromotionRequest,
 ): { text: string; splits: boolean } {
   const { node, far, promotes } = promotion;
-  const { theActive, backup } = copyWords(database);
+  const { theActive, backup } = getRolePhrases(database);
   const missingWrites = describeMissingWrites(old.node, node);
   const noSplit = (text: string) => ({ text, splits: false });
   const split = (text: string) => ({ text: `${text} ${missingWrites}`, splits: true });

@@ -1,24 +1,24 @@
-import { activityOf } from './activity.ts';
-import { databaseNeeds } from './database-needs.ts';
+import { tallyActiveReplicas } from './activity.ts';
+import { listDatabaseRequirements } from './database-requirements.ts';
 import { hasVotes, type DatabaseView } from '../model/database.ts';
 import type { Quorum, Tally } from '../model/quorum.ts';
-import { marginOf } from './needs.ts';
-import { votesOf } from './votes.ts';
+import { computeMargin } from './write-requirements.ts';
+import { countVotes } from './votes.ts';
 
 /**
  * Determines which replicas of a database currently work and which lead: by counting votes if it is quorum-based, and
  * otherwise by counting active replicas.
  */
-export const tallyOf = memoisePerView((database): Tally =>
-  hasVotes(database) ? votesOf(database) : activityOf(database),
+export const getTally = memoisePerView((database): Tally =>
+  hasVotes(database) ? countVotes(database) : tallyActiveReplicas(database),
 );
 
 /** Returns a database's tally together with `canLose`, the number of further nodes that it can lose. */
-export const quorumOf = memoisePerView((database): Quorum => {
-  const tally = tallyOf(database);
+export const getQuorum = memoisePerView((database): Quorum => {
+  const tally = getTally(database);
   // An election finishes by itself, so the votes already determine what can fail afterwards.
   const works = tally.state === 'quorum' || (tally.state === 'no-leader' && tally.votes);
-  return { ...tally, canLose: works ? marginOf(databaseNeeds(database, tally)) : 0 };
+  return { ...tally, canLose: works ? computeMargin(listDatabaseRequirements(database, tally)) : 0 };
 });
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { commandOf, offers, readRemedy, takesOut, type Remedy } from './remedy.ts';
+import { formatRemedyCommand, mentionsRemedy, parseRemedyCommand, isNodeRemoval, type Remedy } from './remedy.ts';
 
 test.each<[string, Remedy]>([
   ['quorate start a node-1', { do: 'start', nodes: ['node-1'] }],
@@ -24,8 +24,8 @@ test.each<[string, Remedy]>([
   ['quorate member remove a node-2 --force', { do: 'remove-member', node: 'node-2', force: true }],
   ['quorate snapshot remove a old', { do: 'snapshots', remove: 'old' }],
 ])('%s is the same as its button', (command, remedy) => {
-  expect(commandOf('a', remedy)).toBe(command);
-  expect(readRemedy(command)).toEqual({ lab: 'a', remedy });
+  expect(formatRemedyCommand('a', remedy)).toBe(command);
+  expect(parseRemedyCommand(command)).toEqual({ lab: 'a', remedy });
 });
 
 test.each([
@@ -37,7 +37,7 @@ test.each([
   'quorate do a promote node-2 --yes',
   'docker start a node-1',
 ])('%s gets no button', (command) => {
-  expect(readRemedy(command)).toBeNull();
+  expect(parseRemedyCommand(command)).toBeNull();
 });
 
 test.for<[string, Remedy]>([
@@ -51,11 +51,11 @@ test.for<[string, Remedy]>([
   [`quorate exec a node-1 -- sh -c 'sv up db'`, { do: 'type', node: 'node-1', command: `sh -c 'sv up db'` }],
   [`quorate exec a node-1 -- sh -c 'LANG=C ls'`, { do: 'type', node: 'node-1', command: 'LANG=C ls' }],
 ])('reads %s, and knows whether it deletes a node', ([command, remedy]) => {
-  expect(readRemedy(command)).toEqual({ lab: 'a', remedy });
-  expect(takesOut(remedy)).toBe(command.startsWith('quorate member'));
+  expect(parseRemedyCommand(command)).toEqual({ lab: 'a', remedy });
+  expect(isNodeRemoval(remedy)).toBe(command.startsWith('quorate member'));
 });
 
 test('finds an offer only as a whole command in backticks', () => {
   const sentences = ['Try `ls`, then `quorate heal a`.', 'quorate heal a', 'Try `quorate heal ab`.'];
-  expect(sentences.map((one) => offers(one, 'a', { do: 'heal' }))).toEqual([true, false, false]);
+  expect(sentences.map((one) => mentionsRemedy(one, 'a', { do: 'heal' }))).toEqual([true, false, false]);
 });

@@ -1,7 +1,7 @@
 import { assertNever } from '../errors.ts';
 import type { Quote } from '../model/quote.ts';
 import type { Setting } from '../model/request.ts';
-import { shellLine } from '../text/shell-line.ts';
+import { formatShellLine } from '../text/shell-line.ts';
 
 const nodeRemedies = ['start', 'resume', 'reconnect', 'restart', 'kill'] as const;
 
@@ -68,7 +68,7 @@ export const actionRemedy = (action: string, node?: string): Remedy => ({
 });
 
 /** Whether a remedy deletes a node with its data. */
-export const takesOut = (remedy: Remedy): remedy is Extract<Remedy, { do: 'remove-member' | 'replace-member' }> =>
+export const isNodeRemoval = (remedy: Remedy): remedy is Extract<Remedy, { do: 'remove-member' | 'replace-member' }> =>
   remedy.do === 'remove-member' || remedy.do === 'replace-member';
 
 /**
@@ -76,7 +76,7 @@ export const takesOut = (remedy: Remedy): remedy is Extract<Remedy, { do: 'remov
  * otherwise run what comes after `&&`, and expand `$(…)` and `*` on the wrong machine.
  */
 const wrapInShell = (command: string): string =>
-  /[|&;<>$(){}*?~\n]|^\w+=/.test(command) ? shellLine(['sh', '-c', command]) : command;
+  /[|&;<>$(){}*?~\n]|^\w+=/.test(command) ? formatShellLine(['sh', '-c', command]) : command;
 
 /** The inverse of {@link wrapInShell}. */
 const unwrapShell = (commandLine: string): string => {
@@ -85,7 +85,7 @@ const unwrapShell = (commandLine: string): string => {
 };
 
 /** Formats a remedy as a command line, e.g. `quorate do pg rejoin node-1 --set how=copy`. */
-export function commandOf(lab: string, remedy: Remedy): string {
+export function formatRemedyCommand(lab: string, remedy: Remedy): string {
   switch (remedy.do) {
     case 'start':
     case 'resume':
@@ -120,28 +120,28 @@ export function commandOf(lab: string, remedy: Remedy): string {
 }
 
 /** Returns a key that identifies a remedy regardless of its settings and its caution. */
-export const repairKey = (remedy: Remedy): string =>
-  commandOf('LAB', remedy.do === 'action' ? actionRemedy(remedy.action, remedy.node) : remedy);
+export const getRepairKey = (remedy: Remedy): string =>
+  formatRemedyCommand('LAB', remedy.do === 'action' ? actionRemedy(remedy.action, remedy.node) : remedy);
 
 /** Formats a remedy for use in a sentence: its command in backticks. The app shows a button in its place. */
-export const quoted = (lab: string, remedy: Remedy): string => `\`${commandOf(lab, remedy)}\``;
+export const quoteRemedy = (lab: string, remedy: Remedy): string => `\`${formatRemedyCommand(lab, remedy)}\``;
 
 /**
  * Parses a command from a sentence back into a remedy; the inverse of {@link formatRemedyCommand}. The values of
  * settings stay strings. Returns null for any other command.
  */
-export function readRemedy(command: string): { readonly lab: string; readonly remedy: Remedy } | null {
+export function parseRemedyCommand(command: string): { readonly lab: string; readonly remedy: Remedy } | null {
   const [program, verb = '', ...argv] = command.split(' ');
   const [subcommand = '', lab = '', ...args] = verb === 'member' || verb === 'snapshot' ? argv : ['', ...argv];
   const remedy = program === 'quorate' && lab !== '' ? parseVerb(`${verb} ${subcommand}`.trim(), args) : null;
   // Require an exact round trip, so that a button never does something other than the command, e.g. by dropping an
   // option.
-  return remedy !== null && commandOf(lab, remedy) === command ? { lab, remedy } : null;
+  return remedy !== null && formatRemedyCommand(lab, remedy) === command ? { lab, remedy } : null;
 }
 
 /** Whether a text contains this remedy as a command in backticks, which the app shows as its button. */
-export const offers = (sentences: string, lab: string, remedy: Remedy): boolean =>
-  sentences.split('`').some((part, index) => index % 2 === 1 && part === commandOf(lab, remedy));
+export const mentionsRemedy = (sentences: string, lab: string, remedy: Remedy): boolean =>
+  sentences.split('`').some((part, index) => index % 2 === 1 && part === formatRemedyCommand(lab, remedy));
 
 function parseVerb(verb: string, args: readonly string[]): Remedy | null {
   const [first = '', second] = args;
@@ -194,7 +194,7 @@ export type AdviceWithRemedy = Required<Pick<Advice, 'fix' | 'remedies'>>;
 
 /** Builds advice that consists of one remedy, e.g. "Let it follow node-1: `quorate do …`". */
 export const advise = (lab: string, lead: string, remedy: Remedy): AdviceWithRemedy => ({
-  fix: `${lead}${lead === '' ? '' : ': '}${quoted(lab, remedy)}`,
+  fix: `${lead}${lead === '' ? '' : ': '}${quoteRemedy(lab, remedy)}`,
   remedies: [remedy],
 });
 

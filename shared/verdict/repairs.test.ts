@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
-import { labOf } from '../../test/fakes/shared/judged.ts';
+import { buildVerdictInput } from '../../test/fakes/shared/judged.ts';
 import { activeBackup, cluster, dqlite, type DqliteCondition } from '../../test/fakes/shared/replicas.ts';
 import { impairedBy, twoBackups } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView, Replica } from '../model/database.ts';
 import type { Warning } from '../model/warning.ts';
 import { recoverQuorumId } from '../model/recipe.ts';
-import type { Judged } from './judged.ts';
-import { actionRemedy, commandOf } from './remedy.ts';
-import { repairsOf } from './repairs.ts';
+import type { VerdictInput } from './verdict-types.ts';
+import { actionRemedy, formatRemedyCommand } from './remedy.ts';
+import { listRepairs } from './repairs.ts';
 
 type Condition = 'running' | 'stopped' | 'paused' | 'created' | 'cut' | 'removed';
 
-function lab(conditions: readonly Condition[], database: DatabaseView, more: Partial<Judged> = {}): Judged {
-  const nodes = conditions.map((condition, at): Judged['nodes'][number] => {
+function lab(conditions: readonly Condition[], database: DatabaseView, more: Partial<VerdictInput> = {}): VerdictInput {
+  const nodes = conditions.map((condition, at): VerdictInput['nodes'][number] => {
     const name = `node-${at + 1}`;
     if (condition === 'cut') return { name, state: 'running', cut: true };
     return condition === 'removed' ? { name, state: 'stopped', outside: true } : { name, state: condition };
@@ -26,9 +26,9 @@ const changed = (database: DatabaseView, ...facts: readonly Partial<Replica>[]):
 });
 
 /** The commands, with a question mark if the user is warned first. */
-const offered = (judged: Judged, actions: Parameters<typeof repairsOf>[1] = []) =>
-  repairsOf(judged, actions).map(
-    (remedy) => `${commandOf('a', remedy).replaceAll('quorate ', '')}${'caution' in remedy ? '?' : ''}`,
+const offered = (judged: VerdictInput, actions: Parameters<typeof listRepairs>[1] = []) =>
+  listRepairs(judged, actions).map(
+    (remedy) => `${formatRemedyCommand('a', remedy).replaceAll('quorate ', '')}${'caution' in remedy ? '?' : ''}`,
   );
 
 test('a healthy lab needs nothing, nor does one that a run is changing', () => {
@@ -149,7 +149,7 @@ test.for([
 ] as const)('after a failover, first brings back a %s old primary as a backup', ([condition, state, verb]) => {
   const judged = lab([condition, 'running', 'running'], activeBackup([state, 'active', 'backup'], 2));
   expect(offered(judged, byHand)).toEqual(['do a rejoin node-1', `${verb} a node-1?`]);
-  expect(repairsOf(judged, byHand)[0]).toMatchObject({ backAs: 'backup' });
+  expect(listRepairs(judged, byHand)[0]).toMatchObject({ backAs: 'backup' });
 });
 
 test('the advice of a warning gets a caution if it would make a second primary', () => {
@@ -168,7 +168,7 @@ test('the advice of a warning gets a caution if it would make a second primary',
 describe('the recovery of a quorum', () => {
   const actions = [{ id: 'other' }, { id: recoverQuorumId }];
   const survivorOf = (...databases: readonly DatabaseView[]) =>
-    repairsOf(labOf(databases), actions).flatMap((one) => (one.do === 'action' ? one.node : []));
+    listRepairs(buildVerdictInput(databases), actions).flatMap((one) => (one.do === 'action' ? one.node : []));
 
   test('is the last resort, if the recipe has it', () => {
     const lost = lab(['running', 'stopped'], dqlite(['up', 'gone'], false));
@@ -194,7 +194,7 @@ describe('the recovery of a quorum', () => {
 
 const warned = (code: Warning['code'], more: Partial<Warning> = {}) => ({ warnings: [{ code, message: '', ...more }] });
 
-test.for<[Partial<Judged>, string[]]>([
+test.for<[Partial<VerdictInput>, string[]]>([
   [{ concealed: true }, []],
   [{ saving: { before: null } }, []],
   [warned('change/running'), []],
@@ -208,8 +208,8 @@ test.for<[Partial<Judged>, string[]]>([
 });
 
 test('restarts a silent voter only after its own warning, and if a restart can help', () => {
-  const silent = (more: Partial<Judged>, facts: Partial<Replica> = {}) =>
-    offered({ ...labOf([changed(dqlite(['silent', 'up', 'up']), facts)]), ...more });
+  const silent = (more: Partial<VerdictInput>, facts: Partial<Replica> = {}) =>
+    offered({ ...buildVerdictInput([changed(dqlite(['silent', 'up', 'up']), facts)]), ...more });
   const node = 'node-1';
   expect(silent(warned('replica/offline', { node }))).toEqual(['restart a node-1']);
   expect([
@@ -226,7 +226,7 @@ test('restarts a silent voter only after its own warning, and if a restart can h
 test('asks before a promotion that leaves a primary beyond a cut', () => {
   const advice = warned('replica/offline', { remedies: [actionRemedy('promote', 'node-2')] });
   const promoting = (facts: Partial<Replica>) =>
-    offered({ ...labOf([changed(twoBackups(), {}, facts)]), ...advice }, [
+    offered({ ...buildVerdictInput([changed(twoBackups(), {}, facts)]), ...advice }, [
       { id: 'other' },
       { id: 'promote', promotes: { ends: ['responding'] } },
     ]);

@@ -1,12 +1,12 @@
 import { hasVotes } from '../model/database.ts';
-import { quorumOf } from './quorum.ts';
+import { getQuorum } from './quorum.ts';
 import { recoverQuorumId, type ActionInfo } from '../model/recipe.ts';
-import { commandOf, repairKey, takesOut, type Remedy } from './remedy.ts';
-import { promotionForecast } from './promotion-forecast.ts';
-import { bringBack, secondPrimary, secondPrimaryBy } from './second-primary.ts';
-import { verdictOf } from './verdict.ts';
-import type { Judged } from './judged.ts';
-import { isChangedElsewhere } from './elsewhere.ts';
+import { formatRemedyCommand, getRepairKey, isNodeRemoval, type Remedy } from './remedy.ts';
+import { forecastPromotion } from './promotion-forecast.ts';
+import { findRejoinRemedy, findSecondPrimaryRisk, findRemedySecondPrimaryRisk } from './second-primary.ts';
+import { computeVerdict } from './verdict.ts';
+import type { VerdictInput } from './verdict-types.ts';
+import { isChangedByOtherProcess } from './other-process.ts';
 
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
 
@@ -16,8 +16,8 @@ type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
  * actions compare the replicas first.
  * @param actions the recipe's actions
  */
-export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
-  if (lab.state === 'forming' || isChangedElsewhere(lab) || lab.saving !== undefined || lab.concealed === true)
+export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remedy[] {
+  if (lab.state === 'forming' || isChangedByOtherProcess(lab) || lab.saving !== undefined || lab.concealed === true)
     return [];
   // Finishing an interrupted proof would discard any other repair.
   if (lab.warnings?.some(({ code }) => code === 'proof/interrupted') === true) return [{ do: 'finish' }];
@@ -26,7 +26,7 @@ export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
     // Merely starting a node that has never run would not make it join, so finish the deploy.
     ...(lab.nodes.some(({ state }) => state === 'created') ? [{ do: 'finish' } as const] : []),
     ...lab.nodes.flatMap(({ name, state, outside }) =>
-      outside === true || state === 'gone' || state === 'created' ? [] : (bringBack(lab, name, actions) ?? []),
+      outside === true || state === 'gone' || state === 'created' ? [] : (findRejoinRemedy(lab, name, actions) ?? []),
     ),
     ...nodeRepairs(lab),
     // The warnings' own remedies, with `finish` last, because a node can only join a cluster that works.
@@ -35,18 +35,18 @@ export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
       .flatMap(({ remedies = [] }) => remedies),
     ...serverRepairs(lab, actions),
     ...quorumRecoveryRepairs(lab, actions),
-    ...(lab.state === 'incomplete' && verdictOf(lab, 0).mark !== 'ok' ? [{ do: 'finish' } as const] : []),
+    ...(lab.state === 'incomplete' && computeVerdict(lab, 0).mark !== 'ok' ? [{ do: 'finish' } as const] : []),
   ];
-  const distinct = [...new Map(candidates.map((remedy) => [commandOf('', remedy), remedy])).values()];
+  const distinct = [...new Map(candidates.map((remedy) => [formatRemedyCommand('', remedy), remedy])).values()];
   // Do not offer to start a server that can only come back as a new member: it would fail.
-  const toRemove = distinct.flatMap((remedy) => (takesOut(remedy) ? [remedy.node] : []));
+  const toRemove = distinct.flatMap((remedy) => (isNodeRemoval(remedy) ? [remedy.node] : []));
   const isFutile = (remedy: Remedy) =>
     remedy.do === 'action' &&
     toRemove.includes(remedy.node ?? '') &&
     actions.some(({ id, repairs }) => id === remedy.action && repairs === 'server');
   return distinct
     .filter((remedy) => !isFutile(remedy))
-    .filter((remedy) => lab.failedRepairs?.includes(repairKey(remedy)) !== true)
+    .filter((remedy) => lab.failedRepairs?.includes(getRepairKey(remedy)) !== true)
     .map((remedy) => annotateRemedy(lab, remedy, actions))
     .toSorted((a, b) => Number('caution' in a) - Number('caution' in b));
 }
@@ -55,17 +55,17 @@ export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
  * Annotates a remedy: with a caution if it would create a second primary, or with `backAs` if it is the safe way to
  * bring an old primary back.
  */
-function annotateRemedy(lab: Judged, remedy: Remedy, actions: Actions): Remedy {
+function annotateRemedy(lab: VerdictInput, remedy: Remedy, actions: Actions): Remedy {
   if (remedy.do === 'action' && remedy.node !== undefined) {
     const { action, node, settings = {} } = remedy;
-    const safeReturn = bringBack(lab, node, actions);
+    const safeReturn = findRejoinRemedy(lab, node, actions);
     if (safeReturn?.action === action) return { ...safeReturn, ...remedy };
     const promotes = actions.find(({ id }) => id === action)?.promotes;
     const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
-    const split = promotes && promotionForecast(lab.databases, { node, promotes, settings, far })?.split;
+    const split = promotes && forecastPromotion(lab.databases, { node, promotes, settings, far })?.split;
     if (split != null) return { ...remedy, caution: split };
   }
-  const caution = secondPrimaryBy(lab, remedy, actions)?.caution;
+  const caution = findRemedySecondPrimaryRisk(lab, remedy, actions)?.caution;
   return caution === undefined || !(remedy.do === 'action' || 'nodes' in remedy) ? remedy : { ...remedy, caution };
 }
 
@@ -73,11 +73,11 @@ function annotateRemedy(lab: Judged, remedy: Remedy, actions: Actions): Remedy {
  * Returns the remedies that bring back stopped, paused or disconnected members. Several are started together, so that
  * the one with the newest data can lead.
  */
-function nodeRepairs(lab: Judged): readonly Remedy[] {
-  const listMembers = (matches: (node: Judged['nodes'][number]) => boolean) =>
+function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
+  const listMembers = (matches: (node: VerdictInput['nodes'][number]) => boolean) =>
     lab.nodes.filter((node) => node.outside !== true && matches(node)).map(({ name }) => name);
   const manager = lab.databases.find(
-    (one) => one.promotedBy !== undefined && quorumOf(one).state === 'split',
+    (one) => one.promotedBy !== undefined && getQuorum(one).state === 'split',
   )?.promotedBy;
   const nodesByMethod = [
     ['start', listMembers(({ state }) => state === 'stopped')],
@@ -89,7 +89,7 @@ function nodeRepairs(lab: Judged): readonly Remedy[] {
       const caution = `When the sides meet, ${manager} keeps the writes of one. Those of the other are lost.`;
       return [{ do: method, nodes: names, caution }];
     }
-    const risk = secondPrimary(lab, method, names, []);
+    const risk = findSecondPrimaryRisk(lab, method, names, []);
     const safe = names.filter((node) => risk?.nodes.includes(node) !== true);
     return [
       ...(safe.length === 0 ? [] : [{ do: method, nodes: safe }]),
@@ -102,16 +102,16 @@ function nodeRepairs(lab: Judged): readonly Remedy[] {
  * Offers to recover a lost quorum on the best survivor, but only if all missing voters are stopped. One that only hangs
  * or is cut off is not lost.
  */
-function quorumRecoveryRepairs({ databases }: Judged, actions: Actions): readonly Remedy[] {
-  const database = databases.find((one) => hasVotes(one) && quorumOf(one).state === 'lost');
+function quorumRecoveryRepairs({ databases }: VerdictInput, actions: Actions): readonly Remedy[] {
+  const database = databases.find((one) => hasVotes(one) && getQuorum(one).state === 'lost');
   if (database === undefined || actions.every(({ id }) => id !== recoverQuorumId)) return [];
-  const voters = database.replicas.filter(({ node }) => quorumOf(database).members.includes(node));
+  const voters = database.replicas.filter(({ node }) => getQuorum(database).members.includes(node));
   const survivors = voters.filter(({ kind }) => kind !== 'gone');
   const leads = (node: string) =>
     Number(databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind === 'active')));
   // Prefer the node that is the primary of a database, and then the one with the longest log.
   const [best] = survivors.toSorted((a, b) => leads(b.node) - leads(a.node) || (b.index ?? -1) - (a.index ?? -1));
-  const { needed, voters: voterCount } = quorumOf(database);
+  const { needed, voters: voterCount } = getQuorum(database);
   if (
     best === undefined ||
     survivors.length >= Math.min(needed, voterCount) ||
@@ -126,11 +126,11 @@ function quorumRecoveryRepairs({ databases }: Judged, actions: Actions): readonl
  * Returns the remedies that start servers that are down on running members. Databases without an active replica are
  * skipped, because the warning about that names the server to start.
  */
-function serverRepairs({ nodes, databases, warnings }: Judged, actions: Actions): readonly Remedy[] {
+function serverRepairs({ nodes, databases, warnings }: VerdictInput, actions: Actions): readonly Remedy[] {
   const findAction = (what: ActionInfo['repairs']) => actions.find(({ repairs }) => repairs === what)?.id;
   const usable = nodes.filter(({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true);
   return databases
-    .filter((one) => one.promotedBy === undefined && (hasVotes(one) || quorumOf(one).leader !== null))
+    .filter((one) => one.promotedBy === undefined && (hasVotes(one) || getQuorum(one).leader !== null))
     .flatMap((database) =>
       database.replicas.flatMap(({ node, kind, answers, asking, leads, impaired, cutFrom }): readonly Remedy[] => {
         // A voter that is cut off can be unresponsive until it reaches the others again, which is not a hang.

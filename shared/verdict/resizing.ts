@@ -1,16 +1,16 @@
-import { voteNeed } from './database-needs.ts';
+import { quorumRequirement } from './database-requirements.ts';
 import type { Tally } from '../model/quorum.ts';
-import { marginOf, obstaclesOf } from './needs.ts';
-import { majorityOf } from './votes.ts';
+import { computeMargin, listObstacles } from './write-requirements.ts';
+import { getMajority } from './votes.ts';
 
 /**
  * Whether enough votes remain after the `lost` nodes fail. Unlike `canWrite`, this ignores whether clients can write.
  */
 export const keepsQuorum = (votes: Pick<Tally, 'voting' | 'needed' | 'voters'>, lost: readonly string[]): boolean =>
-  obstaclesOf([voteNeed('', votes)], lost).length === 0;
+  listObstacles([quorumRequirement('', votes)], lost).length === 0;
 
 /** The votes of a database after a member has joined or left. */
-export interface Resized {
+export interface ResizedQuorum {
   readonly voters: number;
   readonly needed: number;
   /** The number of voters that work. */
@@ -20,14 +20,14 @@ export interface Resized {
 }
 
 /** Computes the votes after one more working voter has joined. */
-export const afterJoining = ({ voters, voting }: Tally): Resized =>
+export const getQuorumAfterJoin = ({ voters, voting }: Tally): ResizedQuorum =>
   computeResizedQuorum(voters + 1, [...voting, '(new)']);
 
 /**
  * Computes the votes after a node has left. If its server was recreated, the old one is still listed, too, and both are
  * removed.
  */
-export function afterLeaving({ voters, voting, members }: Tally, node: string): Resized {
+export function getQuorumAfterLeave({ voters, voting, members }: Tally, node: string): ResizedQuorum {
   const removedVoters = members.filter((name) => name === node).length;
   return computeResizedQuorum(
     voters - removedVoters,
@@ -35,8 +35,8 @@ export function afterLeaving({ voters, voting, members }: Tally, node: string): 
   );
 }
 
-function computeResizedQuorum(voters: number, voting: readonly string[]): Resized {
-  const votes = { voters, voting, needed: majorityOf(voters) };
-  const canLose = marginOf([voteNeed('', votes)]);
+function computeResizedQuorum(voters: number, voting: readonly string[]): ResizedQuorum {
+  const votes = { voters, voting, needed: getMajority(voters) };
+  const canLose = computeMargin([quorumRequirement('', votes)]);
   return { voters, needed: votes.needed, left: voting.length, hasQuorum: keepsQuorum(votes, []), canLose };
 }

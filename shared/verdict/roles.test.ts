@@ -4,19 +4,19 @@ import { impairedBy, membership, threeVoters } from '../../test/fakes/shared/sta
 import { corosync } from '../../test/fakes/shared/traits.ts';
 import { LabError } from '../errors.ts';
 import type { DatabaseView, Replica } from '../model/database.ts';
-import { offeredWords } from '../model/role-words.ts';
+import { listRoleNames } from '../model/role-words.ts';
 import {
-  databaseAt,
-  followersIn,
+  findDatabaseIdByPort,
+  listRankedFollowers,
   resolveNode,
   resolveNodes,
-  writingNode,
+  findWritingNode,
   type RoleContext,
-  type RoledLab,
+  type LabWithRoles,
 } from './roles.ts';
 
 /** A lab whose nodes are as its first database says. */
-function labOf(...databases: readonly DatabaseView[]): RoledLab {
+function labOf(...databases: readonly DatabaseView[]): LabWithRoles {
   const nodes = (databases[0]?.replicas ?? []).map(({ node, kind, cut }) => ({
     name: node,
     state: kind === 'gone' ? ('stopped' as const) : ('running' as const),
@@ -32,7 +32,7 @@ const changed = (database: DatabaseView, changes: Readonly<Record<number, Partia
 });
 
 /** What the user is told. */
-function told(lab: RoledLab, word: string, context?: RoleContext): string | null {
+function told(lab: LabWithRoles, word: string, context?: RoleContext): string | null {
   try {
     return resolveNode(lab, word, context).says;
   } catch (error) {
@@ -74,7 +74,7 @@ describe('the words', () => {
 
   it('are all understood if they are offered', () => {
     const lab = labOf(copies, ledBy(1, 'sb'));
-    const words = offeredWords(lab.databases);
+    const words = listRoleNames(lab.databases);
     expect(words).toContain('follower-sb');
     expect(new Set(words.map((word) => resolveNode(lab, word).node))).toEqual(new Set(['node-1', 'node-2']));
   });
@@ -174,13 +174,13 @@ describe('a follower', () => {
 
 it('finds a database by the port of its clients', () => {
   const lab = labOf(membership(), threeVoters({ ports: { peers: 6643, clients: 6641 } }));
-  expect([databaseAt(lab, 6641), databaseAt(lab, 6643)]).toEqual(['nb', undefined]);
+  expect([findDatabaseIdByPort(lab, 6641), findDatabaseIdByPort(lab, 6643)]).toEqual(['nb', undefined]);
 });
 
 it('counts a stand-by as a follower after the voters, while it replicates', () => {
   const followersWith = (facts: Partial<Replica>) => {
     const view = changed(dqlite(['up', 'up', 'up'], true, ['voter', 'stand-by']), { 2: facts });
-    return followersIn(labOf(view), view);
+    return listRankedFollowers(labOf(view), view);
   };
   expect(followersWith({})).toEqual(['node-3', 'node-2']);
   for (const facts of [{ answers: false }, { connected: false }, { cutFrom: ['node-1'] }, impairedBy('behind')])
@@ -198,8 +198,8 @@ it('takes a voter that does not replicate for a follower only while there is no 
 
 it('has a writing node only with one leader that runs and has its quorum', () => {
   const views = [raft, cluster(['up', 'up'], false), cluster(['up', 'silent']), activeBackup(['active', 'active'])];
-  expect(views.map((view) => writingNode(labOf(view), view))).toEqual(['node-1', null, null, null]);
-  expect(writingNode({ nodes: [{ name: 'node-1', state: 'paused' }, { name: 'node-2' }] }, raft)).toBeNull();
+  expect(views.map((view) => findWritingNode(labOf(view), view))).toEqual(['node-1', null, null, null]);
+  expect(findWritingNode({ nodes: [{ name: 'node-1', state: 'paused' }, { name: 'node-2' }] }, raft)).toBeNull();
 });
 
 it('gives no role away during a challenge', () => {

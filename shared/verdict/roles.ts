@@ -2,13 +2,13 @@ import { LabError } from '../errors.ts';
 import { hasVotes, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
 import type { LogicalView } from '../model/logical-view.ts';
 import type { NodeView } from '../model/node.ts';
-import { meaningOf, offeredWords, wordIn, type WordedDatabase } from '../model/role-words.ts';
-import { listed } from '../text/sentences.ts';
-import { followers, followingOf, inSync } from './activity.ts';
-import { tallyOf } from './quorum.ts';
+import { parseRoleName, listRoleNames, qualifyRoleName, type DatabaseWithRoleNames } from '../model/role-words.ts';
+import { formatList } from '../text/sentences.ts';
+import { listFailoverReadyNodes, getReplicationStatus, listReplicatingBackups } from './activity.ts';
+import { getTally } from './quorum.ts';
 
 /** The parts of a `LabView` that are needed to find nodes by their roles. */
-export interface RoledLab {
+export interface LabWithRoles {
   readonly name: string;
   readonly nodes: readonly (Pick<NodeView, 'name'> & Partial<Pick<NodeView, 'state' | 'cut'>>)[];
   readonly databases: readonly DatabaseView[];
@@ -34,7 +34,7 @@ export interface RoleContext {
 }
 
 /** The node that an argument resolves to. */
-export interface Resolved {
+export interface ResolvedNode {
   readonly node: string;
   /**
    * Tells the user which node a role resolved to, e.g. `"leader" is node-1.` Null if the argument was a node's name.
@@ -49,19 +49,19 @@ export interface Resolved {
  * - A follower is connected and replicates; see {@link listRankedFollowers}.
  * @throws LabError 'input/unknown' for any other word; 'input/invalid' if no node has the role, or several lead
  */
-export function resolveNode(lab: RoledLab, word: string, context: RoleContext = {}): Resolved {
+export function resolveNode(lab: LabWithRoles, word: string, context: RoleContext = {}): ResolvedNode {
   if (lab.nodes.some(({ name }) => name === word)) return { node: word, says: null };
   if (lab.concealed === true)
     throw new LabError('input/invalid', `A challenge hides the roles in ${lab.name}.`, {
       field: context.field ?? 'node',
-      fix: `Name a node: ${listed(
+      fix: `Name a node: ${formatList(
         lab.nodes.map(({ name }) => name),
         'or',
       )}.`,
     });
-  const meaning = meaningOf(word, lab.databases);
-  if (meaning === undefined) throw unknownWord(lab, word, context.field);
-  const query = { ...context, lab, word, databases: databasesMeant(lab, word, context.database) };
+  const meaning = parseRoleName(word, lab.databases);
+  if (meaning === undefined) throw createUnknownNodeError(lab, word, context.field);
+  const query = { ...context, lab, word, databases: listDatabasesForRole(lab, word, context.database) };
   const find = { leader: findLeader, follower: findFollower, gateway: findGateway }[meaning.role];
   const { node, remark = '' } = find(query);
   const databaseNames =
@@ -76,10 +76,14 @@ export function resolveNode(lab: RoledLab, word: string, context: RoleContext = 
  * Resolves all node arguments of one command, and returns them in their order. Followers are resolved last, so that
  * each is a node that no other argument refers to.
  */
-export function resolveNodes(lab: RoledLab, words: readonly string[], context: RoleContext = {}): readonly Resolved[] {
+export function resolveNodes(
+  lab: LabWithRoles,
+  words: readonly string[],
+  context: RoleContext = {},
+): readonly ResolvedNode[] {
   const getResolutionOrder = (word: string) =>
-    lab.nodes.some(({ name }) => name === word) ? 0 : meaningOf(word, lab.databases)?.role === 'follower' ? 2 : 1;
-  const resolved: Resolved[] = [];
+    lab.nodes.some(({ name }) => name === word) ? 0 : parseRoleName(word, lab.databases)?.role === 'follower' ? 2 : 1;
+  const resolved: ResolvedNode[] = [];
   const except = [...(context.except ?? [])];
   for (const [index, word] of [...words.entries()].toSorted(
     ([, a], [, b]) => getResolutionOrder(a) - getResolutionOrder(b),
@@ -92,13 +96,13 @@ export function resolveNodes(lab: RoledLab, words: readonly string[], context: R
 }
 
 /** Creates the error for a word that is neither a node nor a role. */
-export function unknownWord(
-  lab: Pick<RoledLab, 'name' | 'nodes'> & { readonly databases: readonly WordedDatabase[] },
+export function createUnknownNodeError(
+  lab: Pick<LabWithRoles, 'name' | 'nodes'> & { readonly databases: readonly DatabaseWithRoleNames[] },
   word: string,
   field = 'node',
 ): LabError {
   const names = lab.nodes.map(({ name }) => name).join(', ') || 'no nodes';
-  const roles = lab.databases.length === 0 ? '' : ` Its roles are ${offeredWords(lab.databases).join(', ')}.`;
+  const roles = lab.databases.length === 0 ? '' : ` Its roles are ${listRoleNames(lab.databases).join(', ')}.`;
   return new LabError('input/unknown', `${lab.name} has no node "${word}".`, {
     field,
     fix: `It has ${names}.${roles}`,
@@ -109,27 +113,29 @@ export function unknownWord(
  * Returns the databases that a role refers to.
  * @param preferredId the database to prefer, unless the word belongs to another
  */
-export function databasesMeant(
-  { databases }: Pick<RoledLab, 'databases'>,
+export function listDatabasesForRole(
+  { databases }: Pick<LabWithRoles, 'databases'>,
   word: string,
   preferredId?: string,
 ): readonly DatabaseView[] {
-  const namedDatabases = meaningOf(word, databases)?.databases ?? [];
+  const namedDatabases = parseRoleName(word, databases)?.databases ?? [];
   const fitting = namedDatabases.length > 0 ? namedDatabases : databases;
-  const main = mainDatabases(databases);
+  const main = listMainDatabases(databases);
   const choices = [fitting.filter(({ id }) => id === preferredId), fitting.filter((one) => main.includes(one))];
   return choices.find(({ length }) => length > 0) ?? fitting;
 }
 
 /** Returns the id of the database that serves its clients on a port, if one does. */
-export const databaseAt = ({ databases }: Pick<RoledLab, 'databases'>, port: number): string | undefined =>
-  databases.find(({ ports }) => ports?.clients === port)?.id;
+export const findDatabaseIdByPort = (
+  { databases }: Pick<LabWithRoles, 'databases'>,
+  port: number,
+): string | undefined => databases.find(({ ports }) => ports?.clients === port)?.id;
 
 /**
  * Lists the databases that hold the user's data, leaving out those that only decide who leads another, as Corosync
  * does.
  */
-export function mainDatabases(databases: readonly DatabaseView[]): readonly DatabaseView[] {
+export function listMainDatabases(databases: readonly DatabaseView[]): readonly DatabaseView[] {
   const isCoordinator = ({ id, traits }: DatabaseView) =>
     traits.manager !== undefined || databases.some((other) => other.id !== id && other.promotionNeeds?.includes(id));
   const main = databases.filter((one) => !isCoordinator(one));
@@ -141,8 +147,8 @@ export function mainDatabases(databases: readonly DatabaseView[]): readonly Data
  * and of these those that also follow in the lab's other databases. The order does not depend on their lag, so that two
  * commands in a row resolve to the same node.
  */
-export function followersIn(lab: RoledLab, database: DatabaseView): readonly string[] {
-  const candidates = hasVotes(database) ? tallyOf(database).voting : followers(database);
+export function listRankedFollowers(lab: LabWithRoles, database: DatabaseView): readonly string[] {
+  const candidates = hasVotes(database) ? getTally(database).voting : listFailoverReadyNodes(database);
   const everywhere = lab.databases.map(listReplicatingNodes);
   const rank = (node: string) =>
     everywhere.filter((nodes) => nodes.includes(node)).length + (candidates.includes(node) ? everywhere.length + 1 : 0);
@@ -156,14 +162,14 @@ export function followersIn(lab: RoledLab, database: DatabaseView): readonly str
  * Returns the one running node that accepts a database's writes. Null during an election, without a quorum, and in a
  * split brain.
  */
-export function writingNode(lab: Pick<RoledLab, 'nodes'>, database: DatabaseView): string | null {
+export function findWritingNode(lab: Pick<LabWithRoles, 'nodes'>, database: DatabaseView): string | null {
   const [node, another] = listLeaders(lab, database, []);
   const runs = lab.nodes.some(({ name, state = 'running' }) => name === node && state === 'running');
-  return tallyOf(database).state === 'quorum' && runs && another === undefined ? (node ?? null) : null;
+  return getTally(database).state === 'quorum' && runs && another === undefined ? (node ?? null) : null;
 }
 
 type RoleQuery = RoleContext & {
-  readonly lab: RoledLab;
+  readonly lab: LabWithRoles;
   readonly word: string;
   readonly databases: readonly DatabaseView[];
 };
@@ -174,7 +180,7 @@ interface RoleMatch {
   readonly remark?: string;
 }
 
-const listUsableNodes = ({ nodes }: Pick<RoledLab, 'nodes'>): readonly string[] =>
+const listUsableNodes = ({ nodes }: Pick<LabWithRoles, 'nodes'>): readonly string[] =>
   nodes.filter(({ state = 'running', cut }) => state === 'running' && cut !== true).map(({ name }) => name);
 
 /**
@@ -182,11 +188,11 @@ const listUsableNodes = ({ nodes }: Pick<RoledLab, 'nodes'>): readonly string[] 
  * so the first stands for them.
  */
 function listLeaders(
-  lab: Pick<RoledLab, 'nodes'>,
+  lab: Pick<LabWithRoles, 'nodes'>,
   database: DatabaseView,
   except: readonly string[],
 ): readonly string[] {
-  const { leaders, voting } = tallyOf(database);
+  const { leaders, voting } = getTally(database);
   if (database.traits.leaderless !== true) return leaders;
   return listUsableNodes(lab)
     .filter((node) => voting.includes(node) && !except.includes(node))
@@ -199,7 +205,7 @@ function findLeader(query: RoleQuery): RoleMatch {
     const leaders = listLeaders(lab, database, except);
     if (leaders.length < 2) return leaders[0];
     if (inSplit !== null && leaders.includes(inSplit)) return inSplit;
-    const split = `${database.title} is split: ${listed(leaders)} each take writes.`;
+    const split = `${database.title} is split: ${formatList(leaders)} each take writes.`;
     throw refusal(query, split, `Name one of them in place of "${query.word}".`);
   });
   const [node] = leaderByDatabase;
@@ -218,7 +224,7 @@ function findLeader(query: RoleQuery): RoleMatch {
 function findFollower(query: RoleQuery): RoleMatch {
   const { lab, databases, except = [], sides = [listUsableNodes(lab)] } = query;
   const listFollowersOnSide = (side: readonly string[], database: DatabaseView) =>
-    [...followersIn(lab, database), ...listLeaderlessFollowers(lab, database, query.sides && side)].filter(
+    [...listRankedFollowers(lab, database), ...listLeaderlessFollowers(lab, database, query.sides && side)].filter(
       (node) => side.includes(node) && !except.includes(node),
     );
   const followersByDatabase = databases.map((database) => sides.flatMap((side) => listFollowersOnSide(side, database)));
@@ -235,8 +241,8 @@ function findFollower(query: RoleQuery): RoleMatch {
 
 /** Lists the nodes that replicate from the leader: voters and learners, or the backups of a database without votes. */
 function listReplicatingNodes(database: DatabaseView): readonly string[] {
-  if (!hasVotes(database)) return inSync(database).map(({ node }) => node);
-  const { state, leader, voting } = tallyOf(database);
+  if (!hasVotes(database)) return listReplicatingBackups(database).map(({ node }) => node);
+  const { state, leader, voting } = getTally(database);
   const learners = database.replicas.filter(
     (one) =>
       one.kind === 'standby' &&
@@ -256,11 +262,11 @@ function listReplicatingNodes(database: DatabaseView): readonly string[] {
  * @param side only a leader among these nodes counts
  */
 function listLeaderlessFollowers(
-  lab: RoledLab,
+  lab: LabWithRoles,
   database: DatabaseView,
   side: readonly string[] | undefined,
 ): readonly string[] {
-  const { leaders, state } = tallyOf(database);
+  const { leaders, state } = getTally(database);
   const followerReplicas = database.replicas.filter(
     ({ node, kind, answers, leads }) =>
       ['voter', 'standby', 'candidate'].includes(kind) &&
@@ -272,7 +278,7 @@ function listLeaderlessFollowers(
     (side ?? listUsableNodes(lab)).includes(leader) && followerReplicas.some((one) => !isCutFrom(one, leader));
   const hasLeader = database.traits.leaderless === true ? state === 'quorum' : leaders.some(isFollowable);
   const isWaiting = (one: Replica) =>
-    !hasLeader || (hasVotes(database) ? state !== 'quorum' : followingOf(one, database)?.state === 'unknown');
+    !hasLeader || (hasVotes(database) ? state !== 'quorum' : getReplicationStatus(one, database)?.state === 'unknown');
   return followerReplicas
     .filter(isWaiting)
     .toSorted((a, b) => (a.cutFrom?.length ?? 0) - (b.cutFrom?.length ?? 0))
@@ -298,11 +304,11 @@ function createNoSuchRoleError(query: RoleQuery, role: string): LabError {
   return refusal(
     query,
     `${only !== undefined && databases.length === 1 ? only.title : lab.name} has no ${role} at the moment.`,
-    `Name a node instead${down.length === 0 ? '' : `: ${listed(down)}`}.`,
+    `Name a node instead${down.length === 0 ? '' : `: ${formatList(down)}`}.`,
   );
 }
 
 function createAmbiguousRoleError(query: RoleQuery, message: string): LabError {
-  const words = query.databases.map((one) => `\`${wordIn(one, query.word)}\``);
+  const words = query.databases.map((one) => `\`${qualifyRoleName(one, query.word)}\``);
   return refusal(query, message, `Choose the database with ${words.join(' or ')}, or name a node.`);
 }

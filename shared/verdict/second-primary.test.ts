@@ -4,7 +4,7 @@ import { byPacemaker, frozen, noReplica } from '../../test/fakes/shared/states.t
 import type { DatabaseView, Replica } from '../model/database.ts';
 import type { NodeState } from '../model/node.ts';
 import { actionRemedy, type Remedy } from './remedy.ts';
-import { bringBack, secondPrimary, secondPrimaryBy } from './second-primary.ts';
+import { findRejoinRemedy, findSecondPrimaryRisk, findRemedySecondPrimaryRisk } from './second-primary.ts';
 
 const actions = [{ id: 'rejoin', repairs: 'old primary' }] as const;
 
@@ -21,7 +21,7 @@ const failedOver = activeBackup(['dead', 'active', 'backup'], 2);
 const oneDown = ['stopped', 'running', 'running'] as const;
 
 test('names both primaries, and offers to bring the old one back as a backup', () => {
-  expect(secondPrimary(lab(oneDown, failedOver), 'start', ['node-1'], actions)).toEqual({
+  expect(findSecondPrimaryRisk(lab(oneDown, failedOver), 'start', ['node-1'], actions)).toEqual({
     nodes: ['node-1'],
     caution: expect.stringMatching(
       /^node-1 was the active server .* although node-2 is active now\. This is split brain/,
@@ -31,7 +31,8 @@ test('names both primaries, and offers to bring the old one back as a backup', (
 });
 
 test('goes by the files of a stopped node, also if it was never seen running', () => {
-  const start = (facts: Partial<Replica>) => secondPrimary(lab(oneDown, failedOver, facts), 'start', ['node-1'], []);
+  const start = (facts: Partial<Replica>) =>
+    findSecondPrimaryRisk(lab(oneDown, failedOver, facts), 'start', ['node-1'], []);
   expect(start({ leads: null, startsLeading: false })).toBeNull();
   expect(start({ leads: true, startsLeading: false })).toBeNull();
   expect(start({ leads: false, startsLeading: true })?.caution).toMatch(/^node-1 was/);
@@ -39,10 +40,10 @@ test('goes by the files of a stopped node, also if it was never seen running', (
 });
 
 test('has nothing against voters, or against what leaves a node as it is', () => {
-  expect(secondPrimary(lab(oneDown, dqlite(['gone', 'up', 'up'])), 'start', ['node-1'], actions)).toBeNull();
-  expect(secondPrimary(lab(oneDown, failedOver, { cut: true }), 'reconnect', ['node-1'], actions)).toBeNull();
+  expect(findSecondPrimaryRisk(lab(oneDown, dqlite(['gone', 'up', 'up'])), 'start', ['node-1'], actions)).toBeNull();
+  expect(findSecondPrimaryRisk(lab(oneDown, failedOver, { cut: true }), 'reconnect', ['node-1'], actions)).toBeNull();
   const split = lab(['running', 'running'], activeBackup(['active', 'active']));
-  expect(secondPrimary(split, 'start', ['node-1', 'node-2'], actions)).toBeNull();
+  expect(findSecondPrimaryRisk(split, 'start', ['node-1', 'node-2'], actions)).toBeNull();
 });
 
 test('of a whole lab with two primaries, offers to start the other nodes', () => {
@@ -50,7 +51,7 @@ test('of a whole lab with two primaries, offers to start the other nodes', () =>
   const down = activeBackup(['dead', 'dead', 'dead']);
   const starting = (...roles: readonly boolean[]) => {
     const facts = roles.map((startsLeading) => ({ leads: null, startsLeading }));
-    return secondPrimary(lab(['stopped', 'stopped', 'stopped'], down, ...facts), 'start', all, actions);
+    return findSecondPrimaryRisk(lab(['stopped', 'stopped', 'stopped'], down, ...facts), 'start', all, actions);
   };
   expect(starting(false, true, false)).toBeNull();
   expect(starting(true, true, false)).toMatchObject({
@@ -60,10 +61,13 @@ test('of a whole lab with two primaries, offers to start the other nodes', () =>
 });
 
 test('does not offer to follow a primary that cannot be reached, or one that a manager chooses', () => {
-  expect(bringBack(lab(oneDown, failedOver, { cutFrom: ['node-2'] }), 'node-1', actions)).toBeNull();
-  expect(bringBack(lab(oneDown, failedOver, {}, { cut: true }), 'node-1', actions)).toBeNull();
+  expect(findRejoinRemedy(lab(oneDown, failedOver, { cutFrom: ['node-2'] }), 'node-1', actions)).toBeNull();
+  expect(findRejoinRemedy(lab(oneDown, failedOver, {}, { cut: true }), 'node-1', actions)).toBeNull();
   const managed = lab(['paused', 'running', 'running'], { ...failedOver, promotedBy: 'Patroni' });
-  expect(secondPrimary(managed, 'resume', ['node-1'], actions)?.safe).toEqual({ do: 'kill', nodes: ['node-1'] });
+  expect(findSecondPrimaryRisk(managed, 'resume', ['node-1'], actions)?.safe).toEqual({
+    do: 'kill',
+    nodes: ['node-1'],
+  });
 });
 
 test.for<[Partial<Replica>, boolean]>([
@@ -74,7 +78,7 @@ test.for<[Partial<Replica>, boolean]>([
   [{ leads: false }, false],
   [{ ...noReplica, cut: true }, false],
 ])('brings back a replica with %j as an old primary: %s', ([facts, expected]) => {
-  expect(bringBack(lab(oneDown, failedOver, facts), 'node-1', actions) !== null).toBe(expected);
+  expect(findRejoinRemedy(lab(oneDown, failedOver, facts), 'node-1', actions) !== null).toBe(expected);
 });
 
 test.for<[Remedy, boolean]>([
@@ -86,7 +90,7 @@ test.for<[Remedy, boolean]>([
   [{ do: 'heal' }, false],
 ])('after a failover, %j makes a second primary: %s', ([remedy, expected]) => {
   const all = [...actions, { id: 'start-server', repairs: 'server' }] as const;
-  expect(secondPrimaryBy(lab(oneDown, failedOver), remedy, all) !== null).toBe(expected);
+  expect(findRemedySecondPrimaryRisk(lab(oneDown, failedOver), remedy, all) !== null).toBe(expected);
 });
 
 test.for([
@@ -105,7 +109,7 @@ test.for([
       { term: own },
       { term: other },
     );
-    expect(secondPrimary(down, 'start', ['node-1'], [])?.caution ?? '').toMatch(
+    expect(findSecondPrimaryRisk(down, 'start', ['node-1'], [])?.caution ?? '').toMatch(
       isReplaced ? 'node-2 has replaced it' : /^$/,
     );
   },
@@ -113,7 +117,12 @@ test.for([
 
 test('says who decides about the writes of a disconnected primary', () => {
   const reconnect = (facts: Partial<DatabaseView>) =>
-    secondPrimary(lab(['running', 'running'], activeBackup(['cut', 'active'], 2, facts)), 'reconnect', ['node-1'], []);
+    findSecondPrimaryRisk(
+      lab(['running', 'running'], activeBackup(['cut', 'active'], 2, facts)),
+      'reconnect',
+      ['node-1'],
+      [],
+    );
   expect(reconnect({})?.caution).toMatch(/^node-1 is disconnected, and still acts .* clients can write to both/);
   expect(reconnect(byPacemaker)).toMatchObject({
     caution: expect.stringContaining('Pacemaker then chooses'),
@@ -124,7 +133,7 @@ test('says who decides about the writes of a disconnected primary', () => {
 test('names a backup that can tell rival primaries apart, and sees no rivals under a manager', () => {
   const start = (nodes: readonly string[], facts: Partial<DatabaseView> = {}) => {
     const down = activeBackup(['dead', 'dead', 'dead'], 1, facts);
-    return secondPrimary(
+    return findSecondPrimaryRisk(
       lab(['stopped', 'stopped', 'stopped'], down, {}, {}, { startsLeading: false }),
       'start',
       nodes,
@@ -138,5 +147,5 @@ test('names a backup that can tell rival primaries apart, and sees no rivals und
 
 test('reconnects an old primary whose server is stopped without a question', () => {
   const stopped = lab(['running', 'running'], activeBackup(['stopped', 'active'], 2), { cut: true });
-  expect(secondPrimary(stopped, 'reconnect', ['node-1'], actions)).toBeNull();
+  expect(findSecondPrimaryRisk(stopped, 'reconnect', ['node-1'], actions)).toBeNull();
 });

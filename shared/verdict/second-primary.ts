@@ -1,29 +1,29 @@
 import { hasVotes, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
 import type { ActionInfo } from '../model/recipe.ts';
-import { listed } from '../text/sentences.ts';
-import { copyWords } from './copy-words.ts';
-import type { Judged } from './judged.ts';
-import { quorumOf } from './quorum.ts';
+import { formatList } from '../text/sentences.ts';
+import { getRolePhrases } from './role-phrases.ts';
+import type { VerdictInput } from './verdict-types.ts';
+import { getQuorum } from './quorum.ts';
 import type { Remedy } from './remedy.ts';
 
 // The single place that decides whether bringing a node back creates a second primary (split brain). Buttons,
 // confirmation dialogs and the command line all use it.
 
-type Lab = Pick<Judged, 'nodes' | 'databases'>;
+type Lab = Pick<VerdictInput, 'nodes' | 'databases'>;
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
 
 /**
  * The node actions that make a node's servers run and be reachable again. `start` of a paused node resumes it, as when
  * a whole lab is started.
  */
-export type WayBack = 'start' | 'resume' | 'reconnect' | 'restart';
+export type ReturnAction = 'start' | 'resume' | 'reconnect' | 'restart';
 
 /** Whether an action on a node is a {@link ReturnAction}. */
-export const isWayBack = (action: string): action is WayBack =>
+export const isReturnAction = (action: string): action is ReturnAction =>
   ['start', 'resume', 'reconnect', 'restart'].includes(action);
 
 /** The risk of split brain from bringing nodes back as they are. */
-export interface SecondPrimary {
+export interface SecondPrimaryRisk {
   /** The returning nodes that would accept writes alongside another primary. */
   readonly nodes: readonly string[];
   /** What would happen, in whole sentences. */
@@ -33,7 +33,7 @@ export interface SecondPrimary {
 }
 
 /** Whether a replica will accept writes once its server runs and is reachable again. Null if that is unknown. */
-export function returnsLeading({ kind, leads, startsLeading }: Replica): boolean | null {
+export function willReturnAsPrimary({ kind, leads, startsLeading }: Replica): boolean | null {
   if (kind === 'none') return false;
   return kind === 'gone' || kind === 'stopped' ? (startsLeading ?? leads) : (leads ?? startsLeading ?? null);
 }
@@ -42,12 +42,12 @@ export function returnsLeading({ kind, leads, startsLeading }: Replica): boolean
  * Checks whether bringing these nodes back together would create a second primary. Returns null if it is safe.
  * @param actions the recipe's actions
  */
-export function secondPrimary(
+export function findSecondPrimaryRisk(
   lab: Lab,
-  method: WayBack,
+  method: ReturnAction,
   nodes: readonly string[],
   actions: Actions,
-): SecondPrimary | null {
+): SecondPrimaryRisk | null {
   const replaced = nodes.flatMap((node) => {
     const [caution] = lab.databases.flatMap((database) => describeSplitBrainRisk(lab, database, node, method) ?? []);
     return caution === undefined ? [] : [{ nodes: [node], caution }];
@@ -69,37 +69,38 @@ export function secondPrimary(
     safe:
       safeNodes.length > 0
         ? { do: method, nodes: safeNodes }
-        : (bringBack(lab, first, actions) ?? findKillRemedy(lab, first)),
+        : (findRejoinRemedy(lab, first, actions) ?? findKillRemedy(lab, first)),
   };
 }
 
 /** Like {@link findSecondPrimaryRisk}, but for any remedy, including an action that starts a server. */
-export function secondPrimaryBy(lab: Lab, remedy: Remedy, actions: Actions): SecondPrimary | null {
-  if ('nodes' in remedy) return remedy.do === 'kill' ? null : secondPrimary(lab, remedy.do, remedy.nodes, actions);
+export function findRemedySecondPrimaryRisk(lab: Lab, remedy: Remedy, actions: Actions): SecondPrimaryRisk | null {
+  if ('nodes' in remedy)
+    return remedy.do === 'kill' ? null : findSecondPrimaryRisk(lab, remedy.do, remedy.nodes, actions);
   if (remedy.do !== 'action' || remedy.node === undefined) return null;
   const startsServer = actions.some(({ id, repairs }) => id === remedy.action && repairs === 'server');
-  return startsServer ? secondPrimary(lab, 'restart', [remedy.node], actions) : null;
+  return startsServer ? findSecondPrimaryRisk(lab, 'restart', [remedy.node], actions) : null;
 }
 
 /**
  * Returns the action that brings back a replaced primary as a follower. Null unless the node is down or disconnected,
  * and there is exactly one other primary, which it can reach.
  */
-export function bringBack(lab: Lab, node: string, actions: Actions): Extract<Remedy, { do: 'action' }> | null {
+export function findRejoinRemedy(lab: Lab, node: string, actions: Actions): Extract<Remedy, { do: 'action' }> | null {
   const action = actions.find(({ repairs }) => repairs === 'old primary')?.id;
   const manualDatabases = lab.databases.filter((one) => !hasVotes(one) && one.promotedBy === undefined);
   const database = manualDatabases.find((one) => {
     const replica = findNodeReplica(one, node);
-    if (replica === undefined || returnsLeading(replica) === false) return false;
+    if (replica === undefined || willReturnAsPrimary(replica) === false) return false;
     return ['gone', 'frozen', 'stopped'].includes(replica.kind) || replica.cut === true;
   });
   const hasPrimary = (one: DatabaseView) => {
-    const [primary, another] = quorumOf(one).leaders.filter((other) => other !== node);
+    const [primary, another] = getQuorum(one).leaders.filter((other) => other !== node);
     if (primary === undefined || another !== undefined) return false;
     return findNodeReplica(one, primary)?.cut !== true && !isCutFrom(findNodeReplica(one, node), primary);
   };
   if (action === undefined || database === undefined || !manualDatabases.every(hasPrimary)) return null;
-  return { do: 'action', action, node, backAs: copyWords(database).backup };
+  return { do: 'action', action, node, backAs: getRolePhrases(database).backup };
 }
 
 const findNodeReplica = ({ replicas }: DatabaseView, node: string) => replicas.find((one) => one.node === node);
@@ -118,10 +119,10 @@ function findKillRemedy(lab: Lab, node: string): Remedy | null {
  * Returns the warning text if this node would come back as a primary although another has replaced it, and otherwise
  * null.
  */
-function describeSplitBrainRisk(lab: Lab, database: DatabaseView, node: string, method: WayBack): string | null {
+function describeSplitBrainRisk(lab: Lab, database: DatabaseView, node: string, method: ReturnAction): string | null {
   const replica = findNodeReplica(database, node);
   const { promotedBy, short } = database;
-  if (hasVotes(database) || replica === undefined || returnsLeading(replica) === false) return null;
+  if (hasVotes(database) || replica === undefined || willReturnAsPrimary(replica) === false) return null;
   const state = getNodeState(lab, node);
   const starts = method !== 'reconnect' && state !== 'paused';
   // The action has no effect on the server's role if the node is not in the state that it reverses.
@@ -135,21 +136,21 @@ function describeSplitBrainRisk(lab: Lab, database: DatabaseView, node: string, 
   if (changesNothing || (starts && promotedBy !== undefined)) return null;
   const successors = listSuccessors(replica, database);
   if (successors.length === 0) return null;
-  const { theActive, areActive } = copyWords(database);
+  const { theActive, areActive } = getRolePhrases(database);
   const formerRole =
-    returnsLeading(replica) === null
+    willReturnAsPrimary(replica) === null
       ? `If ${node} was ${theActive} of ${short}, it`
       : `${node} was ${theActive} of ${short}, and`;
   const situation = replica.answers
     ? `${node} is disconnected, and still acts as ${theActive} of ${short}`
     : `${formerRole} comes back in that role`;
-  const replacement = quorumOf(database).leaders.some((one) => one !== node)
+  const replacement = getQuorum(database).leaders.some((one) => one !== node)
     ? `${areActive(successors)} now`
-    : `${listed(successors)} has replaced it`;
+    : `${formatList(successors)} has replaced it`;
   const consequence =
     promotedBy === undefined
       ? 'Once it is back, clients can write to both, and only the writes of one can be kept.'
-      : `${promotedBy} then chooses whose writes are lost. To keep those of ${listed(successors)}, kill ${node} and start it instead.`;
+      : `${promotedBy} then chooses whose writes are lost. To keep those of ${formatList(successors)}, kill ${node} and start it instead.`;
   return `${situation}, although ${replacement}. This is split brain. ${consequence}`;
 }
 
@@ -158,10 +159,10 @@ function describeSplitBrainRisk(lab: Lab, database: DatabaseView, node: string, 
  * term, or followers name them as their source.
  */
 function listSuccessors(replica: Replica, database: DatabaseView): readonly string[] {
-  const active = quorumOf(database).leaders.filter((node) => node !== replica.node);
+  const active = getQuorum(database).leaders.filter((node) => node !== replica.node);
   if (active.length > 0) return active;
   const downPrimaries = database.replicas.filter(
-    (one) => one !== replica && !one.answers && returnsLeading(one) !== false,
+    (one) => one !== replica && !one.answers && willReturnAsPrimary(one) !== false,
   );
   const later = downPrimaries.filter(({ leads, term }) => leads === true && (term ?? 0) > (replica.term ?? Infinity));
   if (later.length > 0) return later.map(({ node }) => node);
@@ -176,17 +177,17 @@ function listSuccessors(replica: Replica, database: DatabaseView): readonly stri
  * Returns a risk if several of the returning nodes would each come back as the primary, and nothing shows which was
  * promoted last.
  */
-function findRivalPrimaries(database: DatabaseView, nodes: readonly string[]): Omit<SecondPrimary, 'safe'> | null {
+function findRivalPrimaries(database: DatabaseView, nodes: readonly string[]): Omit<SecondPrimaryRisk, 'safe'> | null {
   if (hasVotes(database) || database.promotedBy !== undefined) return null;
   const rivals = database.replicas
-    .filter((one) => nodes.includes(one.node) && !one.answers && returnsLeading(one) === true)
+    .filter((one) => nodes.includes(one.node) && !one.answers && willReturnAsPrimary(one) === true)
     .map(({ node }) => node);
   if (rivals.length < 2) return null;
-  const { theActive } = copyWords(database);
+  const { theActive } = getRolePhrases(database);
   const followers = database.replicas.filter((one) => nodes.includes(one.node) && one.startsLeading === false);
   const hint = followers.length === 0 ? '' : ` Once it runs, ${followers[0]?.node} shows which one that is.`;
   return {
     nodes: rivals,
-    caution: `${listed(rivals)} each come back as ${theActive} of ${database.short}. Together they are split brain, so start only the one that was promoted last.${hint}`,
+    caution: `${formatList(rivals)} each come back as ${theActive} of ${database.short}. Together they are split brain, so start only the one that was promoted last.${hint}`,
   };
 }

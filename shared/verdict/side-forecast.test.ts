@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { withCopies } from '../../test/fakes/shared/judged.ts';
-import { apart, between, linkedLab } from '../../test/fakes/shared/linked.ts';
+import { withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
+import { partitionFaults, linkFaultBetween, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster, dqlite } from '../../test/fakes/shared/replicas.ts';
 import {
   byPacemaker,
@@ -13,14 +13,14 @@ import {
 import type { DatabaseView } from '../model/database.ts';
 import type { LabView } from '../model/lab.ts';
 import type { LinkState } from '../model/link.ts';
-import { databaseOfClients, sideForecast } from './side-forecast.ts';
+import { findForecastDatabase, forecastPartitionSide } from './side-forecast.ts';
 
 /** What the sides `node-1` and `node-2, node-3` say, or others. */
 function said(database: DatabaseView, [a, b]: [number[], number[]] = [[1], [2, 3]]): string[] {
-  const view = linkedLab([database], apart(a, b));
+  const view = buildViewWithLinkFaults([database], partitionFaults(a, b));
   return [a, b].map((side) => {
     const nodes = side.map((number) => `node-${number}`);
-    const { has, writes, reads } = sideForecast(view, view.databases[0] ?? database, nodes);
+    const { has, writes, reads } = forecastPartitionSide(view, view.databases[0] ?? database, nodes);
     return `${has}: ${writes.text}. ${reads.text}`;
   });
 }
@@ -51,17 +51,17 @@ it('puts the writes of both sides of a split at risk', () => {
 
 it('names the database in a lab with several, since a side can have the quorum of another', () => {
   const nb = cluster(['up', 'up', 'up']);
-  const view = linkedLab([nb, { ...nb, id: 'sb', short: 'OVN SB' }], apart([1, 2], [3]));
-  expect(sideForecast(view, view.databases[0] ?? nb, ['node-3']).has).toBe('has no quorum of OVN NB');
+  const view = buildViewWithLinkFaults([nb, { ...nb, id: 'sb', short: 'OVN SB' }], partitionFaults([1, 2], [3]));
+  expect(forecastPartitionSide(view, view.databases[0] ?? nb, ['node-3']).has).toBe('has no quorum of OVN NB');
 });
 
-const thirdAlone = apart([1, 2], [3]);
+const thirdAlone = partitionFaults([1, 2], [3]);
 const on = (view: LabView, ...side: readonly string[]) =>
-  sideForecast(view, databaseOfClients(view) ?? expect.fail('no database'), side);
+  forecastPartitionSide(view, findForecastDatabase(view) ?? expect.fail('no database'), side);
 
 it.for<[string, DatabaseView[], readonly LinkState[]]>([
   ['a leader with its majority', [threeVoters()], thirdAlone],
-  ['a primary that reaches all backups', [twoBackups()], between(2, 3)],
+  ['a primary that reaches all backups', [twoBackups()], linkFaultBetween(2, 3)],
   ['a primary in the quorum of its manager', [membership(), twoBackups(byPacemaker)], thirdAlone],
   [
     'a leader beside another database that fails',
@@ -69,7 +69,7 @@ it.for<[string, DatabaseView[], readonly LinkState[]]>([
     thirdAlone,
   ],
 ])('has no reservation about %s', ([, databases, links]) => {
-  expect(on(linkedLab(databases, links), 'node-1', 'node-2')).toMatchObject({
+  expect(on(buildViewWithLinkFaults(databases, links), 'node-1', 'node-2')).toMatchObject({
     writes: { mark: 'ok', text: 'Can write', why: '' },
     reads: { mark: 'ok', text: 'Can read', why: '' },
   });
@@ -81,7 +81,7 @@ it.for<[string, DatabaseView[]]>([
   ['the manager ignores its quorum', [membership({ withoutQuorum: 'continues' }), twoBackups(byPacemaker)]],
   ['the manager does not need that quorum', [membership(), twoBackups({ ...byPacemaker, promotionNeeds: [] })]],
 ])('expects that a backup beyond the cut could be promoted if %s', ([, databases]) => {
-  expect(on(linkedLab(databases, thirdAlone), 'node-1').writes).toMatchObject({
+  expect(on(buildViewWithLinkFaults(databases, thirdAlone), 'node-1').writes).toMatchObject({
     mark: 'warn',
     why: 'node-3 does not get them',
   });
@@ -89,45 +89,54 @@ it.for<[string, DatabaseView[]]>([
 
 it.for<[string, DatabaseView, readonly LinkState[]]>([
   ['OVN NB needs 2 of 3 votes', threeVoters(), thirdAlone],
-  ['It does not reach the leader, node-1', threeVoters(), between(1, 3)],
+  ['It does not reach the leader, node-1', threeVoters(), linkFaultBetween(1, 3)],
   ['It reaches no server of OVN NB', cluster(['up', 'up', 'silent']), thirdAlone],
-  ['It reaches no server of OVN NB', withCopies(twoBackups(), { 'node-3': noReplica }), thirdAlone],
+  ['It reaches no server of OVN NB', withReplicaOverrides(twoBackups(), { 'node-3': noReplica }), thirdAlone],
   ['It reaches no active copy', twoBackups(), thirdAlone],
   [
     'Commits wait for a backup',
-    withCopies(activeBackup(['active', 'backup', 'active']), { 'node-3': { commitsWait: true } }),
+    withReplicaOverrides(activeBackup(['active', 'backup', 'active']), { 'node-3': { commitsWait: true } }),
     thirdAlone,
   ],
-  ['Disk full', threeVoters({ outage: { why: 'Disk full' } }), between(2, 3)],
+  ['Disk full', threeVoters({ outage: { why: 'Disk full' } }), linkFaultBetween(2, 3)],
 ])('says why a client cannot write: %s', ([why, view, links]) => {
-  expect(on(linkedLab([view], links), 'node-3').writes).toEqual({ mark: 'danger', text: 'Cannot write', why });
+  expect(on(buildViewWithLinkFaults([view], links), 'node-3').writes).toEqual({
+    mark: 'danger',
+    text: 'Cannot write',
+    why,
+  });
 });
 
 it('lets a client write through a server that forwards to the leader', () => {
-  const view = linkedLab([dqlite(['up', 'up', 'up'])], between(1, 3));
+  const view = buildViewWithLinkFaults([dqlite(['up', 'up', 'up'])], linkFaultBetween(1, 3));
   expect(on(view, 'node-3').writes.mark).toBe('ok');
   expect([on(view, 'node-1').has, on(view, 'node-2').has]).toEqual(['has the leader', 'is part of the quorum']);
 });
 
 it('lets clients connect only through the load balancer', () => {
-  const view = linkedLab([threeVoters()], between(3, 4), { entry: 'node-4' });
+  const view = buildViewWithLinkFaults([threeVoters()], linkFaultBetween(3, 4), { entry: 'node-4' });
   expect(on(view, 'node-2').writes.mark).toBe('ok');
   expect(on(view, 'node-3').reads).toMatchObject({ mark: 'danger', text: 'Cannot read' });
 });
 
 it('promises nothing before the servers have responded, or have elected a leader', () => {
-  for (const view of [cluster(['silent']), withCopies(threeVoters(), { 'node-3': { ...hanging, asking: true } })])
-    expect(on(linkedLab([view], []), 'node-1')).toMatchObject({
+  for (const view of [
+    cluster(['silent']),
+    withReplicaOverrides(threeVoters(), { 'node-3': { ...hanging, asking: true } }),
+  ])
+    expect(on(buildViewWithLinkFaults([view], []), 'node-1')).toMatchObject({
       has: '',
       writes: { mark: 'todo', text: 'Writes: not known' },
       reads: { mark: 'todo', text: 'Reads: not known' },
     });
-  expect(on(linkedLab([cluster(['up', 'up'], false)], []), 'node-1')).toMatchObject({
+  expect(on(buildViewWithLinkFaults([cluster(['up', 'up'], false)], []), 'node-1')).toMatchObject({
     writes: { mark: 'warn', isLater: true },
     reads: { mark: 'todo', why: 'Its servers can refuse reads, or return old data' },
   });
 });
 
 it('lets a side write if any of its nodes reaches the leader', () => {
-  expect(on(linkedLab([threeVoters()], between(1, 3)), 'node-2', 'node-3').writes.mark).toBe('ok');
+  expect(on(buildViewWithLinkFaults([threeVoters()], linkFaultBetween(1, 3)), 'node-2', 'node-3').writes.mark).toBe(
+    'ok',
+  );
 });

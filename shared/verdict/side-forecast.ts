@@ -1,17 +1,17 @@
-import { needsOf } from './can-write.ts';
-import { copyWords } from './copy-words.ts';
+import { listWriteRequirements } from './can-write.ts';
+import { getRolePhrases } from './role-phrases.ts';
 import { KnownLinks } from './known-links.ts';
-import { reachWords } from './link-needs.ts';
+import { describeClientReach } from './link-requirements.ts';
 import { hasVotes, type DatabaseView } from '../model/database.ts';
 import type { LabView } from '../model/lab.ts';
-import { obstaclesOf } from './needs.ts';
-import { tallyOf } from './quorum.ts';
-import { mainDatabases } from './roles.ts';
-import { someNodes } from '../text/link-summary.ts';
+import { listObstacles } from './write-requirements.ts';
+import { getTally } from './quorum.ts';
+import { listMainDatabases } from './roles.ts';
+import { formatNodeList } from '../text/link-summary.ts';
 import { plural } from '../text/sentences.ts';
 
 /** Whether a client can read, or write. Both texts are without a full stop, and `why` can be empty. */
-export interface Ability {
+export interface ClientAbility {
   readonly mark: 'ok' | 'warn' | 'danger' | 'todo';
   readonly text: string;
   readonly why: string;
@@ -23,27 +23,27 @@ export interface Ability {
 export interface SideForecast {
   /** What the side has, e.g. `has the primary`, `has no quorum of OVN NB`. Empty while that is not known. */
   readonly has: string;
-  readonly writes: Ability;
-  readonly reads: Ability;
+  readonly writes: ClientAbility;
+  readonly reads: ClientAbility;
 }
 
 /**
  * Returns the database that a forecast is about.
  * @param preferredId the id of the one that the test client writes to
  */
-export const databaseOfClients = ({ databases }: LabView, preferredId?: string): DatabaseView | undefined =>
-  databases.find(({ id }) => id === preferredId) ?? mainDatabases(databases)[0];
+export const findForecastDatabase = ({ databases }: LabView, preferredId?: string): DatabaseView | undefined =>
+  databases.find(({ id }) => id === preferredId) ?? listMainDatabases(databases)[0];
 
-const cannotWrite = (why: string): Ability => ({ mark: 'danger', text: 'Cannot write', why });
-const cannotRead = (why: string): Ability => ({ mark: 'danger', text: 'Cannot read', why });
-const canRead: Ability = { mark: 'ok', text: 'Can read', why: '' };
+const cannotWrite = (why: string): ClientAbility => ({ mark: 'danger', text: 'Cannot write', why });
+const cannotRead = (why: string): ClientAbility => ({ mark: 'danger', text: 'Cannot read', why });
+const canRead: ClientAbility = { mark: 'ok', text: 'Can read', why: '' };
 
 /**
  * Predicts whether a client on one side of a partition can read and write, from the present roles and links.
  * @param side the nodes of that side
  */
-export function sideForecast(view: LabView, database: DatabaseView, side: readonly string[]): SideForecast {
-  const { state, asking, leaders } = tallyOf(database);
+export function forecastPartitionSide(view: LabView, database: DatabaseView, side: readonly string[]): SideForecast {
+  const { state, asking, leaders } = getTally(database);
   if (state === 'unknown' || asking) {
     const why = `The state of ${database.short} is not known`;
     return {
@@ -81,10 +81,10 @@ function createReachPredicate(view: LabView, side: readonly string[]): (node: st
 
 /** Says whether a side has the primary or the quorum. */
 function describeSideRole(database: DatabaseView, side: readonly string[]): string {
-  const { state, leaders, voting, needed } = tallyOf(database);
+  const { state, leaders, voting, needed } = getTally(database);
   const leads = leaders.some((node) => side.includes(node));
   if (!hasVotes(database)) {
-    const { theActive, missing } = copyWords(database);
+    const { theActive, missing } = getRolePhrases(database);
     return leads ? `has ${state === 'split' ? `its own ${missing}` : theActive}` : `has no ${missing}`;
   }
   const votes = voting.filter((node) => side.includes(node)).length;
@@ -93,8 +93,12 @@ function describeSideRole(database: DatabaseView, side: readonly string[]): stri
   return leads ? `has the ${database.traits.words.leader}` : 'is part of the quorum';
 }
 
-function forecastQuorumWrites(view: LabView, database: DatabaseView, isReachable: (node: string) => boolean): Ability {
-  const { state, leader, voting, needed, voters } = tallyOf(database);
+function forecastQuorumWrites(
+  view: LabView,
+  database: DatabaseView,
+  isReachable: (node: string) => boolean,
+): ClientAbility {
+  const { state, leader, voting, needed, voters } = getTally(database);
   const { short, traits } = database;
   if (state === 'lost' || !voting.some(isReachable)) return cannotWrite(`${short} needs ${needed} of ${voters} votes`);
   if (state === 'no-leader') return { mark: 'warn', text: 'Can write after an election', why: '', isLater: true };
@@ -104,9 +108,13 @@ function forecastQuorumWrites(view: LabView, database: DatabaseView, isReachable
   return obstacle === undefined ? { mark: 'ok', text: 'Can write', why: '' } : cannotWrite(obstacle);
 }
 
-function forecastPrimaryWrites(view: LabView, database: DatabaseView, isReachable: (node: string) => boolean): Ability {
-  const { state, leaders } = tallyOf(database);
-  const phrases = copyWords(database);
+function forecastPrimaryWrites(
+  view: LabView,
+  database: DatabaseView,
+  isReachable: (node: string) => boolean,
+): ClientAbility {
+  const { state, leaders } = getTally(database);
+  const phrases = getRolePhrases(database);
   const primary = database.replicas.find(({ node }) => leaders.includes(node) && isReachable(node));
   if (primary === undefined) return cannotWrite(`It reaches no ${phrases.missing}`);
   const obstacle =
@@ -120,7 +128,7 @@ function forecastPrimaryWrites(view: LabView, database: DatabaseView, isReachabl
   const why =
     cutOffNodes.length === 0
       ? ''
-      : `${someNodes(cutOffNodes)} ${plural(cutOffNodes.length, 'does', 'do')} not get them`;
+      : `${formatNodeList(cutOffNodes)} ${plural(cutOffNodes.length, 'does', 'do')} not get them`;
   const isAtRisk = state === 'split' || (cutOffNodes.length > 0 && !isInManagerQuorum(view, database, primary.node));
   return isAtRisk
     ? { mark: 'warn', text: 'Can write, but the writes are at risk', why }
@@ -140,7 +148,7 @@ function isInManagerQuorum(
     (one) => one.id !== id && hasVotes(one) && promotionNeeds?.includes(one.id) !== false,
   );
   const isInQuorum = (manager: DatabaseView) => {
-    const { state, voting } = tallyOf(manager);
+    const { state, voting } = getTally(manager);
     return manager.withoutQuorum !== 'continues' && state !== 'lost' && voting.includes(node);
   };
   return promotedBy !== undefined && managers.length > 0 && managers.every(isInQuorum);
@@ -151,8 +159,8 @@ function isInManagerQuorum(
  * differs from side to side.
  */
 function findSharedObstacle(view: LabView, database: DatabaseView): string | undefined {
-  const reachMessages = database.replicas.map((replica) => reachWords(database, replica));
-  return obstaclesOf(needsOf(view), []).find(
+  const reachMessages = database.replicas.map((replica) => describeClientReach(database, replica));
+  return listObstacles(listWriteRequirements(view), []).find(
     ({ database: id = database.id, why, maybe }) =>
       id === database.id && maybe !== true && !reachMessages.includes(why),
   )?.why;

@@ -1,13 +1,13 @@
-import { activeWords, activityWords, promotionOf } from './activity-words.ts';
-import { followers, hasStaleBackup } from './activity.ts';
-import { copyWords } from './copy-words.ts';
-import type { DatabaseView, Traits } from '../model/database.ts';
+import { describeActiveNodes, describeActivity, describePromotion } from './activity-text.ts';
+import { listFailoverReadyNodes, hasStaleBackup } from './activity.ts';
+import { getRolePhrases } from './role-phrases.ts';
+import type { DatabaseView, ReplicationTraits } from '../model/database.ts';
 import type { Millis } from '../model/observed.ts';
-import { quorumOf } from './quorum.ts';
+import { getQuorum } from './quorum.ts';
 import type { Quorum } from '../model/quorum.ts';
 
 /** The background colour that signals severity: none, amber or red. */
-export type Ground = 'none' | 'warn' | 'danger';
+export type SeverityColour = 'none' | 'warn' | 'danger';
 
 /**
  * The summary of one database in the status strip, the bar with a lab's headline. There is one cell for each database,
@@ -17,7 +17,7 @@ export interface StripCell {
   readonly id: string;
   readonly short: string;
   readonly title: string;
-  readonly traits: Traits;
+  readonly traits: ReplicationTraits;
   readonly quorum: Quorum;
   /** See `DatabaseView.withoutQuorum`. */
   readonly withoutQuorum: DatabaseView['withoutQuorum'];
@@ -30,24 +30,24 @@ export interface StripCell {
    * while unknown.
    */
   readonly leader: string;
-  readonly ground: Ground;
+  readonly ground: SeverityColour;
 }
 
 /** Whether every node responds and none has a replica, because the cluster was not formed. */
-export function hasNoCopies({ replicas }: DatabaseView): boolean {
+export function hasNoReplicas({ replicas }: DatabaseView): boolean {
   return replicas.length > 0 && replicas.every(({ answers, kind }) => answers && kind === 'none');
 }
 
 /** Whether every voter votes or, in a database without votes, every replica responds. */
-export function isWhole({ quorum }: StripCell): boolean {
+export function hasAllMembers({ quorum }: StripCell): boolean {
   return quorum.answering === (quorum.votes ? quorum.voters : quorum.members.length);
 }
 
 /** Whether every server of a database works. It can still be too small to lose one. */
-export const isSound = (cell: StripCell): boolean => isWhole(cell) && cell.quorum.impaired.length === 0;
+export const isCellHealthy = (cell: StripCell): boolean => hasAllMembers(cell) && cell.quorum.impaired.length === 0;
 
 /** Says why servers that respond are not counted. Empty if all are. */
-export function impairedWords(cells: readonly StripCell[]): string {
+export function describeImpairedServers(cells: readonly StripCell[]): string {
   return [...new Set(cells.flatMap(({ quorum }) => quorum.impaired))].join('; ');
 }
 
@@ -55,8 +55,8 @@ export function impairedWords(cells: readonly StripCell[]): string {
  * Builds the status strip's cell for a database.
  * @param isUnformed a run is still forming the database, so that its missing votes are not a problem
  */
-export function cellOf(database: DatabaseView, now: Millis, isUnformed: boolean): StripCell {
-  const quorum = quorumOf(database);
+export function buildStripCell(database: DatabaseView, now: Millis, isUnformed: boolean): StripCell {
+  const quorum = getQuorum(database);
   const { id, short, title, traits, withoutQuorum } = database;
   return {
     id,
@@ -65,21 +65,22 @@ export function cellOf(database: DatabaseView, now: Millis, isUnformed: boolean)
     traits,
     quorum,
     withoutQuorum,
-    words: databaseWords(database),
-    promotion: promotionOf(database),
+    words: describeDatabaseStatus(database),
+    promotion: describePromotion(database),
     leader: describeLeader(database, quorum, now),
     ground: isUnformed ? 'none' : getCellSeverity(database, quorum),
   };
 }
 
-function getCellSeverity(database: DatabaseView, quorum: Quorum): Ground {
+function getCellSeverity(database: DatabaseView, quorum: Quorum): SeverityColour {
   if (quorum.state === 'lost') return stopsWrites(database, quorum) ? 'danger' : 'warn';
   if (database.outage !== undefined || quorum.state === 'split') return 'danger';
   if (quorum.asking) return 'none';
   if (quorum.state === 'no-leader') return 'danger';
   if (quorum.state !== 'quorum') return 'none';
   if (quorum.votes) return quorum.canLose === 0 && quorum.voters > 1 ? 'warn' : 'none';
-  const hasSuccessor = database.promotedBy === undefined ? followers(database).length > 0 : quorum.canLose > 0;
+  const hasSuccessor =
+    database.promotedBy === undefined ? listFailoverReadyNodes(database).length > 0 : quorum.canLose > 0;
   return (quorum.members.length > 1 && !hasSuccessor) || hasStaleBackup(database) ? 'warn' : 'none';
 }
 
@@ -89,19 +90,19 @@ export function stopsWrites({ withoutQuorum }: Partial<Pick<StripCell, 'withoutQ
 }
 
 /** Describes a database in two parts, e.g. `3 of 3 voting · can lose 1`, `1 active, 2 backups · promotion by hand`. */
-export function databaseWords(database: DatabaseView): string {
-  if (hasNoCopies(database)) return 'no members · not formed yet';
-  const quorum = quorumOf(database);
-  const reason = quorum.state === 'lost' ? waitsFor(database) : null;
+export function describeDatabaseStatus(database: DatabaseView): string {
+  if (hasNoReplicas(database)) return 'no members · not formed yet';
+  const quorum = getQuorum(database);
+  const reason = quorum.state === 'lost' ? findQuorumWaitReason(database) : null;
   if (reason !== null) return `waiting for ${reason}`;
-  return quorum.votes || quorum.state === 'unknown' ? quorumWords(quorum) : activityWords(database, quorum);
+  return quorum.votes || quorum.state === 'unknown' ? describeQuorum(quorum) : describeActivity(database, quorum);
 }
 
 /**
  * Describes a quorum, e.g. `3 of 3 voting · can lose 1`, `1 of 3 voting · needs 1 more`, `2 of 3 voting · checking`,
  * `unknown · no response`.
  */
-export function quorumWords(quorum: Quorum): string {
+export function describeQuorum(quorum: Quorum): string {
   const { state, voters, answering, needed, canLose, asking } = quorum;
   if (state === 'unknown')
     return `unknown · ${asking ? 'checking' : answering === 0 ? 'no response' : 'still checking'}`;
@@ -111,15 +112,15 @@ export function quorumWords(quorum: Quorum): string {
 
 function describeLeader(database: DatabaseView, quorum: Quorum, now: Millis): string {
   if (quorum.state === 'unknown' || database.traits.leaderless === true) return '';
-  if (!quorum.votes && quorum.leaders.length > 0) return activeWords(database, quorum);
+  if (!quorum.votes && quorum.leaders.length > 0) return describeActiveNodes(database, quorum);
   const term = quorum.term === null ? '' : ` · ${database.traits.words.term} ${quorum.term}`;
   if (quorum.leader !== null) return `${quorum.leader} leads${term}`;
   const since = database.leaderlessSince;
-  return `${quorum.votes ? 'no leader' : copyWords(database).none}${since === undefined ? '' : ` for ${seconds(now - since)}`}${term}`;
+  return `${quorum.votes ? 'no leader' : getRolePhrases(database).none}${since === undefined ? '' : ` for ${formatElapsed(now - since)}`}${term}`;
 }
 
 /** Formats a duration, e.g. `0.94 s`, `12 s`, `3 min`. */
-export function seconds(ms: number): string {
+export function formatElapsed(ms: number): string {
   if (ms < 10_000) return `${(Math.max(0, ms) / 1000).toFixed(2)} s`;
   return ms < 120_000 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`;
 }
@@ -128,11 +129,11 @@ export function seconds(ms: number): string {
  * Returns what a database is waiting for, e.g. `the upgrade of node-3`, if it would have a majority otherwise. Null if
  * it is not waiting, or lacks servers anyway.
  */
-export function waitsFor(database: DatabaseView): string | null {
+export function findQuorumWaitReason(database: DatabaseView): string | null {
   const reason = database.replicas.find(({ impaired }) => impaired?.waitsFor !== undefined)?.impaired?.waitsFor;
   if (reason === undefined) return null;
   const replicas = database.replicas.map(({ impaired, ...replica }) =>
     impaired === undefined || impaired.waitsFor !== undefined ? replica : { ...replica, impaired },
   );
-  return quorumOf({ ...database, replicas }).state === 'lost' ? null : reason;
+  return getQuorum({ ...database, replicas }).state === 'lost' ? null : reason;
 }

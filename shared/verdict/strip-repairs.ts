@@ -1,19 +1,19 @@
 import type { RecipeInfo } from '../model/recipe.ts';
 import type { Remedy } from './remedy.ts';
-import { repairsOf } from './repairs.ts';
-import type { Judged, Verdict } from './judged.ts';
+import { listRepairs } from './repairs.ts';
+import type { VerdictInput, Verdict } from './verdict-types.ts';
 
 /**
  * Lists the remedies that are offered beside a lab's headline, the best first. A healthy lab that is too small to lose
  * a node is offered another node.
  */
-export function stripRepairs(
-  lab: Judged,
+export function listHeadlineRepairs(
+  lab: VerdictInput,
   { mark, ground, healthy }: Verdict,
   recipe: Pick<RecipeInfo, 'actions' | 'canResize'> | undefined,
 ): readonly Remedy[] {
   if (mark === 'ok' || mark === 'run' || lab.saving !== undefined) return [];
-  const repairs = repairsOf(lab, recipe?.actions ?? []);
+  const repairs = listRepairs(lab, recipe?.actions ?? []);
   const isTooSmall = ground === 'warn' && healthy && recipe?.canResize === true;
   return repairs.length === 0 && isTooSmall && lab.state !== 'forming' ? [{ do: 'add-member' }] : repairs;
 }

@@ -1,5 +1,5 @@
-import type { Judged, Mark } from './judged.ts';
-import { verdictOf } from './verdict.ts';
+import type { VerdictInput, StatusMark } from './verdict-types.ts';
+import { computeVerdict } from './verdict.ts';
 
 /** The verdict for scripts and conditions. Its comments are the text of `docs/reference/inspect.md`. */
 export interface VerdictSummary {
@@ -8,7 +8,7 @@ export interface VerdictSummary {
   /** Its second line. Can be empty. */
   readonly detail: string;
   /** `ok` is green, `warn` amber and `danger` red. With the others, the lab is starting, stopped or not known. */
-  readonly mark: Mark;
+  readonly mark: StatusMark;
   /** How many members can fail at once, whichever they are, so that clients can still write. */
   readonly margin: number;
   /** The running members whose loss, one at a time, would not stop writes. */
@@ -21,7 +21,7 @@ export interface VerdictSummary {
 }
 
 /** Returns the verdict of a lab, without the fields that only the app's status strip shows. */
-export function summaryOf(lab: Judged): VerdictSummary {
-  const { text, detail, mark, margin, expendable, healthy } = verdictOf(lab, 0);
+export function summariseVerdict(lab: VerdictInput): VerdictSummary {
+  const { text, detail, mark, margin, expendable, healthy } = computeVerdict(lab, 0);
   return { text, detail, mark, margin, expendable, healthy };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { linkedLab } from '../../test/fakes/shared/linked.ts';
+import { buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import {
   activeBackup,
   cluster,
@@ -9,21 +9,21 @@ import {
   type VoterCondition,
 } from '../../test/fakes/shared/replicas.ts';
 import { threeVoters } from '../../test/fakes/shared/states.ts';
-import type { Judged } from './judged.ts';
-import { quorumOf } from './quorum.ts';
-import { quorumWords, seconds } from './strip-cell.ts';
-import { verdictOf } from './verdict.ts';
+import type { VerdictInput } from './verdict-types.ts';
+import { getQuorum } from './quorum.ts';
+import { describeQuorum, formatElapsed } from './strip-cell.ts';
+import { computeVerdict } from './verdict.ts';
 
 const up: VoterCondition[] = ['up', 'up', 'up'];
 
-function lab(databases: Judged['databases'], count: number, facts: Partial<Judged> = {}): Judged {
+function lab(databases: VerdictInput['databases'], count: number, facts: Partial<VerdictInput> = {}): VerdictInput {
   const nodes = Array.from({ length: count }, (_, i) => ({ name: `node-${i + 1}`, state: 'running' as const }));
   return { state: 'complete', nodes, databases, ...facts };
 }
 
 describe('the verdict of a lab', () => {
   test('can lose any node', () => {
-    const verdict = verdictOf(lab([cluster(up), cluster(up, true, { id: 'sb' })], 3), 0);
+    const verdict = computeVerdict(lab([cluster(up), cluster(up, true, { id: 'sb' })], 3), 0);
     expect(verdict).toMatchObject({
       text: 'Can lose any 1 node',
       ground: 'none',
@@ -35,12 +35,12 @@ describe('the verdict of a lab', () => {
       leader: 'node-1 leads · term 3',
       ground: 'none',
     });
-    expect(verdictOf(lab([cluster([...up, 'up', 'up'])], 5), 0).text).toBe('Can lose any 2 nodes');
+    expect(computeVerdict(lab([cluster([...up, 'up', 'up'])], 5), 0).text).toBe('Can lose any 2 nodes');
   });
 
   test('distinguishes a cluster that was not formed from one that does not respond', () => {
     const fresh = [1, 2].map((n) => replica(n, { kind: 'none', votes: null, servers: [] }));
-    const verdict = verdictOf(lab([database(fresh, { protocol: 'dqlite' })], 2), 0);
+    const verdict = computeVerdict(lab([database(fresh, { protocol: 'dqlite' })], 2), 0);
     expect(verdict).toMatchObject({
       text: 'Not formed yet',
       detail: 'No node is a member',
@@ -49,20 +49,22 @@ describe('the verdict of a lab', () => {
     });
     expect(verdict.cells[0]?.words).toBe('no members · not formed yet');
     const silent = fresh.map((one) => ({ ...one, answers: false }));
-    expect(verdictOf(lab([database(silent, { protocol: 'dqlite' })], 2), 0).text).toBe('No response');
+    expect(computeVerdict(lab([database(silent, { protocol: 'dqlite' })], 2), 0).text).toBe('No response');
   });
 
   test('can lose only some nodes', () => {
     const cut = cluster(['silent', 'up', 'up']);
     const spares = [4, 5].map((n) => replica(n, { votes: false, kind: 'spare' }));
     const view = lab([{ ...cut, replicas: [...cut.replicas, ...spares] }], 5);
-    expect(verdictOf(view, 0)).toMatchObject({ text: 'Can lose only node-4 or node-5', ground: 'warn' });
-    expect(verdictOf(view, 0).cells[0]?.words).toBe('2 of 3 voting · can lose 0');
-    expect(verdictOf({ ...view, nodes: lab([], 9).nodes }, 0).text).toBe('Can lose only node-4, node-5 or 4 others');
+    expect(computeVerdict(view, 0)).toMatchObject({ text: 'Can lose only node-4 or node-5', ground: 'warn' });
+    expect(computeVerdict(view, 0).cells[0]?.words).toBe('2 of 3 voting · can lose 0');
+    expect(computeVerdict({ ...view, nodes: lab([], 9).nodes }, 0).text).toBe(
+      'Can lose only node-4, node-5 or 4 others',
+    );
   });
 
   test('cannot lose another node', () => {
-    const verdict = verdictOf(lab([cluster(up), cluster(['up', 'silent', 'up'])], 3), 0);
+    const verdict = computeVerdict(lab([cluster(up), cluster(['up', 'silent', 'up'])], 3), 0);
     expect(verdict).toMatchObject({
       text: 'Cannot lose another node',
       ground: 'warn',
@@ -79,30 +81,30 @@ describe('the verdict of a lab', () => {
     const { replicas, ...rest } = cluster(up);
     const impaired = { cause: 'cannot-write', message: 'node-2 cannot write: disk full' } as const;
     const databases = [{ ...rest, replicas: replicas.map((one, i) => (i === 1 ? { ...one, impaired } : one)) }];
-    const verdict = verdictOf(lab(databases, 3), 0);
+    const verdict = computeVerdict(lab(databases, 3), 0);
     expect(verdict).toMatchObject({ expendable: ['node-2'], ground: 'warn', detail: 'node-2 cannot write: disk full' });
     expect(verdict.cells[0]?.words).toBe('2 of 3 voting · can lose 0');
   });
 
   test('has a majority but no leader', () => {
-    const verdict = verdictOf(lab([cluster(['silent', 'up', 'up'], false, { leaderlessSince: 1000 })], 3), 1940);
+    const verdict = computeVerdict(lab([cluster(['silent', 'up', 'up'], false, { leaderlessSince: 1000 })], 3), 1940);
     expect(verdict).toMatchObject({ text: 'Electing a leader', detail: 'OVN NB, term 3' });
     expect(verdict.cells[0]).toMatchObject({ leader: 'no leader for 0.94 s · term 3', ground: 'danger' });
     const leaderless = cluster(['silent', 'up', 'up'], false);
-    const both = verdictOf(lab([leaderless, { ...leaderless, short: 'OVN SB' }], 3), 0);
+    const both = computeVerdict(lab([leaderless, { ...leaderless, short: 'OVN SB' }], 3), 0);
     expect(both.detail).toBe('OVN NB and OVN SB');
   });
 
   test('has no majority', () => {
     const lost = cluster(['silent', 'silent', 'up'], false);
-    const verdict = verdictOf(lab([lost, cluster(up, true, { id: 'sb', short: 'OVN SB' })], 3), 0);
+    const verdict = computeVerdict(lab([lost, cluster(up, true, { id: 'sb', short: 'OVN SB' })], 3), 0);
     expect(verdict).toMatchObject({
       text: 'OVN NB has no quorum',
       ground: 'danger',
       detail: '1 of 3 responds, 2 are needed',
     });
     expect(verdict.cells[0]).toMatchObject({ words: '1 of 3 voting · needs 1 more', ground: 'danger' });
-    const both = verdictOf(lab([lost, { ...lost, short: 'OVN SB' }], 3), 0);
+    const both = computeVerdict(lab([lost, { ...lost, short: 'OVN SB' }], 3), 0);
     expect(both.text).toBe('OVN NB and OVN SB have no quorum');
   });
 
@@ -112,37 +114,41 @@ describe('the verdict of a lab', () => {
       const { replicas, ...rest } = dqlite(states);
       return lab([{ ...rest, replicas: replicas.map((one) => (one.answers ? { ...one, impaired } : one)) }], 3);
     };
-    const verdict = verdictOf(waiting(['up', 'up', 'gone']), 0);
+    const verdict = computeVerdict(waiting(['up', 'up', 'gone']), 0);
     expect(verdict).toMatchObject({ text: 'Waiting for the upgrade of node-3', ground: 'danger', expendable: [] });
     expect(verdict.cells[0]).toMatchObject({ words: 'waiting for the upgrade of node-3', ground: 'danger' });
     // Without a majority, no upgrade helps.
-    expect(verdictOf(waiting(['up', 'gone', 'gone']), 0).text).toBe('dqlite has no quorum');
+    expect(computeVerdict(waiting(['up', 'gone', 'gone']), 0).text).toBe('dqlite has no quorum');
   });
 
   test('has no response', () => {
-    const verdict = verdictOf(lab([cluster(['silent', 'silent', 'silent'], false)], 3), 0);
+    const verdict = computeVerdict(lab([cluster(['silent', 'silent', 'silent'], false)], 3), 0);
     expect(verdict).toMatchObject({ text: 'No response', ground: 'none', mark: 'todo' });
     expect(verdict.cells[0]).toMatchObject({ words: 'unknown · no response', leader: '', ground: 'none' });
-    expect(verdictOf(lab([], 3), 0)).toMatchObject({ text: 'Unknown', detail: 'Not observed yet' });
+    expect(computeVerdict(lab([], 3), 0)).toMatchObject({ text: 'Unknown', detail: 'Not observed yet' });
     const stopped = lab([], 1, { nodes: [{ name: 'node-1', state: 'stopped' }] });
-    expect(verdictOf(stopped, 0)).toMatchObject({ text: 'Unknown', mark: 'stopped', detail: 'No node is running' });
+    expect(computeVerdict(stopped, 0)).toMatchObject({
+      text: 'Unknown',
+      mark: 'stopped',
+      detail: 'No node is running',
+    });
   });
 
   test('waits for the first response of each server', () => {
     const asked = [1, 2, 3].map((n) => replica(n, { answers: false, observedAt: null, votes: null, asking: true }));
-    const verdict = verdictOf(lab([database(asked)], 3), 0);
+    const verdict = computeVerdict(lab([database(asked)], 3), 0);
     expect(verdict).toMatchObject({ text: 'Checking…', detail: 'Waiting for OVN NB', mark: 'run', ground: 'none' });
     expect(verdict.cells[0]?.words).toBe('unknown · checking');
     const two = cluster(['up', 'up', 'silent']);
     const third = { ...two.replicas[2], observedAt: null, kind: 'unknown', serverId: null, asking: true } as const;
     const view = lab([{ ...two, replicas: [...two.replicas.slice(0, 2), replica(3, third)] }], 3);
-    expect(verdictOf(view, 0)).toMatchObject({ text: 'Checking…', mark: 'run', expendable: [] });
-    expect(verdictOf(view, 0).cells[0]).toMatchObject({ words: '2 of 3 voting · checking', ground: 'none' });
+    expect(computeVerdict(view, 0)).toMatchObject({ text: 'Checking…', mark: 'run', expendable: [] });
+    expect(computeVerdict(view, 0).cells[0]).toMatchObject({ words: '2 of 3 voting · checking', ground: 'none' });
     const cut = {
       ...two,
       replicas: [...cluster(['cut', 'silent', 'silent'], false).replicas.slice(0, 2), replica(3, third)],
     };
-    expect(verdictOf(lab([cut], 3), 0).text).toBe('OVN NB has no quorum');
+    expect(computeVerdict(lab([cut], 3), 0).text).toBe('OVN NB has no quorum');
   });
 
   test('shows no warning during a deploy until a database has formed', () => {
@@ -150,20 +156,23 @@ describe('the verdict of a lab', () => {
     const fresh = [1, 2].map((n) => replica(n, { kind: 'none', votes: null, servers: [] }));
     const neutral = { text: 'Starting…', mark: 'run', ground: 'none' };
     const detail = 'OVN NB has not formed yet';
-    expect(verdictOf(lab([database(fresh)], 3, forming), 0)).toMatchObject({ ...neutral, detail });
-    expect(verdictOf(lab([], 3, forming), 0)).toMatchObject({ text: 'Unknown', mark: 'run', ground: 'none' });
-    const electsItself = verdictOf(lab([cluster(['up'], false)], 3, forming), 0);
+    expect(computeVerdict(lab([database(fresh)], 3, forming), 0)).toMatchObject({ ...neutral, detail });
+    expect(computeVerdict(lab([], 3, forming), 0)).toMatchObject({ text: 'Unknown', mark: 'run', ground: 'none' });
+    const electsItself = computeVerdict(lab([cluster(['up'], false)], 3, forming), 0);
     expect(electsItself).toMatchObject({ ...neutral, cells: [{ ground: 'none' }] });
-    const first = verdictOf(lab([cluster(['up'])], 3, forming), 0);
+    const first = computeVerdict(lab([cluster(['up'])], 3, forming), 0);
     expect(first).toMatchObject({ text: 'One copy, no redundancy', ground: 'none', mark: 'run' });
     expect(first.cells[0]?.words).toBe('1 of 1 voting · can lose 0');
-    expect(verdictOf(lab([cluster(['up'])], 1), 0)).toMatchObject({ text: 'Single node, no redundancy', mark: 'ok' });
+    expect(computeVerdict(lab([cluster(['up'])], 1), 0)).toMatchObject({
+      text: 'Single node, no redundancy',
+      mark: 'ok',
+    });
   });
 
   test('shows no warning during a deploy if only one database has formed', () => {
     const promotedLater = activeBackup(['backup', 'backup'], 1, { id: 'nb', promotedBy: 'Pacemaker' });
     const members = cluster(['up', 'up', 'up'], true, { id: 'membership', protocol: 'corosync' });
-    const verdict = verdictOf(lab([members, promotedLater], 3, { state: 'forming' }), 0);
+    const verdict = computeVerdict(lab([members, promotedLater], 3, { state: 'forming' }), 0);
     expect(verdict).toMatchObject({
       text: 'Starting…',
       mark: 'run',
@@ -174,14 +183,14 @@ describe('the verdict of a lab', () => {
 
   test('does not call a database unformed before its first response', () => {
     const asked = [1, 2].map((n) => replica(n, { answers: false, observedAt: null, votes: null, asking: true }));
-    const verdict = verdictOf(lab([database(asked)], 2, { state: 'forming' }), 0);
+    const verdict = computeVerdict(lab([database(asked)], 2, { state: 'forming' }), 0);
     expect(verdict).toMatchObject({ text: 'Checking…', detail: 'Waiting for OVN NB', mark: 'run' });
   });
 
   test('keeps all warnings during a run, e.g. a drill', () => {
     const changing = { state: 'forming' } as const;
-    const colours = (view: Judged) => {
-      const { mark, ground, cells } = verdictOf(view, 2000);
+    const colours = (view: VerdictInput) => {
+      const { mark, ground, cells } = computeVerdict(view, 2000);
       return [mark, ground, ...cells.map((cell) => cell.ground)];
     };
     expect(colours(lab([cluster(['silent', 'up', 'up'])], 3, changing))).toEqual(['warn', 'warn', 'warn']);
@@ -196,39 +205,39 @@ describe('the verdict of a lab', () => {
   test('names the stand-bys, which get the vote of a missing voter', () => {
     const roles = ['voter', 'voter', 'voter', 'stand-by', 'stand-by', 'spare', 'spare'];
     const all = dqlite(['up', 'up', 'up', 'up', 'up', 'up', 'up'], true, roles);
-    expect(verdictOf(lab([all], 7), 0)).toMatchObject({
+    expect(computeVerdict(lab([all], 7), 0)).toMatchObject({
       text: 'Can lose any 1 node',
       detail: 'node-4 and node-5 can replace a lost voter',
     });
     const fewer = dqlite(['up', 'gone', 'up', 'silent', 'up', 'up', 'up'], true, roles);
-    expect(verdictOf(lab([fewer], 7), 0).detail).toBe('node-5 can replace a lost voter');
-    expect(verdictOf(lab([dqlite(['up', 'up', 'up'])], 3), 0).detail).toBe('');
+    expect(computeVerdict(lab([fewer], 7), 0).detail).toBe('node-5 can replace a lost voter');
+    expect(computeVerdict(lab([dqlite(['up', 'up', 'up'])], 3), 0).detail).toBe('');
     const relays = [replica(4, { votes: false, kind: 'standby', role: 'stand-by' })];
     const ovn = cluster(up);
-    expect(verdictOf(lab([{ ...ovn, replicas: [...ovn.replicas, ...relays] }], 4), 0).detail).toBe(
+    expect(computeVerdict(lab([{ ...ovn, replicas: [...ovn.replicas, ...relays] }], 4), 0).detail).toBe(
       'node-4 can replace a lost voter',
     );
   });
 
   test('does not offer to lose a node that has not joined yet', () => {
-    const verdict = verdictOf(lab([cluster(['up', 'up'])], 3, { state: 'forming' }), 0);
+    const verdict = computeVerdict(lab([cluster(['up', 'up'])], 3, { state: 'forming' }), 0);
     expect([verdict.text, verdict.mark]).toEqual(['Cannot lose a node', 'warn']);
   });
 });
 
 test('quorumWords uses singular and plural', () => {
-  expect(quorumWords(quorumOf(cluster(['up', 'silent'], false)))).toBe('1 of 2 voting · needs 1 more');
+  expect(describeQuorum(getQuorum(cluster(['up', 'silent'], false)))).toBe('1 of 2 voting · needs 1 more');
 });
 
 test('seconds formats a duration', () => {
-  expect([940, 9_999, 12_400, 200_000].map(seconds)).toEqual(['0.94 s', '10.00 s', '12 s', '3 min']);
+  expect([940, 9_999, 12_400, 200_000].map(formatElapsed)).toEqual(['0.94 s', '10.00 s', '12 s', '3 min']);
 });
 
 describe('the verdict with a load balancer', () => {
   const balancer = { name: 'balancer', auxiliary: 'balancer', entry: true as const, state: 'running' as const };
   const verdictWith = (facts: object) => {
     const members = lab([cluster(up)], 3);
-    return verdictOf({ ...members, nodes: [...members.nodes, { ...balancer, ...facts }] }, 0);
+    return computeVerdict({ ...members, nodes: [...members.nodes, { ...balancer, ...facts }] }, 0);
   };
 
   test('does not offer to lose the load balancer', () => {
@@ -258,7 +267,7 @@ describe('the verdict with a load balancer', () => {
     for (const answers of [{ answers: true }, { answers: false, asking: true }])
       expect(verdictWith({ answers }).text).toBe('Can lose any 1 node');
     const nodes = [...lab([], 3).nodes, { ...balancer, answers: { answers: false } }];
-    expect(verdictOf(lab([cluster(up)], 3, { nodes, state: 'forming' }), 0).text).toBe('Can lose any 1 node');
+    expect(computeVerdict(lab([cluster(up)], 3, { nodes, state: 'forming' }), 0).text).toBe('Can lose any 1 node');
   });
 
   test('ignores the load balancer if the engine does not respond, or if all nodes are stopped', () => {
@@ -267,16 +276,16 @@ describe('the verdict with a load balancer', () => {
       { ...balancer, state: 'stopped' as const },
       { name: 'node-1', state: 'stopped' as const },
     ];
-    expect(verdictOf({ state: 'complete', nodes: resting, databases: [] }, 0).detail).toBe('No node is running');
+    expect(computeVerdict({ state: 'complete', nodes: resting, databases: [] }, 0).detail).toBe('No node is running');
   });
 });
 
 describe('a lab that cannot be judged now', () => {
-  const working = linkedLab([threeVoters()], []);
+  const working = buildViewWithLinkFaults([threeVoters()], []);
   const noPromise = { ground: 'none', margin: 0, expendable: [], healthy: false };
 
   test('gives nothing away during a challenge', () => {
-    expect(verdictOf({ ...working, concealed: true }, 0)).toMatchObject({
+    expect(computeVerdict({ ...working, concealed: true }, 0)).toMatchObject({
       ...noPromise,
       text: 'A challenge hides the status',
       mark: 'todo',
@@ -285,14 +294,14 @@ describe('a lab that cannot be judged now', () => {
   });
 
   test('keeps its last headline during a snapshot, if it had one', () => {
-    const paused = linkedLab([dqlite(['paused', 'paused', 'paused'])], []);
-    expect(verdictOf({ ...paused, saving: { before: working } }, 0)).toMatchObject({
+    const paused = buildViewWithLinkFaults([dqlite(['paused', 'paused', 'paused'])], []);
+    expect(computeVerdict({ ...paused, saving: { before: working } }, 0)).toMatchObject({
       text: 'Can lose any 1 node',
       detail: 'Taking a snapshot',
       mark: 'ok',
       healthy: false,
     });
-    expect(verdictOf({ ...paused, saving: { before: null } }, 0)).toEqual({
+    expect(computeVerdict({ ...paused, saving: { before: null } }, 0)).toEqual({
       ...noPromise,
       text: 'Taking a snapshot',
       detail: '',
@@ -302,11 +311,13 @@ describe('a lab that cannot be judged now', () => {
   });
 
   test('is not green before all checks have ended, but shows a problem at once', () => {
-    expect(verdictOf({ ...working, unsettled: true }, 0)).toMatchObject({
+    expect(computeVerdict({ ...working, unsettled: true }, 0)).toMatchObject({
       ...noPromise,
       text: 'Checking…',
       mark: 'run',
     });
-    expect(verdictOf({ ...working, databases: [cluster(['up', 'silent'])], unsettled: true }, 0).mark).toBe('danger');
+    expect(computeVerdict({ ...working, databases: [cluster(['up', 'silent'])], unsettled: true }, 0).mark).toBe(
+      'danger',
+    );
   });
 });

@@ -1,18 +1,18 @@
-import { needsOf } from './can-write.ts';
+import { listWriteRequirements } from './can-write.ts';
 import type { DatabaseView } from '../model/database.ts';
-import { starting, withState } from './half-formed.ts';
-import { whyUnhealthy } from './health.ts';
-import type { Judged, Verdict } from './judged.ts';
-import type { Saving } from '../model/lab.ts';
+import { formingVerdict, adjustForLabState } from './half-formed.ts';
+import { explainUnhealthy } from './health.ts';
+import type { VerdictInput, Verdict } from './verdict-types.ts';
+import type { SnapshotPause } from '../model/lab.ts';
 import type { Millis } from '../model/observed.ts';
-import { marginVerdict } from './margin.ts';
-import { obstaclesOf } from './needs.ts';
-import { tallyOf } from './quorum.ts';
-import { cellOf, hasNoCopies, type Ground } from './strip-cell.ts';
-import { troubleOf } from './trouble.ts';
+import { buildMarginVerdict } from './margin.ts';
+import { listObstacles } from './write-requirements.ts';
+import { getTally } from './quorum.ts';
+import { buildStripCell, hasNoReplicas, type SeverityColour } from './strip-cell.ts';
+import { buildOutageHeadline } from './outage-headline.ts';
 
 const concealedVerdict: Verdict = {
-  ...starting('A challenge hides the status', 'Look with the terminals and the logs', []),
+  ...formingVerdict('A challenge hides the status', 'Look with the terminals and the logs', []),
   mark: 'todo',
 };
 
@@ -20,21 +20,21 @@ const concealedVerdict: Verdict = {
  * Computes a lab's verdict (its headline) from the same requirements as `canWrite`: why clients cannot write now, or
  * else which nodes the lab can lose.
  */
-export function verdictOf(lab: Judged, now: Millis): Verdict {
+export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
   if (lab.concealed === true) return concealedVerdict;
   if (lab.saving !== undefined) return getSnapshotVerdict(lab, lab.saving, now);
   // Warnings also stay visible while a run changes the lab. Only databases that have not formed yet have no
   // state to show.
   const isChanging = lab.state === 'forming';
   const unformed = isChanging ? lab.databases.filter(isUnformed) : [];
-  const cells = lab.databases.map((database) => cellOf(database, now, unformed.includes(database)));
-  const requirements = needsOf(lab);
-  const obstacles = obstaclesOf(requirements, []);
+  const cells = lab.databases.map((database) => buildStripCell(database, now, unformed.includes(database)));
+  const requirements = listWriteRequirements(lab);
+  const obstacles = listObstacles(requirements, []);
   const headline =
     obstacles.length === 0 && unformed.length === 0
-      ? marginVerdict(lab, cells, requirements)
-      : { ...troubleOf(lab, cells, obstacles, unformed), expendable: [], margin: 0 };
-  const verdict = { ...headline, cells, healthy: whyUnhealthy(lab, cells, obstacles) === null };
+      ? buildMarginVerdict(lab, cells, requirements)
+      : { ...buildOutageHeadline(lab, cells, obstacles, unformed), expendable: [], margin: 0 };
+  const verdict = { ...headline, cells, healthy: explainUnhealthy(lab, cells, obstacles) === null };
   // Do not promise a margin while checks that could lower it are still running.
   if (lab.unsettled === true && verdict.mark === 'ok')
     return {
@@ -48,28 +48,28 @@ export function verdictOf(lab: Judged, now: Millis): Verdict {
       margin: 0,
     };
   if (isChanging) return { ...verdict, mark: verdict.mark === 'todo' ? 'run' : verdict.mark };
-  return withState(lab, verdict);
+  return adjustForLabState(lab, verdict);
 }
 
 /** A snapshot pauses the nodes, which is no fault of the lab, so the verdict from before the snapshot is shown. */
-function getSnapshotVerdict({ warnings = [] }: Judged, { before }: Saving, now: Millis): Verdict {
+function getSnapshotVerdict({ warnings = [] }: VerdictInput, { before }: SnapshotPause, now: Millis): Verdict {
   const text = 'Taking a snapshot';
-  if (before !== null) return { ...verdictOf({ ...before, warnings }, now), detail: text, healthy: false };
-  return starting(text, '', []);
+  if (before !== null) return { ...computeVerdict({ ...before, warnings }, now), detail: text, healthy: false };
+  return formingVerdict(text, '', []);
 }
 
 /**
  * Returns the colour of a lab, for every screen. During an election no node can be lost, so that counts as a warning,
  * too.
  */
-export function severityOf({ mark, ground }: Pick<Verdict, 'mark' | 'ground'>): Ground {
+export function getVerdictSeverity({ mark, ground }: Pick<Verdict, 'mark' | 'ground'>): SeverityColour {
   return ground === 'none' && mark === 'warn' ? 'warn' : ground;
 }
 
 /** Whether a database has never had a leader or an active replica, or clients could never write to it. */
 function isUnformed(database: DatabaseView): boolean {
-  if (hasNoCopies(database) || database.outage?.initial === true) return true;
-  const { state, leaders, voters } = tallyOf(database);
+  if (hasNoReplicas(database) || database.outage?.initial === true) return true;
+  const { state, leaders, voters } = getTally(database);
   // A second voter means that there was a leader, even if it was not observed.
   const hasGrown = voters > 1 && database.traits.startsWithAllVoters !== true;
   return (

@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest';
-import { withCopies } from '../../test/fakes/shared/judged.ts';
+import { withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import { hanging } from '../../test/fakes/shared/states.ts';
 import type { Replica } from '../model/database.ts';
-import { quorumOf } from './quorum.ts';
-import { votesOf } from './votes.ts';
+import { getQuorum } from './quorum.ts';
+import { countVotes } from './votes.ts';
 
 const electing = cluster(['up', 'up', 'up'], false);
 const five = cluster(['up', 'up', 'up', 'up', 'up'], false);
 const fiveServers = { servers: five.replicas[0]?.servers ?? [] };
 
 it('knows during an election how many voters can fail afterwards', () => {
-  expect(quorumOf(electing)).toMatchObject({ state: 'no-leader', canLose: 1 });
+  expect(getQuorum(electing)).toMatchObject({ state: 'no-leader', canLose: 1 });
 });
 
 it.for<[string, Partial<Replica>, voters: number]>([
@@ -21,7 +21,7 @@ it.for<[string, Partial<Replica>, voters: number]>([
   ['a voter before a stand-by', { ...fiveServers, index: 99, kind: 'standby', votes: false }, 3],
   ['a follower if the leader has sent none', { servers: [], index: 99, leads: true }, 3],
 ])('takes the list of voters from %s', ([, facts, voters]) => {
-  expect(votesOf(withCopies(electing, { 'node-2': facts })).voters).toBe(voters);
+  expect(countVotes(withReplicaOverrides(electing, { 'node-2': facts })).voters).toBe(voters);
 });
 
 it.for<Partial<Replica>>([{ observedAt: null }, { mayVote: true }])(
@@ -29,8 +29,8 @@ it.for<Partial<Replica>>([{ observedAt: null }, { mayVote: true }])(
   (facts) => {
     const open = { ...hanging, ...facts };
     const stateWith = (connected: boolean) =>
-      votesOf(
-        withCopies(five, {
+      countVotes(
+        withReplicaOverrides(five, {
           'node-1': { connected },
           'node-2': { connected: false },
           'node-3': open,
@@ -44,7 +44,8 @@ it.for<Partial<Replica>>([{ observedAt: null }, { mayVote: true }])(
 
 it('reports no election while a follower names a leader that was not polled yet', () => {
   const naming = (leader: string | null) =>
-    votesOf(withCopies(electing, { 'node-1': { ...hanging, observedAt: null }, 'node-2': { leader } })).state;
+    countVotes(withReplicaOverrides(electing, { 'node-1': { ...hanging, observedAt: null }, 'node-2': { leader } }))
+      .state;
   expect([naming('node-1'), naming(null)]).toEqual(['unknown', 'no-leader']);
 });
 
@@ -54,11 +55,14 @@ it.for([
   ['stopped', 'lost'],
   ['unknown', 'unknown'],
 ] as const)('with one voter stopped and the other %s, the quorum is %s', ([kind, state]) => {
-  const view = withCopies(cluster(['silent', 'silent']), { 'node-1': { kind: 'stopped' }, 'node-2': { kind } });
-  expect(votesOf(view).state).toBe(state);
+  const view = withReplicaOverrides(cluster(['silent', 'silent']), {
+    'node-1': { kind: 'stopped' },
+    'node-2': { kind },
+  });
+  expect(countVotes(view).state).toBe(state);
 });
 
 it('lists all voters that name a leader if they differ, and none leads', () => {
-  const view = withCopies(electing, { 'node-1': { leader: 'node-2' }, 'node-2': { leader: 'node-3' } });
-  expect(votesOf(view).disagreeing).toEqual(['node-1', 'node-2']);
+  const view = withReplicaOverrides(electing, { 'node-1': { leader: 'node-2' }, 'node-2': { leader: 'node-3' } });
+  expect(countVotes(view).disagreeing).toEqual(['node-1', 'node-2']);
 });

@@ -1,15 +1,15 @@
-import { isCutFrom, type DatabaseView, type Replica, type Traits } from '../model/database.ts';
+import { isCutFrom, type DatabaseView, type Replica, type ReplicationTraits } from '../model/database.ts';
 import type { QuorumState, Tally } from '../model/quorum.ts';
 
 /** Returns the smallest number of votes that is more than half. */
-export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1;
+export const getMajority = (voters: number): number => Math.floor(voters / 2) + 1;
 
 /**
  * Counts the votes of a quorum-based database: who the voters are, which of them work together, and who leads. Servers
  * are polled at different times and can contradict each other, so this reconciles their reports with what the engine
  * knows about nodes and links.
  */
-export function votesOf(database: DatabaseView): Tally {
+export function countVotes(database: DatabaseView): Tally {
   const isLeaderless = database.traits.leaderless === true;
   const selfReportedVoters = database.replicas.filter((replica) => replica.votes === true);
   const respondingVoters = selfReportedVoters.filter((replica) => replica.answers);
@@ -38,7 +38,7 @@ export function votesOf(database: DatabaseView): Tally {
   // Only listed voters count. That leaves out removed servers, which still consider themselves voters, and whose term
   // keeps growing.
   const responding = listedVoters.filter((replica) => replica.answers);
-  const needed = database.needed ?? majorityOf(voters);
+  const needed = database.needed ?? getMajority(voters);
   // A leader that is cut off from the majority only notices after its election timeout, so its claim is ignored here.
   const isCutFromMajority = (one: Replica) =>
     one.cutFrom !== undefined && responding.filter((other) => !isCutFrom(one, other.node)).length < needed;
@@ -154,7 +154,11 @@ function findMemberListSource(replicas: readonly Replica[], leader: Replica | nu
  * Returns the replicas connected to the leader. Without a leader, returns the largest group of connected replicas,
  * because the votes of two partitions do not add up.
  */
-function findLargestGroup(replicas: readonly Replica[], leader: Replica | null, traits: Traits): readonly Replica[] {
+function findLargestGroup(
+  replicas: readonly Replica[],
+  leader: Replica | null,
+  traits: ReplicationTraits,
+): readonly Replica[] {
   const hasCuts = replicas.some(({ cutFrom }) => cutFrom !== undefined);
   const buildGroup = (centre: Replica) => {
     const neighbours = replicas.filter((replica) => replica === centre || areLinked(replica, centre));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
 import type { DatabaseView, Replica } from '../model/database.ts';
-import { workingNodes } from './working.ts';
+import { listWorkingNodes } from './working.ts';
 
 const withSecond = (database: DatabaseView, facts: Partial<Replica>): DatabaseView => ({
   ...database,
@@ -12,7 +12,7 @@ const sync = { from: '', node: 'node-1', connected: true, behind: 0, exclude: []
 test('a voter works if it counts for the quorum', () => {
   const raft = cluster(['up', 'up', 'up', 'up', 'silent']);
   const impaired = { cause: 'unreachable', message: '' } as const;
-  expect(workingNodes(withSecond(raft, { impaired }))).toEqual(['node-1', 'node-3', 'node-4']);
+  expect(listWorkingNodes(withSecond(raft, { impaired }))).toEqual(['node-1', 'node-3', 'node-4']);
 });
 
 test.each<[string, boolean, Partial<Replica>]>([
@@ -24,5 +24,5 @@ test.each<[string, boolean, Partial<Replica>]>([
   ['is blocked', false, { impaired: { cause: 'blocked', message: '' } }],
 ])('a standby that %s works: %s', (_, works, facts) => {
   const database = withSecond(activeBackup(['active', 'backup']), facts);
-  expect(workingNodes(database)).toEqual(works ? ['node-1', 'node-2'] : ['node-1']);
+  expect(listWorkingNodes(database)).toEqual(works ? ['node-1', 'node-2'] : ['node-1']);
 });

@@ -1,10 +1,10 @@
 import type { RecipeInfo } from '../model/recipe.ts';
-import { hasMachines, type LabRequest } from '../model/request.ts';
+import { usesVirtualMachines, type LabRequest } from '../model/request.ts';
 import { plural } from '../text/sentences.ts';
-import { labsOf, type AskedLab, type LabNeeds, type Walkthrough } from './walkthrough.ts';
+import { listWalkthroughLabs, type RequestedLab, type LabNeeds, type Walkthrough } from './walkthrough.ts';
 
 /** The labs and privileges that a third-party walkthrough needs, which the user sees before it starts. */
-export interface Rights {
+export interface WalkthroughRights {
   readonly labs: readonly {
     /** E.g. `LXD, 1 node, instances=true`. */
     readonly text: string;
@@ -17,11 +17,11 @@ export interface Rights {
 /**
  * Lists the labs that a walkthrough needs, with their privileges: its first lab, and those that its commands deploy.
  */
-export function askedLabs(
+export function listRequestedLabs(
   walkthrough: Walkthrough,
   getRecipeInfo: (needs: LabNeeds) => RecipeInfo | undefined,
-): readonly AskedLab[] {
-  return labsOf(walkthrough).map((needs) => {
+): readonly RequestedLab[] {
+  return listWalkthroughLabs(walkthrough).map((needs) => {
     const info = getRecipeInfo(needs);
     return { title: info?.title ?? needs.recipe, needs, privileges: info?.privileges ?? [] };
   });
@@ -35,11 +35,14 @@ export type ExistingLab = Pick<LabRequest, 'settings' | 'on' | 'vm'>;
  * @param existing the lab that is used instead of the first one. It can have more privileges than the file asks for,
  *   and containers instead of virtual machines
  */
-export function rightsOf(requestedLabs: readonly AskedLab[], existing: ExistingLab | null = null): Rights {
+export function getWalkthroughRights(
+  requestedLabs: readonly RequestedLab[],
+  existing: ExistingLab | null = null,
+): WalkthroughRights {
   const overHost = new Set<string>();
   const labs = requestedLabs.map(({ title, needs, privileges }, index) => {
     const used = index === 0 ? existing : null;
-    const isVirtual = used === null ? needs.on === 'vm' : hasMachines(used);
+    const isVirtual = used === null ? needs.on === 'vm' : usesVirtualMachines(used);
     const isOn = (key: string) => [needs, used].some((lab) => lab?.settings?.[key] === true);
     const granted = privileges.filter((one) => !isVirtual && (one.with === undefined || isOn(one.with)));
     for (const one of granted) if (one.overHost === true) overHost.add(one.text);

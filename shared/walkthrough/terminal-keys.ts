@@ -3,7 +3,7 @@
  * with several lines or tabs is sent as a bracketed paste, so that no line runs before Enter, none becomes the input of
  * the one before it, and no tab completes a word.
  */
-export function keysFor(command: string, enter: boolean): string {
+export function buildKeystrokes(command: string, enter: boolean): string {
   const text = /[\n\t]/.test(command) ? `\x1b[200~${command}\x1b[201~` : command;
   return `\x05\x15${text}${enter ? '\r' : ''}`;
 }

@@ -1,6 +1,6 @@
 import type { WireError } from '../errors.ts';
 import type { Millis } from '../model/observed.ts';
-import type { Problem, WalkthroughStep } from './walkthrough.ts';
+import type { ValidationProblem, WalkthroughStep } from './walkthrough.ts';
 
 /**
  * The state of a walkthrough's check. `open`: not met yet. `unknown`: it could not be checked, e.g. because a node does
@@ -29,7 +29,7 @@ export interface CommandState {
   readonly output: string;
 }
 
-export interface CommandView extends CommandState {
+export interface WalkthroughCommandView extends CommandState {
   /** As it can be typed, e.g. `microovn cluster join $token`. */
   readonly line: string;
   /** The saved outputs that it uses. */
@@ -73,7 +73,7 @@ export interface WalkthroughView {
   /** By the id of the check. */
   readonly checks: Readonly<Record<string, CheckView>>;
   /** By the id of the command. */
-  readonly commands: Readonly<Record<string, CommandView>>;
+  readonly commands: Readonly<Record<string, WalkthroughCommandView>>;
   /** Indices of the choices that were made, by the id of the question. */
   readonly answers: Readonly<Record<string, readonly number[]>>;
   /** All checks are done now, and all questions are answered correctly. */
@@ -88,7 +88,7 @@ export interface WalkthroughView {
   /** Why the last task failed; null once another is started, or the learner has done what it could not. */
   readonly error: WireError | null;
   /** Validation errors in a file that was changed meanwhile. The last valid version is shown. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ValidationProblem[];
 }
 
 export interface WalkthroughEnd {

@@ -1,5 +1,5 @@
 import type { CaptureRequest } from '../model/capture.ts';
-import type { DrillAsked } from '../model/drill.ts';
+import type { DrillParameters } from '../model/drill.ts';
 import type { LinkInput, Partition } from '../model/link.ts';
 import type { LabRequest, RequestInput } from '../model/request.ts';
 import type { NodeAction } from '../model/node-action.ts';
@@ -39,7 +39,7 @@ export type LabNeeds = Pick<RequestInput, 'recipe' | 'memoryMiB' | 'settings' | 
 };
 
 /** A lab of a walkthrough, with every privilege that its recipe can grant. */
-export interface AskedLab {
+export interface RequestedLab {
   readonly title: string;
   readonly needs: LabNeeds;
   readonly privileges: readonly Privilege[];
@@ -49,51 +49,51 @@ export interface WalkthroughStep {
   /** Unique in the walkthrough. Made from the title as GitHub makes anchors, e.g. `join-node-2`. */
   readonly id: string;
   readonly title: string;
-  readonly blocks: readonly Block[];
+  readonly blocks: readonly WalkthroughBlock[];
   /** The line of its heading in the file, counted from 1. */
   readonly line: number;
 }
 
 /** Text inside a paragraph, list item or cell. */
-export type Inline =
+export type WalkthroughInline =
   | { readonly type: 'text'; readonly text: string }
   | { readonly type: 'code'; readonly text: string }
-  | { readonly type: 'strong' | 'emphasis' | 'deleted'; readonly content: readonly Inline[] }
+  | { readonly type: 'strong' | 'emphasis' | 'deleted'; readonly content: readonly WalkthroughInline[] }
   /** A web page (`https:` or `http:`). */
-  | { readonly type: 'link'; readonly url: string; readonly content: readonly Inline[] }
+  | { readonly type: 'link'; readonly url: string; readonly content: readonly WalkthroughInline[] }
   /** Words that stand for something on the screen, which is highlighted while they are hovered or focused. */
-  | { readonly type: 'pointer'; readonly to: Target; readonly content: readonly Inline[] };
+  | { readonly type: 'pointer'; readonly to: PointerTarget; readonly content: readonly WalkthroughInline[] };
 
 /**
  * Something on the screen, by its meaning: `#node-2`, `#leader-nb` (the node that leads it now), `#database-nb`,
  * `#verdict`.
  */
-export type Target =
+export type PointerTarget =
   | { readonly kind: 'node'; readonly node: string }
   | { readonly kind: 'leader' | 'database'; readonly database: string }
   | { readonly kind: 'verdict' };
 
-export type Block =
-  | { readonly type: 'paragraph' | 'heading'; readonly content: readonly Inline[] }
+export type WalkthroughBlock =
+  | { readonly type: 'paragraph' | 'heading'; readonly content: readonly WalkthroughInline[] }
   | {
       readonly type: 'list';
       readonly ordered: boolean;
       /** The first number, if it is not 1. */ readonly start?: number;
-      readonly items: readonly (readonly Block[])[];
+      readonly items: readonly (readonly WalkthroughBlock[])[];
     }
-  | { readonly type: 'quote'; readonly blocks: readonly Block[] }
+  | { readonly type: 'quote'; readonly blocks: readonly WalkthroughBlock[] }
   | {
       readonly type: 'table';
-      readonly head: readonly (readonly Inline[])[];
-      readonly rows: readonly (readonly (readonly Inline[])[])[];
+      readonly head: readonly (readonly WalkthroughInline[])[];
+      readonly rows: readonly (readonly (readonly WalkthroughInline[])[])[];
     }
   /** Text that is only shown, e.g. the output of a command. */
   | { readonly type: 'sample'; readonly text: string }
   | CommandBlock
-  | { readonly type: 'checks'; readonly checks: readonly Check[] }
+  | { readonly type: 'checks'; readonly checks: readonly WalkthroughCheck[] }
   | QuestionBlock
   /** Folded until the learner opens it. It has a title if its summary is more than `Hint` or `Solution`. */
-  | { readonly type: 'hint' | 'solution'; readonly title?: string; readonly blocks: readonly Block[] };
+  | { readonly type: 'hint' | 'solution'; readonly title?: string; readonly blocks: readonly WalkthroughBlock[] };
 
 export interface CommandBlock {
   readonly type: 'command';
@@ -128,7 +128,7 @@ export type LabAction =
       readonly node: string | null;
       readonly settings: Readonly<Record<string, string>>;
     }
-  | { readonly verb: 'drill'; readonly asked: DrillAsked }
+  | { readonly verb: 'drill'; readonly asked: DrillParameters }
   | { readonly verb: 'link'; readonly links: readonly LinkInput[]; readonly seconds?: number }
   | { readonly verb: 'partition'; readonly partition: Partition; readonly network?: string; readonly seconds?: number }
   | { readonly verb: 'heal' }
@@ -139,11 +139,11 @@ export type LabAction =
   /** Replaces the lab by a new one with the same name. */
   | { readonly verb: 'deploy'; readonly needs: LabNeeds };
 
-export interface Check {
+export interface WalkthroughCheck {
   /** Unique in the walkthrough. */
   readonly id: string;
   /** The goal, e.g. `node-2 is a member`. */
-  readonly content: readonly Inline[];
+  readonly content: readonly WalkthroughInline[];
   /** How it is checked, as written: `members.node-2.status = ONLINE`, or `node-1$ COMMAND`. */
   readonly condition: string;
   readonly line: number;
@@ -153,18 +153,18 @@ export interface QuestionBlock {
   readonly type: 'question';
   /** Unique in the walkthrough. */
   readonly id: string;
-  readonly choices: readonly Choice[];
+  readonly choices: readonly QuestionChoice[];
 }
 
-export interface Choice {
-  readonly content: readonly Inline[];
+export interface QuestionChoice {
+  readonly content: readonly WalkthroughInline[];
   /** The reason why it is right or wrong, shown once the choice was made; null if there is none. */
-  readonly why: readonly Inline[] | null;
+  readonly why: readonly WalkthroughInline[] | null;
   readonly right: boolean;
 }
 
 /** A validation error in a user's file, such as a walkthrough. */
-export interface Problem {
+export interface ValidationProblem {
   /** Counted from 1. */
   readonly line: number;
   readonly column: number;
@@ -207,12 +207,12 @@ export interface CardProgress {
 export interface WalkthroughFile {
   /** Null if the file has validation errors. */
   readonly walkthrough: Walkthrough | null;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ValidationProblem[];
   /** Parts that may be read differently than the author meant. It can still be started. */
-  readonly warnings?: readonly Problem[];
+  readonly warnings?: readonly ValidationProblem[];
   readonly shipped: boolean;
   /** The labs that it deploys. Missing if it has validation errors. */
-  readonly labs?: readonly AskedLab[];
+  readonly labs?: readonly RequestedLab[];
   /** Every command that it offers, plus those that its checks run by themselves, in order. */
   readonly commands: readonly { readonly on: string; readonly text: string; readonly byItself: boolean }[];
 }
@@ -225,20 +225,20 @@ export interface WalkthroughDraft {
 }
 
 /** Lists the labs that a walkthrough uses, one after the other. Most have only one. */
-export function labsOf({ needs, steps }: Walkthrough): readonly LabNeeds[] {
-  return [needs, ...steps.flatMap((step) => replacementsIn(step))];
+export function listWalkthroughLabs({ needs, steps }: Walkthrough): readonly LabNeeds[] {
+  return [needs, ...steps.flatMap((step) => listReplacementLabs(step))];
 }
 
 /** Lists the labs that the commands of a step deploy in place of the current one. */
-export function replacementsIn({ blocks }: Pick<WalkthroughStep, 'blocks'>): readonly LabNeeds[] {
+export function listReplacementLabs({ blocks }: Pick<WalkthroughStep, 'blocks'>): readonly LabNeeds[] {
   return blocks.flatMap((block) => {
-    if (block.type === 'hint' || block.type === 'solution') return replacementsIn(block);
+    if (block.type === 'hint' || block.type === 'solution') return listReplacementLabs(block);
     return block.type === 'command' && block.action?.verb === 'deploy' ? [block.action.needs] : [];
   });
 }
 
 /** Returns why a lab cannot be used for a walkthrough, e.g. `it has 3 nodes instead of 2`; null if it can. */
-export function whyUnfit(needs: LabNeeds, request: LabRequest): string | null {
+export function explainUnsuitableLab(needs: LabNeeds, request: LabRequest): string | null {
   if (request.recipe !== needs.recipe) return `its recipe is ${request.recipe} instead of ${needs.recipe}`;
   if (needs.recipeVersion !== undefined && request.recipeVersion !== needs.recipeVersion)
     return `it has another version of the recipe ${needs.recipe}`;

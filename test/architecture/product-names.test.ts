@@ -17,7 +17,7 @@ const exceptions: Readonly<Record<string, readonly string[]>> = {
   'examples in the help': ['electron/cli/program/'],
   'the table of contents of the shipped walkthroughs': ['electron/features/walkthroughs/storage/course.ts'],
   'what users bring: files of other programs, and words that they search for': [
-    'electron/lib/files/other-files.ts',
+    'electron/lib/files/foreign-files.ts',
     'renderer/shell/synonyms.ts',
     'renderer/shell/manual/former-pages.ts',
   ],

@@ -1,4 +1,4 @@
-import { firstValue } from '../../electron/cli/first-value.ts';
+import { awaitFirstValue } from '../../electron/cli/first-value.ts';
 import { untilIdle } from './idle-machine.ts';
 import { compare, roundsOr, type Result } from './measure.ts';
 import { openSubject } from './subject.ts';
@@ -27,7 +27,7 @@ export async function benchChallenge(): Promise<Result[]> {
   const start = async (recipe: string, seed: number) => {
     await client.call('challenge.start', { recipe, name: lab, seed, level: 'medium' });
     const fits = (view: { state: string } | null) => view?.state !== 'starting';
-    const view = await firstValue(
+    const view = await awaitFirstValue(
       { client, signal },
       'challenge',
       { lab },

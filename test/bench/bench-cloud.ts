@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { chromium } from '@playwright/test';
-import { readDatabase } from '../../electron/products/ovn/data/read-database.ts';
-import type { Trace } from '../../shared/network/trace.ts';
+import { parseOvsdbFile } from '../../electron/products/ovn/data/read-database.ts';
+import type { PacketTrace } from '../../shared/network/trace.ts';
 import { chromiumPath } from '../runner/chromium.ts';
 import { startDoor } from './bench-backend.ts';
 import { gesturesOf } from './bench-network.ts';
@@ -41,7 +41,7 @@ export async function benchCloud(chosen: ReadonlySet<string>): Promise<Result[]>
   const deploy = async (ports: number, ...options: readonly string[]) => {
     await quorate('deploy', 'ovn-raft', '--name', lab, '--replace', '--yes', ...options);
     await quorate('data', 'save', lab, file);
-    await writeFile(file, cloudFile(readDatabase(await readFile(file)).schema, ports));
+    await writeFile(file, cloudFile(parseOvsdbFile(await readFile(file)).schema, ports));
   };
   const large = () => deploy(6000, '--memory', '4096', '--set', 'electionTimer=16000');
   try {
@@ -101,7 +101,7 @@ async function measureTrace(): Promise<Result[]> {
   const commands = { there: '', back: '' };
   const [traces, firstRuns]: [number[], number[]] = [[], []];
   const trace = async () => {
-    const { simulation } = JSON.parse(await quorate('trace', ...packet, '--rules', '--json')) as Trace;
+    const { simulation } = JSON.parse(await quorate('trace', ...packet, '--rules', '--json')) as PacketTrace;
     commands.there = simulation?.command ?? 'false';
     commands.back = /^\$ (.*)/m.exec(simulation?.output ?? '')?.[1] ?? 'false';
   };

@@ -17,7 +17,7 @@ const reference = { name: 'bench-raw', mgmt: '172.27.101', underlay: '172.27.102
 export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]> {
   const subject = await openSubject();
   const images = new Images({
-    engine: await subject.workbench.engine.at(),
+    engine: await subject.workbench.engine.getByTarget(),
     resources: join(import.meta.dirname, '..', 'resources', 'images'),
   });
   const image = await images.ensure('ovn', () => {}, new AbortController().signal);

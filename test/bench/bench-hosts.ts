@@ -1,7 +1,7 @@
 import type { Engine } from '../../electron/engines/engine.ts';
 import type { NodeSpec } from '../../electron/engines/specs.ts';
 import { IncusCluster } from '../engine/incus-cluster.ts';
-import { buildImage } from '../engine/subjects.ts';
+import { buildSleepingImage } from '../engine/subjects.ts';
 import { compare, limit, roundsOr, type Result } from './measure.ts';
 import { openSubject, stepTimes, type Timed } from './subject.ts';
 
@@ -60,7 +60,7 @@ async function benchSpread(): Promise<Result[]> {
 
 /** Milliseconds for each node, for 3, 10 and 30 nodes that only sleep, and for 100 that do not run. */
 async function benchGrowth(engine: Engine): Promise<Result[]> {
-  await buildImage(engine, image);
+  await buildSleepingImage(engine, image);
   const lab = 'bench-many';
   const network = { name: `${lab}-mgmt`, lab, role: 'mgmt', subnet: '10.215.0.0/24', internal: true, labels: {} };
   await engine.networks.create(network, signal);

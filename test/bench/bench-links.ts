@@ -41,7 +41,7 @@ async function timed(work: () => Promise<void>): Promise<number> {
 }
 
 async function byHand({ client, workbench }: Subject): Promise<() => Promise<void>> {
-  const { traits } = await workbench.engine.of(lab);
+  const { traits } = await workbench.engine.getForLab(lab);
   const engine = (...words: readonly string[]) =>
     promisify(execFile)('sh', ['-c', `${traits.cli} "$@"`, 'sh', ...words]);
   const { lines } = await client.call('links.preview', { lab, partition });

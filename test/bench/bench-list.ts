@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { shellLine } from '../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../shared/text/shell-line.ts';
 import { cli, quorate, timed } from './commands.ts';
 import { untilIdle } from './idle-machine.ts';
 import { compare, limit, roundsOr, type Result } from './measure.ts';
@@ -48,7 +48,7 @@ export async function benchList(): Promise<Result[]> {
 async function measureTimeToFirstName(): Promise<number> {
   await untilIdle();
   const begun = performance.now();
-  const child = spawn('script', ['-qec', shellLine([process.execPath, cli, 'list']), '/dev/null'], {
+  const child = spawn('script', ['-qec', formatShellLine([process.execPath, cli, 'list']), '/dev/null'], {
     env: { ...plainEnvironment, TERM: 'xterm' },
     timeout: 60_000,
   });

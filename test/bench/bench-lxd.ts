@@ -16,7 +16,7 @@ const raw = { name: 'bench-lxd-raw', mgmt: '172.27.103' };
 export async function benchLxd(parts: ReadonlySet<string>): Promise<Result[]> {
   const subject = await openSubject();
   const images = new Images({
-    engine: await subject.workbench.engine.at(),
+    engine: await subject.workbench.engine.getByTarget(),
     resources: join(import.meta.dirname, '..', 'resources', 'images'),
   });
   const image = await images.ensure('lxd', () => {}, new AbortController().signal);

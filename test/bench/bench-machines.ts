@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
-import { shellLine } from '../../shared/text/shell-line.ts';
-import { machineProcess, usageOf } from '../../electron/engines/vm/owner/machine-process.ts';
+import { formatShellLine } from '../../shared/text/shell-line.ts';
+import { findMachinePid, readProcessUsage } from '../../electron/engines/vm/owner/machine-process.ts';
 import type { NodeCommand } from '../../electron/core/steps/step.ts';
 import { ovnRaft } from '../../electron/products/ovn/raft/ovn-raft.ts';
 import { Images } from '../../electron/engines/images/images.ts';
@@ -45,7 +45,7 @@ export async function benchMachines(): Promise<Result[]> {
  */
 async function deployDirectly({ client, workbench }: Subject): Promise<number> {
   const { signal } = new AbortController();
-  const engine = await workbench.engine.at('vm');
+  const engine = await workbench.engine.getByTarget('vm');
   const resources = new URL('../resources/images', import.meta.url).pathname;
   const image = await new Images({ engine, resources }).ensure('ovn', () => {}, signal);
   const request = await client.call('lab.check', input);
@@ -61,7 +61,9 @@ async function deployDirectly({ client, workbench }: Subject): Promise<number> {
     .map(async (spec) => {
       const id = await engine.nodes.create(spec, signal);
       await engine.nodes.start(id);
-      const lines = commands.filter(({ node }) => node === spec.node).map(({ words }) => shellLine(words.map(String)));
+      const lines = commands
+        .filter(({ node }) => node === spec.node)
+        .map(({ words }) => formatShellLine(words.map(String)));
       const { exitCode, stderr } = await engine.exec(id, ['sh', '-ec', lines.join('\n')], { timeout: 300_000 });
       if (exitCode !== 0) throw new Error(`${spec.node}: ${stderr}`);
     });
@@ -110,7 +112,7 @@ async function benchRunning(subject: Subject): Promise<Result[]> {
 async function measureIdleCpuPercent(id: string): Promise<number> {
   const used = async () => {
     await setTimeout(idleSampleMs);
-    return (await usageOf((await machineProcess(id)) ?? 0))?.nanos ?? Number.NaN;
+    return (await readProcessUsage((await findMachinePid(id)) ?? 0))?.nanos ?? Number.NaN;
   };
   const before = await used();
   return (((await used()) - before) / 1e6 / idleSampleMs) * 100;

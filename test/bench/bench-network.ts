@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { chromium, type Browser, type Page } from '@playwright/test';
-import { allEnded } from '../../electron/lib/all-ended.ts';
+import { waitForAll } from '../../electron/lib/wait-for-all.ts';
 import { chromiumPath } from '../runner/chromium.ts';
 import { startDoor } from './bench-backend.ts';
 import { frames, mean } from './frames.ts';
@@ -76,7 +76,7 @@ export async function benchNetwork(): Promise<Result[]> {
   } finally {
     await browser.close();
     door.child.kill();
-    await allEnded([lab, smallLab].map((name) => subject.destroy(name))).finally(() => subject.close());
+    await waitForAll([lab, smallLab].map((name) => subject.destroy(name))).finally(() => subject.close());
   }
 }
 

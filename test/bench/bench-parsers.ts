@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Demux } from '../../electron/engines/commands/demux.ts';
-import { readShowStat } from '../../electron/products/ovn/pacemaker/haproxy/show-stat.ts';
-import { readClusterStatus } from '../../electron/products/ovn/observe/raft/cluster-status.ts';
-import { readCrmMon } from '../../electron/products/ovn/pacemaker/observe/crm-mon.ts';
+import { parseShowStat } from '../../electron/products/ovn/pacemaker/haproxy/show-stat.ts';
+import { parseRaftClusterStatus } from '../../electron/products/ovn/observe/raft/cluster-status.ts';
+import { parseCrmMon } from '../../electron/products/ovn/pacemaker/observe/crm-mon.ts';
 import { packageRoot } from '../../electron/lib/package-root.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { bootstrapTemplate } from '../../electron/products/lxd/preseed.ts';
@@ -42,14 +42,14 @@ const parserCases: readonly ParserCase[] = [
   {
     name: 'cluster/status',
     text: (times) => repeat(recorded('ovn/cluster-status-nb-leader.txt'), /^ {4}[^]*/m, times),
-    read: readClusterStatus,
+    read: parseRaftClusterStatus,
   },
   {
     name: 'crm_mon',
     text: (times) => repeat(recorded('ha/crm-mon.xml'), /<resources>[^]*<\/resources>/, times),
-    read: readCrmMon,
+    read: parseCrmMon,
   },
-  { name: 'show stat', text: (times) => repeat(recorded('ha/show-stat.csv'), /^nb,[^]*/m, times), read: readShowStat },
+  { name: 'show stat', text: (times) => repeat(recorded('ha/show-stat.csv'), /^nb,[^]*/m, times), read: parseShowStat },
   {
     name: 'OVSDB stream',
     text: (times) =>

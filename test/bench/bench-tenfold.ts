@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../electron/lib/package-root.ts';
-import { resultsFile } from '../../electron/lib/state/result-lines.ts';
+import { getResultsFilePath } from '../../electron/lib/state/result-lines.ts';
 import { peakOf, withLab } from './commands.ts';
 import { comparison, roundsOr, type Result } from './measure.ts';
 
@@ -47,7 +47,7 @@ async function reportResults(count: number): Promise<Samples> {
   try {
     await mkdir(join(state, 'quorate'));
     await writeFile(
-      resultsFile(join(state, 'quorate')),
+      getResultsFilePath(join(state, 'quorate')),
       Array.from({ length: count }, (_, at) => line(at)),
     );
     return await sample(['report'], { XDG_STATE_HOME: state });

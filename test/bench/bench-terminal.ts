@@ -1,7 +1,7 @@
 import Docker from 'dockerode';
 import { readFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Screen } from '../../electron/features/terminals/screen.ts';
+import { HeadlessScreen } from '../../electron/features/terminals/screen.ts';
 import { compare, format, limit, percentile, roundsOr, spread, type Result } from './measure.ts';
 import { ask, engineShell, productShell, type Shell } from './shells.ts';
 import { openWatchedDoor, type WatchedDoor } from './watched-door.ts';
@@ -82,7 +82,7 @@ const mark = `printf 'bench-%s' end\r`;
  * (xterm without a page).
  */
 async function measureInterruptLatency(door: WatchedDoor, shell: Shell): Promise<Result> {
-  const screen = new Screen({ cols: 200, rows: 50 });
+  const screen = new HeadlessScreen({ cols: 200, rows: 50 });
   const samples: number[] = [];
   const underWay: number[] = [];
   const arrived: number[] = [];

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { Contents } from '../../electron/products/ovn/data/contents.ts';
-import type { Schema } from '../../electron/products/ovn/data/schema.ts';
-import type { Row } from '../../shared/ovsdb/rows.ts';
+import { OvsdbContents } from '../../electron/products/ovn/data/contents.ts';
+import type { OvsdbSchema } from '../../electron/products/ovn/data/schema.ts';
+import type { OvsdbRow } from '../../shared/ovsdb/rows.ts';
 import type { Json } from '../../shared/ovsdb/session.ts';
 
-type Insert = (table: string, row: Row) => Json;
+type Insert = (table: string, row: OvsdbRow) => Json;
 
 const set = (elements: readonly Json[]): Json => ['set', [...elements]];
 const map = (values: Readonly<Record<string, string>>): Json => ['map', Object.entries(values)];
@@ -17,8 +17,8 @@ const macOf = (address: string) =>
  * security group each, trunks, three floating addresses and five load balancers. In the first, `p0-web-0` may reach
  * port 5432 of `p0-db-0`.
  */
-export function cloudFile(schema: Schema, ports: number): string {
-  const contents = new Contents(schema);
+export function cloudFile(schema: OvsdbSchema, ports: number): string {
+  const contents = new OvsdbContents(schema);
   const insert: Insert = (table, row) => {
     const uuid = randomUUID();
     contents.rows(table).set(uuid, row);
@@ -37,7 +37,13 @@ export function cloudFile(schema: Schema, ports: number): string {
   return contents.toFile();
 }
 
-function group(insert: Insert, name: string, ports: readonly Json[], rule: Row, incoming: readonly string[]): void {
+function group(
+  insert: Insert,
+  name: string,
+  ports: readonly Json[],
+  rule: OvsdbRow,
+  incoming: readonly string[],
+): void {
   const acls = [
     { direction: 'from-lport', match: `inport == @${name} && ip` },
     ...incoming.map((match) => ({ direction: 'to-lport', match: `outport == @${name} && ${match}` })),
@@ -47,7 +53,7 @@ function group(insert: Insert, name: string, ports: readonly Json[], rule: Row, 
 
 function project(insert: Insert, number: number): { readonly uplink: Json; readonly machines: readonly Json[] } {
   const routerPorts: Json[] = [];
-  const attach = (address: string, length: number, more: Row = {}) => {
+  const attach = (address: string, length: number, more: OvsdbRow = {}) => {
     const name = randomUUID();
     const own = { name: `lrp-${name}`, mac: macOf(address), networks: `${address}/${length}`, ...more };
     routerPorts.push(insert('Logical_Router_Port', own));

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { connect } from 'node:net';
-import { references, type Row } from '../../shared/ovsdb/rows.ts';
+import { readUuidColumn, type OvsdbRow } from '../../shared/ovsdb/rows.ts';
 import { createContainer, members } from './reference-container.ts';
 
 const ctl = '/usr/share/ovn/scripts/ovn-ctl';
@@ -60,14 +60,14 @@ async function healthy(mgmt: string): Promise<void> {
   }
 }
 
-const id = (row: Row | null) => (row === null ? null : references(row['_uuid'])[0]);
+const id = (row: OvsdbRow | null) => (row === null ? null : readUuidColumn(row['_uuid'])[0]);
 
 /** The only row of a table, or null if the server does not respond or the table is empty. */
-function ask(host: string, port: number, database: string, table: string): Promise<Row | null> {
+function ask(host: string, port: number, database: string, table: string): Promise<OvsdbRow | null> {
   return new Promise((resolve) => {
     const socket = connect({ host, port });
     let text = '';
-    const done = (row: Row | null) => {
+    const done = (row: OvsdbRow | null) => {
       socket.destroy();
       resolve(row);
     };
@@ -75,7 +75,7 @@ function ask(host: string, port: number, database: string, table: string): Promi
     socket.on('data', (bytes: Buffer) => {
       text += bytes.toString();
       try {
-        const { result } = JSON.parse(text) as { result: readonly { rows?: readonly Row[] }[] | null };
+        const { result } = JSON.parse(text) as { result: readonly { rows?: readonly OvsdbRow[] }[] | null };
         done(result?.[0]?.rows?.[0] ?? null);
       } catch {
         // The response is not complete yet.

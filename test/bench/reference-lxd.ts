@@ -1,10 +1,10 @@
 import type Docker from 'dockerode';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { nodeBody } from '../../electron/engines/docker/nodes.ts';
+import { buildContainerBody } from '../../electron/engines/docker/nodes.ts';
 import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { lxdNode } from '../../electron/products/lxd/nodes.ts';
-import { bootstrapTemplate, fill, joinTemplate } from '../../electron/products/lxd/preseed.ts';
+import { bootstrapTemplate, fillPlaceholders, joinTemplate } from '../../electron/products/lxd/preseed.ts';
 import { memoryLimits } from '../../shared/model/request.ts';
 
 /** Names and addresses of one reference lab, e.g. `bench-raw` on `172.27.103`. */
@@ -44,9 +44,10 @@ export async function deployLxdReference(
   const [first, ...others] = containers;
   if (first === undefined) throw new Error('no node');
   const address = (k: number) => `${lab.mgmt}.${10 + k}`;
-  const bootstrap = fill(bootstrapTemplate(lxdDialect, 'token', false), { NODE: 'node-1', ADDRESS: address(1) }).join(
-    '',
-  );
+  const bootstrap = fillPlaceholders(bootstrapTemplate(lxdDialect, 'token', false), {
+    NODE: 'node-1',
+    ADDRESS: address(1),
+  }).join('');
   const form = 'lxd waitready --timeout=60 && printf %s "$1" | lxd init --preseed && shift';
   const add = 'for name; do lxc cluster add -q "$name" | tail -n 1; done';
   const names = others.map((_, index) => `node-${index + 2}`);
@@ -54,7 +55,7 @@ export async function deployLxdReference(
   for (const [index, container] of others.entries()) {
     await starts[index + 1];
     const values = { NODE: names[index] ?? '', ADDRESS: address(index + 2), TOKEN: tokens[index] ?? '' };
-    const join = fill(joinTemplate('token'), values).join('');
+    const join = fillPlaceholders(joinTemplate('token'), values).join('');
     await run(container, 'lxd waitready --timeout=60 && printf %s "$1" | lxd init --preseed', join);
   }
   const list = 'lxc cluster list --format csv';
@@ -88,7 +89,7 @@ async function createNode(docker: Docker, image: string, lab: ReferenceLab, k: n
   const spec = { name: `${lab.name}-node-${k}`, lab: lab.name, node: `node-${k}`, image, needs, pids };
   const networks = [{ name: network(lab), address: `${lab.mgmt}.${10 + k}` }];
   const limits = { memoryMiB: memoryLimits.default, environment: {}, labels: {} };
-  const body = nodeBody({ ...spec, ...limits, networks }, 'docker') as Docker.ContainerCreateOptions;
+  const body = buildContainerBody({ ...spec, ...limits, networks }, 'docker') as Docker.ContainerCreateOptions;
   return docker.createContainer({ ...body, Labels: {}, name: spec.name });
 }
 

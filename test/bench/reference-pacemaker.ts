@@ -2,7 +2,7 @@ import type Docker from 'dockerode';
 import { dirname } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { nodeBody } from '../../electron/engines/docker/nodes.ts';
+import { buildContainerBody } from '../../electron/engines/docker/nodes.ts';
 import { pacemakerNode } from '../../electron/products/ovn/pacemaker/nodes.ts';
 
 /** Names and addresses of one reference lab of three nodes, e.g. `bench-raw` on `172.27.104` and `172.27.105`. */
@@ -121,7 +121,7 @@ async function createNode(docker: Docker, image: string, lab: ReferenceLab, k: n
   const { needs, pids } = pacemakerNode({ settings: {} }, image);
   const name = `${lab.name}-node-${k}`;
   const underlay = `${lab.underlay}.${10 + k}`;
-  const body = nodeBody(
+  const body = buildContainerBody(
     {
       name,
       lab: lab.name,

@@ -1,5 +1,5 @@
 import { pino } from 'pino';
-import { handlersWith } from '../fakes/rpc/handlers.ts';
+import { createStubHandlers } from '../fakes/rpc/handlers.ts';
 import { openBrowserDoor } from '../../electron/web/browser-door.ts';
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
@@ -39,7 +39,7 @@ export async function openStagedDoor(folder: string, view: LabView, events: read
       push(value);
       return () => undefined;
     };
-  const handlers = handlersWith({
+  const handlers = createStubHandlers({
     calls: {
       'engine.look': async () => health,
       'recipe.list': async () => [recipe],

@@ -1,8 +1,8 @@
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
-import type { Client } from '../../shared/rpc/client.ts';
+import type { BackendClient } from '../../shared/rpc/client.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import { memoryTransports } from '../../electron/lib/rpc/memory-transport.ts';
+import { createMemoryTransports } from '../../electron/lib/rpc/memory-transport.ts';
 import { serveClient } from '../../electron/lib/rpc/rpc-server.ts';
 import { spread } from './measure.ts';
 import { createWorkbench, type Workbench } from '../../electron/backend/workbench.ts';
@@ -10,7 +10,7 @@ import { createWorkbench, type Workbench } from '../../electron/backend/workbenc
 /** The system under test in benchmarks: a workbench in this process with an RPC client, as the command line uses it. */
 export interface Subject {
   readonly workbench: Workbench;
-  readonly client: Client;
+  readonly client: BackendClient;
   deploy(input: RequestInput): Promise<Timed>;
   destroy(lab: string): Promise<Timed>;
   close(): Promise<void>;
@@ -25,7 +25,7 @@ export interface Timed {
 /** Starts Quorate. Resolves when an engine responds. */
 export async function openSubject(): Promise<Subject> {
   const workbench = createWorkbench({ keepsPast: false });
-  const [clientTransport, serverTransport] = memoryTransports();
+  const [clientTransport, serverTransport] = createMemoryTransports();
   serveClient(serverTransport, workbench.handlers);
   const client = new RpcClient(clientTransport);
   await client.call('engine.look', {});
@@ -48,7 +48,7 @@ export async function openSubject(): Promise<Subject> {
 }
 
 /** Waits until a run has ended. @throws if its state is not `done` */
-export function ended(client: Client, runId: string): Promise<RunView> {
+export function ended(client: BackendClient, runId: string): Promise<RunView> {
   return new Promise((resolve, reject) => {
     const undo = client.subscribe('run', { runId }, (run) => {
       if (run.state === 'running' || run.state === 'undoing') return;

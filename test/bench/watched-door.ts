@@ -2,7 +2,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { WebSocket } from 'ws';
-import { websocketTransport } from '../../electron/lib/rpc/websocket-transport.ts';
+import { createWebSocketTransport } from '../../electron/lib/rpc/websocket-transport.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import { ended } from './subject.ts';
 
@@ -32,7 +32,7 @@ export async function openWatchedDoor(): Promise<WatchedDoor> {
     { origin, perMessageDeflate: false },
   );
   await once(socket, 'open');
-  const client = new RpcClient(websocketTransport(socket));
+  const client = new RpcClient(createWebSocketTransport(socket));
   await client.call('engine.look', {});
   return {
     client,

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { zip } from './zip.ts';
+import { buildZipArchive } from './zip.ts';
 
 /**
  * Tests how `npm start` gets and starts Electron: with Electron's real installer, a local mirror, and a script as the
@@ -34,7 +34,7 @@ function program(name: string, script: string): string {
 async function mirror(binary: string | null): Promise<void> {
   const folder = join(root, 'node_modules', 'electron');
   const { version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { version: string };
-  const archive = zip({ electron: binary ?? '', version });
+  const archive = buildZipArchive({ electron: binary ?? '', version });
   const name = `electron-v${version}-linux-${process.arch}.zip`;
   writeFileSync(
     join(folder, 'checksums.json'),

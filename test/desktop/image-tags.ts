@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { allRecipes } from '../../electron/backend/all-recipes.ts';
+import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
 import { Images } from '../../electron/engines/images/images.ts';
-import { nodeImages } from '../../electron/core/recipes/node-images.ts';
+import { listPrebuiltImages } from '../../electron/core/recipes/node-images.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 
 /**
@@ -10,9 +10,9 @@ import { FakeEngine } from '../fakes/engines/fake-engine.ts';
  */
 export async function imageTags(folder: string): Promise<readonly string[]> {
   const resources = join(folder, 'resources');
-  const recipes = allRecipes({ shipped: join(resources, 'recipes'), state: join(folder, 'no-state') });
+  const recipes = createRecipeStore({ shipped: join(resources, 'recipes'), state: join(folder, 'no-state') });
   const images = new Images({ engine: new FakeEngine(), resources: join(resources, 'images'), others: recipes.images });
-  const names = [...nodeImages(recipes, true), ...recipes.images.wanted()];
+  const names = [...listPrebuiltImages(recipes, true), ...recipes.images.listCurrentNames()];
   const versions = recipes.values().flatMap(({ version }) => version ?? []);
   return [...(await Promise.all(names.map((name) => images.tag(name)))), ...versions];
 }

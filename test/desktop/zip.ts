@@ -4,7 +4,7 @@ import { crc32 } from 'node:zlib';
  * Builds an uncompressed zip archive of executable files, given as contents by path (PKWARE's APPNOTE, section 4.3).
  * Node has no zip writer.
  */
-export function zip(files: Readonly<Record<string, string>>): Buffer {
+export function buildZipArchive(files: Readonly<Record<string, string>>): Buffer {
   /** Encodes little-endian numbers, each given with its size in bytes. */
   const encodeNumbers = (...fields: (readonly [value: number, size: number])[]) =>
     Buffer.concat(

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { packageRoot } from '../../electron/lib/package-root.ts';
-import { idleProgram } from '../fakes/cli/command-line.ts';
+import { createNoopProgram } from '../fakes/cli/command-line.ts';
 
 const written = readdirSync(join(packageRoot, 'docs')).filter((name) => name.endsWith('.md'));
 const lines = ['README.md', ...written.map((name) => `docs/${name}`)].flatMap((page) =>
@@ -13,7 +13,7 @@ it('the command line accepts every line of the manual that begins with quorate',
   const refused: string[] = [];
   for (const line of new Set(lines)) {
     const words = line.replaceAll(/'[^']*'|"[^"]*"/g, 'quoted').replace(/ +[|<>#&].*/, '');
-    await idleProgram()
+    await createNoopProgram()
       .parseAsync(words.split(/ +/), { from: 'user' })
       .catch(() => refused.push(line));
   }

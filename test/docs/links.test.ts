@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { buildPage, tagsIn } from '../../renderer/shell/manual/build-page.ts';
-import { targetOf, type Piece } from '../../renderer/shell/manual/tree.ts';
+import { buildManualPage, listManualElements } from '../../renderer/shell/manual/build-page.ts';
+import { resolveManualLink, type ManualPiece } from '../../renderer/shell/manual/tree.ts';
 
 /** What the Markdown files and the comments point to must exist. */
 const root = join(import.meta.dirname, '..', '..');
@@ -28,11 +28,11 @@ const pages = new Map(
     )
     // The hash of a released recipe includes its README, whose links cannot be adapted.
     .filter((path) => !/^test\/fixtures\/released\/\w+\//.test(path))
-    .map((path) => [path, tagsIn(JSON.parse(buildPage(read(path)).json) as Piece[])]),
+    .map((path) => [path, listManualElements(JSON.parse(buildManualPage(read(path)).json) as ManualPiece[])]),
 );
 const links = [...pages].flatMap(([from, tags]) =>
   tags.flatMap(({ url, picture }) => {
-    const target = targetOf(url ?? picture?.url ?? 'about:blank', from);
+    const target = resolveManualLink(url ?? picture?.url ?? 'about:blank', from);
     return target === null ? [] : [{ from, ...target }];
   }),
 );

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { WebSocket } from 'ws';
-import { websocketTransport } from '../../electron/lib/rpc/websocket-transport.ts';
+import { createWebSocketTransport } from '../../electron/lib/rpc/websocket-transport.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 
 export const root = join(import.meta.dirname, '..', '..');
@@ -51,7 +51,7 @@ export async function startBackend(
   if (token === '') throw new Error(`The backend printed no address: ${url}`);
   const socket = new WebSocket(`${origin.replace('http', 'ws')}/rpc`, ['quorate', `token.${token}`], { origin });
   await once(socket, 'open');
-  const client = new RpcClient(websocketTransport(socket));
+  const client = new RpcClient(createWebSocketTransport(socket));
   return {
     address: (route) => `${origin}/#token=${token}&${route}`,
     client,

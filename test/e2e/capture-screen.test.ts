@@ -1,17 +1,17 @@
 import { readFile } from 'node:fs/promises';
 import { expect, type Page } from '@playwright/test';
-import { sequenceOf } from '../../electron/features/captures/sequence.ts';
+import { buildSequenceDiagram } from '../../electron/features/captures/sequence.ts';
 import type { CaptureView, PacketRow } from '../../shared/model/capture.ts';
 import type { CallInput } from '../../shared/rpc/rpc.ts';
-import { decoded, electionCuts, recordedFile, recordedFrames } from '../fakes/captures/election.ts';
+import { decodeOvnFrames, electionCuts, readRecordedPcap, readRecordedFrames } from '../fakes/captures/election.ts';
 import { expectAccessible } from './axe.ts';
 import { healthy, nodeOn, openView } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
 import { test } from './layout/test.ts';
 
 const view = labView(healthy);
-const file = recordedFile('election');
-const { rows, messages, conversations } = decoded(recordedFrames('election'));
+const file = readRecordedPcap('election');
+const { rows, messages, conversations } = decodeOvnFrames(readRecordedFrames('election'));
 const recorded: CaptureView = {
   id: '1',
   request: { nodes: [], network: 'mgmt', filter: 'tcp port 6643' },
@@ -33,7 +33,8 @@ async function open(page: Page) {
       const { from, count } = input as CallInput<'capture.packets'>;
       return Array.from({ length: count }, (_, index) => rowAt(from + index));
     },
-    'capture.sequence': (input) => sequenceOf(messages, electionCuts(), input as CallInput<'capture.sequence'>),
+    'capture.sequence': (input) =>
+      buildSequenceDiagram(messages, electionCuts(), input as CallInput<'capture.sequence'>),
     'capture.file': (input) =>
       (input as CallInput<'capture.file'>).from === 0
         ? { base64: file.subarray(0, 1000).toString('base64'), next: 1 }

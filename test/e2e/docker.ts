@@ -1,7 +1,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import type { Exec } from '../engine/tunnels.ts';
+import type { NodeExec } from '../engine/tunnels.ts';
 
 const run = promisify(execFile);
 
@@ -39,7 +39,7 @@ export function inNode(lab: string, node: string, ...words: readonly string[]): 
 }
 
 /** Runs a command on a node like {@link inNode}, but reports a failure as exit code 1 instead of throwing. */
-export function tryInNode(lab: string, node: string, ...words: readonly string[]): ReturnType<Exec> {
+export function tryInNode(lab: string, node: string, ...words: readonly string[]): ReturnType<NodeExec> {
   return inNode(lab, node, ...words).then(
     (stdout) => ({ exitCode: 0, stdout, stderr: '' }),
     (error: unknown) => ({ exitCode: 1, stdout: '', stderr: String(error) }),

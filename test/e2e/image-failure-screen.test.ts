@@ -1,6 +1,6 @@
 import { expect } from '@playwright/test';
 import { test } from './shell/test.ts';
-import { withBuildFix } from '../../electron/engines/images/build-fix.ts';
+import { addBuildFix } from '../../electron/engines/images/build-fix.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import type { RecipeCard } from '../../shared/model/recipe-card.ts';
@@ -12,7 +12,7 @@ const failed = new LabError('image/build-failed', 'The image quorate/microovn:65
 });
 const cards = [...recipes.values()].map(({ info }): RecipeCard =>
   info.kind === 'microovn'
-    ? { ...info, image: 'to-build', imageError: toWireError(withBuildFix(failed)) }
+    ? { ...info, image: 'to-build', imageError: toWireError(addBuildFix(failed)) }
     : { ...info, image: 'ready' },
 );
 

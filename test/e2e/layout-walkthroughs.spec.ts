@@ -1,5 +1,5 @@
 import { expect, test } from '@playwright/test';
-import { nextInCourse } from '../../electron/features/walkthroughs/storage/shipped.ts';
+import { findNextInCourse } from '../../electron/features/walkthroughs/storage/shipped.ts';
 import { healthy } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
 import { viewOfStep } from './lab/walkthrough.ts';
@@ -27,7 +27,7 @@ for (const viewport of windows)
           await expect(pane.getByRole('heading', { name: title })).toBeVisible();
           await expectFits(page, `step ${at + 1} of ${name}`);
         }
-        const end = { learned: walkthrough.learned ?? [], next: nextInCourse(name) };
+        const end = { learned: walkthrough.learned ?? [], next: findNextInCourse(name) };
         door.walkthrough(viewOfStep(walkthrough, longName, walkthrough.steps.length - 1, { end }));
         await expect(pane.getByRole('heading', { name: 'What you learned' })).toBeVisible();
         await expectFits(page, `the end of ${name}`);

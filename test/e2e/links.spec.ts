@@ -1,4 +1,4 @@
-import { labLinks } from '../../shared/links/reach.ts';
+import { listLabLinks } from '../../shared/links/reach.ts';
 import { expect, freshName, test, useApp } from './app.ts';
 import { LabPage } from './lab-page.ts';
 import { leaderOf } from './runs.ts';
@@ -7,7 +7,7 @@ const app = useApp();
 let name = '';
 const schedule =
   'experiment: Short\nsteps:\n  - wait: 1s\n  - partition: isolate\n    on: leader\n  - wait: 5s\n  - heal\n';
-const faults = async () => labLinks(await app.client.call('lab.inspect', { lab: name, usage: false }));
+const faults = async () => listLabLinks(await app.client.call('lab.inspect', { lab: name, usage: false }));
 
 test.beforeAll(async () => {
   name = await app.deploy({ recipe: 'ovn-raft', name: freshName('links') });

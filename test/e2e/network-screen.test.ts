@@ -1,7 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { expect, type Page } from '@playwright/test';
 import { contentSecurityPolicy } from '../../electron/lib/security-policy.ts';
-import { networkOf, projectsOf, switchOf, workload } from '../fakes/shared/networks.ts';
+import {
+  buildTestNetwork,
+  buildMultiTenantNetwork,
+  buildTestSwitch,
+  workloadSwitchPort,
+} from '../fakes/shared/networks.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { expectAccessible } from './axe.ts';
 import { drawn, openLabWith, openNetwork, tenant, traceOf } from './lab/network.ts';
@@ -16,7 +21,10 @@ test.use({ reducedMotion: 'reduce' });
 const side = (page: Page) => page.getByRole('complementary');
 const section = (page: Page, name: string) => side(page).getByRole('region', { name, exact: true });
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
-const withSwitch = (name: string): LogicalNetwork => ({ ...tenant, switches: [...tenant.switches, switchOf(name)] });
+const withSwitch = (name: string): LogicalNetwork => ({
+  ...tenant,
+  switches: [...tenant.switches, buildTestSwitch(name)],
+});
 
 /** As the backend sends it after node-2 has died, before another node has taken the gateway. */
 const withoutNode2 = JSON.parse(
@@ -190,7 +198,11 @@ test('the hop that drops an answer is selected, and stays in view in a smaller w
 
 test('Trace keeps asking only the rules until the sender is bound', async ({ page }) => {
   const boundTo = (node: string | null) =>
-    networkOf({ switches: [switchOf('app', [workload('a', '10.0.0.1', node), workload('b', '10.0.0.2', null)])] });
+    buildTestNetwork({
+      switches: [
+        buildTestSwitch('app', [workloadSwitchPort('a', '10.0.0.1', node), workloadSwitchPort('b', '10.0.0.2', null)]),
+      ],
+    });
   const door = await openLabWith(page, boundTo(null));
   door.answers['network.trace'] = () => ({ ...traceOf('dropped'), rulesMayDiffer: true });
   const press = async (name: string) => {
@@ -219,7 +231,7 @@ test('the view follows the recorder, finds a hidden port, and says what it canno
   await button(page, 'Back to live').click();
   await expect(drawn(page, 'Switch new')).toBeVisible();
 
-  door.network(projectsOf(3));
+  door.network(buildMultiTenantNetwork(3));
   await expect(side(page)).toContainText('This object does not exist any more.');
   await page.getByLabel('Find a name or address').fill('10.2.4.15');
   await page.keyboard.press('Enter');
@@ -241,11 +253,11 @@ test('the view follows the recorder, finds a hidden port, and says what it canno
   await expect(view.getByRole('listitem')).toHaveCount(16);
   await button(page, 'Show as a list').click();
 
-  door.network(networkOf({}));
+  door.network(buildTestNetwork({}));
   await expect(view).toContainText('Try: microovn.ovn-nbctl ls-add ls0');
 
-  const switches = Array.from({ length: 601 }, (_, number) => switchOf(`s${number}`));
-  door.network(networkOf({ switches, northbound: { ...tenant.northbound, answers: false } }));
+  const switches = Array.from({ length: 601 }, (_, number) => buildTestSwitch(`s${number}`));
+  door.network(buildTestNetwork({ switches, northbound: { ...tenant.northbound, answers: false } }));
   await expect(view).toContainText('OVN Northbound does not respond. This is the last known network.');
   await expect(view).toContainText('too large to draw. The limit is 600 switches and routers');
   await page.getByLabel('Find a name or address').fill('s600');

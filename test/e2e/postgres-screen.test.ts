@@ -1,7 +1,7 @@
 import { expect, type Page } from '@playwright/test';
 import { LabPage } from './lab-page.ts';
 import { test } from './layout/test.ts';
-import { primary, server, standby } from '../fakes/products/postgres-servers.ts';
+import { postgresPrimaryFacts, postgresServerFacts, postgresStandbyFacts } from '../fakes/products/postgres-servers.ts';
 import type { EntityView } from '../../shared/model/entity.ts';
 import { expectAccessible } from './axe.ts';
 import { postgresView } from './lab/postgres-view.ts';
@@ -15,7 +15,11 @@ test('a primary and its standbys have their own names, a timeline, and a lag in 
 }) => {
   await openView(
     page,
-    postgresView([primary('node-1', [2, 3], { timeline: 2 }), standby('node-2', 1), standby('node-3', 1)]),
+    postgresView([
+      postgresPrimaryFacts('node-1', [2, 3], { timeline: 2 }),
+      postgresStandbyFacts('node-2', 1),
+      postgresStandbyFacts('node-3', 1),
+    ]),
   );
   await expect(page.getByRole('heading', { name: 'Can lose only node-2 or node-3' })).toBeVisible();
   await expect(strip(page)).toContainText('1 primary, 2 standbys · promotion by hand');
@@ -44,15 +48,15 @@ const contents = {
   databases: [{ name: 'shop', owner: 'app' }],
   roles: [{ name: 'replicator', replication: true, superuser: false }],
 };
-const first = server('node-1', {
+const first = postgresServerFacts('node-1', {
   ...contents,
   synchronous: 'a',
   standbys: [listed(2, 'sync', 0), listed(3, 'async', 48_000)],
 });
 const copies = (receiver: string | null) => [
-  standby('node-2', 1, { receiver, received: '0/5A3BB80' }),
-  standby('node-3', 1, { receiver, received: '0/5A30000', standbys: [listed(4, 'async', 0)] }),
-  standby('node-4', 3, { received: '0/5A30000', paused: true }),
+  postgresStandbyFacts('node-2', 1, { receiver, received: '0/5A3BB80' }),
+  postgresStandbyFacts('node-3', 1, { receiver, received: '0/5A30000', standbys: [listed(4, 'async', 0)] }),
+  postgresStandbyFacts('node-4', 3, { received: '0/5A30000', paused: true }),
 ];
 
 test('a cascade is drawn with modes and lags, and mouse and keyboard select its links', async ({ page }) => {
@@ -98,9 +102,14 @@ test('without their primary, links are down and the standbys are compared; a spl
     'Replicates from',
   ]);
 
-  const second = primary('node-2', [3], { timeline: 2 });
+  const second = postgresPrimaryFacts('node-2', [3], { timeline: 2 });
   door.push(
-    postgresView([primary('node-1', [3, 4]), second, standby('node-3', 2, { timeline: 2 }), standby('node-4', 1)]),
+    postgresView([
+      postgresPrimaryFacts('node-1', [3, 4]),
+      second,
+      postgresStandbyFacts('node-3', 2, { timeline: 2 }),
+      postgresStandbyFacts('node-4', 1),
+    ]),
   );
   await expect(links(page)).toHaveCount(2);
   await expect(link(page, 2, 3)).toBeVisible();
@@ -123,7 +132,7 @@ test('hosts that share one database show what each of them owns, and that it has
     entity('disk', 'disk-1', 'node-1'),
   ];
   const entities = { source: 'openATTIC', observedAt: 1, answers: true, entities: all };
-  const empty = server('node-2', {}, { answers: false, absence: 'none', report: null });
+  const empty = postgresServerFacts('node-2', {}, { answers: false, absence: 'none', report: null });
   const member = {
     source: 'openATTIC',
     observedAt: 1,
@@ -133,7 +142,7 @@ test('hosts that share one database show what each of them owns, and that it has
     status: 'online',
   };
   const members = ['node-1', 'node-2'].map((name) => ({ ...member, name }));
-  await openView(page, postgresView([primary('node-1', []), empty], { entities, members }));
+  await openView(page, postgresView([postgresPrimaryFacts('node-1', []), empty], { entities, members }));
   await expect(strip(page)).toContainText('1 primary, no standby · can lose 0');
   await expect(nodeOn(page, 'node-1')).toHaveAccessibleName(/has 1 disk$/);
   await expect(nodeOn(page, 'node-2')).toHaveAccessibleName(/has 1 pool, 1 volume$/);

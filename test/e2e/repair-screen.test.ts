@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { expect, type Locator, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import type { ServerFacts } from '../../electron/products/postgres/observe/database-view.ts';
-import { primary, standby } from '../fakes/products/postgres-servers.ts';
-import { afterLasting } from '../fakes/products/after-lasting.ts';
-import { postgresWarnings } from '../../electron/products/postgres/observe/warnings.ts';
+import type { PostgresServerFacts } from '../../electron/products/postgres/observe/database-view.ts';
+import { postgresPrimaryFacts, postgresStandbyFacts } from '../fakes/products/postgres-servers.ts';
+import { evaluateAfterDebounce } from '../fakes/products/after-lasting.ts';
+import { buildPostgresWarnings } from '../../electron/products/postgres/observe/warnings.ts';
 import { postgres } from '../../electron/products/postgres/postgres.ts';
 import { ovnPacemaker } from '../../electron/products/ovn/pacemaker/ovn-pacemaker.ts';
 import { acceptLosses } from '../../electron/core/recipes/guard/accept.ts';
@@ -22,23 +22,23 @@ import { LabPage } from './lab-page.ts';
 const buttons = (page: Page) => page.getByRole('group', { name: 'Repairs' }).getByRole('button');
 const risky = async (page: Page) => (await new LabPage(page).showWays('Risky ways')).getByRole('button');
 const inputsOf = (door: Door, call: string) => door.calls.filter(({ name }) => name === call).map(({ input }) => input);
-const killed = (facts: ServerFacts): ServerFacts => ({
+const killed = (facts: PostgresServerFacts): PostgresServerFacts => ({
   ...facts,
   node: { ...facts.node, state: 'stopped' },
   answers: false,
 });
 
 /** With the states of the nodes, and with the warnings that the observer has after some seconds. */
-function viewOf(all: readonly ServerFacts[]): LabView {
+function viewOf(all: readonly PostgresServerFacts[]): LabView {
   const view = postgresView(all);
   const warnings = view.databases.flatMap((database) =>
-    afterLasting(10_000, (lasts) => postgresWarnings({ lab: view.name, database, servers: all }, lasts)),
+    evaluateAfterDebounce(10_000, (lasts) => buildPostgresWarnings({ lab: view.name, database, servers: all }, lasts)),
   );
   const nodes = view.nodes.map((node, index) => ({ ...node, state: all[index]?.node.state ?? node.state }));
   return { ...view, nodes, warnings };
 }
 
-const open = (page: Page, all: readonly ServerFacts[]) =>
+const open = (page: Page, all: readonly PostgresServerFacts[]) =>
   openView(page, viewOf(all), {
     'recipe.list': () => [{ ...recipe, actions: postgres.info.actions }],
     'lab.possibleActions': () => [],
@@ -46,9 +46,9 @@ const open = (page: Page, all: readonly ServerFacts[]) =>
   });
 
 const noPrimary = [
-  killed(primary('node-1', [2, 3])),
-  standby('node-2', 1, { received: '0/3000000' }),
-  standby('node-3', 1, { received: '0/3000100' }),
+  killed(postgresPrimaryFacts('node-1', [2, 3])),
+  postgresStandbyFacts('node-2', 1, { received: '0/3000000' }),
+  postgresStandbyFacts('node-3', 1, { received: '0/3000100' }),
 ];
 
 test('without a primary, the incident offers to start it, and apart from that to promote the standby that has most', async ({
@@ -95,12 +95,12 @@ test('a start that the guard refuses says why, and offers the way forward', asyn
   await refusal.getByRole('button', { name: 'Close' }).click();
 });
 
-const promoted = primary('node-2', [], { timeline: 2 });
+const promoted = postgresPrimaryFacts('node-2', [], { timeline: 2 });
 const back = 'Bring node-1 back as a standby';
 const primaryIn = (where: Locator) => where.locator('.primary, .danger-primary');
 
 test('after a failover, the primary button brings the old primary back as a standby', async ({ page }) => {
-  const door = await open(page, [killed(primary('node-1', [])), promoted]);
+  const door = await open(page, [killed(postgresPrimaryFacts('node-1', [])), promoted]);
   await expect(buttons(page)).toHaveText([back]);
   await expect(await risky(page)).toHaveText(['Start node-1…']);
   await nodeOn(page, 'node-1').click({ position: { x: 4, y: 4 } });
@@ -113,7 +113,7 @@ test('after a failover, the primary button brings the old primary back as a stan
 });
 
 test('every start of an old primary asks, and offers the safe way first', async ({ page }) => {
-  const door = await open(page, [killed(primary('node-1', [])), promoted]);
+  const door = await open(page, [killed(postgresPrimaryFacts('node-1', [])), promoted]);
   const question = page.getByRole('dialog', { name: /^Start (node-1|all nodes)\?$/ });
   const fromPalette = async (text: string) => {
     await page.keyboard.press('Control+Shift+P');
@@ -138,13 +138,13 @@ test('every start of an old primary asks, and offers the safe way first', async 
   await riskyStart.click();
   await question.getByRole('button', { name: 'Start node-1 anyway' }).click();
   await expect.poll(() => inputsOf(door, 'node.act')).toHaveLength(1);
-  door.push(viewOf([primary('node-1', []), promoted]));
+  door.push(viewOf([postgresPrimaryFacts('node-1', []), promoted]));
   await expect(riskyStart).toHaveText(['Make node-1 a standby…']);
   await expect(buttons(page)).toHaveCount(0);
 });
 
 test('a promotion that splits the lab says so, and is not the primary button', async ({ page }) => {
-  await open(page, [primary('node-1', [2]), standby('node-2', 1)]);
+  await open(page, [postgresPrimaryFacts('node-1', [2]), postgresStandbyFacts('node-2', 1)]);
   await page.keyboard.press('Control+Shift+P');
   await page.keyboard.type('Promote node-2');
   await page.keyboard.press('Enter');
@@ -158,7 +158,7 @@ test('a promotion that splits the lab says so, and is not the primary button', a
 });
 
 test('a warning has buttons instead of commands, with their values', async ({ page }) => {
-  const view = viewOf([primary('node-1', [2]), standby('node-2', 1)]);
+  const view = viewOf([postgresPrimaryFacts('node-1', [2]), postgresStandbyFacts('node-2', 1)]);
   const fix =
     'Copy: `quorate do microovn-1 rejoin node-2 --set how=copy --set force=true`. Start it: `quorate exec microovn-1 node-2 -- sv up x`';
   const door = await open(page, noPrimary);
@@ -175,7 +175,10 @@ test('a warning has buttons instead of commands, with their values', async ({ pa
 });
 
 test('a refusal shows its reason first, and the question before a forced repair repeats it', async ({ page }) => {
-  const door = await open(page, [primary('node-1', []), primary('node-2', [], { timeline: 2 })]);
+  const door = await open(page, [
+    postgresPrimaryFacts('node-1', []),
+    postgresPrimaryFacts('node-2', [], { timeline: 2 }),
+  ]);
   const fix = 'To accept the loss: `quorate do microovn-1 rejoin node-1 --set force=true`';
   const error = { code: 'input/invalid', message: 'Data would be lost. node-1 has 1 transaction.', fix } as const;
   const [first] = poolRun('done').steps;
@@ -229,7 +232,11 @@ for (const [colorScheme, width] of [
   });
 
 test('a repair with a long command leaves the canvas its room', async ({ page }) => {
-  const view = viewOf([primary('node-1', [2, 3]), standby('node-2', 1), standby('node-3', 1)]);
+  const view = viewOf([
+    postgresPrimaryFacts('node-1', [2, 3]),
+    postgresStandbyFacts('node-2', 1),
+    postgresStandbyFacts('node-3', 1),
+  ]);
   const command = `psql -c "ALTER SYSTEM SET default_transaction_read_only = off" -c "SELECT pg_reload_conf()"`;
   const remedies = [{ do: 'type', node: 'node-1', command }] as const;
   const why = 'node-1 refuses clients: cannot execute INSERT in a read-only transaction';

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { expect, type Page } from '@playwright/test';
-import { storedResult } from '../../shared/model/drill.ts';
-import { experimentFigures, type ExperimentReport } from '../../shared/model/experiment.ts';
-import type { Result } from '../../shared/model/result.ts';
+import { toStoredDrill } from '../../shared/model/drill.ts';
+import { toStoredExperiment, type ExperimentReport } from '../../shared/model/experiment.ts';
+import type { ResultEntry } from '../../shared/model/result.ts';
 import { expectAccessible } from './axe.ts';
 import { drillRun } from './lab/drill-run.ts';
 import { splitBrain } from './lab/experiment-run.ts';
@@ -19,13 +19,13 @@ function need<T>(value: T | null | undefined): T {
 const now = Date.now();
 const [lossy, safe] = [splitBrain('a1', true), splitBrain('b2', false)];
 const drill = need(drillRun(3400, true).drill);
-const kept = need(storedResult(drill));
+const kept = need(toStoredDrill(drill));
 const slow = { ...kept, lab: 'standby', recipe: 'ovn-pacemaker', leader: 5200, write: 6700, gap: 6790, lost: 2 };
-const experiment = (report: ExperimentReport, at: number): Result => {
-  return { kind: 'experiment', id: report.id, lab: report.lab, at, figures: need(experimentFigures(report)) };
+const experiment = (report: ExperimentReport, at: number): ResultEntry => {
+  return { kind: 'experiment', id: report.id, lab: report.lab, at, figures: need(toStoredExperiment(report)) };
 };
 const stop = { how: 'failed', title: 'Drill: pause node-2', cause: 'No write was acknowledged.' } as const;
-const results: readonly Result[] = [
+const results: readonly ResultEntry[] = [
   experiment(lossy, now - 1000),
   experiment(safe, now - 2000),
   { kind: 'drill', id: 'fast', lab: kept.lab, at: now - 3000, figures: kept },

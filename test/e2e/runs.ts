@@ -1,10 +1,10 @@
 import type { LabView } from '../../shared/model/lab.ts';
-import type { Client } from '../../shared/rpc/client.ts';
+import type { BackendClient } from '../../shared/rpc/client.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
 
 /** Waits until a run has ended. @throws with its error if it failed */
-export function finished(client: Client, runId: string): Promise<RunView> {
+export function finished(client: BackendClient, runId: string): Promise<RunView> {
   return new Promise((resolve, reject) => {
     const undo = client.subscribe('run', { runId }, (run) => {
       if (run.state === 'running' || run.state === 'undoing') return;
@@ -19,23 +19,23 @@ export function finished(client: Client, runId: string): Promise<RunView> {
  * Resumes, starts and reconnects the nodes that a test broke, and waits until the lab can lose a node again.
  * @throws with the last view after a minute
  */
-export async function repairLab(client: Client, lab: string): Promise<void> {
+export async function repairLab(client: BackendClient, lab: string): Promise<void> {
   const view = await client.call('lab.inspect', { lab });
   for (const { name: node, state, cut } of view.nodes) {
     if (state === 'paused') await client.call('node.act', { lab, node, action: 'resume' });
     if (state === 'stopped') await client.call('node.act', { lab, node, action: 'start' });
     if (cut) await client.call('node.act', { lab, node, action: 'reconnect' });
   }
-  await until(client, lab, (seen) => verdictOf(seen, seen.at).text === 'Can lose any 1 node');
+  await until(client, lab, (seen) => computeVerdict(seen, seen.at).text === 'Can lose any 1 node');
 }
 
 /** Waits until `wanted` accepts the view of a lab. @throws with the last view after a minute */
-export function until(client: Client, lab: string, wanted: (view: LabView) => boolean): Promise<LabView> {
+export function until(client: BackendClient, lab: string, wanted: (view: LabView) => boolean): Promise<LabView> {
   return new Promise((resolve, reject) => {
     let seen: LabView | null = null;
     const timer = setTimeout(() => {
       undo();
-      const headline = seen === null ? 'nothing' : verdictOf(seen, seen.at).text;
+      const headline = seen === null ? 'nothing' : computeVerdict(seen, seen.at).text;
       reject(new Error(`${lab} is not as wanted after a minute: ${headline}, ${JSON.stringify(seen?.warnings)}`));
     }, 60_000);
     const undo = client.subscribe('lab', { lab }, (view) => {
@@ -49,7 +49,7 @@ export function until(client: Client, lab: string, wanted: (view: LabView) => bo
 }
 
 /** Waits until a database has a leader, and returns that node's name. @throws if there is none after a minute */
-export async function leaderOf(client: Client, lab: string, database: string): Promise<string> {
+export async function leaderOf(client: BackendClient, lab: string, database: string): Promise<string> {
   const view = await until(client, lab, (seen) => findLeader(seen, database) !== null);
   return findLeader(view, database) ?? '';
 }

@@ -1,6 +1,6 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import type { CommandView, WalkthroughView } from '../../shared/walkthrough/view.ts';
+import type { WalkthroughCommandView, WalkthroughView } from '../../shared/walkthrough/view.ts';
 import { expectAccessible } from './axe.ts';
 import type { Door } from './lab/door.ts';
 import { poolRun } from './lab/action-run.ts';
@@ -15,7 +15,7 @@ const lab = 'microovn-1';
 const inputsOf = ({ calls }: Door, call: string) => calls.filter(({ name }) => name === call).map(({ input }) => input);
 
 /** A step with changes to its commands, in their order. */
-function withCommands(view: WalkthroughView, ...changes: readonly Partial<CommandView>[]): WalkthroughView {
+function withCommands(view: WalkthroughView, ...changes: readonly Partial<WalkthroughCommandView>[]): WalkthroughView {
   const commands = Object.entries(view.commands).map(([id, one], at) => [id, { ...one, ...changes[at] }] as const);
   return { ...view, commands: Object.fromEntries(commands) };
 }
@@ -24,7 +24,7 @@ const values = [{ name: 'token', shown: 'eyJzZWNyZXQiOi…', step: 2 }];
 const tried = withCommands(
   walkthroughAt(lab, 2),
   { state: 'done', note: 'The last run failed. `$token` keeps its value from the earlier one.' },
-  { state: 'done', note: 'It ran into its time limit, with exit code 124 and without a message.', values },
+  { state: 'done', note: 'It timed out, with exit code 124 and without a message.', values },
   { state: 'failed', note: 'It failed with exit code 1.', output: 'ovn-nbctl: no such switch', values },
 );
 

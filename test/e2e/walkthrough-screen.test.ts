@@ -1,6 +1,6 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './shell/test.ts';
-import type { Block, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
+import type { WalkthroughBlock, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 import { expectAccessible, ofColours } from './axe.ts';
 import type { Door } from './lab/door.ts';
 import { nodeOn, openScreen, typed } from './lab/screen.ts';
@@ -171,7 +171,7 @@ test('the learner can go back, skip, have a step done, and restart it after a qu
 test('the learner can unfold a hint and a solution, which change nothing in the lab', async ({ page }) => {
   const door = await openScreen(page);
   const view = walkthroughAt(lab, 0);
-  const blocks = (['hint', 'solution'] as const).map((type): Block => ({
+  const blocks = (['hint', 'solution'] as const).map((type): WalkthroughBlock => ({
     type,
     blocks: [{ type: 'paragraph', content: [{ type: 'text', text: `Text of the ${type}` }] }],
   }));
@@ -194,7 +194,7 @@ test('the learner can open a link only after a question that shows its address',
   });
   const url = 'https://guide.example/raft';
   const view = walkthroughAt(lab, 0, { shipped: false });
-  const link: Block = {
+  const link: WalkthroughBlock = {
     type: 'paragraph',
     content: [{ type: 'link', url, content: [{ type: 'text', text: 'the guide' }] }],
   };

@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readWalkthrough } from '../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
-import { pathOf, textOf } from '../../electron/features/walkthroughs/storage/shipped.ts';
-import { commandsOf } from '../../electron/features/walkthroughs/tasks.ts';
+import { resolveWalkthroughPath, readWalkthroughText } from '../../electron/features/walkthroughs/storage/shipped.ts';
+import { listCommandBlocks } from '../../electron/features/walkthroughs/tasks.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { CommandBlock, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import type { Page } from '@playwright/test';
@@ -64,7 +64,7 @@ async function run(page: Page, index: number, { action }: CommandBlock): Promise
 
 async function play(page: Page, step: WalkthroughStep, at: number): Promise<void> {
   await expect(pane(page).getByText(`Step ${at + 1} of`)).toBeVisible();
-  for (const [index, command] of commandsOf(step.blocks).entries()) {
+  for (const [index, command] of listCommandBlocks(step.blocks).entries()) {
     await expect(pane(page).locator('.command, .action').nth(index)).toBeAttached({ timeout: 40_000 });
     await run(page, index, command);
   }
@@ -83,7 +83,7 @@ async function play(page: Page, step: WalkthroughStep, at: number): Promise<void
 for (const name of ['first-lab', 'ovn-leaders']) {
   test(`"${name}" can be played with the keyboard alone`, async ({ page }) => {
     test.setTimeout(400_000);
-    const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), recipes);
+    const { walkthrough } = readWalkthrough(await readWalkthroughText(await resolveWalkthroughPath(name)), recipes);
     if (walkthrough === null) throw new Error(`${name} has mistakes.`);
     await app.open(page);
     await page.getByRole('button', { name: 'All walkthroughs…' }).waitFor();

@@ -6,7 +6,7 @@ import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { makeProcessFolder } from '../../electron/lib/process-folder.ts';
-import { parentFolder } from '../../electron/engines/images/bootstrap-parts.ts';
+import { bootstrapFolder } from '../../electron/engines/images/bootstrap-common.ts';
 import { mmdebstrap } from '../../electron/engines/images/mmdebstrap.ts';
 
 const run = promisify(execFile);
@@ -17,7 +17,7 @@ const inheritedVariablePattern = /^(https?_proxy|no_proxy|npm_config_registry)$/
  * The account that runs commands. `sudoer` can use sudo without a password. `typist` needs a password, which is the
  * user's name.
  */
-export type User = 'root' | 'sudoer' | 'typist';
+export type BareMachineUser = 'root' | 'sudoer' | 'typist';
 
 /**
  * Debian 13 with its required packages, Node and npm, and a copy of the project's files. It has mounts, processes and a
@@ -38,9 +38,13 @@ export interface BareMachine {
  * Creates and boots a fresh Debian system, for tests of the project's setup.
  * @param project top folder of a clone. Files that git ignores are left out
  */
-export async function bareMachine(project: string, user: User, signal: AbortSignal): Promise<BareMachine> {
+export async function createBareMachine(
+  project: string,
+  user: BareMachineUser,
+  signal: AbortSignal,
+): Promise<BareMachine> {
   const remove = (folder: string) => run('rm', ['-rf', '--one-file-system', folder]).then(() => undefined);
-  const tree = await makeProcessFolder(parentFolder, 'quorate-fresh-', remove);
+  const tree = await makeProcessFolder(bootstrapFolder, 'quorate-fresh-', remove);
   let stop = () => Promise.resolve();
   const close = () => stop().then(() => remove(tree));
   try {
@@ -48,7 +52,7 @@ export async function bareMachine(project: string, user: User, signal: AbortSign
     const environment = await provision(tree, project);
     const booted = await boot(tree, signal);
     stop = booted.stop;
-    const enter = (as: User, command: string) => {
+    const enter = (as: BareMachineUser, command: string) => {
       const login = ['setpriv', `--reuid=${as}`, `--regid=${as}`, '--clear-groups', 'env', '-i', ...environment];
       const userVariables =
         as === 'root'

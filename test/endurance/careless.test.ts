@@ -2,18 +2,22 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { allRecipes } from '../../electron/backend/all-recipes.ts';
+import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
 import { readWalkthrough } from '../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
-import { pathOf, shippedNames, textOf } from '../../electron/features/walkthroughs/storage/shipped.ts';
-import { tasksOf } from '../../electron/features/walkthroughs/tasks.ts';
+import {
+  resolveWalkthroughPath,
+  listShippedWalkthroughs,
+  readWalkthroughText,
+} from '../../electron/features/walkthroughs/storage/shipped.ts';
+import { groupIntoTasks } from '../../electron/features/walkthroughs/tasks.ts';
 import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
 import type { CommandBlock } from '../../shared/walkthrough/walkthrough.ts';
 import { openSubject } from '../bench/subject.ts';
 import { until } from '../engine/until.ts';
-import { learnerTerminals } from './learner-terminals.ts';
+import { createLearnerTerminals } from './learner-terminals.ts';
 
-const names = await shippedNames();
-const recipes = allRecipes();
+const names = await listShippedWalkthroughs();
+const recipes = createRecipeStore();
 
 // The progress belongs to this test, not to the user.
 const folder = mkdtempSync(join(tmpdir(), 'careless-'));
@@ -35,7 +39,7 @@ function withTypo(command: string): string {
 function learnerIn(lab: string) {
   let view: WalkthroughView | null = null;
   onTestFinished(client.subscribe('walkthrough', { lab }, (next) => (view = next)));
-  const terminals = learnerTerminals(client, lab);
+  const terminals = createLearnerTerminals(client, lab);
   const seen = (isIt: (one: WalkthroughView) => boolean, limit = 120_000) =>
     until(
       () => (view !== null && isIt(view) ? view : null),
@@ -71,7 +75,7 @@ it.for(names)(
   '%s can be finished with a typo before each command, run twice',
   { timeout: 900_000, tags: ['independent'] },
   async (name) => {
-    const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), recipes);
+    const { walkthrough } = readWalkthrough(await readWalkthroughText(await resolveWalkthroughPath(name)), recipes);
     if (walkthrough === null) expect.fail(`${name} has mistakes.`);
     const lab = `careless-${process.pid}-${names.indexOf(name)}`;
     onTestFinished(async () => void (await subject.destroy(lab)), 120_000);
@@ -81,7 +85,7 @@ it.for(names)(
     for (const index of walkthrough.steps.keys()) {
       await client.call('walkthrough.show', { lab, step: index });
       const { step } = await seen(({ at, work, waiting }) => at === index && work === null && !waiting);
-      for (const { commands, checks } of tasksOf(step.blocks)) {
+      for (const { commands, checks } of groupIntoTasks(step.blocks)) {
         for (const command of commands) await carelessly(command);
         await seen((view) => checks.every(({ id }) => view.checks[id]?.state === 'done'));
       }

@@ -1,3 +1,3 @@
-import { testCasesOf } from '../troubles/live-cases.ts';
+import { defineRecipeCaseTests } from '../troubles/live-cases.ts';
 
-testCasesOf('patroni');
+defineRecipeCaseTests('patroni');

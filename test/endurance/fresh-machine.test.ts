@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { shellLine } from '../../shared/text/shell-line.ts';
-import { expectDownload, workloadOf, type Exec } from '../engine/tunnels.ts';
-import { bareMachine, type BareMachine } from './bare-machine.ts';
+import { formatShellLine } from '../../shared/text/shell-line.ts';
+import { expectDownload, getDemoWorkload, type NodeExec } from '../engine/tunnels.ts';
+import { createBareMachine, type BareMachine } from './bare-machine.ts';
 
 /**
  * Runs the commands of the README on a machine that has nothing but Node, so that a missing step of the set-up fails.
@@ -30,7 +30,7 @@ describe.runIf(canRun).each(['root', 'sudoer', 'typist'] as const)('as %s on a b
   let machine: BareMachine;
   beforeAll(async () => {
     await ensurePackages(['mmdebstrap', 'debian-archive-keyring', 'slirp4netns']);
-    machine = await bareMachine(project, user, AbortSignal.timeout(timeout));
+    machine = await createBareMachine(project, user, AbortSignal.timeout(timeout));
     return () => machine.close();
   }, timeout);
 
@@ -101,11 +101,11 @@ describe.runIf(canRun).each(['root', 'sudoer', 'typist'] as const)('as %s on a b
         const { code, output } = await run(firstCommands[user]);
         expect(output).toMatch(/container engine … docker /);
         expect(code).toBe(0);
-        const exec: Exec = async (node, ...command) => {
-          const ended = await quorate(shellLine(['exec', 'microovn-1', node, '--', ...command]));
+        const exec: NodeExec = async (node, ...command) => {
+          const ended = await quorate(formatShellLine(['exec', 'microovn-1', node, '--', ...command]));
           return { exitCode: Number(ended.code), stdout: ended.output, stderr: '' };
         };
-        await expectDownload(exec, workloadOf('node-1'), workloadOf('node-2'), { bytes: 10_000_000 });
+        await expectDownload(exec, getDemoWorkload('node-1'), getDemoWorkload('node-2'), { bytes: 10_000_000 });
         expect((await quorate('destroy microovn-1')).code).toBe(0);
       });
     });

@@ -1,12 +1,12 @@
 import { describe, test } from 'vitest';
-import { caseLines } from '../../electron/cli/recipes/test-lines.ts';
+import { formatTestCaseResult } from '../../electron/cli/recipes/test-lines.ts';
 import { incusDialect, lxdDialect } from '../../electron/products/lxd/dialect.ts';
-import type { Move, Trouble, Who } from '../../electron/core/recipes/troubles/trouble.ts';
+import type { FaultStep, Trouble, NodeSelector } from '../../electron/core/recipes/troubles/trouble.ts';
 import { troubleCases } from '../../electron/features/trials/recipe-test/cases/troubles.ts';
-import { worstOf } from '../../electron/features/trials/recipe-test/report.ts';
-import { sampled, sampleSeed, shuffled } from '../runner/sample.ts';
+import { getWorstCheckResult } from '../../electron/features/trials/recipe-test/report.ts';
+import { sampleChoices, sampleSeed, shuffleBySeed } from '../runner/sample.ts';
 import { caseOptions, expectNoFailure, useCaseRunner } from '../troubles/live-cases.ts';
-import { subjectNamed } from '../troubles/subjects.ts';
+import { getRecipeSubject } from '../troubles/subjects.ts';
 import { variation } from '../troubles/variations/common.ts';
 import { lxdVariations } from '../troubles/variations/lxd.ts';
 import { activeBackupVariations, microovnVariations, raftVariations } from '../troubles/variations/ovn.ts';
@@ -35,28 +35,28 @@ const roles = ['leader', 'follower', 'other'] as const;
 /**
  * A pair has no known warning to wait for, and some probes only run every 20 s. So it waits on a node that still runs.
  */
-function withTimeToNotice(moves: readonly Move[]): readonly Move[] {
+function withTimeToNotice(moves: readonly FaultStep[]): readonly FaultStep[] {
   const lost = moves.flatMap((move) => ('act' in move || 'remedy' in move ? move.on : []));
-  const isLost = (role: Who) =>
+  const isLost = (role: NodeSelector) =>
     lost.some((on) => on === role || on === 'all' || (on === 'followers' && role !== 'leader'));
   const running = roles.find((role) => !isLost(role));
   return running === undefined ? moves : [...moves, { on: running, run: 'sleep 20' }];
 }
 
 const nameOf = (troubles: readonly Trouble[]) => troubles.map(({ name }) => name).join(' + ');
-const draw = (cases: readonly (readonly Trouble[])[]) => shuffled(cases, seed, nameOf).slice(0, Number(count));
+const draw = (cases: readonly (readonly Trouble[])[]) => shuffleBySeed(cases, seed, nameOf).slice(0, Number(count));
 
-describe.each(sampled('hunt', labs, JSON.stringify))(`%s %j, seed ${seed}`, (recipe, settings, variations) => {
-  const subject = subjectNamed(recipe);
+describe.each(sampleChoices('hunt', labs, JSON.stringify))(`%s %j, seed ${seed}`, (recipe, settings, variations) => {
+  const subject = getRecipeSubject(recipe);
   const run = useCaseRunner(subject);
   const fits = (trouble: Trouble) =>
     trouble.nodes == null && Object.entries(trouble.settings ?? {}).every(([key, value]) => settings[key] === value);
   const all = [...subject.troubles.filter(fits), ...variations];
   const pairs = all.flatMap((first) => all.filter((second) => second !== first).map((second) => [first, second]));
-  const victims: readonly Who[] = 'address' in settings ? [...roles, 'entry'] : roles;
+  const victims: readonly NodeSelector[] = 'address' in settings ? [...roles, 'entry'] : roles;
 
   for (const troubles of [...draw(variations.map((one) => [one])), ...draw(pairs)]) {
-    const combined = sampled(nameOf(troubles), victims).map((kill): Trouble => ({
+    const combined = sampleChoices(nameOf(troubles), victims).map((kill): Trouble => ({
       ...variation(
         `${nameOf(troubles)}, without the ${kill}`,
         ...withTimeToNotice(troubles.flatMap(({ stage }) => stage)),
@@ -68,12 +68,12 @@ describe.each(sampled('hunt', labs, JSON.stringify))(`%s %j, seed ${seed}`, (rec
     for (const one of troubleCases(combined))
       test(one.title, caseOptions, async ({ skip }) => {
         const { ended, moments } = await run(one);
-        const report = caseLines(ended).join('\n');
+        const report = formatTestCaseResult(ended).join('\n');
         // The first trouble can make a move of the second one fail. Each trouble alone is staged by its own case.
         const isUnstaged = ended.result === 'skipped' || (troubles.length > 1 && moments.at(-1)?.is === 'healthy');
         skip(isUnstaged, `it cannot be staged: ${report}`);
         const checks = ended.checks.filter(({ what }) => !what.startsWith('law 3'));
-        expectNoFailure({ ...ended, checks, result: worstOf(checks) });
+        expectNoFailure({ ...ended, checks, result: getWorstCheckResult(checks) });
         skip(ended.result === 'failed', `no node was killed, since the verdict is too careful: ${report}`);
       });
   }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { firstValue } from '../../electron/cli/first-value.ts';
+import { awaitFirstValue } from '../../electron/cli/first-value.ts';
 import { openSubject } from '../bench/subject.ts';
 
 // The progress belongs to this test, not to the user.
@@ -21,7 +21,7 @@ it.for(['first-lab', 'active-backup', 'lxd-quorum', 'shared-database'])(
   async (name, { signal }) => {
     const { lab } = await client.call('walkthrough.start', { name });
     const idle = () =>
-      firstValue(
+      awaitFirstValue(
         { client, signal },
         'walkthrough',
         { lab },

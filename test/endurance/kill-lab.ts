@@ -1,14 +1,14 @@
 import { expect } from 'vitest';
-import { allRecipes } from '../../electron/backend/all-recipes.ts';
+import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
 import { ConnectedEngine } from '../../electron/engines/routing/connected-engine.ts';
 import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { LabSummary, LabView } from '../../shared/model/lab.ts';
-import { expectNobodyInside } from '../engine/killed-backend.ts';
-import { answer, inspected, quorate } from '../engine/quorate.ts';
-import { missingByRecipe } from '../engine/recipe-health.ts';
-import { inNode, rowCommands } from '../engine/recipe-rows.ts';
+import { expectNoExternalProcesses } from '../engine/killed-backend.ts';
+import { quorateJson, inspectWithCli, quorate } from '../engine/quorate.ts';
+import { findUnmetRecipeHealth } from '../engine/recipe-health.ts';
+import { retryInNode, getRowCommands } from '../engine/recipe-rows.ts';
 import { expectTunnels } from '../engine/tunnels.ts';
 import { until } from '../engine/until.ts';
 
@@ -20,7 +20,7 @@ export class KillLab {
   readonly #watch = new EngineWatch();
 
   constructor(kind: string, name = `kill-${kind}`) {
-    const recipe = allRecipes().get(kind);
+    const recipe = createRecipeStore().get(kind);
     if (recipe === undefined) throw new Error(`No recipe ${kind}.`);
     this.name = name;
     this.recipe = recipe;
@@ -28,7 +28,7 @@ export class KillLab {
   }
 
   open(): Promise<unknown> {
-    return this.#watch.look();
+    return this.#watch.check();
   }
 
   /** Checks that no object of the lab remains, not even from engine requests that completed late, and disconnects. */
@@ -69,8 +69,8 @@ export class KillLab {
   /** Destroys the lab with the command line, whatever state it is in. Returns the names of the objects that remain. */
   async destroyed(): Promise<readonly string[]> {
     if ((await this.left()).length > 0) {
-      expect((await answer<LabSummary[]>('list')).map(({ name }) => name)).toContain(this.name);
-      await answer('destroy', this.name, '--yes');
+      expect((await quorateJson<LabSummary[]>('list')).map(({ name }) => name)).toContain(this.name);
+      await quorateJson('destroy', this.name, '--yes');
     }
     return this.left();
   }
@@ -102,27 +102,27 @@ export class KillLab {
 
   /** Writes a row, takes a snapshot, and writes another row. */
   async saved(name: string): Promise<void> {
-    const { write } = rowCommands(this.recipe.info.kind);
-    await inNode(this.name, 'node-1', write('earlier'));
-    await done('snapshot', 'take', this.name, name);
-    await inNode(this.name, 'node-1', write('later'));
+    const { write } = getRowCommands(this.recipe.info.kind);
+    await retryInNode(this.name, 'node-1', write('earlier'));
+    await runQuorateOrThrow('snapshot', 'take', this.name, name);
+    await retryInNode(this.name, 'node-1', write('later'));
   }
 
   /** Checks that every node has the row written before the snapshot, and not the row written after it. */
   async expectAsSaved(): Promise<void> {
     for (const node of await this.nodes()) {
-      const rows = await inNode(this.name, node, rowCommands(this.recipe.info.kind).read);
+      const rows = await retryInNode(this.name, node, getRowCommands(this.recipe.info.kind).read);
       expect(rows.match(/earlier|later/g), node).toEqual(['earlier']);
     }
   }
 
   inspect(): Promise<LabView> {
-    return inspected(this.name);
+    return inspectWithCli(this.name);
   }
 
   /** Returns the names of the nodes, as `quorate list` reports them. */
   async nodes(): Promise<readonly string[]> {
-    const found = (await answer<LabSummary[]>('list')).find(({ name }) => name === this.name);
+    const found = (await quorateJson<LabSummary[]>('list')).find(({ name }) => name === this.name);
     return (found?.nodes ?? []).map(({ name }) => name);
   }
 
@@ -135,7 +135,7 @@ export class KillLab {
     const healthy = await until(
       async () => {
         const view = await this.inspect();
-        const unmet = missingByRecipe(this.recipe, await this.engine.list(this.name), view);
+        const unmet = findUnmetRecipeHealth(this.recipe, await this.engine.list(this.name), view);
         lastStatus = { unmet, state: view.state, nodes: view.nodes.length, warnings: view.warnings };
         return unmet === null && view.state === 'complete' && view.nodes.length === nodes ? view : null;
       },
@@ -145,12 +145,12 @@ export class KillLab {
     const { nodes: found } = await this.engine.list(this.name);
     const idOf = (name: string) => found.find(({ node }) => node === name)?.id ?? '';
     await expectTunnels(healthy, (node, ...command) => this.engine.exec(idOf(node), command, { timeout: 60_000 }));
-    await Promise.all(found.map(({ id }) => expectNobodyInside(id)));
+    await Promise.all(found.map(({ id }) => expectNoExternalProcesses(id)));
   }
 }
 
 /** Runs the command line. @throws with its output if the exit code is not 0 */
-export async function done(...args: readonly string[]): Promise<void> {
+export async function runQuorateOrThrow(...args: readonly string[]): Promise<void> {
   const { exitCode, stderr } = await quorate(...args);
   if (exitCode !== 0) throw new Error(`quorate ${args.join(' ')} ended with ${exitCode}:\n${stderr}`);
 }

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { killedAfter } from '../engine/killed-backend.ts';
+import { runAndKill } from '../engine/killed-backend.ts';
 import { quorate } from '../engine/quorate.ts';
-import { done, KillLab } from './kill-lab.ts';
+import { runQuorateOrThrow, KillLab } from './kill-lab.ts';
 
 /** `incus` uses the same plan for its upgrades. */
 const recipe = 'lxd';
@@ -27,7 +27,7 @@ test(
       const { state, warnings } = await lab.inspect();
       const [first] = warnings.filter(({ code }) => code === 'member/no-container');
       expect({ state, node: first?.node }).toEqual({ state: 'incomplete', node });
-      await done('finish', name);
+      await runQuorateOrThrow('finish', name);
       expect((await quorate('exec', name, node, '--', 'ls', mark)).stdout.trim()).toBe(mark);
     };
     const images = async () => {
@@ -37,16 +37,16 @@ test(
       return ours.map(({ tag }) => tag.replace(/:.*/, '')).toSorted();
     };
 
-    await done('deploy', recipe, '--name', name, '--nodes', '2');
-    for (const node of ['node-1', 'node-2']) await done('exec', name, node, '--', 'touch', mark);
+    await runQuorateOrThrow('deploy', recipe, '--name', name, '--nodes', '2');
+    for (const node of ['node-1', 'node-2']) await runQuorateOrThrow('exec', name, node, '--', 'touch', mark);
     // The third step stops the daemon, the fourth removes the container, the fifth creates the new one.
     for (const after of [3, 4]) {
-      await killedAfter(after, new Promise(() => {}), 'do', name, 'upgrade', 'node-2', '--yes');
+      await runAndKill(after, new Promise(() => {}), 'do', name, 'upgrade', 'node-2', '--yes');
       await lab.atRest();
       const state = (await found('node-2'))?.state;
       const isUpgraded = (await images()).length > 1;
-      if (state === 'running' && !isUpgraded) await done('do', name, 'start-daemon', 'node-2');
-      else if (state !== 'running') await done('finish', name);
+      if (state === 'running' && !isUpgraded) await runQuorateOrThrow('do', name, 'start-daemon', 'node-2');
+      else if (state !== 'running') await runQuorateOrThrow('finish', name);
       if (isUpgraded) break;
       await lab.expectHealthy(2);
     }
@@ -54,7 +54,7 @@ test(
       await removed('node-2');
       await lab.expectHealthy(2);
       expect(await images()).toEqual([`quorate/${recipe}`]);
-      await done('do', name, 'upgrade', 'node-2', '--yes');
+      await runQuorateOrThrow('do', name, 'upgrade', 'node-2', '--yes');
     }
     expect(await images()).toEqual([`quorate/${recipe}`, `quorate/${recipe}-next`]);
     // While there are two versions, no node can join. The last member to be upgraded comes back with the next version.
@@ -65,7 +65,7 @@ test(
     });
     await removed('node-1');
     await lab.expectHealthy(2);
-    await done('member', 'add', name);
+    await runQuorateOrThrow('member', 'add', name);
     await lab.expectHealthy(3);
     expect(await images()).toEqual([`quorate/${recipe}-next`]);
     expect(await lab.destroyed()).toEqual([]);

@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { processes } from '../engine/processes.ts';
+import { findProcessIds } from '../engine/processes.ts';
 import { buildCli, startQuorate } from '../engine/quorate.ts';
 import { until } from '../engine/until.ts';
 
@@ -11,7 +11,7 @@ import { until } from '../engine/until.ts';
 const environment = { XDG_STATE_HOME: mkdtempSync(join(tmpdir(), 'kill-vm-')) };
 const folder = join(environment.XDG_STATE_HOME, 'quorate', 'machines');
 const lab = `kill-vm-${process.pid}`;
-const machines = () => processes(`${lab}-node-1`);
+const machines = () => findProcessIds(`${lab}-node-1`);
 
 async function run(...words: readonly string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await startQuorate(words, environment).ended;
@@ -57,7 +57,7 @@ test.for(all)(
         300_000,
       );
       const [pid] =
-        victim === 'the backend' ? [child.pid] : await (victim === 'the owner' ? processes(folder) : machines());
+        victim === 'the backend' ? [child.pid] : await (victim === 'the owner' ? findProcessIds(folder) : machines());
       process.kill(pid ?? expect.fail(`${victim} does not run`), 'SIGKILL');
       await ended;
       await run('finish', lab);
@@ -72,7 +72,7 @@ test.for(all)(
 
 test('the owner ends with the last lab, and removes its socket', async () => {
   await until(
-    async () => ((await processes(folder)).length === 0 ? true : null),
+    async () => ((await findProcessIds(folder)).length === 0 ? true : null),
     () => 'it still runs',
     30_000,
   );

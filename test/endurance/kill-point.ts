@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { killedAfter } from '../engine/killed-backend.ts';
-import { done, type KillLab } from './kill-lab.ts';
+import { runAndKill } from '../engine/killed-backend.ts';
+import { runQuorateOrThrow, type KillLab } from './kill-lab.ts';
 
 /** A kind of run, and the step after which its process is killed. */
 interface KillPoint {
@@ -21,7 +21,7 @@ const scenarios: Readonly<Record<KillPoint['kind'], KillScenario>> = {
     title: (where) => `a deploy killed ${where} can be finished`,
     run: async (lab, nodes, kill) => {
       await kill(...lab.deploy(nodes));
-      await done(...((await lab.atRest()).length > 0 ? ['finish', lab.name] : lab.deploy(nodes)));
+      await runQuorateOrThrow(...((await lab.atRest()).length > 0 ? ['finish', lab.name] : lab.deploy(nodes)));
       await lab.expectHealthy(nodes);
     },
   },
@@ -35,12 +35,12 @@ const scenarios: Readonly<Record<KillPoint['kind'], KillScenario>> = {
   add: {
     title: (where) => `adding a node can be finished if it is killed ${where}`,
     run: async (lab, nodes, kill) => {
-      await done(...lab.deploy(nodes));
+      await runQuorateOrThrow(...lab.deploy(nodes));
       await kill('member', 'add', lab.name);
       await lab.atRest();
-      await done('finish', lab.name);
+      await runQuorateOrThrow('finish', lab.name);
       // If it was killed before there was a container, there is nothing to finish.
-      if ((await lab.nodes()).length === nodes) await done('member', 'add', lab.name);
+      if ((await lab.nodes()).length === nodes) await runQuorateOrThrow('member', 'add', lab.name);
       await lab.expectHealthy(nodes + 1);
     },
   },
@@ -49,20 +49,20 @@ const scenarios: Readonly<Record<KillPoint['kind'], KillScenario>> = {
     run: async (lab, nodes, kill) => {
       const last = `node-${nodes + 1}`;
       const remove = ['member', 'remove', lab.name, last, '--yes'];
-      await done(...lab.deploy(nodes + 1));
+      await runQuorateOrThrow(...lab.deploy(nodes + 1));
       await kill(...remove);
-      if ((await lab.atRest()).includes(`${lab.name}-${last}`)) await done(...remove);
+      if ((await lab.atRest()).includes(`${lab.name}-${last}`)) await runQuorateOrThrow(...remove);
       await lab.expectHealthy(nodes);
     },
   },
   restore: {
     title: (where) => `a restore killed ${where} can be finished`,
     run: async (lab, nodes, kill) => {
-      await done(...lab.deploy(nodes));
+      await runQuorateOrThrow(...lab.deploy(nodes));
       await lab.saved('then');
       await kill('snapshot', 'restore', lab.name, 'then', '--yes');
       await lab.atRest();
-      await done('finish', lab.name);
+      await runQuorateOrThrow('finish', lab.name);
       await lab.expectHealthy(nodes);
       await lab.expectAsSaved();
     },
@@ -70,7 +70,7 @@ const scenarios: Readonly<Record<KillPoint['kind'], KillScenario>> = {
   destroy: {
     title: (where) => `a destroy killed ${where} can be repeated`,
     run: async (lab, nodes, kill) => {
-      await done(...lab.deploy(nodes));
+      await runQuorateOrThrow(...lab.deploy(nodes));
       await kill('destroy', lab.name, '--yes');
       await lab.atRest();
     },
@@ -82,7 +82,7 @@ const scenarios: Readonly<Record<KillPoint['kind'], KillScenario>> = {
  * are tested.
  * @throws if `KILL_POINT` is invalid
  */
-export function chosenPoint(): KillPoint | null {
+export function readKillPoint(): KillPoint | null {
   const variable = process.env['KILL_POINT'];
   if (variable === undefined) return null;
   const [kind, step] = variable.split(' ');
@@ -98,7 +98,7 @@ export function chosenPoint(): KillPoint | null {
  * Registers a test that kills one run at one point. If the test fails, the error names the step after which the run was
  * killed.
  */
-export function killOnce(lab: KillLab, nodes: number, { kind, step }: KillPoint): void {
+export function testKillPoint(lab: KillLab, nodes: number, { kind, step }: KillPoint): void {
   test(scenarios[kind].title(`after step ${step}`), { timeout: 300_000 }, async () => {
     let reached = '';
     const isReached = (title: string, at: number, of: number) => {
@@ -108,7 +108,7 @@ export function killOnce(lab: KillLab, nodes: number, { kind, step }: KillPoint)
     };
     try {
       await scenarios[kind].run(lab, nodes, async (...words) => {
-        const { steps } = await killedAfter(isReached, new Promise(() => {}), ...words);
+        const { steps } = await runAndKill(isReached, new Promise(() => {}), ...words);
         expect(reached, `how many steps it has: ${steps}`).not.toBe('');
       });
       expect(await lab.destroyed()).toEqual([]);

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { killedAfter, somebodyInside } from '../engine/killed-backend.ts';
-import { done, KillLab } from './kill-lab.ts';
-import { chosenPoint, killOnce } from './kill-point.ts';
+import { runAndKill, waitForExternalProcesses } from '../engine/killed-backend.ts';
+import { runQuorateOrThrow, KillLab } from './kill-lab.ts';
+import { readKillPoint, testKillPoint } from './kill-point.ts';
 
 /** A recipe whose runs are killed. */
-export interface Killable {
+export interface KillSuiteOptions {
   readonly recipe: string;
   readonly nodes: number;
   /**
@@ -28,7 +28,7 @@ const longTimeout = { timeout: 900_000 };
  * file. All tests share one lab if possible, because some labs take a minute to deploy. With `KILL_POINT`, it tests a
  * single kill.
  */
-export function killSuite({ recipe, nodes, acts }: Killable): void {
+export function killSuite({ recipe, nodes, acts }: KillSuiteOptions): void {
   describe(recipe, () => {
     const lab = new KillLab(recipe);
     const { name } = lab;
@@ -44,7 +44,7 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
         if (state === 'complete' && found.length === nodes) return;
         await lab.destroyed();
       }
-      await done(...deploy);
+      await runQuorateOrThrow(...deploy);
     }
 
     beforeAll(() => lab.open());
@@ -54,8 +54,8 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
       await lab.close();
     });
 
-    const point = chosenPoint();
-    if (point !== null) return killOnce(lab, nodes, point);
+    const point = readKillPoint();
+    if (point !== null) return testKillPoint(lab, nodes, point);
 
     test(
       'a deploy can be finished if it is killed after any step, and so can the finish itself',
@@ -90,7 +90,7 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
       // Kill when the first node is paused, when the last node is paused, and when the first node resumes.
       for (const count of [1, nodes, nodes + 1]) {
         await killAtEvent(lab, count, ['snapshot', 'take', name, 'killed']);
-        await done('finish', name);
+        await runQuorateOrThrow('finish', name);
         await lab.expectHealthy(nodes);
       }
       await lab.saved('then');
@@ -114,12 +114,12 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
       async () => {
         await ensureLab();
         const containers = (await lab.engine.list(name)).nodes.map(({ id }) => id);
-        await killedAfter(0, somebodyInside(containers), 'events', name);
+        await runAndKill(0, waitForExternalProcesses(containers), 'events', name);
         await lab.expectHealthy(nodes);
         if (lab.recipe.canary !== undefined) await killDrill(lab, lab.recipe.canary.database, nodes);
         for (let count = 1; (await lab.atRest()).length > 0 && count <= 8; count++) {
           const { came, stop } = lab.nthEvent(count);
-          await killedAfter(0, came, 'destroy', name, '--yes');
+          await runAndKill(0, came, 'destroy', name, '--yes');
           stop();
         }
         expect(await lab.destroyed()).toEqual([]);
@@ -138,7 +138,7 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
           expect([count, await lab.destroyed()]).toEqual([count, []]);
         }
         for (let after = stepStride, steps = after; after <= steps; after += stepStride) {
-          ({ steps } = await killedAfter(after, never, ...deploy));
+          ({ steps } = await runAndKill(after, never, ...deploy));
           await lab.atRest();
           expect([after, await lab.destroyed()]).toEqual([after, []]);
         }
@@ -150,7 +150,7 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
 /** Runs a command and kills it at event number `count` of its lab. */
 async function killAtEvent(lab: KillLab, count: number, args: readonly string[]): Promise<void> {
   const { came, stop } = lab.nthEvent(count);
-  await killedAfter(0, came, ...args);
+  await runAndKill(0, came, ...args);
   stop();
 }
 
@@ -169,7 +169,7 @@ class StepwiseKiller {
    */
   async killedOnce(args: readonly string[]): Promise<boolean> {
     const isNew = (title: string) => !this.#did.has(title) && this.#did.add(title).size > 0;
-    return (await killedAfter(isNew, never, ...args)).over;
+    return (await runAndKill(isNew, never, ...args)).over;
   }
 
   /** Runs a command, then `finish` until the lab is complete, killing each attempt after its first new step. */
@@ -191,10 +191,10 @@ async function killDrill(lab: KillLab, database: string, nodes: number): Promise
   // A database with a single replica has no follower to pause.
   if (target === undefined) return;
   const drill = ['drill', name, '--fault', 'pause', '--target', target];
-  expect(await killedAfter((title) => title === `Pause ${target}`, never, ...drill)).toMatchObject({
+  expect(await runAndKill((title) => title === `Pause ${target}`, never, ...drill)).toMatchObject({
     over: false,
   });
   expect((await lab.inspect()).nodes.find((node) => node.name === target)).toMatchObject({ state: 'paused' });
-  await done('finish', name);
+  await runQuorateOrThrow('finish', name);
   await lab.expectHealthy(nodes);
 }

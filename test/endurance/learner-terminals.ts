@@ -1,6 +1,6 @@
 import { ShellCommands } from '../../electron/features/terminals/shell-commands.ts';
-import type { Client } from '../../shared/rpc/client.ts';
-import { keysFor } from '../../shared/walkthrough/terminal-keys.ts';
+import type { BackendClient } from '../../shared/rpc/client.ts';
+import { buildKeystrokes } from '../../shared/walkthrough/terminal-keys.ts';
 import { until } from '../engine/until.ts';
 
 /** The timeout for one command. */
@@ -10,7 +10,7 @@ const commandTimeoutMs = 150_000;
  * Simulates a learner who types into a lab's terminals. Opens one terminal per node, with the same RPC calls as the
  * app.
  */
-export function learnerTerminals(client: Client, lab: string) {
+export function createLearnerTerminals(client: BackendClient, lab: string) {
   const opened = new Map<string, ReturnType<typeof attach>>();
   return {
     /** Types a command and presses Enter. Resolves at the next prompt with the last part of the terminal's output. */
@@ -24,7 +24,7 @@ export function learnerTerminals(client: Client, lab: string) {
 }
 
 /** Attaches to a terminal's stream, and counts shell prompts to detect when a typed command has finished. */
-function attach(client: Client, terminalId: string) {
+function attach(client: BackendClient, terminalId: string) {
   const observed = { text: '', state: '', isNew: true, prompts: 0, hasRun: false };
   const commands = new ShellCommands(
     () => () => (observed.hasRun = true),
@@ -56,7 +56,7 @@ function attach(client: Client, terminalId: string) {
         await wait(() => observed.hasRun && commands.isIdle);
       }
       const before = observed.prompts;
-      stream.write(Buffer.from(keysFor(command, true)));
+      stream.write(Buffer.from(buildKeystrokes(command, true)));
       await wait(() => observed.prompts > before);
       return observed.text;
     },

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { Images } from '../../electron/engines/images/images.ts';
 import { testLinks } from '../engine/link-contract.ts';
-import { describeOn } from '../other-engines/describe-on.ts';
+import { describeOnOtherEngine } from '../other-engines/describe-on.ts';
 
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
 
 for (const name of ['docker', 'podman', 'podman-rootless'] as const) {
-  await describeOn(name, ['net'], (other) => {
+  await describeOnOtherEngine(name, ['net'], (other) => {
     const open = async () => {
       const { engine } = other();
       // Finds out which limits it can set.

@@ -4,17 +4,17 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
-import { shellLine } from '../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../shared/text/shell-line.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { packTar } from '../../electron/lib/tar.ts';
-import { imageFolder, kitFolder, vmFolders } from '../../electron/engines/vm/folders.ts';
+import { getImageDiskFolder, getKitFolder, getVmFolders } from '../../electron/engines/vm/folders.ts';
 import { ensureImageDisk } from '../../electron/engines/vm/image-disk.ts';
 import { Images } from '../../electron/engines/images/images.ts';
 import { packageRoot } from '../../electron/lib/package-root.ts';
 import { openEngine } from '../engine/open-engine.ts';
 import { until } from '../engine/until.ts';
 
-const folders = vmFolders(thisHost());
+const folders = getVmFolders(thisHost());
 const packages = 'qemu-system-x86 qemu-system-modules-spice qemu-utils ovmf incus-agent genisoimage gdisk e2fsprogs';
 
 /** QEMU also emulates AMD's virtualisation, so this host has a KVM that works even if this computer has none. */
@@ -69,8 +69,8 @@ export async function openMachineHost(): Promise<MachineHost> {
     hostname: 'host-1',
     addresses: '10.0.2.15/24',
     environment: 'export HOME=/root PATH=/usr/libexec/incus:/usr/local/sbin:/usr/sbin:/usr/bin; directory=/',
-    command: `${shellLine(['sh', '-exc', setUp(port)])} </dev/null`,
-  }).map(([key, value]) => `${key}=${shellLine([value])}\n`);
+    command: `${formatShellLine(['sh', '-exc', setUp(port)])} </dev/null`,
+  }).map(([key, value]) => `${key}=${formatShellLine([value])}\n`);
   const qemu = [
     ...['qemu-system-x86_64', '-nodefaults', '-display', 'none', '-no-reboot', '-serial', 'stdio'],
     ...['-machine', 'q35', '-accel', 'tcg', '-cpu', cpu, '-m', '4096', '-smp', '2'],
@@ -87,7 +87,7 @@ export async function openMachineHost(): Promise<MachineHost> {
   ];
   await docker(
     ...['run', '--detach', '--name', name, '--cap-drop', 'ALL', '--cap-add', 'DAC_OVERRIDE', '--network', 'host'],
-    ...['--volume', `${kitFolder(folders)}:/kit:ro`, '--volume', `${imageFolder(folders, image)}:/image:ro`],
+    ...['--volume', `${getKitFolder(folders)}:/kit:ro`, '--volume', `${getImageDiskFolder(folders, image)}:/image:ro`],
     ...[
       image,
       'sh',

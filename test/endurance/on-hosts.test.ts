@@ -3,14 +3,14 @@ import { recipes } from '../../electron/products/index.ts';
 import { IncusCluster } from '../engine/incus-cluster.ts';
 import { buildCli, quorate } from '../engine/quorate.ts';
 import { expectTutorialBasics } from '../engine/tutorial-basics.ts';
-import { run, testLabsOn } from './place-suite.ts';
+import { expectQuorateSucceeds, testLabsOnTarget } from './place-suite.ts';
 
 const remote = `recipes-${process.pid}`;
 let cluster: IncusCluster;
 
 beforeAll(async () => {
   [cluster] = await Promise.all([IncusCluster.open('10.218.9'), buildCli()]);
-  await run('remote', 'add', remote, await cluster.token('recipes'));
+  await expectQuorateSucceeds('remote', 'add', remote, await cluster.token('recipes'));
 }, 240_000);
 afterAll(async () => {
   await quorate('remote', 'remove', remote);
@@ -19,7 +19,7 @@ afterAll(async () => {
 
 // `test/engine/hosts.test.ts` has ovn-raft.
 const others = [...recipes.keys(), 'etcd'].filter((recipe) => recipe !== 'ovn-raft');
-testLabsOn(`incus:${remote}`, [
+testLabsOnTarget(`incus:${remote}`, [
   ...others.map((recipe) => ({ recipe, nodes: 2 })),
   { recipe: 'ovn-raft', nodes: 2, settings: ['namespaces=true'], more: expectTutorialBasics },
 ]);

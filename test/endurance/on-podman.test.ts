@@ -1,7 +1,7 @@
-import { describeOn } from '../other-engines/describe-on.ts';
-import { allImages, everyRecipe, runsInstances } from '../other-engines/every-recipe.ts';
+import { describeOnOtherEngine } from '../other-engines/describe-on.ts';
+import { allImages, testEveryRecipe, testNestedInstances } from '../other-engines/every-recipe.ts';
 
-await describeOn('podman', allImages, (other) => {
-  everyRecipe(other);
-  runsInstances();
+await describeOnOtherEngine('podman', allImages, (other) => {
+  testEveryRecipe(other);
+  testNestedInstances();
 });

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { LogLine } from '../../shared/model/logs.ts';
-import { answer, inspected, quorate, startQuorate } from '../engine/quorate.ts';
-import { inNode, rowCommands } from '../engine/recipe-rows.ts';
+import { quorateJson, inspectWithCli, quorate, startQuorate } from '../engine/quorate.ts';
+import { retryInNode, getRowCommands } from '../engine/recipe-rows.ts';
 import { until } from '../engine/until.ts';
 
 /** A lab to test on an engine target other than the container engine. */
-export interface PlacedLab {
+export interface EngineTargetLab {
   readonly recipe: string;
   readonly nodes: number;
   /** Recipe settings, each as `KEY=VALUE`. */
@@ -16,16 +16,16 @@ export interface PlacedLab {
 }
 
 /** Runs the command line and expects exit code 0. Only the command's own timeouts apply. */
-export async function run(...args: readonly string[]): Promise<void> {
+export async function expectQuorateSucceeds(...args: readonly string[]): Promise<void> {
   const { exitCode, stderr } = await startQuorate(args).ended;
   expect(exitCode, `quorate ${args.join(' ')}\n${stderr}`).toBe(0);
 }
 
 /** Repeats `inspect` until the view is as expected. */
-export function seen(lab: string, isExpected: (view: LabView) => boolean): Promise<LabView> {
+export function waitForInspectedView(lab: string, isExpected: (view: LabView) => boolean): Promise<LabView> {
   let last: LabView | null = null;
   return until(
-    async () => (isExpected((last = await inspected(lab))) ? last : null),
+    async () => (isExpected((last = await inspectWithCli(lab))) ? last : null),
     () => ({ state: last?.state, warnings: last?.warnings, entities: last?.entities }),
     120_000,
   );
@@ -35,7 +35,7 @@ export function seen(lab: string, isExpected: (view: LabView) => boolean): Promi
  * Checks that `quorate logs` can read all logs of a node, and that they have timestamped lines from the last three
  * hours.
  */
-export async function expectLogsOf(lab: string, node: string): Promise<void> {
+export async function expectNodeLogs(lab: string, node: string): Promise<void> {
   const { exitCode, stdout, stderr } = await quorate('logs', lab, node, '--since', '3h', '--json');
   expect(exitCode, stderr).toBe(0);
   const lines = stdout.split('\n').flatMap((line) => (line === '' ? [] : (JSON.parse(line) as LogLine)));
@@ -48,7 +48,7 @@ export async function expectLogsOf(lab: string, node: string): Promise<void> {
  * and destroys the lab.
  * @param place the engine target, as given to `--on`
  */
-export function testLabsOn(place: string, labs: readonly PlacedLab[]): void {
+export function testLabsOnTarget(place: string, labs: readonly EngineTargetLab[]): void {
   for (const { recipe, nodes, settings = [], more } of labs) {
     const lab = `${place.replace(/:.*/, '')}-${recipe}-${process.pid % 1000}`;
     test(
@@ -57,14 +57,14 @@ export function testLabsOn(place: string, labs: readonly PlacedLab[]): void {
       async ({ onTestFailed }) => {
         onTestFailed(async () => void (await quorate('destroy', lab, '--yes')));
         const options = ['--on', place, '--name', lab, '--nodes', String(nodes)];
-        await run('deploy', recipe, ...options, ...settings.flatMap((setting) => ['--set', setting]));
-        await seen(lab, ({ state }) => state === 'complete');
-        const { write, read } = rowCommands(recipe);
-        await inNode(lab, 'node-1', write('written'));
-        expect(await inNode(lab, `node-${nodes}`, `${read} | grep -o written`)).toBe('written');
-        await expectLogsOf(lab, 'node-1');
+        await expectQuorateSucceeds('deploy', recipe, ...options, ...settings.flatMap((setting) => ['--set', setting]));
+        await waitForInspectedView(lab, ({ state }) => state === 'complete');
+        const { write, read } = getRowCommands(recipe);
+        await retryInNode(lab, 'node-1', write('written'));
+        expect(await retryInNode(lab, `node-${nodes}`, `${read} | grep -o written`)).toBe('written');
+        await expectNodeLogs(lab, 'node-1');
         await more?.(lab);
-        expect(await answer('destroy', lab, '--yes')).toMatchObject([{ receipt: { remained: [] } }]);
+        expect(await quorateJson('destroy', lab, '--yes')).toMatchObject([{ receipt: { remained: [] } }]);
       },
     );
   }

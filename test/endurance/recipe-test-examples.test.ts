@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, onTestFinished, test } from 'vitest';
 import { buildCli, quorate } from '../engine/quorate.ts';
 import { expectFullPass } from '../engine/recipe-test-run.ts';
-import { run } from './place-suite.ts';
+import { expectQuorateSucceeds } from './place-suite.ts';
 
 const long = { timeout: 3_600_000 };
 
@@ -16,7 +16,7 @@ test('what `recipe new` writes passes the full test of recipes', long, async () 
     await quorate('recipe', 'remove', 'mine');
     await rm(parent, { recursive: true });
   });
-  await run('recipe', 'new', join(parent, 'mine'));
+  await expectQuorateSucceeds('recipe', 'new', join(parent, 'mine'));
   await expectFullPass(join(parent, 'mine'));
 });
 

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readdir, readFile, readlink } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { memoryTransports } from '../../electron/lib/rpc/memory-transport.ts';
+import { createMemoryTransports } from '../../electron/lib/rpc/memory-transport.ts';
 import { serveClient } from '../../electron/lib/rpc/rpc-server.ts';
 import { createWorkbench } from '../../electron/backend/workbench.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
@@ -26,13 +26,13 @@ const recipes = [
 ] as const;
 const run = promisify(execFile);
 const workbench = createWorkbench();
-const [near, far] = memoryTransports();
+const [near, far] = createMemoryTransports();
 serveClient(far, workbench.handlers);
 const client = new RpcClient(near);
 
 beforeAll(() => client.call('engine.look', {}));
 afterAll(async () => {
-  const engine = await workbench.engine.of(lab);
+  const engine = await workbench.engine.getForLab(lab);
   const { nodes, networks } = await engine.list(lab);
   for (const { id } of nodes) await engine.nodes.remove(id);
   for (const name of await engine.volumes.list(lab)) await engine.volumes.remove(name);

@@ -1,18 +1,22 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { allRecipes } from '../../electron/backend/all-recipes.ts';
-import { memoryTransports } from '../../electron/lib/rpc/memory-transport.ts';
+import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
+import { createMemoryTransports } from '../../electron/lib/rpc/memory-transport.ts';
 import { serveClient } from '../../electron/lib/rpc/rpc-server.ts';
 import { readWalkthrough } from '../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
 import { runWalkthrough } from '../../electron/features/walkthroughs/run-walkthrough.ts';
-import { pathOf, shippedNames, textOf } from '../../electron/features/walkthroughs/storage/shipped.ts';
+import {
+  resolveWalkthroughPath,
+  listShippedWalkthroughs,
+  readWalkthroughText,
+} from '../../electron/features/walkthroughs/storage/shipped.ts';
 import { createWorkbench } from '../../electron/backend/workbench.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 
-const names = await shippedNames();
-const recipes = allRecipes();
+const names = await listShippedWalkthroughs();
+const recipes = createRecipeStore();
 
 const workbench = createWorkbench();
-const [near, far] = memoryTransports();
+const [near, far] = createMemoryTransports();
 serveClient(far, workbench.handlers);
 const client = new RpcClient(near);
 
@@ -26,7 +30,10 @@ it.each(names)(
   'plays %s: every check is open before its command and done after it',
   { timeout: 1_200_000, tags: ['independent'] },
   async (name) => {
-    const { walkthrough, problems } = readWalkthrough(await textOf(await pathOf(name)), recipes);
+    const { walkthrough, problems } = readWalkthrough(
+      await readWalkthroughText(await resolveWalkthroughPath(name)),
+      recipes,
+    );
     expect(problems).toEqual([]);
     if (walkthrough === null) expect.fail(`${name} cannot be read.`);
     const reports = await runWalkthrough(walkthrough, {

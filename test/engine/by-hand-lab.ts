@@ -1,21 +1,21 @@
 import { expect } from 'vitest';
 import { actOnLab, actOnNode } from '../../electron/engines/node-actions.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
-import { followers } from '../../shared/verdict/activity.ts';
+import { listFailoverReadyNodes } from '../../shared/verdict/activity.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 
 /** The nodes that are active for a database, the backups that follow, and the database's quorum state. */
-export interface Roles {
+export interface ActiveBackupRoles {
   readonly active: readonly string[];
   readonly follow: readonly string[];
   readonly state: string;
 }
 
 /** A test fixture for a lab without automatic failover, in which the user promotes a replica manually. */
-export interface ByHandLab {
+export interface ManualFailoverLab {
   readonly open: OpenLab;
   act(node: string, action: Parameters<typeof actOnNode>[3]): Promise<void>;
   all(action: 'start' | 'stop'): Promise<void>;
@@ -27,11 +27,11 @@ export interface ByHandLab {
   on(node: string, ...words: string[]): Promise<string>;
   action(id: string, node?: string, settings?: Record<string, string | boolean>): Promise<RunView>;
   /** Returns the current roles in a database. @param id the database's id; defaults to the first database */
-  roles(id?: string): Promise<Roles>;
+  roles(id?: string): Promise<ActiveBackupRoles>;
 }
 
 /** Opens the test fixture for a lab of a recipe with manual failover. */
-export async function openByHand(name: string, recipe: Recipe): Promise<ByHandLab> {
+export async function openManualFailoverLab(name: string, recipe: Recipe): Promise<ManualFailoverLab> {
   const open = await openLab(name, recipe.image, new Map([[recipe.info.kind, recipe]]));
   const { engine, labs } = open;
   const inspect = () => labs.inspect(name, { timeout: 60_000 });
@@ -58,8 +58,8 @@ export async function openByHand(name: string, recipe: Recipe): Promise<ByHandLa
     roles: async (id) => {
       const { databases } = await inspect();
       const database = databases.find((one) => id === undefined || one.id === id) ?? expect.fail(`no ${id}`);
-      const { leaders: active, state } = quorumOf(database);
-      return { active, follow: followers(database), state };
+      const { leaders: active, state } = getQuorum(database);
+      return { active, follow: listFailoverReadyNodes(database), state };
     },
   };
 }

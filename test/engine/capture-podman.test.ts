@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { PacketRow } from '../../shared/model/capture.ts';
-import { describeOn } from '../other-engines/describe-on.ts';
-import { answer, quorate, startQuorate } from './quorate.ts';
+import { describeOnOtherEngine } from '../other-engines/describe-on.ts';
+import { quorateJson, quorate, startQuorate } from './quorate.ts';
 import { until } from './until.ts';
 
 /** Podman refuses to remove a node that has a sidecar. And the nodes of PostgreSQL have no right to capture. */
@@ -21,7 +21,7 @@ async function capturing(...words: readonly string[]) {
   return started;
 }
 
-await describeOn('podman', ['postgres', 'net'], () => {
+await describeOnOtherEngine('podman', ['postgres', 'net'], () => {
   beforeAll(async () => {
     expect(await quorate('deploy', 'postgres', '--name', lab, '--nodes', '2')).toMatchObject({ exitCode: 0 });
   }, 300_000);
@@ -46,7 +46,7 @@ await describeOn('podman', ['postgres', 'net'], () => {
 
   test('it ends with its node, and with its lab', long, async () => {
     const [first, second] = await Promise.all([capturing('node-1', 'udp port 9'), capturing('node-2', 'udp port 9')]);
-    await answer('kill', lab, 'node-2');
+    await quorateJson('kill', lab, 'node-2');
     expect(await second.ended).toMatchObject({
       exitCode: 1,
       stderr: expect.stringContaining('node-2 has stopped.') as string,

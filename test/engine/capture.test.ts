@@ -8,11 +8,11 @@ import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { PcapReader } from '../../electron/lib/pcap.ts';
-import { directClient } from '../../electron/lib/rpc/direct-client.ts';
+import { createDirectClient } from '../../electron/lib/rpc/direct-client.ts';
 import { createWorkbench } from '../../electron/backend/workbench.ts';
 import type { PacketRow } from '../../shared/model/capture.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { answer, buildCli, cli, inspected, ownState, quorate } from './quorate.ts';
+import { quorateJson, buildCli, cli, inspectWithCli, testStateEnvironment, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
 /** `quorate capture` on a real lab. The last tests take the lab apart. */
@@ -25,7 +25,9 @@ const tcpdumps = () => docker('ps', '--all', '--format', '{{.Names}}', '--filter
 
 /** Starts a capture, and resolves when it listens. Nobody reads its stdout yet. */
 async function capturing(...words: readonly string[]) {
-  const child = spawn(process.execPath, [cli, 'capture', lab, ...words], { env: { ...process.env, ...ownState } });
+  const child = spawn(process.execPath, [cli, 'capture', lab, ...words], {
+    env: { ...process.env, ...testStateEnvironment },
+  });
   onTestFinished(() => void child.kill('SIGKILL'));
   let stderr = '';
   child.stderr.on('data', (data: Buffer) => (stderr += data.toString()));
@@ -65,7 +67,7 @@ const addressOf = (index: number) =>
 beforeAll(async () => {
   await buildCli();
   expect(await quorate('deploy', 'ovn-raft', '--name', lab)).toMatchObject({ exitCode: 0 });
-  view = await inspected(lab);
+  view = await inspectWithCli(lab);
 }, 600_000);
 afterEach(async () => {
   let left = '';
@@ -97,11 +99,11 @@ test('a link has each packet between its nodes once, in every network and by tim
 test('an election is seen from all sides, and the file has the same packets', long, async () => {
   const file = join(folder, 'election.pcap');
   const leader = 'databases.nb.quorum.leader';
-  const old = (await inspected(lab)).databases[0]?.replicas.find(({ kind }) => kind === 'leader')?.node;
+  const old = (await inspectWithCli(lab)).databases[0]?.replicas.find(({ kind }) => kind === 'leader')?.node;
   const rows = await rowsDuring(['all', 'tcp port 6643', '--network', 'mgmt', '-w', file], async () => {
-    await answer('partition', lab, old ?? '');
-    await answer('wait', lab, '--for', `${leader} != ${old}`);
-    await answer('heal', lab);
+    await quorateJson('partition', lab, old ?? '');
+    await quorateJson('wait', lab, '--for', `${leader} != ${old}`);
+    await quorateJson('heal', lab);
   });
   const vote = rows.findIndex((row) => /vote_reply: granted/.test(row.text));
   const asked = rows.slice(0, vote).findLast((row) => row.text.includes('vote_request') && row.to === rows[vote]?.from);
@@ -116,21 +118,21 @@ test('an election is seen from all sides, and the file has the same packets', lo
 test('the app marks the messages that a cut of one way loses, and not their way back', long, async () => {
   const workbench = createWorkbench();
   onTestFinished(() => workbench.close());
-  const client = directClient(() => workbench.handlers);
+  const client = createDirectClient(() => workbench.handlers);
   await client.call('engine.look', {});
-  await answer('wait', lab);
-  const replicas = (await inspected(lab)).databases[0]?.replicas ?? [];
+  await quorateJson('wait', lab);
+  const replicas = (await inspectWithCli(lab)).databases[0]?.replicas ?? [];
   const [from = '', to = ''] = ['leader', 'voter'].map((role) => replicas.find(({ kind }) => kind === role)?.node);
   let id = '';
   client.subscribe('capture', { lab }, ({ capture }) => (id = capture?.id ?? ''));
   await client.call('capture.start', { lab, nodes: [from, to], link: true, network: 'mgmt' });
-  await answer('link', lab, from, to, '--cut', '--one-way', '--port', '6643');
+  await quorateJson('link', lab, from, to, '--cut', '--one-way', '--port', '6643');
   const lost = async (service: string) => {
     const { rows } = await client.call('capture.sequence', { id, service, folds: true, count: 1000 });
     return rows.flatMap((row) => (row.type === 'message' && row.fate === 'lost' ? [row] : []));
   };
   await until(async () => (await lost('NB Raft')).find(({ name }) => name === 'append_request') ?? null);
-  await answer('heal', lab);
+  await quorateJson('heal', lab);
   expect(new Set((await lost('NB Raft')).map((row) => `${row.from} ${row.to}`))).toEqual(new Set([`${from} ${to}`]));
   expect(await lost('SB Raft')).toEqual([]);
   await client.call('capture.stop', { lab });
@@ -174,11 +176,11 @@ test('kill -9 leaves no tcpdump, also if it sees no packets', long, async () => 
 });
 
 test('it goes on at a paused node, and ends when that is killed', long, async () => {
-  await answer('pause', lab, 'node-3');
+  await quorateJson('pause', lab, 'node-3');
   const { ended, says } = await capturing('node-2,node-3', 'udp port 9', '--network', 'mgmt');
-  await answer('cut', lab, 'node-2');
+  await quorateJson('cut', lab, 'node-2');
   await says(/node-2 was disconnected. The capture goes on/);
-  await answer('kill', lab, 'node-3');
+  await quorateJson('kill', lab, 'node-3');
   expect(await ended).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('node-3 has stopped.') as string });
 });
 

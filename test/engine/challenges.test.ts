@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Challenge, Inspection } from '../../shared/public/index.ts';
-import { check, destroy, typeLine } from '../endurance/play-challenges.ts';
-import { answer, buildCli, quorate, startQuorate } from './quorate.ts';
+import { runChallengeCheck, destroyChallengeLab, typeLine } from '../endurance/play-challenges.ts';
+import { quorateJson, buildCli, quorate, startQuorate } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
 
 function labOf(purpose: string): string {
   const lab = `${purpose}-${process.pid}`;
-  onTestFinished(() => destroy(lab), 120_000);
+  onTestFinished(() => destroyChallengeLab(lab), 120_000);
   return lab;
 }
 
@@ -19,7 +19,7 @@ const readOnly = ['postgres', '--level', 'medium', '--seed', '0'];
 
 test('gives nothing away, tells of erased data, starts again, and takes a repair that is not its own', async () => {
   const lab = labOf('erased');
-  const first = await answer<Challenge>('challenge', ...readOnly, '--name', lab);
+  const first = await quorateJson<Challenge>('challenge', ...readOnly, '--name', lab);
   expect(first).toMatchObject({ state: 'running', hints: [], ending: null });
   for (const words of [['inspect'], ['inspect', '--json'], ['prove'], ['drill'], ['wait'], ['challenge check']]) {
     const [verb = '', ...rest] = words;
@@ -37,16 +37,21 @@ test('gives nothing away, tells of erased data, starts again, and takes a repair
   expect(erased.stdout).toContain('Your repair has erased data: 3 of 3');
   expect(erased.stdout).toContain(`quorate challenge --again ${lab}`);
 
-  await answer('snapshot', 'take', lab, 'mine');
+  await quorateJson('snapshot', 'take', lab, 'mine');
   expect(await quorate('challenge', '--again', lab)).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining('has snapshots, so nothing was destroyed') as string,
   });
-  await answer('snapshot', 'remove', lab, 'mine');
-  expect(await answer('challenge', '--again', lab)).toMatchObject({ lab, seed: 0, report: first.report, hints: [] });
+  await quorateJson('snapshot', 'remove', lab, 'mine');
+  expect(await quorateJson('challenge', '--again', lab)).toMatchObject({
+    lab,
+    seed: 0,
+    report: first.report,
+    hints: [],
+  });
   const other = 'ALTER ROLE app IN DATABASE app SET default_transaction_read_only = off';
   await sql(other);
-  expect(await check(lab)).toMatchObject({
+  expect(await runChallengeCheck(lab)).toMatchObject({
     exitCode: 0,
     state: 'solved',
     ending: {
@@ -54,16 +59,16 @@ test('gives nothing away, tells of erased data, starts again, and takes a repair
       typed: [{ node: 'node-1', text: expect.stringContaining(other) as string }],
     },
   });
-  expect((await answer<Inspection>('inspect', lab)).verdict.healthy).toBe(true);
+  expect((await quorateJson<Inspection>('inspect', lab)).verdict.healthy).toBe(true);
 }, 600_000);
 
 test('is not solved by a new node beside the broken one, but by removing that one then', async () => {
   const lab = labOf('added');
-  await answer('challenge', 'postgres', '--level', 'medium', '--seed', '3', '--name', lab);
-  await answer('member', 'add', lab);
-  expect((await check(lab)).exitCode).toBe(1);
-  await answer('member', 'remove', lab, 'node-2');
-  expect(await check(lab)).toMatchObject({ exitCode: 0, ending: { causes: [{ name: 'slot-missing' }] } });
+  await quorateJson('challenge', 'postgres', '--level', 'medium', '--seed', '3', '--name', lab);
+  await quorateJson('member', 'add', lab);
+  expect((await runChallengeCheck(lab)).exitCode).toBe(1);
+  await quorateJson('member', 'remove', lab, 'node-2');
+  expect(await runChallengeCheck(lab)).toMatchObject({ exitCode: 0, ending: { causes: [{ name: 'slot-missing' }] } });
 });
 
 test('says so if its process was killed before the trouble was staged, and hides nothing then', async () => {
@@ -75,7 +80,7 @@ test('says so if its process was killed before the trouble was staged, and hides
     exitCode: 2,
     stderr: expect.stringContaining(`--again ${lab}`) as string,
   });
-  expect((await answer<Inspection>('inspect', lab)).concealed).toBeUndefined();
+  expect((await quorateJson<Inspection>('inspect', lab)).concealed).toBeUndefined();
 });
 
 test("works for a user's folder, and shows all hints and the status after giving up", async () => {
@@ -83,14 +88,14 @@ test("works for a user's folder, and shows all hints and the status after giving
   const parent = await mkdtemp(join(tmpdir(), 'challenge-'));
   onTestFinished(() => rm(parent, { recursive: true }));
   const folder = join(parent, 'mine');
-  await answer('recipe', 'new', folder);
-  await answer('challenge', folder, '--name', lab, '--yes');
-  expect((await check(lab)).exitCode).toBe(1);
-  const { hints, ending } = await answer<Challenge>('challenge', 'give-up', lab);
+  await quorateJson('recipe', 'new', folder);
+  await quorateJson('challenge', folder, '--name', lab, '--yes');
+  expect((await runChallengeCheck(lab)).exitCode).toBe(1);
+  const { hints, ending } = await quorateJson<Challenge>('challenge', 'give-up', lab);
   expect(hints.map(({ kind }) => kind)).toEqual(['where', 'line', 'repair']);
-  expect((await answer<Inspection>('inspect', lab)).warnings.map(({ message }) => message)).toContain(
+  expect((await quorateJson<Inspection>('inspect', lab)).warnings.map(({ message }) => message)).toContain(
     ending?.causes[0]?.warning,
   );
   for (const line of hints[2]!.lines) await typeLine(line);
-  expect(await check(lab)).toMatchObject({ exitCode: 0, state: 'given-up' });
+  expect(await runChallengeCheck(lab)).toMatchObject({ exitCode: 0, state: 'given-up' });
 }, 600_000);

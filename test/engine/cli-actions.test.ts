@@ -6,10 +6,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { ActionInfo } from '../../shared/model/recipe.ts';
-import type { Receipt, RunView } from '../../shared/model/run.ts';
-import { labObjects, removeLabObjects } from './lab-objects.ts';
+import type { RemovalReceipt, RunView } from '../../shared/model/run.ts';
+import { listLabObjectNames, removeLabObjects } from './lab-objects.ts';
 import { openEngine } from './open-engine.ts';
-import { answer, buildCli, quorate } from './quorate.ts';
+import { quorateJson, buildCli, quorate } from './quorate.ts';
 
 const own = `cli-do-${randomBytes(3).toString('hex')}`;
 const folder = mkdtempSync(join(tmpdir(), 'cli-do-'));
@@ -43,7 +43,7 @@ describe('an action of a lab', () => {
     expect(stdout).toMatch(/^Settings\n {2}max-voters {2}Set cluster.max_voters\n/);
     expect(stdout).toContain('--set value=text ("3")');
     expect(stdout).toMatch(/\n {2}evacuate NODE {2}/);
-    const actions = await answer<readonly ActionInfo[]>('do', own);
+    const actions = await quorateJson<readonly ActionInfo[]>('do', own);
     expect(actions.map(({ id }) => id)).toEqual(recipes.get('lxd')?.info.actions.map(({ id }) => id));
     expect((await quorate('recipes')).stdout).toContain('evacuate NODE');
     expect((await quorate('do', '--help')).stdout).toContain('quorate do lxd-1 max-voters --set value=5');
@@ -64,7 +64,7 @@ describe('an action of a lab', () => {
   });
 
   it('that deletes data runs without a question if there is no terminal', async () => {
-    const run = await answer<RunView>('do', own, 'delete-storage-pool', '--set', 'name=pool-1');
+    const run = await quorateJson<RunView>('do', own, 'delete-storage-pool', '--set', 'name=pool-1');
     expect(run).toMatchObject({ state: 'done', kind: 'flow' });
     expect(run.steps[0]?.commands).toMatchObject([{ line: 'lxc storage delete pool-1', state: 'done' }]);
   });
@@ -104,8 +104,8 @@ describe('an action of a lab', () => {
   });
 
   it('leaves nothing behind when its lab is destroyed', async () => {
-    const [destroyed] = await answer<readonly { receipt: Receipt }[]>('destroy', own);
+    const [destroyed] = await quorateJson<readonly { receipt: RemovalReceipt }[]>('destroy', own);
     expect(destroyed?.receipt.remained).toEqual([]);
-    expect(await labObjects(engine, own)).toEqual([]);
+    expect(await listLabObjectNames(engine, own)).toEqual([]);
   });
 });

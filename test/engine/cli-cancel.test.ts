@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { labObjects, removeLabObjects } from './lab-objects.ts';
+import { listLabObjectNames, removeLabObjects } from './lab-objects.ts';
 import { openEngine } from './open-engine.ts';
 import { buildCli, startQuorate } from './quorate.ts';
 import { until } from './until.ts';
@@ -25,7 +25,7 @@ it.each(['ovn-raft', 'lxd', 'ovn-active-backup', 'ovn-pacemaker'])(
   async (recipe) => {
     const { child, ended } = startQuorate(['deploy', recipe, '--name', lab]);
     await until(
-      async () => ((await labObjects(engine, lab)).length > 0 ? true : null),
+      async () => ((await listLabObjectNames(engine, lab)).length > 0 ? true : null),
       () => 'no container or network of the lab',
       20_000,
     );
@@ -33,7 +33,7 @@ it.each(['ovn-raft', 'lxd', 'ovn-active-backup', 'ovn-pacemaker'])(
     const { exitCode, stdout, stderr } = await ended;
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' });
     expect(stderr).toContain('Cancelled; nothing is left.');
-    expect(await labObjects(engine, lab)).toEqual([]);
+    expect(await listLabObjectNames(engine, lab)).toEqual([]);
   },
 );
 
@@ -44,5 +44,5 @@ it('a deploy is cancelled and leaves nothing behind if its output is closed', as
   ended.catch(() => null);
   for (const stream of [child.stderr, child.stdout]) stream.destroy();
   expect(await once(child, 'exit')).toEqual([1, null]);
-  expect(await labObjects(engine, lab)).toEqual([]);
+  expect(await listLabObjectNames(engine, lab)).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { recipes } from '../../electron/products/index.ts';
-import { buildCli, quorate, startQuorate, type Ended } from './quorate.ts';
+import { buildCli, quorate, startQuorate, type QuorateResult } from './quorate.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'cli-input-'));
 
@@ -13,14 +13,14 @@ afterAll(() => {
 });
 
 /** Runs the command line where there is no engine. */
-async function withoutEngine(...words: readonly string[]): Promise<Ended> {
+async function withoutEngine(...words: readonly string[]): Promise<QuorateResult> {
   const { child, ended } = startQuorate(words, { DOCKER_HOST: 'unix:///nonexistent/docker.sock' });
   child.stdin.end();
   return ended;
 }
 
 /** Tests that bad input has exit code 2 and no output. */
-function expectRefused({ exitCode, stdout, stderr }: Ended, message: string): void {
+function expectRefused({ exitCode, stdout, stderr }: QuorateResult, message: string): void {
   expect(stderr).toContain(message);
   expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
 }

@@ -11,11 +11,11 @@ import type { Engine } from '../../electron/engines/engine.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
-import type { Receipt } from '../../shared/model/run.ts';
-import { shellLine } from '../../shared/text/shell-line.ts';
-import { labObjects, removeLabObjects } from './lab-objects.ts';
+import type { RemovalReceipt } from '../../shared/model/run.ts';
+import { formatShellLine } from '../../shared/text/shell-line.ts';
+import { listLabObjectNames, removeLabObjects } from './lab-objects.ts';
 import { openEngine } from './open-engine.ts';
-import { answer, buildCli, cli, inspected, ownState, quorate, startQuorate } from './quorate.ts';
+import { quorateJson, buildCli, cli, inspectWithCli, testStateEnvironment, quorate, startQuorate } from './quorate.ts';
 
 const readEvents = (stdout: string) =>
   stdout
@@ -24,7 +24,7 @@ const readEvents = (stdout: string) =>
     .map((line) => JSON.parse(line) as LabEvent);
 
 /** What the command-line suite expects of a recipe's single-node lab. */
-export interface CliLab {
+export interface CliLabExpectations {
   readonly recipe: string;
   /** The key of a recipe setting that can be `false`. */
   readonly key: string;
@@ -35,7 +35,7 @@ export interface CliLab {
 }
 
 /** Registers tests that run the `quorate` commands on one lab in sequence, from deploy to destroy. */
-export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
+export function testCliLab({ recipe, key, roles, parts }: CliLabExpectations): void {
   const settings = { [key]: false };
   const folder = mkdtempSync(join(tmpdir(), 'cli-lab-'));
   const lab = `cli-${randomBytes(3).toString('hex')}`;
@@ -67,9 +67,9 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
   });
 
   it('is listed, and inspected as complete, with a leader for each database', async () => {
-    const labs = await answer<LabSummary[]>('list');
+    const labs = await quorateJson<LabSummary[]>('list');
     expect(labs.find((one) => one.name === lab)).toMatchObject({ recipe, nodes: [{ name: 'node-1' }] });
-    const view = await inspected(lab);
+    const view = await inspectWithCli(lab);
     expect(view).toMatchObject({ name: lab, state: 'complete', request: { nodes: 1, settings } });
     const leads = view.databases.map((database) => database.replicas.map((replica) => replica.leads));
     expect(leads).toEqual(roles.map(() => [true]));
@@ -79,8 +79,8 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
 
   it('is listed once on a terminal, with nothing left of the drafts', async () => {
     // `script` of util-linux gives the command a terminal.
-    const words = ['-qec', `stty cols 200 rows 50; ${shellLine([process.execPath, cli, 'list'])}`, '/dev/null'];
-    const env = { ...process.env, ...ownState, TERM: 'xterm' };
+    const words = ['-qec', `stty cols 200 rows 50; ${formatShellLine([process.execPath, cli, 'list'])}`, '/dev/null'];
+    const env = { ...process.env, ...testStateEnvironment, TERM: 'xterm' };
     const { stdout } = await promisify(execFile)('script', words, { env, timeout: 120_000 });
     const terminal = new xterm.Terminal({ cols: 200, rows: 50, allowProposedApi: true });
     await new Promise<void>((resolve) => terminal.write(stdout, resolve));
@@ -96,13 +96,13 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
   });
 
   it('is not lost to a replacement that has a mistake, and otherwise replaced', async () => {
-    const before = (await inspected(lab)).nodes[0]?.id;
+    const before = (await inspectWithCli(lab)).nodes[0]?.id;
     const wrong = await quorate('deploy', 'lxd', '--name', lab, '--replace', '--set', 'bootstrapPreseed={{{');
     expect(wrong.exitCode).toBe(2);
-    expect((await inspected(lab)).nodes[0]?.id).toBe(before);
+    expect((await inspectWithCli(lab)).nodes[0]?.id).toBe(before);
     const path = join(folder, 'lab.quorate.yaml');
     expect((await quorate('deploy', path, '--nodes', '1', '--replace')).stdout).toBe(`${lab}\n`);
-    expect((await inspected(lab)).nodes[0]?.id).not.toBe(before);
+    expect((await inspectWithCli(lab)).nodes[0]?.id).not.toBe(before);
   });
 
   it('runs commands, and passes on their arguments, streams and exit code', async () => {
@@ -134,40 +134,40 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
 
   // This test is slow, because it waits three times for 10 s for an unresponsive node.
   it('can be paused, disconnected, killed, stopped and started, also twice in a row, and refuses impossible actions', async () => {
-    const node = async () => (await inspected(lab)).nodes[0];
-    await answer('pause', lab, 'node-1');
-    await answer('pause', lab);
+    const node = async () => (await inspectWithCli(lab)).nodes[0];
+    await quorateJson('pause', lab, 'node-1');
+    await quorateJson('pause', lab);
     expect(await node()).toMatchObject({ state: 'paused', answers: { answers: false } });
     expect((await quorate('inspect', lab)).stdout).toMatch(/node-1 +node is paused/);
     expect(await quorate('start', lab, 'node-1')).toMatchObject({
       exitCode: 2,
       stderr: expect.stringContaining(`quorate resume ${lab} node-1`) as string,
     });
-    await answer('resume', lab);
-    await answer('cut', lab, 'node-1');
+    await quorateJson('resume', lab);
+    await quorateJson('cut', lab, 'node-1');
     expect(await node()).toMatchObject({ state: 'running', cut: true });
-    await answer('restore', lab, 'node-1');
-    await answer('restore', lab, 'node-1');
+    await quorateJson('restore', lab, 'node-1');
+    await quorateJson('restore', lab, 'node-1');
     expect(await node()).toMatchObject({ cut: false });
-    await answer('kill', lab, 'node-1');
+    await quorateJson('kill', lab, 'node-1');
     expect(await quorate('exec', lab, 'node-1', 'true')).toMatchObject({
       exitCode: 1,
       stderr: expect.stringContaining(`quorate start ${lab} node-1`) as string,
     });
-    await answer('start', lab);
-    await answer('restart', lab, 'node-1');
-    await answer('stop', lab);
-    await answer('stop', lab);
+    await quorateJson('start', lab);
+    await quorateJson('restart', lab, 'node-1');
+    await quorateJson('stop', lab);
+    await quorateJson('stop', lab);
     expect(await node()).toMatchObject({ state: 'stopped' });
-    await answer('start', lab, 'node-1');
+    await quorateJson('start', lab, 'node-1');
   }, 240_000);
 
   it('prints its events as JSON lines until Ctrl-C', async () => {
     const { child, ended } = startQuorate(['events', lab, '--json']);
     await once(child.stdout, 'data');
-    await answer('kill', lab, 'node-1');
-    await answer('start', lab, 'node-1');
-    await answer('stop', lab, 'node-1');
+    await quorateJson('kill', lab, 'node-1');
+    await quorateJson('start', lab, 'node-1');
+    await quorateJson('stop', lab, 'node-1');
     child.kill('SIGINT');
     const { exitCode, stdout } = await ended;
     const ofNode = readEvents(stdout).filter((event) => event.type === 'node' && event.actor_name === 'node-1');
@@ -208,20 +208,20 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
   });
 
   it('comes back from a snapshot that was kept when it was destroyed', async () => {
-    await answer('start', lab);
-    await answer('snapshot', 'take', lab, 'kept');
-    await answer('destroy', lab, '--keep-snapshots');
-    expect(await answer('snapshot', 'list', lab)).toMatchObject([{ lab, name: 'kept', complete: true }]);
-    await answer('snapshot', 'restore', lab, 'kept');
-    expect((await inspected(lab)).nodes).toMatchObject([{ name: 'node-1', state: 'running' }]);
-    await answer('snapshot', 'remove', lab, 'kept');
-    expect(await answer('snapshot', 'list', lab)).toEqual([]);
+    await quorateJson('start', lab);
+    await quorateJson('snapshot', 'take', lab, 'kept');
+    await quorateJson('destroy', lab, '--keep-snapshots');
+    expect(await quorateJson('snapshot', 'list', lab)).toMatchObject([{ lab, name: 'kept', complete: true }]);
+    await quorateJson('snapshot', 'restore', lab, 'kept');
+    expect((await inspectWithCli(lab)).nodes).toMatchObject([{ name: 'node-1', state: 'running' }]);
+    await quorateJson('snapshot', 'remove', lab, 'kept');
+    expect(await quorateJson('snapshot', 'list', lab)).toEqual([]);
   });
 
   it('is destroyed with a receipt, and leaves nothing behind', async () => {
-    const receipts = await answer<{ lab: string; receipt: Receipt }[]>('destroy', lab, lab);
+    const receipts = await quorateJson<{ lab: string; receipt: RemovalReceipt }[]>('destroy', lab, lab);
     expect(receipts).toMatchObject([{ lab, receipt: { remained: [] } }]);
     expect(receipts[0]?.receipt.removed.map(({ name }) => name).sort()).toEqual(parts.map((part) => `${lab}-${part}`));
-    expect(await labObjects(engine, lab)).toEqual([]);
+    expect(await listLabObjectNames(engine, lab)).toEqual([]);
   });
 }

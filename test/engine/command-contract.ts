@@ -102,9 +102,9 @@ export function testCommands(fixture: ContractLab): void {
       expect(await fixture.engine.copyEndFrom(id, '/etc/quorate/none', 2)).toBeNull();
       expect(await fixture.engine.copyFolderFrom(id, '/etc/quorate/deep')).toEqual(new Map([['file', content]]));
       expect((await fixture.engine.copyFolderFrom(id, '/etc/quorate'))?.has('file')).toBe(false);
-      expect(await fixture.engine.namesIn(id, '/etc/quorate')).toEqual(expect.arrayContaining(['deep', 'text']));
-      expect(await fixture.engine.namesIn(id, '/etc/quorate/deep')).toEqual(['file']);
-      expect(await fixture.engine.namesIn(id, '/etc/quorate/none')).toBeNull();
+      expect(await fixture.engine.listFolder(id, '/etc/quorate')).toEqual(expect.arrayContaining(['deep', 'text']));
+      expect(await fixture.engine.listFolder(id, '/etc/quorate/deep')).toEqual(['file']);
+      expect(await fixture.engine.listFolder(id, '/etc/quorate/none')).toBeNull();
       expect(await fixture.engine.copyFolderFrom(id, '/etc/quorate/none')).toBeNull();
       await expect(fixture.engine.copyFolderFrom(id, '/etc/quorate/text')).rejects.toThrow('is not a folder');
     });

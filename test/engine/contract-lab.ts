@@ -1,7 +1,7 @@
 import type { Engine } from '../../electron/engines/engine.ts';
-import type { FoundNode } from '../../electron/engines/found.ts';
+import type { FoundNode } from '../../electron/engines/found-resources.ts';
 import type { NetworkSpec, NodeSpec } from '../../electron/engines/specs.ts';
-import type { Subject, SubjectSource } from './subjects.ts';
+import type { EngineUnderTest, EngineUnderTestSource } from './subjects.ts';
 
 /** An abort signal that never fires. */
 export const { signal } = new AbortController();
@@ -11,15 +11,15 @@ export class ContractLab {
   readonly lab: string;
   readonly mgmt: string;
   readonly underlay: string;
-  #subject: Subject | null = null;
+  #subject: EngineUnderTest | null = null;
 
-  constructor(private readonly source: SubjectSource) {
+  constructor(private readonly source: EngineUnderTestSource) {
     this.lab = `eng-${source.name}-${process.pid}`;
     this.mgmt = `${this.lab}-mgmt`;
     this.underlay = `${this.lab}-underlay`;
   }
 
-  get engineName(): SubjectSource['name'] {
+  get engineName(): EngineUnderTestSource['name'] {
     return this.source.name;
   }
 
@@ -108,7 +108,7 @@ export class ContractLab {
     for (const each of (await this.engine.list(this.lab)).networks) await this.engine.networks.remove(each.name);
   }
 
-  #opened(): Subject {
+  #opened(): EngineUnderTest {
     if (this.#subject === null) throw new Error('The engine is not open yet.');
     return this.#subject;
   }

@@ -1,5 +1,5 @@
 import { testContract } from './contract.ts';
-import { eachSubject } from './each-subject.ts';
-import { findSubjects } from './subjects.ts';
+import { describeEachEngine } from './each-subject.ts';
+import { listEnginesUnderTest } from './subjects.ts';
 
-eachSubject(await findSubjects(), testContract);
+describeEachEngine(await listEnginesUnderTest(), testContract);

@@ -2,16 +2,16 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { testCommands } from './command-contract.ts';
 import { ContractLab } from './contract-lab.ts';
 import { testData } from './data-contract.ts';
-import { testLife } from './life-contract.ts';
+import { testNodeLifecycle } from './lifecycle-contract.ts';
 import { testNetworks } from './network-contract.ts';
 import { testSnapshots } from './snapshot-contract.ts';
-import type { SubjectSource } from './subjects.ts';
+import type { EngineUnderTestSource } from './subjects.ts';
 
 /**
  * Registers the engine contract: the tests that every engine must pass, including the fake one. Tests that need a real
  * engine are in node-contract.ts.
  */
-export function testContract(source: SubjectSource): void {
+export function testContract(source: EngineUnderTestSource): void {
   const fixture = new ContractLab(source);
   beforeAll(() => fixture.open());
   afterAll(() => fixture.close());
@@ -21,7 +21,7 @@ export function testContract(source: SubjectSource): void {
   });
 
   testNetworks(fixture);
-  testLife(fixture);
+  testNodeLifecycle(fixture);
   testData(fixture);
   testSnapshots(fixture);
   testCommands(fixture);

@@ -4,17 +4,23 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { connectTo, copyCases, must, openForward, userFolder } from './daily-work.ts';
+import {
+  runConnectionCommands,
+  testCopyCommand,
+  expectQuorateOutput,
+  openForward,
+  setUpUserFolder,
+} from './daily-work.ts';
 import { buildCli, quorate, startQuorate } from './quorate.ts';
 
 const lab = `daily-${process.pid}`;
-const user = userFolder();
+const user = setUpUserFolder();
 const { at, bash } = user;
-const sh = (line: string, node = 'node-1') => must('exec', '-n', lab, node, '--', 'sh', '-c', line);
+const sh = (line: string, node = 'node-1') => expectQuorateOutput('exec', '-n', lab, node, '--', 'sh', '-c', line);
 
 beforeAll(async () => {
   await buildCli();
-  await must('deploy', 'ovn-raft', '--name', lab, '--set', 'demo=false');
+  await expectQuorateOutput('deploy', 'ovn-raft', '--name', lab, '--set', 'demo=false');
 }, 300_000);
 afterAll(() => quorate('destroy', lab, '--yes'), 120_000);
 
@@ -32,14 +38,14 @@ describe('exec', () => {
 });
 
 describe('cp', () => {
-  copyCases(lab, user);
+  testCopyCommand(lab, user);
 
   it('leaves nothing behind if it is killed, and the target as it was', async () => {
     // The copy waits at the pipe, which has no reader. By then there is a draft of the file before it.
     await bash(
       'mkdir -p killed/from killed/to; echo new | tee killed/from/a >killed/from/z; echo old >killed/to/a; mkfifo killed/to/z',
     );
-    await must('cp', lab, at('killed'), 'node-1:/root');
+    await expectQuorateOutput('cp', lab, at('killed'), 'node-1:/root');
     const out = startQuorate(['cp', lab, 'node-1:/root/killed/from/.', at('killed', 'to')]);
     await expect.poll(() => readdirSync(at('killed', 'to')).length, { timeout: 60_000 }).toBe(3);
     out.child.kill('SIGKILL');
@@ -55,20 +61,20 @@ describe('cp', () => {
     await expect.poll(left, { timeout: 30_000 }).toBe('a\nz\nold\n');
 
     const { ended } = await intoPipe();
-    await must('kill', lab, 'node-1');
+    await expectQuorateOutput('kill', lab, 'node-1');
     expect((await ended).stderr).toContain('node-1 stopped during the copy');
-    await must('start', lab, 'node-1');
+    await expectQuorateOutput('start', lab, 'node-1');
     expect(await left()).toBe('a\nz\nold\n');
-    await must('wait', lab);
+    await expectQuorateOutput('wait', lab);
   }, 240_000);
 
   it('copies more than the memory of the node, in several parts, and its servers go on', async () => {
     const servers = () => sh('pgrep ovsdb-server');
     const before = await servers();
     const sum = await bash('seq 130000000 >large; cksum <large');
-    await must('cp', lab, at('large'), 'node-1:/root');
+    await expectQuorateOutput('cp', lab, at('large'), 'node-1:/root');
     expect(await sh('cksum </root/large')).toBe(sum);
-    await must('cp', lab, 'node-1:/root/large', at('large'));
+    await expectQuorateOutput('cp', lab, 'node-1:/root/large', at('large'));
     expect(await bash('cksum <large; rm large')).toBe(sum);
     await sh('rm /root/large');
     expect(await servers()).toBe(before);
@@ -92,12 +98,12 @@ describe('forward', () => {
       return JSON.parse(String(answer)).result[0].rows[0].leader;
     };
     expect(await leads()).toBe(true);
-    const { databases } = JSON.parse(await must('inspect', lab, '--json'));
+    const { databases } = JSON.parse(await expectQuorateOutput('inspect', lab, '--json'));
     const { node } = databases[0].replicas.find((replica: { leads: boolean }) => replica.leads);
-    await must('kill', lab, node);
+    await expectQuorateOutput('kill', lab, node);
     expect(await leads()).toBe(true);
-    await must('start', lab, node);
-    await must('wait', lab);
+    await expectQuorateOutput('start', lab, node);
+    await expectQuorateOutput('wait', lab);
     child.kill('SIGINT');
     expect((await ended).exitCode).toBe(0);
     await expect.poll(() => sh('pgrep -c quorate-pipe; true', 'node-2')).toBe('0\n');
@@ -117,54 +123,56 @@ describe('forward', () => {
 describe('the commands that inspect shows', () => {
   it('connect to both databases of OVN', async () => {
     await sh('ovn-nbctl --may-exist ls-add mine');
-    expect(await connectTo(lab, user, 'OVN Northbound')).toContain('(mine)');
-    expect(await connectTo(lab, user, 'OVN Southbound')).toContain('hostname: node-1');
+    expect(await runConnectionCommands(lab, user, 'OVN Northbound')).toContain('(mine)');
+    expect(await runConnectionCommands(lab, user, 'OVN Southbound')).toContain('hostname: node-1');
   }, 120_000);
 
   it('connect with TLS, also twice', async () => {
     const secure = await deployed('ovn-raft', '--set', 'transport=ssl', '--set', 'demo=false');
     for (let time = 0; time < 2; time++)
-      expect(await connectTo(secure, user, 'OVN Southbound')).toContain('hostname: node-1');
+      expect(await runConnectionCommands(secure, user, 'OVN Southbound')).toContain('hostname: node-1');
   }, 300_000);
 
   it('connect to PostgreSQL with a password that they do not show', async () => {
     const sql = await deployed('postgres');
-    expect(await connectTo(sql, user, 'PostgreSQL', 'select current_user || 42')).toContain('app42');
-    const password = await must('exec', '-n', sql, 'node-1', '--', 'sed', 's/.*://', '/root/.pgpass');
-    expect(await must('inspect', sql, '--json')).not.toContain(password.trim());
+    expect(await runConnectionCommands(sql, user, 'PostgreSQL', 'select current_user || 42')).toContain('app42');
+    const password = await expectQuorateOutput('exec', '-n', sql, 'node-1', '--', 'sed', 's/.*://', '/root/.pgpass');
+    expect(await expectQuorateOutput('inspect', sql, '--json')).not.toContain(password.trim());
   }, 300_000);
 
   async function deployed(recipe: string, ...options: string[]): Promise<string> {
     const name = `${lab}-b`;
     onTestFinished(async () => void (await quorate('destroy', name, '--yes')), 120_000);
-    await must('deploy', recipe, '--name', name, '--nodes', '1', ...options);
+    await expectQuorateOutput('deploy', recipe, '--name', name, '--nodes', '1', ...options);
     return name;
   }
 });
 
 it('apply adds a node and runs a new action once, and refuses what needs a new lab', async () => {
   const file = at('lab.quorate.yaml');
-  const edited = `${(await must('export', lab)).replace('nodes: 3', 'nodes: 4')}then:\n  - do: remove-member\n    on: node-2\n`;
+  const edited = `${(await expectQuorateOutput('export', lab)).replace('nodes: 3', 'nodes: 4')}then:\n  - do: remove-member\n    on: node-2\n`;
   writeFileSync(file, edited);
   expect((await quorate('deploy', file)).stderr).toMatch(/quorate apply .*--replace/);
-  expect(await must('apply', file, '--yes')).toBe('+ add 1 node\n+ run remove-member node-2 force=false\n');
-  expect(await must('apply', file)).toContain('does not differ');
-  expect(await must('export', lab)).toBe(edited);
+  expect(await expectQuorateOutput('apply', file, '--yes')).toBe(
+    '+ add 1 node\n+ run remove-member node-2 force=false\n',
+  );
+  expect(await expectQuorateOutput('apply', file)).toContain('does not differ');
+  expect(await expectQuorateOutput('export', lab)).toBe(edited);
   writeFileSync(file, edited.replace('nodes: 4\n', ''));
-  expect(await must('apply', file)).toContain('does not differ');
+  expect(await expectQuorateOutput('apply', file)).toContain('does not differ');
   writeFileSync(file, edited.replace('nodes: 4', 'nodes: 5\nmemoryMiB: 300'));
   const refused = await quorate('apply', file);
   expect([refused.exitCode, refused.stdout]).toEqual([
     2,
     expect.stringContaining('! memoryMiB: 256 in the lab, 300 in'),
   ]);
-  expect(await must('export', lab)).toBe(edited);
+  expect(await expectQuorateOutput('export', lab)).toBe(edited);
 }, 300_000);
 
 it('libpq with the addresses of all nodes finds the new primary after a kill', async () => {
   const sql = `${lab}-b`;
   onTestFinished(async () => void (await quorate('destroy', sql, '--yes')), 120_000);
-  await must('deploy', 'postgres', '--name', sql, '--nodes', '2');
+  await expectQuorateOutput('deploy', 'postgres', '--name', sql, '--nodes', '2');
   const { child, ended } = startQuorate(['forward', sql, 'all', '5432:0', '--json']);
   onTestFinished(async () => void (child.kill('SIGINT'), await ended));
   const map: { forwards: { node: string; address: string }[] } = JSON.parse(String(await once(child.stdout, 'data')));
@@ -173,8 +181,8 @@ it('libpq with the addresses of all nodes finds the new primary after a kill', a
   const url = `postgresql://app@${map.forwards.map(({ address }) => address).join(',')}/app?target_session_attrs=read-write`;
   const primary = () => bash(`PGPASSWORD=${password} psql '${url}' -Atc 'select inet_server_addr()'`);
   const first = await primary();
-  await must('kill', sql, 'node-1');
-  await must('do', sql, 'promote', 'node-2', '--yes');
+  await expectQuorateOutput('kill', sql, 'node-1');
+  await expectQuorateOutput('do', sql, 'promote', 'node-2', '--yes');
   expect(await primary()).not.toBe(first);
 }, 400_000);
 
@@ -182,5 +190,5 @@ it('the example for a CI passes, and leaves no lab', async () => {
   const page = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'labs.md'), 'utf8');
   const [, script = 'false'] = /```bash\n(.*?)```/s.exec(page) ?? [];
   const [name = ''] = /^ci-\d+$/m.exec(await bash(script)) ?? expect.fail('No lab was deployed.');
-  expect(await must('list')).not.toContain(name);
+  expect(await expectQuorateOutput('list')).not.toContain(name);
 }, 400_000);

@@ -17,10 +17,10 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { cli, ownState, quorate, startQuorate } from './quorate.ts';
+import { cli, testStateEnvironment, quorate, startQuorate } from './quorate.ts';
 
 /** Runs the command line, expects exit code 0, and returns stdout. */
-export async function must(...args: string[]): Promise<string> {
+export async function expectQuorateOutput(...args: string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await quorate(...args);
   expect(exitCode, stderr).toBe(0);
   return stdout;
@@ -30,7 +30,7 @@ export async function must(...args: string[]): Promise<string> {
  * Sets up a temporary working folder for the current suite. `at` returns a path in it, and `bash` runs a script there
  * with `quorate` on the PATH.
  */
-export function userFolder() {
+export function setUpUserFolder() {
   let folder = '';
   const at = (...names: string[]) => join(folder, ...names);
   beforeAll(() => {
@@ -40,14 +40,14 @@ export function userFolder() {
   });
   afterAll(() => rmSync(folder, { recursive: true }));
   const bash = async (script: string, input = ''): Promise<string> => {
-    const env = { ...process.env, ...ownState, PATH: `${at('bin')}${delimiter}${process.env['PATH']}` };
+    const env = { ...process.env, ...testStateEnvironment, PATH: `${at('bin')}${delimiter}${process.env['PATH']}` };
     const running = promisify(execFile)('bash', ['-c', script], { env, cwd: folder });
     running.child.stdin?.end(input);
     return (await running).stdout;
   };
   return { at, bash };
 }
-type UserFolder = ReturnType<typeof userFolder>;
+type UserFolder = ReturnType<typeof setUpUserFolder>;
 
 /** Starts `quorate forward`, which runs until the test ends. Resolves once it is listening. */
 export async function openForward(...args: readonly string[]) {
@@ -59,8 +59,15 @@ export async function openForward(...args: readonly string[]) {
 }
 
 /** Runs the commands that `inspect` prints under "To connect to <title>", and returns their output. */
-export async function connectTo(lab: string, { bash }: UserFolder, title: string, input = ''): Promise<string> {
-  const block = (await must('inspect', lab)).split('\n\n').find((text) => text.startsWith(`To connect to ${title},`));
+export async function runConnectionCommands(
+  lab: string,
+  { bash }: UserFolder,
+  title: string,
+  input = '',
+): Promise<string> {
+  const block = (await expectQuorateOutput('inspect', lab))
+    .split('\n\n')
+    .find((text) => text.startsWith(`To connect to ${title},`));
   const [, forward = '', ...commands] = (block ?? expect.fail(`No way to ${title}.`)).split('\n');
   const { child, ended } = await openForward(...forward.replace('  quorate forward ', '').split(' '));
   const output = await bash(['set -e', ...commands].join('\n'), input);
@@ -70,17 +77,17 @@ export async function connectTo(lab: string, { bash }: UserFolder, title: string
 }
 
 /** Registers the tests of `quorate cp` that run on every engine. */
-export function copyCases(lab: string, { at }: UserFolder): void {
-  const sh = (line: string) => must('exec', '-n', lab, 'node-1', '--', 'sh', '-c', line);
+export function testCopyCommand(lab: string, { at }: UserFolder): void {
+  const sh = (line: string) => expectQuorateOutput('exec', '-n', lab, 'node-1', '--', 'sh', '-c', line);
 
   it('copies a folder in and out, with odd names, modes and links', async () => {
     const [name, bytes] = ['-ä "$(x)" @1', randomBytes(3_000_000)];
     mkdirSync(at('@tree', 'empty'), { recursive: true });
     writeFileSync(at('@tree', name), bytes, { mode: 0o755 });
     symlinkSync(name, at('@tree', 'link'));
-    await must('cp', lab, at('@tree'), 'node-1:/root');
+    await expectQuorateOutput('cp', lab, at('@tree'), 'node-1:/root');
     expect(await sh('sha256sum </root/@tree/link')).toContain(createHash('sha256').update(bytes).digest('hex'));
-    await must('cp', lab, 'node-1:/root/@tree', at('back'));
+    await expectQuorateOutput('cp', lab, 'node-1:/root/@tree', at('back'));
     expect(readdirSync(at('back')).toSorted()).toEqual([name, 'empty', 'link']);
     expect(readFileSync(at('back', name)).equals(bytes)).toBe(true);
     expect([readlinkSync(at('back', 'link')), statSync(at('back', name)).mode & 0o100]).toEqual([name, 0o100]);
@@ -89,14 +96,14 @@ export function copyCases(lab: string, { at }: UserFolder): void {
   it('keeps the mode of a file that it overwrites', async () => {
     writeFileSync(at('new.conf'), 'new');
     await sh('echo old >/root/a.conf; chmod 640 /root/a.conf');
-    await must('cp', lab, at('new.conf'), 'node-1:/root/a.conf');
+    await expectQuorateOutput('cp', lab, at('new.conf'), 'node-1:/root/a.conf');
     expect(await sh('stat -c %a /root/a.conf; cat /root/a.conf')).toBe('640\nnew');
   });
 
   it('writes a mounted file in place, and leaves a file as it was if the disk is full', async () => {
-    await must('cp', lab, 'node-1:/etc/hosts', at('hosts'));
+    await expectQuorateOutput('cp', lab, 'node-1:/etc/hosts', at('hosts'));
     appendFileSync(at('hosts'), '# mine\n');
-    await must('cp', lab, at('hosts'), 'node-1:/etc/hosts');
+    await expectQuorateOutput('cp', lab, at('hosts'), 'node-1:/etc/hosts');
     expect(await sh('tail -n 1 /etc/hosts')).toBe('# mine\n');
     // The disk has space for the temporary upload, but not for the target file as well.
     writeFileSync(at('four'), randomBytes(4 * 2 ** 20));

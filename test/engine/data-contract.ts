@@ -38,7 +38,7 @@ export function testData(fixture: ContractLab): void {
     });
 
     it('keeps the label of a node that was added later, and can be read before the new container runs', async () => {
-      const added = async (id: string) => (await fixture.engine.look(id))?.labels[label.added];
+      const added = async (id: string) => (await fixture.engine.inspectNode(id))?.labels[label.added];
       const first = await fixture.engine.nodes.create(withData({ labels: { [label.added]: 'yes' } }), signal);
       await fixture.engine.nodes.start(first);
       await fixture.engine.copyInto(first, [{ path: '/var/lib/data/a', content: 'kept', mode: 0o600 }]);

@@ -2,8 +2,8 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { labWithFiles } from './lab-with-files.ts';
-import { ok } from './operated-lab.ts';
+import { deployLabWithFiles } from './lab-with-files.ts';
+import { quorateOk } from './operated-lab.ts';
 import { buildCli, quorate, startQuorate } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
@@ -20,7 +20,7 @@ kill $!; wait; rm site/member/wal/*; touch site/member/wal/0.wal`;
 
 test('snapshots, copied databases and data directories load with all their keys', { timeout }, async () => {
   const seed = Number(process.env['DATA_SEED'] ?? Date.now() % 30_000);
-  const lab = await labWithFiles('etcd-files', 'etcd');
+  const lab = await deployLabWithFiles('etcd-files', 'etcd');
   const expected = await lab.make(
     onSite(`RANDOM=${seed}
 for n in {1..25}; do etcdctl put "/ä b/$((RANDOM % 20))" "$RANDOM"; ((RANDOM % 4)) || etcdctl del "/ä b/$((RANDOM % 20))"; done >&2
@@ -73,10 +73,10 @@ test('a leaderless recipe saves and loads, and an interrupted load leaves nothin
     .replace(/^data:\n.*?\n\n/ms, () => ownData)
     .replace(/^(?:tests|troubles|upgrade|actions|causes):\n(?:[ #].*\n|\n)*/gm, '');
   await writeFile(join(folder, 'recipe.yaml'), recipe);
-  const lab = await labWithFiles('leaderless-data', folder, '--nodes', '1', '--yes');
+  const lab = await deployLabWithFiles('leaderless-data', folder, '--nodes', '1', '--yes');
   const value = () => lab.run('node-1', 'etcdctl get value --print-value-only');
   await lab.make('etcdctl put value saved; echo crash | gzip >crash; echo slow | gzip >slow');
-  expect(await ok('data', 'save', lab.name, lab.path('saved'))).toContain('1 line');
+  expect(await quorateOk('data', 'save', lab.name, lab.path('saved'))).toContain('1 line');
   await lab.run('node-1', 'etcdctl put value later; touch /tmp/slow');
 
   for (const signal of ['SIGINT', 'SIGKILL'] as const) {
@@ -96,7 +96,7 @@ test('a leaderless recipe saves and loads, and an interrupted load leaves nothin
   await lab.read('node-1', 'ls /tmp/loading');
   killed.child.kill('SIGKILL');
   await lab.seen(({ warnings }) => warnings.some(({ code }) => code === 'change/interrupted'));
-  const finishing = ok('finish', lab.name);
+  const finishing = quorateOk('finish', lab.name);
   await lab.read('node-1', 'pgrep -fx "flock --close /var/tmp true" && rm /tmp/loading');
   await finishing;
   expect(await value()).toBe('slow');

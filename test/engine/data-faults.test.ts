@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { beforeAll, expect, test } from 'vitest';
 import { docker } from '../e2e/docker.ts';
-import { describeOn } from '../other-engines/describe-on.ts';
-import { labWithFiles } from './lab-with-files.ts';
-import { ok } from './operated-lab.ts';
+import { describeOnOtherEngine } from '../other-engines/describe-on.ts';
+import { deployLabWithFiles } from './lab-with-files.ts';
+import { quorateOk } from './operated-lab.ts';
 import { buildCli, startQuorate } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
@@ -34,7 +34,7 @@ test.for([
   },
   { recipe: 'valkey', ...valkey, untilSwitch: 'until valkey-cli ROLE | grep -x slave; do sleep 0.01; done' },
 ])('$recipe has its earlier data and fails over as before if the primary dies in a load', { timeout }, async (one) => {
-  const lab = await labWithFiles(`load-failover-${one.recipe}`, one.recipe, '--memory', '1024');
+  const lab = await deployLabWithFiles(`load-failover-${one.recipe}`, one.recipe, '--memory', '1024');
   await lab.make(`${one.makeFile}; ${one.addOne}`);
   const { child, ended } = startQuorate(['data', 'load', lab.name, lab.path('file'), '--yes']);
   await new Promise<void>((resolve) =>
@@ -46,7 +46,7 @@ test.for([
   await docker('kill', `${lab.name}-node-1`);
   const { exitCode, stderr } = await ended;
   expect([exitCode, stderr]).toEqual([1, expect.stringMatching(/✓ \d+ Restore the earlier data/)]);
-  await ok('start', lab.name, 'node-1');
+  await quorateOk('start', lab.name, 'node-1');
   await lab.green();
   for (const node of ['node-1', 'node-2', 'node-3']) {
     expect(await lab.read(node, one.count), node).toBe('1');
@@ -55,12 +55,12 @@ test.for([
   }
 });
 
-await describeOn('podman', ['postgres'], () => {
+await describeOnOtherEngine('podman', ['postgres'], () => {
   test('loaded data reaches a replaced node, and the earlier data comes back', { timeout }, async () => {
-    const lab = await labWithFiles('load-podman', 'postgres', '--nodes', '2');
+    const lab = await deployLabWithFiles('load-podman', 'postgres', '--nodes', '2');
     await lab.make(`${postgres.makeFile}; ${postgres.addOne} app`);
     const { earlierData } = await lab.load(lab.path('file'), '--yes');
-    await ok('member', 'replace', lab.name, 'node-2', '--yes');
+    await quorateOk('member', 'replace', lab.name, 'node-2', '--yes');
     expect([await lab.read('node-2', `${postgres.count} app`), await lab.snapshots()]).toEqual(['300000', []]);
     await lab.load(earlierData, '--yes');
     expect([await lab.read('node-2', `${postgres.count} app`), existsSync(earlierData)]).toEqual(['1', false]);

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
-import { labWithFiles } from './lab-with-files.ts';
-import { ok } from './operated-lab.ts';
+import { deployLabWithFiles } from './lab-with-files.ts';
+import { quorateOk } from './operated-lab.ts';
 import { buildCli } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
@@ -38,7 +38,7 @@ end' 0 >/dev/null`;
 
 test('every server gets what Valkey itself reads from generated files', { timeout }, async () => {
   const seed = Number(process.env['DATA_SEED'] ?? Date.now() % 1e9);
-  const lab = await labWithFiles('valkey-files', 'valkey');
+  const lab = await deployLabWithFiles('valkey-files', 'valkey');
   const runId = () => lab.run('node-1', 'valkey-cli INFO server | grep run_id');
   const firstRun = await runId();
   const forms = [
@@ -65,12 +65,21 @@ test('every server gets what Valkey itself reads from generated files', { timeou
   await lab.green();
   await lab.run('node-1', 'systemctl restart valkey');
   expect(await lab.read('node-1', digestOfLab)).toBe(earlier.digest);
-  await ok('destroy', lab.name, '--yes');
+  await quorateOk('destroy', lab.name, '--yes');
   expect(existsSync(earlierData)).toBe(false);
 });
 
 test('files are merged, and those that do not fit or are damaged change nothing', { timeout }, async () => {
-  const lab = await labWithFiles('valkey-limits', 'valkey', '--nodes', '1', '--set', 'quorum=1', '--memory', '128');
+  const lab = await deployLabWithFiles(
+    'valkey-limits',
+    'valkey',
+    '--nodes',
+    '1',
+    '--set',
+    'quorum=1',
+    '--memory',
+    '128',
+  );
   const file = (name: string, command: string) => withServer(`--dbfilename ${name}`, `v ${command}; v SAVE`);
   await lab.make(
     [file('a', 'MSET a 1 both a'), file('b', 'MSET b 2 both b'), file('large', 'DEBUG POPULATE 800 key 100000')].join(

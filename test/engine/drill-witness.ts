@@ -1,5 +1,5 @@
 import type { Engine } from '../../electron/engines/engine.ts';
-import type { Attached } from '../../electron/engines/node-access.ts';
+import type { AttachedProcess } from '../../electron/engines/node-access.ts';
 
 /** The interval between two rounds of writes. */
 const writeIntervalMs = 100;
@@ -39,7 +39,7 @@ while (1) {
  * The last write before an outage or the first one after it: its timestamp, and how many milliseconds late the witness
  * wrote around it.
  */
-export interface Edge {
+export interface OutageEdge {
   readonly at: number;
   readonly late: number;
 }
@@ -48,11 +48,11 @@ export interface Edge {
  * An independent client that measures the same outage as a drill, to verify the drill's times. It shares no code with
  * the drill.
  */
-export class Witness {
+export class DrillWitness {
   readonly #acknowledged: number[] = [];
   readonly #rounds: number[] = [];
 
-  private constructor(private readonly attached: Attached) {
+  private constructor(private readonly attached: AttachedProcess) {
     eachLine(attached, (line) => {
       const [what, time] = line.split(' ');
       (what === 'a' ? this.#acknowledged : this.#rounds).push(Number(time));
@@ -60,8 +60,8 @@ export class Witness {
   }
 
   /** Starts a witness in a node. @param servers e.g. `172.28.31.11:6641` */
-  static async in(engine: Engine, nodeId: string, servers: readonly string[]): Promise<Witness> {
-    return new Witness(await engine.attach(nodeId, ['perl', '-e', client, ...servers], { tty: false }));
+  static async in(engine: Engine, nodeId: string, servers: readonly string[]): Promise<DrillWitness> {
+    return new DrillWitness(await engine.attach(nodeId, ['perl', '-e', client, ...servers], { tty: false }));
   }
 
   get count(): number {
@@ -75,7 +75,7 @@ export class Witness {
    * @param requestedAt when the fault was requested, in milliseconds since 1970
    * @param effectiveAt when it had taken effect
    */
-  gap(requestedAt: number, effectiveAt: number): { readonly last: Edge; readonly first: Edge } {
+  gap(requestedAt: number, effectiveAt: number): { readonly last: OutageEdge; readonly first: OutageEdge } {
     let longest = { last: 0, first: 0 };
     for (const [index, first] of this.#acknowledged.entries()) {
       const last = this.#acknowledged[index - 1];
@@ -121,7 +121,7 @@ while (1) {
 }`;
 
 /** The arrival of an address on a node, at some time between the timestamps `after` and `before`. */
-export interface Arrival {
+export interface AddressArrival {
   readonly node: string;
   readonly after: number;
   readonly before: number;
@@ -129,9 +129,9 @@ export interface Arrival {
 
 /** Measures when an IP address arrives on a node, by polling in each node. */
 export class AddressWitness {
-  readonly #arrivals: Arrival[] = [];
+  readonly #arrivals: AddressArrival[] = [];
 
-  private constructor(private readonly attached: readonly Attached[]) {}
+  private constructor(private readonly attached: readonly AttachedProcess[]) {}
 
   /** Starts polling in all given nodes. @param nodes engine IDs by node name @param address e.g. `172.28.4.100` */
   static async in(engine: Engine, nodes: ReadonlyMap<string, string>, address: string): Promise<AddressWitness> {
@@ -151,7 +151,7 @@ export class AddressWitness {
     return witness;
   }
 
-  get arrivals(): readonly Arrival[] {
+  get arrivals(): readonly AddressArrival[] {
     return this.#arrivals;
   }
 
@@ -160,7 +160,7 @@ export class AddressWitness {
   }
 }
 
-function eachLine(attached: Attached, onLine: (line: string) => void): void {
+function eachLine(attached: AttachedProcess, onLine: (line: string) => void): void {
   let partialLine = '';
   attached.onData((bytes) => {
     const lines = (partialLine + new TextDecoder().decode(bytes)).split('\n');

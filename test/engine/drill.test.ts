@@ -1,17 +1,22 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { lapOf, type DrillView, type Fault } from '../../shared/model/drill.ts';
-import { agrees, runDrillWithWitness, northboundServers, startWitness } from './drill-beside.ts';
-import type { Witness } from './drill-witness.ts';
-import { answer, buildCli, cli } from './quorate.ts';
+import { findDrillEvent, type DrillView, type DrillFault } from '../../shared/model/drill.ts';
+import {
+  expectDrillMatchesWitness,
+  runDrillWithWitness,
+  listNorthboundServers,
+  startWitness,
+} from './drill-with-witness.ts';
+import type { DrillWitness } from './drill-witness.ts';
+import { quorateJson, buildCli, cli } from './quorate.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { until } from './until.ts';
 
 /** Drills on a real cluster. Their times are compared with those of a witness that shares no code with them. */
 const name = 'drill-see';
 let lab: OpenLab;
-let witness: Witness | null = null;
+let witness: DrillWitness | null = null;
 
 beforeAll(async () => {
   await buildCli();
@@ -83,9 +88,9 @@ const processes = async (node: string) => (await lab.exec(node, 'ps', 'ax', '-o'
 
 test('a drill that kills the leader agrees with a witness, finds every acknowledged write, and leaves nothing behind', async () => {
   const led = await leader();
-  const seen = await startWitness(lab, led, await northboundServers(lab));
+  const seen = await startWitness(lab, led, await listNorthboundServers(lab));
   witness = seen;
-  const drill = await answer<DrillView>('drill', name, '--fault', 'kill', '--target', 'leader', '--restore');
+  const drill = await quorateJson<DrillView>('drill', name, '--fault', 'kill', '--target', 'leader', '--restore');
   expect(drill).toMatchObject({
     lab: name,
     recipe: 'ovn-raft',
@@ -95,14 +100,14 @@ test('a drill that kills the leader agrees with a witness, finds every acknowled
     left: null,
     restored: true,
   });
-  agrees(drill, seen);
+  expectDrillMatchesWitness(drill, seen);
   expect(drill.writes.lost).toEqual([]);
   expect(drill.writes.failed).toBeGreaterThan(0);
   expect(drill.writes.attempted).toBe(drill.canary.ticks.length);
   // A write cannot succeed before there is a leader.
-  const order = ['last-write', 'leader', 'first-write'].map((id) => lapOf(drill, id)?.ms ?? Number.NaN);
+  const order = ['last-write', 'leader', 'first-write'].map((id) => findDrillEvent(drill, id)?.ms ?? Number.NaN);
   expect(order).toEqual(order.toSorted((a, b) => a - b));
-  expect(lapOf(drill, 'leader')?.title).toBe(`${await leader()} leads`);
+  expect(findDrillEvent(drill, 'leader')?.title).toBe(`${await leader()} leads`);
   expect(await canaryRows(drill.canary.from)).toBe('');
   // The backend closes its own connections a moment after the deploy.
   const left = async () => (await processes(drill.canary.from)).match(/quorate-relay|socat/g);
@@ -111,7 +116,7 @@ test('a drill that kills the leader agrees with a witness, finds every acknowled
 
 test('a drill that pauses the leader agrees with a witness, and the leader refuses old writes after it wakes up', async () => {
   const led = await leader();
-  const { drill } = await runDrillWithWitness(lab, led, await northboundServers(lab), {
+  const { drill } = await runDrillWithWitness(lab, led, await listNorthboundServers(lab), {
     fault: 'pause',
     restore: false,
   });
@@ -142,7 +147,7 @@ test('a cancelled drill starts the node again and removes its rows', async () =>
 test('a backend that is killed during a drill leaves no rows and no processes behind', async () => {
   const led = await leader();
   const [beside = ''] = (await lab.nodes()).filter((node) => node !== led);
-  const child = spawn(process.execPath, [cli, 'drill', name, '--fault', 'pause' satisfies Fault, '--target', led]);
+  const child = spawn(process.execPath, [cli, 'drill', name, '--fault', 'pause' satisfies DrillFault, '--target', led]);
   const ended = once(child, 'exit');
   // Look for its rows while there is a leader, because a server without one does not respond.
   await until(async () => ((await canaryRows(beside)) === '' ? null : true), undefined, 60_000);

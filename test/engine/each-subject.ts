@@ -1,11 +1,14 @@
 import { describe, it } from 'vitest';
-import type { SubjectSource } from './subjects.ts';
+import type { EngineUnderTestSource } from './subjects.ts';
 
 /**
  * Registers the same tests for each engine under test. An engine that this machine does not have gets one skipped test,
  * which gives the reason.
  */
-export function eachSubject(sources: readonly SubjectSource[], define: (source: SubjectSource) => void): void {
+export function describeEachEngine(
+  sources: readonly EngineUnderTestSource[],
+  define: (source: EngineUnderTestSource) => void,
+): void {
   for (const source of sources) {
     describe(`on ${source.name}`, () => {
       if (source.missing === undefined) define(source);

@@ -6,16 +6,16 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { detectEngine } from '../../electron/engines/discovery/detect.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { Images } from '../../electron/engines/images/images.ts';
-import { eachSubject } from './each-subject.ts';
-import { answer, inspected, quorate } from './quorate.ts';
-import { findSubjects } from './subjects.ts';
+import { describeEachEngine } from './each-subject.ts';
+import { quorateJson, inspectWithCli, quorate } from './quorate.ts';
+import { listEnginesUnderTest } from './subjects.ts';
 
 /**
  * Runs recipes on every engine of this machine, chosen with `--on` as by a user. The other commands find the engine by
  * the lab's name.
  */
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
-const engines = (await findSubjects()).filter(({ name }) => name !== 'fake');
+const engines = (await listEnginesUnderTest()).filter(({ name }) => name !== 'fake');
 const lab = 'rel-engine';
 const run = promisify(execFile);
 
@@ -65,7 +65,7 @@ const cases: readonly Case[] = [
   },
 ];
 
-eachSubject(engines, ({ name }) => {
+describeEachEngine(engines, ({ name }) => {
   const open = () => detectEngine({ ...thisHost(), env: { ...process.env, QUORATE_ENGINE: name } });
 
   async function opened() {
@@ -123,7 +123,7 @@ eachSubject(engines, ({ name }) => {
       const deployed = await quorate('deploy', recipe, '--on', name, '--name', lab, '--nodes', String(nodes.length));
       if (deployed.exitCode !== 0) throw new Error(deployed.stderr);
       expect(deployed.stdout).toBe(`${lab}\n`);
-      const view = await inspected(lab);
+      const view = await inspectWithCli(lab);
       // Two members of LXD cannot lose their only voter.
       const warnings = view.warnings.filter(({ code }) => code !== 'lab/at-risk');
       expect({ state: view.state, warnings }).toEqual({ state: 'complete', warnings: [] });
@@ -132,7 +132,7 @@ eachSubject(engines, ({ name }) => {
       );
       const listed = await quorate('exec', lab, 'node-2', '--', ...list);
       expect(names(listed.stdout).filter(Boolean).toSorted()).toEqual(nodes);
-      await answer('destroy', lab, '--yes');
+      await quorateJson('destroy', lab, '--yes');
       expect(await left()).toEqual([]);
     },
   );

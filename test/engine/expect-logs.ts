@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { LabLogs } from '../../electron/features/logs/watch-logs.ts';
+import { LabLogReader } from '../../electron/features/logs/watch-logs.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { OpenLab } from './recipe-suite-lab.ts';
 
@@ -8,8 +8,8 @@ import type { OpenLab } from './recipe-suite-lab.ts';
  * @param empty the log files and nodes that have no lines in a healthy lab
  */
 export async function expectLogs({ engine, labs, name, nodes }: OpenLab, empty: readonly string[] = []): Promise<void> {
-  const logs = new LabLogs({ engine, labs, recipes }, { lab: name });
-  const { lines, files, notes } = await logs.look(new AbortController().signal);
+  const logs = new LabLogReader({ engine, labs, recipes }, { lab: name });
+  const { lines, files, notes } = await logs.poll(new AbortController().signal);
   const timed = lines.filter(({ at, untimed }) => untimed !== true && Math.abs(Date.now() - at) < 3_600_000);
   expect(notes).toEqual([]);
   expect(new Set(timed.map(({ node }) => node))).toEqual(

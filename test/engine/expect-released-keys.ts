@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import { jsonOf } from '../../electron/cli/json/outputs.ts';
-import { inspectionOf } from '../../electron/cli/labs/inspection.ts';
+import { formatJsonOutput } from '../../electron/cli/json/outputs.ts';
+import { buildLabInspection } from '../../electron/cli/labs/inspection.ts';
 import { missingKeys } from '../released/missing-keys.ts';
-import { printedFor } from '../released/recordings.ts';
+import { listReleasedOutputs } from '../released/recordings.ts';
 import type { OpenLab } from './recipe-suite-lab.ts';
 
 /**
@@ -17,9 +17,9 @@ const optionalKeyPattern = /^(nodes\[]\.usage[.:]|warnings\[]|place|cli|unsettle
 export async function expectReleasedKeys({ labs, name }: OpenLab): Promise<void> {
   const missing = async () => {
     const view = await labs.inspect(name, { timeout: 60_000 });
-    const released = printedFor('inspect', view.request.recipe);
+    const released = listReleasedOutputs('inspect', view.request.recipe);
     expect(released).not.toEqual([]);
-    return missingKeys(released, JSON.parse(jsonOf('inspect', inspectionOf(view)))).filter(
+    return missingKeys(released, JSON.parse(formatJsonOutput('inspect', buildLabInspection(view)))).filter(
       (line) => !optionalKeyPattern.test(line),
     );
   };

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
 import type { ExperimentReport } from '../../shared/model/experiment.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
-import { answer, buildCli, inspected, quorate, startQuorate } from './quorate.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
+import { quorateJson, buildCli, inspectWithCli, quorate, startQuorate } from './quorate.ts';
 
 /** What each kind of replication loses at a partition, through the command line. */
 beforeAll(buildCli, 300_000);
@@ -19,8 +19,8 @@ function labOf(recipe: string, rows: readonly string[], ...settings: readonly st
   afterAll(() => quorate('destroy', name, '--yes'), 240_000);
   const on = (node: string, ...words: readonly string[]) => output('exec', name, node, '--', ...words);
   const leaders = async () => {
-    const { databases } = await inspected(name);
-    return quorumOf(databases[0] ?? expect.fail('no database')).leaders;
+    const { databases } = await inspectWithCli(name);
+    return getQuorum(databases[0] ?? expect.fail('no database')).leaders;
   };
   return {
     name,
@@ -40,7 +40,7 @@ function labOf(recipe: string, rows: readonly string[], ...settings: readonly st
       return started;
     },
     expectNothingLeft: async () => {
-      const { nodes, networks } = await inspected(name);
+      const { nodes, networks } = await inspectWithCli(name);
       expect(networks.flatMap(({ links = [] }) => links)).toEqual([]);
       expect(await leaders()).toHaveLength(1);
       for (const node of nodes) expect(await on(node.name, ...rows)).not.toContain('canary');
@@ -90,7 +90,7 @@ describe('PostgreSQL', () => {
   });
 
   it('shows the same in a drill that disconnects the primary', { timeout: long }, async () => {
-    const { writes, target, left } = await answer<DrillView>('drill', lab.name, '--fault', 'cut', '--restore');
+    const { writes, target, left } = await quorateJson<DrillView>('drill', lab.name, '--fault', 'cut', '--restore');
     expect(writes.lost?.filter(({ node }) => node === target.node).length).toBeGreaterThan(3);
     expect(left).toBeNull();
     await lab.expectNothingLeft();
@@ -121,7 +121,7 @@ describe('PostgreSQL', () => {
     expect((await quorate('experiment', lab.name, 'split-brain')).stderr).toContain('An experiment is running');
     child.kill('SIGKILL');
     await ended;
-    const { warnings } = await inspected(lab.name);
+    const { warnings } = await inspectWithCli(lab.name);
     expect(warnings.map(({ code }) => code)).toContain('experiment/interrupted');
     await output('finish', lab.name);
     await lab.expectNothingLeft();

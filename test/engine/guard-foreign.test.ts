@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { run, seen } from '../endurance/place-suite.ts';
-import { folderLab } from './folder-lab.ts';
+import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
+import { setUpFolderLab } from './folder-lab.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
 
@@ -34,16 +34,18 @@ describe.each([
     write: 'lxc profile set default user.own=true',
   },
 ])('a node of $recipe that runs a cluster of its own', ({ recipe, reinstall, write }) => {
-  const lab = folderLab(recipe, 'foreign');
+  const lab = setUpFolderLab(recipe, 'foreign');
 
   it('is named, and only removed by force, and the others keep their rows', async () => {
     // The first node, so that the order of the nodes does not favour the lab's own cluster.
     const node = 'node-1';
-    await run('deploy', recipe, '--name', lab.name);
+    await expectQuorateSucceeds('deploy', recipe, '--name', lab.name);
     await lab.write('node-2', 'kept');
     await lab.on(node, reinstall);
     await lab.on(node, write);
-    const { warnings } = await seen(lab.name, (view) => view.warnings.some(({ code }) => code === 'replica/foreign'));
+    const { warnings } = await waitForInspectedView(lab.name, (view) =>
+      view.warnings.some(({ code }) => code === 'replica/foreign'),
+    );
     expect(warnings.filter(({ code }) => /^(replica|node)\//.test(code))).toMatchObject([
       { code: 'replica/foreign', node },
     ]);

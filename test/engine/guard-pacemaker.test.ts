@@ -5,30 +5,32 @@ import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { MemberView } from '../../shared/model/member-view.ts';
-import { inSync } from '../../shared/verdict/activity.ts';
-import { tallyOf } from '../../shared/verdict/quorum.ts';
-import { run, seen } from '../endurance/place-suite.ts';
-import { folderLab } from './folder-lab.ts';
+import { listReplicatingBackups } from '../../shared/verdict/activity.ts';
+import { getTally } from '../../shared/verdict/quorum.ts';
+import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
+import { setUpFolderLab } from './folder-lab.ts';
 import { quorate, startQuorate } from './quorate.ts';
 
 /** Pacemaker takes the address from the backups before it demotes the active server. */
-const lab = folderLab('ovn-pacemaker', 'guard');
+const lab = setUpFolderLab('ovn-pacemaker', 'guard');
 vi.setConfig({ testTimeout: 480_000 });
 
 const isInStandby = ({ status }: MemberView) => status === 'standby';
 
 const backupsInSync = () =>
-  seen(lab.name, ({ databases }) => databases.slice(1).every((database) => inSync(database).length === 2));
+  waitForInspectedView(lab.name, ({ databases }) =>
+    databases.slice(1).every((database) => listReplicatingBackups(database).length === 2),
+  );
 
 async function northbound() {
-  const { databases } = await seen(lab.name, (view) => view.databases[1]?.clientCheck?.works === true);
+  const { databases } = await waitForInspectedView(lab.name, (view) => view.databases[1]?.clientCheck?.works === true);
   const { replicas = [], clientCheck } = databases[1] ?? {};
   const [active = '', backup = ''] = [true, false].map((role) => replicas.find(({ leads }) => leads === role)?.node);
   return { active, backup, address: clientCheck?.address };
 }
 
 it.each(['move', 'standby'])('%s keeps the writes that arrive meanwhile, also on the local socket', async (action) => {
-  if (action === 'move') await run('deploy', 'ovn-pacemaker', '--name', lab.name);
+  if (action === 'move') await expectQuorateSucceeds('deploy', 'ovn-pacemaker', '--name', lab.name);
   const { active, backup, address } = await northbound();
   const write = (name: string, db: string) =>
     `for i in $(seq 0 20000); do [ ! -e /tmp/${action} ] || break
@@ -46,7 +48,11 @@ it.each(['move', 'standby'])('%s keeps the writes that arrive meanwhile, also on
 });
 
 it('brings no node back that a kept constraint would promote with its old rows', async () => {
-  await lab.do('do', 'unstandby', (await seen(lab.name, () => true)).members.find(isInStandby)?.name ?? '');
+  await lab.do(
+    'do',
+    'unstandby',
+    (await waitForInspectedView(lab.name, () => true)).members.find(isInStandby)?.name ?? '',
+  );
   await lab.healthy();
   const { backup: preferred } = await northbound();
   await lab.do('do', 'move', preferred, '--set', 'keep=true');
@@ -63,7 +69,7 @@ it('brings no node back that a kept constraint would promote with its old rows',
   await lab.refuses(why, 'start', preferred);
   await lab.do('do', 'clear');
   await lab.do('start', preferred);
-  await seen(lab.name, ({ members }) => members.some(isInStandby));
+  await waitForInspectedView(lab.name, ({ members }) => members.some(isInStandby));
   await lab.do('do', 'unstandby', preferred);
   await lab.healthy();
   expect(await lab.on(preferred, `ovn-nbctl --db=${address} ls-list`)).toContain('missed');
@@ -71,18 +77,20 @@ it('brings no node back that a kept constraint would promote with its old rows',
 
 /** Moves the promoted role with a constraint that stays. Deploys the lab if this test runs alone. */
 async function keepMove() {
-  if ((await quorate('inspect', lab.name)).exitCode !== 0) await run('deploy', 'ovn-pacemaker', '--name', lab.name);
+  if ((await quorate('inspect', lab.name)).exitCode !== 0)
+    await expectQuorateSucceeds('deploy', 'ovn-pacemaker', '--name', lab.name);
   const { backup: preferred, address } = await northbound();
   await lab.do('do', 'move', preferred, '--set', 'keep=true');
   await backupsInSync();
   const hasMoved = (view: LabView) =>
-    view.databases.slice(1).every((database) => ![null, preferred].includes(tallyOf(database).leader));
+    view.databases.slice(1).every((database) => ![null, preferred].includes(getTally(database).leader));
   return {
     preferred,
     why: `Pacemaker would promote ${preferred} at once`,
     /** Waits for another active node, and returns it. */
     writeWithout: async (row: string) => {
-      const active = tallyOf((await seen(lab.name, hasMoved)).databases[1] ?? expect.fail()).leader ?? '';
+      const active =
+        getTally((await waitForInspectedView(lab.name, hasMoved)).databases[1] ?? expect.fail()).leader ?? '';
       const write = `ovn-nbctl --db=${address} --timeout=5 --may-exist ls-add ${row}`;
       await lab.on(active, `timeout 60 sh -c 'until ${write}; do sleep 0.5; done'`);
       return active;
@@ -145,7 +153,10 @@ it('lets an experiment wait with its heal for a constraint that was added meanwh
   onTestFinished(() => rmSync(dirname(file), { recursive: true }));
   writeFileSync(file, 'experiment: Late\nsteps: [{partition: isolate, on: leader}, failover, {wait: 15s}, heal]\n');
   const { ended } = startQuorate(['experiment', lab.name, file]);
-  await seen(lab.name, ({ databases }) => ![null, old].includes(tallyOf(databases[1] ?? expect.fail()).leader));
+  await waitForInspectedView(
+    lab.name,
+    ({ databases }) => ![null, old].includes(getTally(databases[1] ?? expect.fail()).leader),
+  );
   await lab.on(backup, `pcs constraint location add late ovndb_servers-master ${old} INFINITY`);
   await lab.on(backup, `timeout 60 sh -c 'until ovn-nbctl --db=${address} -t 5 ls-add late; do sleep 0.5; done'`);
   expect(await ended).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(`would promote ${old} at once`) });

@@ -1,16 +1,16 @@
 import { expect, it, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
-import { run } from '../endurance/place-suite.ts';
-import { folderLab, leaderIn } from './folder-lab.ts';
-import { answer, quorate, startQuorate } from './quorate.ts';
+import { expectQuorateSucceeds } from '../endurance/place-suite.ts';
+import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
+import { quorateJson, quorate, startQuorate } from './quorate.ts';
 
-const lab = folderLab('postgres', 'guard');
+const lab = setUpFolderLab('postgres', 'guard');
 vi.setConfig({ testTimeout: 480_000 });
 
 const sql = (node: string, statement: string) => lab.on(node, `cd /; runuser -u postgres -- psql -XAtc "${statement}"`);
 
 it('refuses drills, proofs and experiments that would empty an unlogged table', async () => {
-  await run('deploy', 'postgres', '--name', lab.name);
+  await expectQuorateSucceeds('deploy', 'postgres', '--name', lab.name);
   await sql('node-1', 'CREATE UNLOGGED TABLE cache AS SELECT 1');
   for (const words of [['drill'], ['prove', '--yes'], ['experiment', 'kill-leader']] as const)
     await lab.refuses('unlogged table postgres.cache', words[0], ...words.slice(1));
@@ -34,16 +34,16 @@ it('does not rewind an old primary that got a write of the user during a drill',
 
 it('lets an old primary follow without force if only the rows of a drill are lost', async () => {
   await lab.do('do', 'rejoin', 'node-1', '--set', 'force=true', '--yes');
-  const old = leaderIn(await lab.healthy());
-  const { writes } = await answer<DrillView>('drill', lab.name, '--fault', 'cut');
+  const old = getLeaderNodeName(await lab.healthy());
+  const { writes } = await quorateJson<DrillView>('drill', lab.name, '--fault', 'cut');
   expect(writes.lost).not.toEqual([]);
   await lab.do('do', 'rejoin', old, '--yes');
-  expect(leaderIn(await lab.healthy())).not.toBe(old);
+  expect(getLeaderNodeName(await lab.healthy())).not.toBe(old);
 });
 
 it('counts the unlogged tables of a primary that is paused or shut down, but not after a crash', async () => {
-  const old = leaderIn(await lab.healthy());
-  const heir = old === 'node-3' ? 'node-2' : 'node-3';
+  const old = getLeaderNodeName(await lab.healthy());
+  const successor = old === 'node-3' ? 'node-2' : 'node-3';
   await sql(old, 'CREATE UNLOGGED TABLE cache AS SELECT 1; CREATE UNLOGGED TABLE unused (a int)');
   const why = `${old} has the only copy of the unlogged table postgres.cache\\.`;
   for (const [fault, repair] of [
@@ -51,18 +51,18 @@ it('counts the unlogged tables of a primary that is paused or shut down, but not
     ['stop', 'start'],
   ] as const) {
     await lab.do(fault, old);
-    await lab.refuses(why, 'do', 'promote', heir, '--yes');
+    await lab.refuses(why, 'do', 'promote', successor, '--yes');
     await lab.do(repair, old);
     await lab.healthy();
     expect(await sql(old, 'TABLE cache')).toBe('1');
   }
   await lab.do('kill', old);
-  await lab.do('do', 'promote', heir, '--yes');
+  await lab.do('do', 'promote', successor, '--yes');
   await lab.do('do', 'rejoin', old, '--yes');
 });
 
 it('does not wake an old primary as a standby, which would empty them', async () => {
-  const old = leaderIn(await lab.healthy());
+  const old = getLeaderNodeName(await lab.healthy());
   await sql(old, 'INSERT INTO cache VALUES (2)');
   await lab.do('stop', old);
   await lab.do('do', 'promote', old === 'node-3' ? 'node-2' : 'node-3', '--yes', '--set', 'force=true');
@@ -75,7 +75,7 @@ it('does not wake an old primary as a standby, which would empty them', async ()
 
 it('keeps an unlogged table that only a stopped second primary knows', async () => {
   await quorate('destroy', lab.name, '--yes');
-  await run('deploy', 'postgres', '--name', lab.name);
+  await expectQuorateSucceeds('deploy', 'postgres', '--name', lab.name);
   await lab.do('do', 'promote', 'node-2', '--yes', '--set', 'others=false');
   await sql('node-1', 'CREATE UNLOGGED TABLE own AS SELECT 3');
   await lab.do('stop', 'node-1');

@@ -1,19 +1,27 @@
 import { expect, it, vi } from 'vitest';
-import { run } from '../endurance/place-suite.ts';
+import { expectQuorateSucceeds } from '../endurance/place-suite.ts';
 import { recordingPath } from '../released/recordings.ts';
-import { folderLab, leaderIn } from './folder-lab.ts';
+import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
 
 /** A lab with the image and the services of a release, which noted nothing about the log. The tests share it. */
-const lab = folderLab('valkey', 'released');
+const lab = setUpFolderLab('valkey', 'released');
 vi.setConfig({ testTimeout: 480_000 });
 
 it('keeps its writes through a snapshot, a stop and a crash, without force', async () => {
-  await run('deploy', recordingPath('19e4a0b2', 'valkey'), '--name', lab.name, '--set', 'downAfter=60000', '--yes');
+  await expectQuorateSucceeds(
+    'deploy',
+    recordingPath('19e4a0b2', 'valkey'),
+    '--name',
+    lab.name,
+    '--set',
+    'downAfter=60000',
+    '--yes',
+  );
   await lab.write('node-1', 'a');
   await lab.do('snapshot take');
   await lab.do('stop');
   await lab.do('start');
-  expect(leaderIn(await lab.healthy())).toBe('node-1');
+  expect(getLeaderNodeName(await lab.healthy())).toBe('node-1');
   await lab.do('kill', 'node-1');
   await lab.do('start', 'node-1');
   await lab.healthy();
@@ -30,7 +38,15 @@ it('refuses to start a primary that has turned off its log while nobody looked',
 
 it('also watches a server that the old service has started', async () => {
   await lab.do('destroy', '--yes');
-  await run('deploy', recordingPath('19e4a0b2', 'valkey'), '--name', lab.name, '--set', 'downAfter=60000', '--yes');
+  await expectQuorateSucceeds(
+    'deploy',
+    recordingPath('19e4a0b2', 'valkey'),
+    '--name',
+    lab.name,
+    '--set',
+    'downAfter=60000',
+    '--yes',
+  );
   await lab.write('node-1', 'a');
   await lab.healthy();
   await lab.on('node-1', 'valkey-cli -e CONFIG SET appendonly no');

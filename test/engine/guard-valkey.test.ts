@@ -1,16 +1,16 @@
 import { expect, it, vi } from 'vitest';
-import { run, seen } from '../endurance/place-suite.ts';
-import { folderLab, leaderIn } from './folder-lab.ts';
-import { inspected, quorate, startQuorate } from './quorate.ts';
+import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
+import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
+import { inspectWithCli, quorate, startQuorate } from './quorate.ts';
 
 /** Sentinel promotes by priority, so it would choose a replica without any data. The tests share one lab. */
-const lab = folderLab('valkey', 'guard');
+const lab = setUpFolderLab('valkey', 'guard');
 vi.setConfig({ testTimeout: 480_000 });
 
 const onPrimary = (words: string) => lab.on('node-3', `valkey-cli -e -h "$(primary-address)" ${words}`);
 
 it('refuses everything that could promote a stale replica', async () => {
-  await run('deploy', 'valkey', '--name', lab.name);
+  await expectQuorateSucceeds('deploy', 'valkey', '--name', lab.name);
   await lab.do('do', 'priority', 'node-2', '--set', 'priority=10');
   await lab.on('node-2', 'echo "primaryauth outdated" >>/etc/valkey/valkey.conf; systemctl restart valkey');
   await lab.write('node-1', 'a');
@@ -38,7 +38,7 @@ it('hands over once that replica cannot be promoted, with every write, also with
 
 it('keeps keys of the user that look like those of a drill', async () => {
   await lab.on('node-2', "valkey-cli -e CONFIG SET primaryauth ''");
-  await seen(lab.name, (view) => view.warnings.length === 0 && leaderIn(view) === 'node-3');
+  await waitForInspectedView(lab.name, (view) => view.warnings.length === 0 && getLeaderNodeName(view) === 'node-3');
   const keys = ['quorate-probe', 'quorate:20261231:1767139200', 'quorate:config', 'quorate:orders:1'];
   for (const key of keys) await onPrimary(`SET ${key} mine`);
   await lab.do('drill', '--target', 'follower', '--restore');
@@ -47,7 +47,7 @@ it('keeps keys of the user that look like those of a drill', async () => {
 });
 
 it('lets a hand-over end before a cancel, so that writes work afterwards', async () => {
-  const old = leaderIn(await lab.healthy());
+  const old = getLeaderNodeName(await lab.healthy());
   const { child, ended } = startQuorate(['member', 'remove', lab.name, old, '--yes']);
   await lab.on(old, 'until valkey-cli CONFIG GET min-replicas-to-write | grep -qx 99; do :; done');
   child.kill('SIGINT');
@@ -60,7 +60,7 @@ it('lets a hand-over end before a cancel, so that writes work afterwards', async
 });
 
 it('refuses to remove a replica that clients can write to', async () => {
-  const replica = leaderIn(await lab.healthy()) === 'node-1' ? 'node-2' : 'node-1';
+  const replica = getLeaderNodeName(await lab.healthy()) === 'node-1' ? 'node-2' : 'node-1';
   await lab.on(replica, 'valkey-cli -e CONFIG SET replica-read-only no');
   await lab.refuses('writable replica', 'member remove', replica, '--yes');
 });
@@ -76,7 +76,7 @@ it('refuses to restart a primary whose data is only in memory', async () => {
 });
 
 it('refuses to start it after a crash, when only its old log is left', async () => {
-  const primary = leaderIn(await lab.healthy());
+  const primary = getLeaderNodeName(await lab.healthy());
   for (const node of ['node-1', 'node-2', 'node-3']) await lab.on(node, 'systemctl stop sentinel');
   await lab.do('kill', primary);
   await lab.refuses('state does not say "log complete"', 'start', primary);
@@ -84,7 +84,7 @@ it('refuses to start it after a crash, when only its old log is left', async () 
 
 it('refuses to start a primary whose log was cut while it was down', async () => {
   await quorate('destroy', lab.name, '--yes');
-  await run('deploy', 'valkey', '--name', lab.name, '--set', 'downAfter=60000');
+  await expectQuorateSucceeds('deploy', 'valkey', '--name', lab.name, '--set', 'downAfter=60000');
   await lab.write('node-1', 'a');
   await lab.on('node-1', 'systemctl stop valkey');
   await lab.do('do', 'start-services', 'node-1');
@@ -96,7 +96,16 @@ it('refuses to start a primary whose log was cut while it was down', async () =>
 
 it('refuses every start of an empty primary that its replicas would copy, and a snapshot', async () => {
   await quorate('destroy', lab.name, '--yes');
-  await run('deploy', 'valkey', '--name', lab.name, '--set', 'persistence=false', '--set', 'downAfter=60000');
+  await expectQuorateSucceeds(
+    'deploy',
+    'valkey',
+    '--name',
+    lab.name,
+    '--set',
+    'persistence=false',
+    '--set',
+    'downAfter=60000',
+  );
   await lab.write('node-1', 'a');
   const why = 'Valkey on node-1 does not have its writes on disk';
   await lab.refuses(why, 'restart', 'node-1');
@@ -117,7 +126,7 @@ it('refuses every start of an empty primary that its replicas would copy, and a 
   await lab.refuses(emptied, 'start');
   await expectKept('start');
   await lab.refuses(emptied, 'finish');
-  expect((await inspected(lab.name)).nodes[0]?.state).toBe('stopped');
+  expect((await inspectWithCli(lab.name)).nodes[0]?.state).toBe('stopped');
   await expectKept('finish');
   await lab.do('start', 'node-1', '--force');
   await lab.on('node-2', 'timeout 30 sh -c \'until [ "$(valkey-cli DBSIZE)" = 0 ]; do sleep 0.2; done\'');
@@ -137,16 +146,18 @@ it('does not let finish wait long for a replica that does not replicate', async 
 
 it('stops no node that has the last copy of writes in its memory', async () => {
   await quorate('destroy', lab.name, '--yes');
-  await run('deploy', 'valkey', '--name', lab.name, '--set', 'persistence=false');
+  await expectQuorateSucceeds('deploy', 'valkey', '--name', lab.name, '--set', 'persistence=false');
   await lab.do('stop');
   await lab.do('start');
-  const old = leaderIn(await lab.healthy());
+  const old = getLeaderNodeName(await lab.healthy());
   await lab.write(old, 'a');
   await lab.refuses('does not have its writes on disk', 'stop');
   await lab.do('stop', old);
-  const heir = leaderIn(await seen(lab.name, (view) => ![old, 'no leader'].includes(leaderIn(view))));
-  await lab.do('stop', ['node-1', 'node-2', 'node-3'].find((node) => node !== old && node !== heir) ?? '');
-  await lab.refuses(`Valkey on ${heir} does not have its writes on disk`, 'stop', heir);
-  expect(await lab.on(heir, 'valkey-cli DBSIZE')).toBe('1');
+  const successor = getLeaderNodeName(
+    await waitForInspectedView(lab.name, (view) => ![old, 'no leader'].includes(getLeaderNodeName(view))),
+  );
+  await lab.do('stop', ['node-1', 'node-2', 'node-3'].find((node) => node !== old && node !== successor) ?? '');
+  await lab.refuses(`Valkey on ${successor} does not have its writes on disk`, 'stop', successor);
+  expect(await lab.on(successor, 'valkey-cli DBSIZE')).toBe('1');
   await lab.do('stop', '--force');
 });

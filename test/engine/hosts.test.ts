@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createIncusEngine } from '../../electron/engines/incus/incus.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
 import { IncusCluster } from './incus-cluster.ts';
-import { ok } from './operated-lab.ts';
-import { answer, buildCli, inspected, quorate } from './quorate.ts';
+import { quorateOk } from './operated-lab.ts';
+import { quorateJson, buildCli, inspectWithCli, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
 const lab = `hosts-${process.pid}`;
@@ -19,8 +19,8 @@ afterAll(async () => {
   await cluster.close();
 }, 60_000);
 
-const inspect = () => inspected(lab);
-const headline = (view: LabView) => verdictOf(view, Date.now()).text;
+const inspect = () => inspectWithCli(lab);
+const headline = (view: LabView) => computeVerdict(view, Date.now()).text;
 /** By host, because nodes that are created at the same time can be placed on any host. */
 const states = ({ nodes }: LabView) => nodes.map(({ host, state }) => `${host}: ${state}`).toSorted();
 
@@ -30,7 +30,7 @@ it('a token gives access to the cluster, once', async () => {
   const again = await quorate('remote', 'add', 'again', token);
   expect(again).toMatchObject({ exitCode: 2, stdout: '' });
   expect(again.stderr).toContain('The cluster does not know this token. It was already used, or was revoked.');
-  const list = await answer<readonly { name: string }[]>('remote', 'list');
+  const list = await quorateJson<readonly { name: string }[]>('remote', 'list');
   // Other test files add remotes at the same time.
   expect(list.filter(({ name }) => name === remote || name === 'again')).toMatchObject([
     { name: remote, place: `incus:${remote}`, project: 'tests', state: 'ready' },
@@ -73,28 +73,30 @@ async function pingTime(from: string, to: string): Promise<number | null> {
 const shownLinks = async () => (await inspect()).networks.flatMap(({ links = [] }) => links).length;
 
 it('a partition cuts packets, also after a node was killed and started, until it is healed', async () => {
-  await ok('partition', lab, 'node-3');
+  await quorateOk('partition', lab, 'node-3');
   expect([await pingTime('node-1', 'node-3'), await pingTime('node-1', 'node-2')]).toEqual([null, expect.any(Number)]);
   const shown = await shownLinks();
-  await ok('kill', lab, 'node-3');
-  await ok('start', lab, 'node-3');
+  await quorateOk('kill', lab, 'node-3');
+  await quorateOk('start', lab, 'node-3');
   expect([await pingTime('node-1', 'node-3'), await shownLinks()]).toEqual([null, shown]);
-  await ok('pause', lab, 'node-3');
-  await ok('heal', lab);
-  await ok('resume', lab, 'node-3');
+  await quorateOk('pause', lab, 'node-3');
+  await quorateOk('heal', lab);
+  await quorateOk('resume', lab, 'node-3');
   expect([await pingTime('node-1', 'node-3'), await shownLinks()]).toEqual([expect.any(Number), 0]);
   expect(await cluster.hosts.ok(1, 'incus profile list --project tests --format csv')).not.toContain('-links');
 }, 300_000);
 
 it('a delay holds packets back, and ends by itself', async () => {
-  await ok('link', lab, 'node-1', 'node-2', '--delay', '300ms', '--for', '15s');
+  await quorateOk('link', lab, 'node-1', 'node-2', '--delay', '300ms', '--for', '15s');
   expect(await pingTime('node-1', 'node-2')).toBeGreaterThanOrEqual(300);
   await expect.poll(shownLinks, { timeout: 60_000, interval: 1000 }).toBe(0);
   await expect.poll(() => pingTime('node-1', 'node-2'), { timeout: 10_000 }).toBeLessThan(300);
 }, 180_000);
 
 it('a capture has the messages between the servers', async () => {
-  expect(await ok('capture', lab, 'node-1', 'tcp port 6643', '--list', '--for', '5s')).toContain('append_request');
+  expect(await quorateOk('capture', lab, 'node-1', 'tcp port 6643', '--list', '--for', '5s')).toContain(
+    'append_request',
+  );
 }, 180_000);
 
 it('another user can neither see the lab nor kill its nodes', async () => {
@@ -134,5 +136,5 @@ it('a lost host is shown as such, and its nodes come back with it', async () => 
     () => 'the lab is not destroyed',
     60_000,
   );
-  expect(await answer<readonly object[]>('list')).not.toContainEqual(expect.objectContaining({ name: lab }));
+  expect(await quorateJson<readonly object[]>('list')).not.toContainEqual(expect.objectContaining({ name: lab }));
 });

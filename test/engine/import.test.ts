@@ -2,11 +2,11 @@ import { Readable } from 'node:stream';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { packTar } from '../../electron/lib/tar.ts';
-import { eachSubject } from './each-subject.ts';
-import { findSubjects } from './subjects.ts';
+import { describeEachEngine } from './each-subject.ts';
+import { listEnginesUnderTest } from './subjects.ts';
 
 /** The base image is imported like this if no registry is reachable. */
-eachSubject(await findSubjects(), ({ open }) => {
+describeEachEngine(await listEnginesUnderTest(), ({ open }) => {
   const tag = `quorate/imported-${process.pid}:second`;
   let engine: Engine;
   let close: () => Promise<void> = () => Promise.resolve();

@@ -2,14 +2,14 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Engine } from '../../electron/engines/engine.ts';
-import type { Need } from '../../electron/engines/specs.ts';
+import type { NodeCapability } from '../../electron/engines/specs.ts';
 import { createIncusEngine } from '../../electron/engines/incus/incus.ts';
-import { Remotes, type Remote } from '../../electron/engines/incus/remotes.ts';
+import { Remotes, type IncusRemote } from '../../electron/engines/incus/remotes.ts';
 import { addRemote } from '../../electron/engines/incus/trust.ts';
 import { LxdNodes } from './lxd-nodes.ts';
-import { buildImage, imageFor, type SubjectSource } from './subjects.ts';
+import { buildSleepingImage, getContractImageTag, type EngineUnderTestSource } from './subjects.ts';
 
-const needs: readonly Need[] = [
+const needs: readonly NodeCapability[] = [
   ...(['net-admin', 'net-raw', 'net-settings', 'all-files', 'other-users', 'low-ports'] as const),
   ...(['containers', 'other-roots', 'tun'] as const),
 ];
@@ -96,7 +96,7 @@ export class IncusCluster {
   }
 
   /** Registers the cluster as `quorate remote add` does, but in the test's own state folder. */
-  async addRemote(name: string, of = project): Promise<Remote> {
+  async addRemote(name: string, of = project): Promise<IncusRemote> {
     const remotes = new Remotes({ platform: 'linux', env: { XDG_STATE_HOME: this.stateHome }, home: '/' });
     return (await addRemote(remotes, { name, token: await this.token(name, of) })).remote;
   }
@@ -112,14 +112,14 @@ export class IncusCluster {
 }
 
 /** Provides the Incus engine on such a cluster to the engine contract tests. */
-export const incusCluster: SubjectSource = {
+export const incusCluster: EngineUnderTestSource = {
   name: 'incus',
   net: '10.214',
   open: async () => {
     const cluster = await IncusCluster.open('10.218.5');
     const engine = await cluster.engine();
-    const image = imageFor('incus');
-    await buildImage(engine, image);
+    const image = getContractImageTag('incus');
+    await buildSleepingImage(engine, image);
     return {
       engine,
       image,

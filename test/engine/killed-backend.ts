@@ -6,13 +6,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { cli, ownState } from './quorate.ts';
+import { cli, testStateEnvironment } from './quorate.ts';
 import { until } from './until.ts';
 
 const run = promisify(execFile);
 
 /** The result of running a command that was to be killed. */
-export interface Killed {
+export interface KillResult {
   /** Number of steps in the run; 0 if it reported none. */
   readonly steps: number;
   /** True if the command exited before it could be killed. */
@@ -29,16 +29,16 @@ const stepLine = /^\S (\d+)(?:\/(\d+))? (.*?)(?: {2}|$)/;
  * which `after` returns true. With 0, it is killed when `first` resolves.
  * @throws if the command fails before that, or leaves a process or a temporary file behind
  */
-export async function killedAfter(
+export async function runAndKill(
   after: number | ((title: string, step: number, steps: number) => boolean),
   first: Promise<unknown>,
   ...args: readonly string[]
-): Promise<Killed> {
+): Promise<KillResult> {
   // All its child processes inherit this variable, and all its temporary files go into this folder.
   const mark = `QUORATE_TEST_MARK=${randomUUID()}`;
   const folder = await mkdtemp(join(tmpdir(), 'kill-'));
   const [key = '', value] = mark.split('=');
-  const env = { ...process.env, ...ownState, TMPDIR: folder, XDG_RUNTIME_DIR: folder, [key]: value };
+  const env = { ...process.env, ...testStateEnvironment, TMPDIR: folder, XDG_RUNTIME_DIR: folder, [key]: value };
   const child = spawn(process.execPath, [cli, ...args], { stdio: ['ignore', 'ignore', 'pipe'], env });
   const exited = once(child, 'exit') as Promise<[number | null, string | null]>;
   const printed: string[] = [];
@@ -95,7 +95,7 @@ const listExternalProcesses = async (container: string) =>
   (await run('docker', ['exec', container, 'sh', '-c', externalProcessScript])).stdout;
 
 /** Waits until no process that a backend started is running in a container. @throws with the names of those that are */
-export async function expectNobodyInside(container: string): Promise<void> {
+export async function expectNoExternalProcesses(container: string): Promise<void> {
   let processNames = '';
   await until(
     async () => ((processNames = await listExternalProcesses(container)) === '' ? true : null),
@@ -105,7 +105,7 @@ export async function expectNobodyInside(container: string): Promise<void> {
 }
 
 /** Waits until a backend has started a process in each of these containers. */
-export async function somebodyInside(containers: readonly string[]): Promise<void> {
+export async function waitForExternalProcesses(containers: readonly string[]): Promise<void> {
   for (const container of containers)
     await until(
       async () => ((await listExternalProcesses(container)) === '' ? null : true),

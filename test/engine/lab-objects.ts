@@ -1,7 +1,7 @@
 import type { Engine } from '../../electron/engines/engine.ts';
 
 /** Lists the names of all containers, networks, volumes and sidecars of a lab. */
-export async function labObjects(engine: Engine, lab: string): Promise<readonly string[]> {
+export async function listLabObjectNames(engine: Engine, lab: string): Promise<readonly string[]> {
   const { nodes, networks } = await engine.list(lab);
   return [
     ...nodes.map(({ name }) => name),

@@ -3,18 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import type { LoadedData } from '../../shared/public/data.ts';
-import { ok, operatedLab } from './operated-lab.ts';
-import { answer, quorate } from './quorate.ts';
+import { quorateOk, deployOperatedLab } from './operated-lab.ts';
+import { quorateJson, quorate } from './quorate.ts';
 
 /**
  * Deploys a lab for tests of `quorate data load`, and creates a local folder for the files to load. Both are removed
  * after the test.
  */
-export async function labWithFiles(...deploy: Parameters<typeof operatedLab>) {
-  const lab = await operatedLab(...deploy);
+export async function deployLabWithFiles(...deploy: Parameters<typeof deployOperatedLab>) {
+  const lab = await deployOperatedLab(...deploy);
   const folder = await mkdtemp(join(tmpdir(), 'quorate-files-'));
   onTestFinished(() => rm(folder, { recursive: true }));
-  const run = (node: string, script: string) => ok('exec', '-n', lab.name, node, '--', 'bash', '-ec', script);
+  const run = (node: string, script: string) => quorateOk('exec', '-n', lab.name, node, '--', 'bash', '-ec', script);
   return {
     ...lab,
     run,
@@ -25,10 +25,10 @@ export async function labWithFiles(...deploy: Parameters<typeof operatedLab>) {
      */
     async make(script: string): Promise<string> {
       const output = await run('node-1', `rm -rf /root/made; mkdir /root/made; cd /root/made\n${script}`);
-      await ok('cp', lab.name, 'node-1:/root/made/.', folder);
+      await quorateOk('cp', lab.name, 'node-1:/root/made/.', folder);
       return output;
     },
-    load: (...args: readonly string[]) => answer<LoadedData>('data', 'load', lab.name, ...args),
+    load: (...args: readonly string[]) => quorateJson<LoadedData>('data', 'load', lab.name, ...args),
     /** Returns stderr of a load that must be refused. */
     async refusal(...args: readonly string[]): Promise<string> {
       const { exitCode, stderr } = await quorate('data', 'load', lab.name, ...args);

@@ -3,9 +3,9 @@ import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { openEngine } from './open-engine.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
-import type { Found } from '../../electron/engines/found.ts';
-import { chooseSubnets, hostSubnets, subnetsOf } from '../../electron/engines/subnets.ts';
-import { answer, inspected, quorate } from './quorate.ts';
+import type { FoundResources } from '../../electron/engines/found-resources.ts';
+import { chooseSubnets, listHostSubnets, deriveLabSubnets } from '../../electron/engines/subnets.ts';
+import { quorateJson, inspectWithCli, quorate } from './quorate.ts';
 
 /** Tests labs that independent processes deploy at the same time. */
 const [one, other] = ['rel-one', 'rel-other'] as const;
@@ -99,7 +99,7 @@ async function removeAll(): Promise<void> {
 }
 
 /** Names and ids of all objects. They stay the same unless an object is removed and created again. */
-const identity = ({ nodes, networks }: Found) => ({
+const identity = ({ nodes, networks }: FoundResources) => ({
   nodes: nodes.map(({ id, name, state, since }) => ({ id, name, state, since })),
   networks: networks.map(({ id, name }) => ({ id, name })),
 });
@@ -112,7 +112,7 @@ afterEach(removeAll);
 afterAll(() => engine.close());
 
 async function health(lab: string) {
-  const { state, warnings, databases } = await inspected(lab);
+  const { state, warnings, databases } = await inspectWithCli(lab);
   const replicas = databases.map((one) => one.replicas.map(({ node, role, answers }) => ({ node, role, answers })));
   return { state, warnings, replicas };
 }
@@ -127,7 +127,7 @@ it.each(pairs)(
   'two labs of $recipe that are deployed at the same time, next to an existing network, do not affect each other',
   { timeout: 240_000 },
   async ({ recipe, roles, list, secret, token, join, asks }) => {
-    const used = [...(await hostSubnets()), ...(await engine.networks.subnets())];
+    const used = [...(await listHostSubnets()), ...(await engine.networks.subnets())];
     // Occupy the last of the subnets that would be chosen next, so that a recipe with two must skip the whole pair.
     const next = chooseSubnets(used, roles);
     await run('docker', ['network', 'create', '--subnet', `${next[roles.at(-1) ?? '']}.0/24`, foreign]);
@@ -137,7 +137,7 @@ it.each(pairs)(
     for (const { exitCode, stderr } of deployed) if (exitCode !== 0) throw new Error(stderr);
 
     const found = await Promise.all([one, other].map((lab) => engine.list(lab)));
-    const subnets = found.map((each) => Object.values(subnetsOf(each, roles) ?? {}));
+    const subnets = found.map((each) => Object.values(deriveLabSubnets(each, roles) ?? {}));
     expect(new Set([...subnets.flat(), ...Object.values(next)]).size).toBe(3 * roles.length);
 
     const lists = await Promise.all([one, other].map((lab) => inNode(lab, ...list)));
@@ -164,7 +164,7 @@ it.each(pairs)(
 
     const before = { found: identity(await engine.list(other)), health: await health(other) };
     expect(before.health).toMatchObject({ state: 'complete' });
-    await answer('destroy', one, '--yes');
+    await quorateJson('destroy', one, '--yes');
     expect(await left(one)).toEqual([]);
     expect({ found: identity(await engine.list(other)), health: await health(other) }).toEqual(before);
     expect((await engine.networks.subnets()).filter(({ name }) => name === foreign)).toHaveLength(1);
@@ -189,8 +189,8 @@ it.each([
       expect(lost?.exitCode).toBeOneOf([1, 2]);
       expect(lost?.stderr).toContain(said);
       expect(await left(one)).toEqual(parts.map((part) => `${one}-${part}`));
-      expect((await inspected(one)).state).toBe('complete');
-      await answer('destroy', one, '--yes');
+      expect((await inspectWithCli(one)).state).toBe('complete');
+      await quorateJson('destroy', one, '--yes');
       expect(await left(one)).toEqual([]);
     }
   },

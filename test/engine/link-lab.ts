@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { linksFound, type LinkEdit } from '../../electron/engines/links.ts';
+import { listFoundLinks, type LinkEdit } from '../../electron/engines/links.ts';
 import type { NodeSpec } from '../../electron/engines/specs.ts';
 import { Images, netImage } from '../../electron/engines/images/images.ts';
-import { withLinks } from '../../shared/links/change.ts';
+import { applyLinkFaults } from '../../shared/links/change.ts';
 import type { LabLink } from '../../shared/model/link.ts';
 import { signal, type ContractLab } from './contract-lab.ts';
 
@@ -35,7 +35,7 @@ my @all = map { socket my $tcp, AF_INET, SOCK_STREAM | Socket::SOCK_NONBLOCK(), 
 select undef, undef, undef, 0.1;`;
 
 /** Describes the test datagrams to send from one node to another. */
-export interface Datagrams {
+export interface DatagramOptions {
   readonly network?: 'mgmt' | 'underlay';
   readonly port?: number;
   readonly count?: number;
@@ -46,7 +46,7 @@ export interface Datagrams {
 }
 
 /** Builds a fault for the link from one node to another, given by their numbers. The default is a cut in `mgmt`. */
-export const fault = (from: number, to: number, more: Partial<LabLink> = { loss: 100 }): LabLink => ({
+export const buildLinkFault = (from: number, to: number, more: Partial<LabLink> = { loss: 100 }): LabLink => ({
   from: `node-${from}`,
   to: `node-${to}`,
   delayMs: 0,
@@ -68,7 +68,7 @@ export class LinkLab {
     return this.#ids.get(node) ?? '';
   }
 
-  address(node: number, network: Datagrams['network'] = 'mgmt'): string {
+  address(node: number, network: DatagramOptions['network'] = 'mgmt'): string {
     return `${this.at.net}.${network === 'mgmt' ? 31 : 32}.${10 + node}`;
   }
 
@@ -110,16 +110,16 @@ export class LinkLab {
 
   /** Adds faults to those that the lab has. */
   set(...links: readonly LabLink[]): Promise<readonly LabLink[]> {
-    return this.change((existing) => withLinks(existing, links));
+    return this.change((existing) => applyLinkFaults(existing, links));
   }
 
   /** Returns the faults that the engine lists. */
   async shown(): Promise<readonly LabLink[]> {
-    return linksFound(await this.at.engine.list(this.at.lab));
+    return listFoundLinks(await this.at.engine.list(this.at.lab));
   }
 
   /** Sends datagrams (one by default), and returns how many the receiver's kernel counted. */
-  async arrived(from: number, to: number, what: Datagrams = {}): Promise<number> {
+  async arrived(from: number, to: number, what: DatagramOptions = {}): Promise<number> {
     const { network, port = 9, count = 1, bytes = 10, source = '', target = this.address(to, network) } = what;
     const before = await this.counted(to);
     await this.#exec(from, ['perl', '-e', sender, target, ...[port, count, bytes].map(String), source]);

@@ -4,22 +4,22 @@ import { readdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { linksFound } from '../../electron/engines/links.ts';
-import { History } from '../../electron/core/runs/history/history.ts';
-import { labLinks, sidesOf } from '../../shared/links/reach.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { listFoundLinks } from '../../electron/engines/links.ts';
+import { CommandHistory } from '../../electron/core/runs/history/history.ts';
+import { listLabLinks, findPartitionSides } from '../../shared/links/reach.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
 import { removeLabObjects } from './lab-objects.ts';
 import { openEngine } from './open-engine.ts';
-import { answer, buildCli, inspected, ownState, quorate, startQuorate } from './quorate.ts';
-import { expectDownload, workloadOf, type Exec } from './tunnels.ts';
+import { quorateJson, buildCli, inspectWithCli, testStateEnvironment, quorate, startQuorate } from './quorate.ts';
+import { expectDownload, getDemoWorkload, type NodeExec } from './tunnels.ts';
 
 const lab = `links-${randomBytes(3).toString('hex')}`;
 const nodes = ['node-1', 'node-2', 'node-3'];
 const poll = { timeout: 60_000, interval: 500 };
 let engine: Engine;
 
-const exec: Exec = (node, ...command) => quorate('exec', lab, node, '--', ...command);
-const shown = async () => linksFound(await engine.list(lab));
+const exec: NodeExec = (node, ...command) => quorate('exec', lab, node, '--', ...command);
+const shown = async () => listFoundLinks(await engine.list(lab));
 
 /**
  * Pings the workload of node `to` through the tunnel, or the node itself. Returns the shortest round trip in
@@ -46,23 +46,23 @@ afterAll(async () => {
 });
 
 it('isolates the leader, also in the tunnels, and still observes it', async () => {
-  const [database] = (await inspected(lab)).databases;
-  const leader = (database && quorumOf(database).leader) ?? '';
+  const [database] = (await inspectWithCli(lab)).databases;
+  const leader = (database && getQuorum(database).leader) ?? '';
   const [number, other] = [nodes.indexOf(leader) + 1, leader === 'node-1' ? 2 : 1];
-  await answer('partition', lab, '--isolate');
-  const view = await inspected(lab);
-  expect(sidesOf(labLinks(view), nodes)).toContainEqual([leader]);
+  await quorateJson('partition', lab, '--isolate');
+  const view = await inspectWithCli(lab);
+  expect(findPartitionSides(listLabLinks(view), nodes)).toContainEqual([leader]);
   expect(view.nodes.map(({ answers }) => answers.answers)).toEqual([true, true, true]);
   expect([await ping(other, number, 'mgmt'), await ping(other, number, 'tunnel')]).toEqual([null, null]);
-  await answer('heal', lab);
+  await quorateJson('heal', lab);
   await expect.poll(() => ping(other, number, 'tunnel'), poll).not.toBeNull();
 });
 
 it('carries bulk TCP between workloads over a delayed link', async () => {
-  await answer('link', lab, 'node-1', 'node-2', '--delay', '10');
+  await quorateJson('link', lab, 'node-1', 'node-2', '--delay', '10');
   await expect.poll(() => ping(1, 2, 'tunnel'), poll).toBeGreaterThanOrEqual(20);
-  await expectDownload(exec, workloadOf('node-1'), workloadOf('node-2'), { bytes: 10_000_000 });
-  await answer('heal', lab);
+  await expectDownload(exec, getDemoWorkload('node-1'), getDemoWorkload('node-2'), { bytes: 10_000_000 });
+  await quorateJson('heal', lab);
 });
 
 it('delays frames of the largest MTU, which the networks of earlier labs can have', async ({ skip }) => {
@@ -81,19 +81,19 @@ it('delays frames of the largest MTU, which the networks of earlier labs can hav
   });
   await setMtu('65535');
   try {
-    await answer('link', lab, 'node-1', 'node-2', '--delay', '10', '--network', 'mgmt');
+    await quorateJson('link', lab, 'node-1', 'node-2', '--delay', '10', '--network', 'mgmt');
     await expectDownload(exec, end(0), end(1), { bytes: 16_000_000 });
   } finally {
-    await answer('heal', lab);
+    await quorateJson('heal', lab);
     await setMtu('1500');
   }
 });
 
 it('keeps commands in the history that do the same when a user types them', async () => {
-  await answer('link', lab, 'node-1', 'node-2', '--delay', '80', '--one-way');
+  await quorateJson('link', lab, 'node-1', 'node-2', '--delay', '80', '--one-way');
   const before = await shown();
-  await answer('heal', lab);
-  const { entries } = await new History(`${ownState.XDG_STATE_HOME}/quorate/history`).read(lab);
+  await quorateJson('heal', lab);
+  const { entries } = await new CommandHistory(`${testStateEnvironment.XDG_STATE_HOME}/quorate/history`).read(lab);
   const [set = [], healed = []] = entries.slice(-2).map(({ rows }) => rows.flatMap(({ lines }) => lines));
   await promisify(execFile)('sh', ['-ec', set.join('\n')]);
   expect(await shown()).toEqual(before);
@@ -103,7 +103,7 @@ it('keeps commands in the history that do the same when a user types them', asyn
 });
 
 it('heals by itself after Quorate has exited', async () => {
-  await answer('partition', lab, 'node-1', 'node-2,node-3', '--for', '15s');
+  await quorateJson('partition', lab, 'node-1', 'node-2,node-3', '--for', '15s');
   expect(await ping(1, 2, 'mgmt')).toBeNull();
   await expect.poll(() => engine.sidecars.list(lab), poll).toEqual([]);
   expect(await ping(1, 2, 'mgmt')).not.toBeNull();
@@ -119,24 +119,24 @@ it('shows what acts after Quorate was killed in a change, and heal removes the r
     return isCut === ((await ping(1, 2, 'mgmt')) === null);
   };
   await expect.poll(agrees, poll).toBe(true);
-  await answer('heal', lab);
+  await quorateJson('heal', lab);
   expect(await engine.sidecars.list(lab)).toEqual([]);
 });
 
 it('gives a snapshot its faults back, a new member none, and leaves nothing', async () => {
-  await answer('link', lab, 'node-1', 'node-3', '--delay', '60', '--network', 'mgmt');
+  await quorateJson('link', lab, 'node-1', 'node-3', '--delay', '60', '--network', 'mgmt');
   const saved = await shown();
   const succeeds = async (...words: readonly string[]) =>
     expect(await quorate(...words)).toMatchObject({ exitCode: 0 });
   await succeeds('snapshot', 'take', lab, 'slow');
-  await answer('link', lab, 'node-1', 'node-2', '--cut', '--port', '7');
+  await quorateJson('link', lab, 'node-1', 'node-2', '--cut', '--port', '7');
   await succeeds('snapshot', 'restore', lab, 'slow', '--yes');
   expect(await shown()).toEqual(saved);
   expect(await ping(1, 3, 'mgmt')).toBeGreaterThanOrEqual(120);
   await succeeds('member', 'remove', lab, 'node-3', '--yes');
   await succeeds('member', 'add', lab);
   expect([await shown(), await engine.sidecars.list(lab)]).toEqual([[], []]);
-  await answer('partition', lab, 'node-1');
+  await quorateJson('partition', lab, 'node-1');
   await succeeds('destroy', lab, '--yes');
   expect([await engine.sidecars.list(lab), (await engine.list(lab)).nodes]).toEqual([[], []]);
 });

@@ -1,5 +1,5 @@
-import { eachSubject } from './each-subject.ts';
+import { describeEachEngine } from './each-subject.ts';
 import { testLinks } from './link-contract.ts';
-import { findSubjects } from './subjects.ts';
+import { listEnginesUnderTest } from './subjects.ts';
 
-eachSubject(await findSubjects(), testLinks);
+describeEachEngine(await listEnginesUnderTest(), testLinks);

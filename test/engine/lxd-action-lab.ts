@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect } from 'vitest';
 import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/products/index.ts';
-import type { Dialect } from '../../electron/products/lxd/dialect.ts';
-import type { ActionInput } from '../../electron/core/requests/read-next.ts';
+import type { LxdDialect } from '../../electron/products/lxd/dialect.ts';
+import type { ActionInput } from '../../electron/core/requests/read-actions.ts';
 import type { Replica } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../shared/model/quorum.ts';
 import type { Setting } from '../../shared/model/request.ts';
 import type { RunView } from '../../shared/model/run.ts';
@@ -15,7 +15,7 @@ import { until } from './until.ts';
 type Settings = Readonly<Record<string, Setting>>;
 
 /** The arguments of `cluster list` for CSV rows that begin with a member's name. */
-export const listMembers: readonly string[] = ['cluster', 'list', '--format', 'csv'];
+export const clusterListArgs: readonly string[] = ['cluster', 'list', '--format', 'csv'];
 
 /**
  * An LXD or Incus lab for testing the recipe's actions. The tests read an action's result on a different node from the
@@ -26,7 +26,7 @@ export class LxdActionLab {
   #open: OpenLab | null = null;
 
   /** Call this outside of a test. It opens the lab before the first test and removes it after the last one. */
-  constructor(readonly dialect: Dialect) {
+  constructor(readonly dialect: LxdDialect) {
     this.name = `action-${dialect.kind}-${process.pid}`;
     beforeAll(async () => {
       this.#open = await openLab(this.name, dialect.kind, recipes, dialect.log);
@@ -80,7 +80,7 @@ export class LxdActionLab {
   }
 
   async leader(): Promise<string> {
-    return quorumIn(await this.view()).leader ?? 'nobody';
+    return getLabQuorum(await this.view()).leader ?? 'nobody';
   }
 
   async voters(): Promise<readonly string[]> {
@@ -99,11 +99,11 @@ export class LxdActionLab {
   async threeVote(): Promise<void> {
     await this.seen((view) => {
       const voters = listRespondingVoters(view);
-      if (quorumIn(view).leader === null) return 'no leader';
+      if (getLabQuorum(view).leader === null) return 'no leader';
       return voters.length === 3 ? null : `voters: ${voters.join(', ')}`;
     });
-    const command = [this.dialect.client, ...listMembers];
-    for (const { node, answers } of quorumIn(await this.view()).replicas)
+    const command = [this.dialect.client, ...clusterListArgs];
+    for (const { node, answers } of getLabQuorum(await this.view()).replicas)
       if (answers) await this.settles(node, command, (output) => !output.startsWith('exit'));
   }
 
@@ -120,13 +120,13 @@ export class LxdActionLab {
 }
 
 /** Returns the quorum of the lab's database, with its replicas. */
-export function quorumIn({ databases }: LabView): Quorum & { readonly replicas: readonly Replica[] } {
+export function getLabQuorum({ databases }: LabView): Quorum & { readonly replicas: readonly Replica[] } {
   const [database] = databases;
   if (database === undefined) throw new Error('There is no database.');
-  return { ...quorumOf(database), replicas: database.replicas };
+  return { ...getQuorum(database), replicas: database.replicas };
 }
 
 const listRespondingVoters = (view: LabView): readonly string[] =>
-  quorumIn(view)
+  getLabQuorum(view)
     .replicas.filter(({ answers, votes }) => answers && votes === true)
     .map(({ node }) => node);

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { incusDialect, lxdDialect } from '../../electron/products/lxd/dialect.ts';
-import { faults, lapOf } from '../../shared/model/drill.ts';
+import { drillFaults, findDrillEvent } from '../../shared/model/drill.ts';
 import { LxdActionLab } from './lxd-action-lab.ts';
 
 describe.each([lxdDialect, incusDialect])('drills on $title', (dialect) => {
@@ -15,7 +15,7 @@ describe.each([lxdDialect, incusDialect])('drills on $title', (dialect) => {
     expect(before.join()).not.toContain('exit');
   }, 300_000);
 
-  it.each(faults)('%s of the leader loses no acknowledged write, and leaves nothing behind', async (fault) => {
+  it.each(drillFaults)('%s of the leader loses no acknowledged write, and leaves nothing behind', async (fault) => {
     await lab.threeVote();
     const leader = await lab.leader();
     const ended = await lab.open.done(
@@ -30,7 +30,8 @@ describe.each([lxdDialect, incusDialect])('drills on $title', (dialect) => {
     // The writes go through the leader, although they are sent to another member.
     expect(drill.canary.from).not.toBe(leader);
     expect(drill.writes.longestGap ?? Infinity).toBeGreaterThan(2 * drill.canary.every);
-    if (fault !== 'process') expect(lapOf(drill, 'leader')?.title).toMatch(new RegExp(`^(?!${leader})node-\\d leads$`));
+    if (fault !== 'process')
+      expect(findDrillEvent(drill, 'leader')?.title).toMatch(new RegExp(`^(?!${leader})node-\\d leads$`));
     await lab.threeVote();
     expect(await contents(leader)).toEqual(before);
   });

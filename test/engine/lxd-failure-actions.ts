@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { listMembers, quorumIn, type LxdActionLab } from './lxd-action-lab.ts';
+import { clusterListArgs, getLabQuorum, type LxdActionLab } from './lxd-action-lab.ts';
 
 /**
  * Registers the tests of the LXD and Incus actions that stop members and repair the cluster.
  * @param quick skips kills of whole nodes, which take almost a minute
  */
-export function failureActions(lab: LxdActionLab, quick: boolean): void {
+export function testLxdFailureActions(lab: LxdActionLab, quick: boolean): void {
   const { client, admin, service } = lab.dialect;
 
   it('stop the leader without failed calls', async () => {
@@ -40,14 +40,14 @@ export function failureActions(lab: LxdActionLab, quick: boolean): void {
     // A starting daemon waits up to 20 s for a lost node whose address is unreachable. It does not wait if only that
     // node's daemon is dead.
     for (const node of lost) await (quick ? lab.killDaemon(node) : lab.killNode(node));
-    await lab.seen((view) => (quorumIn(view).state === 'lost' ? null : quorumIn(view).state));
+    await lab.seen((view) => (getLabQuorum(view).state === 'lost' ? null : getLabQuorum(view).state));
     const output = await lab.do('recover-quorum', survivor);
     // As documented, no information was deleted from the database.
     for (const node of lost) expect(output['list']).toContain(node);
     expect(await lab.open.nodes()).toEqual([survivor]);
     await lab.open.done(lab.open.runs.addMember(lab.name));
     const second = (await lab.open.nodes()).find((node) => node !== survivor) ?? '';
-    const members = await lab.ask(second, client, ...listMembers);
+    const members = await lab.ask(second, client, ...clusterListArgs);
     const names = members.split('\n').map((row) => row.split(',')[0]);
     expect(names.toSorted()).toEqual([survivor, second].toSorted());
   });
@@ -66,7 +66,7 @@ export function failureActions(lab: LxdActionLab, quick: boolean): void {
     // A member updates its own list of servers with each heartbeat, so it may not contain the latest member yet.
     await lab.settles(second, raft, (printed) => ownAddress.test(printed));
     await lab.do('leave-raft-node', gone);
-    expect(await lab.ask(second, client, ...listMembers)).not.toContain(gone);
+    expect(await lab.ask(second, client, ...clusterListArgs)).not.toContain(gone);
     // The other members drop it with the next heartbeat, which contains only members.
     await lab.settles(await lab.leader(), raft, (printed) => ownAddress.test(printed));
     await lab.do('remove-raft-node');

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Need } from '../../electron/engines/specs.ts';
+import type { NodeCapability } from '../../electron/engines/specs.ts';
 import { LxdNodes } from './lxd-nodes.ts';
 import { until } from './until.ts';
 
-const needs: readonly Need[] = [
+const needs: readonly NodeCapability[] = [
   'net-admin',
   'net-raw',
   'net-settings',

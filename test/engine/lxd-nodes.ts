@@ -3,17 +3,17 @@ import { join } from 'node:path';
 import { openEngine } from './open-engine.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import type { ExecResult } from '../../electron/engines/node-access.ts';
-import type { Need } from '../../electron/engines/specs.ts';
+import type { NodeCapability } from '../../electron/engines/specs.ts';
 import { label } from '../../electron/engines/labels.ts';
 import { Images } from '../../electron/engines/images/images.ts';
 import { packageRoot } from '../../electron/lib/package-root.ts';
-import { incusDialect, lxdDialect, type Dialect } from '../../electron/products/lxd/dialect.ts';
+import { incusDialect, lxdDialect, type LxdDialect } from '../../electron/products/lxd/dialect.ts';
 
 /** The products whose images are tested. */
 const dialects = { lxd: lxdDialect, incus: incusDialect } as const;
 
 interface NodeOptions {
-  readonly needs: readonly Need[];
+  readonly needs: readonly NodeCapability[];
   /** The image to use instead of the product's own. */
   readonly image?: string;
   /** Uses the data of a previous container of this node. */
@@ -33,7 +33,7 @@ export class LxdNodes {
   private constructor(
     readonly engine: Engine,
     readonly images: Images,
-    readonly dialect: Dialect,
+    readonly dialect: LxdDialect,
     /** The first three bytes of the nodes' subnet. */
     private readonly net: string,
   ) {}

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { FollowUp } from '../../shared/model/request.ts';
-import { killedAfter } from './killed-backend.ts';
-import { answer, quorate } from './quorate.ts';
+import { runAndKill } from './killed-backend.ts';
+import { quorateJson, quorate } from './quorate.ts';
 
 const own = `preseed-${randomBytes(3).toString('hex')}`;
 const [first, again] = [`${own}-a`, `${own}-b`];
@@ -39,12 +39,12 @@ describe('a lab whose backend was killed during the actions after the deploy', (
   beforeAll(async () => {
     writeFileSync(at('a.quorate.yaml'), labFile);
     // Seven steps deploy the lab. The eighth is the first action afterwards.
-    const { over } = await killedAfter(8, Promise.resolve(), 'deploy', at('a.quorate.yaml'));
+    const { over } = await runAndKill(8, Promise.resolve(), 'deploy', at('a.quorate.yaml'));
     expect(over).toBe(false);
   });
 
   it('shows which actions are done, and continues, after a question if one was interrupted', async () => {
-    const { followUps } = await answer<LabView & { readonly followUps: readonly FollowUp[] }>('inspect', first);
+    const { followUps } = await quorateJson<LabView & { readonly followUps: readonly FollowUp[] }>('inspect', first);
     const states = followUps.map(({ state }) => state);
     // The kill may have interrupted an action, or come between two.
     const open = states.findIndex((state) => state !== 'done');

@@ -1,18 +1,25 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Need } from '../../electron/engines/specs.ts';
+import type { NodeCapability } from '../../electron/engines/specs.ts';
 import { lxdNode } from '../../electron/products/lxd/nodes.ts';
 import { LxdNodes } from './lxd-nodes.ts';
 
-const clustering: readonly Need[] = ['net-admin', 'net-raw', 'net-settings', 'all-files', 'other-users', 'low-ports'];
-const without = (need: Need) => clustering.filter((other) => other !== need);
+const clustering: readonly NodeCapability[] = [
+  'net-admin',
+  'net-raw',
+  'net-settings',
+  'all-files',
+  'other-users',
+  'low-ports',
+];
+const without = (need: NodeCapability) => clustering.filter((other) => other !== need);
 
 /**
  * What fails without each privilege, according to the README of the images. `low-ports` is not tested, because Docker
  * allows these ports for every node (`net.ipv4.ip_unprivileged_port_start=0`), but Podman does not.
  */
-const failures: readonly (readonly [Need, (nodes: LxdNodes) => string, RegExp])[] = [
+const failures: readonly (readonly [NodeCapability, (nodes: LxdNodes) => string, RegExp])[] = [
   [
     'net-admin',
     (nodes) => bridge(nodes),

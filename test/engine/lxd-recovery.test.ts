@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { incusDialect, lxdDialect } from '../../electron/products/lxd/dialect.ts';
-import { LxdActionLab, quorumIn } from './lxd-action-lab.ts';
+import { LxdActionLab, getLabQuorum } from './lxd-action-lab.ts';
 
 describe.each([lxdDialect, incusDialect])('recovering the quorum of $title', (dialect) => {
   const { kind, client, service } = dialect;
@@ -19,7 +19,7 @@ describe.each([lxdDialect, incusDialect])('recovering the quorum of $title', (di
     for (const name of ['a', 'b']) await create('node-1', 'profile', 'create', name);
     for (const node of ['node-1', 'node-2']) await lab.killNode(node);
     await actOnNode(lab.open, lab.name, 'node-3', 'start');
-    await lab.seen((view) => (quorumIn(view).state === 'lost' ? null : quorumIn(view).state));
+    await lab.seen((view) => (getLabQuorum(view).state === 'lost' ? null : getLabQuorum(view).state));
 
     const daemon = async () => /pid \d+/.exec(await lab.ask('node-3', 'sv', 'status', service))?.[0];
     const before = await daemon();

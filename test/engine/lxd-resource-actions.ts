@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { listMembers, type LxdActionLab } from './lxd-action-lab.ts';
+import { clusterListArgs, type LxdActionLab } from './lxd-action-lab.ts';
 
 /**
  * Registers the tests of the LXD and Incus actions that change settings, storage, networks and instances. The first
  * test deploys the lab.
  * @param quick skips members that join and leave after the deploy
  */
-export function resourceActions(lab: LxdActionLab, quick: boolean): void {
+export function testLxdResourceActions(lab: LxdActionLab, quick: boolean): void {
   const { kind, client } = lab.dialect;
 
   it('run after a deploy', async () => {
@@ -20,7 +20,7 @@ export function resourceActions(lab: LxdActionLab, quick: boolean): void {
     const moved = steps.filter(({ id }) => /:(join|leave):node-4$/.test(id)).map(({ id, state }) => `${id} ${state}`);
     expect(moved).toEqual(quick ? [] : ['then-3:join:node-4 done', 'then-4:leave:node-4 done']);
     expect(await lab.open.nodes()).toEqual(['node-1', 'node-2', 'node-3']);
-    expect(await lab.ask('node-3', client, ...listMembers)).not.toContain('node-4');
+    expect(await lab.ask('node-3', client, ...clusterListArgs)).not.toContain('node-4');
     expect(await lab.ask('node-3', client, 'config', 'get', 'cluster.images_minimal_replica')).toBe('-1');
     expect(await lab.ask('node-3', client, 'cluster', 'show', 'node-2')).toMatch(/^failure_domain: rack-2$/m);
   });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
-import { failureOf } from './failure-of.ts';
+import { expectRunFailure } from './failure-of.ts';
 import { LxdActionLab } from './lxd-action-lab.ts';
 
 /** No action erases the volumes of a member without `force`. */
@@ -25,22 +25,22 @@ it('refuses to remove a stopped member that has a volume', async () => {
     },
   );
   await actOnNode({ engine, labs }, name, 'node-3', 'stop');
-  const { message } = await failureOf(lab.open, runs.removeMember(name, 'node-3', false));
+  const { message } = await expectRunFailure(lab.open, runs.removeMember(name, 'node-3', false));
   expect(message).toContain('node-3 has the only copy of 1 custom volume (kept/web).');
 });
 
 it('does not reset that node in a finish, after somebody has removed it from the cluster', async () => {
   await lab.settles('node-1', 'lxc cluster remove node-3 --force --yes'.split(' '), (said) => !said.startsWith('exit'));
-  const { message } = await failureOf(lab.open, lab.open.runs.finish(name));
+  const { message } = await expectRunFailure(lab.open, lab.open.runs.finish(name));
   expect(message).toContain('node-3 is not a member, but has instances or volumes.');
   expect(await hasVolume()).toContain('web');
 });
 
 it('removes that node only by force, also while it is down', async () => {
   const { runs, engine, labs } = lab.open;
-  expect((await failureOf(lab.open, runs.removeMember(name, 'node-3', false))).message).toContain('default_web');
+  expect((await expectRunFailure(lab.open, runs.removeMember(name, 'node-3', false))).message).toContain('default_web');
   await actOnNode({ engine, labs }, name, 'node-3', 'kill');
-  expect((await failureOf(lab.open, runs.removeMember(name, 'node-3', false))).message).toContain('default_web');
+  expect((await expectRunFailure(lab.open, runs.removeMember(name, 'node-3', false))).message).toContain('default_web');
   await lab.open.done(runs.removeMember(name, 'node-3', true));
   expect(await lab.open.nodes()).toEqual(['node-1', 'node-2']);
 });

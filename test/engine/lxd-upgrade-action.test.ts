@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openEngine } from './open-engine.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { inspected, quorate } from './quorate.ts';
+import { inspectWithCli, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
 const lab = `upgrade-${randomBytes(3).toString('hex')}`;
@@ -78,7 +78,7 @@ async function shows(...members: readonly (readonly string[])[]): Promise<void> 
   let last: unknown = null;
   await until(
     async () => {
-      last = (await inspected(lab)).members.map(({ name, status, message }) => [name, status, message]);
+      last = (await inspectWithCli(lab)).members.map(({ name, status, message }) => [name, status, message]);
       return JSON.stringify(last) === JSON.stringify(members) ? true : null;
     },
     () => last,

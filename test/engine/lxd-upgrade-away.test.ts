@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { inspected, quorate } from './quorate.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
+import { inspectWithCli, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
 const lab = `away-${randomBytes(3).toString('hex')}`;
@@ -35,7 +35,10 @@ it.each(waysOut)(
     }
     const waits = 'node-1 and node-2 wait for the upgrade of node-3';
     const view = await seen((now) => now.warnings.some(({ message }) => message === `${waits}.`));
-    expect(verdictOf(view, Date.now())).toMatchObject({ mark: 'danger', text: 'Waiting for the upgrade of node-3' });
+    expect(computeVerdict(view, Date.now())).toMatchObject({
+      mark: 'danger',
+      text: 'Waiting for the upgrade of node-3',
+    });
 
     expect(await quorate(...words)).toMatchObject({ exitCode: 0 });
     const after = await seen(
@@ -55,7 +58,7 @@ async function seen(isExpected: (view: LabView) => boolean): Promise<LabView> {
   let last: LabView | null = null;
   return until(
     async () => {
-      last = await inspected(lab);
+      last = await inspectWithCli(lab);
       return isExpected(last) ? last : null;
     },
     () => last,

@@ -1,9 +1,16 @@
 import { afterEach, expect, it } from 'vitest';
-import type { Need } from '../../electron/engines/specs.ts';
+import type { NodeCapability } from '../../electron/engines/specs.ts';
 import { LxdNodes } from './lxd-nodes.ts';
 import { until } from './until.ts';
 
-const needs: readonly Need[] = ['net-admin', 'net-raw', 'net-settings', 'all-files', 'other-users', 'low-ports'];
+const needs: readonly NodeCapability[] = [
+  'net-admin',
+  'net-raw',
+  'net-settings',
+  'all-files',
+  'other-users',
+  'low-ports',
+];
 
 interface Member {
   readonly server_name: string;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { incusDialect, lxdDialect } from '../../electron/products/lxd/dialect.ts';
-import { failureOf } from './failure-of.ts';
-import { listMembers, LxdActionLab, quorumIn } from './lxd-action-lab.ts';
+import { expectRunFailure } from './failure-of.ts';
+import { clusterListArgs, LxdActionLab, getLabQuorum } from './lxd-action-lab.ts';
 
 /** The product calls a wiped member Online until its offline threshold has passed, which here is after the test. */
 describe.each([lxdDialect, incusDialect])('a wiped member of $title', (dialect) => {
@@ -18,18 +18,18 @@ describe.each([lxdDialect, incusDialect])('a wiped member of $title', (dialect) 
     );
     const view = await lab.view();
     expect(view.members.map(({ status }) => status)).toEqual(['Online', 'Online', 'Online']);
-    expect(quorumIn(view)).toMatchObject({ voting: ['node-1', 'node-3'], canLose: 0 });
+    expect(getLabQuorum(view)).toMatchObject({ voting: ['node-1', 'node-3'], canLose: 0 });
   });
 
   it('keeps another voter from being removed or wiped', async () => {
-    const removal = await failureOf(lab.open, lab.open.runs.removeMember(name, 'node-3', false));
+    const removal = await expectRunFailure(lab.open, lab.open.runs.removeMember(name, 'node-3', false));
     expect(removal.message).toContain('would lose its quorum');
-    expect((await failureOf(lab.open, wipe('node-3'))).message).toContain('Fewer than a majority');
+    expect((await expectRunFailure(lab.open, wipe('node-3'))).message).toContain('Fewer than a majority');
   });
 
   it('can be replaced', async () => {
     await lab.open.done(lab.open.runs.replaceMember(name, 'node-2', false));
-    await lab.seen((view) => (quorumIn(view).canLose === 1 ? null : 'cannot lose a node'));
+    await lab.seen((view) => (getLabQuorum(view).canLose === 1 ? null : 'cannot lose a node'));
   });
 
   it('can be replaced as a stand-by too', async () => {
@@ -39,6 +39,6 @@ describe.each([lxdDialect, incusDialect])('a wiped member of $title', (dialect) 
     await lab.seen(({ warnings }) => (warnings.some(({ code }) => code === 'replica/damaged') ? null : 'no warning'));
     expect(await lab.voters()).not.toContain('node-4');
     await lab.open.done(runs.replaceMember(name, 'node-4', false));
-    expect(await lab.ask('node-4', dialect.client, ...listMembers)).toContain('node-4');
+    expect(await lab.ask('node-4', dialect.client, ...clusterListArgs)).toContain('node-4');
   });
 });

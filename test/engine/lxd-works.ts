@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { Dialect } from '../../electron/products/lxd/dialect.ts';
+import type { LxdDialect } from '../../electron/products/lxd/dialect.ts';
 import type { RecipeSuite, SuiteLab } from './recipe-suite.ts';
 import { until } from './until.ts';
 
@@ -7,7 +7,7 @@ import { until } from './until.ts';
  * Describes LXD or Incus to the shared recipe test suite: its daemons, how to write and read rows, and how to kill its
  * leader.
  */
-export function lxdSuite(dialect: Dialect): RecipeSuite {
+export function lxdSuite(dialect: LxdDialect): RecipeSuite {
   const { kind, daemon, service } = dialect;
   const ok = async (lab: SuiteLab, node: string, ...command: string[]) =>
     expect(await lab.exec(node, ...command)).toMatchObject({ exitCode: 0 });
@@ -43,7 +43,7 @@ export function lxdSuite(dialect: Dialect): RecipeSuite {
 }
 
 /** Waits until each node lists all nodes as ONLINE. */
-async function waitUntilAllOnline({ client }: Dialect, { nodes, exec }: SuiteLab): Promise<void> {
+async function waitUntilAllOnline({ client }: LxdDialect, { nodes, exec }: SuiteLab): Promise<void> {
   const names = await nodes();
   for (const node of names) {
     let last = '';

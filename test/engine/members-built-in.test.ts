@@ -1,18 +1,18 @@
 import { beforeAll, expect, test, vi } from 'vitest';
-import { killedAfter } from './killed-backend.ts';
-import { ok, operatedLab } from './operated-lab.ts';
+import { runAndKill } from './killed-backend.ts';
+import { quorateOk, deployOperatedLab } from './operated-lab.ts';
 import { buildCli } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
 vi.setConfig({ testTimeout: 900_000 });
 
 const killedAt = async (title: RegExp, ...words: readonly string[]) =>
-  expect(await killedAfter((step) => title.test(step), new Promise(() => {}), ...words, '--yes')).toMatchObject({
+  expect(await runAndKill((step) => title.test(step), new Promise(() => {}), ...words, '--yes')).toMatchObject({
     over: false,
   });
 
 test('postgres: a new standby gets the settings of the primary, and the old one can be restored until then', async () => {
-  const lab = await operatedLab('members-postgres', 'postgres', '--nodes', '2');
+  const lab = await deployOperatedLab('members-postgres', 'postgres', '--nodes', '2');
   const replace = ['member', 'replace', lab.name, 'node-2'];
   await lab.read('node-1', 'psql -c "ALTER ROLE replicator NOLOGIN"');
   await lab.refuses(/not permitted to log in/, ...replace, '--yes');
@@ -22,9 +22,9 @@ test('postgres: a new standby gets the settings of the primary, and the old one 
   await killedAt(/^Start node-2/, ...replace);
   const [disk = ''] = await lab.snapshots();
   await lab.refuses(/has a node of that name/, 'snapshot', 'restore', lab.name, disk, '--yes');
-  await ok('member', 'remove', lab.name, 'node-2', '--force', '--yes');
-  await ok('snapshot', 'restore', lab.name, disk, '--yes');
-  await ok('start', lab.name, 'node-2');
+  await quorateOk('member', 'remove', lab.name, 'node-2', '--force', '--yes');
+  await quorateOk('snapshot', 'restore', lab.name, disk, '--yes');
+  await quorateOk('start', lab.name, 'node-2');
   expect(await lab.read('node-2', 'cat /root/note')).toBe('old');
 
   // With a lower max_connections than its primary, a standby does not start.
@@ -37,7 +37,7 @@ test('postgres: a new standby gets the settings of the primary, and the old one 
   await lab.read('node-1', 'psql -c "ALTER SYSTEM SET max_connections = 30"');
   await lab.refuses(/max_connections is 30 in the settings, but 150/, ...replace, '--yes');
   await lab.read('node-1', 'psql -c "ALTER SYSTEM RESET max_connections"');
-  await ok(...replace, '--yes');
+  await quorateOk(...replace, '--yes');
   const asked = `SELECT current_setting('max_connections'), current_setting('cluster_name') FROM pg_hba_file_rules WHERE user_name = '{reports}'`;
   expect(await lab.read('node-2', `psql -XAtc "${asked}"`)).toBe('150|node-2');
   expect(await lab.sh('node-2', 'cd /etc/postgresql/17/main; echo | tee -a *.conf conf.d/*')).toMatchObject({
@@ -54,7 +54,7 @@ test.for([
 ] as const)(
   '%s: a recovery that is killed keeps the lost nodes, but lets them form no second cluster',
   async ([recipe, vsctl, step]) => {
-    const lab = await operatedLab(`members-${recipe}`, recipe, '--nodes', '3');
+    const lab = await deployOperatedLab(`members-${recipe}`, recipe, '--nodes', '3');
     const option = 'open_vswitch . external-ids:ovn-remote-probe-interval';
     if (vsctl !== null) await lab.read('node-1', `${vsctl} set ${option}=45000`);
     await lab.loseQuorum('node-2', 'node-3');
@@ -66,11 +66,11 @@ test.for([
       databases.some(({ replicas }) => replicas.some((one) => one.answers && one.leads)),
     );
     await lab.refuses(/second cluster/, 'start', lab.name, 'node-2');
-    await ok('finish', lab.name);
+    await quorateOk('finish', lab.name);
     expect(await lab.containers()).toHaveLength(1);
 
-    await ok('member', 'add', lab.name);
-    await ok('member', 'replace', lab.name, 'node-2', '--yes');
+    await quorateOk('member', 'add', lab.name);
+    await quorateOk('member', 'replace', lab.name, 'node-2', '--yes');
     expect(await lab.snapshots()).toEqual([]);
     if (vsctl !== null) expect(await lab.read('node-2', `${vsctl} get ${option}`)).toBe('"45000"');
   },
@@ -80,13 +80,13 @@ test.for([
   ['lxd', 'lxc'],
   ['incus', 'incus'],
 ] as const)('%s: a new member gets the member-specific settings of its peer', async ([recipe, client]) => {
-  const lab = await operatedLab(`members-config-${recipe}`, recipe, '--nodes', '1');
+  const lab = await deployOperatedLab(`members-config-${recipe}`, recipe, '--nodes', '1');
   const create = `${client} network create up --type macvlan </dev/null`;
   await lab.read(
     'node-1',
     `${create} parent=eth0 --target node-1; ${create}; ${client} config set core.metrics_address=:9100`,
   );
-  await ok('member', 'add', lab.name);
+  await quorateOk('member', 'add', lab.name);
   expect(
     await lab.read(
       'node-2',

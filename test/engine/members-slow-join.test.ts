@@ -1,5 +1,5 @@
 import { beforeAll, expect, test, vi } from 'vitest';
-import { operatedLab } from './operated-lab.ts';
+import { deployOperatedLab } from './operated-lab.ts';
 import { buildCli, quorate } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
@@ -13,7 +13,7 @@ const wrap = (program: string, script: string) =>
  * node-2 hangs.
  */
 async function slowJoin() {
-  const lab = await operatedLab('members-slow-join', 'lxd', '--nodes', '2');
+  const lab = await deployOperatedLab('members-slow-join', 'lxd', '--nodes', '2');
   await lab.read(
     'node-1',
     wrap('lxc', '[ "$2" != add ] || until [ -e /tmp/go ]; do sleep 0.2; done; exec /usr/bin/lxc "$@"'),

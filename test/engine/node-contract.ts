@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
-import type { Attached } from '../../electron/engines/node-access.ts';
-import type { SubjectSource } from './subjects.ts';
+import type { AttachedProcess } from '../../electron/engines/node-access.ts';
+import type { EngineUnderTestSource } from './subjects.ts';
 import { until } from './until.ts';
 
 interface RunningNode {
@@ -18,7 +18,7 @@ interface RunningNode {
  * @param kind the engine. With `vm`, the node has its own kernel. With `incus`, it is unprivileged, and its user IDs
  *   differ from the host's
  */
-export function testNodes(current: () => RunningNode, kind: SubjectSource['name']): void {
+export function testNodes(current: () => RunningNode, kind: EngineUnderTestSource['name']): void {
   const isMachine = kind === 'vm';
   const isContainer = kind === 'docker' || kind === 'podman';
   const run = async (script: string): Promise<string> => {
@@ -36,7 +36,7 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
       () => commandPrefix,
       4000 * timeoutFactor(),
     );
-  const collectOutput = (attached: Attached) => {
+  const collectOutput = (attached: AttachedProcess) => {
     const got = { text: '', bytes: 0, ended: new Promise<number | null>((resolve) => attached.onEnd(resolve)) };
     attached.onData((bytes) => {
       got.bytes += bytes.length;

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { Labs } from '../../electron/core/labs/labs.ts';
 import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { observedLxd } from './observed-lxd.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
+import { setUpObservedLxd } from './observed-lxd.ts';
 import { until } from './until.ts';
 
 /** What Quorate shows while parts of an LXD cluster do not work. */
 const { service, daemon } = lxdDialect;
-const lab = observedLxd(lxdDialect);
+const lab = setUpObservedLxd(lxdDialect);
 const { engine, recipes, seen, healthy, view, database, node, replica, member, currentLeader, aFollower, inNode } = lab;
 
 test('shows that a paused node does not respond, and when it last did', async () => {
@@ -18,7 +18,7 @@ test('shows that a paused node does not respond, and when it last did', async ()
   await engine.nodes.pause(node(name).id);
   await seen((now) => (now.nodes.find((one) => one.name === name)?.state === 'paused' ? null : 'not paused yet'));
   expect(replica(name)).toMatchObject({ kind: 'frozen', answers: false, role: 'voter' });
-  expect(quorumOf(database())).toMatchObject({ state: 'quorum', answering: 2, canLose: 0 });
+  expect(getQuorum(database())).toMatchObject({ state: 'quorum', answering: 2, canLose: 0 });
   expect(node(name).answers).toMatchObject({ answers: false, observedAt: expect.any(Number) });
   expect(node(name).answers.observedAt).toBeGreaterThan(before - 5000);
   await engine.nodes.unpause(node(name).id);
@@ -44,11 +44,11 @@ test('does not count a voter that the leader cannot reach, although its daemon r
   expect((await inNode(name, 'iptables', '-I', ...rule)).exitCode).toBe(0);
   const dropped = Date.now();
   try {
-    await seen((now) => (quorumOf(database(now)).canLose === 0 ? null : 'every vote counts'), 20_000);
+    await seen((now) => (getQuorum(database(now)).canLose === 0 ? null : 'every vote counts'), 20_000);
     console.log(`an unreachable voter was noticed after ${Date.now() - dropped} ms`);
     expect(node(name).answers.answers).toBe(true);
     expect(replica(name)).toMatchObject({ answers: true, impaired: { cause: 'unreachable' } });
-    expect(verdictOf(view(), Date.now())).toMatchObject({
+    expect(computeVerdict(view(), Date.now())).toMatchObject({
       text: 'Cannot lose another node',
       detail: `${name} does not respond to the leader, ${currentLeader()}`,
     });
@@ -67,8 +67,8 @@ test('still observes a disconnected node', async () => {
   for (const { network } of addresses) await engine.nodes.disconnect(id, network);
   await seen((now) => {
     // This is true from the first view on, before the servers notice it.
-    if (now.nodes.some((one) => one.cut)) expect(quorumOf(database(now))).toMatchObject({ answering: 2, canLose: 0 });
-    const { leader: next } = quorumOf(database(now));
+    if (now.nodes.some((one) => one.cut)) expect(getQuorum(database(now))).toMatchObject({ answering: 2, canLose: 0 });
+    const { leader: next } = getQuorum(database(now));
     return next !== null && next !== leader ? null : `${next ?? 'nobody'} leads`;
   });
   expect(replica(leader)).toMatchObject({ cut: true, answers: true, leads: null, role: 'voter' });
@@ -81,7 +81,7 @@ test('without quorum, shows no leader, the last known roles, and when LXD last r
   await healthy();
   for (const one of ['node-1', 'node-2']) await engine.nodes.kill(node(one).id);
   await seen((now) => {
-    const { state, leader } = quorumOf(database(now));
+    const { state, leader } = getQuorum(database(now));
     if (state !== 'lost' || leader !== null) return `${state}, ${leader ?? 'nobody'} leads`;
     // It follows the old leader until its election timeout.
     const follows = replica('node-3', now).leader;
@@ -102,7 +102,7 @@ test('without quorum, shows no leader, the last known roles, and when LXD last r
   });
   expect(view().members).toHaveLength(3);
   expect(member('node-3').observedAt).toBeGreaterThan(0);
-  expect(verdictOf(view(), Date.now()).text).toBe('dqlite has no quorum');
+  expect(computeVerdict(view(), Date.now()).text).toBe('dqlite has no quorum');
   expect(view().warnings).toContainEqual(
     expect.objectContaining({
       code: 'database/no-quorum',
@@ -116,7 +116,7 @@ test('without quorum, shows no leader, the last known roles, and when LXD last r
   console.log(`inspect without quorum took ${Date.now() - start} ms`);
   expect(Date.now() - start).toBeLessThan(8000);
   expect(replica('node-3', first)).toMatchObject({ role: 'voter', answers: true });
-  expect(quorumOf(database(first))).toMatchObject({ state: 'lost', voters: 3, answering: 1 });
+  expect(getQuorum(database(first))).toMatchObject({ state: 'lost', voters: 3, answering: 1 });
   fresh.close();
   for (const one of ['node-1', 'node-2']) await engine.nodes.start(node(one).id);
   await healthy();

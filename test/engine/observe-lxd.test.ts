@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
-import type { Attached } from '../../electron/engines/node-access.ts';
-import { incusDialect, lxdDialect, type Dialect } from '../../electron/products/lxd/dialect.ts';
+import type { AttachedProcess } from '../../electron/engines/node-access.ts';
+import { incusDialect, lxdDialect, type LxdDialect } from '../../electron/products/lxd/dialect.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { observedLxd } from './observed-lxd.ts';
-import { relaysAre } from './relays.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
+import { setUpObservedLxd } from './observed-lxd.ts';
+import { waitForRelayCount } from './relays.ts';
 import { until } from './until.ts';
 
 describe.each([lxdDialect, incusDialect])('A cluster of $title', observation);
 
-function observation(dialect: Dialect): void {
+function observation(dialect: LxdDialect): void {
   const { kind, client, service, daemon, admin, socket } = dialect;
-  const lab = observedLxd(dialect);
+  const lab = setUpObservedLxd(dialect);
   const { name, engine, labs, runs, events, seen, healthy } = lab;
   const { view, database, node, replica, member, currentLeader, inNode } = lab;
   /** For tests that would use the same code and data with Incus. */
@@ -22,7 +22,7 @@ function observation(dialect: Dialect): void {
    * Reads LXD's own list in a node again and again. `listed` resolves with the time when it first contains another
    * leader.
    */
-  async function witness(on: string, leader: string): Promise<{ attached: Attached; listed: Promise<number> }> {
+  async function witness(on: string, leader: string): Promise<{ attached: AttachedProcess; listed: Promise<number> }> {
     const list = `curl -s -m 1 --unix-socket ${socket} 'unix/1.0/cluster/members?recursion=1'`;
     const leaders = `jq -r '.metadata[]? | select(.roles | index("database-leader")) | .server_name'`;
     const loop = `while :; do ${list} | ${leaders}; sleep 0.05; done`;
@@ -45,7 +45,7 @@ function observation(dialect: Dialect): void {
       const undo = labs.watch(
         name,
         (now) => {
-          const { leader: next, state } = quorumOf(database(now));
+          const { leader: next, state } = getQuorum(database(now));
           if (next === null || next === leader || state !== 'quorum') return;
           resolve({ at: Date.now(), leader: next });
           queueMicrotask(undo);
@@ -59,7 +59,7 @@ function observation(dialect: Dialect): void {
     await healthy();
     await seen(({ entities }) => ((entities?.entities.length ?? 0) > 0 ? null : 'no storage pool'));
     expect(view()).toMatchObject({ state: 'complete', observed: true, warnings: [] });
-    expect(verdictOf(view(), Date.now()).text).toBe('Can lose any 1 node');
+    expect(computeVerdict(view(), Date.now()).text).toBe('Can lose any 1 node');
     expect(view().nodes.map(({ name, services, answers }) => ({ name, services, answers: answers.answers }))).toEqual(
       [1, 2, 3].map((n) => ({ name: `node-${n}`, services: [service], answers: true })),
     );
@@ -145,7 +145,7 @@ function observation(dialect: Dialect): void {
     );
     console.log(`the end of the leading daemon was shown ${Date.now() - killed} ms after the kill`);
     // A dead leader does not lead, although LXD lists it until there is another.
-    expect(quorumOf(database())).toMatchObject({ leader: null, answering: 2 });
+    expect(getQuorum(database())).toMatchObject({ leader: null, answering: 2 });
     const listed = await Promise.race(witnesses.map((one) => one.listed));
     const saw = await shown;
     await Promise.all(witnesses.map(({ attached }) => attached.kill()));
@@ -221,8 +221,8 @@ function observation(dialect: Dialect): void {
   onlyLxd('runs one relay in each node while the lab is watched, and none afterwards', async () => {
     await healthy();
     const { nodes } = view();
-    await relaysAre(engine, nodes, 1);
+    await waitForRelayCount(engine, nodes, 1);
     labs.close();
-    await relaysAre(engine, nodes, 0);
+    await waitForRelayCount(engine, nodes, 0);
   });
 }

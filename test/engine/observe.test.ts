@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { EngineTargets } from '../../electron/engines/routing/engine-targets.ts';
-import type { Attached } from '../../electron/engines/node-access.ts';
+import type { AttachedProcess } from '../../electron/engines/node-access.ts';
 import { joinEngines } from '../../electron/engines/routing/joined-engine.ts';
 import { Images } from '../../electron/engines/images/images.ts';
 import { Labs } from '../../electron/core/labs/labs.ts';
-import { detachedAddresses, labelledAddresses } from '../../electron/engines/nodes/addresses.ts';
+import { listDetachedAddresses, getLabelledAddresses } from '../../electron/engines/nodes/addresses.ts';
 import { packageRoot } from '../../electron/lib/package-root.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { Runs } from '../../electron/core/runs/runs.ts';
@@ -13,15 +13,15 @@ import type { DatabaseView, Replica } from '../../shared/model/database.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { NodeView } from '../../shared/model/node.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { relaysAre } from './relays.ts';
-import { broughtBack, expectTunnels, noticingReturns } from './tunnels.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
+import { waitForRelayCount } from './relays.ts';
+import { pendingTunnelChecks, expectTunnels, watchNodeReturns } from './tunnels.ts';
 
 /** Tests the observation of a real OVN cluster with three nodes. */
 const lab = 'obs-see';
 const targets = new EngineTargets();
-const engine = noticingReturns(targets.main, () => void broughtBack.set(lab, checkTunnels));
+const engine = watchNodeReturns(targets.main, () => void pendingTunnelChecks.set(lab, checkTunnels));
 const labs = new Labs({ engine, recipes });
 const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
 const runs = new Runs({ engine: joinEngines(targets), labs, images, recipes, closeTerminals: () => 0 });
@@ -35,7 +35,7 @@ async function checkTunnels(): Promise<void> {
 }
 
 beforeAll(async () => {
-  await targets.look();
+  await targets.checkAll();
   const { runId } = await runs.deploy({ recipe: 'ovn-raft', name: lab });
   const run = await runs.done(runId);
   expect(run).toMatchObject({ state: 'done' });
@@ -59,8 +59,8 @@ afterAll(async () => {
 afterEach(async () => {
   for (const found of (await engine.list(lab)).nodes) {
     const { id, state } = found;
-    for (const [network, address] of labelledAddresses(found))
-      if (detachedAddresses(found).includes(address)) await engine.nodes.connect(id, network, address);
+    for (const [network, address] of getLabelledAddresses(found))
+      if (listDetachedAddresses(found).includes(address)) await engine.nodes.connect(id, network, address);
     if (state === 'paused') await engine.nodes.unpause(id);
     if (state === 'stopped') await engine.nodes.start(id);
   }
@@ -81,7 +81,7 @@ const isHealthy = () =>
   seen((now) => {
     const unhealthy = now.databases.filter(
       (one) =>
-        quorumOf(one).canLose !== 1 ||
+        getQuorum(one).canLose !== 1 ||
         one.replicas.some(({ connected, leader, term }) => connected !== true || leader === null || term === null),
     );
     const tunnels = now.tunnels.filter((tunnel) => tunnel.state === 'up').length;
@@ -93,7 +93,7 @@ const isHealthy = () =>
  * Measures independently of Quorate when the `_Server` database of that node first reports that it leads the
  * Northbound.
  */
-async function witness(id: string): Promise<{ attached: Attached; led: Promise<number> }> {
+async function witness(id: string): Promise<{ attached: AttachedProcess; led: Promise<number> }> {
   const socket = 'unix:/var/run/ovn/ovnnb_db.sock';
   const columns = ['Database', 'name,leader'];
   const attached = await engine.attach(id, ['ovsdb-client', '-f', 'csv', 'monitor', socket, '_Server', ...columns], {
@@ -111,7 +111,7 @@ test('shows all parts of a healthy lab', async () => {
   await isHealthy();
   const now = view();
   expect(now).toMatchObject({ state: 'complete', observed: true, members: [], warnings: [] });
-  expect(verdictOf(now, Date.now()).text).toBe('Can lose any 1 node');
+  expect(computeVerdict(now, Date.now()).text).toBe('Can lose any 1 node');
   expect(now.nodes.map(({ name, state, cut, services }) => ({ name, state, cut, services }))).toEqual(
     [1, 2, 3].map((n) => ({
       name: `node-${n}`,
@@ -136,7 +136,7 @@ test('shows all parts of a healthy lab', async () => {
 
 test('shows a new leader within 500 ms after its own database reports it', async () => {
   await isHealthy();
-  const { leader, term } = quorumOf(database(view(), 'nb'));
+  const { leader, term } = getQuorum(database(view(), 'nb'));
   if (leader === null || term === null) throw new Error('no leader');
   const others = view().nodes.filter(({ name }) => name !== leader);
   const witnesses = await Promise.all(others.map(({ id }) => witness(id)));
@@ -144,7 +144,7 @@ test('shows a new leader within 500 ms after its own database reports it', async
     const undo = labs.watch(
       lab,
       (now) => {
-        const { leader: next, state } = quorumOf(database(now, 'nb'));
+        const { leader: next, state } = getQuorum(database(now, 'nb'));
         if (next === null || next === leader || state !== 'quorum') return;
         resolve({ at: Date.now(), leader: next });
         queueMicrotask(undo);
@@ -208,12 +208,12 @@ test.each(['leader', 'follower'])('a %s that is cut off is still observed', asyn
     const cut = nb.replicas.find((one) => one.node === name);
     // This must be true from the first view that shows the cut, before the servers notice it.
     if (now.nodes.some((one) => one.cut && one.addresses.every(({ connected }) => !connected)))
-      expect(quorumOf(nb)).toMatchObject({ answering: 2, canLose: 0 });
+      expect(getQuorum(nb)).toMatchObject({ answering: 2, canLose: 0 });
     return cut?.answers === true && cut.connected === false ? null : `${name} still thinks it is connected`;
   });
   expect(node(name)).toMatchObject({ cut: true, state: 'running', answers: { answers: true } });
   expect(view().tunnels.filter(({ state }) => state === 'down')).toHaveLength(2);
-  expect(quorumOf(database(view(), 'nb')).leader).not.toBe(name);
+  expect(getQuorum(database(view(), 'nb')).leader).not.toBe(name);
   for (const { network, address } of addresses) await engine.nodes.connect(id, network, address);
   await isHealthy();
   expect(events.map(({ action }) => action)).toEqual(expect.arrayContaining(['cut', 'restore']));
@@ -223,7 +223,7 @@ test('without quorum there is no leader, and the topology is out of date', async
   await isHealthy();
   for (const name of ['node-1', 'node-2']) await engine.nodes.kill(node(name).id);
   await seen((now) => {
-    const bad = now.databases.filter((one) => quorumOf(one).state !== 'lost' || quorumOf(one).leader !== null);
+    const bad = now.databases.filter((one) => getQuorum(one).state !== 'lost' || getQuorum(one).leader !== null);
     if (bad.length > 0) return `${bad.map(({ id }) => id).join()} not lost yet`;
     if (now.logical.nb.answers || now.logical.sb.answers) return 'the topology still counts as current';
     // Until its own election timer ends, it still names the dead leader.
@@ -235,7 +235,7 @@ test('without quorum there is no leader, and the topology is out of date', async
     chassis: expect.objectContaining({ length: 3 }),
     nb: { answers: false, observedAt: expect.any(Number) },
   });
-  expect(verdictOf(view(), Date.now()).text).toBe('OVN NB and OVN SB have no quorum');
+  expect(computeVerdict(view(), Date.now()).text).toBe('OVN NB and OVN SB have no quorum');
   for (const name of ['node-1', 'node-2']) await engine.nodes.start(node(name).id);
   await isHealthy();
 });
@@ -243,7 +243,7 @@ test('without quorum there is no leader, and the topology is out of date', async
 test('one program runs in each node while the lab is observed, and none afterwards', async () => {
   await isHealthy();
   const { nodes } = view();
-  await relaysAre(engine, nodes, 1);
+  await waitForRelayCount(engine, nodes, 1);
   labs.close();
-  await relaysAre(engine, nodes, 0);
+  await waitForRelayCount(engine, nodes, 0);
 });

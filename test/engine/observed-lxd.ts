@@ -6,9 +6,9 @@ import type { ExecResult } from '../../electron/engines/node-access.ts';
 import { joinEngines } from '../../electron/engines/routing/joined-engine.ts';
 import { Images } from '../../electron/engines/images/images.ts';
 import { Labs } from '../../electron/core/labs/labs.ts';
-import { detachedAddresses, labelledAddresses } from '../../electron/engines/nodes/addresses.ts';
+import { listDetachedAddresses, getLabelledAddresses } from '../../electron/engines/nodes/addresses.ts';
 import { packageRoot } from '../../electron/lib/package-root.ts';
-import type { Dialect } from '../../electron/products/lxd/dialect.ts';
+import type { LxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { incus } from '../../electron/products/lxd/incus.ts';
 import { lxd } from '../../electron/products/lxd/lxd.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
@@ -18,7 +18,7 @@ import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { MemberView } from '../../shared/model/member-view.ts';
 import type { NodeView } from '../../shared/model/node.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
 
 /**
  * An LXD or Incus cluster of three nodes that Quorate observes during the tests of a file, with accessors for its
@@ -51,7 +51,7 @@ export interface ObservedLxd {
  * Deploys and watches the lab before the first test of a `describe`, repairs it after each test and destroys it in the
  * end.
  */
-export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
+export function setUpObservedLxd({ kind, service, daemon }: LxdDialect): ObservedLxd {
   const name = `see-${kind}-${process.pid}`;
   const targets = new EngineTargets();
   const engine = targets.main;
@@ -64,7 +64,7 @@ export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
   let unwatch = () => {};
 
   beforeAll(async () => {
-    await targets.look();
+    await targets.checkAll();
     await images.ensure(kind, () => undefined, new AbortController().signal);
     const { runId } = await runs.deploy({ recipe: kind, name, settings: { offlineThreshold: 11 } });
     expect(await runs.done(runId)).toMatchObject({ state: 'done' });
@@ -89,8 +89,8 @@ export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
   afterEach(async () => {
     for (const found of (await engine.list(name)).nodes) {
       const { id, state } = found;
-      for (const [network, address] of labelledAddresses(found))
-        if (detachedAddresses(found).includes(address)) await engine.nodes.connect(id, network, address);
+      for (const [network, address] of getLabelledAddresses(found))
+        if (listDetachedAddresses(found).includes(address)) await engine.nodes.connect(id, network, address);
       if (state === 'paused') await engine.nodes.unpause(id);
       if (state === 'stopped') await engine.nodes.start(id);
       await engine.exec(id, ['sv', 'up', service], { timeout: 5000 });
@@ -103,7 +103,7 @@ export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
   const view = () => latest ?? expect.fail('no view yet');
   const database = (labView = view()) => labView.databases[0] ?? expect.fail('no database');
   const node = (nodeName: string) => view().nodes.find((one) => one.name === nodeName) ?? expect.fail(`no ${nodeName}`);
-  const currentLeader = () => quorumOf(database()).leader ?? expect.fail('no leader');
+  const currentLeader = () => getQuorum(database()).leader ?? expect.fail('no leader');
   return {
     name,
     engine,
@@ -118,7 +118,7 @@ export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
     currentLeader,
     healthy: () =>
       seen((labView) => {
-        const { state, answering, disagreement } = quorumOf(database(labView));
+        const { state, answering, disagreement } = getQuorum(database(labView));
         if (state !== 'quorum' || answering !== 3 || disagreement !== null) return `${state}, ${answering} respond`;
         const leaderless = database(labView).replicas.filter((one) => one.leader === null);
         if (leaderless.length > 0) return `${leaderless.map((one) => one.node).join()} knows no leader`;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { healthStep } from '../../electron/products/openattic/deploy.ts';
+import { openatticHealthStep } from '../../electron/products/openattic/deploy.ts';
 import { openattic } from '../../electron/products/openattic/openattic.ts';
-import { openByHand, type ByHandLab } from './by-hand-lab.ts';
+import { openManualFailoverLab, type ManualFailoverLab } from './by-hand-lab.ts';
 
 const first = 'openattic01.yourdomain.com';
 const second = 'openattic02.yourdomain.com';
@@ -9,11 +9,11 @@ const kind = 'openattic';
 
 describe('hosts with one database', () => {
   const name = `rec-openattic-db-${process.pid}`;
-  let lab: ByHandLab;
-  const usesDatabase = (...nodes: string[]) => lab.waitFor(healthStep(nodes).unmet);
+  let lab: ManualFailoverLab;
+  const usesDatabase = (...nodes: string[]) => lab.waitFor(openatticHealthStep(nodes).unmet);
 
   beforeAll(async () => {
-    lab = await openByHand(name, openattic);
+    lab = await openManualFailoverLab(name, openattic);
     await lab.open.done(lab.open.runs.deploy({ recipe: kind, name }));
     await lab.on('node-2', 'oaconfig', 'pools', 'create', 'pool1', '500', first);
   }, 600_000);
@@ -52,7 +52,7 @@ describe('hosts with one database', () => {
 
 describe('set up by hand', () => {
   const name = `rec-openattic-hand-${process.pid}`;
-  let lab: ByHandLab;
+  let lab: ManualFailoverLab;
   const settings = '/etc/postgresql/17/main';
   const install = async (node: string) => {
     const { exitCode, stderr } = await lab.open.exec(node, 'oaconfig', 'install');
@@ -62,7 +62,7 @@ describe('set up by hand', () => {
     lab.on(node, 'sed', '-i', ...expressions.flatMap((one) => ['-e', one]), file);
 
   beforeAll(async () => {
-    lab = await openByHand(name, openattic);
+    lab = await openManualFailoverLab(name, openattic);
     await lab.open.done(lab.open.runs.deploy({ recipe: kind, name, settings: { form: false } }));
   }, 600_000);
   afterAll(() => lab.open.close());

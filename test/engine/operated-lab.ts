@@ -1,14 +1,14 @@
 import { expect, onTestFinished } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { inspected, quorate } from './quorate.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
+import { inspectWithCli, quorate } from './quorate.ts';
 import { until } from './until.ts';
 import { hasVotes } from '../../shared/model/database.ts';
-import { tallyOf } from '../../shared/verdict/quorum.ts';
+import { getTally } from '../../shared/verdict/quorum.ts';
 import { docker } from '../e2e/docker.ts';
 
 /** Runs the command line, expects exit code 0, and returns the trimmed stdout. */
-export async function ok(...args: readonly string[]): Promise<string> {
+export async function quorateOk(...args: readonly string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await quorate(...args);
   expect(exitCode, `quorate ${args.join(' ')}\n${stderr}`).toBe(0);
   return stdout.trim();
@@ -19,16 +19,16 @@ export async function ok(...args: readonly string[]): Promise<string> {
  * command line. The lab is destroyed after the test.
  * @param args additional arguments of `quorate deploy`
  */
-export async function operatedLab(purpose: string, recipe: string, ...args: readonly string[]) {
+export async function deployOperatedLab(purpose: string, recipe: string, ...args: readonly string[]) {
   const name = `${purpose}-${process.pid}`;
   onTestFinished(async () => void (await quorate('destroy', name, '--yes')), 120_000);
-  await ok('deploy', recipe, '--name', name, ...args);
+  await quorateOk('deploy', recipe, '--name', name, ...args);
   const sh = (node: string, script: string) => quorate('exec', name, node, '--', 'bash', '-ec', script);
   const seen = (isExpected: (view: LabView) => boolean) => {
     let last: unknown;
     const poll = async () => {
-      const view = await inspected(name);
-      last = [verdictOf(view, Date.now()).text, view.warnings];
+      const view = await inspectWithCli(name);
+      last = [computeVerdict(view, Date.now()).text, view.warnings];
       return isExpected(view) ? view : null;
     };
     return until(poll, () => last, 90_000);
@@ -39,7 +39,7 @@ export async function operatedLab(purpose: string, recipe: string, ...args: read
     name,
     containers,
     snapshots: async () =>
-      (JSON.parse(await ok('snapshot', 'list', name, '--json')) as { name: string }[]).map((one) => one.name),
+      (JSON.parse(await quorateOk('snapshot', 'list', name, '--json')) as { name: string }[]).map((one) => one.name),
     /** Runs the command line, and expects it to refuse and to leave all containers unchanged. */
     async refuses(why: RegExp, ...command: readonly string[]): Promise<void> {
       const before = await containers();
@@ -47,12 +47,12 @@ export async function operatedLab(purpose: string, recipe: string, ...args: read
       expect(await containers()).toEqual(before);
     },
     async loseQuorum(...lost: readonly string[]): Promise<void> {
-      for (const node of lost) await ok('kill', name, node);
-      await seen(({ databases }) => databases.filter(hasVotes).every((one) => tallyOf(one).state === 'lost'));
+      for (const node of lost) await quorateOk('kill', name, node);
+      await seen(({ databases }) => databases.filter(hasVotes).every((one) => getTally(one).state === 'lost'));
     },
     sh,
     seen,
-    green: () => seen((view) => verdictOf(view, Date.now()).healthy && view.warnings.length === 0),
+    green: () => seen((view) => computeVerdict(view, Date.now()).healthy && view.warnings.length === 0),
     /** Repeats a script on a node until it succeeds, and returns its output. */
     async read(node: string, script: string): Promise<string> {
       let last = '';

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ok, operatedLab } from './operated-lab.ts';
+import { quorateOk, deployOperatedLab } from './operated-lab.ts';
 import { buildCli, quorate } from './quorate.ts';
 
 let folder = '';
@@ -31,12 +31,12 @@ const dumps = {
 };
 
 test('PostgreSQL loads each format of its dumps whole, or not at all', { timeout: 600_000 }, async () => {
-  const lab = await operatedLab('dumps', 'postgres', '--nodes', '2');
+  const lab = await deployOperatedLab('dumps', 'postgres', '--nodes', '2');
   const rows = () => lab.read('node-1', `psql -Atc 'SELECT count(*) FROM "Order Lines"' shop`);
   await lab.read('node-1', shop);
   for (const [name, command] of Object.entries(dumps)) {
     await lab.read('node-1', `${command} >/tmp/${name}`);
-    await ok('cp', lab.name, `node-1:/tmp/${name}`, join(folder, name));
+    await quorateOk('cp', lab.name, `node-1:/tmp/${name}`, join(folder, name));
   }
   for (const name of Object.keys(dumps)) {
     await lab.read('node-1', "psql -c 'CREATE TABLE IF NOT EXISTS own ()' postgres");
@@ -45,7 +45,7 @@ test('PostgreSQL loads each format of its dumps whole, or not at all', { timeout
     await writeFile(join(folder, 'half'), whole.subarray(0, Math.floor(whole.length * 0.6)));
     const half = await quorate('data', 'load', lab.name, join(folder, 'half'), '--yes');
     expect([name, half.exitCode, await rows()], half.stderr).toEqual([name, 2, '3']);
-    await ok('data', 'load', lab.name, join(folder, name), '--yes');
+    await quorateOk('data', 'load', lab.name, join(folder, name), '--yes');
     const isOwnKept = (await lab.sh('node-1', "psql -c 'TABLE own' postgres")).exitCode === 0;
     expect([name, await rows(), isOwnKept]).toEqual([name, '5001', name !== 'all.sql']);
   }

@@ -2,7 +2,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { ok, operatedLab } from './operated-lab.ts';
+import { quorateOk, deployOperatedLab } from './operated-lab.ts';
 import { buildCli, quorate } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
@@ -30,11 +30,11 @@ test.for(products)(
   '$recipe loses acknowledged writes at a power failure only if it does not sync',
   { timeout: 400_000 },
   async ({ recipe, nodes, write, count, prepare, stopSyncing }) => {
-    const lab = await operatedLab('power', recipe, '--nodes', String(nodes), '--set', 'diskFaults=true');
+    const lab = await deployOperatedLab('power', recipe, '--nodes', String(nodes), '--set', 'diskFaults=true');
     const keptOf = async (name: string, ...options: string[]) => {
       expect(await lab.sh('node-1', write(name))).toMatchObject({ exitCode: 0 });
-      await ok('kill', lab.name, ...options);
-      await ok('start', lab.name);
+      await quorateOk('kill', lab.name, ...options);
+      await quorateOk('start', lab.name);
       return Number(await lab.read('node-1', count(name)));
     };
     await lab.read('node-1', prepare);
@@ -47,7 +47,7 @@ test.for(products)(
 );
 
 test('without the setting, a fault is refused with its name', { timeout: 200_000 }, async () => {
-  const lab = await operatedLab('no-faults', 'postgres', '--nodes', '1');
+  const lab = await deployOperatedLab('no-faults', 'postgres', '--nodes', '1');
   for (const words of [
     ['disk', lab.name, 'node-1', '--full'],
     ['kill', lab.name, 'node-1', '--power'],
@@ -59,7 +59,7 @@ test('without the setting, a fault is refused with its name', { timeout: 200_000
 });
 
 test('an experiment breaks disks, and puts the lab back with its data', { timeout: 600_000 }, async () => {
-  const lab = await operatedLab('disk-steps', 'etcd', '--set', 'diskFaults=true');
+  const lab = await deployOperatedLab('disk-steps', 'etcd', '--set', 'diskFaults=true');
   await lab.read('node-1', 'etcdctl put mine kept');
   const steps = [
     { disk: 'leader', slow: '300ms' },
@@ -70,7 +70,7 @@ test('an experiment breaks disks, and puts the lab back with its data', { timeou
   const file = join(tmpdir(), `${lab.name}.experiment.yaml`);
   onTestFinished(() => rm(file));
   await writeFile(file, JSON.stringify({ experiment: 'Bad disks', steps }));
-  const report = JSON.parse(await ok('experiment', lab.name, file, '--json'));
+  const report = JSON.parse(await quorateOk('experiment', lab.name, file, '--json'));
   expect(report).toMatchObject({ complete: true, left: [], writes: { lost: 0 } });
   for (const { name } of (await lab.green()).nodes)
     expect(await lab.read(name, 'etcdctl get --consistency=s mine --print-value-only')).toBe('kept');

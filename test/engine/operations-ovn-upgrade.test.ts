@@ -1,13 +1,13 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { ok, operatedLab } from './operated-lab.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
+import { quorateOk, deployOperatedLab } from './operated-lab.ts';
 import { buildCli } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
 
 async function olderLab(purpose: string) {
-  const lab = await operatedLab(purpose, 'ovn-raft', '--set', 'version=previous');
+  const lab = await deployOperatedLab(purpose, 'ovn-raft', '--set', 'version=previous');
   await lab.read(
     'node-1',
     'ovn-nbctl --wait=hv acl-add "$(ovn-nbctl --bare --columns=name list logical_switch | head -1)" to-lport 1000 ip allow-related',
@@ -15,15 +15,15 @@ async function olderLab(purpose: string) {
   return {
     ...lab,
     upgrade: (node: string, ...settings: string[]) =>
-      ok('do', lab.name, 'upgrade', node, '--yes', ...settings.flatMap((one) => ['--set', one])),
+      quorateOk('do', lab.name, 'upgrade', node, '--yes', ...settings.flatMap((one) => ['--set', one])),
     /** Waits until the lab is not green, and a warning says this. */
     says: (words: RegExp) =>
       lab.seen(
         (view: LabView) =>
-          !verdictOf(view, Date.now()).healthy && view.warnings.some((one) => words.test(JSON.stringify(one))),
+          !computeVerdict(view, Date.now()).healthy && view.warnings.some((one) => words.test(JSON.stringify(one))),
       ),
     async expectUpgraded() {
-      await ok('do', lab.name, 'upgrade', '--yes');
+      await quorateOk('do', lab.name, 'upgrade', '--yes');
       await lab.green();
       await lab.read(
         'node-1',
@@ -53,9 +53,9 @@ test(
     const lab = await olderLab('converted-early');
     for (const node of ['node-1', 'node-2']) await lab.upgrade(node, 'part=central');
     // Only a newer leader writes a conversion that the older server cannot read.
-    await ok('stop', lab.name, 'node-3');
+    await quorateOk('stop', lab.name, 'node-3');
     await lab.upgrade('node-1', 'part=central', 'convert=now', 'force=true');
-    await ok('start', lab.name, 'node-3');
+    await quorateOk('start', lab.name, 'node-3');
     const { warnings } = await lab.says(/keeps crashing on node-3/);
     expect(warnings.find(({ code }) => code === 'replica/crashing')?.remedies).toMatchObject([{ action: 'upgrade' }]);
     await lab.upgrade('node-3', 'part=central');

@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { missingKeys } from '../released/missing-keys.ts';
-import { printedFor, recorded, recordingPath } from '../released/recordings.ts';
-import { ok, operatedLab } from './operated-lab.ts';
-import { answer, buildCli, quorate } from './quorate.ts';
+import { listReleasedOutputs, readReleaseRecording, recordingPath } from '../released/recordings.ts';
+import { quorateOk, deployOperatedLab } from './operated-lab.ts';
+import { quorateJson, buildCli, quorate } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
 
 const release = 'ea21df4a';
-const exitCodes = recorded<{ recipe: string; line: string; exitCode: number }>(release, 'data-exit-codes');
+const exitCodes = readReleaseRecording<{ recipe: string; line: string; exitCode: number }>(release, 'data-exit-codes');
 
 const postgres = {
   nodes: 1,
@@ -47,7 +47,7 @@ const products = [
  * its items.
  */
 function expectReleasedKeys(command: string, recipe: string, output: unknown): void {
-  const released = printedFor(command, recipe);
+  const released = listReleasedOutputs(command, recipe);
   expect(released).not.toEqual([]);
   expect(missingKeys(released, output).filter((key) => !key.startsWith('leftOut[]'))).toEqual([]);
 }
@@ -62,12 +62,12 @@ test.for(products)(
     const files = { [file]: saved, half: saved.subarray(0, saved.length >> 1), empty: '' };
     for (const [name, content] of Object.entries(files)) await writeFile(join(folder, name), content);
 
-    const lab = await operatedLab('released-data', recipe, '--nodes', String(nodes));
+    const lab = await deployOperatedLab('released-data', recipe, '--nodes', String(nodes));
     const expectContents = async () => expect((await lab.read('leader', query)).split('\n')).toEqual(contents);
-    await ok('data', 'load', lab.name, join(folder, file), '--yes');
+    await quorateOk('data', 'load', lab.name, join(folder, file), '--yes');
     await expectContents();
-    expectReleasedKeys('data save', recipe, await answer('data', 'save', lab.name, join(folder, 'again')));
-    expectReleasedKeys('data load', recipe, await answer('data', 'load', lab.name, join(folder, file), '--yes'));
+    expectReleasedKeys('data save', recipe, await quorateJson('data', 'save', lab.name, join(folder, 'again')));
+    expectReleasedKeys('data load', recipe, await quorateJson('data', 'load', lab.name, join(folder, file), '--yes'));
 
     const lines = exitCodes.filter((one) => one.recipe === recipe);
     expect(lines).not.toEqual([]);
@@ -83,7 +83,7 @@ test.for(products)(
 test('the earlier data that a killed load of ea21df4a has left can be loaded', { timeout: 300_000 }, async () => {
   const folder = recordingPath(release, 'state/earlier-data');
   const [file = 'missing'] = await readdir(folder);
-  const lab = await operatedLab('released-data', 'etcd', '--nodes', '1');
-  await ok('data', 'load', lab.name, join(folder, file), '--yes');
+  const lab = await deployOperatedLab('released-data', 'etcd', '--nodes', '1');
+  await quorateOk('data', 'load', lab.name, join(folder, file), '--yes');
   expect((await lab.read('leader', etcd.query)).split('\n')).toEqual([...etcd.contents, 'shop/3', 'earlier']);
 });

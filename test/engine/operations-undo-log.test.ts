@@ -1,15 +1,15 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { recordingPath } from '../released/recordings.ts';
-import { ok } from './operated-lab.ts';
+import { quorateOk } from './operated-lab.ts';
 import { buildCli, quorate } from './quorate.ts';
 
 const lab = `undo-log-${process.pid}`;
 const undo = '/var/lib/disk-faults/undo';
-const sh = (script: string) => ok('exec', lab, 'node-1', '--', 'bash', '-ec', script);
+const sh = (script: string) => quorateOk('exec', lab, 'node-1', '--', 'bash', '-ec', script);
 
 beforeAll(async () => {
   await buildCli();
-  await ok('deploy', 'etcd', '--name', lab, '--nodes', '1', '--set', 'diskFaults=true');
+  await quorateOk('deploy', 'etcd', '--name', lab, '--nodes', '1', '--set', 'diskFaults=true');
   await sh('mkdir /data');
 }, 600_000);
 afterAll(() => quorate('destroy', lab, '--yes'), 120_000);
@@ -64,7 +64,7 @@ test.for([
   ['whole', ''],
   ['with a torn last record', 'torn'],
 ])('undoes the log of ea21df4a, %s', async ([, tail]) => {
-  await ok('cp', lab, recordingPath('ea21df4a', 'disk-faults/undo'), 'node-1:/var/tmp/');
+  await quorateOk('cp', lab, recordingPath('ea21df4a', 'disk-faults/undo'), 'node-1:/var/tmp/');
   const output = await sh(`
     chown -R root /var/tmp/undo
     printf '${tail}' >>/var/tmp/undo/file.log

@@ -1,17 +1,17 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Networks, recipes } from '../../electron/products/index.ts';
 import { ovnRaft } from '../../electron/products/ovn/raft/ovn-raft.ts';
-import { dotOf, graphOf } from '../../shared/network/graph-text.ts';
-import { stopOf, type TraceInput } from '../../shared/network/trace.ts';
-import { openByHand, type ByHandLab } from './by-hand-lab.ts';
-import { build, sync } from './traces.ts';
+import { renderDot, buildNetworkGraph } from '../../shared/network/graph-text.ts';
+import { findStoppingHop, type TraceInput } from '../../shared/network/trace.ts';
+import { openManualFailoverLab, type ManualFailoverLab } from './by-hand-lab.ts';
+import { buildFixtureNetwork, waitForChassisSync } from './traces.ts';
 
 /**
  * A Northbound as Neutron fills it: UUIDs as names, a trunk, and ports that ask for chassis which the lab does not
  * have.
  */
 const name = `cloud-${process.pid}`;
-let lab: ByHandLab;
+let lab: ManualFailoverLab;
 let networks: Networks;
 
 const trace = (from: string, to: string, packet: string, more: Partial<TraceInput> = {}) => {
@@ -21,17 +21,17 @@ const trace = (from: string, to: string, packet: string, more: Partial<TraceInpu
 };
 
 beforeAll(async () => {
-  lab = await openByHand(name, ovnRaft);
+  lab = await openManualFailoverLab(name, ovnRaft);
   networks = new Networks({ ...lab.open, recipes });
   await lab.open.done(lab.open.runs.deploy({ recipe: 'ovn-raft', name, nodes: 2, settings: { demo: false } }));
-  await build(lab, 'neutron');
-  await sync(lab);
+  await buildFixtureNetwork(lab, 'neutron');
+  await waitForChassisSync(lab);
 }, 300_000);
 
 afterAll(() => lab.open.close());
 
 it('has the names of the owners, and the children of a trunk', async () => {
-  const dot = dotOf(graphOf(await networks.inspect(name)));
+  const dot = renderDot(buildNetworkGraph(await networks.inspect(name)));
   expect(dot).toMatch(/label="front 10\.1\.0\.0\/24/);
   expect(dot).toContain('label="shop-router');
   expect(dot).toContain('pod 10.2.0.30 VLAN 101 of web');
@@ -65,7 +65,7 @@ describe('with workloads', () => {
   beforeAll(async () => {
     await lab.action('add-workload', 'node-1', { switch: 'front', name: 'web' });
     await lab.action('add-workload', 'node-2', { switch: 'back', name: 'pod' });
-    await sync(lab);
+    await waitForChassisSync(lab);
   }, 120_000);
 
   it('carries a ping from the child of a trunk', async () => {
@@ -77,10 +77,13 @@ describe('with workloads', () => {
   });
 
   it('gives no verdict where a host outside has to answer', async () => {
-    expect(stopOf((await trace('web', '192.0.2.99', 'icmp')).hops)?.text).toContain('No chassis has claimed');
+    expect(findStoppingHop((await trace('web', '192.0.2.99', 'icmp')).hops)?.text).toContain('No chassis has claimed');
     await lab.on('node-1', 'ovn-nbctl', '--wait=hv', 'lrp-set-gateway-chassis', 'lrp-7c1e0003', 'node-1', '9');
     const { verdict, hops } = await trace('web', '192.0.2.99', 'icmp');
-    expect([verdict, stopOf(hops)?.text]).toEqual(['unknown', expect.stringContaining('if that host answers')]);
+    expect([verdict, findStoppingHop(hops)?.text]).toEqual([
+      'unknown',
+      expect.stringContaining('if that host answers'),
+    ]);
   });
 });
 
@@ -88,7 +91,7 @@ describe('with what ovn-trace does not see', () => {
   const sh = (script: string) => lab.on('node-1', 'sh', '-ec', `${script}\novn-nbctl --wait=hv sync`);
   const stop = async (...asked: Parameters<typeof trace>) => {
     const { verdict, hops, answer } = await trace(...asked);
-    return `${verdict}: ${stopOf([...hops, ...answer])?.text}`;
+    return `${verdict}: ${findStoppingHop([...hops, ...answer])?.text}`;
   };
 
   beforeAll(() =>

@@ -3,10 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { readDatabase } from '../../electron/products/ovn/data/read-database.ts';
+import { parseOvsdbFile } from '../../electron/products/ovn/data/read-database.ts';
 import type { DataFile, LoadedData } from '../../shared/public/data.ts';
 import { northboundFile, northboundPath } from '../fakes/products/northbound-files.ts';
-import { answer, buildCli, inspected, quorate, startQuorate } from './quorate.ts';
+import { quorateJson, buildCli, inspectWithCli, quorate, startQuorate } from './quorate.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-data-'));
 const site = northboundPath('site-23.03-clustered');
@@ -17,7 +17,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** A file with the old schema of the site, and this many switches. */
 function fileWith(switches: number): string {
-  const contents = readDatabase(northboundFile('site-23.03-backup'));
+  const contents = parseOvsdbFile(northboundFile('site-23.03-backup'));
   for (let n = 0; n < switches; n++)
     contents.rows('Logical_Switch').set(`00000000-0000-4000-8000-${String(n).padStart(12, '0')}`, { name: `s${n}` });
   const path = join(folder, `${switches}.db`);
@@ -49,26 +49,26 @@ describe.each([
   afterAll(() => quorate('destroy', lab, '--yes'), 240_000);
 
   it("saves a file that OVN's own tool reads", async () => {
-    const { has } = await answer<DataFile>('data', 'save', lab, saved);
+    const { has } = await quorateJson<DataFile>('data', 'save', lab, saved);
     expect(has[0]).toEqual({ kind: 'Logical_Switch', count: 1, text: '1 switch' });
-    await answer('cp', lab, saved, 'leader-nb:/root/saved.db');
+    await quorateJson('cp', lab, saved, 'leader-nb:/root/saved.db');
     const query = '["OVN_Northbound",{"op":"select","table":"Logical_Switch","where":[],"columns":["name"]}]';
     expect(await on('ovsdb-tool', 'query', '/root/saved.db', query)).toBe('[{"rows":[{"name":"ls0"}]}]');
   });
 
   it("loads a site's network without its settings, and stays healthy", async () => {
-    const [own, bytes, before] = [await listeners(), readFileSync(site), await inspected(lab)];
-    const { leftOut } = await answer<LoadedData>('data', 'load', lab, site, '--yes');
+    const [own, bytes, before] = [await listeners(), readFileSync(site), await inspectWithCli(lab)];
+    const { leftOut } = await quorateJson<LoadedData>('data', 'load', lab, site, '--yes');
     expect(leftOut).toHaveLength(6);
     expect([await switches(), await listeners()]).toEqual([['büro', 'ls0'], own]);
     expect(await on('ovsdb-client', 'backup', `unix:${socket}`)).not.toMatch(/192\.0\.2\.|\/etc\/site/);
-    const { state, warnings } = await inspected(lab);
+    const { state, warnings } = await inspectWithCli(lab);
     expect([state, warnings.map(({ code }) => code)]).toEqual(['complete', before.warnings.map(({ code }) => code)]);
     expect(readFileSync(site).equals(bytes)).toBe(true);
   });
 
   it('gets its earlier network back from the saved file', async () => {
-    await answer('data', 'load', lab, saved);
+    await quorateJson('data', 'load', lab, saved);
     expect(await nbctl('lsp-list', 'ls0')).toContain('(vm1)');
     expect(await switches()).toEqual(['ls0']);
   });
@@ -77,7 +77,7 @@ describe.each([
 
   it('refuses bad files with exit code 2, and changes nothing', async () => {
     const [southbound, cut] = [join(folder, 'sb.db'), join(folder, 'cut.db')];
-    await answer('cp', lab, 'node-1:/var/lib/ovn/ovnsb_db.db', southbound);
+    await quorateJson('cp', lab, 'node-1:/var/lib/ovn/ovnsb_db.db', southbound);
     writeFileSync(cut, readFileSync(site).subarray(0, -10));
     const refusals = { [southbound]: 'is a Southbound', [cut]: 'is truncated', [fileWith(5000)]: '--memory ' };
     for (const [file, why] of Object.entries(refusals))
@@ -102,11 +102,11 @@ describe.each([
       else if (how === 'a failure') await on('pkill', '-f', waiting);
       else execFileSync('docker', ['kill', `${lab}-${await on('hostname')}`]);
       const { exitCode, stderr } = await ended;
-      await answer('start', lab);
-      await answer('wait', lab);
+      await quorateJson('start', lab);
+      await quorateJson('wait', lab);
       expect([exitCode === 0, stderr]).toEqual([false, expect.stringContaining(`${lab} has its earlier data.`)]);
       expect(await switches()).toEqual(['ls0']);
-      await answer('trace', lab, 'vm1', 'vm2', '--send');
+      await quorateJson('trace', lab, 'vm1', 'vm2', '--send');
     },
   );
 
@@ -150,7 +150,7 @@ describe.each([
     const vsctl = (words: string) => quorate('exec', '-n', lab, 'node-2', '--', 'ovs-vsctl', ...words.split(' '));
     await nbctl('--if-exists', 'lsp-del', 'vm2');
     await vsctl('set interface vm2 external-ids:iface-id=mine');
-    await answer('do', lab, 'add-workload', 'node-2', '--set', 'switch=own');
+    await quorateJson('do', lab, 'add-workload', 'node-2', '--set', 'switch=own');
     expect((await vsctl('list-ports br-int')).stdout).toContain('vm2');
   });
 });

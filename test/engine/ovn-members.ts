@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hostOf, labelledAddresses } from '../../electron/engines/nodes/addresses.ts';
+import { parseRaftHost, getLabelledAddresses } from '../../electron/engines/nodes/addresses.ts';
 import type { RecipeTests } from './recipe-suite.ts';
 import { until } from './until.ts';
 
@@ -19,18 +19,20 @@ export interface NorthboundServer {
  * Returns a group of tests that add and remove members while one is down, and after a server was rebuilt. The lab has
  * node-1, node-3 and node-5 before and after the group.
  */
-export function membersChange({ service, file, control, protocol }: NorthboundServer): RecipeTests {
+export function buildMembershipTests({ service, file, control, protocol }: NorthboundServer): RecipeTests {
   return (lab) => {
     /** Returns the sorted addresses of the Raft servers that node-1 lists. */
     async function listServerAddresses(): Promise<readonly string[]> {
       const { stdout } = await lab.open.exec('node-1', 'ovs-appctl', '-t', control, 'cluster/status', 'OVN_Northbound');
-      return [...stdout.matchAll(/^ {4}\w+ \(\w+ at ([^)]+)\)/gm)].map((match) => hostOf(match[1] ?? '')).toSorted();
+      return [...stdout.matchAll(/^ {4}\w+ \(\w+ at ([^)]+)\)/gm)]
+        .map((match) => parseRaftHost(match[1] ?? ''))
+        .toSorted();
     }
 
     async function getManagementAddress(name: string): Promise<string> {
       const node = (await lab.open.labs.find(lab.open.name)).nodes.find((one) => one.node === name);
       if (node === undefined) throw new Error(`There is no ${name}.`);
-      return [...labelledAddresses(node)].find(([network]) => network.endsWith('-mgmt'))?.[1] ?? '';
+      return [...getLabelledAddresses(node)].find(([network]) => network.endsWith('-mgmt'))?.[1] ?? '';
     }
 
     it('lets a node join while another is down', { timeout: 240_000 }, async () => {

@@ -1,23 +1,23 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Networks, recipes } from '../../electron/products/index.ts';
 import { ovnRaft } from '../../electron/products/ovn/raft/ovn-raft.ts';
-import { warningsOf } from '../../shared/network/trace.ts';
-import { openByHand, type ByHandLab } from './by-hand-lab.ts';
+import { listTraceWarnings } from '../../shared/network/trace.ts';
+import { openManualFailoverLab, type ManualFailoverLab } from './by-hand-lab.ts';
 import { expectDownload } from './tunnels.ts';
-import { build, expectTrace, sync, trace, type Case } from './traces.ts';
+import { buildFixtureNetwork, expectTrace, waitForChassisSync, traceAndSendPacket, type TraceCase } from './traces.ts';
 
 const name = `network-${process.pid}`;
 const signal = new AbortController().signal;
-let lab: ByHandLab;
+let lab: ManualFailoverLab;
 let networks: Networks;
 
 const ping = (node: string, from: string, to: string) =>
   lab.on(node, 'ping', '-c', '1', '-i', '0.1', '-w', '30', '-I', from, to);
 const web1 = { node: 'node-1', device: 'web-1', address: '10.1.0.11' };
-const check = (...one: Case) => expectTrace(lab, one);
+const check = (...one: TraceCase) => expectTrace(lab, one);
 
 beforeAll(async () => {
-  lab = await openByHand(name, ovnRaft);
+  lab = await openManualFailoverLab(name, ovnRaft);
   networks = new Networks({ ...lab.open, recipes });
   await lab.open.done(lab.open.runs.deploy({ recipe: 'ovn-raft', name, settings: { example: true } }));
 }, 300_000);
@@ -26,7 +26,7 @@ afterAll(() => lab.open.close());
 
 describe('the example network, with a second router', () => {
   beforeAll(async () => {
-    await build(lab, 'provider');
+    await buildFixtureNetwork(lab, 'provider');
     const bridge =
       'add-br br-ex -- set bridge br-ex datapath_type=netdev -- set open . external-ids:ovn-bridge-mappings=street:br-ex';
     await lab.on(
@@ -36,10 +36,10 @@ describe('the example network, with a second router', () => {
       `ovs-vsctl ${bridge}; ip address add 198.51.100.1/24 dev br-ex; ip link set br-ex up`,
     );
     await lab.action('add-workload', 'node-1', { switch: 'web', name: 'say "hi" <b>' });
-    await sync(lab);
+    await waitForChassisSync(lab);
   }, 120_000);
 
-  it.each<Case>([
+  it.each<TraceCase>([
     ['web-1', 'web-2', 'icmp', 'web-1 web web-2', 'Forwards to web-2', true],
     ['10.1.0.11', '10.2.0.11', 'tcp 5432', 'web-1 web edge db db-1', 'ACL db-postgres allows', true],
     ['web-1', 'db-1', 'tcp 22', 'web-1 web edge db', 'ACL db-default drops', false],
@@ -83,7 +83,7 @@ describe('the example network, with a second router', () => {
 
   it('says so if a real packet does not do what the trace says', async () => {
     await lab.on('node-2', 'ip', 'link', 'set', 'dev', 'web-2', 'down');
-    expect(await trace(lab, 'web-1', 'web-2', 'icmp')).toMatchObject({
+    expect(await traceAndSendPacket(lab, 'web-1', 'web-2', 'icmp')).toMatchObject({
       delivered: true,
       sent: { arrived: false, agrees: false },
     });
@@ -95,12 +95,12 @@ describe('a network with mistakes', () => {
   const nbctl = (words: string) => lab.on('node-1', 'ovn-nbctl', '--timeout=60', '--wait=hv', ...words.split(' '));
 
   beforeAll(async () => {
-    await build(lab, 'mistakes');
+    await buildFixtureNetwork(lab, 'mistakes');
     await lab.action('add-workload', 'node-3', { switch: 'app', name: 'app-1' });
-    await sync(lab);
+    await waitForChassisSync(lab);
   }, 120_000);
 
-  it.each<Case>([
+  it.each<TraceCase>([
     ['web-1', '10.66.0.1', 'icmp', 'web-1 web edge r2 edge r2', 'Loop between edge and r2', null],
     ['app-1', 'web-1', 'udp 9', 'app-1 app', 'ACL 900 (udp) drops', false],
   ])('%s to %s, %s', check);
@@ -115,21 +115,21 @@ describe('a network with mistakes', () => {
   });
 
   it('names the rules on the way that cannot be parsed', async () => {
-    const { hops } = await trace(lab, 'web-1', 'web-2', 'tcp 26');
-    expect(warningsOf(hops).join()).toContain('cannot parse ACL 1500 (tcp.dst==26 && bogus.field==1) of web');
+    const { hops } = await traceAndSendPacket(lab, 'web-1', 'web-2', 'tcp 26');
+    expect(listTraceWarnings(hops).join()).toContain('cannot parse ACL 1500 (tcp.dst==26 && bogus.field==1) of web');
   });
 });
 
 describe('a network like that of Kubernetes', () => {
   beforeAll(async () => {
-    await build(lab, 'kubernetes');
+    await buildFixtureNetwork(lab, 'kubernetes');
     for (const n of [1, 2, 3]) await lab.action('add-workload', `node-${n}`, { switch: `pods-${n}`, name: `pod-${n}` });
     await lab.action('add-workload', 'node-3', { switch: 'ext-1', name: 'internet' });
     await lab.action('add-workload', 'node-1', { switch: 'ext-2', name: 'client' });
-    await sync(lab);
+    await waitForChassisSync(lab);
   }, 180_000);
 
-  it.each<Case>([
+  it.each<TraceCase>([
     ['pod-1', 'pod-2', 'tcp 80', 'pod-1 pods-1 cluster pods-2 pod-2', 'Routes 10.244.2.0/24', true],
     ['pod-1', '10.96.0.10', 'tcp 80', 'pod-1 pods-1 cluster pods-(\\d) pod-\\1', 'service picks one of its 2', true],
     ['pod-1', '10.96.0.11', 'tcp 80', 'pod-1 pods-1', 'Load balancer empty has no backend', null],

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { recipes } from '../../electron/products/index.ts';
-import { recipeOf } from '../../electron/core/recipes/catalogue.ts';
+import { getLabRecipe } from '../../electron/core/recipes/catalogue.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
 import { openLab } from './recipe-suite-lab.ts';
 import { until } from './until.ts';
 
@@ -14,7 +14,7 @@ test.for([
   ['ovn-pacemaker', { token: 3000, manage_northd: true }],
 ] as const)('a deploy of %s with %j shows no warning', { timeout: 300_000 }, async ([recipe, settings]) => {
   const name = `quiet-${process.pid}`;
-  const open = await openLab(name, recipeOf(recipes, { recipe }).image);
+  const open = await openLab(name, getLabRecipe(recipes, { recipe }).image);
   onTestFinished(() => open.close());
   const warned = new Set<string>();
   const note = ({ warnings }: LabView) => warnings.forEach(({ message }) => warned.add(message));
@@ -22,7 +22,7 @@ test.for([
   await until(() => open.labs.find(name).catch(() => null), undefined, 60_000);
   onTestFinished(open.labs.watch(name, note, () => undefined));
   await open.done(Promise.resolve({ runId }));
-  const unmet = (view: LabView) => (verdictOf(view, view.at).healthy ? null : verdictOf(view, view.at).text);
+  const unmet = (view: LabView) => (computeVerdict(view, view.at).healthy ? null : computeVerdict(view, view.at).text);
   await open.labs.waitFor(name, unmet, { timeout: 90_000, signal: new AbortController().signal });
   expect([...warned]).toEqual([]);
 });

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Networks, recipes } from '../../electron/products/index.ts';
 import { ovnRaft } from '../../electron/products/ovn/raft/ovn-raft.ts';
-import { openByHand, type ByHandLab } from './by-hand-lab.ts';
+import { openManualFailoverLab, type ManualFailoverLab } from './by-hand-lab.ts';
 
 /**
  * Gives the example network random rules, routes and translations, and compares each verdict of a trace with a real
@@ -10,7 +10,7 @@ import { openByHand, type ByHandLab } from './by-hand-lab.ts';
  */
 const { NETWORK_SEED = '1', NETWORK_COUNT = '12' } = process.env;
 const name = `random-${process.pid}`;
-let lab: ByHandLab;
+let lab: ManualFailoverLab;
 let networks: Networks;
 
 const workloads = {
@@ -70,7 +70,7 @@ const withoutRules = lines(
 );
 
 beforeAll(async () => {
-  lab = await openByHand(name, ovnRaft);
+  lab = await openManualFailoverLab(name, ovnRaft);
   networks = new Networks({ ...lab.open, recipes });
   await lab.open.done(lab.open.runs.deploy({ recipe: 'ovn-raft', name, settings: { example: true } }));
   await nbctl(

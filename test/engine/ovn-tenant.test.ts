@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ovnRaft } from '../../electron/products/ovn/raft/ovn-raft.ts';
-import { openByHand, type ByHandLab } from './by-hand-lab.ts';
-import { build, expectTrace, sync, trace, type Case } from './traces.ts';
+import { openManualFailoverLab, type ManualFailoverLab } from './by-hand-lab.ts';
+import { buildFixtureNetwork, expectTrace, waitForChassisSync, traceAndSendPacket, type TraceCase } from './traces.ts';
 
 const name = `network-tenant-${process.pid}`;
-let lab: ByHandLab;
+let lab: ManualFailoverLab;
 
-const check = (...one: Case) => expectTrace(lab, one);
+const check = (...one: TraceCase) => expectTrace(lab, one);
 const sh = (node: string, script: string) => lab.on(node, 'sh', '-ec', script);
 const nbctl = (...words: string[]) => lab.on('node-1', 'ovn-nbctl', '--timeout=60', '--wait=hv', ...words);
 
@@ -24,21 +24,21 @@ async function cable(node: string, peers: readonly string[]): Promise<void> {
 }
 
 beforeAll(async () => {
-  lab = await openByHand(name, ovnRaft);
+  lab = await openManualFailoverLab(name, ovnRaft);
   await lab.open.done(lab.open.runs.deploy({ recipe: 'ovn-raft', name }));
-  await build(lab, 'tenant');
+  await buildFixtureNetwork(lab, 'tenant');
   await Promise.all([cable('node-1', ['node-3']), cable('node-2', ['node-3']), cable('node-3', ['node-1', 'node-2'])]);
   await sh('node-3', 'ip address add 203.0.113.1/24 dev br-ex; ip link set br-ex up');
   const nodes = { 'web-1': 'node-1', 'web-2': 'node-2', 'db-2': 'node-2', 'web-3': 'node-3', 'db-1': 'node-3' };
   for (const [port, node] of Object.entries(nodes))
     await lab.action('add-workload', node, { switch: port.replace(/-\d$/, ''), name: port });
-  await sync(lab);
+  await waitForChassisSync(lab);
 }, 400_000);
 
 afterAll(() => lab.open.close());
 
 describe('a network with port groups, port security and a provider network', () => {
-  it.each<Case>([
+  it.each<TraceCase>([
     ['web-1', 'web-3', 'icmp', 'web-1 web web-3', 'Forwards to web-3', true],
     ['web-1', 'db-1', 'tcp 5432', 'web-1 web edge db db-1', 'ACL db-postgres allows', true],
     ['web-2', 'db-2', 'icmp', 'web-2 web edge db db-2', 'ACL db-ping allows', true],
@@ -76,7 +76,7 @@ describe('an ICMP error that quotes the packet', () => {
 
   it('is not the packet that a load balancer sends back to its sender', async () => {
     await nbctl('lb-add', 'own', '10.96.0.1:53', '10.1.0.11:53', 'udp', '--', 'ls-lb-add', 'web', 'own');
-    expect((await trace(lab, 'web-1', '10.96.0.1', 'udp 53')).sent?.text).toBe(
+    expect((await traceAndSendPacket(lab, 'web-1', '10.96.0.1', 'udp 53')).sent?.text).toBe(
       'A real packet arrived at web-1 on node-1, as the trace says.',
     );
     await nbctl('--name=no-dns', 'acl-add', 'web', 'from-lport', '900', 'udp.dst == 53', 'reject');

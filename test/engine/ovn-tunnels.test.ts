@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { commandsStep, on } from '../../electron/core/recipes/commands.ts';
 import { recipes } from '../../electron/products/index.ts';
-import { placeOf } from '../../electron/core/recipes/lab-objects.ts';
+import { getNodeAddresses } from '../../electron/core/recipes/lab-objects.ts';
 import { joinedPacketStep } from '../../electron/products/ovn/packet.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
-import { subnetsOf } from '../../electron/engines/subnets.ts';
+import { deriveLabSubnets } from '../../electron/engines/subnets.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { expectWorkloads } from './tunnels.ts';
@@ -139,8 +139,8 @@ test('without workloads, a deploy, a new node and the commands of a script send 
   try {
     await lab.done(lab.runs.deploy({ recipe: 'ovn-raft', name, nodes: 2, settings: { demo: false } }));
     await lab.done(lab.runs.addMember(name));
-    const subnets = subnetsOf(await lab.labs.find(name), ['mgmt', 'underlay']) ?? expect.fail('no networks');
-    const { script } = joinedPacketStep(placeOf('node-3', subnets), placeOf('node-1', subnets));
+    const subnets = deriveLabSubnets(await lab.labs.find(name), ['mgmt', 'underlay']) ?? expect.fail('no networks');
+    const { script } = joinedPacketStep(getNodeAddresses('node-3', subnets), getNodeAddresses('node-1', subnets));
     for (const { node, words } of script)
       expect(await lab.exec(node, ...words.map(String))).toMatchObject({ exitCode: 0, stderr: '' });
   } finally {

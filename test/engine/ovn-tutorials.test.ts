@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFailed } from 'vitest';
-import type { Trace } from '../../shared/network/trace.ts';
-import { answer, buildCli, inspected, quorate } from './quorate.ts';
+import type { PacketTrace } from '../../shared/network/trace.ts';
+import { quorateJson, buildCli, inspectWithCli, quorate } from './quorate.ts';
 
 const lab = `tutorial-${process.pid}`;
 
@@ -54,7 +54,7 @@ const providerBridge = 'ovs-vsctl add-br br-ex; ovs-vsctl add-port br-ex provide
 
 async function traced(...words: readonly string[]) {
   const { stdout } = await quorate('trace', lab, ...words, '--send', '--json');
-  const { verdict, sent, headline, simulation } = JSON.parse(stdout) as Trace;
+  const { verdict, sent, headline, simulation } = JSON.parse(stdout) as PacketTrace;
   onTestFailed(() => console.info(`${headline}\n${simulation?.node}$ ${simulation?.command}\n${simulation?.output}`));
   return [verdict, sent?.arrived ?? sent?.text];
 }
@@ -88,10 +88,10 @@ describe('a lab with the usual privileges', () => {
     for (const node of [1, 2]) await on(node, `${providerBridge}; ${address(node)}`);
     expect(await on(1, download('198.19.0.2'))).toBe(whole);
     expect(await on(1, 'ping -c 3 -i 0.2 198.19.0.2')).not.toMatch(/DUP|duplicates/);
-    for (const verb of ['kill', 'start']) await answer(verb, lab, 'node-1');
+    for (const verb of ['kill', 'start']) await quorateJson(verb, lab, 'node-1');
     await on(1, `wait-for /sys/class/net/br-ex /sys/class/net/provider; ovs-ofctl show br-ex; ${address(1)}`);
     expect(await on(1, download('198.19.0.2'))).toBe(whole);
-    for (const verb of ['cut', 'restore']) await answer(verb, lab, 'node-2');
+    for (const verb of ['cut', 'restore']) await quorateJson(verb, lab, 'node-2');
     expect(await on(1, download('198.19.0.2'))).toBe(whole);
   });
 });
@@ -117,7 +117,7 @@ describe.each(['ovn-raft', 'microovn', 'ovn-pacemaker'])('%s with namespaces', (
     await on(1, 'ip link set host netns host up; ip -n host address add 198.18.0.99/24 dev host');
     expect(await on(1, `ip netns exec host ${download('198.18.0.12')}`)).toBe(whole);
     expect(await traced('blue', '198.18.0.99')).toEqual(['works', true]);
-    expect((await inspected(lab)).tunnels.map(({ state }) => state)).not.toContain('down');
+    expect((await inspectWithCli(lab)).tunnels.map(({ state }) => state)).not.toContain('down');
   });
 
   it('traces between the namespaces, and follows an answer over IPv6', async () => {

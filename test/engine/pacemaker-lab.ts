@@ -1,6 +1,6 @@
 import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/products/index.ts';
-import { promotedIn } from '../../electron/products/ovn/pacemaker/health.ts';
+import { listPromotedNodes } from '../../electron/products/ovn/pacemaker/health.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { Setting } from '../../shared/model/request.ts';
 import type { RunView } from '../../shared/model/run.ts';
@@ -39,11 +39,11 @@ export const pacemakerLog = '/var/log/pacemaker/pacemaker.log';
 
 /** Opens a backend for an OVN on Pacemaker lab, and returns the lab's test helpers. */
 export async function openPacemaker(lab: string): Promise<PacemakerLab> {
-  return pacemakerIn(await openLab(lab, 'pacemaker', recipes, pacemakerLog));
+  return wrapPacemakerLab(await openLab(lab, 'pacemaker', recipes, pacemakerLog));
 }
 
 /** Adds the Pacemaker test helpers to a lab that is already open. */
-export function pacemakerIn(open: OpenLab): PacemakerLab {
+export function wrapPacemakerLab(open: OpenLab): PacemakerLab {
   const lab = open.name;
   const localDbOption = '--db=unix:/var/run/ovn/ovnnb_db.sock';
   const look = () => open.labs.inspect(lab, { timeout: 60_000 });
@@ -84,7 +84,7 @@ export function pacemakerIn(open: OpenLab): PacemakerLab {
         }),
       ),
     promoted: async () => {
-      const [node, ...others] = promotedIn(await look());
+      const [node, ...others] = listPromotedNodes(await look());
       if (node === undefined || others.length > 0) throw new Error(`Promoted: ${node ?? 'none'} ${others.join(' ')}`);
       return node;
     },

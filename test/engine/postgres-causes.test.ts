@@ -1,5 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { dataFolder, pidFile, settingsFolder, walFolder } from '../../electron/products/postgres/commands.ts';
+import {
+  postgresDataFolder,
+  pidFile,
+  postgresConfigFolder,
+  walFolder,
+} from '../../electron/products/postgres/commands.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 
 /** Servers that are stopped, do not start or do not replicate. Each advice is tested by following it. */
@@ -13,8 +18,8 @@ beforeAll(async () => {
 afterAll(() => lab.open.close());
 
 const asPostgres = (line: string) => `runuser -u postgres -- sh -c '${line}'`;
-const hba = `${settingsFolder}/pg_hba.conf`;
-const own = `${settingsFolder}/conf.d/own.conf`;
+const hba = `${postgresConfigFolder}/pg_hba.conf`;
+const own = `${postgresConfigFolder}/conf.d/own.conf`;
 const stop = 'systemctl stop postgresql';
 const failToStart = '! systemctl start postgresql';
 
@@ -32,7 +37,7 @@ describe('a stopped standby', () => {
     ['was killed', asPostgres(`pkill -KILL -F ${pidFile}`), /unexpected postmaster exit|names no reason/],
     [
       'has a data folder that all may write',
-      `${stop}; ${asPostgres(`chmod 777 ${dataFolder}`)}; ${failToStart}`,
+      `${stop}; ${asPostgres(`chmod 777 ${postgresDataFolder}`)}; ${failToStart}`,
       /invalid permissions/,
     ],
   ])('that %s', async (_what, line, words) => {
@@ -66,7 +71,10 @@ describe('a stopped standby', () => {
 
   it('whose write-ahead log was deleted is replaced by a copy', async () => {
     // As a standby, it would fetch the log from its primary.
-    await lab.sh('node-2', `${stop}; ${asPostgres(`rm ${walFolder}/0* ${dataFolder}/standby.signal`)}; ${failToStart}`);
+    await lab.sh(
+      'node-2',
+      `${stop}; ${asPostgres(`rm ${walFolder}/0* ${postgresDataFolder}/standby.signal`)}; ${failToStart}`,
+    );
     const { remedies, fix } = await lab.warning('replica/stopped', /could not locate a valid checkpoint record/);
     expect(remedies, fix).toEqual([{ do: 'action', action: 'rejoin', node: 'node-2', settings: { how: 'copy' } }]);
     expect((await lab.refused('rejoin', 'node-2', { how: 'copy' })).fix).toContain('--set how=copy --set force=true');
@@ -172,9 +180,9 @@ describe('a full disk', () => {
   const fill = 'head -c 70M /dev/zero >/dev/shm/fill || true';
 
   it('keeps the tables of the primary from growing', async () => {
-    await lab.sh('node-1', `${move(`${dataFolder}/base`)}; psql app -c '' && psql -c ''; ${fill}`);
+    await lab.sh('node-1', `${move(`${postgresDataFolder}/base`)}; psql app -c '' && psql -c ''; ${fill}`);
     const { fix } = await lab.warning('replica/low-on-disk', /cannot grow its tables/);
-    expect(fix).toContain(`Make room on the disk of ${dataFolder}/base on node-1`);
+    expect(fix).toContain(`Make room on the disk of ${postgresDataFolder}/base on node-1`);
     await expect(lab.sql('node-1', 'CREATE TABLE more AS SELECT 1')).rejects.toThrow('No space left on device');
     await lab.sh('node-1', 'rm /dev/shm/fill');
     await replicates();
@@ -183,10 +191,10 @@ describe('a full disk', () => {
   it('makes a server refuse sessions that need a new cache file', async () => {
     await lab.sh(
       'node-1',
-      `psql -c "\\! ${asPostgres(`rm ${dataFolder}/base/*/pg_internal.init`)}; ${fill}" -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'quorate'"`,
+      `psql -c "\\! ${asPostgres(`rm ${postgresDataFolder}/base/*/pg_internal.init`)}; ${fill}" -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'quorate'"`,
     );
     const { fix } = await lab.warning('replica/stopped', /could not write init file/);
-    expect(fix).toContain(`Make room on the disk of ${dataFolder}/base on node-1`);
+    expect(fix).toContain(`Make room on the disk of ${postgresDataFolder}/base on node-1`);
     await lab.sh('node-1', 'rm /dev/shm/fill');
     await replicates();
   });
@@ -209,7 +217,7 @@ describe('a full disk', () => {
   it('crashes the primary with the next file of the log', async () => {
     // The small disk has no room for old files of the log. The next shutdown removes them.
     for (const setting of ['wal_keep_size = 0', 'wal_recycle = off']) await lab.set('node-1', `SET ${setting}`);
-    await lab.sh('node-1', moveBack(`${dataFolder}/base`));
+    await lab.sh('node-1', moveBack(`${postgresDataFolder}/base`));
     await lab.sh('node-1', `${move(walFolder)}; ${fill}`);
     await lab.warning('replica/low-on-disk', /crashes when it needs another file/);
     await lab.sh(
@@ -219,7 +227,7 @@ describe('a full disk', () => {
     const warning = await lab.warning('replica/stopped', /on node-1 has failed.*No space left on device/);
     await lab.sh('node-1', 'rm /dev/shm/fill');
     // The recovery would remove a file of the log that the standby may not have yet.
-    await lab.sh('node-1', asPostgres(`sed -i /wal_keep_size/d ${dataFolder}/postgresql.auto.conf`));
+    await lab.sh('node-1', asPostgres(`sed -i /wal_keep_size/d ${postgresDataFolder}/postgresql.auto.conf`));
     await lab.follow(warning);
     await replicates();
   });

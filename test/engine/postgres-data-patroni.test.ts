@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { ok } from './operated-lab.ts';
-import { countsOf, dataLab } from './postgres-data-lab.ts';
+import { quorateOk } from './operated-lab.ts';
+import { formatLoadedCounts, setUpPostgresDataLab } from './postgres-data-lab.ts';
 import { quorate } from './quorate.ts';
 import { until } from './until.ts';
 
-const lab = dataLab('patroni', 'patroni');
+const lab = setUpPostgresDataLab('patroni', 'patroni');
 
 test("a file cannot reach the live server, which trusts the node's users", { timeout: 120_000 }, async () => {
   const file = await lab.write('local.sql', '\\connect postgres postgres /run/postgresql\nCREATE TABLE early ();\n');
@@ -27,9 +27,9 @@ test(
       "SELECT count(*), sum(hashtext(o::text)), has_table_privilege('reader', 'orders', 'SELECT') FROM orders o";
     const expected = await lab.sql(query, 'shop');
     const dump = 'pg_dump --clean -f $out shop; dropdb --force shop; dropuser shop_owner; dropuser reader';
-    expect(countsOf(await lab.load(await lab.produce('shop.sql', dump)))).toContain('1000000 rows');
+    expect(formatLoadedCounts(await lab.load(await lab.produce('shop.sql', dump)))).toContain('1000000 rows');
 
-    await ok('kill', lab.name, 'node-1');
+    await quorateOk('kill', lab.name, 'node-1');
     const primary = 'host=node-2,node-3 user=postgres target_session_attrs=read-write';
     let lastError = '';
     const read = async () => {

@@ -1,12 +1,12 @@
 import { createHash, randomInt } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { ok } from './operated-lab.ts';
-import { dataLab } from './postgres-data-lab.ts';
+import { quorateOk } from './operated-lab.ts';
+import { setUpPostgresDataLab } from './postgres-data-lab.ts';
 
 const seed = process.env['DATA_SEED'] ?? String(randomInt(1e9));
 console.log(`DATA_SEED=${seed}`);
 
-const lab = dataLab('seeded', 'postgres', '--nodes', '1');
+const lab = setUpPostgresDataLab('seeded', 'postgres', '--nodes', '1');
 
 const tables = ['subscription', 'role', 'database', '"Order; Lines"', '"a""b"', 'sales.copy', '"Käse"'];
 const values = ['', "it's", '\\.', '\\connect postgres', 'a;\nCOMMIT;', '$$', '-- no', '/* open', 'tab\t', '雪 😀'];
@@ -74,7 +74,7 @@ test.each([
   { timeout: 300_000 },
   async (round, option, restore) => {
     const script = await lab.write(`${round}.sql`, generate(round));
-    await ok('cp', lab.name, script, `node-1:/tmp/${round}.sql`);
+    await quorateOk('cp', lab.name, script, `node-1:/tmp/${round}.sql`);
     await expectSameResult(script, `psql -X reference -f /tmp/${round}.sql`, '--ignore-errors');
     const dump = await lab.produce(round, `pg_dump ${option} -f $out app; psql app -c 'CREATE TABLE replaced ()'`);
     await expectSameResult(dump, `${restore} /tmp/${round}`);

@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { ok } from './operated-lab.ts';
-import { countsOf, dataLab } from './postgres-data-lab.ts';
+import { quorateOk } from './operated-lab.ts';
+import { formatLoadedCounts, setUpPostgresDataLab } from './postgres-data-lab.ts';
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 60_000 });
 
-const lab = dataLab('data', 'postgres', '--nodes', '1');
+const lab = setUpPostgresDataLab('data', 'postgres', '--nodes', '1');
 const script = (...lines: readonly string[]) => lab.write('shop.sql', `${lines.join('\n')}\n`);
 const table = 'CREATE TABLE t (v text);';
 
@@ -196,7 +196,7 @@ describe('the result', () => {
       "CREATE ROLE saved PASSWORD 'x'; CREATE TABLE quorate_canary (); CREATE TABLE t AS SELECT chr(252)",
       name,
     );
-    await ok('data', 'save', lab.name, lab.path('saved.sql'));
+    await quorateOk('data', 'save', lab.name, lab.path('saved.sql'));
     const text = await readFile(lab.path('saved.sql'), 'utf8');
     expect(text).toMatch(/ROLE saved PASSWORD 'SCRAM/);
     expect(text).not.toMatch(/quorate_canary|ROLE (app|replicator) .*PASSWORD/);
@@ -224,7 +224,9 @@ describe('--add', () => {
     await lab.sql('ALTER DATABASE app SET debug_parallel_query = on');
     const clash = await lab.attempt(await script('INSERT INTO t VALUES (9);', 'INSERT INTO t VALUES (1);'), '--add');
     expect([clash.exitCode, clash.stderr]).toEqual([2, expect.stringContaining('duplicate key')]);
-    expect(countsOf(await lab.load(await script('INSERT INTO t DEFAULT VALUES;'), '--add'))).toContain('1 row');
+    expect(formatLoadedCounts(await lab.load(await script('INSERT INTO t DEFAULT VALUES;'), '--add'))).toContain(
+      '1 row',
+    );
     expect(await lab.asClient('TABLE t')).toBe('1\n2');
   });
 

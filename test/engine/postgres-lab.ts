@@ -1,20 +1,20 @@
 import { expect } from 'vitest';
-import { healthStep } from '../../electron/products/postgres/health-step.ts';
+import { postgresHealthStep } from '../../electron/products/postgres/health-step.ts';
 import { postgres } from '../../electron/products/postgres/postgres.ts';
-import { databaseOf } from '../../electron/products/postgres/server-state.ts';
+import { requirePostgresDatabase } from '../../electron/products/postgres/server-state.ts';
 import type { WireError } from '../../shared/errors.ts';
 import type { Warning } from '../../shared/model/warning.ts';
-import { readRemedy, type Advice } from '../../shared/verdict/remedy.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { replicaOn, responds } from '../../electron/core/recipes/promote-by-hand.ts';
-import { openByHand, type ByHandLab } from './by-hand-lab.ts';
-import { failureOf } from './failure-of.ts';
+import { parseRemedyCommand, type Advice } from '../../shared/verdict/remedy.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
+import { findReplica, respondsWithRole } from '../../electron/core/recipes/manual-promotion.ts';
+import { openManualFailoverLab, type ManualFailoverLab } from './by-hand-lab.ts';
+import { expectRunFailure } from './failure-of.ts';
 
 /** The `psql` arguments with which a client connects to the server on its own node. The SQL follows them. */
-export const app = ['-h', 'localhost', '-U', 'app', 'app', '-qAtc'] as const;
+export const appPsqlArgs = ['-h', 'localhost', '-U', 'app', 'app', '-qAtc'] as const;
 
 /** A lab with PostgreSQL, with helpers for its tests. */
-export interface PostgresLab extends ByHandLab {
+export interface PostgresLab extends ManualFailoverLab {
   /** Waits until one server is the primary, and all others replicate. */
   healthy(): Promise<unknown>;
   write(node: string, row: string): Promise<unknown>;
@@ -42,7 +42,7 @@ export interface PostgresLab extends ByHandLab {
 
 /** Opens the test fixture for a lab of the `postgres` recipe. */
 export async function openPostgres(name: string): Promise<PostgresLab> {
-  const lab = await openByHand(name, postgres);
+  const lab = await openManualFailoverLab(name, postgres);
   const create = 'CREATE TABLE IF NOT EXISTS notes (note text)';
   const sh = (node: string, line: string) => lab.on(node, 'sh', '-c', line);
   const sql = (node: string, ...statements: string[]) =>
@@ -56,7 +56,7 @@ export async function openPostgres(name: string): Promise<PostgresLab> {
       const commands = [...fix.matchAll(/(?:On (node-\d): )?`(.+?)`/g)];
       expect(commands, fix).not.toEqual([]);
       for (const [, node, command = ''] of commands) {
-        const { remedy } = readRemedy(command) ?? {};
+        const { remedy } = parseRemedyCommand(command) ?? {};
         if (node !== undefined) await sh(node, command);
         else if (remedy?.do === 'action')
           await lab.open.done(
@@ -75,23 +75,24 @@ export async function openPostgres(name: string): Promise<PostgresLab> {
     calm: () =>
       lab.waitFor((view) => {
         if (view.warnings.length > 0) return JSON.stringify(view.warnings);
-        return databaseOf({ view }).clientCheck?.works === true ? null : 'no client has written';
+        return requirePostgresDatabase({ view }).clientCheck?.works === true ? null : 'no client has written';
       }),
-    healthy: async () => lab.waitFor(healthStep(await lab.open.nodes()).unmet),
-    write: (node, row) => lab.on(node, 'psql', ...app, `${create}; INSERT INTO notes VALUES ('${row}')`),
-    rows: async (node) => (await lab.on(node, 'psql', ...app, 'TABLE notes')).split('\n'),
+    healthy: async () => lab.waitFor(postgresHealthStep(await lab.open.nodes()).unmet),
+    write: (node, row) => lab.on(node, 'psql', ...appPsqlArgs, `${create}; INSERT INTO notes VALUES ('${row}')`),
+    rows: async (node) => (await lab.on(node, 'psql', ...appPsqlArgs, 'TABLE notes')).split('\n'),
     service: async (node, verb) => {
       await lab.on(node, 'systemctl', verb, 'postgresql');
       return lab.waitFor((view) => {
-        const database = databaseOf({ view });
-        const isSeen = verb === 'start' ? responds(database, node) : replicaOn(database, node)?.kind === 'stopped';
-        return isSeen ? null : `${node} is ${replicaOn(database, node)?.kind}`;
+        const database = requirePostgresDatabase({ view });
+        const isSeen =
+          verb === 'start' ? respondsWithRole(database, node) : findReplica(database, node)?.kind === 'stopped';
+        return isSeen ? null : `${node} is ${findReplica(database, node)?.kind}`;
       });
     },
     until: (node, condition) =>
       lab.on(node, 'sh', '-c', 'until [ "$(psql -Atc "SELECT $0" app)" = t ]; do sleep 0.1; done', condition),
     refused: (action, node, settings = {}) =>
-      failureOf(lab.open, lab.open.runs.action(name, { action, node, settings })),
+      expectRunFailure(lab.open, lab.open.runs.action(name, { action, node, settings })),
     warning: async (code, words = /./) => {
       let found: Warning | undefined;
       await lab.waitFor(({ warnings }) => {
@@ -102,7 +103,7 @@ export async function openPostgres(name: string): Promise<PostgresLab> {
     },
     headline: async () => {
       const view = await lab.inspect();
-      return verdictOf(view, view.at).text;
+      return computeVerdict(view, view.at).text;
     },
   };
 }

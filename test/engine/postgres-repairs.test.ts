@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { databaseOf } from '../../electron/products/postgres/server-state.ts';
-import { responds } from '../../electron/core/recipes/promote-by-hand.ts';
-import { failureOf } from './failure-of.ts';
+import { requirePostgresDatabase } from '../../electron/products/postgres/server-state.ts';
+import { respondsWithRole } from '../../electron/core/recipes/manual-promotion.ts';
+import { expectRunFailure } from './failure-of.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 
 /** Standbys as operators set them up and break them. Each advice is tested by following it. */
@@ -91,16 +91,18 @@ it.each(['hangs', 'is paused'])(
   async (how) => {
     await lab.healthy();
     const [old = ''] = (await lab.roles()).active;
-    const heir = old === 'node-1' ? 'node-2' : 'node-1';
+    const successor = old === 'node-1' ? 'node-2' : 'node-1';
     await lab.write(old, how);
-    await has(heir, how);
+    await has(successor, how);
     if (how === 'hangs') await lab.sh(old, 'runuser -u postgres -- pkill -STOP -x postgres');
     else await lab.act(old, 'pause');
-    await lab.waitFor((view) => (responds(databaseOf({ view }), old) ? `${old} still responds` : null));
+    await lab.waitFor((view) =>
+      respondsWithRole(requirePostgresDatabase({ view }), old) ? `${old} still responds` : null,
+    );
     if (how === 'hangs')
       expect((await lab.warning('database/no-active', /does not respond/)).fix).toContain('promote node-');
-    await lab.action('promote', heir);
-    await lab.write(heir, `after it ${how}`);
+    await lab.action('promote', successor);
+    await lab.write(successor, `after it ${how}`);
     if (how === 'hangs') {
       expect((await lab.open.exec(old, 'pgrep', '-x', 'postgres')).stdout).toBe('');
       await lab.follow(await lab.warning('replica/stopped', new RegExp(old)));
@@ -143,6 +145,6 @@ it('removes a dead standby, but not a dead primary that was promoted meanwhile',
   await lab.open.done(lab.open.runs.removeMember(name, 'node-3', false));
   await lab.action('promote', 'node-2', { others: false });
   await lab.act('node-2', 'kill');
-  const { message } = await failureOf(lab.open, lab.open.runs.removeMember(name, 'node-2', false));
+  const { message } = await expectRunFailure(lab.open, lab.open.runs.removeMember(name, 'node-2', false));
   expect(message).toContain('node-2 is not running, so it is unknown');
 });

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { app, openPostgres, type PostgresLab } from './postgres-lab.ts';
+import { appPsqlArgs, openPostgres, type PostgresLab } from './postgres-lab.ts';
 
 /** Splits, switches and synchronous replication. */
 const name = `rec-postgres-roles-${process.pid}`;
@@ -59,7 +59,14 @@ it('waits for a standby with synchronous replication, so it cannot lose the last
   expect(await lab.headline()).toBe('Cannot lose another node');
   await lab.act('node-2', 'kill');
   await lab.waitFor(({ databases }) => (databases[0]?.outage === undefined ? 'commits still work' : null));
-  const waits = await lab.open.exec('node-1', 'timeout', '2', 'psql', ...app, "INSERT INTO notes VALUES ('waits')");
+  const waits = await lab.open.exec(
+    'node-1',
+    'timeout',
+    '2',
+    'psql',
+    ...appPsqlArgs,
+    "INSERT INTO notes VALUES ('waits')",
+  );
   expect(waits.exitCode).not.toBe(0);
   await lab.act('node-2', 'start');
   await lab.act('node-3', 'start');
@@ -88,6 +95,6 @@ it.each(['process', 'cut'] as const)(
     expect(drill).toMatchObject({ outcome: 'recovered', left: null, restored: true, writes: { lost: [] } });
     await lab.healthy();
     const [active = ''] = (await lab.roles()).active;
-    expect(await lab.on(active, 'psql', ...app, '\\dt')).not.toContain('canary');
+    expect(await lab.on(active, 'psql', ...appPsqlArgs, '\\dt')).not.toContain('canary');
   },
 );

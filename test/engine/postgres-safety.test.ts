@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { failureOf } from './failure-of.ts';
+import { expectRunFailure } from './failure-of.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 
 /**
@@ -132,7 +132,7 @@ describe('after the primary is killed', () => {
   });
 
   it('no node is removed that may have the only copy', async () => {
-    const remove = (node: string) => failureOf(lab.open, lab.open.runs.removeMember(name, node, false));
+    const remove = (node: string) => expectRunFailure(lab.open, lab.open.runs.removeMember(name, node, false));
     expect((await remove('node-3')).message).toContain('node-3 has 1 committed transaction that node-2 lacks.');
     expect((await remove('node-1')).message).toContain('node-1 is not running, so it is unknown');
   });

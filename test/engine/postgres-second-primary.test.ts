@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { serverLog } from '../../electron/products/postgres/logs.ts';
-import { askServer } from '../../electron/products/postgres/copies/read-copy.ts';
-import { hasOnlyAnalyzed } from '../../electron/products/postgres/own-data.ts';
-import { plainOperator } from '../../electron/core/steps/plain-operator.ts';
-import { failureOf } from './failure-of.ts';
+import { postgresServerLog } from '../../electron/products/postgres/logs.ts';
+import { queryWalState } from '../../electron/products/postgres/replicas/read-wal-state.ts';
+import { hasOnlyAnalyzed } from '../../electron/products/postgres/user-data.ts';
+import { createUnrecordedOperator } from '../../electron/core/steps/unrecorded-operator.ts';
+import { expectRunFailure } from './failure-of.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 
 const name = `rec-postgres-second-${process.pid}`;
@@ -22,7 +22,7 @@ it('an unlogged table of a second primary keeps it from being erased', async () 
   await lab.sql('node-3', 'CREATE UNLOGGED TABLE cache AS SELECT 1');
   const loss = 'node-3 has the only copy of the unlogged table postgres.cache.';
   expect((await lab.refused('rejoin', 'node-3')).message).toContain(loss);
-  const removal = await failureOf(lab.open, lab.open.runs.removeMember(name, 'node-3', false));
+  const removal = await expectRunFailure(lab.open, lab.open.runs.removeMember(name, 'node-3', false));
   expect(removal.message).toContain(loss);
   await lab.action('rejoin', 'node-3', { force: true });
 });
@@ -39,19 +39,25 @@ it('a promotion compares that rewound node, and does not wait for it while its r
 it.for([
   ['kill', 'node-2', 'node-1'],
   ['pause', 'node-1', 'node-2'],
-] as const)('after %s, the old primary comes back as a standby, and never takes writes', async ([fault, old, heir]) => {
-  const starts = async () => (await lab.sql(old, `SELECT pg_read_file('${serverLog.path}')`)).split(asPrimary).length;
-  const before = await starts();
-  await lab.action('promote', heir, { others: false });
-  await lab.write(old, fault);
-  await lab.act(old, fault);
-  expect((await lab.refused('rejoin', old)).message).toContain(`${old} has 1 committed transaction that ${heir} lacks`);
-  await lab.until(old, `pg_is_in_recovery() AND count(*) = 1 FROM notes WHERE note = '${fault}'`);
-  await lab.action('rejoin', old, { force: true });
-  await lab.write(heir, `after ${fault}`);
-  await lab.until(old, `count(*) > 0 FROM notes WHERE note = 'after ${fault}'`);
-  expect(await starts()).toBe(before);
-});
+] as const)(
+  'after %s, the old primary comes back as a standby, and never takes writes',
+  async ([fault, old, successor]) => {
+    const starts = async () =>
+      (await lab.sql(old, `SELECT pg_read_file('${postgresServerLog.path}')`)).split(asPrimary).length;
+    const before = await starts();
+    await lab.action('promote', successor, { others: false });
+    await lab.write(old, fault);
+    await lab.act(old, fault);
+    expect((await lab.refused('rejoin', old)).message).toContain(
+      `${old} has 1 committed transaction that ${successor} lacks`,
+    );
+    await lab.until(old, `pg_is_in_recovery() AND count(*) = 1 FROM notes WHERE note = '${fault}'`);
+    await lab.action('rejoin', old, { force: true });
+    await lab.write(successor, `after ${fault}`);
+    await lab.until(old, `count(*) > 0 FROM notes WHERE note = 'after ${fault}'`);
+    expect(await starts()).toBe(before);
+  },
+);
 
 it('a stopped second primary keeps a large unlogged table in a database of its own', async () => {
   await lab.action('promote', 'node-3', { others: false });
@@ -73,11 +79,11 @@ it('the same write on both sides is a loss, and a row of a test client is none',
 });
 
 it('tells the commits of ANALYZE from a write among them', async () => {
-  const operator = plainOperator(lab.open.engine, await lab.open.engine.list(name));
-  const before = await askServer(operator, 'node-3');
+  const operator = createUnrecordedOperator(lab.open.engine, await lab.open.engine.list(name));
+  const before = await queryWalState(operator, 'node-3');
   const isHarmlessAfter = async (statements: string) => {
     await lab.sql('node-3', statements);
-    return hasOnlyAnalyzed(operator, before, await askServer(operator, 'node-3'));
+    return hasOnlyAnalyzed(operator, before, await queryWalState(operator, 'node-3'));
   };
   expect(await isHarmlessAfter('ANALYZE')).toBe(true);
   expect(await isHarmlessAfter('ANALYZE pg_class; CREATE TABLE late AS SELECT 1')).toBe(false);

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ProofView } from '../../shared/model/proof.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
-import { answer, buildCli, cli, inspected, ownState, quorate } from './quorate.ts';
+import { quorateJson, buildCli, cli, inspectWithCli, testStateEnvironment, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
 /** `quorate prove` on a real lab in which one node is stopped, and one is disconnected and paused. */
@@ -15,7 +15,7 @@ const sql = async (statement: string) =>
 
 /** What must be the same after a proof. */
 async function state() {
-  const view = await inspected(lab);
+  const view = await inspectWithCli(lab);
   return {
     state: view.state,
     nodes: view.nodes.map((node) => `${node.name} ${node.state}${node.cut ? ' cut' : ''}`),
@@ -23,14 +23,16 @@ async function state() {
       "SELECT string_agg(tablename, ' ' ORDER BY tablename) FROM pg_tables WHERE schemaname = 'public'",
     ),
     mine: await sql('SELECT note FROM mine'),
-    snapshots: await answer<readonly Snapshot[]>('snapshot', 'list', lab),
+    snapshots: await quorateJson<readonly Snapshot[]>('snapshot', 'list', lab),
   };
 }
 let began: Awaited<ReturnType<typeof state>>;
 
 /** Starts a proof, and resolves when it has killed node-2. */
 async function proveUntilKill() {
-  const child = spawn(process.execPath, [cli, 'prove', lab, '--yes'], { env: { ...process.env, ...ownState } });
+  const child = spawn(process.execPath, [cli, 'prove', lab, '--yes'], {
+    env: { ...process.env, ...testStateEnvironment },
+  });
   const exited = once(child, 'close') as Promise<[number | null]>;
   const printed = { text: '' };
   child.stderr.on('data', (data: Buffer) => (printed.text += data.toString()));
@@ -46,9 +48,9 @@ beforeAll(async () => {
   await buildCli();
   expect(await quorate('deploy', 'postgres', '--name', lab, '--nodes', '4')).toMatchObject({ exitCode: 0 });
   await sql("CREATE TABLE mine AS SELECT 'kept' AS note");
-  await answer('stop', lab, 'node-4');
-  await answer('cut', lab, 'node-3');
-  await answer('pause', lab, 'node-3');
+  await quorateJson('stop', lab, 'node-4');
+  await quorateJson('cut', lab, 'node-3');
+  await quorateJson('pause', lab, 'node-3');
   began = await state();
   expect(began).toMatchObject({
     nodes: ['node-1 running', 'node-2 running', 'node-3 paused cut', 'node-4 stopped'],
@@ -59,7 +61,7 @@ beforeAll(async () => {
 afterAll(() => quorate('destroy', lab, '--yes'), 120_000);
 
 test('a proof tries the running nodes, and the lab ends as it began', long, async () => {
-  expect(await answer<ProofView>('prove', lab, '--yes')).toMatchObject({
+  expect(await quorateJson<ProofView>('prove', lab, '--yes')).toMatchObject({
     judgement: 'right',
     trials: [
       { node: 'node-2', predicted: true, happened: 'writes' },
@@ -84,7 +86,7 @@ test('Ctrl+C puts the lab back', long, async () => {
   const { child, exited, printed } = await proveUntilKill();
   child.kill('SIGINT');
   expect(await exited).toEqual([1, null]);
-  expect(printed.text).toContain('Cancelled; the lab was put back.');
+  expect(printed.text).toContain('Cancelled; the lab was restored.');
   expect(await state()).toEqual(began);
 });
 
@@ -94,7 +96,7 @@ test('after kill -9 the lab says that it needs finish, which puts it back', long
   const early = await quorate('finish', lab).finally(() => child.kill('SIGKILL'));
   expect(early.stderr).toContain(`Another Quorate process is proving ${lab}.`);
   await exited;
-  const view = await inspected(lab);
+  const view = await inspectWithCli(lab);
   expect([view.state, view.warnings[0]?.code]).toEqual(['incomplete', 'proof/interrupted']);
   expect((await quorate('inspect', lab)).stdout).toContain(`fix: quorate finish ${lab}`);
   expect((await quorate('list')).stdout).toMatch(new RegExp(`${lab} .* incomplete`));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import type { LabSummary, LabView } from '../../shared/model/lab.ts';
-import { broughtBack, expectTunnels } from './tunnels.ts';
+import { pendingTunnelChecks, expectTunnels } from './tunnels.ts';
 import type { Inspection } from '../../shared/public/inspection.ts';
 
 const run = promisify(execFile);
@@ -18,7 +18,7 @@ export async function buildCli(): Promise<void> {
 }
 
 /** The exit code and output of a `quorate` command. */
-export interface Ended {
+export interface QuorateResult {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -28,15 +28,15 @@ export interface Ended {
  * An environment that gives the tests their own state folder, so that their drill results stay separate from those of
  * the user who runs them.
  */
-export const ownState = { XDG_STATE_HOME: join(import.meta.dirname, '..', 'output', 'state') };
+export const testStateEnvironment = { XDG_STATE_HOME: join(import.meta.dirname, '..', 'output', 'state') };
 
 /**
  * Returns the environment for commands. It drops extra certificates, with which Node 20 takes 60 ms longer to start.
  */
-const usualEnvironment = () => ({ ...process.env, ...ownState, NODE_EXTRA_CA_CERTS: undefined });
+const usualEnvironment = () => ({ ...process.env, ...testStateEnvironment, NODE_EXTRA_CA_CERTS: undefined });
 
 /** Runs the command line in its own process, for up to four minutes. Does not throw if the exit code is not 0. */
-export async function quorate(...args: readonly string[]): Promise<Ended> {
+export async function quorate(...args: readonly string[]): Promise<QuorateResult> {
   scheduleTunnelCheck(args);
   try {
     const { stdout, stderr } = await run(process.execPath, [cli, ...args], {
@@ -54,7 +54,7 @@ export async function quorate(...args: readonly string[]): Promise<Ended> {
 }
 
 /** Like {@link quorate} with `--json`, and returns the parsed output. @throws if the exit code is not 0 */
-export async function answer<T>(...args: readonly string[]): Promise<T> {
+export async function quorateJson<T>(...args: readonly string[]): Promise<T> {
   const ended = await quorate(...args, '--json');
   if (ended.exitCode !== 0) throw new Error(`quorate ${args.join(' ')} ended with ${ended.exitCode}:\n${ended.stderr}`);
   return JSON.parse(ended.stdout) as T;
@@ -63,7 +63,8 @@ export async function answer<T>(...args: readonly string[]): Promise<T> {
 /**
  * Runs `quorate inspect`, and converts its JSON back to a `LabView`, so that tests can use the model's functions on it.
  */
-export const inspected = async (lab: string): Promise<LabView> => asView(await answer<Inspection>('inspect', lab));
+export const inspectWithCli = async (lab: string): Promise<LabView> =>
+  asView(await quorateJson<Inspection>('inspect', lab));
 
 function asView({ nodes, warnings, ...rest }: Inspection): LabView {
   const toModelRemedy = ({ flow, ...remedy }: { readonly do: string; readonly flow?: string }) =>
@@ -86,12 +87,12 @@ function asView({ nodes, warnings, ...rest }: Inspection): LabView {
 export function startQuorate(
   args: readonly string[],
   environment: Readonly<Record<string, string>> = {},
-): { readonly child: ChildProcessWithoutNullStreams; readonly ended: Promise<Ended> } {
+): { readonly child: ChildProcessWithoutNullStreams; readonly ended: Promise<QuorateResult> } {
   scheduleTunnelCheck(args, environment);
   const child = spawn(process.execPath, [cli, ...args], { env: { ...usualEnvironment(), ...environment } });
   const closed = once(child, 'close') as Promise<[number]>;
   const ended = Promise.all([closed, text(child.stdout), text(child.stderr)]).then(
-    ([[exitCode], stdout, stderr]): Ended => ({ exitCode, stdout, stderr }),
+    ([[exitCode], stdout, stderr]): QuorateResult => ({ exitCode, stdout, stderr }),
   );
   return { child, ended };
 }
@@ -104,7 +105,7 @@ function scheduleTunnelCheck(args: readonly string[], environment: Readonly<Reco
   const [verb = '', lab] = args[0] === 'snapshot' ? args.slice(1) : args;
   if (lab === undefined || !['start', 'restart', 'resume', 'restore', 'drill'].includes(verb)) return;
   const startCommand = (...commandArgs: readonly string[]) => startQuorate(commandArgs, environment);
-  broughtBack.set(lab, async () => {
+  pendingTunnelChecks.set(lab, async () => {
     const labs = JSON.parse((await startCommand('list', '--json').ended).stdout) as readonly LabSummary[];
     if (!labs.some(({ name, nodes }) => name === lab && nodes.length > 1)) return;
     const view = asView(JSON.parse((await startCommand('inspect', lab, '--json').ended).stdout) as Inspection);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
 import { expectLogs } from './expect-logs.ts';
 import { expectReleasedKeys } from './expect-released-keys.ts';
 import { expectPrivileges } from './privileges.ts';
@@ -10,10 +10,10 @@ import type { RecipeLab } from './recipe-lab.ts';
  * Registers the basic tests that `npm test` runs on each recipe's lab: writes, a snapshot restore, a leader failure and
  * a network cut.
  */
-export function basics(lab: RecipeLab): void {
+export function testRecipeBasics(lab: RecipeLab): void {
   const { suite, name } = lab;
   const { rows } = suite;
-  const getSuiteQuorum = (view: LabView) => view.databases.filter(({ id }) => id === suite.database).map(quorumOf)[0];
+  const getSuiteQuorum = (view: LabView) => view.databases.filter(({ id }) => id === suite.database).map(getQuorum)[0];
 
   it('has all keys that the releases printed', () => expectReleasedKeys(lab.open));
 

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
-import { run, seen } from '../endurance/place-suite.ts';
-import { folderLab, leaderIn } from './folder-lab.ts';
-import { answer, inspected, quorate, startQuorate } from './quorate.ts';
-import { recipeTest } from './recipe-test-run.ts';
+import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
+import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
+import { quorateJson, inspectWithCli, quorate, startQuorate } from './quorate.ts';
+import { runRecipeTestCommand } from './recipe-test-run.ts';
 
 /** A user's recipe in which a person promotes, which no shipped folder has. The tests share one lab. */
-const lab = folderLab('by-hand', 'life');
+const lab = setUpFolderLab('by-hand', 'life');
 vi.setConfig({ testTimeout: 480_000 });
 afterAll(() => quorate('recipe', 'remove', 'by-hand'));
 
@@ -20,7 +20,7 @@ const canaryKeys = (node: string) => lab.on(node, "valkey-cli -e KEYS 'canary:*'
 it('grows after its folder is gone', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-by-hand-'));
   await cp(example, folder, { recursive: true });
-  await run('deploy', folder, '--name', lab.name, '--nodes', '2', '--yes').finally(() =>
+  await expectQuorateSucceeds('deploy', folder, '--name', lab.name, '--nodes', '2', '--yes').finally(() =>
     rm(folder, { recursive: true }),
   );
   await lab.do('member add');
@@ -28,16 +28,18 @@ it('grows after its folder is gone', async () => {
 });
 
 it('proves its headline', async () => {
-  const { judgement, trials } = await answer<ProofView>('prove', lab.name, '--yes');
+  const { judgement, trials } = await quorateJson<ProofView>('prove', lab.name, '--yes');
   expect([judgement, trials.map(({ happened }) => happened === 'writes')]).toEqual(['right', [true, true, false]]);
 });
 
 it.each(['kill', 'pause', 'cut'])(
   'promotes in a drill with the fault %s, and takes the old primary back',
   async (fault) => {
-    const before = leaderIn(await lab.healthy());
-    expect(await answer<DrillView>('drill', lab.name, '--fault', fault, '--restore')).toMatchObject({ left: null });
-    const after = leaderIn(await lab.healthy());
+    const before = getLeaderNodeName(await lab.healthy());
+    expect(await quorateJson<DrillView>('drill', lab.name, '--fault', fault, '--restore')).toMatchObject({
+      left: null,
+    });
+    const after = getLeaderNodeName(await lab.healthy());
     expect(after).not.toBe(before);
     expect(await canaryKeys(after)).toBe('');
   },
@@ -49,7 +51,7 @@ it('breaks nothing in a drill while the followers only claim to replicate', asyn
   // A paused replica stays connected, and responds to reads, but applies nothing.
   for (const node of followers) await lab.on(node, 'valkey-cli -e CLIENT PAUSE 600000 WRITE');
   const { exitCode, stderr } = await quorate('drill', lab.name, '--restore');
-  const { nodes, warnings } = await inspected(lab.name);
+  const { nodes, warnings } = await inspectWithCli(lab.name);
   const promotion = await quorate('do', lab.name, 'promote', followers[0] ?? '');
   for (const node of followers) await lab.on(node, 'valkey-cli -e CLIENT UNPAUSE');
   expect([promotion.exitCode, promotion.stderr]).toEqual([2, expect.stringContaining('Data would be lost')]);
@@ -67,7 +69,7 @@ it('loses the writes of the old primary in a split', async () => {
 });
 
 it('leaves the split if the old primary has got a write of the user', async () => {
-  const old = leaderIn(await lab.healthy());
+  const old = getLeaderNodeName(await lab.healthy());
   const { child, ended } = startQuorate(['experiment', lab.name, 'split-brain']);
   await new Promise((resolve) =>
     child.stderr.on('data', (bytes: Buffer) => /✓.*Isolate/.test(String(bytes)) && resolve(null)),
@@ -82,13 +84,13 @@ it('leaves the split if the old primary has got a write of the user', async () =
 });
 
 it('advises a promotion, and shows the split when the old primary returns', async () => {
-  const old = leaderIn(await lab.healthy());
+  const old = getLeaderNodeName(await lab.healthy());
   await lab.do('kill', old);
   await lab.followAdvice('database/no-active');
   await lab.do('start', old);
-  await seen(lab.name, ({ warnings }) => warnings.some(({ code }) => code === 'database/split'));
+  await waitForInspectedView(lab.name, ({ warnings }) => warnings.some(({ code }) => code === 'database/split'));
   await lab.do('do', 'follow', old, '--yes');
-  expect(leaderIn(await lab.healthy())).not.toBe(old);
+  expect(getLeaderNodeName(await lab.healthy())).not.toBe(old);
 });
 
 /** A copy of the example with a change in its recipe. */
@@ -103,8 +105,8 @@ async function changed(from: RegExp, to: string) {
 }
 
 async function deployChanged(from: RegExp, to: string) {
-  await run('destroy', lab.name);
-  await run('deploy', await changed(from, to), '--name', lab.name, '--yes');
+  await expectQuorateSucceeds('destroy', lab.name);
+  await expectQuorateSucceeds('deploy', await changed(from, to), '--name', lab.name, '--yes');
 }
 
 it('acknowledges no write between the comparison and the rejoin', async () => {
@@ -117,7 +119,7 @@ it('acknowledges no write between the comparison and the rejoin', async () => {
     await lab.do('do', 'follow', old, '--yes');
   };
   for (const change of [() => lab.do('drill', '--restore'), () => lab.experiment('split-brain'), splitByHand]) {
-    const old = leaderIn(await lab.healthy());
+    const old = getLeaderNodeName(await lab.healthy());
     await change(old);
     expect(await lab.on(old, 'cat /tmp/late && rm /tmp/late')).toBe('');
   }
@@ -127,7 +129,7 @@ it('acknowledges no write between the comparison and the rejoin', async () => {
 it('without holdWrites, only erases an old primary if no other client has written', async () => {
   await deployChanged(/^ *(hold|release)Writes:.*\n/gm, '');
   await lab.do('drill', '--restore');
-  const old = leaderIn(await lab.healthy());
+  const old = getLeaderNodeName(await lab.healthy());
   const { ended } = startQuorate(['experiment', lab.name, 'split-brain']);
   const others = ['node-1', 'node-2', 'node-3'].filter((node) => node !== old);
   const write =
@@ -145,7 +147,11 @@ it('without a digest, refuses a drill with a repair before its fault', async () 
 });
 
 it('`recipe test` finds a hold that holds nothing', async () => {
-  expect(await recipeTest(example, '--only', 'data/hold')).toMatchObject({ exitCode: 0, failed: [] });
-  const { failed } = await recipeTest(await changed(/holdWrites: .*/, 'holdWrites: echo held'), '--only', 'data/hold');
+  expect(await runRecipeTestCommand(example, '--only', 'data/hold')).toMatchObject({ exitCode: 0, failed: [] });
+  const { failed } = await runRecipeTestCommand(
+    await changed(/holdWrites: .*/, 'holdWrites: echo held'),
+    '--only',
+    'data/hold',
+  );
   expect(failed).toEqual(['data/hold | write after `holdWrites` | none is acknowledged | one was']);
 });

@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest';
 import type { Inspection } from '../../shared/public/inspection.ts';
-import { folderLab } from './folder-lab.ts';
-import { answer, startQuorate } from './quorate.ts';
+import { setUpFolderLab } from './folder-lab.ts';
+import { quorateJson, startQuorate } from './quorate.ts';
 import { until } from './until.ts';
 
-const lab = folderLab('etcd', 'elsewhere');
+const lab = setUpFolderLab('etcd', 'elsewhere');
 
 it('advises to finish a deploy of another process only after that process has ended', async () => {
   const { child, ended } = startQuorate(['deploy', 'etcd', '--name', lab.name]);
@@ -20,7 +20,7 @@ it('advises to finish a deploy of another process only after that process has en
     120_000,
   );
   const advice = async () => {
-    const { state, warnings, repairs } = await answer<Inspection>('inspect', lab.name);
+    const { state, warnings, repairs } = await quorateJson<Inspection>('inspect', lab.name);
     return [state, [...new Set(warnings.map(({ code }) => code))], repairs.map(({ command }) => command)];
   };
   expect(await advice()).toEqual(['incomplete', ['change/running'], []]);

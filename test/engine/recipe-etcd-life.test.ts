@@ -1,25 +1,25 @@
 import { expect, it, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
-import { connectTo, userFolder } from './daily-work.ts';
-import { folderLab, leaderIn } from './folder-lab.ts';
-import { killedAfter } from './killed-backend.ts';
-import { answer, startQuorate } from './quorate.ts';
+import { runConnectionCommands, setUpUserFolder } from './daily-work.ts';
+import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
+import { runAndKill } from './killed-backend.ts';
+import { quorateJson, startQuorate } from './quorate.ts';
 
 /** What a recipe folder gets from Quorate without a line of its own. The tests share one lab. */
-const lab = folderLab('etcd', 'life');
+const lab = setUpFolderLab('etcd', 'life');
 vi.setConfig({ testTimeout: 480_000 });
 
-const user = userFolder();
+const user = setUpUserFolder();
 const never = new Promise(() => {});
 const three = ['node-1', 'node-2', 'node-3'];
 const canaryKeys = () => lab.on('node-1', 'etcdctl get --prefix --keys-only quorate/');
 
 it('keeps what was written to a lab whose deploy was killed', async () => {
   const deploy = ['deploy', 'etcd', '--name', lab.name, '--set', 'quota=4'];
-  await killedAfter((title) => title === 'Start a cluster of one member', never, ...deploy);
+  await runAndKill((title) => title === 'Start a cluster of one member', never, ...deploy);
   await lab.write('node-1', 'early');
-  await killedAfter((title) => title === 'Start etcd (node-2)', never, 'finish', lab.name);
+  await runAndKill((title) => title === 'Start etcd (node-2)', never, 'finish', lab.name);
   await lab.do('finish');
   await lab.healthy();
   expect(await lab.voters('node-3')).toEqual(three);
@@ -35,12 +35,12 @@ it('takes a node out of the cluster again if adding it is cancelled', async () =
 });
 
 it('moves the leader, and is reached with the commands that inspect shows', async () => {
-  const next = leaderIn(await lab.healthy()) === 'node-2' ? 'node-3' : 'node-2';
+  const next = getLeaderNodeName(await lab.healthy()) === 'node-2' ? 'node-3' : 'node-2';
   await lab.do('do', 'move-leader', next);
   const view = await lab.healthy();
-  expect(leaderIn(view)).toBe(next);
+  expect(getLeaderNodeName(view)).toBe(next);
   const { serverId } = view.databases[0]?.replicas.find(({ node }) => node === next) ?? {};
-  expect(await connectTo(lab.name, user, 'etcd')).toContain(`, ${serverId}, `);
+  expect(await runConnectionCommands(lab.name, user, 'etcd')).toContain(`, ${serverId}, `);
 });
 
 it('advises the action that ends the space alarm', async () => {
@@ -71,7 +71,7 @@ it('has no quorum on a member that is restarted alone', async () => {
 
 it.each(['kill', 'process'])('loses no write in a drill with the fault %s', async (fault) => {
   await lab.healthy();
-  const drill = await answer<DrillView>('drill', lab.name, '--fault', fault, '--restore');
+  const drill = await quorateJson<DrillView>('drill', lab.name, '--fault', fault, '--restore');
   expect(drill).toMatchObject({ target: { led: true }, writes: { lost: [] }, left: null });
   expect(drill.writes.longestGap).toBeGreaterThan(400);
   expect(drill.reads.map(({ node }) => node).toSorted()).toEqual(three);
@@ -79,9 +79,9 @@ it.each(['kill', 'process'])('loses no write in a drill with the fault %s', asyn
 });
 
 it('follows a partition, and loses no write in it', async () => {
-  const leader = leaderIn(await lab.healthy());
+  const leader = getLeaderNodeName(await lab.healthy());
   await lab.do('partition', leader);
-  expect(leaderIn(await lab.says('Cannot lose another node'))).not.toBe(leader);
+  expect(getLeaderNodeName(await lab.says('Cannot lose another node'))).not.toBe(leader);
   await lab.do('heal');
   await lab.healthy();
   const report = await lab.experiment('split-brain');
@@ -92,7 +92,7 @@ it('follows a partition, and loses no write in it', async () => {
 
 it('proves its headline', async () => {
   await lab.healthy();
-  const { judgement, trials } = await answer<ProofView>('prove', lab.name, '--yes');
+  const { judgement, trials } = await quorateJson<ProofView>('prove', lab.name, '--yes');
   expect([judgement, trials.map(({ happened }) => happened)]).toEqual(['right', ['writes', 'writes', 'writes']]);
 });
 

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import { expectLogsOf, run } from '../endurance/place-suite.ts';
-import { folderLab, leaderIn } from './folder-lab.ts';
-import { answer, quorate } from './quorate.ts';
+import { expectNodeLogs, expectQuorateSucceeds } from '../endurance/place-suite.ts';
+import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
+import { quorateJson, quorate } from './quorate.ts';
 
 /** A recipe that is a folder, from its deploy to its end. The part `etcd` has the rest. */
-const lab = folderLab('etcd', 'basics');
+const lab = setUpFolderLab('etcd', 'basics');
 
 it('is deployed without privileges, and shows the ids that etcdctl shows', { timeout: 240_000 }, async () => {
-  await run('deploy', 'etcd', '--name', lab.name);
+  await expectQuorateSucceeds('deploy', 'etcd', '--name', lab.name);
   const view = await lab.says('Can lose any 1 node');
   expect(view).toMatchObject({ state: 'complete', warnings: [] });
   const printed = await lab.on('node-2', 'grep CapEff /proc/1/status; etcdctl member list');
@@ -18,9 +18,9 @@ it('is deployed without privileges, and shows the ids that etcdctl shows', { tim
 });
 
 it('goes on without its leader, whose log is still there when it is back', async () => {
-  const leader = leaderIn(await lab.healthy());
+  const leader = getLeaderNodeName(await lab.healthy());
   await lab.do('kill', leader);
-  const other = leaderIn(await lab.says('Cannot lose another node'));
+  const other = getLeaderNodeName(await lab.says('Cannot lose another node'));
   expect(await quorate('member', 'remove', lab.name, other, '--yes')).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining('etcd would lose its quorum') as string,
@@ -28,7 +28,7 @@ it('goes on without its leader, whose log is still there when it is back', async
   await lab.write(other, 'second');
   await lab.do('start', leader);
   expect(await lab.rows(leader)).toEqual(['first', 'second']);
-  await expectLogsOf(lab.name, leader);
+  await expectNodeLogs(lab.name, leader);
   expect(await lab.on(leader, 'grep -c "Running: " /var/log/services/etcd/current')).toBe('2');
 });
 
@@ -40,5 +40,5 @@ it('adds a node, and removes the first one', { timeout: 240_000 }, async () => {
 });
 
 it('leaves nothing when it is destroyed', async () => {
-  expect(await answer('destroy', lab.name, '--yes')).toMatchObject([{ receipt: { remained: [] } }]);
+  expect(await quorateJson('destroy', lab.name, '--yes')).toMatchObject([{ receipt: { remained: [] } }]);
 });

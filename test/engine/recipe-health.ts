@@ -1,7 +1,7 @@
-import type { Found } from '../../electron/engines/found.ts';
+import type { FoundResources } from '../../electron/engines/found-resources.ts';
 import type { Step, StepOf } from '../../electron/core/steps/step.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
-import { subnetsOf } from '../../electron/engines/subnets.ts';
+import { deriveLabSubnets } from '../../electron/engines/subnets.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 
@@ -10,9 +10,9 @@ import type { LabView } from '../../shared/model/lab.ts';
  * condition of the last wait step that `finish` would run, or the error with which `finish` would be refused, e.g.
  * because a server does not respond.
  */
-export function missingByRecipe(recipe: Recipe, found: Found, view: LabView): string | null {
+export function findUnmetRecipeHealth(recipe: Recipe, found: FoundResources, view: LabView): string | null {
   const roles = recipe.networks(view.request).map(({ role }) => role);
-  const subnets = subnetsOf(found, roles);
+  const subnets = deriveLabSubnets(found, roles);
   if (subnets === null) return `not all networks of ${roles.join(', ')} are there`;
   if (found.nodes.length === 0) return 'no nodes are there';
   let plan: readonly Step[];

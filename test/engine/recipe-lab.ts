@@ -4,7 +4,7 @@ import { recipes } from '../../electron/products/index.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
-import { missingByRecipe } from './recipe-health.ts';
+import { findUnmetRecipeHealth } from './recipe-health.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import type { RecipeSuite, SuiteLab } from './recipe-suite.ts';
 import { until } from './until.ts';
@@ -45,7 +45,7 @@ export class RecipeLab implements SuiteLab {
    */
   async repaired(): Promise<void> {
     const found = await this.open.labs.find(this.name);
-    await this.waitFor((view) => missingByRecipe(this.#recipe, found, view), 90_000);
+    await this.waitFor((view) => findUnmetRecipeHealth(this.#recipe, found, view), 90_000);
     await this.suite.works(this);
   }
 

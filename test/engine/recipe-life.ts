@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { actOnLab } from '../../electron/engines/node-actions.ts';
 import { hasVotes } from '../../shared/model/database.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
 import type { RecipeLab } from './recipe-lab.ts';
 import { until } from './until.ts';
 
@@ -9,7 +9,7 @@ import { until } from './until.ts';
  * Registers the failure tests that take longer than the basic ones: killed daemons, a lost quorum, and a stop of the
  * whole lab. The lab must have node-2 and node-3.
  */
-export function failures(lab: RecipeLab): void {
+export function testRecipeFailures(lab: RecipeLab): void {
   const { suite, name, exec } = lab;
 
   it('has each daemon again after kill -9', async ({ skip }) => {
@@ -41,7 +41,7 @@ export function failures(lab: RecipeLab): void {
     await lab.act('node-3', 'kill');
     // A database without its own votes has a leader only while its cluster manager has a quorum.
     await lab.waitFor((view) => {
-      const states = view.databases.map((database) => [hasVotes(database), quorumOf(database).state]);
+      const states = view.databases.map((database) => [hasVotes(database), getQuorum(database).state]);
       const met = states.every(([votes, state]) => state === (votes === true ? 'lost' : 'no-leader'));
       return met ? null : states.join('; ');
     });
@@ -64,7 +64,7 @@ export function failures(lab: RecipeLab): void {
 }
 
 /** Registers tests that add two nodes and remove two. Afterwards the lab has node-1, node-3 and node-5. */
-export function resizes(lab: RecipeLab): void {
+export function testRecipeResizing(lab: RecipeLab): void {
   const { suite, name } = lab;
 
   it('grows to five', { timeout: 480_000 }, async () => {
@@ -81,7 +81,7 @@ export function resizes(lab: RecipeLab): void {
     await lab.act('node-4', 'kill');
     // The node may have been the leader, and a removal needs a leader.
     await lab.waitFor((view) => {
-      const leaderless = view.databases.filter((database) => [null, 'node-4'].includes(quorumOf(database).leader));
+      const leaderless = view.databases.filter((database) => [null, 'node-4'].includes(getQuorum(database).leader));
       return leaderless.length === 0 ? null : `without a leader: ${leaderless.map(({ id }) => id).join(', ')}`;
     });
     await done(runs.removeMember(name, 'node-4', true));
@@ -91,7 +91,7 @@ export function resizes(lab: RecipeLab): void {
 }
 
 /** Registers a test that `finish` changes nothing in a lab that is already complete. */
-export function finishes(lab: RecipeLab): void {
+export function testFinishOfCompleteLab(lab: RecipeLab): void {
   it('is finished without doing anything when nothing lacks', async () => {
     const before = await lab.nodes();
     await lab.open.done(lab.open.runs.finish(lab.name));

@@ -6,12 +6,12 @@ import { bootstrapTemplate, joinTemplate } from '../../electron/products/lxd/pre
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { lxdSuite } from './lxd-works.ts';
-import { failures, finishes, resizes } from './recipe-life.ts';
+import { testRecipeFailures, testFinishOfCompleteLab, testRecipeResizing } from './recipe-life.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { recipeSuite } from './recipe-suite.ts';
 import { until } from './until.ts';
 
-recipeSuite(lxdSuite(lxdDialect), [failures, resizes, finishes]);
+recipeSuite(lxdSuite(lxdDialect), [testRecipeFailures, testRecipeResizing, testFinishOfCompleteLab]);
 
 let open: OpenLab | null = null;
 afterEach(() => open?.close());

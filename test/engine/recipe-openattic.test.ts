@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openattic } from '../../electron/products/openattic/openattic.ts';
-import { openByHand, type ByHandLab } from './by-hand-lab.ts';
+import { openManualFailoverLab, type ManualFailoverLab } from './by-hand-lab.ts';
 import { expectLogs } from './expect-logs.ts';
 import { expectReleasedKeys } from './expect-released-keys.ts';
-import { relaysAre } from './relays.ts';
+import { waitForRelayCount } from './relays.ts';
 
 const first = 'openattic01.yourdomain.com';
 const second = 'openattic02.yourdomain.com';
@@ -11,10 +11,10 @@ const kind = 'openattic';
 
 describe('two hosts with one database', () => {
   const name = `rec-openattic-${process.pid}`;
-  let lab: ByHandLab;
+  let lab: ManualFailoverLab;
 
   beforeAll(async () => {
-    lab = await openByHand(name, openattic);
+    lab = await openManualFailoverLab(name, openattic);
     const run = await lab.open.done(lab.open.runs.deploy({ recipe: kind, name }));
     console.info(`${kind}: ${(run.endedAt ?? 0) - run.startedAt} ms`);
   }, 600_000);
@@ -44,7 +44,7 @@ describe('two hosts with one database', () => {
   it('run one relay each for the agent and the database together', async () => {
     const { nodes } = await lab.inspect();
     expect(nodes).toHaveLength(2);
-    await relaysAre(lab.open.engine, nodes, 1);
+    await waitForRelayCount(lab.open.engine, nodes, 1);
   });
 
   it('refuse requests without a valid token', async () => {

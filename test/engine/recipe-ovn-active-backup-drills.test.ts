@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
-import { runDrillWithWitness, northboundServers } from './drill-beside.ts';
+import { runDrillWithWitness, listNorthboundServers } from './drill-with-witness.ts';
 
 /** Drills, in which Quorate promotes a backup with the commands of an operator. */
 const name = `rec-act-drill-${process.pid}`;
@@ -16,7 +16,7 @@ beforeAll(async () => {
 afterAll(() => lab.open.close());
 
 it('loses no acknowledged write in a drill that kills the active node, which then comes back as a backup', async () => {
-  const { drill } = await runDrillWithWitness(lab.open, 'node-1', await northboundServers(lab.open), {
+  const { drill } = await runDrillWithWitness(lab.open, 'node-1', await listNorthboundServers(lab.open), {
     fault: 'kill',
     restore: true,
     force,
@@ -33,7 +33,7 @@ it('loses no acknowledged write in a drill that kills the active node, which the
 
 it('loses none if the active node is paused, and restored by the drill later', async () => {
   const asked = { fault: 'pause', restore: false, force } as const;
-  const ended = await runDrillWithWitness(lab.open, 'node-2', await northboundServers(lab.open), asked);
+  const ended = await runDrillWithWitness(lab.open, 'node-2', await listNorthboundServers(lab.open), asked);
   expect(ended.drill.remedy.map(({ on: where }) => where)).toEqual(expect.arrayContaining(['engine', 'node-2']));
   const restored = await lab.open.done(lab.open.trials.repair(ended.id));
   expect(restored).toMatchObject({ kind: 'drill', drill: { restored: true, fault: 'pause' } });
@@ -45,7 +45,7 @@ it('starts a killed server again as a backup after a drill, or as active if the 
   const asked = { fault: 'process', target: 'leader', restore: true, limit: 60 } as const;
   const { drill } = await lab.open.done(lab.open.trials.drill(name, asked));
   expect(drill).toMatchObject({ restored: true, left: null, target: { node: 'node-1' }, writes: { lost: [] } });
-  const northbound = async () => quorumOf((await lab.inspect()).databases[0] ?? expect.fail('no nb')).leaders;
+  const northbound = async () => getQuorum((await lab.inspect()).databases[0] ?? expect.fail('no nb')).leaders;
   await lab.healthy();
   expect(await northbound()).toEqual(['node-2']);
 

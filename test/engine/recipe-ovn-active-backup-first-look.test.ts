@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { writeMuch } from '../../electron/products/ovn/troubles/layout.ts';
+import { bulkWriteScript } from '../../electron/products/ovn/troubles/layout.ts';
 import { fillSmallDisk } from '../../electron/core/recipes/troubles/common.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 
@@ -34,7 +34,7 @@ it('reads the rows from the active server, even if a backup with a full disk has
   await lab.on('node-2', 'sh', '-c', `${stop} && ${move} && ${start}`);
   await lab.healthy();
   await lab.on('node-2', 'sh', '-c', fillSmallDisk);
-  await lab.on('node-1', 'sh', '-c', writeMuch);
+  await lab.on('node-1', 'sh', '-c', bulkWriteScript);
   await lab.waitFor(({ databases }) => (databases[0]?.replicas[1]?.leads ? null : 'node-2 calls itself a backup'));
 
   await lab.on('node-1', 'sh', '-c', stop);

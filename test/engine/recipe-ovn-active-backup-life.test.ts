@@ -1,6 +1,6 @@
 import { ovnRows } from './ovn-works.ts';
-import { basics } from './recipe-basics.ts';
-import { failures, finishes, resizes } from './recipe-life.ts';
+import { testRecipeBasics } from './recipe-basics.ts';
+import { testRecipeFailures, testFinishOfCompleteLab, testRecipeResizing } from './recipe-life.ts';
 import { recipeSuite, type SuiteLab } from './recipe-suite.ts';
 import { until } from './until.ts';
 
@@ -17,7 +17,7 @@ recipeSuite(
     works: replicates,
     rows: ovnRows('ovn-nbctl', '/var/run/ovn/ovnnb_db.sock'),
   },
-  [basics, failures, resizes, finishes],
+  [testRecipeBasics, testRecipeFailures, testRecipeResizing, testFinishOfCompleteLab],
 );
 
 /** Writes on the active server, and waits until northd has processed the row and every copy has it. */

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
-import { failureOf } from './failure-of.ts';
+import { expectRunFailure } from './failure-of.ts';
 
 /** No action erases the only copy of a row without `force`. */
 const name = `rec-ab-safety-${process.pid}`;
@@ -13,7 +13,7 @@ beforeAll(async () => {
 afterAll(() => lab.open.close());
 
 const refused = async (action: string, node: string, settings = {}) =>
-  (await failureOf(lab.open, lab.open.runs.action(name, { action, node, settings }))).message;
+  (await expectRunFailure(lab.open, lab.open.runs.action(name, { action, node, settings }))).message;
 const arrived = (node: string, row: string) =>
   lab.on(node, 'ovn-nbctl', '--timeout=20', '--no-leader-only', 'wait-until', 'Logical_Switch', row, `name=${row}`);
 const sets = (node: string) => lab.on(node, 'ovn-nbctl', '--no-leader-only', 'list', 'Address_Set');
@@ -62,7 +62,7 @@ it('keeps the backup that has most, when the active server is dead', async () =>
   expect(await refused('promote', 'node-1')).toContain(lacks);
   expect(await refused('repoint', 'node-3', { source: 'node-1' })).toContain(lacks);
   const remove = async (node: string) =>
-    (await failureOf(lab.open, lab.open.runs.removeMember(name, node, false))).message;
+    (await expectRunFailure(lab.open, lab.open.runs.removeMember(name, node, false))).message;
   expect(await remove('node-3')).toContain(lacks);
   expect(await remove('node-2')).toContain('so it is unknown whether it has writes of OVN NB');
   const { steps } = await lab.action('promote', 'node-1', { force: true });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { followers } from '../../shared/verdict/activity.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { listFailoverReadyNodes } from '../../shared/verdict/activity.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 
 /** What can go wrong between the active server and its backups, and how an operator repairs it. */
@@ -95,7 +95,7 @@ it('shows a paused and a disconnected active server as not usable', async () => 
   await lab.healthy();
   await lab.act('node-1', 'cut');
   await lab.warned('database/no-active');
-  expect((await lab.inspect()).databases.map((database) => quorumOf(database).leaders)).toEqual([
+  expect((await lab.inspect()).databases.map((database) => getQuorum(database).leaders)).toEqual([
     ['node-1'],
     ['node-1'],
   ]);
@@ -106,7 +106,7 @@ it('shows a paused and a disconnected active server as not usable', async () => 
 it('does not restart a killed server until somebody starts it', async () => {
   await lab.on('node-3', 'pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid');
   await lab.waitFor((view) =>
-    followers(view.databases[0] ?? expect.fail('no nb')).includes('node-3') ? 'follows' : null,
+    listFailoverReadyNodes(view.databases[0] ?? expect.fail('no nb')).includes('node-3') ? 'follows' : null,
   );
   await lab.action('start-servers', 'node-3');
   await lab.healthy();

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { missingRoles } from '../../electron/products/ovn/active-backup/health-step.ts';
-import { followingOf } from '../../shared/verdict/activity.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
+import { describeMissingSyncRoles } from '../../electron/products/ovn/active-backup/health-step.ts';
+import { getReplicationStatus } from '../../shared/verdict/activity.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 import { expectLogs } from './expect-logs.ts';
 import { expectReleasedKeys } from './expect-released-keys.ts';
@@ -40,7 +40,7 @@ it('has lines in its logs', () => expectLogs(lab.open));
 
 it('replicates writes and runs northd; backups refuse writes', async () => {
   await lab.on('node-1', 'ovn-nbctl', '--wait=sb', '--timeout=10', 'ls-add', 'written');
-  await lab.waitFor((view) => missingRoles(view, 'sb', ['node-1', 'node-2', 'node-3']));
+  await lab.waitFor((view) => describeMissingSyncRoles(view, 'sb', ['node-1', 'node-2', 'node-3']));
   expect(await lab.switches('node-3')).toEqual(['ls0', 'written']);
   const actions = await lab.on('node-2', 'ovn-sbctl', '--no-leader-only', 'lflow-list', 'written');
   expect(actions).toContain('Datapath: "written"');
@@ -53,14 +53,14 @@ it('shows that there is no active server after a kill, although the backups stil
   await lab.warned('database/no-active');
   const view = await lab.inspect();
   for (const database of view.databases) {
-    expect(quorumOf(database)).toMatchObject({ state: 'no-leader', leader: null });
+    expect(getQuorum(database)).toMatchObject({ state: 'no-leader', leader: null });
     for (const replica of database.replicas.filter(({ answers }) => answers)) {
       // The status of the server itself has not changed.
       expect(replica.status).toMatch(/^replicating: tcp:/);
-      expect(followingOf(replica, database)).toEqual({ state: 'outOfSync', why: 'node-1 does not respond' });
+      expect(getReplicationStatus(replica, database)).toEqual({ state: 'outOfSync', why: 'node-1 does not respond' });
     }
   }
-  expect(verdictOf(view, view.at).text).toBe('OVN NB and OVN SB have no active copy');
+  expect(computeVerdict(view, view.at).text).toBe('OVN NB and OVN SB have no active copy');
   expect((await lab.open.exec('node-3', 'ovn-nbctl', 'ls-add', 'refused')).exitCode).toBe(1);
 });
 
@@ -68,7 +68,7 @@ it('can be promoted by hand: the other backup follows, and no acknowledged row i
   const run = await lab.action('promote', 'node-2');
   expect(run.steps.at(-1)?.note).toContain('node-1 did not respond');
   await lab.on('node-2', 'ovn-nbctl', '--wait=sb', '--timeout=10', 'ls-add', 'after');
-  await lab.waitFor((view) => missingRoles(view, 'nb', ['node-2', 'node-3']));
+  await lab.waitFor((view) => describeMissingSyncRoles(view, 'nb', ['node-2', 'node-3']));
   expect(await lab.switches('node-3')).toEqual(['after', 'ls0', 'written']);
   expect(await lab.roles()).toEqual({ active: ['node-2'], follow: ['node-3'], state: 'quorum' });
 });
@@ -77,7 +77,7 @@ it('is split when the old active server comes back, and shows which rows only on
   await expect(lab.open.runs.finish(name)).rejects.toThrow('node-1 would start as a second active server of OVN NB');
   await lab.act('node-1', 'start');
   await lab.waitFor((view) => {
-    const split = view.databases.filter((database) => quorumOf(database).state === 'split').map(({ id }) => id);
+    const split = view.databases.filter((database) => getQuorum(database).state === 'split').map(({ id }) => id);
     return split.join() === 'nb,sb' ? null : `split: ${split.join()}`;
   });
   await lab.on('node-1', 'ovn-nbctl', 'ls-add', 'only-old');

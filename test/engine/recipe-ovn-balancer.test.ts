@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/products/index.ts';
-import { promotedIn, missingHealth } from '../../electron/products/ovn/pacemaker/health.ts';
+import { listPromotedNodes, describeMissingPacemakerHealth } from '../../electron/products/ovn/pacemaker/health.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { lapOf } from '../../shared/model/drill.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { runDrillWithWitness } from './drill-beside.ts';
+import { findDrillEvent } from '../../shared/model/drill.ts';
+import { computeVerdict } from '../../shared/verdict/verdict.ts';
+import { runDrillWithWitness } from './drill-with-witness.ts';
 import { expectLogs } from './expect-logs.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 import { until } from './until.ts';
@@ -45,7 +45,7 @@ const serverIn = ({ entities }: LabView, node: string) =>
 
 /** The promoted node, and the other. */
 async function pair(): Promise<readonly [string, string]> {
-  const [node = '', ...more] = promotedIn(await look());
+  const [node = '', ...more] = listPromotedNodes(await look());
   expect(more).toEqual([]);
   return [node, two.find((one) => one !== node) ?? ''];
 }
@@ -66,7 +66,7 @@ it('deploys in one run, and accepts writes through the balancer', async () => {
   console.info(`${lab}: ${(run.endedAt ?? 0) - run.startedAt} ms`);
   const view = await look();
   const [active, standby] = await pair();
-  expect(missingHealth(view, two)).toBeNull();
+  expect(describeMissingPacemakerHealth(view, two)).toBeNull();
   expect([view.state, view.warnings]).toEqual(['complete', []]);
   expect(view.nodes.find(({ name }) => name === 'balancer')).toMatchObject({
     auxiliary: 'balancer',
@@ -111,7 +111,7 @@ it('shows that a check that only connects sends clients to backups', async () =>
   const asked = output(await open.done(open.runs.action(lab, { action: 'transact-check' })));
   expect([asked.match(/written/g)?.length, asked.includes('refused')]).toEqual([6, false]);
   // The action does not wait for the backups, which are reconnecting. The next test needs them.
-  await waitFor((view) => missingHealth(view, two));
+  await waitFor((view) => describeMissingPacemakerHealth(view, two));
 });
 
 it('sends clients to the other node after the promoted one was killed, without losing a write', async () => {
@@ -119,7 +119,7 @@ it('sends clients to the other node after the promoted one was killed, without l
   expect((await nbctl(second, '--may-exist', 'ls-add', 'before')).exitCode).toBe(0);
   const moved = (view: LabView) =>
     trafficTo(view, 'nb').join() === second &&
-    promotedIn(view).join() === second &&
+    listPromotedNodes(view).join() === second &&
     /^DOWN since \d\d:\d\d:\d\d, L4/.test(serverIn(view, first)) &&
     ofBalancer(view) === null;
   const { nodes } = await open.engine.list(lab);
@@ -130,9 +130,9 @@ it('sends clients to the other node after the promoted one was killed, without l
   ]);
   expect(drill).toMatchObject({ way: 'haproxy', writes: { lost: [] } });
   // The address stays on the balancer the whole time.
-  expect(lapOf(drill, 'address')).toBeUndefined();
-  expect(promotedIn(await look())).toEqual([second]);
-  await waitFor((view) => missingHealth(view, two));
+  expect(findDrillEvent(drill, 'address')).toBeUndefined();
+  expect(listPromotedNodes(await look())).toEqual([second]);
+  await waitFor((view) => describeMissingPacemakerHealth(view, two));
   expect((await nbctl(first, '--may-exist', 'ls-add', 'after')).exitCode).toBe(0);
   for (const node of two) {
     let copy: ReadonlySet<string> = new Set();
@@ -151,11 +151,11 @@ it('shows that clients cannot reach the databases without the balancer', async (
   const drill = open.trials.drill(lab, { fault: 'kill', target: 'balancer', restore: true, limit: 5 });
   await waitFor(away('does not run'));
   const view = await look();
-  expect(verdictOf(view, view.at).text).toBe('Clients cannot reach the databases');
+  expect(computeVerdict(view, view.at).text).toBe('Clients cannot reach the databases');
   expect(trafficTo(view, 'nb')).toEqual([]);
   const { drill: measured } = await open.done(drill);
   expect(measured).toMatchObject({ outcome: 'limit', restored: true, writes: { lost: [] } });
-  await waitFor((now) => missingHealth(now, two));
+  await waitFor((now) => describeMissingPacemakerHealth(now, two));
   await act('balancer', 'pause');
   await waitFor(away('is paused'));
   await act('balancer', 'resume');
@@ -163,13 +163,13 @@ it('shows that clients cannot reach the databases without the balancer', async (
   expect((await open.exec('balancer', 'sv', 'down', 'haproxy')).exitCode).toBe(0);
   await waitFor(away('runs, but HAProxy on it does not'));
   const without = await look();
-  expect(verdictOf(without, without.at)).toMatchObject({ detail: 'balancer does not respond' });
+  expect(computeVerdict(without, without.at)).toMatchObject({ detail: 'balancer does not respond' });
   expect((await open.exec('balancer', 'sv', 'up', 'haproxy')).exitCode).toBe(0);
   await waitFor(ofBalancer);
   await act('balancer', 'cut');
   await waitFor(away('is cut off'));
   await act('balancer', 'reconnect');
-  await waitFor((now) => missingHealth(now, two) ?? ofBalancer(now));
+  await waitFor((now) => describeMissingPacemakerHealth(now, two) ?? ofBalancer(now));
   const [, standby] = await pair();
   expect((await nbctl(standby, '--may-exist', 'ls-add', 'again')).exitCode).toBe(0);
 });
@@ -179,7 +179,9 @@ it('updates the configuration of HAProxy when a member is added or removed, and 
   await open.done(open.runs.addMember(lab));
   expect(serverIn(await look(), 'node-3')).toMatch(/^DOWN/);
   await open.done(open.runs.removeMember(lab, 'node-3', false));
-  await waitFor((view) => (serverIn(view, 'node-3') === '' ? missingHealth(view, two) : 'HAProxy still has node-3'));
+  await waitFor((view) =>
+    serverIn(view, 'node-3') === '' ? describeMissingPacemakerHealth(view, two) : 'HAProxy still has node-3',
+  );
   expect((await open.nodes()).toSorted()).toEqual(['balancer', ...two]);
 });
 

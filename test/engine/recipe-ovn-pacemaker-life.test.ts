@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, expect, it } from 'vitest';
 import { Images } from '../../electron/engines/images/images.ts';
-import { promotedIn, missingHealth } from '../../electron/products/ovn/pacemaker/health.ts';
-import { lapOf, type Fault } from '../../shared/model/drill.ts';
-import { runDrillWithWitness } from './drill-beside.ts';
+import { listPromotedNodes, describeMissingPacemakerHealth } from '../../electron/products/ovn/pacemaker/health.ts';
+import { findDrillEvent, type DrillFault } from '../../shared/model/drill.ts';
+import { runDrillWithWitness } from './drill-with-witness.ts';
 import { AddressWitness } from './drill-witness.ts';
 import { pacemakerSuite } from './ovn-works.ts';
-import { pacemakerIn, type PacemakerLab } from './pacemaker-lab.ts';
+import { wrapPacemakerLab, type PacemakerLab } from './pacemaker-lab.ts';
 import type { RecipeLab } from './recipe-lab.ts';
-import { failures, finishes } from './recipe-life.ts';
+import { testRecipeFailures, testFinishOfCompleteLab } from './recipe-life.ts';
 import { recipeSuite } from './recipe-suite.ts';
 import { until } from './until.ts';
 
@@ -18,12 +18,12 @@ const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
 const three = ['node-1', 'node-2', 'node-3'];
 /** Milliseconds. */
 const tolerance = 250;
-const faults = ['kill', 'pause'] as const satisfies Fault[];
+const faults = ['kill', 'pause'] as const satisfies DrillFault[];
 /** Names of the rows after these drills. */
-const rowsAfter = (drills: readonly Fault[]) => drills.map((fault) => `before-${fault}`).join(' ');
+const rowsAfter = (drills: readonly DrillFault[]) => drills.map((fault) => `before-${fault}`).join(' ');
 let lab: PacemakerLab;
 
-const healthy = () => lab.waitFor((view) => missingHealth(view, three));
+const healthy = () => lab.waitFor((view) => describeMissingPacemakerHealth(view, three));
 
 /** The virtual IP address and the node that has it. */
 async function holder(): Promise<{ readonly node: string; readonly address: string }> {
@@ -36,7 +36,7 @@ async function holder(): Promise<{ readonly node: string; readonly address: stri
 /** Drills, a network failure, standby and a full stop. */
 function moreOfThree(shared: RecipeLab): void {
   beforeAll(() => {
-    lab = pacemakerIn(shared.open);
+    lab = wrapPacemakerLab(shared.open);
   });
 
   it('shows its databases and resources without a warning', async () => {
@@ -79,14 +79,14 @@ function moreOfThree(shared: RecipeLab): void {
         const { drill } = await runDrillWithWitness(lab.open, node, [`${address}:6641`], { fault, restore: true });
         const [arrival, ...more] = seen.arrivals;
         expect(more).toEqual([]);
-        const lap = lapOf(drill, 'address') ?? expect.fail(JSON.stringify(drill.laps));
+        const lap = findDrillEvent(drill, 'address') ?? expect.fail(JSON.stringify(drill.laps));
         expect(lap.title).toBe(`VirtualIP is on ${arrival?.node ?? ''}`);
         const at = (drill.at ?? 0) + lap.ms;
         const [early, late] = [(arrival?.after ?? 0) - at, at - (arrival?.before ?? 0)];
         const words = `${early} ms too early, ${late} ms too late; ${JSON.stringify(drill.laps)}`;
         expect(Math.max(early, late) <= tolerance, words).toBe(true);
         // A write cannot succeed before the address has moved.
-        expect(lap.ms).toBeLessThanOrEqual(lapOf(drill, 'first-write')?.ms ?? 0);
+        expect(lap.ms).toBeLessThanOrEqual(findDrillEvent(drill, 'first-write')?.ms ?? 0);
         await until(async () => {
           const { stdout } = await lab.open.exec(drill.canary.from, 'ps', 'ax', '-o', 'args=');
           return stdout.includes(`TCP4:${address}`) ? null : true;
@@ -105,10 +105,10 @@ function moreOfThree(shared: RecipeLab): void {
     await lab.act(node, 'cut');
     await lab.waitFor((view) => {
       const own = view.databases[0]?.replicas.find((replica) => replica.node === node);
-      const [now] = promotedIn(view);
+      const [now] = listPromotedNodes(view);
       return own?.connected === false && now !== undefined && now !== node
         ? null
-        : `${node}: ${own?.status}, promoted ${promotedIn(view).join()}`;
+        : `${node}: ${own?.status}, promoted ${listPromotedNodes(view).join()}`;
     });
     const corosync = (await lab.look()).databases[0]?.replicas ?? [];
     expect(corosync.find((replica) => replica.node === node)).toMatchObject({
@@ -125,8 +125,8 @@ function moreOfThree(shared: RecipeLab): void {
     await lab.action('standby', node);
     const view = await lab.look();
     expect(view.members.filter(({ status }) => status === 'standby').map(({ name }) => name)).toEqual([node]);
-    expect(promotedIn(view)).toHaveLength(1);
-    expect(promotedIn(view)).not.toContain(node);
+    expect(listPromotedNodes(view)).toHaveLength(1);
+    expect(listPromotedNodes(view)).not.toContain(node);
     await lab.waitFor(({ warnings }) =>
       warnings.some(({ fix }) => fix === `pcs node unstandby ${node}`) ? null : JSON.stringify(warnings),
     );
@@ -155,11 +155,11 @@ function moreOfThree(shared: RecipeLab): void {
     const lines = steps.flatMap(({ commands }) => commands.map(({ line }) => line));
     expect(lines.filter((line) => line.startsWith('systemctl start'))).toHaveLength(3);
     expect(lines.filter((line) => line.startsWith('pcs cluster'))).toEqual([expect.stringContaining('cib-push')]);
-    expect(missingHealth(await lab.look(), three)).toBeNull();
+    expect(describeMissingPacemakerHealth(await lab.look(), three)).toBeNull();
     await lab.copyIs('node-1', rowsAfter(faults));
   });
 }
 
 // The commands of the actions are tested with the recipe. Their effects, and adding and removing nodes, in
 // `recipe-ovn-pacemaker-two`.
-recipeSuite(pacemakerSuite, [failures, finishes, moreOfThree]);
+recipeSuite(pacemakerSuite, [testRecipeFailures, testFinishOfCompleteLab, moreOfThree]);

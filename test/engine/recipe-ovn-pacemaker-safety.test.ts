@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { missingHealth } from '../../electron/products/ovn/pacemaker/health.ts';
-import { failureOf } from './failure-of.ts';
+import { describeMissingPacemakerHealth } from '../../electron/products/ovn/pacemaker/health.ts';
+import { expectRunFailure } from './failure-of.ts';
 import { openPacemaker, type PacemakerLab } from './pacemaker-lab.ts';
 
 /** Pacemaker would promote a backup that lacks rows. No action lets it do that without `force`. */
@@ -22,7 +22,7 @@ beforeAll(async () => {
 afterAll(() => lab.open.close());
 
 it.each(['move', 'standby', 'stop-cluster'])('refuses %s', async (action) => {
-  const { message } = await failureOf(
+  const { message } = await expectRunFailure(
     lab.open,
     lab.open.runs.action(name, { action, node: action === 'move' ? backup : active }),
   );
@@ -31,13 +31,13 @@ it.each(['move', 'standby', 'stop-cluster'])('refuses %s', async (action) => {
 });
 
 it('refuses to remove the promoted node', async () => {
-  const { message } = await failureOf(lab.open, lab.open.runs.removeMember(name, active, false));
+  const { message } = await expectRunFailure(lab.open, lab.open.runs.removeMember(name, active, false));
   expect(message).toContain('1 row: Address_Set precious.');
 });
 
 it('moves the role when the backup has all rows again', async () => {
   await exclude('');
-  await lab.waitFor((view) => missingHealth(view, ['node-1', 'node-2']));
+  await lab.waitFor((view) => describeMissingPacemakerHealth(view, ['node-1', 'node-2']));
   await lab.action('move', backup);
   expect(await lab.nbctl(backup, 'list', 'Address_Set')).toContain('precious');
 });

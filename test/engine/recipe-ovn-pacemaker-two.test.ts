@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { promotedIn, missingHealth } from '../../electron/products/ovn/pacemaker/health.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { listPromotedNodes, describeMissingPacemakerHealth } from '../../electron/products/ovn/pacemaker/health.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
 import { openPacemaker, type PacemakerLab } from './pacemaker-lab.ts';
 import { until } from './until.ts';
 
@@ -20,7 +20,8 @@ beforeAll(async () => {
 afterAll(() => lab.open.close());
 
 const otherThan = (node: string) => (node === 'node-1' ? 'node-2' : 'node-1');
-const healthy = (nodes: readonly string[]) => lab.waitFor((view) => missingHealth(view, nodes), 90_000);
+const healthy = (nodes: readonly string[]) =>
+  lab.waitFor((view) => describeMissingPacemakerHealth(view, nodes), 90_000);
 const votes = async (node: string) => {
   const output = await lab.output(node, 'corosync-quorumtool -s');
   return { twoNode: /^Flags:.*2Node/m.test(output), expected: Number(/^Expected votes: +(\d+)/m.exec(output)?.[1]) };
@@ -38,7 +39,7 @@ async function split(left: string, right: string): Promise<{ readonly old: strin
   await lab.act(old, 'cut');
   await lab.waitFor((view) => {
     const isWarned = view.warnings.some(({ code }) => code === 'resource/two-promoted');
-    return isWarned && promotedIn(view).length === 2 ? null : `promoted on ${promotedIn(view).join()}`;
+    return isWarned && listPromotedNodes(view).length === 2 ? null : `promoted on ${listPromotedNodes(view).join()}`;
   });
   await lab.nbctl(other, '--may-exist', 'ls-add', right);
   await lab.write(old, left);
@@ -97,16 +98,16 @@ it('restarts a killed server with its rows, and shows the failure until it is cl
 });
 
 it('shows that it cannot lose the active node while it is in maintenance', async () => {
-  const [northbound] = (await lab.look()).databases.filter(({ id }) => id === 'nb').map(quorumOf);
+  const [northbound] = (await lab.look()).databases.filter(({ id }) => id === 'nb').map(getQuorum);
   expect(northbound?.canLose).toBe(1);
   await lab.output('node-1', 'pcs property set maintenance-mode=true');
   await lab.waitFor((view) => {
     const fix = view.warnings.find(({ code }) => code === 'resource/unmanaged')?.fix;
-    const spare = view.databases.filter(({ id }) => id === 'nb').map((database) => quorumOf(database).canLose);
+    const spare = view.databases.filter(({ id }) => id === 'nb').map((database) => getQuorum(database).canLose);
     return fix === 'pcs property set maintenance-mode=false' && spare.join() === '0' ? null : `${fix}, ${spare.join()}`;
   });
   await lab.output('node-1', 'pcs property set maintenance-mode=false');
-  await lab.waitFor((view) => missingHealth(view, two) ?? view.warnings[0]?.message ?? null);
+  await lab.waitFor((view) => describeMissingPacemakerHealth(view, two) ?? view.warnings[0]?.message ?? null);
 });
 
 it('shows backups that replicate nothing although Pacemaker sees no problem, and repairs them', async () => {
@@ -121,7 +122,7 @@ it('shows backups that replicate nothing although Pacemaker sees no problem, and
   expect(await codes()).toEqual(expect.arrayContaining(['resource/silent-notify', 'resource/role-differs']));
   await lab.action('mend-notify');
   for (const node of two) await lab.copyIs(node, 'formed moved unseen');
-  await lab.waitFor((view) => missingHealth(view, two) ?? view.warnings[0]?.message ?? null);
+  await lab.waitFor((view) => describeMissingPacemakerHealth(view, two) ?? view.warnings[0]?.message ?? null);
 });
 
 it('shows two promoted nodes after a network failure and the rows that only one has; a node fenced by hand comes back as a backup', async () => {
@@ -171,7 +172,7 @@ it('loses no acknowledged row while the promoted DC is paused; once resumed, it 
   if ((await lab.promoted()) !== dc) await lab.action('move', dc);
   await lab.act(dc, 'pause');
   await lab.waitFor((view) => {
-    const [now] = promotedIn(view);
+    const [now] = listPromotedNodes(view);
     return now !== undefined && now !== dc ? null : `promoted on ${now ?? 'no node'}`;
   });
   const writer = three.find((node) => node !== dc) ?? '';

@@ -1,31 +1,31 @@
 import { expect, it, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { run, seen } from '../endurance/place-suite.ts';
-import { connectTo, userFolder } from './daily-work.ts';
-import { folderLab, leaderIn } from './folder-lab.ts';
-import { answer } from './quorate.ts';
+import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
+import { runConnectionCommands, setUpUserFolder } from './daily-work.ts';
+import { setUpFolderLab, getLeaderNodeName } from './folder-lab.ts';
+import { quorateJson } from './quorate.ts';
 
 /** The actions of the recipe, which `quorate recipe test` leaves out. The tests share one lab. */
-const lab = folderLab('patroni', 'actions');
-const user = userFolder();
+const lab = setUpFolderLab('patroni', 'actions');
+const user = setUpUserFolder();
 vi.setConfig({ testTimeout: 480_000 });
 
 const roleOf = (node: string) =>
   lab.on(node, `patronictl list -f json | jq -r '.[] | select(.Member == "${node}").Role'`);
 
 it('is reached with the commands that inspect shows', async () => {
-  await run('deploy', 'patroni', '--name', lab.name);
+  await expectQuorateSucceeds('deploy', 'patroni', '--name', lab.name);
   await lab.write('node-1', 'a');
-  expect(await connectTo(lab.name, user, 'PostgreSQL', 'SELECT name || 42 FROM rows')).toContain('a42');
-  expect(await connectTo(lab.name, user, 'Patroni')).toContain('"role": "leader"');
-  expect(await connectTo(lab.name, user, 'etcd')).toContain('/service/lab/leader\nnode-1');
+  expect(await runConnectionCommands(lab.name, user, 'PostgreSQL', 'SELECT name || 42 FROM rows')).toContain('a42');
+  expect(await runConnectionCommands(lab.name, user, 'Patroni')).toContain('"role": "leader"');
+  expect(await runConnectionCommands(lab.name, user, 'etcd')).toContain('/service/lab/leader\nnode-1');
 });
 
 it('switches over', async () => {
   await lab.do('do', 'switchover', 'node-2');
   await lab.write('node-2', 'b');
-  expect(leaderIn(await lab.healthy())).toBe('node-2');
+  expect(getLeaderNodeName(await lab.healthy())).toBe('node-2');
   expect(await lab.rows('node-1')).toEqual(['a', 'b']);
 });
 
@@ -41,17 +41,19 @@ it('shows the standby that Patroni has made synchronous', async () => {
   await lab.do('do', 'synchronous');
   const synchronousIn = ({ databases }: LabView) =>
     databases[0]?.replicas.find(({ role }) => role === 'sync standby')?.node;
-  const view = await seen(lab.name, (one) => synchronousIn(one) !== undefined);
+  const view = await waitForInspectedView(lab.name, (one) => synchronousIn(one) !== undefined);
   expect(await roleOf(synchronousIn(view) ?? '')).toBe('Sync Standby');
   await lab.do('do', 'synchronous', '--set', 'enabled=false');
-  await seen(lab.name, (one) => synchronousIn(one) === undefined);
+  await waitForInspectedView(lab.name, (one) => synchronousIn(one) === undefined);
 });
 
 it('takes writes without etcd in failsafe mode, and says so', async () => {
   await lab.do('do', 'failsafe');
   await lab.on('node-2', "etcdctl get --print-value-only /service/lab/failsafe | jq -en 'input | length == 3'");
   for (const node of ['node-1', 'node-3']) await lab.on(node, 'systemctl stop etcd');
-  await seen(lab.name, ({ warnings }) => warnings.some(({ message }) => message.includes('failsafe mode')));
+  await waitForInspectedView(lab.name, ({ warnings }) =>
+    warnings.some(({ message }) => message.includes('failsafe mode')),
+  );
   await lab.says('Cannot lose another node');
   await lab.write('node-2', 'c');
   for (const node of ['node-1', 'node-3']) await lab.do('do', 'start-services', node);
@@ -73,7 +75,7 @@ it('fails over by hand while it is paused', async () => {
 
 it('ends a split by giving up the commits of the old primary', async () => {
   await lab.on('node-3', 'systemctl kill --signal=STOP patroni');
-  await seen(lab.name, ({ warnings }) => warnings.some(({ code }) => code === 'database/split'));
+  await waitForInspectedView(lab.name, ({ warnings }) => warnings.some(({ code }) => code === 'database/split'));
   await lab.write('node-3', 'lost');
   await lab.refuses('node-3 has taken writes', 'do', 'rejoin', 'node-3', '--yes');
   await lab.do('do', 'rejoin', 'node-3', '--yes', '--set', 'force=true');
@@ -90,7 +92,7 @@ it('copies the data of a standby again', async () => {
 
 it('measures a failover in a drill', async () => {
   await lab.healthy();
-  const drill = await answer<DrillView>('drill', lab.name, '--restore');
+  const drill = await quorateJson<DrillView>('drill', lab.name, '--restore');
   expect(drill).toMatchObject({ target: { led: true }, left: null });
   expect(drill.writes.longestGap).toBeGreaterThan(10_000);
 });

@@ -1,4 +1,4 @@
-import { quorate, type Ended } from './quorate.ts';
+import { quorate, type QuorateResult } from './quorate.ts';
 import { until } from './until.ts';
 
 /** Shell commands that write a row to the database of a lab, and print all rows. They work on every member. */
@@ -41,11 +41,11 @@ const commands: Readonly<Record<string, RowCommands>> = {
 /**
  * Returns the commands that write and read test rows in a recipe's lab. Recipes without an entry above run plain OVN.
  */
-export const rowCommands = (recipe: string): RowCommands => commands[recipe] ?? switches('ovn-nbctl');
+export const getRowCommands = (recipe: string): RowCommands => commands[recipe] ?? switches('ovn-nbctl');
 
 /** Runs a shell command in a node until it succeeds, since clients fail during an election. Returns its output. */
-export function inNode(lab: string, node: string, line: string): Promise<string> {
-  let last: Ended | null = null;
+export function retryInNode(lab: string, node: string, line: string): Promise<string> {
+  let last: QuorateResult | null = null;
   return until(
     async () => {
       last = await quorate('exec', lab, node, '--', 'sh', '-c', line);

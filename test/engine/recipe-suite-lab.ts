@@ -9,7 +9,7 @@ import { recipes as all } from '../../electron/products/index.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { Runs } from '../../electron/core/runs/runs.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import { broughtBack, expectTunnels, noticingReturns } from './tunnels.ts';
+import { pendingTunnelChecks, expectTunnels, watchNodeReturns } from './tunnels.ts';
 import type { Trials } from '../../electron/features/trials/trials.ts';
 import { runsWithTrials } from '../fakes/trials/backend.ts';
 
@@ -49,13 +49,13 @@ export async function openLab(
 ): Promise<OpenLab> {
   const detected = await detectEngine(thisHost());
   if (detected.engine === null) throw new Error(`No engine: ${detected.health.message}`);
-  const engine = noticingReturns(detected.engine, () => void broughtBack.set(name, checkTunnels));
+  const engine = watchNodeReturns(detected.engine, () => void pendingTunnelChecks.set(name, checkTunnels));
   const images = new Images({ engine, resources });
   const labs = new Labs({ engine, recipes });
   const getEngine = () => Promise.resolve(engine);
   const alternatives = () => Promise.resolve({ others: [], dockerFix: null });
   const { runs, trials } = runsWithTrials({
-    engine: { ...engine, at: getEngine, of: getEngine, alternatives },
+    engine: { ...engine, getByTarget: getEngine, getForLab: getEngine, alternatives },
     labs,
     images,
     recipes,
@@ -96,7 +96,7 @@ export async function openLab(
     nodes: async () => (await labs.find(name)).nodes.map(({ node }) => node),
     exec,
     close: async () => {
-      broughtBack.delete(name);
+      pendingTunnelChecks.delete(name);
       const { nodes, networks } = await engine.list(name);
       for (const { id } of nodes) await engine.nodes.remove(id);
       for (const volume of await engine.volumes.list(name)) await engine.volumes.remove(volume);

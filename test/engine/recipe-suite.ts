@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Setting } from '../../shared/model/request.ts';
-import { basics } from './recipe-basics.ts';
+import { testRecipeBasics } from './recipe-basics.ts';
 import { RecipeLab } from './recipe-lab.ts';
-import type { Exec } from './tunnels.ts';
+import type { NodeExec } from './tunnels.ts';
 
 /** The lab under test, as recipe-specific checks see it. */
 export interface SuiteLab {
   /** Returns the names of the lab's current nodes. */
   nodes(): Promise<readonly string[]>;
-  readonly exec: Exec;
+  readonly exec: NodeExec;
 }
 
 /** Rows that a test writes to the product and expects on every node. */
@@ -61,7 +61,7 @@ export type RecipeTests = (lab: RecipeLab) => void;
 /**
  * Deploys one lab of three nodes on a real engine, runs these groups of tests on it in their order, and destroys it.
  */
-export function recipeSuite(suite: RecipeSuite, groups: readonly RecipeTests[] = [basics]): void {
+export function recipeSuite(suite: RecipeSuite, groups: readonly RecipeTests[] = [testRecipeBasics]): void {
   const { kind, settings, networks } = suite;
   const lab = new RecipeLab(suite);
 

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { TestReport } from '../../electron/features/trials/recipe-test/report.ts';
 import type { RecipeReview } from '../../shared/model/recipe-folder.ts';
-import { answer, startQuorate } from './quorate.ts';
+import { quorateJson, startQuorate } from './quorate.ts';
 
 /** Runs `quorate recipe test` without a timeout. Returns its exit code, stderr, and a line for each failed check. */
-export async function recipeTest(...args: readonly string[]) {
+export async function runRecipeTestCommand(...args: readonly string[]) {
   const { exitCode, stdout, stderr } = await startQuorate(['recipe', 'test', ...args, '--yes', '--json']).ended;
   const report = JSON.parse(stdout) as TestReport;
   expect(report.cases, stderr).toBeDefined();
@@ -20,21 +20,22 @@ export async function recipeTest(...args: readonly string[]) {
 }
 
 /** Returns the stored test result of a recipe's current version. */
-export const recordOf = async (recipe: string) => (await answer<RecipeReview>('recipe', 'show', recipe)).test;
+export const readRecipeTestRecord = async (recipe: string) =>
+  (await quorateJson<RecipeReview>('recipe', 'show', recipe)).test;
 
 /** Runs the full test of a shipped recipe, and expects it to pass and its result to be stored. */
 export async function expectFullPass(recipe: string): Promise<void> {
   const startedAt = Date.now();
-  const { exitCode, stderr, failed } = await recipeTest(recipe);
+  const { exitCode, stderr, failed } = await runRecipeTestCommand(recipe);
   expect({ exitCode, failed }, stderr).toEqual({ exitCode: 0, failed: [] });
-  const record = await recordOf(recipe);
+  const record = await readRecipeTestRecord(recipe);
   expect(record).toMatchObject({ passed: true, scope: 'full' });
   expect(record?.endedAt).toBeGreaterThan(startedAt);
 }
 
 /** Runs a recipe's test, or only the named cases, and expects it to pass. */
-export async function expectTroubles(recipe: string, ...only: readonly string[]): Promise<void> {
-  const { exitCode, stderr, failed } = await recipeTest(recipe, ...only.flatMap((name) => ['--only', name]));
+export async function expectRecipeTestPasses(recipe: string, ...only: readonly string[]): Promise<void> {
+  const { exitCode, stderr, failed } = await runRecipeTestCommand(recipe, ...only.flatMap((name) => ['--only', name]));
   expect({ exitCode, failed }, stderr).toEqual({ exitCode: 0, failed: [] });
 }
 
@@ -42,7 +43,7 @@ export async function expectTroubles(recipe: string, ...only: readonly string[])
  * Copies a shipped recipe to a new temporary folder, replaces `from` with `to` in its `recipe.yaml`, and renames it to
  * `changed-<recipe>`. Returns the folder.
  */
-export async function changedRecipe(recipe: string, from: string | RegExp, to: string): Promise<string> {
+export async function copyRecipeWithChange(recipe: string, from: string | RegExp, to: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-changed-'));
   await cp(join(import.meta.dirname, '..', '..', 'resources', 'recipes', recipe), folder, { recursive: true });
   const path = join(folder, 'recipe.yaml');

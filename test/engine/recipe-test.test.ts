@@ -1,16 +1,16 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
-import { answer, buildCli, quorate, startQuorate } from './quorate.ts';
-import { changedRecipe, recipeTest, recordOf } from './recipe-test-run.ts';
+import { quorateJson, buildCli, quorate, startQuorate } from './quorate.ts';
+import { copyRecipeWithChange, runRecipeTestCommand, readRecipeTestRecord } from './recipe-test-run.ts';
 import { until } from './until.ts';
 
 /** `quorate recipe test` on real labs: shipped recipes with one lie each, and tests that are cut short. */
 const long = { timeout: 900_000 };
 const folders: string[] = [];
 
-async function changed(...change: Parameters<typeof changedRecipe>): Promise<string> {
-  const folder = await changedRecipe(...change);
+async function changed(...change: Parameters<typeof copyRecipeWithChange>): Promise<string> {
+  const folder = await copyRecipeWithChange(...change);
   folders.push(folder);
   return folder;
 }
@@ -70,23 +70,23 @@ test.for([
   },
 ] as const)('$lie fails the test', long, async ({ change: [recipe, from, to], only, failed }) => {
   const folder = await changed(recipe, from, to);
-  const result = await recipeTest(folder, '--only', only);
+  const result = await runRecipeTestCommand(folder, '--only', only);
   expect(result, result.stderr).toMatchObject({
     exitCode: 1,
     failed: expect.arrayContaining([expect.stringMatching(failed)]) as unknown,
   });
-  expect(await recordOf(folder)).toMatchObject({ passed: false });
+  expect(await readRecipeTestRecord(folder)).toMatchObject({ passed: false });
 });
 
 test('a part that passes is not recorded', long, async () => {
   const folder = await changed('valkey', 'title: Valkey with Sentinel', `title: Valkey ${process.pid}`);
-  expect(await recipeTest(folder, '--only', 'file')).toMatchObject({ exitCode: 0 });
-  expect(await recordOf(folder)).toBeUndefined();
+  expect(await runRecipeTestCommand(folder, '--only', 'file')).toMatchObject({ exitCode: 0 });
+  expect(await readRecipeTestRecord(folder)).toBeUndefined();
 });
 
 /** Starts a test, and returns when its lab has a snapshot. */
 async function testWithSnapshot() {
-  const snapshots = () => answer<readonly Snapshot[]>('snapshot', 'list');
+  const snapshots = () => quorateJson<readonly Snapshot[]>('snapshot', 'list');
   const before = (await snapshots()).map(({ lab }) => lab);
   const started = startQuorate(['recipe', 'test', 'valkey', '--only', 'lab/snapshot']);
   const isNew = ({ lab }: Snapshot) => lab.startsWith('recipe-test-') && !before.includes(lab);
@@ -96,7 +96,7 @@ async function testWithSnapshot() {
     400_000,
   );
   const left = async () => [
-    ...(await answer<readonly { name: string }[]>('list')).filter(({ name }) => name === lab),
+    ...(await quorateJson<readonly { name: string }[]>('list')).filter(({ name }) => name === lab),
     ...(await snapshots()).filter((one) => one.lab === lab),
   ];
   return { ...started, lab, left };
@@ -114,7 +114,9 @@ test('the next test removes what a killed one has left', long, async () => {
   child.kill('SIGKILL');
   await ended;
   expect(await left()).not.toEqual([]);
-  expect((await recipeTest('valkey', '--only', 'file')).stderr).toContain(`Removing ${lab} of an earlier test`);
+  expect((await runRecipeTestCommand('valkey', '--only', 'file')).stderr).toContain(
+    `Removing ${lab} of an earlier test`,
+  );
   expect(await left()).toEqual([]);
 });
 

@@ -5,7 +5,7 @@ import { until } from './until.ts';
  * Waits until each node runs `count` processes of `quorate-relay`, the backend's helper program. A node has one while
  * its lab is observed, and otherwise none.
  */
-export async function relaysAre(
+export async function waitForRelayCount(
   engine: Pick<Engine, 'exec'>,
   nodes: readonly { readonly id: string }[],
   count: number,

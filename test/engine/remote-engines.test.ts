@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { detectEngine } from '../../electron/engines/discovery/detect.ts';
 import { thisHost } from '../../electron/lib/host.ts';
-import type { Detected } from '../../electron/engines/target.ts';
+import type { DetectedEngine } from '../../electron/engines/target.ts';
 import { startSshServer, startTlsServer, type RemoteServer } from './remote-servers.ts';
-import { buildImage } from './subjects.ts';
+import { buildSleepingImage } from './subjects.ts';
 
 const { signal } = new AbortController();
 
@@ -15,7 +15,7 @@ describe.each(['ssh', 'tls'] as const)('an engine behind %s', (way) => {
   const lab = `remote-${way}-${process.pid}`;
   let folder = '';
   let server: RemoteServer;
-  let found: Detected;
+  let found: DetectedEngine;
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'quorate-remote-'));
@@ -45,7 +45,7 @@ describe.each(['ssh', 'tls'] as const)('an engine behind %s', (way) => {
       signal,
     );
     const image = `quorate/${lab}:test`;
-    await buildImage(engine, image);
+    await buildSleepingImage(engine, image);
     const limits = { needs: [], memoryMiB: 64, pids: 64, environment: {}, labels: {} };
     const id = await engine.nodes.create(
       { name: `${lab}-node-1`, lab, node: 'node-1', image, networks: [], ...limits },

@@ -1,12 +1,12 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterEach, expect, test } from 'vitest';
-import { allRecipes } from '../../electron/backend/all-recipes.ts';
+import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
 import { recipes } from '../../electron/products/index.ts';
-import { followers } from '../../shared/verdict/activity.ts';
+import { listFailoverReadyNodes } from '../../shared/verdict/activity.ts';
 import { hasVotes } from '../../shared/model/database.ts';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
-import { inspected, quorate } from './quorate.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
+import { inspectWithCli, quorate } from './quorate.ts';
 
 let lab: string | null = null;
 
@@ -24,9 +24,9 @@ test.each([...recipes.keys(), 'etcd', 'patroni', 'valkey'])(
     expect(lab).not.toBeNull();
     await promisify(execFile)('sh', ['-c', script], { timeout: 220_000 });
 
-    const view = await inspected(lab ?? '');
+    const view = await inspectWithCli(lab ?? '');
     expect(view.state).toBe('complete');
-    const count = allRecipes().get(kind)?.info.defaultNodes ?? 0;
+    const count = createRecipeStore().get(kind)?.info.defaultNodes ?? 0;
     expect(view.nodes.map(({ name, state }) => `${name} ${state}`)).toEqual(
       Array.from({ length: count }, (_, index) => `node-${index + 1} running`),
     );
@@ -34,8 +34,8 @@ test.each([...recipes.keys(), 'etcd', 'patroni', 'valkey'])(
     const servers = kind === 'openattic' ? 1 : count;
     for (const database of view.databases) {
       const quorum = { state: 'quorum', answering: servers };
-      if (hasVotes(database)) expect(quorumOf(database)).toMatchObject({ ...quorum, canLose: 1 });
-      else expect([quorumOf(database), followers(database).length]).toMatchObject([quorum, servers - 1]);
+      if (hasVotes(database)) expect(getQuorum(database)).toMatchObject({ ...quorum, canLose: 1 });
+      else expect([getQuorum(database), listFailoverReadyNodes(database).length]).toMatchObject([quorum, servers - 1]);
     }
   },
 );

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { signal, type ContractLab } from './contract-lab.ts';
-import { fault, type LinkLab } from './link-lab.ts';
+import { buildLinkFault, type LinkLab } from './link-lab.ts';
 
 const poll = { timeout: 30_000, interval: 200 };
 
@@ -9,7 +9,7 @@ export function testSidecars(fixture: ContractLab, lab: LinkLab): void {
   const listSidecars = () => fixture.engine.sidecars.list(fixture.lab);
   const underlay = { network: 'underlay' } as const;
   /** Two faults that node 2's sidecar applies: one with rules, and one with a tap device. */
-  const node2Faults = [fault(1, 2), fault(2, 3, { loss: 100, ...underlay })];
+  const node2Faults = [buildLinkFault(1, 2), buildLinkFault(2, 3, { loss: 100, ...underlay })];
   const countArrivals = async () => [await lab.arrived(1, 2), await lab.arrived(2, 3, underlay)];
   const run = async (command: readonly string[], until = signal) => {
     const node = await fixture.found(lab.id(1));
@@ -41,7 +41,7 @@ export function testSidecars(fixture: ContractLab, lab: LinkLab): void {
 
   it('virtual IP addresses of a peer have its faults', async () => {
     const shared = `${fixture.net}.31.100`;
-    await lab.set(fault(1, 2), fault(3, 1, { delayMs: 600 }));
+    await lab.set(buildLinkFault(1, 2), buildLinkFault(3, 1, { delayMs: 600 }));
     // Some engines give a restarted node a different Ethernet address.
     await fixture.engine.nodes.kill(lab.id(1));
     await lab.start(1);
@@ -53,14 +53,14 @@ export function testSidecars(fixture: ContractLab, lab: LinkLab): void {
   });
 
   it('a restart by hand ends the faults that this node applied, and only the others are shown', async () => {
-    await lab.set(...node2Faults, fault(2, 1));
+    await lab.set(...node2Faults, buildLinkFault(2, 1));
     await lab.byHand('restart', '-t', '0', `${fixture.lab}-node-2`);
     await lab.greet(2);
-    expect(await lab.shown()).toEqual([fault(2, 1)]);
+    expect(await lab.shown()).toEqual([buildLinkFault(2, 1)]);
     expect([await lab.arrived(2, 1), ...(await countArrivals())]).toEqual([0, 1, 1]);
     await fixture.engine.nodes.kill(lab.id(2));
     await lab.start(2);
-    expect(await lab.shown()).toEqual([fault(2, 1)]);
+    expect(await lab.shown()).toEqual([buildLinkFault(2, 1)]);
     expect(await listSidecars()).toHaveLength(1);
   });
 
@@ -86,13 +86,19 @@ export function testSidecars(fixture: ContractLab, lab: LinkLab): void {
   });
 
   it('a change that fails on one node is taken back on the others', async () => {
-    await lab.set(fault(1, 2));
+    await lab.set(buildLinkFault(1, 2));
     // The sidecar's program refuses a negative port, in the same way as a feature that the kernel lacks.
-    await expect(lab.set(fault(3, 2), fault(2, 1), fault(3, 1, { delayMs: 5, port: -1 }))).rejects.toMatchObject({
+    await expect(
+      lab.set(buildLinkFault(3, 2), buildLinkFault(2, 1), buildLinkFault(3, 1, { delayMs: 5, port: -1 })),
+    ).rejects.toMatchObject({
       code: 'engine/refused',
       detail: expect.stringContaining('port=-1') as string,
     });
-    expect([await lab.shown(), await lab.arrived(3, 2), await lab.arrived(1, 2)]).toEqual([[fault(1, 2)], 1, 0]);
+    expect([await lab.shown(), await lab.arrived(3, 2), await lab.arrived(1, 2)]).toEqual([
+      [buildLinkFault(1, 2)],
+      1,
+      0,
+    ]);
   });
 
   it('faults go on in the next container of a node, and end with its last one', async () => {

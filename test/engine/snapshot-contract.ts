@@ -139,7 +139,7 @@ export function testSnapshots(fixture: ContractLab): void {
       await fixture.engine.snapshots.begin(first, '');
       expect(await underWay()).toEqual([null]);
       for (const work of ['take', 'restore', null] as const) {
-        await fixture.engine.snapshots.note(first, work);
+        await fixture.engine.snapshots.markOperation(first, work);
         expect(await underWay()).toEqual([work]);
       }
     });

@@ -5,20 +5,20 @@ import type { Engine } from '../../electron/engines/engine.ts';
 import { detectEngine } from '../../electron/engines/discovery/detect.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { packTar } from '../../electron/lib/tar.ts';
-import { vmTarget } from '../../electron/engines/vm/target.ts';
+import { createVmTarget } from '../../electron/engines/vm/target.ts';
 import { ensureBaseImage, findBaseImage } from '../../electron/engines/images/base-image.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 import { buildCli } from './quorate.ts';
 
 /** An engine to test, with an image that only sleeps. */
-export interface Subject {
+export interface EngineUnderTest {
   readonly engine: Engine;
   readonly image: string;
   close(): Promise<void>;
 }
 
 /** Describes an engine to test, and opens it on demand. */
-export interface SubjectSource {
+export interface EngineUnderTestSource {
   readonly name: 'fake' | 'docker' | 'podman' | 'vm' | 'incus';
   /**
    * The first two bytes of the engine's test subnets. Each engine has different ones, because the real engines share
@@ -27,21 +27,22 @@ export interface SubjectSource {
   readonly net: string;
   /** The reason why this machine does not have the engine. If it is set, the engine's tests are skipped. */
   readonly missing?: string;
-  open(): Promise<Subject>;
+  open(): Promise<EngineUnderTest>;
 }
 
 /**
  * Returns the tag of an engine's test image. Each engine has its own tag, because virtual machines and Incus get their
  * image from the container engine, and remove it there.
  */
-export const imageFor = (name: SubjectSource['name']): string => `quorate/contract:${name}-${process.pid}`;
+export const getContractImageTag = (name: EngineUnderTestSource['name']): string =>
+  `quorate/contract:${name}-${process.pid}`;
 
 /**
  * Lists the fake engine, Docker and Podman, and marks those that are missing.
  * @throws if this machine has neither Docker nor Podman
  */
-export async function findSubjects(): Promise<readonly SubjectSource[]> {
-  const found: SubjectSource[] = [{ name: 'fake', net: '10.210', open: openFake }];
+export async function listEnginesUnderTest(): Promise<readonly EngineUnderTestSource[]> {
+  const found: EngineUnderTestSource[] = [{ name: 'fake', net: '10.210', open: openFake }];
   const kinds = [
     ['docker', '10.211'],
     ['podman', '10.212'],
@@ -57,9 +58,9 @@ export async function findSubjects(): Promise<readonly SubjectSource[]> {
   return found;
 }
 
-function openFake(): Promise<Subject> {
+function openFake(): Promise<EngineUnderTest> {
   const engine = new FakeEngine();
-  const image = imageFor('fake');
+  const image = getContractImageTag('fake');
   engine.imageTags.add(image);
   engine.onExec = async ({ command, options, killed }) => {
     const [program, ...words] = command;
@@ -77,23 +78,23 @@ function openFake(): Promise<Subject> {
 }
 
 /** The engine that runs nodes as virtual machines on this computer, with the images of its container engine. */
-export const machines: SubjectSource = { name: 'vm', net: '10.213', open: () => openReal('vm') };
+export const vmEngineSource: EngineUnderTestSource = { name: 'vm', net: '10.213', open: () => openReal('vm') };
 
 async function detect(name: 'docker' | 'podman' | 'vm') {
   if (name !== 'vm') return detectEngine({ ...thisHost(), env: { ...process.env, QUORATE_ENGINE: name } });
   await buildCli();
   const containers = await detectEngine();
   if (containers.engine === null) return containers;
-  const machines = await vmTarget(thisHost()).connect(containers.engine.images);
+  const machines = await createVmTarget(thisHost()).connect(containers.engine.images);
   return { ...machines, close: () => machines.close().then(() => containers.close()) };
 }
 
-async function openReal(name: 'docker' | 'podman' | 'vm'): Promise<Subject> {
+async function openReal(name: 'docker' | 'podman' | 'vm'): Promise<EngineUnderTest> {
   const { engine, health, close } = await detect(name);
   if (engine === null) throw new Error(`${name} is not available: ${health.message}`);
   if (name === 'podman' && (await findBaseImage(engine, 'trixie')) === null) await copyFromDocker();
-  const image = imageFor(name);
-  await buildImage(engine, image);
+  const image = getContractImageTag(name);
+  await buildSleepingImage(engine, image);
   return {
     engine,
     image,
@@ -108,7 +109,7 @@ async function openReal(name: 'docker' | 'podman' | 'vm'): Promise<Subject> {
  * Builds an image that only sleeps. The label makes the image unique: builds from the same Dockerfile yield one image
  * with several tags, and Docker removes such a tag even while a container uses it.
  */
-export async function buildImage(engine: Engine, tag: string): Promise<void> {
+export async function buildSleepingImage(engine: Engine, tag: string): Promise<void> {
   const { signal } = new AbortController();
   const canBootstrap = process.getuid?.() === 0;
   const base = await ensureBaseImage({ engine, canBootstrap, suite: 'trixie' }, () => undefined, signal);

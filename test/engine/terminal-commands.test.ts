@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import type { CommandEnd } from '../../electron/features/terminals/shell-commands.ts';
-import { keysFor } from '../../shared/walkthrough/terminal-keys.ts';
-import { untilIs, useNode } from './terminal-node.ts';
+import { buildKeystrokes } from '../../shared/walkthrough/terminal-keys.ts';
+import { waitForValue, setUpTerminalNode } from './terminal-node.ts';
 
 // Its image is a bare Debian: nothing of this needs a file in the node.
-const node = useNode();
+const node = setUpTerminalNode();
 const { signal } = new AbortController();
 
 /** A terminal at its prompt, with the commands that have ended in it. */
@@ -18,11 +18,11 @@ async function shell() {
         ended.push({ text: text.trim(), ...end }),
   );
   const page = node.page((await node.open()).terminalId);
-  const idle = () => untilIs(() => shells.idleOn(node.lab, 'node-1', signal), Boolean);
+  const idle = () => waitForValue(() => shells.waitForIdleShell(node.lab, 'node-1', signal), Boolean);
   const { typist } = (await idle()) ?? expect.fail('There is no prompt.');
   const enter = async (text: string) => {
     const before = ended.length;
-    page.type(keysFor(text, true));
+    page.type(buildKeystrokes(text, true));
     await idle();
     return ended.slice(before);
   };
@@ -64,9 +64,9 @@ it('does not take what is typed while a command runs for its output', async () =
   const { page, ended } = await shell();
   page.type('echo value-$((6 * 7)) >/tmp/v; touch /tmp/begun; sleep 2; cat /tmp/v\r');
   const begun = () => node.engine.exec(node.id, ['test', '-e', '/tmp/begun'], { timeout: 5000 });
-  await untilIs(begun, ({ exitCode }) => exitCode === 0);
-  page.type(`${keysFor('echo next', true)}echo unfin`);
-  await untilIs(
+  await waitForValue(begun, ({ exitCode }) => exitCode === 0);
+  page.type(`${buildKeystrokes('echo next', true)}echo unfin`);
+  await waitForValue(
     () => ended.length,
     (count) => count === 2,
   );
@@ -96,5 +96,5 @@ it('types a command for the learner in place of a half-typed one, and interrupts
   expect(await typist.type('done', options)).toMatchObject({ exitCode: 2 });
   expect(await typist.type('sleep 100', { timeout: 500, signal })).toMatchObject({ timedOut: true });
   expect(ended).toEqual([]);
-  expect(await node.terminals.shells.idleOn(node.lab, 'node-1', signal)).not.toBeNull();
+  expect(await node.terminals.shells.waitForIdleShell(node.lab, 'node-1', signal)).not.toBeNull();
 });

@@ -1,15 +1,15 @@
 import { expect, it, onTestFinished } from 'vitest';
 import type { TerminalInfo } from '../../shared/model/terminal.ts';
 import { startBackend } from '../e2e/backend.ts';
-import { size, untilIs, useNode } from './terminal-node.ts';
+import { defaultTestTerminalSize, waitForValue, setUpTerminalNode } from './terminal-node.ts';
 
-const node = useNode();
+const node = setUpTerminalNode();
 
 it('a terminal ends after its shell has exited and all output was sent', async () => {
   const { terminalId } = await node.open();
   const one = node.page(terminalId);
   one.type('seq 1 20000; exit 3\r');
-  await untilIs(one.ended, (ended) => ended);
+  await waitForValue(one.ended, (ended) => ended);
   expect(one.text()).toContain('\r\n20000\r\n');
   expect(node.terminals.list(node.lab)).toEqual([]);
   expect(() => node.terminals.attach(terminalId, { data: () => undefined, end: () => undefined })).toThrow('closed');
@@ -19,18 +19,18 @@ it('closing a terminal ends all its processes, even those that ignore signals', 
   const { terminalId } = await node.open();
   const one = node.page(terminalId);
   one.type('trap "" HUP TERM; sleep 300 & sleep 301\r');
-  await untilIs(
+  await waitForValue(
     () => node.terminals.busy(terminalId),
     ({ busy }) => busy,
   );
   await node.terminals.close(terminalId);
   expect(one.ended()).toBe(true);
-  await untilIs(node.shells, (count) => count === 0);
+  await waitForValue(node.shells, (count) => count === 0);
   await node.open('a');
   await node.open('b');
   expect(node.terminals.closeAll(node.lab, 'node-2')).toBe(0);
   expect(node.terminals.closeAll(node.lab)).toBe(2);
-  await untilIs(node.shells, (count) => count === 0);
+  await waitForValue(node.shells, (count) => count === 0);
 });
 
 it('the terminals of a killed backend end with all their processes, and those of other backends continue', async () => {
@@ -42,7 +42,7 @@ it('the terminals of a killed backend end with all their processes, and those of
     lab: node.lab,
     node: 'node-1',
     key: 'killed',
-    ...size,
+    ...defaultTestTerminalSize,
   });
   const stream = backend.client.stream(
     terminalId,
@@ -51,9 +51,9 @@ it('the terminals of a killed backend end with all their processes, and those of
   );
   stream.write(Buffer.from('trap "" HUP; sleep 300 & sleep 301\r'));
   const left = () => node.shells(terminalId);
-  await untilIs(left, (count) => count === 3);
+  await waitForValue(left, (count) => count === 3);
   await backend.close('SIGKILL');
-  await untilIs(left, (count) => count === 0);
+  await waitForValue(left, (count) => count === 0);
   expect(await node.shells(other.terminalId)).toBe(1);
 });
 
@@ -62,8 +62,8 @@ it('background processes keep running after the user exits the shell', async () 
   const { terminalId } = await node.open();
   const one = node.page(terminalId);
   one.type('sleep 302 & exit\r');
-  await untilIs(one.ended, (ended) => ended);
-  await untilIs(node.processes, (count) => count === before + 1);
+  await waitForValue(one.ended, (ended) => ended);
+  await waitForValue(node.processes, (count) => count === before + 1);
   expect(await node.shells(terminalId)).toBe(1);
 });
 
@@ -77,7 +77,7 @@ it('a terminal waits while its node is stopped, and gets a new shell when the no
   one.type('echo old-\x24((40+2))\r');
   await one.saw('old-42');
   await node.engine.nodes.kill(node.id);
-  await untilIs(
+  await waitForValue(
     () => states.at(-1),
     (state) => state === 'waiting',
   );
@@ -87,7 +87,7 @@ it('a terminal waits while its node is stopped, and gets a new shell when the no
   expect(early.state).toBe('waiting');
 
   await node.engine.nodes.start(node.id);
-  await untilIs(
+  await waitForValue(
     () => node.terminals.list(node.lab).map((info) => info.state),
     (all) => all.every((state) => state === 'open'),
   );
@@ -101,7 +101,7 @@ it('a terminal waits while its node is stopped, and gets a new shell when the no
 
   await node.engine.nodes.stop(node.id, 0);
   await node.engine.nodes.start(node.id);
-  await untilIs(
+  await waitForValue(
     () => states,
     (all) => all.length === 5,
   );

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { terminalCredit } from '../../shared/rpc/terminal-stream.ts';
-import { untilIs, untilStill, useNode } from './terminal-node.ts';
+import { waitForValue, waitForStableValue, setUpTerminalNode } from './terminal-node.ts';
 
-const node = useNode();
+const node = setUpTerminalNode();
 
 it('a page that opens a terminal during output gets every line exactly once', async () => {
   const { terminalId } = await node.open();
@@ -34,7 +34,7 @@ it('Ctrl-C stops endless output, and a page that does not acknowledge gets only 
   const { terminalId } = await node.open();
   const one = node.page(terminalId);
   one.type('yes "$(seq -s, 1 30)"\r');
-  await untilIs(
+  await waitForValue(
     () => one.bytes(),
     (bytes) => bytes > 20_000_000,
     30_000,
@@ -47,14 +47,14 @@ it('Ctrl-C stops endless output, and a page that does not acknowledge gets only 
   await two.saw('^C');
   const silent = node.page(terminalId, { acks: false });
   two.type('yes\r');
-  await untilIs(
+  await waitForValue(
     () => silent.bytes(),
     (bytes) => bytes >= terminalCredit.windowBytes,
   );
-  const held = await untilStill(two.bytes);
+  const held = await waitForStableValue(two.bytes);
   expect(silent.bytes()).toBe(terminalCredit.windowBytes);
   silent.source.detach();
-  await untilIs(
+  await waitForValue(
     () => two.bytes(),
     (bytes) => bytes > held + 1_000_000,
   );
@@ -65,11 +65,11 @@ it('a program keeps running while no page shows its terminal', async () => {
   const { terminalId } = await node.open();
   const one = node.page(terminalId, { acks: false });
   one.type('head -c 30000000 /dev/zero | tr "\\0" x | fold -w 79; touch /tmp/through\r');
-  await untilIs(
+  await waitForValue(
     () => one.bytes(),
     (bytes) => bytes > 1000,
   );
   one.source.detach();
   const through = () => node.engine.exec(node.id, ['test', '-e', '/tmp/through'], { timeout: 5000 });
-  await untilIs(through, ({ exitCode }) => exitCode === 0, 60_000);
+  await waitForValue(through, ({ exitCode }) => exitCode === 0, 60_000);
 });

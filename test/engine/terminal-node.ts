@@ -2,19 +2,19 @@ import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
 import { openEngine } from './open-engine.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { labLabels } from '../../electron/engines/labels.ts';
+import { buildLabLabels } from '../../electron/engines/labels.ts';
 import { Terminals } from '../../electron/features/terminals/terminals.ts';
 import { until } from './until.ts';
-import { buildImage } from './subjects.ts';
+import { buildSleepingImage } from './subjects.ts';
 
 /** The default size of test terminals. */
-export const size = { cols: 80, rows: 24 };
+export const defaultTestTerminalSize = { cols: 80, rows: 24 };
 
 /**
  * Sets up the fixture for terminal tests: one idle node for all tests of a file, and a new `Terminals` registry for
  * each test.
  */
-export function useNode() {
+export function setUpTerminalNode() {
   const lab = `door-${randomBytes(3).toString('hex')}`;
   const subnet = `10.213.${20 + ((randomBytes(1)[0] ?? 0) % 200)}`;
   const network = `${lab}-mgmt`;
@@ -28,8 +28,8 @@ export function useNode() {
   beforeAll(async () => {
     engine = await openEngine();
     const signal = new AbortController().signal;
-    await buildImage(engine, image);
-    const labels = labLabels(request, { role: 'mgmt' });
+    await buildSleepingImage(engine, image);
+    const labels = buildLabLabels(request, { role: 'mgmt' });
     await engine.networks.create(
       { name: network, lab, role: 'mgmt', subnet: `${subnet}.0/24`, internal: true, labels },
       signal,
@@ -45,7 +45,7 @@ export function useNode() {
         memoryMiB: 256,
         pids: 200,
         environment: {},
-        labels: labLabels(request, { node: 'node-1', role: 'node' }),
+        labels: buildLabLabels(request, { node: 'node-1', role: 'node' }),
       },
       signal,
     );
@@ -76,7 +76,8 @@ export function useNode() {
       return terminals;
     },
     /** Opens a terminal on the node, a new one unless a key is given. */
-    open: (key = `key-${(counter += 1)}`, of = size) => terminals.open({ lab, node: 'node-1', key, ...of }),
+    open: (key = `key-${(counter += 1)}`, of = defaultTestTerminalSize) =>
+      terminals.open({ lab, node: 'node-1', key, ...of }),
     page: (terminalId: string, options: { acks?: boolean } = {}) => page(terminals, terminalId, options),
     /** Returns the number of processes on the node. */
     processes: async (): Promise<number> => {
@@ -146,7 +147,7 @@ function page(terminals: Terminals, terminalId: string, options: { acks?: boolea
  * Repeats `probe` until `isExpected` accepts its value, and returns that value.
  * @throws with the last value after `timeoutMs`
  */
-export async function untilIs<T>(
+export async function waitForValue<T>(
   probe: () => T | Promise<T>,
   isExpected: (value: T) => boolean,
   timeoutMs = 30_000,
@@ -157,10 +158,10 @@ export async function untilIs<T>(
 }
 
 /** Repeats `probe` until it has returned the same number ten times in a row. */
-export async function untilStill(probe: () => number): Promise<number> {
+export async function waitForStableValue(probe: () => number): Promise<number> {
   let lastValue = Number.NaN;
   let times = 0;
-  return untilIs(
+  return waitForValue(
     () => {
       const value = probe();
       times = value === lastValue ? times + 1 : 0;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { size, untilIs, useNode } from './terminal-node.ts';
+import { defaultTestTerminalSize, waitForValue, setUpTerminalNode } from './terminal-node.ts';
 
-const node = useNode();
+const node = setUpTerminalNode();
 
 it('a terminal runs a login shell with the right size, type and language, and can be resized', async () => {
   const { terminalId, state } = await node.open('size', { cols: 91, rows: 27 });
@@ -43,24 +43,28 @@ it('a terminal reports the command in its foreground', async () => {
   await one.saw('# ');
   expect(await node.terminals.busy(terminalId)).toEqual({ busy: false, command: '' });
   one.type('sleep 300 & sleep 301\r');
-  await untilIs(
+  await waitForValue(
     () => node.terminals.busy(terminalId),
     ({ busy }) => busy,
   );
   expect(await node.terminals.busy(terminalId)).toEqual({ busy: true, command: 'sleep 301' });
   one.type('\x03');
-  await untilIs(
+  await waitForValue(
     () => node.terminals.busy(terminalId),
     ({ busy }) => !busy,
   );
 });
 
 it('a terminal cannot be opened for an unknown node or lab', async () => {
-  await expect(node.terminals.open({ lab: node.lab, node: 'node-9', key: 'k', ...size })).rejects.toMatchObject({
+  await expect(
+    node.terminals.open({ lab: node.lab, node: 'node-9', key: 'k', ...defaultTestTerminalSize }),
+  ).rejects.toMatchObject({
     code: 'input/unknown',
     field: 'node',
   });
-  await expect(node.terminals.open({ lab: 'door-none', node: 'x', key: 'k', ...size })).rejects.toMatchObject({
+  await expect(
+    node.terminals.open({ lab: 'door-none', node: 'x', key: 'k', ...defaultTestTerminalSize }),
+  ).rejects.toMatchObject({
     code: 'input/unknown',
   });
 });

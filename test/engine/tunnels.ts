@@ -1,11 +1,11 @@
 import { randomInt } from 'node:crypto';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { forward } from '../../electron/engines/routing/forward.ts';
+import { createForwardingProxy } from '../../electron/engines/routing/forward.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { until } from './until.ts';
 
 /** Runs a command in a node, and does not throw if it fails. */
-export type Exec = (
+export type NodeExec = (
   node: string,
   ...command: string[]
 ) => Promise<{ exitCode: number; stdout: string; stderr: string }>;
@@ -18,7 +18,7 @@ export type Exec = (
 const pingTimeoutMs = 60_000;
 
 /** One end of a connection between workloads. */
-export interface WorkloadAt {
+export interface WorkloadEndpoint {
   readonly node: string;
   /** The workload's network interface. */
   readonly device: string;
@@ -26,7 +26,7 @@ export interface WorkloadAt {
 }
 
 /** Returns the demo workload that a deploy creates on a node. */
-export const workloadOf = (node: string): WorkloadAt => ({
+export const getDemoWorkload = (node: string): WorkloadEndpoint => ({
   node,
   device: node.replace('node-', 'vm'),
   address: node.replace('node-', '10.0.0.'),
@@ -37,9 +37,9 @@ export const workloadOf = (node: string): WorkloadAt => ({
  * tunnel, or have wrong checksums.
  */
 export async function expectDownload(
-  exec: Exec,
-  client: WorkloadAt,
-  server: WorkloadAt,
+  exec: NodeExec,
+  client: WorkloadEndpoint,
+  server: WorkloadEndpoint,
   { bytes = 1_000_000, port = randomInt(20_000, 30_000) } = {},
 ): Promise<void> {
   const listen = `TCP-LISTEN:${port},bind=${server.address},reuseaddr,accept-timeout=40`;
@@ -60,21 +60,21 @@ export async function expectDownload(
 }
 
 /** Checks that each node's workload can ping all others, and download from the next one. */
-export async function expectWorkloads(nodes: readonly string[], exec: Exec): Promise<void> {
+export async function expectWorkloads(nodes: readonly string[], exec: NodeExec): Promise<void> {
   await pingAll(nodes, exec);
   if (nodes.length < 2) return;
-  const next = (index: number) => workloadOf(nodes[(index + 1) % nodes.length] ?? '');
-  await Promise.all(nodes.map((node, index) => expectDownload(exec, workloadOf(node), next(index))));
+  const next = (index: number) => getDemoWorkload(nodes[(index + 1) % nodes.length] ?? '');
+  await Promise.all(nodes.map((node, index) => expectDownload(exec, getDemoWorkload(node), next(index))));
 }
 
 /**
  * Pings between all pairs of workloads. It retries, because the first packet to a peer may be lost during address
  * resolution.
  */
-async function pingAll(nodes: readonly string[], exec: Exec): Promise<void> {
+async function pingAll(nodes: readonly string[], exec: NodeExec): Promise<void> {
   const reachesOthers = async (from: string) => {
     for (const to of nodes.filter((name) => name !== from)) {
-      const [port, address] = [workloadOf(from).device, workloadOf(to).address];
+      const [port, address] = [getDemoWorkload(from).device, getDemoWorkload(to).address];
       let last = '';
       await until(
         async () => {
@@ -93,7 +93,7 @@ async function pingAll(nodes: readonly string[], exec: Exec): Promise<void> {
 /**
  * Pings and downloads between all nodes that run and are connected, if the lab was deployed with workloads on tunnels.
  */
-export function expectTunnels({ request, networks, nodes }: LabView, exec: Exec): Promise<void> {
+export function expectTunnels({ request, networks, nodes }: LabView, exec: NodeExec): Promise<void> {
   const { demo, form } = request.settings;
   const hasWorkloads = demo === true && form !== false && networks.some(({ role }) => role === 'underlay');
   const up = nodes.filter(({ state, cut, auxiliary }) => state === 'running' && !cut && auxiliary === undefined);
@@ -104,16 +104,16 @@ export function expectTunnels({ request, networks, nodes }: LabView, exec: Exec)
  * The pending tunnel checks by lab name, for the labs in which the current test has brought a node back. `openLab` and
  * `quorate` add them, and `tunnels-after-each.ts` runs them.
  */
-export const broughtBack = new Map<string, () => Promise<void>>();
+export const pendingTunnelChecks = new Map<string, () => Promise<void>>();
 
 /**
  * Wraps an engine so that it calls `onReturn` when a node is restarted, resumed, reconnected or restored from a
  * snapshot.
  */
-export function noticingReturns(engine: Engine, onReturn: () => void): Engine {
+export function watchNodeReturns(engine: Engine, onReturn: () => void): Engine {
   /** The IDs of new nodes that have not been started yet. Their first start is not a return. */
   const fresh = new Set<string>();
-  const nodes = forward(() => engine.nodes, {
+  const nodes = createForwardingProxy(() => engine.nodes, {
     create: async (spec, signal) => {
       const id = await engine.nodes.create(spec, signal);
       if (spec.snapshot === undefined) fresh.add(id);

@@ -1,4 +1,4 @@
-import { inNode } from './recipe-rows.ts';
+import { retryInNode } from './recipe-rows.ts';
 
 /**
  * Checks the features that OVN tutorials need and in which engines differ: network namespaces, IPv6, and the provider
@@ -14,5 +14,5 @@ export async function expectTutorialBasics(lab: string): Promise<void> {
     ['node-2', "setsid -f socat TCP6-LISTEN:80,fork SYSTEM:'head -c 100000 /dev/zero' >/dev/null 2>&1 </dev/null"],
     ['node-1', 'test $(ip netns exec guest socat -T5 -u TCP:[fd07::2]:80,connect-timeout=5 - | wc -c) = 100000'],
   ] as const;
-  for (const [node, line] of steps) await inNode(lab, node, line);
+  for (const [node, line] of steps) await retryInNode(lab, node, line);
 }

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { beforeAll, expect, test } from 'vitest';
-import { idleProgram } from '../fakes/cli/command-line.ts';
+import { createNoopProgram } from '../fakes/cli/command-line.ts';
 import { buildCli, quorate } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
@@ -32,7 +32,7 @@ function linesOf(parent: Command, path: readonly string[] = []): { verb: string;
 }
 
 // Snapshots outlive their lab, so its name is only a filter there.
-const lines = linesOf(idleProgram()).filter(({ verb }) => verb !== 'snapshot list');
+const lines = linesOf(createNoopProgram()).filter(({ verb }) => verb !== 'snapshot list');
 
 test('snapshot list has no snapshots for a lab that does not exist', async () => {
   expect(await quorate('snapshot', 'list', lab, '--json')).toMatchObject({ exitCode: 0, stdout: '[]\n' });

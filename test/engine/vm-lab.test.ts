@@ -2,10 +2,10 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { quorumOf } from '../../shared/verdict/quorum.ts';
-import type { Receipt } from '../../shared/model/run.ts';
-import { processes } from './processes.ts';
-import { answer, buildCli, inspected, ownState, quorate, startQuorate } from './quorate.ts';
+import { getQuorum } from '../../shared/verdict/quorum.ts';
+import type { RemovalReceipt } from '../../shared/model/run.ts';
+import { findProcessIds } from './processes.ts';
+import { quorateJson, buildCli, inspectWithCli, testStateEnvironment, quorate, startQuorate } from './quorate.ts';
 import { until } from './until.ts';
 
 /**
@@ -14,7 +14,7 @@ import { until } from './until.ts';
  */
 const lab = `vm-${process.pid}`;
 const nodes = ['node-1', 'node-2', 'node-3'];
-const folder = join(ownState.XDG_STATE_HOME, 'quorate', 'machines');
+const folder = join(testStateEnvironment.XDG_STATE_HOME, 'quorate', 'machines');
 
 async function run(...words: readonly string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await quorate(...words);
@@ -29,8 +29,8 @@ async function healthy(): Promise<void> {
   let seen: unknown = null;
   await until(
     async () => {
-      const { databases } = await inspected(lab);
-      seen = databases.map((database) => quorumOf(database).answering);
+      const { databases } = await inspectWithCli(lab);
+      seen = databases.map((database) => getQuorum(database).answering);
       return isDeepStrictEqual(seen, [3, 3]) ? true : null;
     },
     () => seen,
@@ -73,7 +73,7 @@ it('captures at the switch, where there are no filters', async () => {
 
 it('cuts a machine off and connects it again', async () => {
   await run('cut', lab, 'node-3');
-  const { nodes: views } = await inspected(lab);
+  const { nodes: views } = await inspectWithCli(lab);
   const address = views.find(({ name }) => name === 'node-3')?.addresses[0]?.address ?? '';
   expect((await quorate('exec', lab, 'node-1', '--', 'ping', '-c', '1', '-W', '2', address)).exitCode).toBe(1);
   await run('restore', lab, 'node-3');
@@ -81,7 +81,7 @@ it('cuts a machine off and connects it again', async () => {
 });
 
 it('keeps running when its owner process is killed, and when a machine is killed, that one can be started again', async () => {
-  const [owner] = await processes(folder);
+  const [owner] = await findProcessIds(folder);
   process.kill(owner ?? expect.fail('the owner does not run'), 'SIGKILL');
   await run('kill', lab, 'node-2');
   await run('start', lab, 'node-2');
@@ -100,8 +100,8 @@ it('resumes where it left off after a snapshot is restored', async () => {
 });
 
 it('is destroyed without leaving a process or a file', async () => {
-  const receipts = await answer<readonly { readonly receipt: Receipt }[]>('destroy', lab, '--yes');
+  const receipts = await quorateJson<readonly { readonly receipt: RemovalReceipt }[]>('destroy', lab, '--yes');
   expect(receipts.map(({ receipt }) => receipt.remained)).toEqual([[]]);
   for (const part of ['nodes', 'networks', 'volumes', 'saved']) expect(await readdir(join(folder, part))).toEqual([]);
-  expect((await Promise.all(nodes.map((node) => processes(`${lab}-${node}`)))).flat()).toEqual([]);
+  expect((await Promise.all(nodes.map((node) => findProcessIds(`${lab}-${node}`)))).flat()).toEqual([]);
 });

@@ -2,10 +2,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { memoryTransports } from '../../electron/lib/rpc/memory-transport.ts';
+import { createMemoryTransports } from '../../electron/lib/rpc/memory-transport.ts';
 import { serveClient } from '../../electron/lib/rpc/rpc-server.ts';
 import { LabShell } from '../../electron/features/walkthroughs/session/lab-shell.ts';
-import { commandsOf } from '../../electron/features/walkthroughs/tasks.ts';
+import { listCommandBlocks } from '../../electron/features/walkthroughs/tasks.ts';
 import { createWorkbench, type Workbench } from '../../electron/backend/workbench.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
@@ -50,7 +50,7 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'quorate-walkthrough-'));
   process.env['XDG_STATE_HOME'] = folder;
   workbench = createWorkbench();
-  const [near, far] = memoryTransports();
+  const [near, far] = createMemoryTransports();
   serveClient(far, workbench.handlers);
   client = new RpcClient(near);
   await client.call('engine.look', {});
@@ -122,7 +122,7 @@ it('does the rest of a step in the terminal that a page opens for it', async () 
 
 it('counts a failure before a pipe without a terminal, too, but not a broken pipe', async () => {
   const shell = new LabShell(lab, { client, engine: workbench.engine });
-  const command = commandsOf((await seen(() => true)).step.blocks)[1] ?? expect.fail();
+  const command = listCommandBlocks((await seen(() => true)).step.blocks)[1] ?? expect.fail();
   const exitCodes = [];
   for (const text of [
     '(exit 3) | cat',

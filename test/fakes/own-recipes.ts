@@ -3,20 +3,20 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
-import { directClient } from '../../electron/lib/rpc/direct-client.ts';
+import { createDirectClient } from '../../electron/lib/rpc/direct-client.ts';
 import { createWorkbench, type Workbench } from '../../electron/backend/workbench.ts';
 import type { RecipeApproval, RecipeReview } from '../../shared/model/recipe-folder.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import { commandLine } from './cli/command-line.ts';
+import { runCommandLineInProcess } from './cli/command-line.ts';
 import { FakeEngine } from './engines/fake-engine.ts';
 import { recipeText } from './recipe-text.ts';
-import { statusShell } from './recipe-folders/status-shell.ts';
+import { fakeStatusShell } from './recipe-folders/status-shell.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
 /** Creates a temporary folder with these files and returns its path. The folder is removed after the test. */
-export function folderWith(files: Files = {}): string {
+export function createFolderWithFiles(files: Files = {}): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'quorate-recipe-')));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
   writeFiles(folder, files);
@@ -35,7 +35,7 @@ export function writeFiles(folder: string, files: Files): void {
  * Returns the files of a minimal recipe folder named `mine`. `lines` are added to its recipe.yaml, and `build` is the
  * command that its Dockerfile runs.
  */
-export const mine = (lines = '', build = 'true') => ({
+export const buildMinimalRecipeFiles = (lines = '', build = 'true') => ({
   'recipe.yaml': recipeText(`join: [{ title: Join, run: join-it }]\n${lines}`),
   Dockerfile: `FROM quorate/node\nRUN ${build}\n`,
 });
@@ -44,16 +44,16 @@ export const mine = (lines = '', build = 'true') => ({
  * A fixture for tests of user-defined recipes: a complete backend on a fake engine, with a temporary state folder. Its
  * labs form no cluster, so no step waits for one.
  */
-export class OwnRecipes {
+export class UserRecipeFixture {
   readonly engine = new FakeEngine();
-  readonly state = folderWith();
-  readonly client = directClient(() => this.#workbench.handlers);
+  readonly state = createFolderWithFiles();
+  readonly client = createDirectClient(() => this.#workbench.handlers);
   #workbench: Workbench;
 
   constructor() {
     vi.stubEnv('XDG_STATE_HOME', this.state);
     this.engine.imageTags.add('quorate/base:trixie');
-    this.engine.onAttach = statusShell(
+    this.engine.onAttach = fakeStatusShell(
       () => ({ stdout: '{"role":"none"}\n' }),
       () => false,
     );
@@ -80,23 +80,23 @@ export class OwnRecipes {
   /**
    * Returns the review of the recipe folder at `path`, which a user reads before approving it. Throws if it is invalid.
    */
-  async look(path: string): Promise<RecipeReview> {
+  async review(path: string): Promise<RecipeReview> {
     const { review, problems } = await this.client.call('recipe.look', { path });
     if (review === null) throw new Error(JSON.stringify(problems));
     return review;
   }
 
   async approve(path: string, options: Omit<RecipeApproval, 'hash'> = {}): Promise<RecipeReview> {
-    return this.client.call('recipe.approve', { hash: (await this.look(path)).hash, ...options });
+    return this.client.call('recipe.approve', { hash: (await this.review(path)).hash, ...options });
   }
 
   deploy(recipe: string, overrides: Partial<RequestInput> = {}): Promise<RunView> {
     const input = { recipe, name: 'a', nodes: 1, settings: { form: false }, ...overrides };
-    return this.done(() => this.client.call('lab.deploy', input));
+    return this.runToCompletion(() => this.client.call('lab.deploy', input));
   }
 
   /** Starts a run, and waits until it is done. @throws the error of the call or of the run */
-  async done(start: () => Promise<{ readonly runId: string }>): Promise<RunView> {
+  async runToCompletion(start: () => Promise<{ readonly runId: string }>): Promise<RunView> {
     await this.client.call('engine.look', {});
     const { runId } = await start();
     return new Promise((resolve, reject) => {
@@ -110,7 +110,7 @@ export class OwnRecipes {
   /** Runs the command line with these arguments, in a terminal whose user answers no to every prompt. */
   quorate(...args: readonly string[]) {
     const { engine, recipes } = this.#workbench;
-    return commandLine({ client: this.client, engine, recipes }, ...args);
+    return runCommandLineInProcess({ client: this.client, engine, recipes }, ...args);
   }
 
   /** Returns the tags of the engine's images that were built from user-defined recipes. */

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { allRecipes } from '../../electron/backend/all-recipes.ts';
+import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
 
 /** The built-in and shipped recipes, without those that the user of this machine has added. */
-export const quorateRecipes = allRecipes({ state: join(import.meta.dirname, 'no-state') });
+export const quorateRecipes = createRecipeStore({ state: join(import.meta.dirname, 'no-state') });

@@ -1,4 +1,4 @@
-import type { Problem } from '../../shared/walkthrough/walkthrough.ts';
+import type { ValidationProblem } from '../../shared/walkthrough/walkthrough.ts';
 
 /** The required keys of a `recipe.yaml`, each with its line of a minimal valid file. */
 const requiredLines = {
@@ -18,5 +18,5 @@ export function recipeText(lines = ''): string {
 }
 
 /** Formats each validation error as `LINE:COLUMN MESSAGE FIX`, for comparison in tests. */
-export const said = (problems: readonly Problem[]): readonly string[] =>
+export const formatProblemLines = (problems: readonly ValidationProblem[]): readonly string[] =>
   problems.map(({ line, column, message, fix }) => `${line}:${column} ${message} ${fix ?? 'NO FIX'}`);

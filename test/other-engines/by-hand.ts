@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { catalog, type OtherEngineName } from './catalog.ts';
-import { startOtherEngine, whyUnavailable } from './other-engine.ts';
+import { otherEngineCatalog, type OtherEngineName } from './catalog.ts';
+import { startOtherEngine, findUnavailabilityReason } from './other-engine.ts';
 
-const usage = `Usage: node test/other-engines/start.mjs ${Object.keys(catalog).join('|')} [IMAGE…] [-- COMMAND…]`;
+const usage = `Usage: node test/other-engines/start.mjs ${Object.keys(otherEngineCatalog).join('|')} [IMAGE…] [-- COMMAND…]`;
 const say = (line: string) => process.stderr.write(`${line}\n`);
-const isName = (word: string): word is OtherEngineName => Object.hasOwn(catalog, word);
+const isName = (word: string): word is OtherEngineName => Object.hasOwn(otherEngineCatalog, word);
 
 /**
  * The command behind `start.mjs`, for manual testing. It starts one of the other engines, and keeps it running until
@@ -19,7 +19,7 @@ async function main(argv: readonly string[]): Promise<number> {
     say(usage);
     return 2;
   }
-  const why = await whyUnavailable(name);
+  const why = await findUnavailabilityReason(name);
   if (why !== null) {
     say(`${name} cannot run here: ${why}.`);
     return 3;

@@ -17,11 +17,11 @@ const testing: DebianPackages = { suite: 'forky', packages: [...base, 'systemd-s
  * The container engines that tests can run in addition to the machine's own, by the names that `serve.sh` knows.
  * `oldest` is the lowest major version that a test can rely on.
  */
-export const catalog = {
+export const otherEngineCatalog = {
   docker: { kind: 'docker', oldest: 28, from: testing },
   podman: { kind: 'podman', oldest: 5, from: stable },
   'podman-rootless': { kind: 'podman', oldest: 5, from: testing },
   'podman-cgroup-v1': { kind: 'podman', oldest: 5, from: stable },
 } as const satisfies Record<string, { kind: 'docker' | 'podman'; oldest: number; from: DebianPackages }>;
 
-export type OtherEngineName = keyof typeof catalog;
+export type OtherEngineName = keyof typeof otherEngineCatalog;

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import { allRecipes } from '../../electron/backend/all-recipes.ts';
-import { detectEngine, notReady } from '../../electron/engines/discovery/detect.ts';
+import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
+import { detectEngine, createNotReadyError } from '../../electron/engines/discovery/detect.ts';
 import type { DockerApi } from '../../electron/engines/docker/api.ts';
 import { hasImage } from '../../electron/engines/docker/images.ts';
 import { listNetworks, removeNetwork } from '../../electron/engines/docker/networks.ts';
@@ -49,9 +49,9 @@ export async function copyImages(
     ...machine,
     env: { ...machine.env, QUORATE_ENGINE: 'docker' },
   });
-  if (engine === null) throw notReady(health);
+  if (engine === null) throw createNotReadyError(health);
   try {
-    const recipes = allRecipes();
+    const recipes = createRecipeStore();
     const images = new Images({ engine, resources, others: recipes.images });
     for (const name of names.map((one) => recipes.get(one)?.image ?? one)) {
       if (await hasImage(to.api, await images.tag(name))) continue;

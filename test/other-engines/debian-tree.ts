@@ -13,30 +13,30 @@ const script = join(import.meta.dirname, 'unpack.sh');
  * The cache folder for downloaded engines, shared by all clones. It is not below a home folder, because a socket path
  * has at most 107 bytes.
  */
-export const cache = process.env['QUORATE_ENGINES_CACHE'] ?? '/var/cache/quorate-engines';
+export const engineCacheFolder = process.env['QUORATE_ENGINES_CACHE'] ?? '/var/cache/quorate-engines';
 
 /** Thrown if this machine cannot provide an engine. The message says why. */
-export class Unavailable extends Error {}
+export class EngineUnavailableError extends Error {}
 
 /**
  * Returns a folder in which these Debian packages and their dependencies are unpacked. Downloads them if they are not
  * in the cache.
  * @throws EngineUnavailableError if there is no mirror, or the packages cannot be downloaded
  */
-export async function debianTree({ suite, packages }: DebianPackages): Promise<string> {
+export async function ensureDebianTree({ suite, packages }: DebianPackages): Promise<string> {
   const hash = createHash('sha256')
     .update(await readFile(script))
     .update(packages.join(' '));
-  const tree = join(cache, `${suite}-${hash.digest('hex').slice(0, 8)}`);
+  const tree = join(engineCacheFolder, `${suite}-${hash.digest('hex').slice(0, 8)}`);
   if (existsSync(tree)) return tree;
   const mirror = await findDebianMirror();
-  await mkdir(cache, { recursive: true });
+  await mkdir(engineCacheFolder, { recursive: true });
   try {
     await run('sh', [script, tree, mirror, suite, ...packages], { timeout: 600_000 });
   } catch (cause) {
     const { stderr = '', killed = false } = cause as { stderr?: string; killed?: boolean };
     const why = killed ? 'not within 10 minutes' : stderr.trim().split('\n').slice(-3).join(' ');
-    throw new Unavailable(`the packages of Debian ${suite} could not be downloaded: ${why}`, { cause });
+    throw new EngineUnavailableError(`the packages of Debian ${suite} could not be downloaded: ${why}`, { cause });
   }
   return tree;
 }
@@ -47,5 +47,5 @@ async function findDebianMirror(): Promise<string> {
   const chosen = process.env['QUORATE_DEBIAN_MIRROR'];
   const mirror = chosen ?? (await queryApt()).stdout.split('\n')[0] ?? '';
   if (mirror !== '') return mirror;
-  throw new Unavailable('apt knows no mirror of Debian: run `apt-get update`, or set QUORATE_DEBIAN_MIRROR');
+  throw new EngineUnavailableError('apt knows no mirror of Debian: run `apt-get update`, or set QUORATE_DEBIAN_MIRROR');
 }

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe } from 'vitest';
-import { buildCli, ownState } from '../engine/quorate.ts';
+import { buildCli, testStateEnvironment } from '../engine/quorate.ts';
 import type { OtherEngineName } from './catalog.ts';
-import { startOtherEngine, whyUnavailable, type OtherEngine } from './other-engine.ts';
+import { startOtherEngine, findUnavailabilityReason, type OtherEngine } from './other-engine.ts';
 
 /**
  * Registers a suite whose tests run on an additional engine, not the machine's own. While they run, `process.env`
@@ -10,30 +10,30 @@ import { startOtherEngine, whyUnavailable, type OtherEngine } from './other-engi
  * @param images folders of `resources/images` that the tests need
  * @param define defines the tests. Its argument returns the engine while they run
  */
-export async function describeOn(
+export async function describeOnOtherEngine(
   name: OtherEngineName,
   images: readonly string[],
   define: (other: () => OtherEngine) => void,
 ): Promise<void> {
-  const why = await whyUnavailable(name);
+  const why = await findUnavailabilityReason(name);
   if (why !== null) process.stderr.write(`The tests on the other engine "${name}" are skipped: ${why}.\n`);
   describe.skipIf(why !== null)(why === null ? `on ${name}` : `on ${name} (${why})`, () => {
     let other: OtherEngine | undefined;
     const before = { ...process.env };
-    const stateBefore = { ...ownState };
+    const stateBefore = { ...testStateEnvironment };
     beforeAll(async () => {
       await buildCli();
       other = await startOtherEngine(name);
       await other.provideImages(images);
       Object.assign(process.env, other.environment);
-      ownState.XDG_STATE_HOME = other.environment['XDG_STATE_HOME'] ?? '';
+      testStateEnvironment.XDG_STATE_HOME = other.environment['XDG_STATE_HOME'] ?? '';
     }, 1_200_000);
     afterAll(async () => {
       for (const key of Object.keys(other?.environment ?? {})) {
         if (before[key] === undefined) delete process.env[key];
         else process.env[key] = before[key];
       }
-      Object.assign(ownState, stateBefore);
+      Object.assign(testStateEnvironment, stateBefore);
       await other?.stop();
     });
     define(() => {

@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest';
 import { netImage } from '../../electron/engines/images/images.ts';
-import { nodeImages } from '../../electron/core/recipes/node-images.ts';
+import { listPrebuiltImages } from '../../electron/core/recipes/node-images.ts';
 import { recipes } from '../../electron/products/index.ts';
-import { run } from '../endurance/place-suite.ts';
+import { expectQuorateSucceeds } from '../endurance/place-suite.ts';
 import { quorate } from '../engine/quorate.ts';
-import { inNode } from '../engine/recipe-rows.ts';
+import { retryInNode } from '../engine/recipe-rows.ts';
 import { expectTutorialBasics } from '../engine/tutorial-basics.ts';
 import { until } from '../engine/until.ts';
-import { allTrials, labLife } from './lab-life.ts';
+import { allLifecycleScenarios, testLabLifecycle } from './lab-life.ts';
 import type { OtherEngine } from './other-engine.ts';
 
 /** The images that {@link testEveryRecipe} needs. */
-export const allImages = [...nodeImages(recipes), 'etcd', netImage];
+export const allImages = [...listPrebuiltImages(recipes), 'etcd', netImage];
 
 /** Deploy settings by recipe. With MicroOVN's default timer, each election would take 16 s. */
 const settings: Readonly<Record<string, readonly string[]>> = { microovn: ['electionTimer=1000'] };
@@ -20,20 +20,21 @@ const settings: Readonly<Record<string, readonly string[]>> = { microovn: ['elec
  * Registers a lifecycle test for each recipe on another engine, and tests of other behaviour that differs between
  * engines.
  */
-export function everyRecipe(other: () => OtherEngine): void {
-  for (const kind of [...recipes.keys(), 'etcd']) labLife(other, kind, settings[kind] ?? [], allTrials);
+export function testEveryRecipe(other: () => OtherEngine): void {
+  for (const kind of [...recipes.keys(), 'etcd'])
+    testLabLifecycle(other, kind, settings[kind] ?? [], allLifecycleScenarios);
   // This variant's load balancer is the only node that does not run as root.
-  labLife(other, 'ovn-pacemaker', ['address=haproxy'], ['snapshot']);
+  testLabLifecycle(other, 'ovn-pacemaker', ['address=haproxy'], ['snapshot']);
 
   it('has what tutorials of OVN need', async ({ onTestFinished }) => {
     onTestFinished(async () => void (await quorate('destroy', 'tutorial', '--yes')));
-    await run('deploy', 'ovn-raft', '--name', 'tutorial', '--nodes', '2', '--set', 'namespaces=true');
+    await expectQuorateSucceeds('deploy', 'ovn-raft', '--name', 'tutorial', '--nodes', '2', '--set', 'namespaces=true');
     await expectTutorialBasics('tutorial');
   });
 
   it('passes Ctrl+P and Ctrl+Q to a terminal at once', async ({ onTestFinished }) => {
     onTestFinished(async () => void (await quorate('destroy', 'keys', '--yes')));
-    await run('deploy', 'postgres', '--name', 'keys', '--set', 'form=false');
+    await expectQuorateSucceeds('deploy', 'postgres', '--name', 'keys', '--set', 'form=false');
     const { engine } = other();
     const id = (await engine.list('keys')).nodes[0]?.id ?? '';
     const script = 'stty raw -echo; echo ready; for key in 1 2; do head -c 1 | od -An -tx1; done; sleep 60';
@@ -55,13 +56,13 @@ export function everyRecipe(other: () => OtherEngine): void {
 }
 
 /** Registers a test that an LXD node can run a nested instance. It is only for engines that run as root. */
-export function runsInstances(): void {
+export function testNestedInstances(): void {
   it('runs an instance in a node of LXD', async ({ onTestFinished }) => {
     onTestFinished(async () => void (await quorate('destroy', 'nested', '--yes')));
-    await run('deploy', 'lxd', '--name', 'nested', '--nodes', '1', '--set', 'instances=true');
-    await inNode('nested', 'node-1', 'lxc image import -q /usr/local/share/quorate/tiny.tar.gz --alias tiny');
+    await expectQuorateSucceeds('deploy', 'lxd', '--name', 'nested', '--nodes', '1', '--set', 'instances=true');
+    await retryInNode('nested', 'node-1', 'lxc image import -q /usr/local/share/quorate/tiny.tar.gz --alias tiny');
     // Without the redirection, `lxc launch` would read a configuration from stdin.
-    await inNode('nested', 'node-1', 'lxc launch -q tiny c1 </dev/null');
-    expect(await inNode('nested', 'node-1', 'lxc exec c1 -- hostname </dev/null')).toBe('c1');
+    await retryInNode('nested', 'node-1', 'lxc launch -q tiny c1 </dev/null');
+    expect(await retryInNode('nested', 'node-1', 'lxc exec c1 -- hostname </dev/null')).toBe('c1');
   });
 }

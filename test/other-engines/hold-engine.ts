@@ -4,9 +4,9 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import { accepts } from '../../electron/lib/accepts.ts';
+import { isSocketListening } from '../../electron/lib/socket-listening.ts';
 import type { OtherEngineName } from './catalog.ts';
-import { cache } from './debian-tree.ts';
+import { engineCacheFolder } from './debian-tree.ts';
 
 /** A running engine, which lives until `release` is called or this process exits. */
 export interface HeldEngine {
@@ -25,7 +25,7 @@ const startTimeoutMs = 90_000;
 /** Starts an engine in the first of its slots that is free. @throws with the end of its log if it does not listen */
 export async function holdEngine(name: OtherEngineName, tree: string): Promise<HeldEngine> {
   for (let number = 1; ; number++) {
-    const held = await holdSlot(join(cache, `${name}-${number}`), name, tree);
+    const held = await holdSlot(join(engineCacheFolder, `${name}-${number}`), name, tree);
     if (held !== null) return held;
   }
 }
@@ -47,7 +47,7 @@ async function holdSlot(slot: string, name: OtherEngineName, tree: string): Prom
   };
   const socketPath = join(slot, 'run', 'socket');
   const deadlineAt = Date.now() + startTimeoutMs;
-  while (!(await accepts(socketPath))) {
+  while (!(await isSocketListening(socketPath))) {
     if (child.exitCode !== null || Date.now() > deadlineAt) {
       await release();
       const log = await readFile(join(slot, 'log'), 'utf8');

@@ -1,12 +1,12 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { allRecipes } from '../../electron/backend/all-recipes.ts';
+import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { NodeView } from '../../shared/model/node.ts';
-import { expectLogsOf, run } from '../endurance/place-suite.ts';
-import { inspected, quorate } from '../engine/quorate.ts';
-import { missingByRecipe } from '../engine/recipe-health.ts';
-import { inNode, rowCommands } from '../engine/recipe-rows.ts';
-import { broughtBack, expectTunnels } from '../engine/tunnels.ts';
+import { expectNodeLogs, expectQuorateSucceeds } from '../endurance/place-suite.ts';
+import { inspectWithCli, quorate } from '../engine/quorate.ts';
+import { findUnmetRecipeHealth } from '../engine/recipe-health.ts';
+import { retryInNode, getRowCommands } from '../engine/recipe-rows.ts';
+import { pendingTunnelChecks, expectTunnels } from '../engine/tunnels.ts';
 import { until } from '../engine/until.ts';
 import type { OtherEngine } from './other-engine.ts';
 
@@ -19,8 +19,15 @@ const faults = {
 } as const satisfies Record<string, { repair: string; shown: Partial<NodeView> }>;
 
 /** A fault or operation that the test applies to a lab between deploy and destroy. */
-export type Trial = keyof typeof faults | 'snapshot' | 'partition';
-export const allTrials: readonly Trial[] = ['stop', 'kill', 'pause', 'cut', 'partition', 'snapshot'];
+export type LifecycleScenario = keyof typeof faults | 'snapshot' | 'partition';
+export const allLifecycleScenarios: readonly LifecycleScenario[] = [
+  'stop',
+  'kill',
+  'pause',
+  'cut',
+  'partition',
+  'snapshot',
+];
 
 /** The node to break. Every recipe has this node, and recovers from its loss automatically. */
 const victim = 'node-2';
@@ -30,75 +37,75 @@ const victim = 'node-2';
  * repair a client writes a row, the repaired node must have it, and packets must pass through all tunnels.
  * @param settings `KEY=VALUE`
  */
-export function labLife(
+export function testLabLifecycle(
   other: () => OtherEngine,
   kind: string,
   settings: readonly string[],
-  trials: readonly Trial[],
+  trials: readonly LifecycleScenario[],
 ): void {
-  const recipe = allRecipes().get(kind) ?? expect.fail(`There is no recipe ${kind}.`);
+  const recipe = createRecipeStore().get(kind) ?? expect.fail(`There is no recipe ${kind}.`);
   const lab = `other-${kind}`;
-  const { write, read } = rowCommands(kind);
+  const { write, read } = getRowCommands(kind);
   let isDeployed = false;
 
   async function waitUntilHealthy(): Promise<LabView> {
     const found = await other().engine.list(lab);
     let missing: string | null = null;
     const poll = async () => {
-      const view = await inspected(lab);
-      return (missing = missingByRecipe(recipe, found, view)) === null ? view : null;
+      const view = await inspectWithCli(lab);
+      return (missing = findUnmetRecipeHealth(recipe, found, view)) === null ? view : null;
     };
     return until(poll, () => missing, 150_000);
   }
 
   async function expectLabWorks(row: string): Promise<void> {
     const view = await waitUntilHealthy();
-    await inNode(lab, 'node-1', write(row));
-    await inNode(lab, victim, `${read} | grep ${row}`);
+    await retryInNode(lab, 'node-1', write(row));
+    await retryInNode(lab, victim, `${read} | grep ${row}`);
     const idOf = (node: string) => view.nodes.find(({ name }) => name === node)?.id ?? '';
     await expectTunnels(view, (node, ...command) => other().engine.exec(idOf(node), command, { timeout: 120_000 }));
-    broughtBack.delete(lab);
+    pendingTunnelChecks.delete(lab);
   }
 
   async function breakAndRepair(fault: keyof typeof faults): Promise<void> {
-    await run(fault, lab, victim);
-    const { nodes } = await inspected(lab);
+    await expectQuorateSucceeds(fault, lab, victim);
+    const { nodes } = await inspectWithCli(lab);
     // openATTIC's second node has no database, and its own log has no times.
-    if (kind !== 'openattic') await expectLogsOf(lab, victim);
-    await run(faults[fault].repair, lab, victim);
+    if (kind !== 'openattic') await expectNodeLogs(lab, victim);
+    await expectQuorateSucceeds(faults[fault].repair, lab, victim);
     expect(nodes.find(({ name }) => name === victim)).toMatchObject(faults[fault].shown);
     await expectLabWorks(`after${fault}`);
   }
 
   async function splitAndHeal(): Promise<void> {
-    await run('partition', lab, victim);
-    const { nodes, networks } = await inspected(lab);
+    await expectQuorateSucceeds('partition', lab, victim);
+    const { nodes, networks } = await inspectWithCli(lab);
     const address = nodes.find(({ name }) => name === victim)?.addresses[0]?.address ?? '';
     // A closed port refuses at once, unless packets are lost.
     const call = await quorate('exec', lab, 'node-1', '--', 'timeout', '1', 'bash', '-c', `: </dev/tcp/${address}/9`);
-    await run('heal', lab);
+    await expectQuorateSucceeds('heal', lab);
     expect(networks[0]?.links).toContainEqual({ from: 'node-1', to: victim, delayMs: 0, loss: 100 });
     expect(call.exitCode).toBe(124);
     await expectLabWorks('healed');
   }
 
   async function saveAndRestore(): Promise<void> {
-    await run('snapshot', 'take', lab, 'saved');
+    await expectQuorateSucceeds('snapshot', 'take', lab, 'saved');
     await expectLabWorks('unsaved');
-    await run('snapshot', 'restore', lab, 'saved', '--yes');
+    await expectQuorateSucceeds('snapshot', 'restore', lab, 'saved', '--yes');
     await expectLabWorks('restored');
-    const rows = await inNode(lab, victim, read);
+    const rows = await retryInNode(lab, victim, read);
     expect(rows).toContain('deployed');
     expect(rows).not.toContain('unsaved');
   }
 
   describe([kind, ...settings].join(' '), () => {
     afterAll(async () => {
-      if ((await other().engine.list(lab)).networks.length > 0) await run('destroy', lab, '--yes');
+      if ((await other().engine.list(lab)).networks.length > 0) await expectQuorateSucceeds('destroy', lab, '--yes');
     });
 
     it('is deployed and written to', async () => {
-      await run('deploy', kind, '--name', lab, ...settings.flatMap((setting) => ['--set', setting]));
+      await expectQuorateSucceeds('deploy', kind, '--name', lab, ...settings.flatMap((setting) => ['--set', setting]));
       isDeployed = true;
       await expectLabWorks('deployed');
     });
@@ -118,7 +125,7 @@ export function labLife(
 
     it('leaves nothing behind', async ({ skip }) => {
       skip(!isDeployed, 'The deploy has failed.');
-      await run('destroy', lab, '--yes');
+      await expectQuorateSucceeds('destroy', lab, '--yes');
       const { engine } = other();
       expect(await engine.list(lab)).toEqual({ nodes: [], networks: [], missing: [] });
       expect([...(await engine.volumes.list(lab)), ...(await engine.snapshots.list(lab))]).toEqual([]);

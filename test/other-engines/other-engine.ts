@@ -7,9 +7,9 @@ import { createDockerEngine } from '../../electron/engines/docker/docker.ts';
 import { DockerApi } from '../../electron/engines/docker/api.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { hasProgram, thisHost } from '../../electron/lib/host.ts';
-import { catalog, type OtherEngineName } from './catalog.ts';
+import { otherEngineCatalog, type OtherEngineName } from './catalog.ts';
 import { copyImages, emptyEngine } from './contents.ts';
-import { debianTree, Unavailable } from './debian-tree.ts';
+import { ensureDebianTree, EngineUnavailableError } from './debian-tree.ts';
 import { holdEngine } from './hold-engine.ts';
 
 /** A container engine that tests run in addition to the machine's own. It starts without labs. */
@@ -36,12 +36,12 @@ const machine = { ...thisHost(), env: { ...process.env } };
 /**
  * Returns why this machine cannot provide an engine, or null if it can. Downloads the engine if it is not in the cache.
  */
-export async function whyUnavailable(name: OtherEngineName): Promise<string | null> {
+export async function findUnavailabilityReason(name: OtherEngineName): Promise<string | null> {
   try {
     await prepare(name);
     return null;
   } catch (error) {
-    if (error instanceof Unavailable) return error.message;
+    if (error instanceof EngineUnavailableError) return error.message;
     throw error;
   }
 }
@@ -51,7 +51,7 @@ export async function whyUnavailable(name: OtherEngineName): Promise<string | nu
  * @throws EngineUnavailableError if this machine cannot provide it; another error if it should start, but does not
  */
 export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngine> {
-  const { kind, oldest } = catalog[name];
+  const { kind, oldest } = otherEngineCatalog[name];
   const { slot, socketPath, release } = await holdEngine(name, await prepare(name));
   const api = new DockerApi({ socketPath });
   const engine = createDockerEngine({ address: { socketPath }, kind });
@@ -94,19 +94,19 @@ export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngi
 
 /** Checks that this machine can run an engine, and returns the folder with the engine's unpacked packages. */
 async function prepare(name: OtherEngineName): Promise<string> {
-  if (machine.platform !== 'linux') throw new Unavailable('it needs Linux');
-  if (machine.uid !== 0) throw new Unavailable('only root can give it namespaces and cgroups of its own');
+  if (machine.platform !== 'linux') throw new EngineUnavailableError('it needs Linux');
+  if (machine.uid !== 0) throw new EngineUnavailableError('only root can give it namespaces and cgroups of its own');
   for (const program of ['apt-get', 'dpkg-deb', 'unshare', 'setpriv', 'flock', 'findmnt', 'pivot_root'])
-    if (!(await hasProgram(machine, program))) throw new Unavailable(`${program} is not installed`);
-  const asUser = catalog[name].kind === 'podman' && name !== 'podman' ? ['--user'] : [];
+    if (!(await hasProgram(machine, program))) throw new EngineUnavailableError(`${program} is not installed`);
+  const asUser = otherEngineCatalog[name].kind === 'podman' && name !== 'podman' ? ['--user'] : [];
   await promisify(execFile)('unshare', [...asUser, '--cgroup', '--mount', '--net', '--pid', '--fork', 'true']).catch(
     (cause: { stderr: string }) => {
-      throw new Unavailable(`this machine allows no namespaces: ${cause.stderr.trim()}`, { cause });
+      throw new EngineUnavailableError(`this machine allows no namespaces: ${cause.stderr.trim()}`, { cause });
     },
   );
   if (name === 'podman-rootless' && !(await readFile('/proc/self/cgroup', 'utf8')).includes('0::'))
-    throw new Unavailable('cgroup v2 is not mounted');
+    throw new EngineUnavailableError('cgroup v2 is not mounted');
   if (name === 'podman-cgroup-v1' && existsSync('/sys/fs/cgroup/cgroup.controllers'))
-    throw new Unavailable('this machine has only cgroup v2');
-  return debianTree(catalog[name].from);
+    throw new EngineUnavailableError('this machine has only cgroup v2');
+  return ensureDebianTree(otherEngineCatalog[name].from);
 }

@@ -1,13 +1,13 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { problemsOf } from '../../electron/lib/files/mistakes.ts';
+import { toSortedProblems } from '../../electron/lib/files/validation-errors.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { readRecipeFile } from '../../electron/core/recipe-folders/format/read-recipe-file.ts';
 import { checkLabFile, readLabFile } from '../../electron/core/requests/lab-file.ts';
 import { readExperiment } from '../../electron/features/trials/experiment/file/read-experiment.ts';
 import { readWalkthrough } from '../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
-import type { Problem } from '../../shared/walkthrough/walkthrough.ts';
+import type { ValidationProblem } from '../../shared/walkthrough/walkthrough.ts';
 import { experimentSchema, labFileSchema, recipeSchema } from '../reference/schemas.ts';
 
 /** A text, a boolean and an amount, as a file has them or as they are read. */
@@ -20,7 +20,7 @@ interface Values<T = unknown> {
 interface Format {
   /** A file with these values. The text has a key of its own at the top, which can be left out. */
   write(values: Values<string>): string;
-  read(yaml: string): { readonly values: Values; readonly problems: readonly Problem[] };
+  read(yaml: string): { readonly values: Values; readonly problems: readonly ValidationProblem[] };
   /** An optional key at the top that the file does not have, with a valid value. */
   readonly spare: readonly [key: string, value: string];
   /** The amount with a unit, and what that is in the unit of its key. */
@@ -34,7 +34,7 @@ const formats: Readonly<Record<string, Format>> = {
       const file = readLabFile(yaml);
       const { on: text, vm: truth, memoryMiB: amount } = file.input ?? {};
       const asked = { input: file.input && { ...file.input, vm: false }, elsewhere: [] };
-      const problems = problemsOf(checkLabFile(file, { recipes, taken: [] }, asked));
+      const problems = toSortedProblems(checkLabFile(file, { recipes, taken: [] }, asked));
       return { values: { text, truth, amount }, problems };
     },
     spare: ['nodes', '3'],
@@ -48,7 +48,7 @@ const formats: Readonly<Record<string, Format>> = {
       const [step] = 'steps' in experiment.schedule ? experiment.schedule.steps : [];
       const link = step?.kind === 'link' ? step : undefined;
       const values = { text: experiment.title, truth: link?.oneWay, amount: link?.fault.delayMs };
-      return { values, problems: problemsOf(mistakes) };
+      return { values, problems: toSortedProblems(mistakes) };
     },
     spare: ['description', 'A'],
     amount: ['1s500ms', 1500],

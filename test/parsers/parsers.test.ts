@@ -1,31 +1,31 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { Decoder } from '../../electron/features/captures/decode/decoder.ts';
+import { PacketDecoder } from '../../electron/features/captures/decode/decoder.ts';
 import { TcpStream } from '../../electron/features/captures/decode/tcp-stream.ts';
 import { Demux } from '../../electron/engines/commands/demux.ts';
-import { frameOf, FrameReader } from '../../electron/engines/commands/frames.ts';
+import { encodeFrame, FrameReader } from '../../electron/engines/commands/frames.ts';
 import { stepKinds } from '../../electron/features/trials/experiment/file/step-kinds.ts';
 import { readExperiment } from '../../electron/features/trials/experiment/file/read-experiment.ts';
 import { decodeText } from '../../electron/lib/files/decode-text.ts';
-import { pcapHeader, PcapReader, pcapRecords } from '../../electron/lib/pcap.ts';
+import { buildPcapHeader, PcapReader, buildPcapRecords } from '../../electron/lib/pcap.ts';
 import { JsonRpcReader } from '../../electron/products/ovn/traffic/json-rpc.ts';
 import { ovnRaftPorts } from '../../electron/products/ovn/traffic/ports.ts';
-import { readShowStat } from '../../electron/products/ovn/pacemaker/haproxy/show-stat.ts';
-import { readClusterStatus } from '../../electron/products/ovn/observe/raft/cluster-status.ts';
-import { readCrmMon } from '../../electron/products/ovn/pacemaker/observe/crm-mon.ts';
+import { parseShowStat } from '../../electron/products/ovn/pacemaker/haproxy/show-stat.ts';
+import { parseRaftClusterStatus } from '../../electron/products/ovn/observe/raft/cluster-status.ts';
+import { parseCrmMon } from '../../electron/products/ovn/pacemaker/observe/crm-mon.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { checkPreseed } from '../../electron/products/lxd/check-preseed.ts';
 import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { checkFile } from '../../electron/backend/check-file.ts';
-import { readStatusLine } from '../../electron/core/recipe-folders/observe/status-line.ts';
+import { parseStatusLine } from '../../electron/core/recipe-folders/observe/status-line.ts';
 import { readLabFile } from '../../electron/core/requests/lab-file.ts';
 import { readWalkthrough } from '../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
-import { amountText, readAmount } from '../../shared/amounts/read-amount.ts';
+import { formatAmount, parseAmount } from '../../shared/amounts/parse-amount.ts';
 import { JsonStream } from '../../shared/ovsdb/json-stream.ts';
 import { controlCharacter } from '../../shared/text/printable.ts';
 import { anyText } from './any-text.ts';
-import { nodeAt, packetOf, tcpFrame, udpFrame } from '../fakes/captures/frames.ts';
+import { findTestNodeByAddress, buildCapturedPacket, tcpFrame, udpFrame } from '../fakes/captures/frames.ts';
 import { clusterStatus, crmMon, showStat } from './printed-outputs.ts';
 
 /**
@@ -179,7 +179,7 @@ describe('amounts', () => {
       fc.property(parts, fc.constantFrom('', ' '), (all, gap) => {
         const text = all.map(({ count, name }) => `${count}${gap}${name}`).join(gap);
         const value = all.reduce((sum, { count, factor }) => sum + count * factor, 0);
-        expect(readAmount(text, any('ms'))).toEqual({ value });
+        expect(parseAmount(text, any('ms'))).toEqual({ value });
       }),
       many,
     );
@@ -188,7 +188,7 @@ describe('amounts', () => {
   it('are exact or refused, and never rounded', () => {
     const pairs = fc.constantFrom(['s', 'ms'], ['mbit', 'kbit'], ['GB', 'MB']);
     const check = (tenths: number, [large = '', small = '']: readonly string[]) => {
-      const read = readAmount(`${(tenths / 10_000).toFixed(4)}${large}`, any(small));
+      const read = parseAmount(`${(tenths / 10_000).toFixed(4)}${large}`, any(small));
       expect(read).toEqual(tenths % 10 === 0 ? { value: tenths / 10 } : { why: expect.stringContaining('whole') });
     };
     fc.assert(fc.property(fc.nat(), pairs, check), many);
@@ -199,7 +199,8 @@ describe('amounts', () => {
   it('keep the meaning of a number alone, and of each limit that a message names', () => {
     const round = fc.tuple(fc.nat(100), fc.constantFrom(1, 60, 1000, 1024, 3600, 1e6)).map(([a, b]) => a * b);
     const check = (value: number, one: string) => {
-      for (const text of [String(value), amountText(value, one)]) expect(readAmount(text, any(one))).toEqual({ value });
+      for (const text of [String(value), formatAmount(value, one)])
+        expect(parseAmount(text, any(one))).toEqual({ value });
     };
     fc.assert(fc.property(round, unit, check), many);
   });
@@ -209,7 +210,7 @@ describe('amounts', () => {
     const text = fc.array(piece, { maxLength: 5 }).map((pieces) => pieces.join(''));
     const digitsOf = (words: string) => words.replaceAll(/\D/g, '');
     const check = (given: string, one: string, more: object) => {
-      const read = readAmount(given, { unit: one, min: 2, max: 600, ...more });
+      const read = parseAmount(given, { unit: one, min: 2, max: 600, ...more });
       if ('value' in read) return read.value >= 2 && read.value <= 600;
       const advised = read.fix?.match(/\d[\d.e-]*/g) ?? [];
       return !controlCharacter.test(read.why) && advised.every((number) => digitsOf(number) === digitsOf(given));
@@ -251,7 +252,7 @@ describe('streams that are cut anywhere give the same result', () => {
     const check = (frames: readonly (readonly [string, number, Buffer])[], at: readonly number[]) => {
       const got: unknown[] = [];
       const reader = new FrameReader((type, id, content) => got.push([type, id, content.toString('hex')]));
-      for (const piece of cut(Buffer.concat(frames.map((one) => frameOf(...one))), at))
+      for (const piece of cut(Buffer.concat(frames.map((one) => encodeFrame(...one))), at))
         expect(reader.feed(piece)).toBeNull();
       expect(got).toEqual(frames.map(([type, id, content]) => [type, id, content.toString('hex')]));
     };
@@ -262,9 +263,9 @@ describe('streams that are cut anywhere give the same result', () => {
 
 describe('the outputs of programs', () => {
   it.each([
-    ['cluster/status', clusterStatus, readClusterStatus],
-    ['crm_mon', crmMon, readCrmMon],
-    ['show stat', showStat, readShowStat],
+    ['cluster/status', clusterStatus, parseRaftClusterStatus],
+    ['crm_mon', crmMon, parseCrmMon],
+    ['show stat', showStat, parseShowStat],
   ] as const)('%s: what is printed is read again', (_name, printed, read) => {
     fc.assert(
       fc.property(printed, ({ text, facts }) => {
@@ -275,9 +276,9 @@ describe('the outputs of programs', () => {
   });
 
   it.each([
-    ['cluster/status', readClusterStatus],
-    ['crm_mon', readCrmMon],
-    ['show stat', readShowStat],
+    ['cluster/status', parseRaftClusterStatus],
+    ['crm_mon', parseCrmMon],
+    ['show stat', parseShowStat],
   ])('%s: other text only causes the error for it', (_name, read) => {
     const check = (text: string) => {
       try {
@@ -295,9 +296,9 @@ describe('captures', () => {
 
   it('pcap that is cut anywhere gives the frames that were written', () => {
     const frame = fc.record({ micros: fc.integer({ min: 0, max: 2 ** 51 }), length: fc.nat(), bytes: bytes(40) });
-    const check = (frames: Parameters<typeof pcapRecords>[0], at: readonly number[]) => {
+    const check = (frames: Parameters<typeof buildPcapRecords>[0], at: readonly number[]) => {
       const reader = new PcapReader();
-      const file = Buffer.concat([pcapHeader(), pcapRecords(frames)]);
+      const file = Buffer.concat([buildPcapHeader(), buildPcapRecords(frames)]);
       expect(cut(file, at).flatMap((piece) => reader.push(piece))).toEqual(frames);
     };
     fc.assert(fc.property(fc.array(frame), places, check), runs);
@@ -306,7 +307,7 @@ describe('captures', () => {
   it('other bytes only cause the error for them', () => {
     const check = (hasHeader: boolean, rest: Buffer) => {
       try {
-        new PcapReader().push(Buffer.concat([hasHeader ? pcapHeader() : Buffer.alloc(0), rest]));
+        new PcapReader().push(Buffer.concat([hasHeader ? buildPcapHeader() : Buffer.alloc(0), rest]));
       } catch (error) {
         expect(error).toMatchObject({ code: 'source/unreadable' });
       }
@@ -379,8 +380,8 @@ describe('captures', () => {
       fc.tuple(fc.constantFrom(0x0800, 0x0806, 0x86dd, 0x8100), bytes(80)).map((parts) => ofType(...parts)),
     );
     const check = (whole: Buffer, length: number | null) => {
-      const decoder = new Decoder({ nodeAt, ports: ovnRaftPorts });
-      const { row } = decoder.push(packetOf(whole.subarray(0, length ?? whole.length)));
+      const decoder = new PacketDecoder({ nodeAt: findTestNodeByAddress, ports: ovnRaftPorts });
+      const { row } = decoder.push(buildCapturedPacket(whole.subarray(0, length ?? whole.length)));
       expect(`${row.service} ${row.text}`).toMatch(/^\w[ -~→]*$/);
     };
     fc.assert(fc.property(frame, fc.option(fc.nat(70), { freq: 2 }), check), { ...runs, numRuns: 1000 });
@@ -394,7 +395,7 @@ describe('the status line of a recipe folder', () => {
     const line = fc.tuple(field, value).map(([key, one]) => JSON.stringify({ role: 'leader', [key]: one }));
     const textsOf = (one: unknown): readonly unknown[] =>
       typeof one === 'object' && one !== null ? Object.entries(one).flat().flatMap(textsOf) : [one];
-    const check = (output: string) => !controlCharacter.test(textsOf(readStatusLine(output)).join(' '));
+    const check = (output: string) => !controlCharacter.test(textsOf(parseStatusLine(output)).join(' '));
     fc.assert(fc.property(fc.oneof(line, fc.string({ unit: 'binary-ascii' })), check), runs);
   });
 });

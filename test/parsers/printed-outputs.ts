@@ -4,7 +4,7 @@ import fc from 'fast-check';
  * A generated case for a parser's property test: a program's output (`text`), and the fields that the parser must
  * extract from it (`facts`).
  */
-export interface Printed {
+export interface GeneratedOutput {
   readonly text: string;
   readonly facts: object;
 }
@@ -14,7 +14,7 @@ const port = fc.integer({ min: 1, max: 65_535 });
 const address = fc.tuple(fc.constantFrom('tcp', 'ssl'), fc.ipV4(), port).map((parts) => parts.join(':'));
 
 /** Generates output of `ovn-appctl cluster/status`, in the format of `raft_unixctl_status` (ovsdb/raft.c). */
-export const clusterStatus: fc.Arbitrary<Printed> = fc
+export const clusterStatus: fc.Arbitrary<GeneratedOutput> = fc
   .record({
     servers: fc.uniqueArray(fc.record({ id, address, index: fc.nat(), age: fc.option(fc.nat()) }), {
       minLength: 1,
@@ -68,7 +68,7 @@ const escapeXml = (text: string) =>
 /**
  * Generates output of `crm_mon --output-as=xml`, with only the elements that Quorate parses (xml/api/crm_mon-2.25.rng).
  */
-export const crmMon: fc.Arbitrary<Printed> = fc
+export const crmMon: fc.Arbitrary<GeneratedOutput> = fc
   .record({
     nodes: fc.uniqueArray(name, { minLength: 1, maxLength: 5 }),
     quorate: fc.boolean(),
@@ -93,7 +93,7 @@ export const crmMon: fc.Arbitrary<Printed> = fc
 const quoteCsvCell = (text: string) => (/[",]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
 
 /** Generates the CSV output of HAProxy's `show stat`, with some of its columns in any order after the first two. */
-export const showStat: fc.Arbitrary<Printed> = fc
+export const showStat: fc.Arbitrary<GeneratedOutput> = fc
   .record({
     servers: fc.uniqueArray(fc.record({ name, check: name, sessions: fc.nat() }), {
       minLength: 1,

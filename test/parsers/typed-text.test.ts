@@ -4,8 +4,8 @@ import { readExperiment } from '../../electron/features/trials/experiment/file/r
 import { decodeText } from '../../electron/lib/files/decode-text.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { checkLabFile, readLabFile } from '../../electron/core/requests/lab-file.ts';
-import { readSettings } from '../../electron/core/requests/read-settings.ts';
-import { labFileText } from '../../electron/core/requests/write-lab-file.ts';
+import { validateSettings } from '../../electron/core/requests/read-settings.ts';
+import { formatLabFile } from '../../electron/core/requests/write-lab-file.ts';
 import { readWalkthrough } from '../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
 import type { Parameter } from '../../shared/model/request.ts';
 
@@ -36,7 +36,7 @@ const settingsIn = {
 };
 
 describe.each(Object.entries(settingsIn))('%s', (_where, given) => {
-  const read = (value: string, parameter: Parameter) => readSettings(given(value) ?? {}, [parameter])['a'];
+  const read = (value: string, parameter: Parameter) => validateSettings(given(value) ?? {}, [parameter])['a'];
 
   it('keeps text as it was typed', () => {
     const typed = '10.10 0640 1.000 1e3 0x1F +5 -0 .5 .inf 12345678901234567890 True FALSE no 7 true'.split(' ');
@@ -96,7 +96,7 @@ it('reads an exported lab file back as it was', () => {
   const texts = fc.array(fc.constantFrom(...pieces), { maxLength: 6 }).map((all) => all.join(''));
   const readsBack = fc.property(texts, texts, (a, b) => {
     const file = { recipe: 'r', settings: { a, n: 5, t: true }, then: [{ do: 'x', with: { b } }] };
-    expect(readLabFile(decodeText(Buffer.from(labFileText(file))).text).input).toEqual(file);
+    expect(readLabFile(decodeText(Buffer.from(formatLabFile(file))).text).input).toEqual(file);
   });
   fc.assert(readsBack, { numRuns: 300 });
 });

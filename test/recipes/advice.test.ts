@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { recipes } from '../../electron/products/index.ts';
-import { readRemedy } from '../../shared/verdict/remedy.ts';
+import { parseRemedyCommand } from '../../shared/verdict/remedy.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -75,7 +75,7 @@ test('no warning or error names a command of the command line as the only way', 
   );
   expect(commands.length).toBeGreaterThan(5);
   const stranded = commands.filter(
-    ({ text, command }) => readRemedy(command) === null && withAnotherWay[command]?.test(text) !== true,
+    ({ text, command }) => parseRemedyCommand(command) === null && withAnotherWay[command]?.test(text) !== true,
   );
   expect(stranded.map(({ place, command }) => `${place}: ${command}`)).toEqual([]);
 });

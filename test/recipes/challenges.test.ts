@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { allRecipes } from '../../electron/backend/all-recipes.ts';
-import { tasksOf } from '../../electron/features/challenges/choose.ts';
-import { subjectOf } from '../../electron/features/challenges/subject.ts';
+import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
+import { listChallengeTasks } from '../../electron/features/challenges/choose.ts';
+import { findChallengeRecipe } from '../../electron/features/challenges/challenge-recipe.ts';
 
-const recipes = allRecipes({});
+const recipes = createRecipeStore({});
 const singles = recipes.values().map((recipe) => {
-  const { easy, medium } = tasksOf(subjectOf(recipes, recipe)?.troubles ?? []);
+  const { easy, medium } = listChallengeTasks(findChallengeRecipe(recipes, recipe)?.troubles ?? []);
   return [recipe.info.kind, [...easy, ...medium].flat()] as const;
 });
 

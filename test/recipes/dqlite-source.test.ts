@@ -6,11 +6,11 @@ import { DqliteSource, type DqliteStatus } from '../../electron/products/lxd/obs
 import { lxdSources } from '../../electron/products/lxd/observe/sources.ts';
 import type { NodeSockets } from '../../electron/engines/nodes/node-sockets.ts';
 import { issueCertificate } from '../../resources/images/microovn/src/daemon/x509.ts';
-import { recordedBytes } from '../fakes/products/recorded-lxd.ts';
+import { readRecordedLxdBytes } from '../fakes/products/recorded-lxd.ts';
 
 /** A server that responds like dqlite behind LXD's `POST /internal/database`, with recorded responses. */
 const pair = issueCertificate({ subject: [['CN', 'node-1']], days: 1 });
-const leader = recordedBytes('dqlite-answers.txt', 'leader');
+const leader = readRecordedLxdBytes('dqlite-answers.txt', 'leader');
 let server: Server;
 let connections: TLSSocket[];
 let refusesServer: boolean;
@@ -79,7 +79,7 @@ test('a dqlite server that hangs has no status after less than 2 s, and has one 
 test('reports no missing leader if the list of servers arrives before the leader', async () => {
   hangs = true;
   const socket = await vi.waitUntil(() => asked);
-  socket.write(recordedBytes('dqlite-answers.txt', 'servers'));
+  socket.write(readRecordedLxdBytes('dqlite-answers.txt', 'servers'));
   socket.write(leader);
   await expect.poll(() => source.settled).toBe(true);
   expect(statuses[0]).toMatchObject({ leader: '10.77.8.11:8443', servers: expect.any(Array) });

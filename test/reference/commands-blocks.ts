@@ -1,6 +1,6 @@
 import type { Command, Option } from 'commander';
-import { exampleLines, guides } from '../../electron/cli/program/guides.ts';
-import { argumentName, commandsOf } from '../../electron/cli/program/program.ts';
+import { formatGuideExamples, commandGuides } from '../../electron/cli/program/guides.ts';
+import { formatArgumentName, listCommandTree } from '../../electron/cli/program/program.ts';
 import { code, linkTo, sentence, table } from './markdown.ts';
 
 /** All commands with their arguments, options and examples, in the groups of `--help`. */
@@ -18,18 +18,18 @@ export function commandBlocks(program: Command): string[] {
     ),
     ...groups.flatMap(({ title, commands }) => [
       `## ${title}`,
-      ...commands.flatMap((command) => commandsOf(command, command.name())).flatMap(section),
+      ...commands.flatMap((command) => listCommandTree(command, command.name())).flatMap(section),
     ]),
   ];
 }
 
 function section({ command, words }: { readonly command: Command; readonly words: string }): string[] {
-  const guide = guides[words] ?? {};
+  const guide = commandGuides[words] ?? {};
   const aliases = command.aliases().map((alias) => ` ${code(`quorate ${alias}`)} does the same.`);
   const options = command.options.filter(({ long }) => long !== '--json');
   const usage = [
     words,
-    ...command.registeredArguments.map(argumentName),
+    ...command.registeredArguments.map(formatArgumentName),
     ...(options.length > 0 ? ['[options]'] : []),
     ...(options.length < command.options.length ? ['[--json]'] : []),
   ];
@@ -42,12 +42,12 @@ function section({ command, words }: { readonly command: Command; readonly words
       [
         ...command.registeredArguments
           .filter(({ description }) => description !== '')
-          .map((argument) => [code(argumentName(argument)), argument.description]),
+          .map((argument) => [code(formatArgumentName(argument)), argument.description]),
         ...options.map((option) => [code(option.flags), optionMeaning(option)]),
       ],
     ),
     ...(guide.notes ?? []),
-    fenced(exampleLines(guide), 'sh'),
+    fenced(formatGuideExamples(guide), 'sh'),
   ];
 }
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { errorLines } from '../../electron/cli/cli.ts';
-import { unknownLab } from '../../electron/lib/unknown.ts';
-import { exitCodeOf } from '../../electron/cli/process/exit-code.ts';
+import { formatErrorLines } from '../../electron/cli/cli.ts';
+import { createUnknownLabError } from '../../electron/lib/unknown-errors.ts';
+import { getExitCodeForError } from '../../electron/cli/process/exit-code.ts';
 import { toWireError, type ErrorCode } from '../../shared/errors.ts';
 import type { JsonType } from './json-type.ts';
 import { code, table, type Regions } from './markdown.ts';
@@ -16,9 +16,9 @@ export function errorRegions(wireError: JsonType): Regions {
     if (meaning === undefined) throw new Error(`Users look ${error} up, so it needs a comment in shared/errors.ts.`);
     return meaning;
   };
-  const example = toWireError(unknownLab('demo'));
+  const example = toWireError(createUnknownLabError('demo'));
   return {
-    error: [['```', ...errorLines(example), '```'].join('\n')],
+    error: [['```', ...formatErrorLines(example), '```'].join('\n')],
     'json-error': [
       ['```json', JSON.stringify({ error: example }), '```'].join('\n'),
       table(
@@ -29,7 +29,7 @@ export function errorRegions(wireError: JsonType): Regions {
     codes: [
       table(
         ['code', 'exit code', 'meaning'],
-        codes.toSorted().map((error) => [code(error), String(exitCodeOf(error)), meaningOf(error)]),
+        codes.toSorted().map((error) => [code(error), String(getExitCodeForError(error)), meaningOf(error)]),
       ),
     ],
   };

@@ -1,20 +1,20 @@
-import type { Key, Section } from '../../electron/lib/files/shape/shape.ts';
+import type { KeyDefinition, SectionDefinition } from '../../electron/lib/files/shape/shape.ts';
 import { code, linkTo, prose, table } from './markdown.ts';
 
-const headingOf = ({ name }: Section) =>
+const headingOf = ({ name }: SectionDefinition) =>
   name
     .replace(/^(?:an?|the) /, '')
     .replaceAll('`', '')
     .replace(/^[a-z](?![a-z]+[A-Z])/, (letter) => letter.toUpperCase());
 
 /** A section, and those inside it. */
-const sectionsOf = (section: Section | undefined): readonly Section[] =>
+const sectionsOf = (section: SectionDefinition | undefined): readonly SectionDefinition[] =>
   section === undefined
     ? []
     : [section, ...Object.values(section.keys).flatMap(({ shape }) => sectionsOf(shape.section))];
 
 /** A key with its value and meaning. Required keys are bold. */
-export function rowOf([key, { shape, help, otherwise }]: readonly [string, Key<unknown>]): readonly string[] {
+export function rowOf([key, { shape, help, otherwise }]: readonly [string, KeyDefinition<unknown>]): readonly string[] {
   const value = otherwise?.value;
   const isShown = typeof value === 'number' || (typeof value === 'string' && value !== '');
   return [
@@ -25,9 +25,9 @@ export function rowOf([key, { shape, help, otherwise }]: readonly [string, Key<u
 }
 
 /** A heading and a table of keys for each of these sections and those inside them, once each. */
-export const sectionBlocks = (...sections: readonly (Section | undefined)[]): readonly string[] =>
+export const sectionBlocks = (...sections: readonly (SectionDefinition | undefined)[]): readonly string[] =>
   [...new Set(sections.flatMap(sectionsOf))].flatMap((section) => [`## ${headingOf(section)}`, keysTable(section)]);
 
 /** The keys of one section. */
-export const keysTable = (section: Section | undefined): string =>
+export const keysTable = (section: SectionDefinition | undefined): string =>
   table(['key', 'value', 'meaning'], Object.entries(section?.keys ?? {}).map(rowOf));

@@ -1,5 +1,5 @@
-import { variablesOf, type ScriptKind } from '../../electron/core/recipe-folders/format/variables.ts';
-import { explainNeeds, needNames, type Needs } from '../../electron/core/recipe-folders/privileges.ts';
+import { variablesByScriptKind, type ScriptKind } from '../../electron/core/recipe-folders/format/variables.ts';
+import { explainNeeds, needNames, type DeclaredNeeds } from '../../electron/core/recipe-folders/privileges.ts';
 import type { ReviewedPrivilege } from '../../shared/model/recipe-folder.ts';
 import { code, table, type Regions } from './markdown.ts';
 
@@ -16,7 +16,7 @@ const scripts: Readonly<Record<ScriptKind, string>> = {
   probe: "the canary's `probe`",
 };
 
-const everyNeed: Needs = Object.fromEntries(needNames.map((need) => [need, '']));
+const everyNeed: DeclaredNeeds = Object.fromEntries(needNames.map((need) => [need, '']));
 
 const levels: Readonly<Record<ReviewedPrivilege['level'], string>> = {
   usual: 'listed',
@@ -29,7 +29,10 @@ export const scriptRegions = (): Regions => ({
   'script-variables': [
     table(
       ['script', 'gets'],
-      (Object.keys(scripts) as ScriptKind[]).map((kind) => [scripts[kind], variablesOf[kind].map(code).join(', ')]),
+      (Object.keys(scripts) as ScriptKind[]).map((kind) => [
+        scripts[kind],
+        variablesByScriptKind[kind].map(code).join(', '),
+      ]),
     ),
   ],
   privileges: [

@@ -1,6 +1,6 @@
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { ActionInfo } from '../../shared/model/recipe.ts';
-import { memoryLimits, nodeLimitsOf, type Parameter } from '../../shared/model/request.ts';
+import { memoryLimits, getNodeLimits, type Parameter } from '../../shared/model/request.ts';
 import { code, linkTo, prose, table } from './markdown.ts';
 
 /** Each recipe with its settings and actions. */
@@ -11,7 +11,7 @@ export function recipeBlocks(recipes: readonly Recipe[]): string[] {
       recipes.map(({ info: recipe }) => [
         linkTo(recipe.kind, code(recipe.kind)),
         recipe.title,
-        `${nodeLimitsOf(recipe).min} to ${nodeLimitsOf(recipe).max}`,
+        `${getNodeLimits(recipe).min} to ${getNodeLimits(recipe).max}`,
         String(recipe.defaultNodes),
         `${recipe.memoryMiB ?? memoryLimits.default} MiB`,
         recipe.canResize ? 'yes' : 'no',

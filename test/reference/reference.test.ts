@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { recipeShape } from '../../electron/core/recipe-folders/format/keys.ts';
 import { packageRoot } from '../../electron/lib/package-root.ts';
 import { quorateRecipes } from '../fakes/quorate-recipes.ts';
-import { idleProgram } from '../fakes/cli/command-line.ts';
+import { createNoopProgram } from '../fakes/cli/command-line.ts';
 import { commandBlocks } from './commands-blocks.ts';
 import { errorRegions } from './exit-codes-blocks.ts';
 import { fileRegions } from './files-blocks.ts';
@@ -24,7 +24,7 @@ const types = readPublicTypes('Outputs', 'Inspection', 'Failure', 'Quorum');
 const infos = quorateRecipes.values().map(({ info }) => info);
 
 const pages: Readonly<Record<string, () => Regions>> = {
-  commands: () => ({ commands: commandBlocks(idleProgram()) }),
+  commands: () => ({ commands: commandBlocks(createNoopProgram()) }),
   'exit-codes': () => errorRegions(types.Failure),
   recipes: () => ({ recipes: recipeBlocks(quorateRecipes.values()) }),
   files: fileRegions,

@@ -1,10 +1,10 @@
-import { amount } from '../../electron/lib/files/shape/values.ts';
+import { amountShape } from '../../electron/lib/files/shape/values.ts';
 import { recipeShape } from '../../electron/core/recipe-folders/format/keys.ts';
 import { labFileShape } from '../../electron/core/requests/lab-keys.ts';
 import { experimentShape } from '../../electron/features/trials/experiment/file/read-experiment.ts';
-import { actionsToFollow, memberActions } from '../../shared/model/member-actions.ts';
+import { listLabFileActions, memberActions } from '../../shared/model/member-actions.ts';
 import type { ActionInfo, RecipeInfo } from '../../shared/model/recipe.ts';
-import { nodeLimitsOf, type Parameter } from '../../shared/model/request.ts';
+import { getNodeLimits, type Parameter } from '../../shared/model/request.ts';
 
 const draft = 'https://json-schema.org/draft/2020-12/schema';
 
@@ -45,9 +45,9 @@ export function labFileSchema(recipes: readonly RecipeInfo[]): object {
       if: { properties: { recipe: { const: recipe.kind } } },
       then: {
         properties: {
-          nodes: { default: recipe.defaultNodes, maximum: nodeLimitsOf(recipe).max },
+          nodes: { default: recipe.defaultNodes, maximum: getNodeLimits(recipe).max },
           settings: parametersSchema(recipe.parameters),
-          then: followSchema(actionsToFollow(recipe)),
+          then: followSchema(listLabFileActions(recipe)),
         },
       },
     })),
@@ -83,7 +83,7 @@ function parameterSchema(parameter: Parameter): object {
   const common = { title: parameter.title, description: parameter.help, default: parameter.default };
   switch (parameter.type) {
     case 'integer':
-      return { ...common, ...amount(parameter).schema };
+      return { ...common, ...amountShape(parameter).schema };
     case 'choice':
       return { ...common, enum: parameter.choices.map((choice) => choice.value) };
     case 'boolean':

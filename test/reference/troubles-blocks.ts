@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../electron/lib/package-root.ts';
 import { readRecipeFile } from '../../electron/core/recipe-folders/format/read-recipe-file.ts';
 import type { RecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
-import { troublesOf } from '../../electron/core/recipe-folders/troubles.ts';
+import { listRecipeTroubles } from '../../electron/core/recipe-folders/troubles.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { Trouble } from '../../electron/core/recipes/troubles/trouble.ts';
 import { code, table } from './markdown.ts';
@@ -16,7 +16,7 @@ function shippedFile(name: string): RecipeFile {
 
 /** Returns the troubles of a built-in or shipped recipe. */
 export const troublesIn = ({ info, troubles }: Recipe): readonly Trouble[] =>
-  troubles?.troubles ?? troublesOf(shippedFile(info.kind));
+  troubles?.troubles ?? listRecipeTroubles(shippedFile(info.kind));
 
 /** A heading and a table with the troubles of one recipe. */
 export function troubleBlocks(recipe: Recipe): readonly string[] {

@@ -1,17 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { connectionLimit } from '../../electron/cli/nodes/port-pipe.ts';
-import { recordLimit } from '../../electron/core/labs/recorder.ts';
-import { largestRecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
-import { variablesOf } from '../../electron/core/recipe-folders/format/variables.ts';
-import { longestStatus, statusFieldNames } from '../../electron/core/recipe-folders/observe/status-line.ts';
+import { maxConnectionsPerNode } from '../../electron/cli/nodes/port-pipe.ts';
+import { maxRecordedEvents } from '../../electron/core/labs/recorder.ts';
+import { maxRecipeFileBytes } from '../../electron/core/recipe-folders/format/recipe-file.ts';
+import { variablesByScriptKind } from '../../electron/core/recipe-folders/format/variables.ts';
+import { maxStatusChars, statusFieldNames } from '../../electron/core/recipe-folders/observe/status-line.ts';
 import { packageRoot } from '../../electron/lib/package-root.ts';
 import { captureLimits } from '../../shared/model/capture.ts';
-import { largestFile } from '../../shared/model/checked-file.ts';
-import { drillLimit } from '../../shared/model/drill.ts';
+import { maxUserFileBytes } from '../../shared/model/checked-file.ts';
+import { drillTimeoutSeconds } from '../../shared/model/drill.ts';
 import { maxHistoryEntries } from '../../shared/model/history.ts';
-import { mostLogLines } from '../../shared/model/logs.ts';
+import { maxLogLines } from '../../shared/model/logs.ts';
 import { folderLimits } from '../../shared/model/recipe-folder.ts';
 import { maxResults } from '../../shared/model/result.ts';
 import { genericWarnings } from '../../shared/model/warning-codes.ts';
@@ -24,28 +24,28 @@ const recipes = quorateRecipes.values().map(({ info }) => info);
 const repairPages = readPage('causes') + readPage('refusals');
 
 it.each([
-  ['limits', `${recordLimit} events`],
+  ['limits', `${maxRecordedEvents} events`],
   ['limits', `${maxHistoryEntries} changes`],
-  ['limits', `up to ${size(largestFile)}`],
-  ['limits', `${drillLimit.min} to ${drillLimit.max} s`],
+  ['limits', `up to ${size(maxUserFileBytes)}`],
+  ['limits', `${drillTimeoutSeconds.min} to ${drillTimeoutSeconds.max} s`],
   ['limits', `last ${maxResults} `],
   ['limits', `last ${captureLimits.files} captures`],
   ['limits', `${captureLimits.interfaces} interfaces`],
   ['limits', `${captureLimits.kept.bytes / 1e6} MB or ${captureLimits.kept.packets} packets`],
-  ['limits', `${mostLogLines} lines`],
-  ['limits', `at most ${connectionLimit} `],
+  ['limits', `${maxLogLines} lines`],
+  ['limits', `at most ${maxConnectionsPerNode} `],
   ['recipe-scripts', `${size(folderLimits.bytes)} and ${folderLimits.files} files`],
   ['recipe-scripts', `browser ${size(folderLimits.uploadBytes)}`],
-  ['recipe-scripts', `${size(largestRecipeFile)} each`],
-  ['recipe-scripts', `at most ${size(longestStatus)}`],
-  ['recipe-format', size(largestRecipeFile)],
+  ['recipe-scripts', `${size(maxRecipeFileBytes)} each`],
+  ['recipe-scripts', `at most ${size(maxStatusChars)}`],
+  ['recipe-format', size(maxRecipeFileBytes)],
 ])('%s.md states the limit of the code: %s', (page, phrase) => {
   expect(readPage(page).includes(phrase)).toBe(true);
 });
 
 it('recipe-scripts.md has a row for every variable and every field of the status line', () => {
   const page = readPage('recipe-scripts');
-  const names = [...Object.values(variablesOf).flat(), ...statusFieldNames];
+  const names = [...Object.values(variablesByScriptKind).flat(), ...statusFieldNames];
   expect(names.filter((name) => !page.includes(`\n| \`${name}\` |`))).toEqual([]);
 });
 

@@ -10,14 +10,14 @@ const renamed: Readonly<Record<string, string>> = {
  * Converts recorded public JSON to the internal model, by translating the keys and values whose names differ. The
  * recorded releases printed their model directly, so the result can serve as a model value in compatibility tests.
  */
-export function asModel(json: unknown): unknown {
-  if (Array.isArray(json)) return json.map(asModel);
+export function convertPublicJsonToModel(json: unknown): unknown {
+  if (Array.isArray(json)) return json.map(convertPublicJsonToModel);
   if (typeof json !== 'object' || json === null) return json;
   const entries = Object.entries(json).map(([key, value]: [string, unknown]) => {
     if (value === 'flow' && (key === 'do' || key === 'kind')) return [key, 'action'];
     if (value === 'restore' && key === 'do') return [key, 'reconnect'];
     // An event's attributes have the same keys in both forms.
-    return [renamed[key] ?? key, key === 'attributes' ? value : asModel(value)];
+    return [renamed[key] ?? key, key === 'attributes' ? value : convertPublicJsonToModel(value)];
   });
   return Object.fromEntries(entries);
 }

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { expect, it } from 'vitest';
-import { idleProgram } from '../fakes/cli/command-line.ts';
-import { ofAllReleases } from './recordings.ts';
+import { createNoopProgram } from '../fakes/cli/command-line.ts';
+import { readAllReleaseRecordings } from './recordings.ts';
 
 interface Verb {
   readonly verb: string;
@@ -13,12 +13,12 @@ interface Verb {
 /** Parses a command line, and returns the command that took it. @throws CommanderError */
 async function parse(words: readonly string[]): Promise<Command | undefined> {
   let taken: Command | undefined;
-  const program = idleProgram().hook('preAction', (_, command) => void (taken = command));
+  const program = createNoopProgram().hook('preAction', (_, command) => void (taken = command));
   await program.parseAsync(words, { from: 'user' });
   return taken;
 }
 
-it.each(ofAllReleases<Verb>('verbs'))('accepts $verb of $release, with all options', async (released) => {
+it.each(readAllReleaseRecordings<Verb>('verbs'))('accepts $verb of $release, with all options', async (released) => {
   const verb = released.verb.split(' ');
   // `completion` is the only command that looks at its argument here.
   const given = (names: readonly string[]) => names.map(() => 'bash');

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { whyNoField } from '../../electron/features/walkthroughs/parsing/check-fields.ts';
-import { readCondition } from '../../electron/features/walkthroughs/checks/conditions.ts';
+import { validateConditionPath } from '../../electron/features/walkthroughs/parsing/check-fields.ts';
+import { parseCheckCondition } from '../../electron/features/walkthroughs/checks/conditions.ts';
 import { quorateRecipes as recipes } from '../fakes/quorate-recipes.ts';
-import { readStep } from '../fakes/walkthroughs/read.ts';
-import { recorded, releases } from './recordings.ts';
+import { parseSingleStepWalkthrough } from '../fakes/walkthroughs/read.ts';
+import { readReleaseRecording, releases } from './recordings.ts';
 
 interface Released {
   readonly recipe: string;
@@ -15,29 +15,31 @@ interface Released {
 
 const withConditions = releases.slice(1);
 
-it.each(withConditions.flatMap((release) => recorded<Released>(release, 'conditions')))(
+it.each(withConditions.flatMap((release) => readReleaseRecording<Released>(release, 'conditions')))(
   'understands $text in $recipe',
   ({ recipe, front: needs = { nodes: 5 }, text, read }) => {
-    expect(readCondition(text)).toMatchObject(read);
+    expect(parseCheckCondition(text)).toMatchObject(read);
     const front = Object.entries(needs).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
     const step = `'''bash node-1\ntrue\n'''\n\n- [ ] Done \`${text}\``;
-    expect(readStep(step, { recipe, front: front.join('\n'), recipes }).mistakes).toEqual([]);
+    expect(parseSingleStepWalkthrough(step, { recipe, front: front.join('\n'), recipes }).mistakes).toEqual([]);
   },
 );
 
 /** Whether a lab of any recipe has what a condition names. */
 function isKnown(text: string): boolean {
-  const condition = readCondition(text);
+  const condition = parseCheckCondition(text);
   if (typeof condition === 'string' || condition.kind !== 'view') return false;
-  return [...recipes.values()].some(({ info }) => whyNoField(condition, { recipe: info, recipes, nodes: [] }) === null);
+  return [...recipes.values()].some(
+    ({ info }) => validateConditionPath(condition, { recipe: info, recipes, nodes: [] }) === null,
+  );
 }
 
 it.each(withConditions)('knows every field that conditions could use in %s', (release) => {
-  const fields = recorded<string>(release, 'fields');
+  const fields = readReleaseRecording<string>(release, 'fields');
   expect([...fields, 'nodes.*.gone'].filter((field) => !isKnown(field))).toEqual(['nodes.*.gone']);
 });
 
 it.each(releases)('knows every warning code of %s', (release) => {
-  const codes = recorded<string>(release, 'warnings');
+  const codes = readReleaseRecording<string>(release, 'warnings');
   expect([...codes, 'node/gone'].filter((code) => !isKnown(`warnings.${code}`))).toEqual(['node/gone']);
 });

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
 import type { DockerApi } from '../../electron/engines/docker/api.ts';
-import { readHeld } from '../../electron/engines/docker/sidecars/held-links.ts';
-import type { FoundNode } from '../../electron/engines/found.ts';
+import { readSidecarFaults } from '../../electron/engines/docker/sidecars/sidecar-faults.ts';
+import type { FoundNode } from '../../electron/engines/found-resources.ts';
 import { label } from '../../electron/engines/labels.ts';
-import { recorded } from './recordings.ts';
-import { lab, labOf, useBackend, type StoredSnapshot } from './stored-lab.ts';
+import { readReleaseRecording } from './recordings.ts';
+import { releasedLabName, getReleasedLab, useCompatibilityBackend, type StoredSnapshot } from './stored-lab.ts';
 
-const backend = useBackend('links');
+const backend = useCompatibilityBackend('links');
 
 it('reads the faults in the labels of the sidecars of 19e4a0b2', async () => {
-  const stored = recorded<{ name: string; labels: Record<string, string> }>('19e4a0b2', 'sidecars');
+  const stored = readReleaseRecording<{ name: string; labels: Record<string, string> }>('19e4a0b2', 'sidecars');
   const sidecars = stored.map(({ name, labels }) => ({
     id: name,
     name,
@@ -17,10 +17,10 @@ it('reads the faults in the labels of the sidecars of 19e4a0b2', async () => {
     lab: labels[label.sidecarOf] ?? '',
     node: labels[label.node] ?? '',
   }));
-  const nodes = sidecars.map(({ node }) => ({ lab, node, state: 'running', since: 0 }) as FoundNode);
+  const nodes = sidecars.map(({ node }) => ({ lab: releasedLabName, node, state: 'running', since: 0 }) as FoundNode);
   const at = new Date(1000).toISOString();
   const running = { Created: at, State: { Status: 'running', StartedAt: at }, HostConfig: {}, Config: {} };
-  const held = await readHeld(
+  const held = await readSidecarFaults(
     { ask: () => Promise.resolve(running) } as unknown as DockerApi,
     sidecars as never,
     nodes,
@@ -34,13 +34,15 @@ it('reads the faults in the labels of the sidecars of 19e4a0b2', async () => {
 });
 
 it('restores the faults of links in a snapshot of 19e4a0b2', async () => {
-  const snapshot = recorded<StoredSnapshot>('19e4a0b2', 'snapshots').find(({ recipe }) => recipe === 'postgres');
+  const snapshot = readReleaseRecording<StoredSnapshot>('19e4a0b2', 'snapshots').find(
+    ({ recipe }) => recipe === 'postgres',
+  );
   const record = snapshot?.volumes.at(-1)?.labels[label.record] ?? '';
-  await backend.save('saved', record, await backend.load(labOf('postgres', '19e4a0b2')));
-  const { runId } = await backend.client.call('snapshot.restore', { lab, name: 'saved' });
+  await backend.save('saved', record, await backend.load(getReleasedLab('postgres', '19e4a0b2')));
+  const { runId } = await backend.client.call('snapshot.restore', { lab: releasedLabName, name: 'saved' });
   const slow = { delayMs: 20, jitterMs: 5, loss: 0, rateKbit: 10_000 };
   await expect
-    .poll(async () => (await backend.engine.list(lab)).networks[0]?.links, { timeout: 20_000 })
+    .poll(async () => (await backend.engine.list(releasedLabName)).networks[0]?.links, { timeout: 20_000 })
     .toEqual([
       { from: 'node-1', to: 'node-2', ...slow },
       { from: 'node-2', to: 'node-1', ...slow },

@@ -4,15 +4,15 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { nodeProgram } from '../../electron/engines/commands/program.ts';
-import { readFaults } from '../../electron/engines/nodes/disk-files.ts';
+import { buildNodeProgramCommand } from '../../electron/engines/commands/program.ts';
+import { parseDiskFaults } from '../../electron/engines/nodes/disk-files.ts';
 import { recordingPath } from './recordings.ts';
 
 const nodeFile = (name: string) => readFileSync(recordingPath('ea21df4a', name), 'utf8');
 
 // `test/engine/operations-undo-log.test.ts` has the log of the writes that were not synced.
 it('reads the faults of a disk of ea21df4a', () => {
-  expect(readFaults(nodeFile('disk-faults/faults'))).toEqual({ slowMs: 300, full: true, errors: true });
+  expect(parseDiskFaults(nodeFile('disk-faults/faults'))).toEqual({ slowMs: 300, full: true, errors: true });
 });
 
 it('removes the drafts of a killed copy of ea21df4a', async ({ skip }) => {
@@ -26,7 +26,7 @@ it('removes the drafts of a killed copy of ea21df4a', async ({ skip }) => {
   const draft = `/var/tmp/.quorate-next-${randomUUID()}`;
   writeFileSync(draft, journal);
   renameSync(draft, draft.replace('next', 'journal'));
-  const [perl = '', ...words] = nodeProgram('agent');
+  const [perl = '', ...words] = buildNodeProgramCommand('agent');
   execFileSync(perl, words, { input: '' });
   await expect.poll(() => readdirSync(folder), { timeout: 10_000 }).toEqual([]);
 });

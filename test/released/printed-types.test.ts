@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { jsonOf, type OutputName } from '../../electron/cli/json/outputs.ts';
+import { formatJsonOutput, type OutputName } from '../../electron/cli/json/outputs.ts';
 import { readPublicTypes, type JsonType } from '../reference/json-type.ts';
-import { asModel } from './as-model.ts';
-import { ofAllReleases, recorded, releases, type Printed } from './recordings.ts';
+import { convertPublicJsonToModel } from './as-model.ts';
+import { readAllReleaseRecordings, readReleaseRecording, releases, type RecordedCommandOutput } from './recordings.ts';
 
 /**
  * Most outputs need real nodes, so they are compared with the public types, and sent through today's keys.
@@ -41,7 +41,10 @@ const commands: Partial<Record<OutputName, readonly string[]>> = {
 };
 
 /** Each document or line that a command printed, with the name of its output. */
-function documentsOf({ command, after, output }: Printed): { name: OutputName; documents: readonly unknown[] } {
+function documentsOf({ command, after, output }: RecordedCommandOutput): {
+  name: OutputName;
+  documents: readonly unknown[];
+} {
   const listed = Object.entries(commands).find(([, all]) => all.includes(command))?.[0];
   const name = after === 'mistake' ? 'walkthrough-mistakes' : ((listed ?? command.replace(' ', '-')) as OutputName);
   return { name, documents: ['event', 'log', 'packet'].includes(name) ? (output as unknown[]) : [output] };
@@ -60,13 +63,16 @@ function misfits(value: unknown, type: JsonType | undefined, path: string): stri
   );
 }
 
-it.each(ofAllReleases<Printed>('printed'))('prints what $command printed for $recipe in $release', (printed) => {
-  const { name, documents } = documentsOf(printed);
-  for (const document of documents) {
-    expect(misfits(document, typeOf(name), '')).toEqual([]);
-    expect(JSON.parse(jsonOf(name, asModel(document) as never))).toEqual(document);
-  }
-});
+it.each(readAllReleaseRecordings<RecordedCommandOutput>('printed'))(
+  'prints what $command printed for $recipe in $release',
+  (printed) => {
+    const { name, documents } = documentsOf(printed);
+    for (const document of documents) {
+      expect(misfits(document, typeOf(name), '')).toEqual([]);
+      expect(JSON.parse(formatJsonOutput(name, convertPublicJsonToModel(document) as never))).toEqual(document);
+    }
+  },
+);
 
 it('would notice a key that is gone, another type, and a word that is gone', () => {
   const output = { gone: null, name: 1, nodes: [{ state: 'asleep', cut: true }] };
@@ -80,11 +86,12 @@ const typeAt = (top: JsonType | undefined, path: string) =>
     return part === '.*' ? type?.values : type?.keys?.find(({ name }) => `.${name}` === part)?.type;
   }, top);
 
-const releasedKeys = releases
-  .slice(2)
-  .flatMap((release) =>
-    recorded<{ output: string; keys: Record<string, string> }>(release, 'keys').map((line) => ({ release, ...line })),
-  );
+const releasedKeys = releases.slice(2).flatMap((release) =>
+  readReleaseRecording<{ output: string; keys: Record<string, string> }>(release, 'keys').map((line) => ({
+    release,
+    ...line,
+  })),
+);
 
 it.each(releasedKeys)(
   'has every key that $output could have in $release, with its types and words',

@@ -6,18 +6,26 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { label } from '../../electron/engines/labels.ts';
 import type { RecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
 import type { ApprovalStore } from '../../electron/core/recipe-folders/storage/approval-store.ts';
-import { Versions } from '../../electron/core/recipe-folders/storage/versions.ts';
-import { recorded, recordingPath } from './recordings.ts';
-import { lab, labOf, storedLabs, useBackend, type StoredSnapshot } from './stored-lab.ts';
+import { RecipeFolderVersions } from '../../electron/core/recipe-folders/storage/versions.ts';
+import { readReleaseRecording, recordingPath } from './recordings.ts';
+import {
+  releasedLabName,
+  getReleasedLab,
+  storedLabs,
+  useCompatibilityBackend,
+  type StoredSnapshot,
+} from './stored-lab.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
 /** The recipe that a recorded lab runs now, and today's version of it. */
 function filesOf(recipe: string, release = '19e4a0b2') {
-  const { networks } = labOf(recipe, release);
+  const { networks } = getReleasedLab(recipe, release);
   const { recipeVersion } = JSON.parse(networks[0]?.labels[label.spec] ?? '') as { recipeVersion: string };
-  const versions = new Versions([], join(root, 'resources', 'recipes'), {} as ApprovalStore, { of: () => undefined });
-  const { hash, file } = versions.ofLab(recipe, recipeVersion, networks);
+  const versions = new RecipeFolderVersions([], join(root, 'resources', 'recipes'), {} as ApprovalStore, {
+    find: () => undefined,
+  });
+  const { hash, file } = versions.getLabVersion(recipe, recipeVersion, networks);
   expect(hash).toBe(recipeVersion);
   return { file, today: versions.shipped(recipe)?.file ?? expect.fail('not shipped') };
 }
@@ -69,7 +77,7 @@ it.each(['etcd', 'patroni', 'valkey'])(
   },
 );
 
-const backend = useBackend('recipe-folders');
+const backend = useCompatibilityBackend('recipe-folders');
 const records = JSON.parse(readFileSync(recordingPath('19e4a0b2', 'state/recipes/recipes.json'), 'utf8')) as {
   approvals: { name: string; hash: string }[];
   tests: { hash: string; result: object }[];
@@ -99,15 +107,21 @@ it.each(storedLabs.filter(({ recipe }) => ['mine', 'etcd', 'patroni', 'valkey'].
     const { recipe } = stored;
     await backend.load(stored);
     const { recipeVersion } = JSON.parse(stored.networks[0]?.labels[label.spec] ?? '') as { recipeVersion: string };
-    const { card, problem } = await backend.client.call('lab.recipe', { lab });
+    const { card, problem } = await backend.client.call('lab.recipe', { lab: releasedLabName });
     expect([problem, card?.kind, card?.version?.hash]).toEqual([undefined, recipe, recipeVersion]);
   },
 );
 
 it('restores a snapshot of such a lab only with the approval that 19e4a0b2 has kept', async () => {
-  const snapshot = recorded<StoredSnapshot>('19e4a0b2', 'snapshots').find(({ recipe }) => recipe === 'mine');
-  await backend.save('saved', snapshot?.volumes.at(-1)?.labels[label.record] ?? '', await backend.load(labOf('mine')));
-  const restore = () => backend.client.call('snapshot.restore', { lab, name: 'saved' });
+  const snapshot = readReleaseRecording<StoredSnapshot>('19e4a0b2', 'snapshots').find(
+    ({ recipe }) => recipe === 'mine',
+  );
+  await backend.save(
+    'saved',
+    snapshot?.volumes.at(-1)?.labels[label.record] ?? '',
+    await backend.load(getReleasedLab('mine')),
+  );
+  const restore = () => backend.client.call('snapshot.restore', { lab: releasedLabName, name: 'saved' });
   await expect(restore()).rejects.toMatchObject({ code: 'input/unapproved', recipeVersion: hashOf('mine') });
   await backend.restartWithState();
   await backend.cancel((await restore()).runId);

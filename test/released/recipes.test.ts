@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
 import { quorateRecipes as recipes } from '../fakes/quorate-recipes.ts';
-import { ofAllReleases } from './recordings.ts';
+import { readAllReleaseRecordings } from './recordings.ts';
 
 interface ReleasedSetting {
   readonly key: string;
@@ -36,12 +36,15 @@ function expectSettings(released: readonly ReleasedSetting[], now: readonly Para
   }
 }
 
-it.each(ofAllReleases<ReleasedRecipe>('recipes'))('has the settings and actions of $kind in $release', (released) => {
-  const { info } = recipes.get(released.kind) ?? expect.fail('There is no such recipe.');
-  expectSettings(released.parameters, info.parameters, 'the recipe');
-  for (const { id, on, parameters } of released.flows) {
-    const action = info.actions.find((one) => one.id === id) ?? expect.fail(`There is no action ${id}.`);
-    expect(action.on, id).toBe(on);
-    expectSettings(parameters, action.parameters, id);
-  }
-});
+it.each(readAllReleaseRecordings<ReleasedRecipe>('recipes'))(
+  'has the settings and actions of $kind in $release',
+  (released) => {
+    const { info } = recipes.get(released.kind) ?? expect.fail('There is no such recipe.');
+    expectSettings(released.parameters, info.parameters, 'the recipe');
+    for (const { id, on, parameters } of released.flows) {
+      const action = info.actions.find((one) => one.id === id) ?? expect.fail(`There is no action ${id}.`);
+      expect(action.on, id).toBe(on);
+      expectSettings(parameters, action.parameters, id);
+    }
+  },
+);

@@ -10,17 +10,17 @@ export const recordingPath = (release: Release, name: string): string =>
   join(import.meta.dirname, '..', 'fixtures', 'released', release, name);
 
 /** Reads the JSON lines of a release's recording `NAME.jsonl`. */
-export function recorded<T>(release: Release, name: string): T[] {
+export function readReleaseRecording<T>(release: Release, name: string): T[] {
   const lines = readFileSync(recordingPath(release, `${name}.jsonl`), 'utf8').trimEnd();
   return lines.split('\n').map((line) => JSON.parse(line) as T);
 }
 
 /** Reads the recording with this name from every release, and adds the release to each line. */
-export const ofAllReleases = <T extends object>(name: string) =>
-  releases.flatMap((release) => recorded<T>(release, name).map((line) => ({ release, ...line })));
+export const readAllReleaseRecordings = <T extends object>(name: string) =>
+  releases.flatMap((release) => readReleaseRecording<T>(release, name).map((line) => ({ release, ...line })));
 
 /** What a command of a release printed with `--json`. Output in JSON Lines is stored as an array. */
-export interface Printed {
+export interface RecordedCommandOutput {
   readonly command: string;
   readonly recipe: string;
   /** The fault that preceded the command, e.g. `kill`. Absent if the lab was healthy. */
@@ -29,7 +29,7 @@ export interface Printed {
 }
 
 /** Lists what a command printed in the releases for a healthy lab of this recipe. */
-export const printedFor = (command: string, recipe: string): unknown[] =>
-  ofAllReleases<Printed>('printed')
+export const listReleasedOutputs = (command: string, recipe: string): unknown[] =>
+  readAllReleaseRecordings<RecordedCommandOutput>('printed')
     .filter((one) => one.command === command && one.recipe === recipe && one.after === undefined)
     .map(({ output }) => output);

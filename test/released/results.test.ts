@@ -2,19 +2,19 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { join, parse } from 'node:path';
 import { expect, it } from 'vitest';
-import { recordsIn } from '../../electron/features/challenges/record.ts';
-import { TestResults } from '../../electron/core/recipe-folders/storage/test-results.ts';
+import { openChallengeRecords } from '../../electron/features/challenges/record.ts';
+import { RecipeTestResults } from '../../electron/core/recipe-folders/storage/test-results.ts';
 import { Results } from '../../electron/features/trials/results.ts';
-import type { Result } from '../../shared/model/result.ts';
-import { recorded, recordingPath } from './recordings.ts';
-import { lab, labOf, useBackend } from './stored-lab.ts';
+import type { ResultEntry } from '../../shared/model/result.ts';
+import { readReleaseRecording, recordingPath } from './recordings.ts';
+import { releasedLabName, getReleasedLab, useCompatibilityBackend } from './stored-lab.ts';
 
 const release = 'ea21df4a';
-const backend = useBackend('results');
+const backend = useCompatibilityBackend('results');
 const state = recordingPath(release, 'state');
 const files = readdirSync(state, { recursive: true, encoding: 'utf8' });
 const readJson = (file: string): unknown => JSON.parse(readFileSync(join(state, file), 'utf8'));
-const listed = recorded<Result>(release, 'results');
+const listed = readReleaseRecording<ResultEntry>(release, 'results');
 const resultOf = (file: string) =>
   listed.find(({ id }) => id === parse(file).name) ?? expect.fail(`${file} has no result.`);
 
@@ -42,18 +42,21 @@ it('returns the packets of a capture', async () => {
 });
 
 it('knows the result of a recipe test', () => {
-  const lines = recorded<{ hash?: string; result?: object }>(release, 'state/drills');
+  const lines = readReleaseRecording<{ hash?: string; result?: object }>(release, 'state/drills');
   const { hash = '', result } = lines.find((line) => 'hash' in line) ?? expect.fail('There is no recording.');
-  const results = new TestResults(join(state, 'drills.jsonl'), { records: () => ({ tests: [] }) as never });
-  expect(results.of(hash)).toEqual(result);
+  const results = new RecipeTestResults(join(state, 'drills.jsonl'), { records: () => ({ tests: [] }) as never });
+  expect(results.find(hash)).toEqual(result);
 });
 
 it('shows the command history, with the repair that has failed', async () => {
-  await backend.load(labOf('etcd', release));
+  await backend.load(getReleasedLab('etcd', release));
   await backend.restartWithState(undefined, release);
-  const stored = recorded<{ title: string; state: string; failedRepair?: string }>(release, 'state/history/demo');
+  const stored = readReleaseRecording<{ title: string; state: string; failedRepair?: string }>(
+    release,
+    'state/history/demo',
+  );
   let history: unknown;
-  backend.client.subscribe('history', { lab }, (value) => (history = value));
+  backend.client.subscribe('history', { lab: releasedLabName }, (value) => (history = value));
   const entries = stored.map(({ title, state, failedRepair }) => ({
     title,
     state,
@@ -64,10 +67,12 @@ it('shows the command history, with the repair that has failed', async () => {
 });
 
 it('continues a challenge, with its answer and the commands that were typed', async () => {
-  await backend.load(labOf('etcd', release));
+  await backend.load(getReleasedLab('etcd', release));
   const file = 'challenges.jsonl';
   await backend.restartWithState((folder) => copyFile(recordingPath(release, file), join(folder, file)), release);
-  expect(recordsIn(backend.stateFolder).list()).toEqual(recorded(release, 'challenges'));
-  expect(await backend.quorate('inspect', lab)).toMatchObject({ concealed: true });
-  expect([await backend.quorate('challenge', 'give-up', lab)]).toMatchObject(recorded(release, 'given-up'));
+  expect(openChallengeRecords(backend.stateFolder).list()).toEqual(readReleaseRecording(release, 'challenges'));
+  expect(await backend.quorate('inspect', releasedLabName)).toMatchObject({ concealed: true });
+  expect([await backend.quorate('challenge', 'give-up', releasedLabName)]).toMatchObject(
+    readReleaseRecording(release, 'given-up'),
+  );
 });

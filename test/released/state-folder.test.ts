@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { Results } from '../../electron/features/trials/results.ts';
 import { LabStore } from '../../electron/engines/routing/lab-store.ts';
-import { recorded, recordingPath, releases } from './recordings.ts';
+import { readReleaseRecording, recordingPath, releases } from './recordings.ts';
 
 // `trials.test.ts` has those of 19e4a0b2.
 it.each(releases.slice(0, 2))('reads the drills of %s', async (release) => {
   // The releases wrote a result a second time when its node was back.
-  const [drill] = recorded<object>(release, 'drills');
+  const [drill] = readReleaseRecording<object>(release, 'drills');
   expect(new Results(recordingPath(release, '')).lines.drill.list()).toMatchObject([drill]);
 });
 

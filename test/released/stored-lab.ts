@@ -4,12 +4,12 @@ import { afterEach, beforeAll, beforeEach, expect, vi } from 'vitest';
 import { label } from '../../electron/engines/labels.ts';
 import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
 import type { NetworkSpec, NodeSpec } from '../../electron/engines/specs.ts';
-import { directClient } from '../../electron/lib/rpc/direct-client.ts';
+import { createDirectClient } from '../../electron/lib/rpc/direct-client.ts';
 import { createWorkbench, type Workbench } from '../../electron/backend/workbench.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
-import { commandLine } from '../fakes/cli/command-line.ts';
+import { runCommandLineInProcess } from '../fakes/cli/command-line.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
-import { ofAllReleases, recordingPath, type Release } from './recordings.ts';
+import { readAllReleaseRecordings, recordingPath, type Release } from './recordings.ts';
 
 /** A line of `labs.jsonl`: the networks and containers that a released version created for a lab, with their labels. */
 export interface StoredLab {
@@ -29,13 +29,13 @@ export interface StoredSnapshot {
 }
 
 /** The name of every recorded lab. */
-export const lab = 'demo';
+export const releasedLabName = 'demo';
 
 /** The labs of all releases. */
-export const storedLabs = ofAllReleases<StoredLab>('labs');
+export const storedLabs = readAllReleaseRecordings<StoredLab>('labs');
 
 /** Returns the recorded lab of a recipe from a release, by default the newest that has one. */
-export const labOf = (recipe: string, release?: string): StoredLab =>
+export const getReleasedLab = (recipe: string, release?: string): StoredLab =>
   storedLabs.findLast((one) => one.recipe === recipe && one.release === (release ?? one.release)) ??
   expect.fail(`No lab of ${recipe}.`);
 
@@ -46,11 +46,11 @@ const { signal } = new AbortController();
  * empty state folder, into which it can load what a release stored.
  * @param name the name of the test file, used for its output folder
  */
-export function useBackend(name: string) {
+export function useCompatibilityBackend(name: string) {
   // This is not a temporary folder, because a cancelled run can write its history after the test has ended.
   const folders = join(import.meta.dirname, '..', 'output', 'released-state', name);
   let workbench: Workbench | undefined;
-  const client = directClient(() => (workbench ?? expect.fail('The backend has not started.')).handlers);
+  const client = createDirectClient(() => (workbench ?? expect.fail('The backend has not started.')).handlers);
 
   const backend = {
     client,
@@ -76,8 +76,18 @@ export function useBackend(name: string) {
       const { engine } = backend;
       engine.imageTags.add('released');
       for (const network of networks)
-        await engine.networks.create({ ...network, lab, role: network.labels[label.role] ?? '' }, signal);
-      const nodeDefaults = { lab, image: 'released', needs: [], memoryMiB: 256, pids: 512, environment: {} };
+        await engine.networks.create(
+          { ...network, lab: releasedLabName, role: network.labels[label.role] ?? '' },
+          signal,
+        );
+      const nodeDefaults = {
+        lab: releasedLabName,
+        image: 'released',
+        needs: [],
+        memoryMiB: 256,
+        pids: 512,
+        environment: {},
+      };
       const ids = [];
       for (const node of nodes) {
         const id = await engine.nodes.create({ ...node, ...nodeDefaults, node: node.labels[label.node] ?? '' }, signal);
@@ -90,13 +100,13 @@ export function useBackend(name: string) {
 
     /** Creates a snapshot of these nodes in the engine, with this text as its record. */
     async save(name: string, record: string, ids: readonly string[]): Promise<void> {
-      await backend.engine.snapshots.begin({ lab, name }, record);
-      for (const id of ids) await backend.engine.snapshots.save(id, { lab, name }, signal);
+      await backend.engine.snapshots.begin({ lab: releasedLabName, name }, record);
+      for (const id of ids) await backend.engine.snapshots.save(id, { lab: releasedLabName, name }, signal);
     },
 
     /** Runs a command with `--json`, expects it to succeed, and returns its parsed output. */
     async quorate(...args: readonly string[]): Promise<unknown> {
-      const { code, error, stdout } = await commandLine(backend, ...args, '--json');
+      const { code, error, stdout } = await runCommandLineInProcess(backend, ...args, '--json');
       expect({ code, error }).toEqual({ code: 0, error: null });
       return JSON.parse(stdout);
     },

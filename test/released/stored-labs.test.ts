@@ -1,15 +1,21 @@
 import { expect, it } from 'vitest';
-import { exitCodeOf } from '../../electron/cli/process/exit-code.ts';
+import { getExitCodeForError } from '../../electron/cli/process/exit-code.ts';
 import { label } from '../../electron/engines/labels.ts';
-import { recordVolume, savedImage, savedVolume } from '../../electron/engines/snapshot-names.ts';
+import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName } from '../../electron/engines/snapshot-names.ts';
 import { toWireError } from '../../shared/errors.ts';
-import { commandLine } from '../fakes/cli/command-line.ts';
+import { runCommandLineInProcess } from '../fakes/cli/command-line.ts';
 import { fastForward, useFastClock } from '../fakes/fast-clock.ts';
 import { missingKeys } from './missing-keys.ts';
-import { ofAllReleases, printedFor, recorded, releases } from './recordings.ts';
-import { lab, labOf, storedLabs, useBackend, type StoredSnapshot } from './stored-lab.ts';
+import { readAllReleaseRecordings, listReleasedOutputs, readReleaseRecording, releases } from './recordings.ts';
+import {
+  releasedLabName,
+  getReleasedLab,
+  storedLabs,
+  useCompatibilityBackend,
+  type StoredSnapshot,
+} from './stored-lab.ts';
 
-const backend = useBackend('stored-labs');
+const backend = useCompatibilityBackend('stored-labs');
 const { client, load, quorate } = backend;
 
 it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $release', async (stored) => {
@@ -18,8 +24,10 @@ it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $relea
   const { engine } = backend;
   await load(stored);
   const owner = networks[0]?.labels['io.quorate.owner'];
-  expect(await quorate('list')).toMatchObject([{ name: lab, recipe, ...(owner && { owner: { name: owner } }) }]);
-  expect(await quorate('inspect', lab)).toMatchObject({
+  expect(await quorate('list')).toMatchObject([
+    { name: releasedLabName, recipe, ...(owner && { owner: { name: owner } }) },
+  ]);
+  expect(await quorate('inspect', releasedLabName)).toMatchObject({
     request: JSON.parse(networks[0]?.labels['io.quorate.spec'] ?? '') as unknown,
     networks: networks.map(({ name, subnet }) => ({ name, subnet })),
     nodes: nodes.map((node) => ({
@@ -28,34 +36,39 @@ it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $relea
       addresses: node.networks.map(({ name, address }) => ({ network: name, address })),
     })),
   });
-  expect(await quorate('script', lab)).toMatchObject({ script: expect.stringContaining(`${lab}-node-2`) as string });
+  expect(await quorate('script', releasedLabName)).toMatchObject({
+    script: expect.stringContaining(`${releasedLabName}-node-2`) as string,
+  });
 
-  const attached = async () => (await engine.list(lab)).nodes[0]?.attached;
+  const attached = async () => (await engine.list(releasedLabName)).nodes[0]?.attached;
   const before = await attached();
-  await fastForward(quorate('start', lab, 'node-1'));
-  await quorate('cut', lab, 'node-1');
+  await fastForward(quorate('start', releasedLabName, 'node-1'));
+  await quorate('cut', releasedLabName, 'node-1');
   expect(await attached()).toEqual([]);
   // The command would first wait for the roles of a database without votes, which fake nodes never report.
-  await fastForward(client.call('node.act', { lab, node: 'node-1', action: 'reconnect' }));
+  await fastForward(client.call('node.act', { lab: releasedLabName, node: 'node-1', action: 'reconnect' }));
   expect(await attached()).toEqual(before);
 
-  await quorate('destroy', lab, '--yes');
-  expect([await engine.list(), await engine.volumes.list(lab)]).toMatchObject([{ nodes: [], networks: [] }, []]);
+  await quorate('destroy', releasedLabName, '--yes');
+  expect([await engine.list(), await engine.volumes.list(releasedLabName)]).toMatchObject([
+    { nodes: [], networks: [] },
+    [],
+  ]);
 });
 
 it.each([
   ['recipes', 'ovn-raft', []],
   ['list', 'ovn-raft', []],
-  ['script', 'ovn-raft', [lab]],
-  ['kill', 'ovn-raft', [lab, 'node-1']],
-  ['cut', 'ovn-raft', [lab, 'node-1']],
-  ['restore', 'ovn-raft', [lab, 'node-1']],
-  ['destroy', 'ovn-raft', [lab, '--yes']],
-  ['files', 'lxd', [lab]],
+  ['script', 'ovn-raft', [releasedLabName]],
+  ['kill', 'ovn-raft', [releasedLabName, 'node-1']],
+  ['cut', 'ovn-raft', [releasedLabName, 'node-1']],
+  ['restore', 'ovn-raft', [releasedLabName, 'node-1']],
+  ['destroy', 'ovn-raft', [releasedLabName, '--yes']],
+  ['files', 'lxd', [releasedLabName]],
 ])('prints all released keys for %s', async (command, recipe, words) => {
-  const [first = ''] = await load(labOf(recipe));
+  const [first = ''] = await load(getReleasedLab(recipe));
   if (words.includes('node-1')) await backend.engine.nodes.start(first);
-  const released = printedFor(command, recipe);
+  const released = listReleasedOutputs(command, recipe);
   expect(released).toHaveLength(releases.length);
   const missing = missingKeys(released, await quorate(command, ...words));
   // A lab whose nodes are stopped can lose none.
@@ -64,23 +77,23 @@ it.each([
 
 const snapshots = releases
   .slice(1)
-  .flatMap((release) => recorded<StoredSnapshot>(release, 'snapshots').map((one) => ({ release, ...one })));
-const saved = { lab, name: 'saved' };
+  .flatMap((release) => readReleaseRecording<StoredSnapshot>(release, 'snapshots').map((one) => ({ release, ...one })));
+const saved = { lab: releasedLabName, name: 'saved' };
 
 it.each(snapshots)(
   'looks for the parts of a snapshot of $recipe from $release under their names',
   ({ release, recipe, volumes, images }) => {
-    const { nodes } = labOf(recipe, release);
-    expect(images).toEqual(nodes.map(({ labels }) => savedImage(saved, labels[label.node] ?? '')));
-    const own = { [label.snapshotOf]: lab, [label.snapshot]: saved.name };
+    const { nodes } = getReleasedLab(recipe, release);
+    expect(images).toEqual(nodes.map(({ labels }) => getSavedImageTag(saved, labels[label.node] ?? '')));
+    const own = { [label.snapshotOf]: releasedLabName, [label.snapshot]: saved.name };
     expect(volumes).toEqual([
       ...nodes.flatMap((node) =>
         node.volumes.map(({ name }) => ({
-          name: savedVolume(name, saved),
+          name: getSavedVolumeName(name, saved),
           labels: { ...own, [label.copyOf]: name, [label.node]: node.labels[label.node] },
         })),
       ),
-      { name: recordVolume(saved), labels: { ...own, [label.record]: expect.any(String) as string } },
+      { name: getRecordVolumeName(saved), labels: { ...own, [label.record]: expect.any(String) as string } },
     ]);
   },
 );
@@ -89,31 +102,31 @@ it.each(snapshots)(
   'lists a snapshot of $recipe from $release, and creates its lab again',
   async ({ release, recipe, volumes, listed }) => {
     if (recipe === 'mine') await backend.restartWithState();
-    const stored = labOf(recipe, release);
+    const stored = getReleasedLab(recipe, release);
     const { engine } = backend;
     await backend.save(saved.name, volumes.at(-1)?.labels[label.record] ?? '', await load(stored));
-    await quorate('destroy', lab, '--yes', '--keep-snapshots');
+    await quorate('destroy', releasedLabName, '--yes', '--keep-snapshots');
     expect(await quorate('snapshot', 'list')).toMatchObject([{ ...listed, bytes: 0 }]);
 
     // The restore then waits for leaders, which fake nodes never elect.
     const { runId } = await client.call('snapshot.restore', saved);
     await expect
-      .poll(() => engine.list(lab), { timeout: 10_000 })
+      .poll(() => engine.list(releasedLabName), { timeout: 10_000 })
       .toMatchObject({
         networks: stored.networks.map(({ name, subnet }) => ({ name, subnet })),
         nodes: stored.nodes.map(({ name, labels }) => ({ name, labels, state: 'running' })),
       });
-    expect(await engine.volumes.list(lab)).toEqual(
+    expect(await engine.volumes.list(releasedLabName)).toEqual(
       stored.nodes.flatMap((node) => node.volumes.map(({ name }) => name)),
     );
     await backend.cancel(runId);
   },
 );
 
-it.each(ofAllReleases<{ line: string; exitCode: number }>('exit-codes'))(
+it.each(readAllReleaseRecordings<{ line: string; exitCode: number }>('exit-codes'))(
   'ends $line with the exit code of $release',
   async ({ line, exitCode }) => {
-    const { error } = await commandLine(backend, ...line.split(' '));
-    expect(exitCodeOf(toWireError(error).code)).toBe(exitCode);
+    const { error } = await runCommandLineInProcess(backend, ...line.split(' '));
+    expect(getExitCodeForError(toWireError(error).code)).toBe(exitCode);
   },
 );

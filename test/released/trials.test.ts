@@ -4,21 +4,27 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { label } from '../../electron/engines/labels.ts';
-import { labLinks } from '../../shared/links/reach.ts';
+import { listLabLinks } from '../../shared/links/reach.ts';
 import { fastForward, useFastClock } from '../fakes/fast-clock.ts';
-import { recorded, recordingPath } from './recordings.ts';
-import { lab, labOf, useBackend, type StoredLab, type StoredSnapshot } from './stored-lab.ts';
+import { readReleaseRecording, recordingPath } from './recordings.ts';
+import {
+  releasedLabName,
+  getReleasedLab,
+  useCompatibilityBackend,
+  type StoredLab,
+  type StoredSnapshot,
+} from './stored-lab.ts';
 
-const backend = useBackend('trials');
+const backend = useCompatibilityBackend('trials');
 const { client, quorate } = backend;
-const postgres = labOf('postgres', '19e4a0b2');
+const postgres = getReleasedLab('postgres', '19e4a0b2');
 const stateFile = (name: string) => readFileSync(recordingPath('19e4a0b2', join('state', name)), 'utf8');
-const [drill, ...experiments] = recorded<object>('19e4a0b2', 'state/drills');
+const [drill, ...experiments] = readReleaseRecording<object>('19e4a0b2', 'state/drills');
 
 /** The last value that a topic has sent. */
 function watch(topic: 'results' | 'history'): () => unknown {
   let last: unknown;
-  client.subscribe(topic, topic === 'history' ? { lab } : {}, (value) => (last = value));
+  client.subscribe(topic, topic === 'history' ? { lab: releasedLabName } : {}, (value) => (last = value));
   return () => last;
 }
 
@@ -36,7 +42,7 @@ it('lists the drills and experiments of 19e4a0b2, and prints a whole report', as
 
 it('shows the command history of 19e4a0b2, with the experiment that was killed', async () => {
   await backend.load(postgres);
-  const entries = recorded<{ title: string; state: string; rows: { lines: string[] }[] }>(
+  const entries = readReleaseRecording<{ title: string; state: string; rows: { lines: string[] }[] }>(
     '19e4a0b2',
     'state/history/demo',
   );
@@ -59,16 +65,16 @@ it('ends the faults of an experiment of 19e4a0b2 that was killed', async () => {
   const open = JSON.parse(stateFile('experiments/open/demo.json')) as { links: { until?: number }[] };
   const record = JSON.stringify({ ...open, containers: ids });
   await backend.restartWithState((folder) => writeFile(join(folder, 'experiments', 'open', 'demo.json'), record));
-  expect(await quorate('inspect', lab)).toMatchObject({
+  expect(await quorate('inspect', releasedLabName)).toMatchObject({
     warnings: expect.arrayContaining([expect.objectContaining({ code: 'experiment/interrupted' })]) as unknown,
   });
 
   for (const id of ids) await engine.nodes.start(id);
   await engine.nodes.pause(ids[2] ?? '');
-  const { runId } = await fastForward(client.call('lab.finish', { lab }));
+  const { runId } = await fastForward(client.call('lab.finish', { lab: releasedLabName }));
   const now = async () => {
-    const { nodes, networks } = await engine.list(lab);
-    const links = labLinks({ networks: networks.map((network) => ({ ...network, role: 'mgmt' })) });
+    const { nodes, networks } = await engine.list(releasedLabName);
+    const links = listLabLinks({ networks: networks.map((network) => ({ ...network, role: 'mgmt' })) });
     return { states: nodes.map(({ state }) => state), links: links.filter(({ until }) => until === undefined) };
   };
   await expect.poll(now, { timeout: 20_000 }).toEqual({
@@ -82,7 +88,7 @@ it('ends the faults of an experiment of 19e4a0b2 that was killed', async () => {
 });
 
 it('restores the snapshot of a proof of 19e4a0b2 that was killed', async () => {
-  const [proof] = recorded<StoredSnapshot & { lab: StoredLab }>('19e4a0b2', 'open-proof');
+  const [proof] = readReleaseRecording<StoredSnapshot & { lab: StoredLab }>('19e4a0b2', 'open-proof');
   const { volumes, listed, lab: stored } = proof ?? expect.fail('There is no recording.');
   const record = (volumes.at(-1)?.labels[label.record] ?? '').replace(
     /"host":"laptop","pid":\d+/,
@@ -91,13 +97,13 @@ it('restores the snapshot of a proof of 19e4a0b2 that was killed', async () => {
   const ids = await backend.load(stored);
   await backend.save(listed.name, record, ids);
   expect(await quorate('snapshot', 'list')).toEqual([{ ...listed, proof: true, bytes: 0 }]);
-  expect(await quorate('inspect', lab)).toMatchObject({
+  expect(await quorate('inspect', releasedLabName)).toMatchObject({
     warnings: expect.arrayContaining([expect.objectContaining({ code: 'proof/interrupted' })]) as unknown,
-    repairs: [{ command: `quorate finish ${lab}` }],
+    repairs: [{ command: `quorate finish ${releasedLabName}` }],
   });
 
-  const { runId } = await client.call('lab.finish', { lab });
-  const states = async () => (await backend.engine.list(lab)).nodes.map(({ state }) => state);
+  const { runId } = await client.call('lab.finish', { lab: releasedLabName });
+  const states = async () => (await backend.engine.list(releasedLabName)).nodes.map(({ state }) => state);
   await expect.poll(states, { timeout: 20_000 }).toEqual(['running', 'running', 'running']);
   await backend.cancel(runId);
 });

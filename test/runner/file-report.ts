@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import type { SerializedError } from 'vitest';
 import type { Reporter, TestCase, TestModule } from 'vitest/node';
-import { entryOf, notePassed, passedEarlier } from '../../electron/setup/journal.mjs';
+import { buildJournalEntry, recordJournalPass, passedEarlier } from '../../electron/setup/journal.mjs';
 
 /**
  * A Vitest reporter that writes the results of each test file as JSON to the file that `TEST_REPORT` names, in the
@@ -12,13 +12,13 @@ import { entryOf, notePassed, passedEarlier } from '../../electron/setup/journal
 export class FileReport implements Reporter {
   onTestCaseResult(test: TestCase): void {
     if (test.tags.includes('independent') && test.result().state === 'passed')
-      notePassed(entryOf(test.module.moduleId, test.fullName));
+      recordJournalPass(buildJournalEntry(test.module.moduleId, test.fullName));
   }
 
   onTestModuleEnd(module: TestModule): void {
     // A cancelled run skips the remaining tests, so a file with skipped tests is not known to be complete.
     const { failed, skipped } = summariseFile(module);
-    if (failed + skipped === 0) notePassed(entryOf(module.moduleId));
+    if (failed + skipped === 0) recordJournalPass(buildJournalEntry(module.moduleId));
   }
 
   onTestRunEnd(modules: readonly TestModule[], outside: readonly SerializedError[]): void {

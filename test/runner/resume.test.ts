@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { entryOf, hasPassed, sourcesHash } from '../../electron/setup/journal.mjs';
+import { buildJournalEntry, hasPassed, sourcesHash } from '../../electron/setup/journal.mjs';
 
 function folderIn(parent: string) {
   mkdirSync(parent, { recursive: true });
@@ -30,7 +30,7 @@ describe('lab', () => { test('deploy', run); for (const name of ['a', 'b']) test
     const vitest = join(import.meta.dirname, '../../node_modules/vitest/vitest.mjs');
     await new Promise((resolve) => execFile(process.execPath, [vitest, 'run'], { cwd: path(), env }, resolve));
     const { files } = JSON.parse(readFileSync(path('report'), 'utf8')) as { files: object[] };
-    return { ...files[0], isDone: hasPassed(entryOf(path('cases.test.ts')), path('journal')) };
+    return { ...files[0], isDone: hasPassed(buildJournalEntry(path('cases.test.ts')), path('journal')) };
   };
   expect(await run('b')).toMatchObject({ passed: 2, failed: 1, isDone: false });
   expect(await run('')).toMatchObject({ passed: 3, failed: 0, skipped: 0, isDone: true });

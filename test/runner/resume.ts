@@ -1,5 +1,7 @@
 import { beforeEach } from 'vitest';
-import { entryOf, hasPassed, passedEarlier } from '../../electron/setup/journal.mjs';
+import { buildJournalEntry, hasPassed, passedEarlier } from '../../electron/setup/journal.mjs';
 
 // A Vitest setup file. When a test run is resumed, it skips the tests that are recorded as having passed earlier.
-beforeEach(({ task, skip }) => skip(hasPassed(entryOf(task.file.filepath, task.fullTestName)), passedEarlier));
+beforeEach(({ task, skip }) =>
+  skip(hasPassed(buildJournalEntry(task.file.filepath, task.fullTestName)), passedEarlier),
+);

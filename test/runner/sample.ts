@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 export const sampleSeed = process.env['TEST_SEED'];
 
 /** Shuffles the choices deterministically: the order depends only on the seed and on their names. */
-export function shuffled<T>(
+export function shuffleBySeed<T>(
   choices: readonly T[],
   seed: string,
   getName: (choice: T) => string = String,
@@ -19,8 +19,9 @@ export function shuffled<T>(
 /**
  * Returns all choices, or only one of them in a sampled run. Test files that pass the same `topic` get the same choice.
  */
-export const sampled = <T>(topic: string, choices: readonly T[], getName?: (choice: T) => string): readonly T[] =>
-  sampleSeed === undefined ? choices : shuffled(choices, `${sampleSeed} ${topic}`, getName).slice(0, 1);
+export const sampleChoices = <T>(topic: string, choices: readonly T[], getName?: (choice: T) => string): readonly T[] =>
+  sampleSeed === undefined ? choices : shuffleBySeed(choices, `${sampleSeed} ${topic}`, getName).slice(0, 1);
 
 /** Returns true in a full run. In a sampled run, returns true for about one in `count` topics. */
-export const isOneIn = (count: number, topic: string): boolean => sampled(topic, [...Array(count).keys()]).includes(0);
+export const isOneIn = (count: number, topic: string): boolean =>
+  sampleChoices(topic, [...Array(count).keys()]).includes(0);

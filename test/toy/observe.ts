@@ -1,15 +1,15 @@
-import { askSocket } from '../../electron/engines/nodes/ask-socket.ts';
+import { querySocket } from '../../electron/engines/nodes/query-socket.ts';
 import { observeNodes } from '../../electron/core/observers/observe-nodes.ts';
-import { observedBy, type Seen } from '../../electron/core/observers/poll-nodes.ts';
-import { raftWords, replicaWith, type DatabaseInfo, type Replica } from '../../shared/model/database.ts';
+import { toObserved, type NodePollResult } from '../../electron/core/observers/poll-nodes.ts';
+import { raftRoleNames, createReplica, type DatabaseInfo, type Replica } from '../../shared/model/database.ts';
 
 /** The only database of the toy product, a minimal recipe that exists for tests. */
-export const database: DatabaseInfo = {
+export const toyDatabase: DatabaseInfo = {
   id: 'keys',
   title: 'Toy keys',
   short: 'Keys',
   protocol: 'toy-gossip',
-  traits: { decides: 'majority', label: 'gossip', words: raftWords },
+  traits: { decides: 'majority', label: 'gossip', words: raftRoleNames },
 };
 
 /**
@@ -20,16 +20,16 @@ export const observeToy = observeNodes({
   service: 'toyd',
   every: 250,
   probe: ({ node, sockets }) =>
-    askSocket(sockets, { node, socket: 'tcp:127.0.0.1:7000', line: 'leader', timeout: 2000 }),
-  view: (nodes) => ({ databases: [{ ...database, electionTimer: null, replicas: nodes.map(buildReplica) }] }),
+    querySocket(sockets, { node, socket: 'tcp:127.0.0.1:7000', line: 'leader', timeout: 2000 }),
+  view: (nodes) => ({ databases: [{ ...toyDatabase, electionTimer: null, replicas: nodes.map(buildReplica) }] }),
 });
 
-function buildReplica(observation: Seen<string>): Replica {
+function buildReplica(observation: NodePollResult<string>): Replica {
   const { name, state, answers, report, detached } = observation;
   const leads = report === name;
   const unresponsiveKind = state === 'paused' ? 'frozen' : state === 'running' ? 'unknown' : 'gone';
-  return replicaWith({
-    ...observedBy('toyd', observation),
+  return createReplica({
+    ...toObserved('toyd', observation),
     node: name,
     kind: answers ? (leads ? 'leader' : 'voter') : unresponsiveKind,
     votes: true,

@@ -1,6 +1,11 @@
-import { askSocket } from '../../electron/engines/nodes/ask-socket.ts';
-import { placeOf } from '../../electron/core/recipes/lab-objects.ts';
-import { bySeries, clientTimeouts, type ClientNode, type TestClient } from '../../electron/core/recipes/test-client.ts';
+import { querySocket } from '../../electron/engines/nodes/query-socket.ts';
+import { getNodeAddresses } from '../../electron/core/recipes/lab-objects.ts';
+import {
+  groupBySeries,
+  clientTimeoutsMs,
+  type ClientNode,
+  type TestClient,
+} from '../../electron/core/recipes/test-client.ts';
 import { LabError } from '../../shared/errors.ts';
 
 /**
@@ -9,11 +14,11 @@ import { LabError } from '../../shared/errors.ts';
  */
 export function toyClient({ node: from, nodes, subnets, sockets }: ClientNode): TestClient {
   return {
-    remotes: nodes.map((node) => ({ node, address: `tcp:${placeOf(node, subnets).address['mgmt']}:7000` })),
+    remotes: nodes.map((node) => ({ node, address: `tcp:${getNodeAddresses(node, subnets).address['mgmt']}:7000` })),
     connect: ({ address }, events) => {
       const query = async (line: string) => {
-        const request = { node: from, socket: `peer:${address}`, line, timeout: clientTimeouts.request };
-        const response = await askSocket(sockets, request);
+        const request = { node: from, socket: `peer:${address}`, line, timeout: clientTimeoutsMs.request };
+        const response = await querySocket(sockets, request);
         if (response === 'not the leader') throw new LabError('source/unreadable', response);
         return response;
       };
@@ -23,7 +28,7 @@ export function toyClient({ node: from, nodes, subnets, sockets }: ClientNode): 
         mark: async (series) => void (await query(`put ${series}/mark`)),
         write: async (series, n) => (await query(`put ${series}/${n} ${series}/mark`)) === 'ok',
         read: async (series, n) => (await keys()).includes(`${series}/${n}`),
-        list: async () => bySeries((await keys()).map((key) => [key.split('/')[0] ?? '', key.split('/')[1]])),
+        list: async () => groupBySeries((await keys()).map((key) => [key.split('/')[0] ?? '', key.split('/')[1]])),
         cleanUp: async (seriesIds) => void (await query(`drop ${seriesIds.map((series) => `${series}/`).join(' ')}`)),
         close: () => {},
       };

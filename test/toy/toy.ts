@@ -1,17 +1,22 @@
 import { on } from '../../electron/core/recipes/commands.ts';
-import { missingLeader } from '../../electron/core/recipes/database-health.ts';
-import { imageAndNetworkSteps, nodesStep, placeOf, requestedNodes } from '../../electron/core/recipes/lab-objects.ts';
+import { checkSingleLeader } from '../../electron/core/recipes/database-health.ts';
+import {
+  imageAndNetworkSteps,
+  nodesStep,
+  getNodeAddresses,
+  listNodesToDeploy,
+} from '../../electron/core/recipes/lab-objects.ts';
 import type { NodeKind } from '../../electron/core/recipes/lab-objects.ts';
 import { defineRecipe } from '../../electron/core/recipes/define-recipe.ts';
-import type { Lab } from '../../electron/core/recipes/lab.ts';
+import type { LabContext } from '../../electron/core/recipes/lab.ts';
 import type { Step } from '../../electron/core/steps/step.ts';
-import { database, observeToy } from './observe.ts';
+import { toyDatabase, observeToy } from './observe.ts';
 import { toyClient } from './test-client.ts';
 
 const networks = [{ role: 'mgmt', title: 'Management', internal: true }];
 
-function deploy({ request, subnets, image, found }: Lab): readonly Step[] {
-  const places = requestedNodes(request, found).map((node) => placeOf(node, subnets));
+function deploy({ request, subnets, image, found }: LabContext): readonly Step[] {
+  const places = listNodesToDeploy(request, found).map((node) => getNodeAddresses(node, subnets));
   const servers = places.map(({ node, address }) => `${node}=${address['mgmt']}`).join(' ');
   const environment: NodeKind['environment'] = ({ node }) => ({ TOY_NAME: node, TOY_SERVERS: servers });
   const kind: NodeKind = { image, networks, needs: [], pids: 64, environment };
@@ -24,7 +29,7 @@ function deploy({ request, subnets, image, found }: Lab): readonly Step[] {
       title: 'Wait for a leader',
       timeout: 30_000,
       unmet: ({ databases: [databaseView] }) =>
-        databaseView === undefined ? 'no response yet' : missingLeader(databaseView),
+        databaseView === undefined ? 'no response yet' : checkSingleLeader(databaseView),
       script: [],
     },
   ];
@@ -40,7 +45,7 @@ export const toy = defineRecipe({
     title: 'Toy',
     summary: 'A replicated set of keys.',
     defaultNodes: 3,
-    databases: [database],
+    databases: [toyDatabase],
     parameters: [],
     console: ['cat /var/log/toyd.log'],
     privileges: [],
@@ -52,7 +57,7 @@ export const toy = defineRecipe({
   observe: observeToy,
   logs: [{ name: 'toyd', path: '/var/log/toyd.log', format: { time: /^(\S+) / } }],
   canary: {
-    database: database.id,
+    database: toyDatabase.id,
     client: toyClient,
     killServer: (node) => on(node, 'sh', '-c', 'kill -KILL $(cat /run/toyd.pid)'),
   },

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { isInSample } from './case-sample.ts';
-import { caseIdsOf, siblingsOf, subjectNames } from './subjects.ts';
+import { listRecipeCaseIds, listSiblingRecipes, subjectNames } from './subjects.ts';
 
-const allCases = subjectNames.flatMap((recipe) => caseIdsOf(recipe).map((id) => ({ recipe, id })));
+const allCases = subjectNames.flatMap((recipe) => listRecipeCaseIds(recipe).map((id) => ({ recipe, id })));
 const sampleOf = (seed: string) => allCases.filter(({ recipe, id }) => isInSample(recipe, id, seed));
 const sample = sampleOf('a seed');
 
@@ -12,7 +12,7 @@ const countRuns = (recipes: readonly string[], pattern: string) =>
 test('each trouble and each operation of a product runs on exactly one sibling', () => {
   const own = allCases.filter(({ id }) => /^(troubles|data|members)\/|^operations\/(replace|upgrade|data)$/.test(id));
   expect(own.length).toBeGreaterThan(300);
-  expect(own.filter(({ recipe, id }) => countRuns(siblingsOf(recipe), id) !== 1)).toEqual([]);
+  expect(own.filter(({ recipe, id }) => countRuns(listSiblingRecipes(recipe), id) !== 1)).toEqual([]);
 });
 
 test.each(['verdict/.*', 'lab/restart', 'lab/snapshot', 'operations/disk-full', 'operations/power'])(
@@ -21,7 +21,7 @@ test.each(['verdict/.*', 'lab/restart', 'lab/snapshot', 'operations/disk-full', 
 );
 
 test.each(['etcd', 'lxd', 'microovn'])('one way to recover a quorum runs for %s and its sibling', (recipe) => {
-  expect(countRuns(siblingsOf(recipe), 'operations/recover-.*')).toBe(1);
+  expect(countRuns(listSiblingRecipes(recipe), 'operations/recover-.*')).toBe(1);
 });
 
 test('other seeds reach the cases that one seed leaves out', () => {

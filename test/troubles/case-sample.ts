@@ -1,5 +1,5 @@
-import { shuffled } from '../runner/sample.ts';
-import { caseIdsOf, siblingsOf, subjectNames } from './subjects.ts';
+import { shuffleBySeed } from '../runner/sample.ts';
+import { listRecipeCaseIds, listSiblingRecipes, subjectNames } from './subjects.ts';
 
 /**
  * Returns whether a case needs to run on only one of all the recipes. The engine carries out these operations in the
@@ -18,7 +18,7 @@ function getSampleGroup(recipe: string, id: string) {
   const prefix = variantPrefixes.find((one) => id.startsWith(one));
   return {
     topic: (prefix ?? id).replace('troubles/', ''),
-    recipes: isGeneric(id) ? subjectNames : siblingsOf(recipe),
+    recipes: isGeneric(id) ? subjectNames : listSiblingRecipes(recipe),
     repeats: (other: string) => (prefix === undefined ? other === id : other.startsWith(prefix)),
   };
 }
@@ -29,7 +29,9 @@ function getSampleGroup(recipe: string, id: string) {
  */
 export function isInSample(recipe: string, id: string, seed: string): boolean {
   const { topic, recipes, repeats } = getSampleGroup(recipe, id);
-  const candidates = recipes.filter((name) => caseIdsOf(name).some(repeats));
-  const [chosenRecipe] = shuffled(candidates, `${seed} ${topic}`);
-  return chosenRecipe === recipe && shuffled(caseIdsOf(recipe).filter(repeats), `${seed} ${recipe}`)[0] === id;
+  const candidates = recipes.filter((name) => listRecipeCaseIds(name).some(repeats));
+  const [chosenRecipe] = shuffleBySeed(candidates, `${seed} ${topic}`);
+  return (
+    chosenRecipe === recipe && shuffleBySeed(listRecipeCaseIds(recipe).filter(repeats), `${seed} ${recipe}`)[0] === id
+  );
 }

@@ -1,21 +1,21 @@
 import { setMaxListeners } from 'node:events';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { caseLines } from '../../electron/cli/recipes/test-lines.ts';
-import { directClient } from '../../electron/lib/rpc/direct-client.ts';
-import type { Case } from '../../electron/features/trials/recipe-test/case.ts';
-import { backendOf } from '../../electron/features/trials/scripted/backend-of.ts';
-import { Bench } from '../../electron/features/trials/recipe-test/lab/bench.ts';
-import { removeAbandonedLabs, reserveNames } from '../../electron/features/trials/recipe-test/lab/names.ts';
-import type { Moment } from '../../electron/features/trials/recipe-test/moment.ts';
+import { formatTestCaseResult } from '../../electron/cli/recipes/test-lines.ts';
+import { createDirectClient } from '../../electron/lib/rpc/direct-client.ts';
+import type { RecipeTestCase } from '../../electron/features/trials/recipe-test/case.ts';
+import { createRecipeTestBackend } from '../../electron/features/trials/scripted/create-backend.ts';
+import { LabFixture } from '../../electron/features/trials/recipe-test/lab/lab-fixture.ts';
+import { removeAbandonedLabs, reserveTestLabNames } from '../../electron/features/trials/recipe-test/lab/names.ts';
+import type { JudgedMoment } from '../../electron/features/trials/recipe-test/moment.ts';
 import type { CaseResult } from '../../electron/features/trials/recipe-test/report.ts';
 import { runCase } from '../../electron/features/trials/recipe-test/run-case.ts';
 import { createWorkbench } from '../../electron/backend/workbench.ts';
-import { buildCli, ownState } from '../engine/quorate.ts';
+import { buildCli, testStateEnvironment } from '../engine/quorate.ts';
 import { isOneIn, sampleSeed } from '../runner/sample.ts';
 import { isInSample } from './case-sample.ts';
 import { recordMoment } from './recorder.ts';
 import { hasRecording, writeRecording, type RecordedMoment } from './recording.ts';
-import { caseIdsOf, recipesSharing, subjectNamed, type RecipeSubject } from './subjects.ts';
+import { listRecipeCaseIds, listSiblingsWithTrouble, getRecipeSubject, type RecipeSubject } from './subjects.ts';
 
 /**
  * The Vitest options of a case: a timeout of 20 minutes, and the tag that lets a resumed run skip it once it has
@@ -31,16 +31,19 @@ export function useCaseRunner({ recipe, tested, file }: RecipeSubject) {
   const { signal } = new AbortController();
   setMaxListeners(Infinity, signal);
   const tried = new Map<string, string>();
-  let bench: Bench;
+  let bench: LabFixture;
   beforeAll(async () => {
     await buildCli();
-    vi.stubEnv('XDG_STATE_HOME', ownState.XDG_STATE_HOME);
+    vi.stubEnv('XDG_STATE_HOME', testStateEnvironment.XDG_STATE_HOME);
     const workbench = createWorkbench({ scope: 'asked', keepsPast: false });
-    const backend = backendOf(file, { ...workbench, client: directClient(() => workbench.handlers) });
+    const backend = createRecipeTestBackend(file, {
+      ...workbench,
+      client: createDirectClient(() => workbench.handlers),
+    });
     await backend.client.call('engine.look', {});
     await removeAbandonedLabs(backend, console.info);
-    const names = await reserveNames();
-    bench = new Bench({
+    const names = await reserveTestLabNames();
+    bench = new LabFixture({
       backend,
       recipe: tested,
       request: { recipe: recipe.info.kind },
@@ -55,9 +58,9 @@ export function useCaseRunner({ recipe, tested, file }: RecipeSubject) {
   }, 300_000);
   afterAll(() => void vi.unstubAllEnvs());
 
-  return async (testCase: Case, { skipsSlowKills = false, usesUpLab = false } = {}) => {
+  return async (testCase: RecipeTestCase, { skipsSlowKills = false, usesUpLab = false } = {}) => {
     const moments: RecordedMoment[] = [];
-    const witness = (moment: Moment) => void moments.push(recordMoment(moment));
+    const witness = (moment: JudgedMoment) => void moments.push(recordMoment(moment));
     const context = { recipe: tested, bench, quick: false, tried, skipsSlowKills, witness, note: () => undefined };
     const { ended, error } = await runCase(testCase, context, signal);
     if (usesUpLab || ended.result === 'failed' || error !== undefined) await bench.discard();
@@ -68,7 +71,7 @@ export function useCaseRunner({ recipe, tested, file }: RecipeSubject) {
 
 /** Fails the test with the report of `quorate recipe test` if the case failed. */
 export function expectNoFailure(ended: CaseResult): void {
-  const report = caseLines(ended).join('\n');
+  const report = formatTestCaseResult(ended).join('\n');
   // Print the report at once: Vitest only prints failures at the end of the run, which can be hours away.
   if (ended.result === 'failed' || ended.result === 'warning') console.info(report);
   if (ended.result === 'failed') expect.fail(report);
@@ -84,7 +87,7 @@ const recordMode = process.env['RECORD'];
  * Finds the recipe, among this one and its siblings (recipes of the same product), that has a recording of the trouble.
  */
 const findRecordedSibling = (name: string, trouble: string) =>
-  recipesSharing(name, trouble).find((recipe) => hasRecording(recipe, trouble));
+  listSiblingsWithTrouble(name, trouble).find((recipe) => hasRecording(recipe, trouble));
 
 const parseTroubleName = (id: string) => /^troubles\/(.*)/.exec(id)?.[1];
 
@@ -101,10 +104,10 @@ function shouldRunCase(name: string, id: string): boolean {
  * Defines a test for each selected case of `quorate recipe test` on the recipe `name`. A trouble that passes is
  * recorded if it has no recording, or if `RECORD` is `all`.
  */
-export function testCasesOf(name: string): void {
-  const subject = subjectNamed(name);
+export function defineRecipeCaseTests(name: string): void {
+  const subject = getRecipeSubject(name);
   const run = useCaseRunner(subject);
-  if (!caseIdsOf(name).some((id) => shouldRunCase(name, id))) test.skip(`${name} has all its recordings`);
+  if (!listRecipeCaseIds(name).some((id) => shouldRunCase(name, id))) test.skip(`${name} has all its recordings`);
   for (const { cases, usesUpLab = false } of subject.series) {
     const chosen = cases.filter(({ id }) => shouldRunCase(name, id));
     for (const testCase of chosen)

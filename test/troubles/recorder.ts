@@ -1,6 +1,6 @@
 import { label } from '../../electron/engines/labels.ts';
 import { viewChannel, type ViewSources } from '../../electron/core/labs/lab-watch.ts';
-import type { Moment, WriteWindow } from '../../electron/features/trials/recipe-test/moment.ts';
+import type { JudgedMoment, WriteWindow } from '../../electron/features/trials/recipe-test/moment.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { recordedNow, type RecordedMoment, type RecordedWrites } from './recording.ts';
 
@@ -16,7 +16,7 @@ viewChannel.subscribe((message) => sources.set((message as ViewSources).view.nod
  * listing and observations that it was computed from, so that a replay can compute it again. Ids, names, subnets and
  * times, which differ in every lab, are normalised.
  */
-export function recordMoment({ view, ...moment }: Moment): RecordedMoment {
+export function recordMoment({ view, ...moment }: JudgedMoment): RecordedMoment {
   const { found, observations } = sources.get(view.nodes) ?? {};
   if (found === undefined || observations == null) throw new Error(`The view "${moment.is}" was not observed here.`);
   const pickLabels = (labels: Readonly<Record<string, string>>) => ({

@@ -2,9 +2,9 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import jsonPatch, { type Operation } from 'fast-json-patch';
 import { Document, isCollection, parse, visit } from 'yaml';
-import type { Found } from '../../electron/engines/found.ts';
+import type { FoundResources } from '../../electron/engines/found-resources.ts';
 import type { Observations } from '../../electron/core/observers/observer.ts';
-import type { Moment } from '../../electron/features/trials/recipe-test/moment.ts';
+import type { JudgedMoment } from '../../electron/features/trials/recipe-test/moment.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import { withStableIds } from './stable-ids.ts';
 
@@ -19,7 +19,7 @@ export const recordedNow = 0;
 type AsJson<T> = T extends ReadonlyMap<string, infer V> ? Record<string, V> : T extends ReadonlySet<infer V> ? V[] : T;
 
 /** What the engine and the observers have reported at one moment. */
-export type Observed = Pick<Found, 'nodes' | 'networks'> & { readonly request: LabRequest } & {
+export type RecordedObservations = Pick<FoundResources, 'nodes' | 'networks'> & { readonly request: LabRequest } & {
   readonly [K in keyof Observations]: AsJson<Observations[K]>;
 };
 
@@ -38,7 +38,7 @@ type WithoutView<M> = M extends { is: 'staged' }
   ? { readonly is: 'staged'; readonly writes: RecordedWrites }
   : Omit<M, 'view'>;
 
-export type RecordedMoment = WithoutView<Moment> & { readonly observed: Observed };
+export type RecordedMoment = WithoutView<JudgedMoment> & { readonly observed: RecordedObservations };
 
 type Changes = Record<string, unknown>;
 
@@ -47,10 +47,10 @@ const read = (recipe: string, name: string): unknown => parse(readFileSync(recor
 
 export const hasRecording = (recipe: string, trouble: string): boolean => existsSync(recordingFile(recipe, trouble));
 
-const bases = new Map<string, Observed>();
+const bases = new Map<string, RecordedObservations>();
 
-function readBase(recipe: string): Observed {
-  const base = bases.get(recipe) ?? (read(recipe, '_base') as Observed);
+function readBase(recipe: string): RecordedObservations {
+  const base = bases.get(recipe) ?? (read(recipe, '_base') as RecordedObservations);
   bases.set(recipe, base);
   return base;
 }
@@ -66,7 +66,7 @@ export function readRecording(recipe: string, trouble: string): readonly Recorde
   } catch (error) {
     const [cause] = String(error).split('\n');
     throw new Error(
-      `${recordingFile(recipe, trouble)} or its _base.yaml cannot be read: ${cause}\n${howToRenew(recipe)}`,
+      `${recordingFile(recipe, trouble)} or its _base.yaml cannot be read: ${cause}\n${describeRecordingRenewal(recipe)}`,
       {
         cause: error,
       },
@@ -75,19 +75,21 @@ export function readRecording(recipe: string, trouble: string): readonly Recorde
 }
 
 /** Returns the advice for a recording that is damaged or incomplete. */
-export const howToRenew = (recipe: string): string =>
+export const describeRecordingRenewal = (recipe: string): string =>
   `Restore it from git, or delete it and run \`npm run record -- --missing ${recipe}\`.`;
 
 function readMoments(recipe: string, trouble: string): readonly RecordedMoment[] {
   let observed = readBase(recipe);
-  return (read(recipe, trouble) as (WithoutView<Moment> & { changes: Changes })[]).map(({ changes, ...moment }) => {
-    const operations = Object.entries(changes).map(([key, value]) => {
-      const [op, path] = key.split(/ (.*)/);
-      return { op, path, value } as Operation;
-    });
-    observed = jsonPatch.applyPatch(observed, operations, true, false).newDocument;
-    return { ...moment, observed };
-  });
+  return (read(recipe, trouble) as (WithoutView<JudgedMoment> & { changes: Changes })[]).map(
+    ({ changes, ...moment }) => {
+      const operations = Object.entries(changes).map(([key, value]) => {
+        const [op, path] = key.split(/ (.*)/);
+        return { op, path, value } as Operation;
+      });
+      observed = jsonPatch.applyPatch(observed, operations, true, false).newDocument;
+      return { ...moment, observed };
+    },
+  );
 }
 
 /**

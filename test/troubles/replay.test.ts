@@ -1,24 +1,28 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { diagnose, unnoticed } from '../../electron/features/challenges/diagnose.ts';
+import { addHintsFromWarning, buildInitialHints } from '../../electron/features/challenges/diagnose.ts';
 import type { Trouble } from '../../electron/core/recipes/troubles/trouble.ts';
-import { headlineOf } from '../../electron/features/trials/checks/prediction.ts';
-import { writesWork } from '../../electron/features/trials/checks/writes-work.ts';
-import { Cast } from '../../electron/features/trials/scripted/cast.ts';
-import { missedBy } from '../../electron/features/trials/recipe-test/troubles/judge-first-look.ts';
-import { warningLines, warningsSaying } from '../../electron/features/trials/scripted/judge-warnings.ts';
-import { judgeClaims, judgeView, judgeWrites } from '../../electron/features/trials/recipe-test/troubles/laws.ts';
-import { offeredRepairs } from '../../electron/features/trials/scripted/user.ts';
-import { faultsOf } from '../../shared/incident/faults.ts';
-import { writeEffectOf } from '../../shared/incident/write-effect.ts';
+import { getIdleHeadline } from '../../electron/features/trials/checks/prediction.ts';
+import { areWritesWorking } from '../../electron/features/trials/checks/writes-work.ts';
+import { RoleAssignment } from '../../electron/features/trials/scripted/role-assignment.ts';
+import { describeMissedTrouble } from '../../electron/features/trials/recipe-test/troubles/judge-initial-poll.ts';
+import { formatWarningLines, findMatchingWarnings } from '../../electron/features/trials/scripted/judge-warnings.ts';
+import {
+  judgeClaims,
+  judgeTroubleView,
+  judgeWrites,
+} from '../../electron/features/trials/recipe-test/troubles/laws.ts';
+import { listOfferedRepairs } from '../../electron/features/trials/scripted/simulated-user.ts';
+import { analyseFaults } from '../../shared/incident/faults.ts';
+import { getWriteEffect } from '../../shared/incident/write-effect.ts';
 import { canWrite } from '../../shared/verdict/can-write.ts';
-import { commandOf } from '../../shared/verdict/remedy.ts';
-import { summaryOf } from '../../shared/verdict/summary.ts';
+import { formatRemedyCommand } from '../../shared/verdict/remedy.ts';
+import { summariseVerdict } from '../../shared/verdict/summary.ts';
 import { quorateRecipes } from '../fakes/quorate-recipes.ts';
-import { hasRecording, howToRenew, readRecording, recordingsFolder } from './recording.ts';
+import { hasRecording, describeRecordingRenewal, readRecording, recordingsFolder } from './recording.ts';
 import { replayView, replayWrites } from './replay.ts';
-import { recipesSharing, subjectNamed, type RecipeSubject } from './subjects.ts';
-import { isHint } from '../../shared/verdict/health.ts';
+import { listSiblingsWithTrouble, getRecipeSubject, type RecipeSubject } from './subjects.ts';
+import { isInformationalWarning } from '../../shared/verdict/health.ts';
 
 // Every expectation comes from the trouble, or from what the real client got.
 
@@ -29,8 +33,8 @@ function replay({ recipe, tested }: RecipeSubject, trouble: Trouble) {
   }));
   const [healthy, staged, firstLook] = moments;
   if (healthy?.is !== 'healthy' || staged?.is !== 'staged' || firstLook?.is !== 'first look')
-    expect.fail(`The recording is incomplete. ${howToRenew(tested.name)}`);
-  const cast = new Cast(healthy.view, healthy);
+    expect.fail(`The recording is incomplete. ${describeRecordingRenewal(tested.name)}`);
+  const cast = new RoleAssignment(healthy.view, healthy);
   return {
     info: recipe.info,
     tested,
@@ -49,42 +53,45 @@ type Replayed = ReturnType<typeof replay>;
 
 function expectVerdictAndWarnings(replayed: Replayed) {
   const { healthy, view, firstLook, moments, writes, tested, trouble, cast, about } = replayed;
-  expect(summaryOf(healthy).healthy, 'the lab is healthy before the trouble').toBe(true);
+  expect(summariseVerdict(healthy).healthy, 'the lab is healthy before the trouble').toBe(true);
   // A client that has sent nothing would confirm any outage.
-  const minimumWrites = writeEffectOf(view) === 'possible' || writeEffectOf(view) === 'split' ? 1 : 3;
+  const minimumWrites = getWriteEffect(view) === 'possible' || getWriteEffect(view) === 'split' ? 1 : 3;
   expect(writes.history.writes.length, 'the writes that the client has tried').toBeGreaterThanOrEqual(minimumWrites);
   const checks = [
-    ...judgeView(view, tested, trouble, cast),
+    ...judgeTroubleView(view, tested, trouble, cast),
     ...[healthy, view, firstLook].flatMap((one) => judgeClaims(one, trouble.invariants ?? [], cast)),
     judgeWrites(view, writes),
   ];
   const failures = checks
     .filter(({ result }) => result === 'failed')
     .map(({ what, claimed, happened }) => `${what}: expected ${claimed}, but got: ${happened}`);
-  if (failures.length > 0) expect.fail([...failures, '', 'The warnings are:', ...warningLines(view)].join('\n'));
-  const isWarned = trouble.says !== null && warningsSaying(view, trouble.says, about).some((one) => !isHint(one));
-  if (isWarned) expect(headlineOf(view).mark, 'the colour beside the warning of the trouble').not.toBe('ok');
+  if (failures.length > 0) expect.fail([...failures, '', 'The warnings are:', ...formatWarningLines(view)].join('\n'));
+  const isWarned =
+    trouble.says !== null &&
+    findMatchingWarnings(view, trouble.says, about).some((one) => !isInformationalWarning(one));
+  if (isWarned) expect(getIdleHeadline(view).mark, 'the colour beside the warning of the trouble').not.toBe('ok');
   // A lab that repairs itself can do so during the first look. The next view then shows that.
   const next = moments[3];
   const later = trouble.mayHeal === true && (next?.is !== 'repaired' || trouble.mend === undefined) ? next : undefined;
-  const missed = missedBy(firstLook, view, about) && missedBy(firstLook, later?.view ?? view, about);
+  const missed =
+    describeMissedTrouble(firstLook, view, about) && describeMissedTrouble(firstLook, later?.view ?? view, about);
   expect(missed, 'a first look').toBeNull();
 }
 
 /** A recording that ends early would pass without its kills and repairs. */
 function expectComplete({ moments, trouble, tested, view, firstLook }: Replayed) {
-  const isHarmed = [view, firstLook].every((one) => !summaryOf(one).healthy);
+  const isHarmed = [view, firstLook].every((one) => !summariseVerdict(one).healthy);
   const hasWatchedKill = trouble.sequel?.some((step) => 'kill' in step && step.survives === true) === true;
   const needed = hasWatchedKill ? 'after kill' : trouble.sequel === undefined && isHarmed ? 'repaired' : 'first look';
   if (!moments.some(({ is }) => is === needed))
-    expect.fail(`The recording lacks the moment "${needed}". ${howToRenew(tested.name)}`);
+    expect.fail(`The recording lacks the moment "${needed}". ${describeRecordingRenewal(tested.name)}`);
 }
 
 function expectKills({ moments }: Replayed) {
   for (const moment of moments) {
     const { view } = moment;
     if (moment.is === 'before kill') {
-      const isExpendable = moment.nodes.every((node) => summaryOf(view).expendable.includes(node));
+      const isExpendable = moment.nodes.every((node) => summariseVerdict(view).expendable.includes(node));
       expect([canWrite(view, moment.nodes).can, isExpendable], `the promise about ${moment.nodes.join()}`).toEqual([
         moment.hasSurvived,
         moment.hasSurvived,
@@ -100,38 +107,43 @@ function expectRepairs({ moments, healthy, info }: Replayed) {
   for (const moment of moments) {
     const { view } = moment;
     if (moment.is === 'before repair') {
-      const offered = offeredRepairs(view, info).map((remedy) => commandOf(view.name, remedy));
+      const offered = listOfferedRepairs(view, info).map((remedy) => formatRemedyCommand(view.name, remedy));
       expect(
         offered.find((command) => !followed.includes(command)),
         'the next repair',
       ).toBe(moment.command);
       followed.push(moment.command);
     } else if (moment.is === 'repaired') {
-      expect(summaryOf(view), 'after the repair').toMatchObject({ healthy: true, margin: summaryOf(healthy).margin });
+      expect(summariseVerdict(view), 'after the repair').toMatchObject({
+        healthy: true,
+        margin: summariseVerdict(healthy).margin,
+      });
       expect(
-        faultsOf(view, []).faults.filter(({ kind, causes }) => kind !== 'warning' || !causes.every(isHint)),
+        analyseFaults(view, []).faults.filter(
+          ({ kind, causes }) => kind !== 'warning' || !causes.every(isInformationalWarning),
+        ),
       ).toEqual([]);
     }
   }
 }
 
 function expectIncidentCard({ view, writes: { history, since, now }, trouble, cast, about }: Replayed) {
-  const effect = writeEffectOf(view);
+  const effect = getWriteEffect(view);
   if (trouble.expect === 'split') expect(effect).toBe('split');
   else if (effect !== 'split' && effect !== 'some')
     expect(
       effect === 'possible' ? 'writes work' : 'writes fail',
       'what the card says, against what the real client got',
-    ).toBe(writesWork(history, since, now) ? 'writes work' : 'writes fail');
-  if (trouble.says === null || (trouble.mayHeal === true && summaryOf(view).healthy)) return;
-  const { faults } = faultsOf(view, []);
+    ).toBe(areWritesWorking(history, since, now) ? 'writes work' : 'writes fail');
+  if (trouble.says === null || (trouble.mayHeal === true && summariseVerdict(view).healthy)) return;
+  const { faults } = analyseFaults(view, []);
   const [only, ...others] = trouble.stage;
   if (only !== undefined && 'act' in only && others.length === 0 && effect !== 'split')
     expect(
       faults.map(({ kind, happened }) => (kind === 'node' ? kind : happened)),
       'a lost node is the only cause, and all warnings are its effects',
     ).toEqual(cast.nodes(only.on).map(() => 'node'));
-  const said = warningsSaying(view, trouble.says, about);
+  const said = findMatchingWarnings(view, trouble.says, about);
   const broken = about.length > 0 ? about : trouble.stage.flatMap(({ on }) => cast.nodes(on));
   const hasLinks = trouble.stage.some((move) => 'linkTo' in move || 'partition' in move);
   const hasLostNodes = view.nodes.some(({ state, cut }) => state !== 'running' || cut);
@@ -148,8 +160,9 @@ function expectIncidentCard({ view, writes: { history, since, now }, trouble, ca
 }
 
 function expectHints({ view, moments, trouble, cast, info: { actions } }: Replayed) {
-  const known = unnoticed(view, trouble, cast, actions);
-  const { where, line, repair } = diagnose(view, trouble, known, actions) ?? expect.fail('There are no hints.');
+  const known = buildInitialHints(view, trouble, cast, actions);
+  const { where, line, repair } =
+    addHintsFromWarning(view, trouble, known, actions) ?? expect.fail('There are no hints.');
   expect(where).not.toMatch(/\$(leader|follower|other)/);
   expect(line).not.toBe(known.line);
   expect(line).toContain(trouble.says?.quote?.split('*')[0] ?? '');
@@ -158,9 +171,9 @@ function expectHints({ view, moments, trouble, cast, info: { actions } }: Replay
 }
 
 describe.each([...quorateRecipes.keys()])('%s', (name) => {
-  const subject = subjectNamed(name);
+  const subject = getRecipeSubject(name);
   for (const trouble of subject.troubles) {
-    const recorded = recipesSharing(name, trouble.name).filter((recipe) => hasRecording(recipe, trouble.name));
+    const recorded = listSiblingsWithTrouble(name, trouble.name).filter((recipe) => hasRecording(recipe, trouble.name));
     if (recorded.length > 0 && !recorded.includes(name)) continue;
     test(`troubles/${trouble.name}`, () => {
       if (recorded.length === 0) expect.fail(`It has no recording. Run \`npm run record -- --missing ${name}\`.`);
@@ -179,7 +192,7 @@ describe.each([...quorateRecipes.keys()])('%s', (name) => {
 test('every recording belongs to a trouble', () => {
   const orphans = readdirSync(recordingsFolder, { recursive: true, encoding: 'utf8' }).filter((path) => {
     const [, recipe, trouble = ''] = /^(.+)[/\\]([^_].*)\.yaml$/.exec(path) ?? [];
-    return recipe !== undefined && !recipesSharing(recipe, trouble).includes(recipe);
+    return recipe !== undefined && !listSiblingsWithTrouble(recipe, trouble).includes(recipe);
   });
   expect(orphans, 'recordings of troubles that do not exist: rename or delete them').toEqual([]);
 });

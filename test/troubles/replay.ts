@@ -1,22 +1,22 @@
 import { label } from '../../electron/engines/labels.ts';
-import { Endings } from '../../electron/core/labs/endings.ts';
+import { NodeExitTracker } from '../../electron/core/labs/node-exit-tracker.ts';
 import { LabWatch } from '../../electron/core/labs/lab-watch.ts';
-import { Recorder } from '../../electron/core/labs/recorder.ts';
+import { FlightRecorder } from '../../electron/core/labs/recorder.ts';
 import type { Observations, Observer } from '../../electron/core/observers/observer.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
-import { History } from '../../electron/features/trials/history.ts';
+import { WriteHistory } from '../../electron/features/trials/write-history.ts';
 import type { WriteWindow } from '../../electron/features/trials/recipe-test/moment.ts';
 import type { WriteResult } from '../../shared/model/experiment.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
-import { recordedNow, type Observed, type RecordedWrites } from './recording.ts';
+import { recordedNow, type RecordedObservations, type RecordedWrites } from './recording.ts';
 
 const toMap = <T>(entries: Record<string, T> = {}) => new Map(Object.entries(entries));
 
 /**
  * Replays recorded observations through the current backend's `LabWatch`, and returns the lab view that it computes.
  */
-export function replayView(recipe: Recipe, { request, nodes, networks, ...recorded }: Observed): LabView {
+export function replayView(recipe: Recipe, { request, nodes, networks, ...recorded }: RecordedObservations): LabView {
   const observations: Observations = {
     ...recorded,
     services: toMap(recorded.services),
@@ -35,8 +35,8 @@ export function replayView(recipe: Recipe, { request, nodes, networks, ...record
     lab: request.name,
     engine: new FakeEngine(),
     recipes: new Map([[request.recipe, replayed]]),
-    endings: new Endings(),
-    recorder: new Recorder(now, false),
+    endings: new NodeExitTracker(),
+    recorder: new FlightRecorder(now, false),
     now,
     records: {},
     onSummary: ignore,
@@ -55,7 +55,7 @@ export function replayView(recipe: Recipe, { request, nodes, networks, ...record
 
 /** Rebuilds a client's write history from its recorded `SENT ENDED RESULT` lines. */
 export function replayWrites({ history: lines, pace, ...rest }: RecordedWrites): WriteWindow {
-  const history = new History(pace);
+  const history = new WriteHistory(pace);
   for (const [n, line] of lines.entries()) {
     const [sentAt, endedAt, result] = line.split(' ');
     const end = history.send(n, Number(sentAt));

@@ -1,25 +1,27 @@
-import { subjectOf, type Subject } from '../../electron/features/challenges/subject.ts';
+import { findChallengeRecipe, type ChallengeRecipe } from '../../electron/features/challenges/challenge-recipe.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
-import { planBuiltIn, planTest, type Series } from '../../electron/features/trials/recipe-test/plan.ts';
+import { planBuiltInTest, planFolderTest, type CaseSeries } from '../../electron/features/trials/recipe-test/plan.ts';
 import { quorateRecipes } from '../fakes/quorate-recipes.ts';
 
 /** A built-in or shipped recipe as the subject of `quorate recipe test`, with its troubles and test cases. */
-export interface RecipeSubject extends Subject {
+export interface RecipeSubject extends ChallengeRecipe {
   readonly recipe: Recipe;
   /** All cases of `quorate recipe test`. */
-  readonly series: readonly Series[];
+  readonly series: readonly CaseSeries[];
 }
 
-function planAllCases(recipe: Recipe, { tested, file, troubles }: Subject): readonly Series[] {
+function planAllCases(recipe: Recipe, { tested, file, troubles }: ChallengeRecipe): readonly CaseSeries[] {
   const noFilter = { only: [], quick: false };
   const { basics, series } =
-    file === null ? planBuiltIn(tested, recipe, troubles, noFilter) : planTest(file, (_, line) => line, noFilter);
+    file === null
+      ? planBuiltInTest(tested, recipe, troubles, noFilter)
+      : planFolderTest(file, (_, line) => line, noFilter);
   return [{ cases: basics }, ...series];
 }
 
 const subjects = new Map(
   quorateRecipes.values().flatMap((recipe) => {
-    const subject = subjectOf(quorateRecipes, recipe);
+    const subject = findChallengeRecipe(quorateRecipes, recipe);
     return subject === null
       ? []
       : [[recipe.info.kind, { ...subject, recipe, series: planAllCases(recipe, subject) }] as const];
@@ -30,7 +32,7 @@ const subjects = new Map(
 export const subjectNames: readonly string[] = [...subjects.keys()];
 
 /** Returns the test subject for the recipe with this name. Throws if there is none. */
-export function subjectNamed(name: string): RecipeSubject {
+export function getRecipeSubject(name: string): RecipeSubject {
   const subject = subjects.get(name);
   if (subject === undefined) throw new Error(`There is no recipe ${name} with troubles.`);
   return subject;
@@ -43,13 +45,13 @@ const families = [
 ];
 
 /** Lists a recipe's siblings: the recipes that run the same product with the same observer, including itself. */
-export const siblingsOf = (name: string): readonly string[] =>
+export const listSiblingRecipes = (name: string): readonly string[] =>
   families.find((family) => family.includes(name)) ?? [name];
 
 /** Lists the siblings of a recipe, including itself, that define this trouble. */
-export const recipesSharing = (name: string, trouble: string): readonly string[] =>
-  siblingsOf(name).filter((sibling) => subjectNamed(sibling).troubles.some((one) => one.name === trouble));
+export const listSiblingsWithTrouble = (name: string, trouble: string): readonly string[] =>
+  listSiblingRecipes(name).filter((sibling) => getRecipeSubject(sibling).troubles.some((one) => one.name === trouble));
 
 /** Lists the ids of a recipe's cases, e.g. `troubles/disk-full` or `operations/upgrade`. */
-export const caseIdsOf = (name: string): readonly string[] =>
-  subjectNamed(name).series.flatMap(({ cases }) => cases.map(({ id }) => id));
+export const listRecipeCaseIds = (name: string): readonly string[] =>
+  getRecipeSubject(name).series.flatMap(({ cases }) => cases.map(({ id }) => id));

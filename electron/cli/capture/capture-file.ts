@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { isatty } from 'node:tty';
 import { LabError } from '../../../shared/errors.ts';
 import { Drafts } from '../../lib/files/drafts.ts';
-import { openPipe, reasonOf, type Output } from '../special-files.ts';
+import { openPipe, describeFsError, type ByteOutput } from '../special-files.ts';
 
 /**
  * Checks that the output file of a capture can be written, and returns a function that opens it. An existing file is
@@ -14,11 +14,11 @@ import { openPipe, reasonOf, type Output } from '../special-files.ts';
  * @param onWait called if the path is a named pipe that has no reader yet
  * @throws LabError 'input/invalid'
  */
-export async function prepareFile(
+export async function prepareCaptureFile(
   path: string,
   signal: AbortSignal,
   onWait: () => void,
-): Promise<() => Promise<Output>> {
+): Promise<() => Promise<ByteOutput>> {
   const refuse = (thrown: unknown): never => {
     throw thrown instanceof LabError || signal.aborted ? thrown : createWriteError(path, thrown, 'input/invalid');
   };
@@ -43,7 +43,7 @@ export async function prepareFile(
 }
 
 /** Opens `writePath`. If the capture succeeds, closing the output moves that file to `targetPath`. */
-async function openFile(writePath: string, targetPath: string): Promise<Output> {
+async function openFile(writePath: string, targetPath: string): Promise<ByteOutput> {
   const file = await open(writePath, 'w', 0o600);
   if (isatty(file.fd)) {
     await file.close();
@@ -66,10 +66,10 @@ function replaceFile(path: string, writePath: string): Promise<void> {
   const drafts = new Drafts();
   drafts.adopt(Buffer.from(writePath), Buffer.from(path));
   return Promise.resolve()
-    .then(() => drafts.place())
+    .then(() => drafts.commit())
     .finally(() => drafts.close());
 }
 
 function createWriteError(path: string, thrown: unknown, code: 'input/invalid' | 'command/failed'): LabError {
-  return new LabError(code, `Cannot write "${path}": ${reasonOf(thrown)}.`, { field: 'write', cause: thrown });
+  return new LabError(code, `Cannot write "${path}": ${describeFsError(thrown)}.`, { field: 'write', cause: thrown });
 }

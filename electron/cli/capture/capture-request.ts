@@ -1,6 +1,6 @@
-import { optionAmount } from '../../../shared/amounts/read-amount.ts';
+import { parseOptionAmount } from '../../../shared/amounts/parse-amount.ts';
 import { captureLimits, type CaptureRequest } from '../../../shared/model/capture.ts';
-import { captureNodes } from '../../../shared/text/capture-words.ts';
+import { parseCaptureNodes } from '../../../shared/text/capture-text.ts';
 
 /** The options of `quorate capture`, as typed. */
 export interface CaptureOptions {
@@ -21,17 +21,18 @@ const optionRanges = {
   count: { unit: '', min: 1, max: Number.MAX_SAFE_INTEGER },
 } as const;
 
-const readLimit = (option: keyof typeof optionRanges, text: string) => optionAmount(option, text, optionRanges[option]);
+const readLimit = (option: keyof typeof optionRanges, text: string) =>
+  parseOptionAmount(option, text, optionRanges[option]);
 
 /**
  * Builds the backend's capture request from the arguments of `quorate capture`.
  * @param filter the arguments of the packet filter, which are joined with spaces as tcpdump does
  * @throws LabError 'input/invalid'
  */
-export function readCapture(nodes: string, filter: readonly string[], options: CaptureOptions): CaptureRequest {
+export function parseCaptureRequest(nodes: string, filter: readonly string[], options: CaptureOptions): CaptureRequest {
   const { link, network, for: duration, maxSize, count } = options;
   return {
-    nodes: captureNodes(nodes),
+    nodes: parseCaptureNodes(nodes),
     ...(link === undefined ? {} : { link }),
     ...(network === undefined ? {} : { network }),
     ...(filter.length === 0 ? {} : { filter: filter.join(' ') }),

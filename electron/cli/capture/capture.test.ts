@@ -3,15 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { captureCommand } from '../../../shared/text/capture-words.ts';
-import { capturedLab } from '../../../test/fakes/captures/captured-lab.ts';
+import { buildCaptureArgv } from '../../../shared/text/capture-text.ts';
+import { createCaptureFixture } from '../../../test/fakes/captures/captured-lab.ts';
 import { udpFrame } from '../../../test/fakes/captures/frames.ts';
-import { commandLine } from '../../../test/fakes/cli/command-line.ts';
+import { runCommandLineInProcess } from '../../../test/fakes/cli/command-line.ts';
 import { PcapReader } from '../../lib/pcap.ts';
 
 /** A lab in which node-1 sees one packet, and a folder with the file `old`. */
 async function setUp(isTTY = false) {
-  const lab = await capturedLab();
+  const lab = await createCaptureFixture();
   const listen = lab.engine.onAttach;
   lab.engine.onAttach = (program) => {
     listen(program);
@@ -27,7 +27,7 @@ async function setUp(isTTY = false) {
     openCapture: lab.open,
     stdout,
   };
-  const run = (...words: readonly string[]) => commandLine(backend, 'capture', 'a', 'node-1', ...words);
+  const run = (...words: readonly string[]) => runCommandLineInProcess(backend, 'capture', 'a', 'node-1', ...words);
   return { lab, folder, old, run, printed: () => (stdout.read() as Buffer | null) ?? Buffer.alloc(0) };
 }
 
@@ -56,7 +56,7 @@ it('reads the command that the app shows as the same request', async () => {
   const openCapture = vi.fn(() => Promise.reject(new Error('far enough')));
   const client = { call: () => Promise.resolve({ state: 'ready' }), subscribe: () => () => {} };
   const backend = { client, openCapture, stdout: new PassThrough() };
-  await commandLine(backend, ...captureCommand('lab', request).slice(1));
+  await runCommandLineInProcess(backend, ...buildCaptureArgv('lab', request).slice(1));
   expect(openCapture).toHaveBeenCalledWith('lab', request, expect.anything());
 });
 

@@ -1,20 +1,25 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Conversation, PacketRow } from '../../../shared/model/capture.ts';
-import { byteSize, capturePlace, droppedWords, packetCount } from '../../../shared/text/capture-words.ts';
-import { printable } from '../../../shared/text/printable.ts';
+import type { CaptureConversation, PacketRow } from '../../../shared/model/capture.ts';
+import {
+  formatByteSize,
+  describeCaptureScope,
+  describeDroppedPackets,
+  formatPacketCount,
+} from '../../../shared/text/capture-text.ts';
+import { escapeControlCharacters } from '../../../shared/text/printable.ts';
 import type { Capture } from '../../features/captures/capture.ts';
-import { Decoder } from '../../features/captures/decode/decoder.ts';
-import { pcapHeader, pcapRecords } from '../../lib/pcap.ts';
-import { note, table, type Cli } from '../cli.ts';
-import { showingBuild } from '../labs/link.ts';
-import { streamOutput, type Output } from '../special-files.ts';
-import { prepareFile } from './capture-file.ts';
-import { readCapture, type CaptureOptions } from './capture-request.ts';
-import { jsonOf } from '../json/outputs.ts';
-import { namedNodes } from '../nodes/find-node.ts';
+import { PacketDecoder } from '../../features/captures/decode/decoder.ts';
+import { buildPcapHeader, buildPcapRecords } from '../../lib/pcap.ts';
+import { printNote, formatTable, type CliContext } from '../cli.ts';
+import { withSidecarBuildProgress } from '../labs/link.ts';
+import { createStreamOutput, type ByteOutput } from '../special-files.ts';
+import { prepareCaptureFile } from './capture-file.ts';
+import { parseCaptureRequest, type CaptureOptions } from './capture-request.ts';
+import { formatJsonOutput } from '../json/outputs.ts';
+import { resolveNodeArguments } from '../nodes/find-node.ts';
 
 /** The positional arguments of `quorate capture`. */
-export interface CaptureWords {
+export interface CaptureArguments {
   readonly lab: string;
   readonly nodes: string;
   readonly filter: readonly string[];
@@ -25,35 +30,35 @@ export interface CaptureWords {
  * @returns the exit code: 1 if the capture failed or ended because the nodes are gone
  * @throws LabError 'input/*' | 'node/not-running' | 'engine/*' | 'image/*' | 'command/*'
  */
-export async function capture(
-  cli: Cli,
-  { lab, nodes, filter }: CaptureWords,
+export async function runCaptureCommand(
+  cli: CliContext,
+  { lab, nodes, filter }: CaptureArguments,
   options: CaptureOptions,
 ): Promise<number> {
-  const parsedRequest = readCapture(nodes, filter, options);
+  const parsedRequest = parseCaptureRequest(nodes, filter, options);
   const { signal } = cli;
   const { pcap, lists } = chooseOutputs(cli, options);
-  const request = { ...parsedRequest, nodes: [...(await namedNodes(cli, lab, parsedRequest.nodes))] };
-  const stdout = streamOutput(cli.stdout, signal);
-  const onWait = () => note(cli, `Waiting for a reader of ${pcap}.`);
-  const openFile = pcap === null || pcap === '-' ? null : await prepareFile(pcap, signal, onWait);
-  const say = (line: string) => note(cli, line);
-  const session = await showingBuild(cli, () => cli.openCapture(lab, request, { signal, onNote: say }));
+  const request = { ...parsedRequest, nodes: [...(await resolveNodeArguments(cli, lab, parsedRequest.nodes))] };
+  const stdout = createStreamOutput(cli.stdout, signal);
+  const onWait = () => printNote(cli, `Waiting for a reader of ${pcap}.`);
+  const openFile = pcap === null || pcap === '-' ? null : await prepareCaptureFile(pcap, signal, onWait);
+  const say = (line: string) => printNote(cli, line);
+  const session = await withSidecarBuildProgress(cli, () => cli.openCapture(lab, request, { signal, onNote: say }));
   const stop = () => void session.stop();
   signal.addEventListener('abort', stop);
   if (signal.aborted) stop();
-  let file: Output | null = null;
+  let file: ByteOutput | null = null;
   let succeeded = false;
   try {
     file = (await openFile?.()) ?? (pcap === '-' ? stdout : null);
-    say(`Capturing ${capturePlace(request)}. Ctrl-C ends it.`);
+    say(`Capturing ${describeCaptureScope(request)}. Ctrl-C ends it.`);
     const conversations = await writePackets(session, { file, list: lists ? stdout : null, isJson: cli.json });
     const end = await session.stop();
     // A capture that was cut short before its first packet must not replace an existing file.
     succeeded = end.reason !== 'failed' && (end.reason !== 'gone' || session.packets > 0);
     if (!cli.json && conversations.length > 0) say(['', ...formatConversations(conversations), ''].join('\n'));
-    const summary = `Captured ${packetCount(session.packets)} (${byteSize(session.bytes)}).`;
-    say([end.text, summary, droppedWords(end) ?? 'None were dropped.'].join(' '));
+    const summary = `Captured ${formatPacketCount(session.packets)} (${formatByteSize(session.bytes)}).`;
+    say([end.text, summary, describeDroppedPackets(end) ?? 'None were dropped.'].join(' '));
     return end.reason === 'failed' || end.reason === 'gone' ? 1 : 0;
   } finally {
     await session.stop();
@@ -67,7 +72,7 @@ export async function capture(
  * listed on stdout.
  * @throws LabError 'input/invalid'
  */
-function chooseOutputs(cli: Cli, { write, list }: CaptureOptions): { pcap: string | null; lists: boolean } {
+function chooseOutputs(cli: CliContext, { write, list }: CaptureOptions): { pcap: string | null; lists: boolean } {
   const isListRequested = list === true || cli.json;
   const pcap = write === '/dev/stdout' ? '-' : (write ?? (isListRequested || cli.stdout.isTTY ? null : '-'));
   if (pcap === '-' && (isListRequested || cli.stdout.isTTY)) {
@@ -85,17 +90,21 @@ function chooseOutputs(cli: Cli, { write, list }: CaptureOptions): { pcap: strin
  */
 async function writePackets(
   session: Capture,
-  { file, list, isJson }: { readonly file: Output | null; readonly list: Output | null; readonly isJson: boolean },
-): Promise<readonly Conversation[]> {
-  const decoder = new Decoder(session.facts);
-  if ((await file?.write(pcapHeader())) === false) return [];
+  {
+    file,
+    list,
+    isJson,
+  }: { readonly file: ByteOutput | null; readonly list: ByteOutput | null; readonly isJson: boolean },
+): Promise<readonly CaptureConversation[]> {
+  const decoder = new PacketDecoder(session.facts);
+  if ((await file?.write(buildPcapHeader())) === false) return [];
   for await (const batch of session.batches()) {
-    if ((await file?.write(pcapRecords(batch))) === false) break;
+    if ((await file?.write(buildPcapRecords(batch))) === false) break;
     if (list === null) continue;
     const lines = batch
       .map((packet) => decoder.push(packet).row)
-      .map((row) => (isJson ? jsonOf('packet', row) : formatPacket(row)));
-    if (!(await list.write(Buffer.from(printable(`${lines.join('\n')}\n`))))) break;
+      .map((row) => (isJson ? formatJsonOutput('packet', row) : formatPacket(row)));
+    if (!(await list.write(Buffer.from(escapeControlCharacters(`${lines.join('\n')}\n`))))) break;
   }
   return decoder.conversations;
 }
@@ -105,11 +114,14 @@ function formatPacket({ micros, from, to, service, bytes, text }: PacketRow): st
   return `${time}  ${`${from} > ${to}`.padEnd(15)}  ${service.padEnd(10)} ${String(bytes).padStart(5)}  ${text}`;
 }
 
-function formatConversations(conversations: readonly Conversation[]): readonly string[] {
+function formatConversations(conversations: readonly CaptureConversation[]): readonly string[] {
   const shown = conversations.slice(0, 20);
   const rows = shown.map(({ from, to, service, encrypted, packets, bytes }) => {
-    return [from, to, encrypted ? `${service} (encrypted)` : service, String(packets), byteSize(bytes)];
+    return [from, to, encrypted ? `${service} (encrypted)` : service, String(packets), formatByteSize(bytes)];
   });
   const more = conversations.length - shown.length;
-  return [...table([['FROM', 'TO', 'SERVICE', 'PACKETS', 'SIZE'], ...rows]), ...(more > 0 ? [`and ${more} more`] : [])];
+  return [
+    ...formatTable([['FROM', 'TO', 'SERVICE', 'PACKETS', 'SIZE'], ...rows]),
+    ...(more > 0 ? [`and ${more} more`] : []),
+  ];
 }

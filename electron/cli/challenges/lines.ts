@@ -1,12 +1,17 @@
-import { hintKinds, type ChallengeView, type Goal, type Hint } from '../../../shared/model/challenge.ts';
-import { challengeWords as words } from '../../../shared/text/challenge-words.ts';
-import { table } from '../cli.ts';
+import {
+  hintKinds,
+  type ChallengeView,
+  type ChallengeGoalView,
+  type ChallengeHintView,
+} from '../../../shared/model/challenge.ts';
+import { challengeTexts as words } from '../../../shared/text/challenge-texts.ts';
+import { formatTable } from '../cli.ts';
 
 const indent = (lines: readonly string[]): string[] =>
   lines.flatMap((line) => line.split('\n')).map((line) => `  ${line}`);
 
 /** Formats the task of a challenge: its problem report, and the goals that solve it. */
-export const taskLines = ({ lab, recipe, level, seed, report, goals }: ChallengeView): string[] => [
+export const formatChallengeTask = ({ lab, recipe, level, seed, report, goals }: ChallengeView): string[] => [
   `Challenge in ${lab} (${recipe}, ${level}, seed ${seed})`,
   '',
   ...indent([report]),
@@ -16,11 +21,13 @@ export const taskLines = ({ lab, recipe, level, seed, report, goals }: Challenge
 ];
 
 /** Formats the result of a check: one row per goal, with whether it is met and what was observed. */
-export const goalLines = (goals: readonly Goal[]): string[] =>
-  table(goals.map(({ isMet, text, seen }) => [isMet === null ? 'unknown' : isMet ? 'yes' : 'no', `${text}. ${seen}`]));
+export const formatChallengeGoals = (goals: readonly ChallengeGoalView[]): string[] =>
+  formatTable(
+    goals.map(({ isMet, text, seen }) => [isMet === null ? 'unknown' : isMet ? 'yes' : 'no', `${text}. ${seen}`]),
+  );
 
 /** Formats one hint under a numbered heading. */
-export const hintLines = ({ kind, lines }: Hint): string[] => [
+export const formatChallengeHint = ({ kind, lines }: ChallengeHintView): string[] => [
   `Hint ${hintKinds.indexOf(kind) + 1} of ${hintKinds.length}. ${words.hints[kind]}:`,
   ...indent(lines),
 ];
@@ -29,9 +36,9 @@ export const hintLines = ({ kind, lines }: Hint): string[] => [
  * Formats the summary of a finished challenge: the cause, the repair and the commands that the user typed. Returns no
  * lines while the challenge is running.
  */
-export function endingLines({ ending, state }: ChallengeView): string[] {
+export function formatChallengeEnding({ ending, state }: ChallengeView): string[] {
   if (ending === null) return [];
-  const typedCommands = table(ending.typed.map(({ node, text }) => [node ?? 'quorate', text]));
+  const typedCommands = formatTable(ending.typed.map(({ node, text }) => [node ?? 'quorate', text]));
   const repairCommands = ending.causes.flatMap((one) => one.repair);
   // After giving up, the repair is left out here, because the last hint already shows it.
   const repair =

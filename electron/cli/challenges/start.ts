@@ -1,17 +1,17 @@
-import { optionAmount } from '../../../shared/amounts/read-amount.ts';
+import { parseOptionAmount } from '../../../shared/amounts/parse-amount.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { seedLimits, type ChallengeView, type Level } from '../../../shared/model/challenge.ts';
-import { needEngine, note, print, requireConsent, table, type Cli } from '../cli.ts';
-import { firstValue } from '../first-value.ts';
+import { seedLimits, type ChallengeView, type ChallengeLevel } from '../../../shared/model/challenge.ts';
+import { requireEngine, printNote, printResult, requireConsent, formatTable, type CliContext } from '../cli.ts';
+import { awaitFirstValue } from '../first-value.ts';
 import { followRun } from '../labs/follow-run.ts';
-import { lookAt, withApproval, type ApprovalOptions } from '../recipes/approve.ts';
-import { isPath } from '../recipes/recipe-path.ts';
-import { taskLines } from './lines.ts';
+import { reviewRecipeFolder, withApproval, type ApprovalOptions } from '../recipes/approve.ts';
+import { isPathArgument } from '../recipes/recipe-path.ts';
+import { formatChallengeTask } from './lines.ts';
 
 /** The options of `quorate challenge`. */
 export interface ChallengeOptions extends ApprovalOptions {
   readonly name?: string;
-  readonly level?: Level;
+  readonly level?: ChallengeLevel;
   readonly seed?: string;
   readonly on?: string;
   readonly again?: string;
@@ -27,36 +27,40 @@ const setUpTimeoutMs = 1_800_000;
  * removed. Without arguments, lists the recipes that have challenges.
  * @param target a recipe's name, or the path of a recipe folder
  */
-export async function challenge(cli: Cli, target: string | undefined, options: ChallengeOptions): Promise<void> {
+export async function runChallengeCommand(
+  cli: CliContext,
+  target: string | undefined,
+  options: ChallengeOptions,
+): Promise<void> {
   const { again, name, level, seed, on } = options;
   if (target === undefined && [again, name, level, seed, on].every((one) => one === undefined))
     return listChallenges(cli);
-  if (target !== undefined && !isPath(target) && cli.recipes.get(target) === undefined) {
-    const existingChallenge = await firstValue(cli, 'challenge', { lab: target }, { what: 'the challenge' });
+  if (target !== undefined && !isPathArgument(target) && cli.recipes.get(target) === undefined) {
+    const existingChallenge = await awaitFirstValue(cli, 'challenge', { lab: target }, { what: 'the challenge' });
     if (existingChallenge !== null)
-      throw new LabError('input/invalid', `${target} is the lab of a challenge, and no recipe.`, {
+      throw new LabError('input/invalid', `${target} is the lab of a challenge, not a recipe.`, {
         field: 'recipe',
         fix: `\`quorate challenge check ${target}\`, \`hint\` or \`give-up\`. \`quorate inspect ${target}\` repeats its report.`,
       });
   }
   const { lab, runId } = await requestChallenge(cli, target, options);
   await followRun(cli, runId, { keep: false, lines: false });
-  note(cli, 'Writing data, and breaking something.');
+  printNote(cli, 'Writing data, and breaking something.');
   const view = await waitForSetUp(cli, lab).catch(async (error: unknown) => {
     const destroying = await cli.client.call('lab.destroy', { lab });
     await followRun({ ...cli, signal: new AbortController().signal }, destroying.runId, { keep: true, lines: false });
     throw error;
   });
-  print(cli, 'challenge', view, () => taskLines(view));
+  printResult(cli, 'challenge', view, () => formatChallengeTask(view));
   if (cli.json) return;
-  note(cli, `\nLook around: \`quorate shell ${lab} node-1\`, \`quorate logs ${lab}\``);
-  note(cli, `Then: \`quorate challenge check ${lab}\`. There are also \`hint\` and \`give-up\`.`);
+  printNote(cli, `\nLook around: \`quorate shell ${lab} node-1\`, \`quorate logs ${lab}\``);
+  printNote(cli, `Then: \`quorate challenge check ${lab}\`. There are also \`hint\` and \`give-up\`.`);
 }
 
-async function requestChallenge(cli: Cli, target: string | undefined, options: ChallengeOptions) {
+async function requestChallenge(cli: CliContext, target: string | undefined, options: ChallengeOptions) {
   const { again, name, level, on } = options;
   if (again !== undefined && target === undefined) {
-    await needEngine(cli);
+    await requireEngine(cli);
     await requireConsent(cli, options, `Start again? All data in ${again} is deleted.`, 'Nothing was destroyed.');
     return withApproval(cli, options, () => cli.client.call('challenge.again', { lab: again }, cli.signal));
   }
@@ -65,28 +69,28 @@ async function requestChallenge(cli: Cli, target: string | undefined, options: C
       field: 'recipe',
       fix: '`quorate challenge` lists the recipes.',
     });
-  const seed = options.seed === undefined ? undefined : optionAmount('seed', options.seed, seedLimits);
+  const seed = options.seed === undefined ? undefined : parseOptionAmount('seed', options.seed, seedLimits);
   await cli.client.call('engine.look', {});
-  const review = isPath(target) ? await lookAt(cli, target) : null;
+  const review = isPathArgument(target) ? await reviewRecipeFolder(cli, target) : null;
   const recipe = review === null ? { recipe: target } : { recipe: review.name, recipeVersion: review.hash };
   const request = { ...recipe, level, seed, ...(name !== undefined && { name }), ...(on !== undefined && { on }) };
   return withApproval(cli, options, () => cli.client.call('challenge.start', request));
 }
 
 /** Waits until the challenge has been set up. @throws LabError 'command/failed' if the set-up failed */
-async function waitForSetUp(cli: Cli, lab: string): Promise<ChallengeView> {
+async function waitForSetUp(cli: CliContext, lab: string): Promise<ChallengeView> {
   const fits = (view: ChallengeView | null) => view?.state !== 'starting';
-  const view = await firstValue(cli, 'challenge', { lab }, { what: 'the trouble', timeout: setUpTimeoutMs, fits });
+  const view = await awaitFirstValue(cli, 'challenge', { lab }, { what: 'the trouble', timeout: setUpTimeoutMs, fits });
   if (view !== null && view.error === null) return view;
   throw new LabError('command/failed', 'The challenge could not be set up, so its lab was removed.', {
     detail: view?.error?.message ?? '',
   });
 }
 
-async function listChallenges(cli: Cli): Promise<void> {
+async function listChallenges(cli: CliContext): Promise<void> {
   const offers = (await cli.client.call('challenge.list', {})).map(({ recipe, counts }) => ({ recipe, ...counts }));
-  print(cli, 'challenges', offers, () =>
-    table([
+  printResult(cli, 'challenges', offers, () =>
+    formatTable([
       ['RECIPE', 'EASY', 'MEDIUM', 'HARD'],
       ...offers.map(({ recipe, easy, medium, hard }) => [recipe, ...[easy, medium, hard].map(String)]),
     ]),

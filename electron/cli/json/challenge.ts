@@ -1,9 +1,9 @@
 import type { ChallengeView } from '../../../shared/model/challenge.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import type { Keys } from '../../core/public-json/keys.ts';
+import type { JsonKeys } from '../../core/public-json/keys.ts';
 
 /** The keys of a challenge that `--json` prints, with the type of each. Other keys of the model are left out. */
-export const challengeKeys: Keys<ChallengeView, Json.Challenge> = {
+export const challengeKeys: JsonKeys<ChallengeView, Json.Challenge> = {
   lab: 'text',
   recipe: 'text',
   level: 'text',

@@ -1,10 +1,10 @@
 import type * as Json from '../../../shared/public/index.ts';
-import type { Keys } from '../../core/public-json/keys.ts';
+import type { JsonKeys } from '../../core/public-json/keys.ts';
 
-const countKeys: Keys<Json.DataCount, Json.DataCount> = { kind: 'text', count: 'number', text: 'text' };
+const countKeys: JsonKeys<Json.DataCount, Json.DataCount> = { kind: 'text', count: 'number', text: 'text' };
 
 /** The keys that `quorate data save --json` prints about the saved file, with the type of each. */
-export const dataFileKeys: Keys<Json.DataFile, Json.DataFile> = {
+export const dataFileKeys: JsonKeys<Json.DataFile, Json.DataFile> = {
   lab: 'text',
   file: 'text',
   database: 'text',
@@ -15,7 +15,7 @@ export const dataFileKeys: Keys<Json.DataFile, Json.DataFile> = {
 };
 
 /** The keys that `quorate data load --json` prints about the loaded file, with the type of each. */
-export const loadedDataKeys: Keys<Json.LoadedData, Json.LoadedData> = {
+export const loadedDataKeys: JsonKeys<Json.LoadedData, Json.LoadedData> = {
   ...dataFileKeys,
   replaces: [countKeys],
   errors: [{ file: 'text', line: 'number', message: 'text', losesData: 'boolean' }],

@@ -1,22 +1,22 @@
 import type { FolderProblem } from '../../../shared/model/recipe-folder.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import type { LabNeeds, Problem, WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
-import type { Keys } from '../../core/public-json/keys.ts';
+import type { LabNeeds, ValidationProblem, WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
+import type { JsonKeys } from '../../core/public-json/keys.ts';
 import { nextActionKeys } from '../../core/public-json/lab.ts';
-import type { LabChanges } from '../../core/requests/lab-changes.ts';
+import type { LabFileDiff } from '../../core/requests/lab-changes.ts';
 
 /** The result of validating a file or a recipe folder: its validation errors (`problems`) and warnings. */
 export type ValidatedFile = Pick<Json.CheckedFile, 'file' | 'kind' | 'notes'> &
-  Readonly<Record<'problems' | 'warnings', readonly (Problem | FolderProblem)[]>>;
+  Readonly<Record<'problems' | 'warnings', readonly (ValidationProblem | FolderProblem)[]>>;
 
 /**
  * The differences between a lab file and its lab. `otherVersion` is set if they use different versions of the recipe.
  */
-export type AppliedFile = LabChanges & { readonly lab: string; readonly otherVersion: string | undefined };
+export type AppliedFile = LabFileDiff & { readonly lab: string; readonly otherVersion: string | undefined };
 
 /** The keys that `--json` prints for a validation error in a file, with the type of each. */
-export const problemKeys: Keys<Problem, Json.Problem> = {
+export const problemKeys: JsonKeys<ValidationProblem, Json.Problem> = {
   line: 'number',
   column: 'number',
   message: 'text',
@@ -24,9 +24,12 @@ export const problemKeys: Keys<Problem, Json.Problem> = {
 };
 
 /** The public JSON keys of a validation error that can also name its file. */
-export const fileProblemKeys: Keys<Problem | FolderProblem, Json.FileProblem> = { file: 'text', ...problemKeys };
+export const fileProblemKeys: JsonKeys<ValidationProblem | FolderProblem, Json.FileProblem> = {
+  file: 'text',
+  ...problemKeys,
+};
 
-const needsKeys: Keys<LabNeeds, Json.WalkthroughCard['needs']> = {
+const needsKeys: JsonKeys<LabNeeds, Json.WalkthroughCard['needs']> = {
   recipe: 'text',
   recipeVersion: 'text',
   nodes: 'value',
@@ -37,7 +40,7 @@ const needsKeys: Keys<LabNeeds, Json.WalkthroughCard['needs']> = {
 };
 
 /** The public JSON keys of a lab file. */
-export const labFileKeys: Keys<RequestInput, Json.LabFile> = {
+export const labFileKeys: JsonKeys<RequestInput, Json.LabFile> = {
   recipe: 'text',
   recipeVersion: 'text',
   name: 'text',
@@ -50,7 +53,7 @@ export const labFileKeys: Keys<RequestInput, Json.LabFile> = {
 };
 
 /** The public JSON keys of a walkthrough in a list. */
-export const walkthroughCardKeys: Keys<WalkthroughCard, Json.WalkthroughCard> = {
+export const walkthroughCardKeys: JsonKeys<WalkthroughCard, Json.WalkthroughCard> = {
   name: 'text',
   title: 'text',
   summary: 'text',
@@ -64,7 +67,7 @@ export const walkthroughCardKeys: Keys<WalkthroughCard, Json.WalkthroughCard> = 
 };
 
 /** The keys that `quorate validate --json` prints. */
-export const checkedFileKeys: Keys<ValidatedFile, Json.CheckedFile> = {
+export const checkedFileKeys: JsonKeys<ValidatedFile, Json.CheckedFile> = {
   file: 'text',
   kind: 'text',
   problems: [fileProblemKeys],
@@ -73,7 +76,7 @@ export const checkedFileKeys: Keys<ValidatedFile, Json.CheckedFile> = {
 };
 
 /** The keys that `quorate apply --json` prints. */
-export const labChangesKeys: Keys<AppliedFile, Json.LabChanges> = {
+export const labChangesKeys: JsonKeys<AppliedFile, Json.LabChanges> = {
   lab: 'text',
   needsReplace: [{ key: 'text', lab: 'value', file: 'value' }],
   add: 'number',

@@ -5,15 +5,15 @@ import type * as Json from '../../../shared/public/index.ts';
 import type { VerdictSummary } from '../../../shared/verdict/summary.ts';
 import { remedyKeys, warningKeys } from '../../core/public-json/advice.ts';
 import { databaseKeys, observedKeys } from '../../core/public-json/database.ts';
-import { from, type Keys } from '../../core/public-json/keys.ts';
-import { entityKeys, labKeys, nextActionKeys, verdictKeys } from '../../core/public-json/lab.ts';
-import type { Inspection } from '../labs/inspection.ts';
+import { fromModelKey, type JsonKeys } from '../../core/public-json/keys.ts';
+import { entityKeys, labJsonKeys, nextActionKeys, verdictKeys } from '../../core/public-json/lab.ts';
+import type { LabInspection } from '../labs/inspection.ts';
 
 /** A lab in `quorate list`: its summary, plus the verdict, which requires querying its nodes. */
 export type ListedLab = LabSummary & { readonly verdict: VerdictSummary };
 
 /** The keys that `--json` prints for a version of a recipe folder, with the type of each. */
-export const recipeVersionKeys: Keys<RecipeVersion, Json.RecipeVersion> = {
+export const recipeVersionKeys: JsonKeys<RecipeVersion, Json.RecipeVersion> = {
   hash: 'text',
   origin: 'text',
   folder: 'text',
@@ -21,8 +21,8 @@ export const recipeVersionKeys: Keys<RecipeVersion, Json.RecipeVersion> = {
 };
 
 /** The keys that `quorate inspect --json` prints. */
-export const inspectionKeys: Keys<Inspection, Json.Inspection> = {
-  ...labKeys,
+export const inspectionKeys: JsonKeys<LabInspection, Json.Inspection> = {
+  ...labJsonKeys,
   entities: { entities: [entityKeys], replicated: 'flag', ...observedKeys },
   repairs: [{ command: 'text', remedy: remedyKeys }],
   followUps: [{ ...nextActionKeys, title: 'text', state: 'text' }],
@@ -30,7 +30,7 @@ export const inspectionKeys: Keys<Inspection, Json.Inspection> = {
 };
 
 /** The keys that `quorate list --json` prints for each lab. */
-export const labSummaryKeys: Keys<ListedLab, Json.LabSummary> = {
+export const labSummaryKeys: JsonKeys<ListedLab, Json.LabSummary> = {
   name: 'text',
   recipe: 'text',
   recipeTitle: 'text',
@@ -40,7 +40,7 @@ export const labSummaryKeys: Keys<ListedLab, Json.LabSummary> = {
       name: 'text',
       state: 'text',
       cut: 'boolean',
-      aside: from('auxiliary', 'text'),
+      aside: fromModelKey('auxiliary', 'text'),
       entry: 'flag',
       outside: 'flag',
       host: 'text',
@@ -56,7 +56,7 @@ export const labSummaryKeys: Keys<ListedLab, Json.LabSummary> = {
 };
 
 /** The public JSON keys of a snapshot. */
-export const snapshotKeys: Keys<Snapshot, Json.Snapshot> = {
+export const snapshotKeys: JsonKeys<Snapshot, Json.Snapshot> = {
   lab: 'text',
   name: 'text',
   takenAt: 'number',

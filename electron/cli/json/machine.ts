@@ -1,27 +1,27 @@
-import type { EngineHealth, PlaceInfo } from '../../../shared/model/engine.ts';
+import type { EngineHealth, EngineTargetInfo } from '../../../shared/model/engine.ts';
 import type { KernelCheck } from '../../../shared/model/link.ts';
 import type { ImageState, OldImage, RemovedImage } from '../../../shared/model/recipe.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import type { Keys } from '../../core/public-json/keys.ts';
+import type { JsonKeys } from '../../core/public-json/keys.ts';
 import { snapshotKeys } from './labs.ts';
 
 /**
  * The findings of `quorate doctor` about the engine, its images and snapshots, and the kernel of each engine target
  * (`place`).
  */
-export interface Diagnosis {
+export interface DoctorFindings {
   readonly engine: EngineHealth;
   readonly images: readonly { readonly recipe: string; readonly image: ImageState }[];
   readonly oldImages: readonly OldImage[];
   readonly snapshots: readonly Snapshot[];
   readonly kernels: readonly { readonly place: string; readonly checks: readonly KernelCheck[] | null }[];
-  readonly places?: readonly PlaceInfo[];
+  readonly places?: readonly EngineTargetInfo[];
   readonly removed?: readonly RemovedImage[];
   readonly forgotten?: readonly string[];
 }
 
-const engineHealthKeys: Keys<EngineHealth, Json.EngineHealth> = {
+const engineHealthKeys: JsonKeys<EngineHealth, Json.EngineHealth> = {
   state: 'text',
   engine: 'text',
   version: 'text',
@@ -36,7 +36,7 @@ const engineHealthKeys: Keys<EngineHealth, Json.EngineHealth> = {
 };
 
 /** The keys that `quorate doctor --json` prints, with the type of each. */
-export const diagnosisKeys: Keys<Diagnosis, Json.Diagnosis> = {
+export const diagnosisKeys: JsonKeys<DoctorFindings, Json.Diagnosis> = {
   engine: engineHealthKeys,
   images: [{ recipe: 'text', image: 'text' }],
   oldImages: [{ tag: 'text', usedBy: ['text'] }],
@@ -48,7 +48,7 @@ export const diagnosisKeys: Keys<Diagnosis, Json.Diagnosis> = {
 };
 
 /** The keys that `quorate remote --json` prints for a registered Incus cluster. */
-export const remoteKeys: Keys<Json.Remote, Json.Remote> = {
+export const remoteKeys: JsonKeys<Json.Remote, Json.Remote> = {
   name: 'text',
   place: 'text',
   project: 'text',

@@ -1,4 +1,4 @@
-import type { Graph } from '../../../shared/network/graph-text.ts';
+import type { NetworkGraph } from '../../../shared/network/graph-text.ts';
 import type {
   ChassisPlace,
   LogicalNetwork,
@@ -6,14 +6,14 @@ import type {
   LogicalSwitch,
   NetworkSource,
 } from '../../../shared/network/network.ts';
-import type { Hop, Trace } from '../../../shared/network/trace.ts';
+import type { TraceHop, PacketTrace } from '../../../shared/network/trace.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import type { Keys } from '../../core/public-json/keys.ts';
+import type { JsonKeys } from '../../core/public-json/keys.ts';
 
 /** The graph of a lab's OVN network, together with the logical network from which it was drawn. */
-export type DrawnNetwork = Graph & { readonly network: LogicalNetwork };
+export type DrawnNetwork = NetworkGraph & { readonly network: LogicalNetwork };
 
-const hopKeys: Keys<Hop, Json.Hop> = {
+const hopKeys: JsonKeys<TraceHop, Json.Hop> = {
   kind: 'text',
   id: 'text',
   name: 'text',
@@ -28,7 +28,7 @@ const hopKeys: Keys<Hop, Json.Hop> = {
 };
 
 /** The keys that `quorate trace --json` prints, with the type of each. Other keys of the model are left out. */
-export const traceKeys: Keys<Trace, Json.Trace> = {
+export const traceKeys: JsonKeys<PacketTrace, Json.Trace> = {
   from: 'text',
   to: 'text',
   source: 'text',
@@ -46,11 +46,15 @@ export const traceKeys: Keys<Trace, Json.Trace> = {
   sent: { arrived: 'boolean', agrees: 'boolean', text: 'text' },
 };
 
-const chassisPlaceKeys: Keys<ChassisPlace, Json.ChassisPlace> = { chassis: 'text', node: 'text', runs: 'boolean' };
+const chassisPlaceKeys: JsonKeys<ChassisPlace, Json.ChassisPlace> = { chassis: 'text', node: 'text', runs: 'boolean' };
 
-const networkSourceKeys: Keys<NetworkSource, Json.NetworkSource> = { answers: 'boolean', node: 'text', socket: 'text' };
+const networkSourceKeys: JsonKeys<NetworkSource, Json.NetworkSource> = {
+  answers: 'boolean',
+  node: 'text',
+  socket: 'text',
+};
 
-const logicalSwitchKeys: Keys<LogicalSwitch, Json.LogicalSwitch> = {
+const logicalSwitchKeys: JsonKeys<LogicalSwitch, Json.LogicalSwitch> = {
   id: 'text',
   name: 'text',
   alias: 'text',
@@ -76,7 +80,7 @@ const logicalSwitchKeys: Keys<LogicalSwitch, Json.LogicalSwitch> = {
   loadBalancers: ['text'],
 };
 
-const logicalRouterKeys: Keys<LogicalRouter, Json.LogicalRouter> = {
+const logicalRouterKeys: JsonKeys<LogicalRouter, Json.LogicalRouter> = {
   id: 'text',
   name: 'text',
   alias: 'text',
@@ -102,7 +106,7 @@ const logicalRouterKeys: Keys<LogicalRouter, Json.LogicalRouter> = {
   loadBalancers: ['text'],
 };
 
-const logicalNetworkKeys: Keys<LogicalNetwork, Json.LogicalNetwork> = {
+const logicalNetworkKeys: JsonKeys<LogicalNetwork, Json.LogicalNetwork> = {
   switches: [logicalSwitchKeys],
   routers: [logicalRouterKeys],
   portGroups: [{ id: 'text', name: 'text', ports: ['text'], acls: ['text'] }],
@@ -127,7 +131,7 @@ const logicalNetworkKeys: Keys<LogicalNetwork, Json.LogicalNetwork> = {
 };
 
 /** The keys that `quorate graph --json` prints, with the type of each. */
-export const graphKeys: Keys<DrawnNetwork, Json.Graph> = {
+export const graphKeys: JsonKeys<DrawnNetwork, Json.Graph> = {
   boxes: [
     {
       id: 'text',

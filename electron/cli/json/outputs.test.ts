@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { asModel } from '../../../test/released/as-model.ts';
+import { convertPublicJsonToModel } from '../../../test/released/as-model.ts';
 import { readPublicTypes, type JsonKey, type JsonType } from '../../../test/reference/json-type.ts';
-import { jsonOf, type OutputName } from './outputs.ts';
+import { formatJsonOutput, type OutputName } from './outputs.ts';
 
 const outputs = readPublicTypes('Outputs').Outputs.keys ?? [];
 
@@ -20,11 +20,11 @@ function sampleOf(type: JsonType, more: object, within: readonly (readonly JsonK
 }
 
 it.each(outputs)('prints every public key of $name, and no other field of the model', ({ name, type }) => {
-  const model = asModel(sampleOf(type, { internal: 'secret' }));
-  expect(JSON.parse(jsonOf(name as OutputName, model as never))).toEqual(sampleOf(type, {}));
+  const model = convertPublicJsonToModel(sampleOf(type, { internal: 'secret' }));
+  expect(JSON.parse(formatJsonOutput(name as OutputName, model as never))).toEqual(sampleOf(type, {}));
 });
 
 it('leaves out what is undefined, and keeps null', () => {
-  expect(jsonOf('export', { recipe: 'etcd', name: undefined })).toBe('{"recipe":"etcd"}');
-  expect(jsonOf('destroy', [{ lab: 'demo', receipt: null }])).toBe('[{"lab":"demo","receipt":null}]');
+  expect(formatJsonOutput('export', { recipe: 'etcd', name: undefined })).toBe('{"recipe":"etcd"}');
+  expect(formatJsonOutput('destroy', [{ lab: 'demo', receipt: null }])).toBe('[{"lab":"demo","receipt":null}]');
 });

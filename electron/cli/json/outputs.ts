@@ -16,15 +16,15 @@ import type { ProofView } from '../../../shared/model/proof.ts';
 import type { RecipeReview } from '../../../shared/model/recipe-folder.ts';
 import type { ActionInfo, LabDocument } from '../../../shared/model/recipe.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
-import type { Receipt, RunView } from '../../../shared/model/run.ts';
+import type { RemovalReceipt, RunView } from '../../../shared/model/run.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
-import type { Trace } from '../../../shared/network/trace.ts';
+import type { PacketTrace } from '../../../shared/network/trace.ts';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import type { WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import { publish, type Keys } from '../../core/public-json/keys.ts';
+import { toPublicJson, type JsonKeys } from '../../core/public-json/keys.ts';
 import { labLinkKeys, verdictKeys } from '../../core/public-json/lab.ts';
-import type { Inspection } from '../labs/inspection.ts';
+import type { LabInspection } from '../labs/inspection.ts';
 import {
   checkedFileKeys,
   fileProblemKeys,
@@ -37,7 +37,7 @@ import {
 import { challengeKeys } from './challenge.ts';
 import { dataFileKeys, loadedDataKeys } from './data.ts';
 import { inspectionKeys, labSummaryKeys, snapshotKeys, type ListedLab } from './labs.ts';
-import { diagnosisKeys, remoteKeys, type Diagnosis } from './machine.ts';
+import { diagnosisKeys, remoteKeys, type DoctorFindings } from './machine.ts';
 import { graphKeys, traceKeys, type DrawnNetwork } from './network.ts';
 import { actionKeys, recipeKeys, recipeReviewKeys } from './recipes.ts';
 import { failureKeys, labEventKeys, receiptKeys, runKeys } from './runs.ts';
@@ -57,11 +57,11 @@ import {
  * in their public form.
  */
 interface OutputModels {
-  readonly inspect: Inspection;
+  readonly inspect: LabInspection;
   readonly list: readonly ListedLab[];
   readonly recipes: readonly RecipeCard[];
   readonly recipe: RecipeCard;
-  readonly destroy: readonly { readonly lab: string; readonly receipt: Receipt | null }[];
+  readonly destroy: readonly { readonly lab: string; readonly receipt: RemovalReceipt | null }[];
   readonly snapshot: Snapshot;
   readonly snapshots: readonly Snapshot[];
   readonly log: LogLine;
@@ -69,7 +69,7 @@ interface OutputModels {
   readonly packet: PacketRow;
   readonly actions: readonly ActionInfo[];
   readonly do: RunView;
-  readonly trace: Trace;
+  readonly trace: PacketTrace;
   readonly graph: DrawnNetwork;
   readonly link: { readonly lab: string; readonly links: readonly LinkInput[]; readonly faults: readonly LabLink[] };
   readonly partition: Omit<LinksChanged, 'links'> & { readonly lab: string; readonly faults: readonly LabLink[] };
@@ -88,7 +88,7 @@ interface OutputModels {
   readonly export: RequestInput;
   readonly apply: AppliedFile;
   readonly files: readonly LabDocument[];
-  readonly doctor: Diagnosis;
+  readonly doctor: DoctorFindings;
   readonly error: { readonly error: WireError };
 }
 
@@ -99,12 +99,12 @@ export type OutputName = keyof Json.Outputs;
  * The value that a command passes in to print the output `Name`: its internal type if it has one, otherwise its public
  * type.
  */
-export type ResultFor<Name extends OutputName> = Name extends keyof OutputModels
+export type OutputSource<Name extends OutputName> = Name extends keyof OutputModels
   ? OutputModels[Name]
   : Json.Outputs[Name];
 
 /** The public keys of every `--json` output, with the type of each. Keys that are not listed here are never printed. */
-export const outputKeys: { readonly [Name in OutputName]: Keys<ResultFor<Name>, Json.Outputs[Name]> } = {
+export const outputKeys: { readonly [Name in OutputName]: JsonKeys<OutputSource<Name>, Json.Outputs[Name]> } = {
   inspect: inspectionKeys,
   list: [labSummaryKeys],
   recipes: [recipeKeys],
@@ -198,6 +198,10 @@ export const outputKeys: { readonly [Name in OutputName]: Keys<ResultFor<Name>, 
  * Serialises a result as JSON with only its public keys. All JSON on stdout goes through this function.
  * @param indent the number of spaces to indent by; if omitted, the JSON is one line
  */
-export function jsonOf<Name extends OutputName>(name: Name, result: ResultFor<Name>, indent?: number): string {
-  return JSON.stringify(publish<ResultFor<Name>, Json.Outputs[Name]>(outputKeys[name], result), null, indent);
+export function formatJsonOutput<Name extends OutputName>(
+  name: Name,
+  result: OutputSource<Name>,
+  indent?: number,
+): string {
+  return JSON.stringify(toPublicJson<OutputSource<Name>, Json.Outputs[Name]>(outputKeys[name], result), null, indent);
 }

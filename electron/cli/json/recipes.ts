@@ -1,14 +1,14 @@
 import type { RecipeReview } from '../../../shared/model/recipe-folder.ts';
-import type { ActionInfo, Where } from '../../../shared/model/recipe.ts';
+import type { ActionInfo, SettingCondition } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import { databaseInfoKeys } from '../../core/public-json/database.ts';
-import { from, type Keys } from '../../core/public-json/keys.ts';
+import { fromModelKey, type JsonKeys } from '../../core/public-json/keys.ts';
 import { recipeVersionKeys } from './labs.ts';
 import { failureKeys } from './runs.ts';
 
-const parameterKeys: Keys<Parameter, Json.Parameter> = {
+const parameterKeys: JsonKeys<Parameter, Json.Parameter> = {
   key: 'text',
   title: 'text',
   help: 'text',
@@ -23,12 +23,12 @@ const parameterKeys: Keys<Parameter, Json.Parameter> = {
   rare: 'flag',
 };
 
-const whereKeys: Keys<Where, Json.Where> = { setting: 'text', is: 'value' };
+const whereKeys: JsonKeys<SettingCondition, Json.Where> = { setting: 'text', is: 'value' };
 
 /**
  * The keys that `--json` prints for an action of a recipe, with the type of each. Other keys of the model are left out.
  */
-export const actionKeys: Keys<ActionInfo, Json.Action> = {
+export const actionKeys: JsonKeys<ActionInfo, Json.Action> = {
   id: 'text',
   title: 'text',
   help: 'text',
@@ -44,7 +44,7 @@ export const actionKeys: Keys<ActionInfo, Json.Action> = {
 };
 
 /** The public JSON keys of a recipe, with its settings and actions. */
-export const recipeKeys: Keys<RecipeCard, Json.Recipe> = {
+export const recipeKeys: JsonKeys<RecipeCard, Json.Recipe> = {
   kind: 'text',
   title: 'text',
   purpose: 'text',
@@ -59,13 +59,13 @@ export const recipeKeys: Keys<RecipeCard, Json.Recipe> = {
   warnings: 'any',
   parameters: [parameterKeys],
   console: ['text'],
-  asideConsole: from('auxiliaryConsole', 'any'),
+  asideConsole: fromModelKey('auxiliaryConsole', 'any'),
   connections: [{ title: 'text', port: 'value', commands: ['text'], where: whereKeys }],
   entryRole: 'text',
   privileges: [{ text: 'text', overHost: 'flag', with: 'text' }],
   canResize: 'boolean',
   hasNetwork: 'flag',
-  flows: from('actions', [actionKeys]),
+  flows: fromModelKey('actions', [actionKeys]),
   documents: { title: 'text', help: 'text', none: 'text', where: whereKeys },
   image: 'text',
   imageError: failureKeys,
@@ -74,7 +74,7 @@ export const recipeKeys: Keys<RecipeCard, Json.Recipe> = {
 };
 
 /** The keys that `quorate recipe show --json` prints. */
-export const recipeReviewKeys: Keys<RecipeReview, Json.RecipeReview> = {
+export const recipeReviewKeys: JsonKeys<RecipeReview, Json.RecipeReview> = {
   ...recipeVersionKeys,
   name: 'text',
   title: 'text',

@@ -1,11 +1,11 @@
 import type { WireError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import { publicKind, type Receipt, type RunView } from '../../../shared/model/run.ts';
+import { toPublicRunKind, type RemovalReceipt, type RunView } from '../../../shared/model/run.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import { computed, type Keys } from '../../core/public-json/keys.ts';
+import { computedKey, type JsonKeys } from '../../core/public-json/keys.ts';
 
 /** The keys that `--json` prints for an error, with the type of each. Other keys of the model are left out. */
-export const failureKeys: Keys<WireError, Json.Failure> = {
+export const failureKeys: JsonKeys<WireError, Json.Failure> = {
   code: 'text',
   message: 'text',
   fix: 'text',
@@ -20,7 +20,7 @@ export const failureKeys: Keys<WireError, Json.Failure> = {
 };
 
 /** The public JSON keys of a destroy's receipt, which lists what was removed and what remained. */
-export const receiptKeys: Keys<Receipt, Json.Receipt> = {
+export const receiptKeys: JsonKeys<RemovalReceipt, Json.Receipt> = {
   removed: [{ kind: 'text', name: 'text' }],
   remained: [{ kind: 'text', name: 'text', why: 'text' }],
   keptSnapshots: ['text'],
@@ -29,10 +29,10 @@ export const receiptKeys: Keys<Receipt, Json.Receipt> = {
 };
 
 /** The public JSON keys of a run, with its steps and their commands. */
-export const runKeys: Keys<RunView, Json.Run> = {
+export const runKeys: JsonKeys<RunView, Json.Run> = {
   id: 'text',
   lab: 'text',
-  kind: computed('text', ({ kind }: RunView) => publicKind(kind)),
+  kind: computedKey('text', ({ kind }: RunView) => toPublicRunKind(kind)),
   title: 'text',
   state: 'text',
   startedAt: 'number',
@@ -69,7 +69,7 @@ export const runKeys: Keys<RunView, Json.Run> = {
 };
 
 /** The public JSON keys of an event of `quorate events`. */
-export const labEventKeys: Keys<LabEvent, Json.LabEvent> = {
+export const labEventKeys: JsonKeys<LabEvent, Json.LabEvent> = {
   timestamp: 'text',
   type: 'text',
   action: 'text',

@@ -1,4 +1,4 @@
-import type { DrillView, Tick } from '../../../shared/model/drill.ts';
+import type { DrillView, DrillSample } from '../../../shared/model/drill.ts';
 import type {
   ClientSummary,
   ExperimentCard,
@@ -9,17 +9,17 @@ import type {
 } from '../../../shared/model/experiment.ts';
 import type { ProofView } from '../../../shared/model/proof.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import type { Keys } from '../../core/public-json/keys.ts';
+import type { JsonKeys } from '../../core/public-json/keys.ts';
 import type { TestReport } from '../../features/trials/recipe-test/report.ts';
 import { problemKeys } from './files.ts';
 
 /** The report of `quorate recipe test`, with the name and version hash of the tested recipe. */
 export type TestedRecipe = TestReport & { readonly recipe: string; readonly hash: string };
 
-const tickKeys: Keys<Tick, Json.Tick> = { ms: 'number', took: 'number', ok: 'boolean' };
+const tickKeys: JsonKeys<DrillSample, Json.Tick> = { ms: 'number', took: 'number', ok: 'boolean' };
 
 /** The keys that `quorate drill --json` prints, with the type of each. Other keys of the model are left out. */
-export const drillKeys: Keys<DrillView, Json.Drill> = {
+export const drillKeys: JsonKeys<DrillView, Json.Drill> = {
   lab: 'text',
   recipe: 'text',
   way: 'text',
@@ -51,7 +51,7 @@ export const drillKeys: Keys<DrillView, Json.Drill> = {
 };
 
 /** The keys that `quorate prove --json` prints. */
-export const proofKeys: Keys<ProofView, Json.Proof> = {
+export const proofKeys: JsonKeys<ProofView, Json.Proof> = {
   lab: 'text',
   headline: 'text',
   database: 'text',
@@ -79,14 +79,14 @@ export const proofKeys: Keys<ProofView, Json.Proof> = {
 };
 
 /** The public JSON keys of an experiment in the list of available experiments. */
-export const experimentCardKeys: Keys<ExperimentCard, Json.ExperimentCard> = {
+export const experimentCardKeys: JsonKeys<ExperimentCard, Json.ExperimentCard> = {
   name: 'text',
   title: 'text',
   description: 'text',
 };
 
 /** The public JSON keys of an experiment's preview, which shows its schedule without running it. */
-export const experimentPreviewKeys: Keys<ExperimentPreview, Json.ExperimentPreview> = {
+export const experimentPreviewKeys: JsonKeys<ExperimentPreview, Json.ExperimentPreview> = {
   ...experimentCardKeys,
   steps: ['text'],
   waits: 'number',
@@ -94,14 +94,14 @@ export const experimentPreviewKeys: Keys<ExperimentPreview, Json.ExperimentPrevi
   problems: [problemKeys],
 };
 
-const writeCountsKeys: Keys<Pick<ClientSummary, keyof Json.WriteCounts>, Json.WriteCounts> = {
+const writeCountsKeys: JsonKeys<Pick<ClientSummary, keyof Json.WriteCounts>, Json.WriteCounts> = {
   acknowledged: 'number',
   refused: 'number',
   unknown: 'number',
   lost: 'number',
 };
 
-const experimentSubjectKeys: Keys<Pick<ExperimentView, keyof Json.ExperimentSubject>, Json.ExperimentSubject> = {
+const experimentSubjectKeys: JsonKeys<Pick<ExperimentView, keyof Json.ExperimentSubject>, Json.ExperimentSubject> = {
   id: 'text',
   lab: 'text',
   recipe: 'text',
@@ -114,7 +114,7 @@ const experimentSubjectKeys: Keys<Pick<ExperimentView, keyof Json.ExperimentSubj
 };
 
 /** The public JSON keys of an experiment's report. */
-export const experimentReportKeys: Keys<ExperimentView | ExperimentReport, Json.ExperimentReport> = {
+export const experimentReportKeys: JsonKeys<ExperimentView | ExperimentReport, Json.ExperimentReport> = {
   ...experimentSubjectKeys,
   description: 'text',
   database: 'text',
@@ -152,7 +152,7 @@ export const experimentReportKeys: Keys<ExperimentView | ExperimentReport, Json.
 };
 
 /** The public JSON keys of a stored experiment when reports are listed or compared. */
-export const experimentFiguresKeys: Keys<StoredExperiment, Json.ExperimentFigures> = {
+export const experimentFiguresKeys: JsonKeys<StoredExperiment, Json.ExperimentFigures> = {
   ...experimentSubjectKeys,
   ...writeCountsKeys,
   at: 'number',
@@ -165,7 +165,7 @@ export const experimentFiguresKeys: Keys<StoredExperiment, Json.ExperimentFigure
 };
 
 /** The keys that `quorate recipe test --json` prints. */
-export const testReportKeys: Keys<TestedRecipe, Json.TestReport> = {
+export const testReportKeys: JsonKeys<TestedRecipe, Json.TestReport> = {
   recipe: 'text',
   hash: 'text',
   scope: 'text',

@@ -1,22 +1,27 @@
 import { dirname, resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
-import { actionsToFollow, memberActions } from '../../../shared/model/member-actions.ts';
+import { listLabFileActions, memberActions } from '../../../shared/model/member-actions.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { NextAction, Setting, RequestInput } from '../../../shared/model/request.ts';
 import { plural } from '../../../shared/text/sentences.ts';
-import { shellLine } from '../../../shared/text/shell-line.ts';
-import { actionLine, growthBy, labChanges, type LabChanges } from '../../core/requests/lab-changes.ts';
-import { shorten } from '../../core/requests/read-settings.ts';
-import { readRequest, recipeFor, findRecipe, isRecipePath } from '../../core/requests/request.ts';
-import { writeApplied, type Applied } from '../../core/runs/recovery/applied-actions.ts';
-import { note, print, requireConsent, type Cli } from '../cli.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
+import {
+  formatActionLine,
+  countNetAddedNodes,
+  diffLabAgainstFile,
+  type LabFileDiff,
+} from '../../core/requests/lab-changes.ts';
+import { truncateUserInput } from '../../core/requests/read-settings.ts';
+import { readRequest, getRequestedRecipe, findRecipe, isRecipePath } from '../../core/requests/request.ts';
+import { writeAppliedActions, type AppliedActions } from '../../core/runs/recovery/applied-actions.ts';
+import { printNote, printResult, requireConsent, type CliContext } from '../cli.ts';
 import { readDeployInput } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
-import { readPresentLab, type ReadLab } from './present-lab.ts';
+import { readPresentLab, type DeployedLabState } from './present-lab.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
-import { namedNode } from '../nodes/find-node.ts';
-import { AllErrors } from '../../lib/all-errors.ts';
-import { beside, recipeOf } from '../../core/recipes/catalogue.ts';
+import { resolveNodeArgument } from '../nodes/find-node.ts';
+import { ErrorCollector } from '../../lib/error-collector.ts';
+import { withBaseDirectory, getLabRecipe } from '../../core/recipes/catalogue.ts';
 
 /** The options of `quorate apply`. */
 export interface ApplyOptions extends ApprovalOptions {
@@ -31,10 +36,10 @@ export interface ApplyOptions extends ApprovalOptions {
  * @throws LabError 'input/*' before anything is changed, including when the changes need a new lab; the error of a run;
  *   'cancelled'
  */
-export async function apply(cli: Cli, path: string, options: ApplyOptions): Promise<void> {
+export async function runApplyCommand(cli: CliContext, path: string, options: ApplyOptions): Promise<void> {
   const nameArgs = options.name === undefined ? [] : ['--name', options.name];
   const formatCommand = (verb: string, ...more: readonly string[]) =>
-    `\`${shellLine(['quorate', verb, path, ...nameArgs, ...more])}\``;
+    `\`${formatShellLine(['quorate', verb, path, ...nameArgs, ...more])}\``;
   let otherVersion: string | undefined;
   const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] }, async (given) => {
     const pinned = await pinLabRecipeVersion(cli, given, path);
@@ -53,19 +58,19 @@ export async function apply(cli: Cli, path: string, options: ApplyOptions): Prom
     throw new LabError('input/unknown', `There is no lab ${lab}.`, { fix: formatCommand('deploy') });
   // If the file gives no node count, keep the lab's. The recipe's default could remove nodes that nobody asked to
   // remove.
-  const nodes = input.nodes ?? currentLab.members.length - growthBy(currentLab.actions);
+  const nodes = input.nodes ?? currentLab.members.length - countNetAddedNodes(currentLab.actions);
   const desiredRequest = readRequest({ ...input, nodes }, { recipes, taken: [] });
-  const { info } = recipeFor(desiredRequest, { recipes });
+  const { info } = getRequestedRecipe(desiredRequest, { recipes });
   const on =
     currentLab.request.on ??
     currentLab.found.nodes[0]?.place?.name ??
     (await cli.client.call('engine.look', {})).engine ??
     '';
-  const changes = labChanges({ ...currentLab, request: { ...currentLab.request, on } }, desiredRequest, info);
+  const changes = diffLabAgainstFile({ ...currentLab, request: { ...currentLab.request, on } }, desiredRequest, info);
   const versionCaveat = otherVersion === undefined ? '' : ', apart from the version of its recipe';
-  print(cli, 'apply', { lab, ...changes, otherVersion }, () => formatChanges(lab, changes, versionCaveat));
+  printResult(cli, 'apply', { lab, ...changes, otherVersion }, () => formatChanges(lab, changes, versionCaveat));
   if (otherVersion !== undefined)
-    note(
+    printNote(
       cli,
       `${lab} keeps its version of the recipe. For the one that the file names now: ${formatCommand('deploy', '--replace')}`,
     );
@@ -79,7 +84,7 @@ export async function apply(cli: Cli, path: string, options: ApplyOptions): Prom
   if (currentLab.applied.interrupted && firstAction !== undefined && options.interrupted === undefined)
     throw new LabError(
       'input/invalid',
-      `An earlier apply has not ended ${actionLine(firstAction)}. It may be partly done.`,
+      `An earlier apply did not finish ${formatActionLine(firstAction)}. It may be partly done.`,
       {
         fix: `${formatCommand('apply', '--interrupted', 'repeat')} or ${formatCommand('apply', '--interrupted', 'skip')}`,
       },
@@ -87,34 +92,34 @@ export async function apply(cli: Cli, path: string, options: ApplyOptions): Prom
   const losses = listDataLosses(changes, info);
   if (losses.length > 0) await requireConsent(cli, options, `${losses.join(' ')} Go on?`, 'Nothing was changed.');
   await applyChanges(cli, currentLab, changes, options);
-  note(cli, `${lab} is as ${path} describes it${versionCaveat}.`);
+  printNote(cli, `${lab} is as ${path} describes it${versionCaveat}.`);
 }
 
 function formatChanges(
   lab: string,
-  { needsReplace, add, remove, actions }: LabChanges,
+  { needsReplace, add, remove, actions }: LabFileDiff,
   versionCaveat: string,
 ): readonly string[] {
-  const value = (one: Setting | null) => (one === null ? 'nothing' : shorten(JSON.stringify(one)));
+  const value = (one: Setting | null) => (one === null ? 'nothing' : truncateUserInput(JSON.stringify(one)));
   const lines = [
     ...needsReplace.map((one) => `! ${one.key}: ${value(one.lab)} in the lab, ${value(one.file)} in the file`),
     ...(add === 0 ? [] : [`+ add ${add} ${plural(add, 'node', 'nodes')}`]),
     ...remove.map((node) => `- remove ${node}`),
-    ...actions.map((action) => `+ run ${actionLine(action).replaceAll(/\s+/g, ' ')}`),
+    ...actions.map((action) => `+ run ${formatActionLine(action).replaceAll(/\s+/g, ' ')}`),
   ];
   return lines.length === 0 ? [`${lab} does not differ from the file${versionCaveat}.`] : lines;
 }
 
-const listDataLosses = ({ remove, actions }: LabChanges, info: RecipeInfo): readonly string[] => [
+const listDataLosses = ({ remove, actions }: LabFileDiff, info: RecipeInfo): readonly string[] => [
   ...remove.map((node) => `${node} is deleted with its data.`),
   ...actions.flatMap((action) => {
-    const loses = actionsToFollow(info).find(({ id }) => id === action.do)?.loses;
-    return loses === undefined ? [] : `${actionLine(action)}: ${loses}`;
+    const loses = listLabFileActions(info).find(({ id }) => id === action.do)?.loses;
+    return loses === undefined ? [] : `${formatActionLine(action)}: ${loses}`;
   }),
 ];
 
 /** Throws if actions of the deploy's `then:` list have yet to run. */
-async function assertDeployFinished(cli: Cli, lab: string): Promise<void> {
+async function assertDeployFinished(cli: CliContext, lab: string): Promise<void> {
   const followUps = await cli.client.call('lab.followUps', { lab });
   if (followUps.some(({ state }) => state === 'todo' || state === 'begun'))
     throw new LabError('input/invalid', `Not all actions after the deploy of ${lab} have run.`, {
@@ -126,15 +131,15 @@ async function assertDeployFinished(cli: Cli, lab: string): Promise<void> {
  * Adds and removes nodes, then runs the new actions. Progress is stored in the lab, so that a later apply can resume.
  */
 async function applyChanges(
-  cli: Cli,
-  { request, applied }: ReadLab,
-  changes: LabChanges,
+  cli: CliContext,
+  { request, applied }: DeployedLabState,
+  changes: LabFileDiff,
   options: ApplyOptions,
 ): Promise<void> {
   const skipsFirst = applied.interrupted === true && options.interrupted === 'skip';
   const lab = request.name;
   let { seq } = applied;
-  const store = (next: Omit<Applied, 'seq'>) => writeApplied(cli.engine, lab, { ...next, seq: ++seq });
+  const store = (next: Omit<AppliedActions, 'seq'>) => writeAppliedActions(cli.engine, lab, { ...next, seq: ++seq });
   for (let added = 0; added < changes.add; added++)
     await followQuietly(cli, await startAction(cli, lab, { do: memberActions.add.id, with: {} }, options));
   for (const on of changes.remove)
@@ -158,13 +163,13 @@ async function applyChanges(
 type StartedRun = { readonly runId: string };
 
 async function startAction(
-  cli: Cli,
+  cli: CliContext,
   lab: string,
   { do: action, on: nodeArg, with: settings }: NextAction,
   options: ApplyOptions,
 ): Promise<StartedRun> {
   const { client } = cli;
-  const node = await namedNode(cli, lab, nodeArg);
+  const node = await resolveNodeArgument(cli, lab, nodeArg);
   if (action === memberActions.add.id) return withApproval(cli, options, () => client.call('member.add', { lab }));
   if (action === memberActions.remove.id)
     return client.call('member.remove', { lab, node: node ?? '', force: settings['force'] === true });
@@ -172,7 +177,7 @@ async function startAction(
 }
 
 /** Follows a run without printing its events, so that the output with `--json` stays one document. */
-const followQuietly = (cli: Cli, { runId }: StartedRun) => followRun(cli, runId, { keep: false, lines: false });
+const followQuietly = (cli: CliContext, { runId }: StartedRun) => followRun(cli, runId, { keep: false, lines: false });
 
 /**
  * Pins the input to the recipe version that the existing lab uses, even if the recipe folder has changed or is gone.
@@ -180,19 +185,19 @@ const followQuietly = (cli: Cli, { runId }: StartedRun) => followRun(cli, runId,
  * @returns the input, and in `otherVersion` the hash of the version that a new lab would get, if that differs
  */
 async function pinLabRecipeVersion(
-  cli: Cli,
+  cli: CliContext,
   input: RequestInput,
   path: string,
 ): Promise<{ readonly input: RequestInput; readonly otherVersion?: string }> {
-  const recipes = beside(cli.recipes, resolve(dirname(path)));
-  const fileRecipe = new AllErrors().of(() => findRecipe(input.recipe, { recipes }), null);
+  const recipes = withBaseDirectory(cli.recipes, resolve(dirname(path)));
+  const fileRecipe = new ErrorCollector().of(() => findRecipe(input.recipe, { recipes }), null);
   if (input.name === undefined || (fileRecipe !== null && fileRecipe.version === undefined)) return { input };
   const currentLab = await readPresentLab(cli, input.name);
   if (currentLab?.request.recipeVersion === undefined) return { input };
   const { recipe, recipeVersion } = currentLab.request;
   if ((fileRecipe?.info.kind ?? (isRecipePath(input.recipe) ? recipe : input.recipe)) !== recipe) return { input };
   // Called for its side effect: it loads the lab's recipe version, so that this process can find it by its hash.
-  recipeOf(cli.recipes, currentLab.request, currentLab.found);
+  getLabRecipe(cli.recipes, currentLab.request, currentLab.found);
   const other =
     fileRecipe?.version === undefined || fileRecipe.version === recipeVersion
       ? {}

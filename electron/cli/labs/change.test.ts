@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { commandLine } from '../../../test/fakes/cli/command-line.ts';
+import { runCommandLineInProcess } from '../../../test/fakes/cli/command-line.ts';
 import { label } from '../../engines/labels.ts';
-import { unknownNode } from '../../lib/unknown.ts';
+import { unknownNode } from '../../lib/unknown-errors.ts';
 
 /** Runs a command line on a lab with one node. */
 function run(line: string, state: string, attached: readonly object[] = [{ network: 'a-mgmt' }]) {
@@ -10,7 +10,7 @@ function run(line: string, state: string, attached: readonly object[] = [{ netwo
   const call = (_method: string, { words: [node = 'node-1'] = [] }: { words?: string[] }) =>
     node === 'node-1' ? Promise.resolve({ state: 'ready' }) : Promise.reject(unknownNode('a', node, nodes));
   const engine = { list: () => Promise.resolve({ nodes, networks: [] }) };
-  return commandLine({ client: { call }, engine, recipes: new Map() }, ...line.split(' '));
+  return runCommandLineInProcess({ client: { call }, engine, recipes: new Map() }, ...line.split(' '));
 }
 
 it.each([

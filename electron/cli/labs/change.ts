@@ -1,19 +1,19 @@
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
-import { quoted } from '../../../shared/verdict/remedy.ts';
-import { isWayBack, secondPrimary } from '../../../shared/verdict/second-primary.ts';
-import type { FoundNode } from '../../engines/found.ts';
-import { releasedVerb } from '../../core/public-json/advice.ts';
-import { isCut, labelledRequest } from '../../core/labs/lab-view.ts';
-import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
+import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
+import { isReturnAction, findSecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import { toReleasedVerb } from '../../core/public-json/advice.ts';
+import { isNodeDisconnected, readRequestOrGuess } from '../../core/labs/lab-view.ts';
+import { requireConsent, requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
 import { followRun } from './follow-run.ts';
-import { labSummaries } from './labs.ts';
-import { allEnded } from '../../lib/all-ended.ts';
-import { unknownLab } from '../../lib/unknown.ts';
+import { fetchLabSummaries } from './labs.ts';
+import { waitForAll } from '../../lib/wait-for-all.ts';
+import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
-import { namedNode } from '../nodes/find-node.ts';
-import { knownRecipeOf } from '../../core/recipes/catalogue.ts';
+import { resolveNodeArgument } from '../nodes/find-node.ts';
+import { findLabRecipe } from '../../core/recipes/catalogue.ts';
 
 /** The result that is printed for a node after each action. */
 const actionResults: Readonly<Record<NodeAction, string>> = {
@@ -33,19 +33,19 @@ const hasManualPromotion = ({ actions }: RecipeInfo) => actions.some(({ promotes
  * Runs a node command (`quorate stop`, `kill`, `pause`, `start` and so on) on one node, or on all nodes of the lab at
  * once if none is named.
  */
-export async function change(
-  cli: Cli,
+export async function runNodeActionCommand(
+  cli: CliContext,
   action: NodeAction,
   lab: string,
   nodeArg: string | undefined,
   options: { readonly force?: true } = {},
 ): Promise<void> {
-  await needEngine(cli);
+  await requireEngine(cli);
   const withHint = (error: unknown): never => {
     throw action === 'reconnect' && nodeArg !== undefined ? withSnapshotHint(error, lab, nodeArg) : error;
   };
-  const node = await namedNode(cli, lab, nodeArg).catch(withHint);
-  const nodes = node === undefined ? await allNodes(cli, lab) : [node];
+  const node = await resolveNodeArgument(cli, lab, nodeArg).catch(withHint);
+  const nodes = node === undefined ? await listLabNodeNames(cli, lab) : [node];
   const labNodes = cli.json ? [] : (await cli.engine.list(lab)).nodes;
   const nodesBefore = labNodes.filter((one) => nodes.includes(one.node));
   await warnOfSecondPrimary(cli, action, lab, nodes);
@@ -53,7 +53,7 @@ export async function change(
   if (node === undefined && (action === 'stop' || action === 'start' || action === 'restart'))
     await cli.client.call('lab.act', { lab, action, ...forced });
   else
-    await allEnded(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action, ...forced }))).catch(
+    await waitForAll(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action, ...forced }))).catch(
       withHint,
     );
   const describeResult = (name: string) =>
@@ -61,12 +61,12 @@ export async function change(
       action,
       nodesBefore.find((one) => one.node === name),
     ) ?? actionResults[action];
-  print(cli, 'node-change', { lab, nodes, action: releasedVerb(action) }, () =>
+  printResult(cli, 'node-change', { lab, nodes, action: toReleasedVerb(action) }, () =>
     nodes.map((name) => `${lab} ${name}: ${describeResult(name)}`),
   );
   if (action !== 'start' && action !== 'restart') return;
-  for (const { node: name } of nodesBefore.filter((one) => one.state !== 'created' && isCut(one)))
-    note(cli, `${name} is still disconnected: \`quorate reconnect ${lab} ${name}\` connects it.`);
+  for (const { node: name } of nodesBefore.filter((one) => one.state !== 'created' && isNodeDisconnected(one)))
+    printNote(cli, `${name} is still disconnected: \`quorate reconnect ${lab} ${name}\` connects it.`);
 }
 
 /** Returns the result to print if the node was already in the state that the action leads to, otherwise null. */
@@ -75,7 +75,8 @@ function describeNoChange(action: NodeAction, before: FoundNode | undefined): st
   if (action === 'start' && before.state === 'running') return 'was already running';
   if (action === 'pause' && before.state === 'paused') return 'was already paused';
   if (action === 'resume' && before.state === 'running') return 'was not paused';
-  if (action === 'reconnect' && before.state === 'running' && !isCut(before)) return 'was not disconnected';
+  if (action === 'reconnect' && before.state === 'running' && !isNodeDisconnected(before))
+    return 'was not disconnected';
   return (action === 'kill' || action === 'stop') && before.state === 'stopped' ? 'was not running' : null;
 }
 
@@ -91,14 +92,14 @@ function withSnapshotHint(error: unknown, lab: string, nodeArg: string): unknown
 
 /** Runs `quorate member add`: adds a node to the lab's cluster with the product's own commands. */
 export async function addMember(
-  cli: Cli,
+  cli: CliContext,
   lab: string,
   options: ApprovalOptions & { readonly keep?: true },
 ): Promise<void> {
-  await needEngine(cli);
+  await requireEngine(cli);
   const { runId, node } = await withApproval(cli, options, () => cli.client.call('member.add', { lab }));
   await followRun(cli, runId, { keep: options.keep === true, lines: false });
-  print(cli, 'member', { lab, node }, () => [`${lab} ${node}: added`]);
+  printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: added`]);
 }
 
 /**
@@ -106,17 +107,17 @@ export async function addMember(
  * first, because the node's data is lost.
  */
 export async function removeMember(
-  cli: Cli,
+  cli: CliContext,
   lab: string,
   nodeArg: string,
   options: { readonly force?: true; readonly yes?: true },
 ): Promise<void> {
-  await needEngine(cli);
-  const node = await namedNode(cli, lab, nodeArg);
+  await requireEngine(cli);
+  const node = await resolveNodeArgument(cli, lab, nodeArg);
   await requireConsent(cli, options, `Remove ${node} from ${lab}? Its data is deleted.`, 'Nothing was removed.');
   const { runId } = await cli.client.call('member.remove', { lab, node, force: options.force === true });
   await followRun(cli, runId, { keep: true, lines: false });
-  print(cli, 'member', { lab, node }, () => [`${lab} ${node}: removed`]);
+  printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: removed`]);
 }
 
 /**
@@ -124,35 +125,35 @@ export async function removeMember(
  * because the node's data is lost.
  */
 export async function replaceMember(
-  cli: Cli,
+  cli: CliContext,
   lab: string,
   nodeArg: string,
   options: ApprovalOptions & { readonly force?: true },
 ): Promise<void> {
-  await needEngine(cli);
-  const node = await namedNode(cli, lab, nodeArg);
+  await requireEngine(cli);
+  const node = await resolveNodeArgument(cli, lab, nodeArg);
   await requireConsent(cli, options, `Replace ${node} in ${lab}? Its data is deleted.`, 'Nothing was replaced.');
   const request = { lab, node, force: options.force === true };
   const { runId } = await withApproval(cli, options, () => cli.client.call('member.replace', request));
   await followRun(cli, runId, { keep: true, lines: false });
-  print(cli, 'member', { lab, node }, () => [`${lab} ${node}: replaced`]);
+  printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: replaced`]);
 }
 
 /**
  * Runs `quorate finish`: completes a partly deployed lab, and runs the remaining actions of its `then:` list.
  * @throws LabError 'input/invalid' with field `from` if the user has to say where to continue
  */
-export async function finish(
-  cli: Cli,
+export async function runFinishCommand(
+  cli: CliContext,
   lab: string,
   options: ApprovalOptions & { readonly from?: string } = {},
 ): Promise<void> {
-  await needEngine(cli);
+  await requireEngine(cli);
   const from = options.from === undefined ? {} : { from: parseFromOption(options.from) };
   const { runId } = await withApproval(cli, options, () => cli.client.call('lab.finish', { lab, ...from }));
   const { kind } = await followRun(cli, runId, { keep: true, lines: true });
   if (!cli.json)
-    note(cli, kind === 'destroy' ? `${lab} was left by a recipe test, and is removed.` : `${lab} is complete.`);
+    printNote(cli, kind === 'destroy' ? `${lab} was left by a recipe test, and is removed.` : `${lab} is complete.`);
 }
 
 function parseFromOption(text: string): number {
@@ -164,10 +165,10 @@ function parseFromOption(text: string): number {
 }
 
 /** Returns the names of a lab's nodes. @throws LabError 'input/unknown' */
-export async function allNodes(cli: Cli, lab: string): Promise<string[]> {
-  const summary = (await labSummaries(cli)).find((candidate) => candidate.name === lab);
+export async function listLabNodeNames(cli: CliContext, lab: string): Promise<string[]> {
+  const summary = (await fetchLabSummaries(cli)).find((candidate) => candidate.name === lab);
   if (summary) return summary.nodes.map((node) => node.name);
-  throw unknownLab(lab);
+  throw createUnknownLabError(lab);
 }
 
 /**
@@ -175,32 +176,32 @@ export async function allNodes(cli: Cli, lab: string): Promise<string[]> {
  * refuses, because scripts cause split brain on purpose.
  */
 export async function warnOfSecondPrimary(
-  cli: Cli,
+  cli: CliContext,
   action: NodeAction,
   lab: string,
   nodes: readonly string[],
 ): Promise<void> {
-  if (!isWayBack(action)) return;
+  if (!isReturnAction(action)) return;
   const labObjects = await cli.engine.list(lab);
   const isDownOrDisconnected = labObjects.nodes.some(
-    (one) => nodes.includes(one.node) && (one.state !== 'running' || isCut(one)),
+    (one) => nodes.includes(one.node) && (one.state !== 'running' || isNodeDisconnected(one)),
   );
   if (!isDownOrDisconnected && action !== 'restart') return;
-  const info = knownRecipeOf(cli.recipes, labelledRequest(lab, labObjects), labObjects)?.info;
+  const info = findLabRecipe(cli.recipes, readRequestOrGuess(lab, labObjects), labObjects)?.info;
   // Inspecting a lab takes longer than starting a node, so skip it for recipes that have no manual promotion.
   if (info === undefined || !hasManualPromotion(info)) return;
   try {
     const view = await cli.client.call('lab.inspect', { lab, usage: false, warnings: false }, cli.signal);
-    const second = secondPrimary(view, action, nodes, info.actions);
+    const second = findSecondPrimaryRisk(view, action, nodes, info.actions);
     if (second === null) return;
-    note(cli, `warning: ${second.caution}`);
+    printNote(cli, `warning: ${second.caution}`);
     const repair = info.actions.find(({ repairs }) => repairs === 'old primary')?.id;
     const [node, another] = second.nodes;
     if (repair !== undefined && node !== undefined && another === undefined)
-      note(cli, `To end the split: ${quoted(lab, { do: 'action', action: repair, node })}`);
+      printNote(cli, `To end the split: ${quoteRemedy(lab, { do: 'action', action: repair, node })}`);
   } catch (thrown) {
     const { code, message } = toWireError(thrown);
     if (code === 'cancelled') throw thrown;
-    note(cli, `warning: It is unknown whether this makes a second primary: ${message}`);
+    printNote(cli, `warning: It is unknown whether this makes a second primary: ${message}`);
   }
 }

@@ -1,4 +1,9 @@
-import { countWords, errorCountWords, errorWords, type DataPreview } from '../../../shared/model/data.ts';
+import {
+  formatDataCounts,
+  formatDataErrorCount,
+  formatDataError,
+  type DataPreview,
+} from '../../../shared/model/data.ts';
 
 type Findings = Pick<DataPreview, 'leftOut' | 'notes' | 'errors'>;
 
@@ -9,21 +14,21 @@ type Findings = Pick<DataPreview, 'leftOut' | 'notes' | 'errors'>;
 const maxHarmlessErrors = 20;
 
 /** Formats the preview of `quorate data load`: what the files contain, what they replace, and the findings. */
-export const previewLines = (lab: string, name: string, preview: DataPreview, add: boolean): readonly string[] => [
+export const formatDataPreview = (lab: string, name: string, preview: DataPreview, add: boolean): readonly string[] => [
   `${name}: ${preview.database}, ${preview.format}`,
-  ...withLabel(add ? 'It adds' : 'It has', [countWords(preview.has)]),
-  ...withLabel('Replaces', [`${countWords(preview.replaces)} in ${lab}`]),
-  ...findingLines(preview),
+  ...withLabel(add ? 'It adds' : 'It has', [formatDataCounts(preview.has)]),
+  ...withLabel('Replaces', [`${formatDataCounts(preview.replaces)} in ${lab}`]),
+  ...formatDataFindings(preview),
 ];
 
 /** Formats the findings of a data load or save: what is left out, the notes, and the errors. */
-export function findingLines({ leftOut, notes, errors }: Findings): readonly string[] {
+export function formatDataFindings({ leftOut, notes, errors }: Findings): readonly string[] {
   const errorGroup = (losesData: boolean, maxLines: number) => {
-    const lines = errors.filter((error) => error.losesData === losesData).map((error) => `  ${errorWords(error)}`);
+    const lines = errors.filter((error) => error.losesData === losesData).map((error) => `  ${formatDataError(error)}`);
     const more = lines.length > maxLines ? [`  and ${lines.length - maxLines} more, which \`--json\` lists`] : [];
     return lines.length === 0
       ? []
-      : [`${errorCountWords(lines.length, losesData)}:`, ...lines.slice(0, maxLines), ...more];
+      : [`${formatDataErrorCount(lines.length, losesData)}:`, ...lines.slice(0, maxLines), ...more];
   };
   return [
     ...withLabel(
@@ -39,7 +44,7 @@ const withLabel = (label: string, lines: readonly string[]): readonly string[] =
   lines.map((line, index) => `  ${(index === 0 ? `${label}:` : '').padEnd(11)}${line}`);
 
 /** Returns the findings that appeared during the load itself and were not in its preview. */
-export const laterFindings = (preview: Findings, result: Findings): Findings => ({
+export const getFindingsAfterPreview = (preview: Findings, result: Findings): Findings => ({
   leftOut: result.leftOut.slice(preview.leftOut.length),
   notes: result.notes.slice(preview.notes.length),
   errors: result.errors.slice(preview.errors.length),

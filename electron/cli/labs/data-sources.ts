@@ -3,7 +3,7 @@ import { access, readdir, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import type { DataEntry, DataSource } from '../../../shared/rpc/transfer-data.ts';
-import { cannotRead } from '../../lib/files/read-text-file.ts';
+import { createCannotReadError } from '../../lib/files/read-text-file.ts';
 
 /**
  * The size of the chunks in which a file is read. As Base64, a chunk of this size is still a small object for V8, whose
@@ -16,7 +16,7 @@ const chunkBytes = 90 * 1024;
  * read. Symbolic links are followed.
  * @throws LabError 'input/invalid'
  */
-export async function listSource(root: string, signal: AbortSignal): Promise<DataSource> {
+export async function listDataSource(root: string, signal: AbortSignal): Promise<DataSource> {
   const entries: DataEntry[] = [];
   const add = async (path: string, relative: string): Promise<void> => {
     try {
@@ -50,5 +50,5 @@ async function* readBase64Chunks(path: string, signal: AbortSignal): AsyncGenera
 
 function toReadError(path: string, error: unknown, signal: AbortSignal): LabError {
   if (signal.aborted) return new LabError('cancelled', 'Cancelled.');
-  return error instanceof LabError ? error : cannotRead(path, error, 'file');
+  return error instanceof LabError ? error : createCannotReadError(path, error, 'file');
 }

@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs';
 import { LabError, toWireError } from '../../../shared/errors.ts';
-import { afterStoppedLoad, countWords, inputWords } from '../../../shared/model/data.ts';
+import { describeStoppedLoad, formatDataCounts, formatInputNames } from '../../../shared/model/data.ts';
 import { saveLabData, withCheckedFiles, type TransferContext } from '../../../shared/rpc/transfer-data.ts';
-import { shellLine } from '../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { replaceFile } from '../../lib/files/drafts.ts';
-import { errorLines, needEngine, note, print, requireConsent, type Cli } from '../cli.ts';
+import { formatErrorLines, requireEngine, printNote, printResult, requireConsent, type CliContext } from '../cli.ts';
 import { ProgressLine } from '../progress-line.ts';
-import { reasonOf } from '../special-files.ts';
-import { findingLines, laterFindings, previewLines } from './data-lines.ts';
-import { listSource } from './data-sources.ts';
+import { describeFsError } from '../special-files.ts';
+import { formatDataFindings, getFindingsAfterPreview, formatDataPreview } from './data-lines.ts';
+import { listDataSource } from './data-sources.ts';
 import { followRun } from './follow-run.ts';
 
 /**
@@ -16,52 +16,57 @@ import { followRun } from './follow-run.ts';
  * them into the lab.
  */
 export async function loadData(
-  cli: Cli,
+  cli: CliContext,
   lab: string,
   files: readonly string[],
   options: { readonly yes?: true; readonly add?: true; readonly ignoreErrors?: true },
 ): Promise<void> {
   const { add = false, ignoreErrors = false } = options;
-  const sources = await Promise.all(files.map((file) => listSource(file, cli.signal)));
-  const name = inputWords(sources.map((source) => source.name));
-  await needEngine(cli);
+  const sources = await Promise.all(files.map((file) => listDataSource(file, cli.signal)));
+  const name = formatInputNames(sources.map((source) => source.name));
+  await requireEngine(cli);
   const progress = new ProgressLine(cli.stderr);
   const result = await withCheckedFiles(
     createTransferContext(cli, progress),
     { lab, add, sources },
     async (preview, id) => {
       progress.clear();
-      // Errors that lose data are not shown here, and there is no prompt: `data.load` refuses such files and lists those
-      // errors itself.
+      // Errors that lose data are not shown here, and there is no prompt: `data.load` refuses such files and lists
+      // those errors itself.
       const errors = preview.errors.filter(({ losesData }) => ignoreErrors || !losesData);
-      for (const line of previewLines(lab, name, { ...preview, errors }, add)) note(cli, line);
+      for (const line of formatDataPreview(lab, name, { ...preview, errors }, add)) printNote(cli, line);
       const question = add ? `Add this data to ${lab}?` : `Replace this data of ${lab}?`;
       if (errors.length === preview.errors.length) await requireConsent(cli, options, question, 'Nothing was changed.');
       const { runId } = await cli.client.call('data.load', { id, ignoreErrors });
       const { loaded } = await followRun(cli, runId, {
         keep: true,
         lines: false,
-        failed: (run) => note(cli, afterStoppedLoad(run)),
+        failed: (run) => printNote(cli, describeStoppedLoad(run)),
       });
-      if (loaded == null) throw new LabError('internal', 'The load has ended without a result.');
-      for (const line of findingLines(laterFindings(preview, loaded))) note(cli, line);
+      if (loaded == null) throw new LabError('internal', 'The load finished without a result.');
+      for (const line of formatDataFindings(getFindingsAfterPreview(preview, loaded))) printNote(cli, line);
       return loaded;
     },
   ).finally(() => progress.clear());
-  print(cli, 'data-load', { lab, file: files[0] ?? '', files, ...result }, () => [
-    `${lab}: ${add ? 'added' : 'loaded'} ${countWords(result.has)}`,
+  printResult(cli, 'data-load', { lab, file: files[0] ?? '', files, ...result }, () => [
+    `${lab}: ${add ? 'added' : 'loaded'} ${formatDataCounts(result.has)}`,
   ]);
-  note(cli, 'The earlier data is kept until the next load. To bring it back:');
-  note(cli, `  ${shellLine(['quorate', 'data', 'load', lab, result.earlierData])}`);
+  printNote(cli, 'The earlier data is kept until the next load. To bring it back:');
+  printNote(cli, `  ${formatShellLine(['quorate', 'data', 'load', lab, result.earlierData])}`);
 }
 
 /**
  * Runs `quorate data save`: saves the lab's data to a file. The write is atomic: afterwards the file is either complete
  * or unchanged.
  */
-export async function saveData(cli: Cli, lab: string, file: string, options: { readonly yes?: true }): Promise<void> {
+export async function saveData(
+  cli: CliContext,
+  lab: string,
+  file: string,
+  options: { readonly yes?: true },
+): Promise<void> {
   if (existsSync(file)) await requireConsent(cli, options, `Replace ${file}?`, 'Nothing was saved.');
-  await needEngine(cli);
+  await requireEngine(cli);
   const progress = new ProgressLine(cli.stderr);
   const saved = await saveLabData(createTransferContext(cli, progress), lab, async (parts) => {
     try {
@@ -69,20 +74,22 @@ export async function saveData(cli: Cli, lab: string, file: string, options: { r
       await replaceFile(file, decodeBase64(parts), 0o600);
     } catch (cause) {
       if (cause instanceof LabError) throw cause;
-      throw new LabError('input/invalid', `Cannot write ${file}: ${reasonOf(cause)}.`, { field: 'file', cause });
+      throw new LabError('input/invalid', `Cannot write ${file}: ${describeFsError(cause)}.`, { field: 'file', cause });
     }
   }).finally(() => progress.clear());
-  print(cli, 'data-save', { lab, file, ...saved }, () => [`${lab}: saved ${countWords(saved.has)} as ${file}`]);
-  for (const line of findingLines({ ...saved, errors: [] })) note(cli, line);
+  printResult(cli, 'data-save', { lab, file, ...saved }, () => [
+    `${lab}: saved ${formatDataCounts(saved.has)} as ${file}`,
+  ]);
+  for (const line of formatDataFindings({ ...saved, errors: [] })) printNote(cli, line);
 }
 
-const createTransferContext = (cli: Cli, progress: ProgressLine): TransferContext => ({
+const createTransferContext = (cli: CliContext, progress: ProgressLine): TransferContext => ({
   client: cli.directClient,
   signal: cli.signal,
   onProgress: (text) => progress.show(text),
   onCleanupError: (error) => {
     progress.clear();
-    for (const line of errorLines(toWireError(error))) note(cli, line);
+    for (const line of formatErrorLines(toWireError(error))) printNote(cli, line);
   },
 });
 

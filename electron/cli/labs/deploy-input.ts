@@ -1,19 +1,19 @@
 import { dirname, resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
-import { errorOf, type Mistake } from '../../lib/files/mistakes.ts';
+import { combineValidationErrors, type ValidationError } from '../../lib/files/validation-errors.ts';
 import { readTextFile } from '../../lib/files/read-text-file.ts';
-import { allOf } from '../../lib/all-errors.ts';
+import { flattenErrors } from '../../lib/error-collector.ts';
 import { checkLabFile, readLabFile } from '../../core/requests/lab-file.ts';
-import { note, type Cli } from '../cli.ts';
-import { lookAt } from '../recipes/approve.ts';
-import { isFolder, isPath, isRecipeFolder } from '../recipes/recipe-path.ts';
-import { beside } from '../../core/recipes/catalogue.ts';
+import { printNote, type CliContext } from '../cli.ts';
+import { reviewRecipeFolder } from '../recipes/approve.ts';
+import { isFolder, isPathArgument, isRecipeFolder } from '../recipes/recipe-path.ts';
+import { withBaseDirectory } from '../../core/recipes/catalogue.ts';
 import { isRecipePath } from '../../core/requests/request.ts';
 import type { RecipeReview } from '../../../shared/model/recipe-folder.ts';
 
 /** The options of `quorate deploy` that describe the lab. */
-export interface InputOptions {
+export interface DeployInputOptions {
   readonly name?: string;
   readonly nodes?: string;
   readonly memory?: string;
@@ -32,7 +32,7 @@ export interface DeployInput {
   /** The review of the recipe folder, or null if the recipe was not given as a folder. */
   readonly review: RecipeReview | null;
   /** Adds the file and line to an error of the backend, if the cause of the error is in a file. */
-  locate(error: unknown): unknown;
+  addErrorLocation(error: unknown): unknown;
 }
 
 /**
@@ -41,13 +41,13 @@ export interface DeployInput {
  * @throws LabError 'input/*' with all validation errors of the lab file or recipe folder
  */
 export async function readDeployInput(
-  cli: Cli,
+  cli: CliContext,
   target: string,
-  options: InputOptions,
+  options: DeployInputOptions,
   pin = (input: RequestInput) => Promise.resolve(input),
 ): Promise<DeployInput> {
-  const path = isPath(target) && !isRecipeFolder(target) ? target : null;
-  if (!isPath(target) && isFolder(target) && ![...cli.recipes.keys()].includes(target))
+  const path = isPathArgument(target) && !isRecipeFolder(target) ? target : null;
+  if (!isPathArgument(target) && isFolder(target) && ![...cli.recipes.keys()].includes(target))
     throw new LabError('input/unknown', `There is no recipe "${target}".`, {
       field: 'recipe',
       fix: `For the folder of this name: \`quorate deploy ./${target}\``,
@@ -62,29 +62,29 @@ export async function readDeployInput(
     ...Object.keys(optionFields).filter((field) => field !== 'recipe'),
     ...Object.keys(settings).map((key) => `settings.${key}`),
   ];
-  const toValidationError = (mistakes: readonly Mistake[]) =>
-    errorOf(attachSettingFiles(mistakes, options.setFile), path);
+  const toValidationError = (mistakes: readonly ValidationError[]) =>
+    combineValidationErrors(attachSettingFiles(mistakes, options.setFile), path);
   if (file !== null) {
     const mistakes = checkLabFile(
       file,
-      { recipes: beside(cli.recipes, baseFolder), taken: [] },
+      { recipes: withBaseDirectory(cli.recipes, baseFolder), taken: [] },
       { input: file.input && mergedInput, elsewhere },
     );
     if (mistakes.length > 0) throw toValidationError(mistakes);
   }
-  const isInFolder = file === null ? isPath(target) : isRecipePath(mergedInput.recipe);
-  const review = isInFolder ? await lookAt(cli, resolve(baseFolder, mergedInput.recipe)) : null;
+  const isInFolder = file === null ? isPathArgument(target) : isRecipePath(mergedInput.recipe);
+  const review = isInFolder ? await reviewRecipeFolder(cli, resolve(baseFolder, mergedInput.recipe)) : null;
   const input = review === null ? mergedInput : { ...mergedInput, recipe: review.name, recipeVersion: review.hash };
   const locate = (error: unknown) => {
     if (!(error instanceof LabError) || error.field === undefined) return error;
-    return toValidationError(file?.locate(allOf(error), elsewhere) ?? allOf(error));
+    return toValidationError(file?.locate(flattenErrors(error), elsewhere) ?? flattenErrors(error));
   };
-  return { input, review, locate };
+  return { input, review, addErrorLocation: locate };
 }
 
-async function readFile(cli: Cli, path: string, what: string, field?: string): Promise<string> {
+async function readFile(cli: CliContext, path: string, what: string, field?: string): Promise<string> {
   const read = await readTextFile(path, what, field);
-  if (read.note !== null) note(cli, `${path}: ${read.note}`);
+  if (read.note !== null) printNote(cli, `${path}: ${read.note}`);
   return read.text;
 }
 
@@ -92,18 +92,24 @@ async function readFile(cli: Cli, path: string, what: string, field?: string): P
  * Reads the files of `--set-file`, and returns their contents by setting.
  * @throws LabError 'input/invalid' if a file cannot be read
  */
-async function readSettingFiles(cli: Cli, setFile: readonly string[]): Promise<NonNullable<RequestInput['settings']>> {
+async function readSettingFiles(
+  cli: CliContext,
+  setFile: readonly string[],
+): Promise<NonNullable<RequestInput['settings']>> {
   const read = setFile.map(async (text) => {
-    const [key, path] = readSet(text, 'set-file');
+    const [key, path] = parseSettingOption(text, 'set-file');
     return [key, await readFile(cli, path, `\`${key}\` from`, `settings.${key}`)] as const;
   });
   return Object.fromEntries(await Promise.all(read));
 }
 
 /** Adds the file name to the validation errors of settings that came from `--set-file`. */
-function attachSettingFiles(mistakes: readonly Mistake[], setFile: readonly string[]): readonly Mistake[] {
+function attachSettingFiles(
+  mistakes: readonly ValidationError[],
+  setFile: readonly string[],
+): readonly ValidationError[] {
   const files = new Map(
-    setFile.map((text) => readSet(text, 'set-file')).map(([key, path]) => [`settings.${key}`, path]),
+    setFile.map((text) => parseSettingOption(text, 'set-file')).map(([key, path]) => [`settings.${key}`, path]),
   );
   return mistakes.map((one) => {
     const file = files.get(one.field ?? '');
@@ -114,10 +120,14 @@ function attachSettingFiles(mistakes: readonly Mistake[], setFile: readonly stri
 /** Returns the input with the command-line options applied over it. `--set` takes precedence over `--set-file`. */
 function withOptions(
   input: RequestInput,
-  options: InputOptions,
+  options: DeployInputOptions,
   files: NonNullable<RequestInput['settings']>,
 ): RequestInput {
-  const settings = { ...input.settings, ...files, ...Object.fromEntries(options.set.map((text) => readSet(text))) };
+  const settings = {
+    ...input.settings,
+    ...files,
+    ...Object.fromEntries(options.set.map((text) => parseSettingOption(text))),
+  };
   return {
     ...input,
     ...(options.name === undefined ? {} : { name: options.name }),
@@ -130,7 +140,7 @@ function withOptions(
 }
 
 /** Splits `key=value` at the first `=`. @throws LabError 'input/invalid' */
-export function readSet(text: string, option: 'set' | 'set-file' = 'set'): readonly [string, string] {
+export function parseSettingOption(text: string, option: 'set' | 'set-file' = 'set'): readonly [string, string] {
   const equalsIndex = text.indexOf('=');
   if (equalsIndex > 0) return [text.slice(0, equalsIndex), text.slice(equalsIndex + 1)];
   throw new LabError('input/invalid', `"${text}" is not a setting.`, {

@@ -1,14 +1,14 @@
 import { LabError } from '../../../shared/errors.ts';
-import { shellLine } from '../../../shared/text/shell-line.ts';
-import { note, requireConsent, type Cli } from '../cli.ts';
-import { readDeployInput, type DeployInput, type InputOptions } from './deploy-input.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
+import { printNote, requireConsent, type CliContext } from '../cli.ts';
+import { readDeployInput, type DeployInput, type DeployInputOptions } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
-import { labSummaries } from './labs.ts';
-import { approve, withApproval, type ApprovalOptions } from '../recipes/approve.ts';
-import { isPath, isRecipeFolder } from '../recipes/recipe-path.ts';
+import { fetchLabSummaries } from './labs.ts';
+import { approveRecipeReview, withApproval, type ApprovalOptions } from '../recipes/approve.ts';
+import { isPathArgument, isRecipeFolder } from '../recipes/recipe-path.ts';
 
 /** The options of `quorate deploy`. */
-export interface DeployOptions extends InputOptions, ApprovalOptions {
+export interface DeployOptions extends DeployInputOptions, ApprovalOptions {
   readonly keep?: true;
   readonly replace?: true;
 }
@@ -16,7 +16,7 @@ export interface DeployOptions extends InputOptions, ApprovalOptions {
 /**
  * Runs `quorate deploy`: deploys a lab from a recipe name, a recipe folder or a lab file, and prints the lab's name.
  */
-export async function deploy(cli: Cli, target: string, options: DeployOptions): Promise<void> {
+export async function runDeployCommand(cli: CliContext, target: string, options: DeployOptions): Promise<void> {
   // The engine's health is ignored here, so that errors in the input are reported before a missing engine.
   await cli.client.call('engine.look', {});
   const deployInput = await readDeployInput(cli, target, options);
@@ -27,11 +27,11 @@ export async function deploy(cli: Cli, target: string, options: DeployOptions): 
       Promise.reject(withReplaceHint(error, target)),
     ),
   );
-  if (warning !== undefined) note(cli, `warning: ${warning}`);
+  if (warning !== undefined) printNote(cli, `warning: ${warning}`);
   await followRun(cli, runId, { keep: options.keep === true, lines: true });
   if (cli.json) return;
   cli.write(`${lab}\n`);
-  note(
+  printNote(
     cli,
     `${lab} is ready. Next: \`quorate inspect ${lab}\`, \`quorate shell ${lab} node-1\`, \`quorate destroy ${lab}\``,
   );
@@ -41,8 +41,8 @@ export async function deploy(cli: Cli, target: string, options: DeployOptions): 
  * Handles `--trust` by approving the recipe folder explicitly. This also covers a version that is already approved, for
  * which no backend call would ask for approval.
  */
-async function trustFolder(cli: Cli, { review }: DeployInput, options: ApprovalOptions): Promise<void> {
-  if (review !== null) return void (await approve(cli, review, options));
+async function trustFolder(cli: CliContext, { review }: DeployInput, options: ApprovalOptions): Promise<void> {
+  if (review !== null) return void (await approveRecipeReview(cli, review, options));
   throw new LabError('input/invalid', '`--trust` needs the folder of a recipe.', {
     field: 'trust',
     fix: '`quorate deploy ./FOLDER --trust`',
@@ -56,18 +56,18 @@ async function trustFolder(cli: Cli, { review }: DeployInput, options: ApprovalO
 function withReplaceHint(error: unknown, target: string): unknown {
   if (!(error instanceof LabError) || error.code !== 'input/taken' || error.field !== 'name') return error;
   const applyHint =
-    isPath(target) && !isRecipeFolder(target)
-      ? `, change that lab with \`${shellLine(['quorate', 'apply', target])}\`,`
+    isPathArgument(target) && !isRecipeFolder(target)
+      ? `, change that lab with \`${formatShellLine(['quorate', 'apply', target])}\`,`
       : ',';
   const fix = `${error.fix ?? 'Use another name'}${applyHint} or add \`--replace\` to delete it with its data`;
   return new LabError(error.code, error.message, { field: 'name', fix });
 }
 
-async function withErrorLocation<T>({ locate }: DeployInput, request: () => Promise<T>): Promise<T> {
+async function withErrorLocation<T>({ addErrorLocation }: DeployInput, request: () => Promise<T>): Promise<T> {
   try {
     return await request();
   } catch (error) {
-    throw locate(error);
+    throw addErrorLocation(error);
   }
 }
 
@@ -75,7 +75,7 @@ async function withErrorLocation<T>({ locate }: DeployInput, request: () => Prom
  * Handles `--replace` by destroying the lab that has the new lab's name. The new request is validated first, so that an
  * error in it does not cost the old lab.
  */
-async function destroyExistingLab(cli: Cli, deployInput: DeployInput, options: DeployOptions): Promise<void> {
+async function destroyExistingLab(cli: CliContext, deployInput: DeployInput, options: DeployOptions): Promise<void> {
   const { name, ...unnamedInput } = deployInput.input;
   if (name === undefined)
     throw new LabError('input/invalid', 'It is not clear which lab to replace.', {
@@ -85,7 +85,7 @@ async function destroyExistingLab(cli: Cli, deployInput: DeployInput, options: D
   await withErrorLocation(deployInput, () =>
     withApproval(cli, options, () => cli.client.call('lab.check', unnamedInput)),
   );
-  const existingLab = (await labSummaries(cli)).find((lab) => lab.name === name);
+  const existingLab = (await fetchLabSummaries(cli)).find((lab) => lab.name === name);
   if (existingLab === undefined) return;
   const question = `Replace ${name}? All data in it is deleted.`;
   await requireConsent(cli, options, question, 'Nothing was destroyed.');

@@ -1,12 +1,12 @@
 import { LabError } from '../../../shared/errors.ts';
-import { foreignOwner } from '../../../shared/model/foreign-owner.ts';
+import { getForeignOwner } from '../../../shared/model/foreign-owner.ts';
 import type { LabSummary } from '../../../shared/model/lab.ts';
-import type { Receipt } from '../../../shared/model/run.ts';
+import type { RemovalReceipt } from '../../../shared/model/run.ts';
 import { plural } from '../../../shared/text/sentences.ts';
-import { requireConsent, print, type Cli } from '../cli.ts';
-import { unknownLab } from '../../lib/unknown.ts';
+import { requireConsent, printResult, type CliContext } from '../cli.ts';
+import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 import { followRun } from './follow-run.ts';
-import { labSummaries } from './labs.ts';
+import { fetchLabSummaries } from './labs.ts';
 
 /** The options of `quorate destroy`. */
 export interface DestroyOptions {
@@ -22,11 +22,17 @@ export interface DestroyOptions {
  * will be removed, and asks for confirmation.
  * @throws LabError 'input/unknown' before anything was removed; the error of the first run that failed
  */
-export async function destroy(cli: Cli, names: readonly string[], options: DestroyOptions): Promise<void> {
-  const labs = await labSummaries(cli);
+export async function runDestroyCommand(
+  cli: CliContext,
+  names: readonly string[],
+  options: DestroyOptions,
+): Promise<void> {
+  const labs = await fetchLabSummaries(cli);
   const selectedLabs = selectLabs(labs, names, options);
   if (selectedLabs.length === 0)
-    return print(cli, 'destroy', [], () => [labs.length === 0 ? 'There are no labs.' : 'None of the labs is yours.']);
+    return printResult(cli, 'destroy', [], () => [
+      labs.length === 0 ? 'There are no labs.' : 'None of the labs is yours.',
+    ]);
   const keepSnapshots = options.keepSnapshots === true;
   const snapshotCount = keepSnapshots ? 0 : await countSnapshots(cli, selectedLabs);
   const withSnapshots =
@@ -35,7 +41,7 @@ export async function destroy(cli: Cli, names: readonly string[], options: Destr
   await requireConsent(cli, options, question, 'Nothing was destroyed.');
   const results = await Promise.allSettled(selectedLabs.map((lab) => destroyOne(cli, lab.name, keepSnapshots)));
   const receipts = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
-  print(cli, 'destroy', receipts, () => receipts.flatMap(({ lab, receipt }) => formatReceipt(lab, receipt)));
+  printResult(cli, 'destroy', receipts, () => receipts.flatMap(({ lab, receipt }) => formatReceipt(lab, receipt)));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   const remained = receipts.flatMap(({ receipt }) => receipt?.remained ?? []);
   if (remained.length > 0)
@@ -63,31 +69,31 @@ function selectLabs(
   return [...new Set(names)].map((name) => {
     const lab = labs.find((candidate) => candidate.name === name);
     if (lab) return lab;
-    throw unknownLab(name);
+    throw createUnknownLabError(name);
   });
 }
 
-async function countSnapshots(cli: Cli, labs: readonly LabSummary[]): Promise<number> {
+async function countSnapshots(cli: CliContext, labs: readonly LabSummary[]): Promise<number> {
   const snapshots = await cli.client.call('snapshot.list', {});
   return snapshots.filter(({ lab }) => labs.some(({ name }) => name === lab)).length;
 }
 
 async function destroyOne(
-  cli: Cli,
+  cli: CliContext,
   lab: string,
   keepSnapshots: boolean,
-): Promise<{ lab: string; receipt: Receipt | null }> {
+): Promise<{ lab: string; receipt: RemovalReceipt | null }> {
   const { runId } = await cli.client.call('lab.destroy', { lab, keepSnapshots });
   const run = await followRun(cli, runId, { keep: true, lines: false });
   return { lab, receipt: run.receipt ?? null };
 }
 
 function describeLab(lab: LabSummary): string {
-  const owner = foreignOwner(lab);
+  const owner = getForeignOwner(lab);
   return `${lab.name} (${lab.nodes.length} ${plural(lab.nodes.length, 'node', 'nodes')}${owner === null ? '' : `, deployed by ${owner}`})`;
 }
 
-function formatReceipt(lab: string, receipt: Receipt | null): string[] {
+function formatReceipt(lab: string, receipt: RemovalReceipt | null): string[] {
   if (!receipt) return [`${lab}: destroyed`];
   const seconds = (receipt.ms / 1000).toFixed(1);
   return [

@@ -3,12 +3,12 @@ import { actionTitle } from '../../../shared/text/action-title.ts';
 import { recoverQuorumId, type ActionInfo } from '../../../shared/model/recipe.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
-import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
+import { requireConsent, requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
 import { warnOfSecondPrimary } from './change.ts';
-import { readSet } from './deploy-input.ts';
+import { parseSettingOption } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
-import { actionLines } from './show.ts';
-import { namedNode } from '../nodes/find-node.ts';
+import { formatActionHelp } from './show.ts';
+import { resolveNodeArgument } from '../nodes/find-node.ts';
 import { followExperiment } from './experiment.ts';
 
 /** The options of `quorate do`. */
@@ -26,37 +26,37 @@ export interface DoOptions {
  * @throws LabError 'input/*' before anything was done; the error of the run; 'cancelled'
  */
 export async function doAction(
-  cli: Cli,
+  cli: CliContext,
   lab: string,
   action: string | undefined,
   nodeArg: string | undefined,
   options: DoOptions,
 ): Promise<number | void> {
-  await needEngine(cli);
-  const actions = await actionsOf(cli, lab);
-  if (action === undefined) return print(cli, 'actions', actions, () => formatActionList(lab, actions));
+  await requireEngine(cli);
+  const actions = await listLabActions(cli, lab);
+  if (action === undefined) return printResult(cli, 'actions', actions, () => formatActionList(lab, actions));
   const info = actions.find(({ id }) => id === action);
   if (info === undefined) throw unknownAction(lab, action, actions);
   // For a lab-wide action the node argument is passed on unresolved, because the backend refuses any node.
-  const node = info.on === 'lab' ? nodeArg : await namedNode(cli, lab, nodeArg);
-  const settings = Object.fromEntries(options.set.map((text) => readSet(text)));
+  const node = info.on === 'lab' ? nodeArg : await resolveNodeArgument(cli, lab, nodeArg);
+  const settings = Object.fromEntries(options.set.map((text) => parseSettingOption(text)));
   const request = { lab, action, ...(node === undefined ? {} : { node }), settings };
   const isForAll = info.forAll !== undefined && node === undefined;
   const caution =
     info.warns && !isForAll ? (await cli.client.call('action.caution', request, cli.signal)).caution : null;
-  if (caution !== null) note(cli, `warning: ${caution}`);
+  if (caution !== null) printNote(cli, `warning: ${caution}`);
   const question = `${actionTitle(info, isForAll ? 'all nodes' : (node ?? null))}? ${info.loses ?? ''}`.trimEnd();
   if (info.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
   if (info.repairs === 'server' && node !== undefined) await warnOfSecondPrimary(cli, 'restart', lab, [node]);
   const { runId } = await cli.client.call('lab.action', request);
   if (isForAll) return followExperiment(cli, runId);
   const run = await followRun(cli, runId, { keep: options.keep === true, lines: false });
-  print(cli, 'do', run, () => formatTranscript(run));
-  if (action === recoverQuorumId) note(cli, `Next: \`quorate member replace ${lab} NODE\` for each lost node.`);
+  printResult(cli, 'do', run, () => formatTranscript(run));
+  if (action === recoverQuorumId) printNote(cli, `Next: \`quorate member replace ${lab} NODE\` for each lost node.`);
 }
 
 /** Returns the actions of a lab's recipe. @throws LabError 'input/unknown' | 'source/unreadable' */
-export async function actionsOf(cli: Cli, lab: string): Promise<readonly ActionInfo[]> {
+export async function listLabActions(cli: CliContext, lab: string): Promise<readonly ActionInfo[]> {
   const { card, problem = '' } = await cli.client.call('lab.recipe', { lab });
   if (card === null) throw new LabError('source/unreadable', problem);
   return card.actions;
@@ -81,7 +81,7 @@ function formatActionList(lab: string, actions: readonly ActionInfo[]): string[]
     group,
     ...actions
       .filter((action) => action.group === group)
-      .flatMap((action) => actionLines(action).map((line) => `  ${line}`)),
+      .flatMap((action) => formatActionHelp(action).map((line) => `  ${line}`)),
   ]);
 }
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { DrillView } from '../../../shared/model/drill.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import type { Cli } from '../cli.ts';
-import { drill as drillCommand, drillLines, offerRemedy } from './drill.ts';
+import type { CliContext } from '../cli.ts';
+import { runDrillCommand as drillCommand, formatDrillResult, offerDrillRepair } from './drill.ts';
 
 const drill: DrillView = {
   lab: 'a',
@@ -34,7 +34,7 @@ const drill: DrillView = {
 };
 
 test('prints what a drill did, when things happened, and that no write was lost', () => {
-  expect(drillLines(drill)).toEqual([
+  expect(formatDrillResult(drill)).toEqual([
     'kill node-1 (leads OVN Northbound), 2026-11-21T12:18:07.300Z; node-2 writes every 200 ms',
     '  -0.01 s  Last good write',
     '   1.63 s  First good write',
@@ -45,7 +45,7 @@ test('prints what a drill did, when things happened, and that no write was lost'
 });
 
 test('prints how clients reach the server if the recipe has several ways', () => {
-  expect(drillLines({ ...drill, way: 'haproxy' })[0]).toMatch(/; node-2 writes every 200 ms over haproxy$/);
+  expect(formatDrillResult({ ...drill, way: 'haproxy' })[0]).toMatch(/; node-2 writes every 200 ms over haproxy$/);
 });
 
 test('prints the number of each lost write, and counts the writes that exist without an acknowledgement', () => {
@@ -53,7 +53,7 @@ test('prints the number of each lost write, and counts the writes that exist wit
     { n: 4, ms: -310 },
     { n: 5, ms: -110 },
   ];
-  expect(drillLines({ ...drill, writes: { ...drill.writes, lost, unacknowledged: 2 } }).slice(-2)).toEqual([
+  expect(formatDrillResult({ ...drill, writes: { ...drill.writes, lost, unacknowledged: 2 } }).slice(-2)).toEqual([
     '2 acknowledged writes were lost: 4 (-0.31 s), 5 (-0.11 s)',
     '2 writes exist that were never acknowledged.',
   ]);
@@ -62,14 +62,14 @@ test('prints the number of each lost write, and counts the writes that exist wit
 test('sums up what the client on a node has lost', () => {
   const lost = [{ n: 4, ms: -310 }, ...[100, 300, 500].map((ms, n) => ({ n, ms, node: 'node-1' }))];
   const clients = [{ node: 'node-1', acknowledged: 9, refused: 0, unknown: 0, lost: 3 }];
-  expect(drillLines({ ...drill, clients, writes: { ...drill.writes, lost } }).at(-1)).toBe(
+  expect(formatDrillResult({ ...drill, clients, writes: { ...drill.writes, lost } }).at(-1)).toBe(
     '4 acknowledged writes were lost: 4 (-0.31 s); 3 of 9 from the client on node-1, between 0.10 s and 0.50 s',
   );
 });
 
 test('prints one write in the singular, and zero without a sign', () => {
   const writes = { ...drill.writes, lost: [{ n: 4, ms: -2 }], unacknowledged: 1 };
-  expect(drillLines({ ...drill, writes }).slice(-2)).toEqual([
+  expect(formatDrillResult({ ...drill, writes }).slice(-2)).toEqual([
     '1 acknowledged write was lost: 4 (0.00 s)',
     '1 write exists that was never acknowledged.',
   ]);
@@ -78,7 +78,7 @@ test('prints one write in the singular, and zero without a sign', () => {
 test('prints at the limit why the last write failed, what is unknown, and which rows are left', () => {
   const writes = { ...drill.writes, lost: null, unacknowledged: null, longestGap: null };
   const left = "The canary's rows are still in OVN Northbound: no leader.";
-  expect(drillLines({ ...drill, outcome: 'limit', writes, left }).slice(-5)).toEqual([
+  expect(formatDrillResult({ ...drill, outcome: 'limit', writes, left }).slice(-5)).toEqual([
     'The time limit was reached before writes worked again and the roles were stable.',
     '18 writes: 10 acknowledged, 8 failed',
     'It is unknown whether acknowledged writes were lost, because they could not be checked.',
@@ -89,7 +89,7 @@ test('prints at the limit why the last write failed, what is unknown, and which 
 
 test('prints how many pings between surviving nodes were answered', () => {
   const path = { from: 'vm2', to: 'vm3', sent: 9, answered: 8, ticks: [] };
-  expect(drillLines({ ...drill, path }).at(-1)).toBe(
+  expect(formatDrillResult({ ...drill, path }).at(-1)).toBe(
     'Data path during the drill: 8 of 9 pings from vm2 to vm3 were answered.',
   );
 });
@@ -98,7 +98,11 @@ test('prints how many pings between surviving nodes were answered', () => {
 async function hint(facts: Partial<DrillView>): Promise<string> {
   let text = '';
   const stderr = { write: (words: string) => void (text += words) };
-  await offerRemedy({ json: true, stderr } as unknown as Cli, { ...drill, restored: false, ...facts }, 'run-1');
+  await offerDrillRepair(
+    { json: true, stderr } as unknown as CliContext,
+    { ...drill, restored: false, ...facts },
+    'run-1',
+  );
   return text;
 }
 
@@ -132,7 +136,7 @@ async function ran(...views: readonly Partial<RunView>[]): Promise<{ printed: st
   };
   const write = (words: string) => void (printed += words);
   const stderr = { isTTY: false, write: () => true };
-  const cli = { json: false, client, write, stderr, signal: new AbortController().signal } as unknown as Cli;
+  const cli = { json: false, client, write, stderr, signal: new AbortController().signal } as unknown as CliContext;
   const error: unknown = await drillCommand(cli, 'a', { fault: 'kill', target: 'leader', limit: '60' }).catch(
     (thrown: unknown) => thrown,
   );
@@ -142,7 +146,7 @@ async function ran(...views: readonly Partial<RunView>[]): Promise<{ printed: st
 test('prints the result even if the node could not be brought back, but not if the drill did not end', async () => {
   const error = { code: 'step/timeout', message: 'the roles are not stable' } as const;
   const measured = await ran({ state: 'failed', error, drill }, { state: 'undone', drill });
-  expect(measured.printed.split('\n')).toEqual([...drillLines(drill), '']);
+  expect(measured.printed.split('\n')).toEqual([...formatDrillResult(drill), '']);
   expect(measured.error).toMatchObject(error);
   const early = await ran({ state: 'failed', error, drill: { ...drill, outcome: null } }, { state: 'undone' });
   expect(early).toMatchObject({ printed: '', error });

@@ -1,13 +1,13 @@
-import { optionAmount } from '../../../shared/amounts/read-amount.ts';
-import { drillLimit, returnsActive, type DrillView, type Fault } from '../../../shared/model/drill.ts';
+import { parseOptionAmount } from '../../../shared/amounts/parse-amount.ts';
+import { drillTimeoutSeconds, willReturnActive, type DrillView, type DrillFault } from '../../../shared/model/drill.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import { confirm, needEngine, note, print, type Cli } from '../cli.ts';
+import { askYesOrNo, requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 
 /** The options of `quorate drill`. */
 export interface DrillOptions {
-  readonly fault: Fault;
+  readonly fault: DrillFault;
   readonly target: string;
   readonly restore?: true;
   readonly force?: true;
@@ -16,7 +16,7 @@ export interface DrillOptions {
 }
 
 /** The `quorate` command that undoes each fault, or null if there is none. */
-const undoCommands: Readonly<Record<Fault, string | null>> = {
+const undoCommands: Readonly<Record<DrillFault, string | null>> = {
   kill: 'start',
   pause: 'resume',
   cut: 'reconnect',
@@ -28,12 +28,12 @@ const undoCommands: Readonly<Record<Fault, string | null>> = {
  * If the node stays broken, it offers on a terminal to restore it.
  * @throws LabError 'input/*' before anything was broken; the error of the run; 'cancelled'
  */
-export async function drill(cli: Cli, lab: string, options: DrillOptions): Promise<void> {
-  const timeoutSeconds = optionAmount('limit', options.limit, drillLimit);
-  await needEngine(cli);
+export async function runDrillCommand(cli: CliContext, lab: string, options: DrillOptions): Promise<void> {
+  const timeoutSeconds = parseOptionAmount('limit', options.limit, drillTimeoutSeconds);
+  await requireEngine(cli);
   const { fault, target, restore = false, force = false } = options;
   const { runId } = await cli.client.call('lab.drill', { lab, fault, target, limit: timeoutSeconds, restore, force });
-  const printDrill = (measured: DrillView) => print(cli, 'drill', measured, () => drillLines(measured));
+  const printDrill = (measured: DrillView) => printResult(cli, 'drill', measured, () => formatDrillResult(measured));
   // The measurements are valid even if the node could not be restored afterwards.
   const failed = ({ drill: measured }: RunView) => {
     if (measured !== undefined && measured.outcome !== null) printDrill(measured);
@@ -41,11 +41,11 @@ export async function drill(cli: Cli, lab: string, options: DrillOptions): Promi
   const { drill: measured } = await followRun(cli, runId, { keep: false, lines: false, failed });
   if (measured === undefined) throw new LabError('internal', 'The run has no drill result.');
   printDrill(measured);
-  await offerRemedy(cli, measured, runId);
+  await offerDrillRepair(cli, measured, runId);
 }
 
 /** Prints how to repair the node that a drill has left broken. On a terminal, it offers to run the repair. */
-export async function offerRemedy(cli: Cli, drill: DrillView, runId: string): Promise<void> {
+export async function offerDrillRepair(cli: CliContext, drill: DrillView, runId: string): Promise<void> {
   const { lab, fault, target, restored, remedy } = drill;
   if (restored || remedy.length === 0) return;
   const problem = fault === 'process' ? `The server on ${target.node} is down` : `${target.node} is still broken`;
@@ -54,17 +54,17 @@ export async function offerRemedy(cli: Cli, drill: DrillView, runId: string): Pr
     action !== null && remedy.every(({ on }) => on === 'engine')
       ? `${problem}: \`quorate ${action} ${lab} ${target.node}\` brings it back.`
       : [
-          `${problem}. Run these commands to bring it back${returnsActive(drill) ? ' as a follower (only starting it causes a split brain)' : ''}:`,
+          `${problem}. Run these commands to bring it back${willReturnActive(drill) ? ' as a follower (only starting it causes a split brain)' : ''}:`,
           ...remedy.map(({ on, line }) => `  ${on}$ ${line}`),
         ].join('\n');
-  note(cli, instructions);
-  if (cli.json || !cli.stdin.isTTY || !cli.stderr.isTTY || !(await confirm(cli, 'Bring it back now?'))) return;
+  printNote(cli, instructions);
+  if (cli.json || !cli.stdin.isTTY || !cli.stderr.isTTY || !(await askYesOrNo(cli, 'Bring it back now?'))) return;
   const started = await cli.client.call('drill.repair', { runId });
   await followRun(cli, started.runId, { keep: false, lines: false });
 }
 
 /** Formats the result of a drill. Times are in seconds after the fault. */
-export function drillLines(drill: DrillView): readonly string[] {
+export function formatDrillResult(drill: DrillView): readonly string[] {
   const { fault, target, way, database, at, laps, writes, canary, outcome, left, path } = drill;
   const role = target.led ? `leads ${database}` : `does not lead ${database}`;
   const when = at === null ? '' : `, ${new Date(at).toISOString()}`;

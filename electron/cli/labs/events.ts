@@ -1,14 +1,14 @@
 import { fromWireError, type WireError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import { needEngine, type Cli } from '../cli.ts';
-import { jsonOf } from '../json/outputs.ts';
+import { requireEngine, type CliContext } from '../cli.ts';
+import { formatJsonOutput } from '../json/outputs.ts';
 
 /**
  * Runs `quorate events`: prints the events of a lab, one per line, until Ctrl-C or until the lab is gone. It also
  * subscribes to the lab's view, because events are only recorded while something observes the lab.
  */
-export async function events(cli: Cli, lab: string): Promise<void> {
-  await needEngine(cli);
+export async function runEventsCommand(cli: CliContext, lab: string): Promise<void> {
+  await requireEngine(cli);
   await new Promise<void>((resolve, reject) => {
     const onEnd = (error: WireError | null) => (error ? reject(fromWireError(error)) : resolve());
     const unsubscribes = [
@@ -22,8 +22,8 @@ export async function events(cli: Cli, lab: string): Promise<void> {
   });
 }
 
-function printEvent(cli: Cli, event: LabEvent): void {
+function printEvent(cli: CliContext, event: LabEvent): void {
   const attributes = Object.entries(event.attributes).map(([name, value]) => `${name}=${value}`);
   const line = [event.timestamp, event.type, event.action, event.actor_name, ...attributes].join(' ');
-  cli.write(`${cli.json ? jsonOf('event', event) : line}\n`);
+  cli.write(`${cli.json ? formatJsonOutput('event', event) : line}\n`);
 }

@@ -1,16 +1,16 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
-import { needAmount } from '../../../shared/amounts/read-amount.ts';
+import { requireAmount } from '../../../shared/amounts/parse-amount.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { timeWords } from '../../../shared/experiment/report-words.ts';
+import { formatExperimentDuration } from '../../../shared/experiment/report-text.ts';
 import { maxSeed, type ExperimentPreview, type ExperimentSource } from '../../../shared/model/experiment.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import { shippedExperiments } from '../../features/trials/experiment/file/sources.ts';
+import { listBuiltInExperimentPaths } from '../../features/trials/experiment/file/sources.ts';
 import { readTextFile } from '../../lib/files/read-text-file.ts';
-import { problemLines } from '../../features/walkthroughs/parsing/problems.ts';
-import { needEngine, note, print, requireConsent, table, type Cli } from '../cli.ts';
+import { formatWalkthroughProblems } from '../../features/walkthroughs/parsing/problems.ts';
+import { requireEngine, printNote, printResult, requireConsent, formatTable, type CliContext } from '../cli.ts';
 import { followRun } from './follow-run.ts';
-import { checkWritable, showReport, type ReportOptions } from './report.ts';
+import { assertReportWritable, showExperimentReport, type ReportOptions } from './report.ts';
 
 /** The options of `quorate experiment`. */
 export interface ExperimentOptions extends ReportOptions {
@@ -27,8 +27,8 @@ export interface ExperimentOptions extends ReportOptions {
  *   restored; 2 if the file has validation errors
  * @throws LabError 'input/*' | 'engine/*' before anything was changed; the error of the run; 'cancelled'
  */
-export async function experiment(
-  cli: Cli,
+export async function runExperimentCommand(
+  cli: CliContext,
   lab: string | undefined,
   name: string | undefined,
   options: ExperimentOptions,
@@ -36,20 +36,20 @@ export async function experiment(
   const source = await resolveSource(name, options.seed);
   if (source === null) return listExperiments(cli, lab);
   if (lab === undefined) throw new LabError('input/invalid', 'An experiment needs a lab.', { field: 'lab' });
-  if (options.html !== undefined) await checkWritable(options.html);
-  await needEngine(cli);
+  if (options.html !== undefined) await assertReportWritable(options.html);
+  await requireEngine(cli);
   const preview = await cli.client.call('experiment.preview', { lab, source });
   const { problems, title } = preview;
   if (problems.length > 0) {
-    for (const line of problemLines(basename(name ?? preview.name), problems, [])) note(cli, line);
-    if (cli.json) print(cli, 'experiment-preview', preview, () => []);
+    for (const line of formatWalkthroughProblems(basename(name ?? preview.name), problems, [])) printNote(cli, line);
+    if (cli.json) printResult(cli, 'experiment-preview', preview, () => []);
     return 2;
   }
   if (options.dryRun === true) {
-    print(cli, 'experiment-preview', preview, () => formatSchedule(preview));
+    printResult(cli, 'experiment-preview', preview, () => formatSchedule(preview));
     return 0;
   }
-  for (const line of formatSchedule(preview)) note(cli, line);
+  for (const line of formatSchedule(preview)) printNote(cli, line);
   const force = options.force === true;
   const warning = force && preview.mayErase ? ' It can erase your own data.' : '';
   await requireConsent(cli, options, `Run "${title}" on ${lab}?${warning}`, 'Nothing was changed.');
@@ -62,7 +62,7 @@ export async function experiment(
  * @returns the exit code: 0 if no acknowledged write was lost and nothing was left behind, otherwise 1
  * @throws LabError the error of the run; 'cancelled'
  */
-export async function followExperiment(cli: Cli, runId: string, options: ReportOptions = {}): Promise<number> {
+export async function followExperiment(cli: CliContext, runId: string, options: ReportOptions = {}): Promise<number> {
   let finishedRun: RunView | undefined;
   try {
     finishedRun = await followRun(cli, runId, { keep: true, lines: false, failed: (run) => (finishedRun = run) });
@@ -71,7 +71,7 @@ export async function followExperiment(cli: Cli, runId: string, options: ReportO
     // Prefer the stored report, which alone has every operation. If it could not be stored, the run's view says so.
     const fetchStoredReport = () => cli.client.call('experiment.report', { id: view?.id ?? '' }).catch(() => null);
     if (view !== undefined && view.verdict !== null)
-      await showReport(cli, (await fetchStoredReport()) ?? view, options);
+      await showExperimentReport(cli, (await fetchStoredReport()) ?? view, options);
   }
   return finishedRun.experiment?.verdict === 'kept' && finishedRun.experiment.left.length === 0 ? 0 : 1;
 }
@@ -83,27 +83,31 @@ export async function followExperiment(cli: Cli, runId: string, options: ReportO
  */
 async function resolveSource(name: string | undefined, seed: string | undefined): Promise<ExperimentSource | null> {
   if (seed !== undefined && name !== undefined)
-    throw new LabError('input/invalid', '--seed draws its own schedule, so it cannot be used with an experiment.', {
-      field: 'seed',
-    });
-  if (seed !== undefined) return { seed: needAmount(seed, { unit: '', min: 0, max: maxSeed }, '--seed') };
+    throw new LabError(
+      'input/invalid',
+      '--seed generates a random schedule, so it cannot be used with an experiment.',
+      {
+        field: 'seed',
+      },
+    );
+  if (seed !== undefined) return { seed: requireAmount(seed, { unit: '', min: 0, max: maxSeed }, '--seed') };
   if (name === undefined) return null;
-  const isFile = /[./\\]/.test(name) || (existsSync(name) && !shippedExperiments().has(name));
+  const isFile = /[./\\]/.test(name) || (existsSync(name) && !listBuiltInExperimentPaths().has(name));
   if (!isFile) return { shipped: name };
   const { text } = await readTextFile(name, 'the experiment');
   return { content: Buffer.from(text).toString('base64'), fileName: basename(name) };
 }
 
-async function listExperiments(cli: Cli, lab: string | undefined): Promise<number> {
-  if (lab !== undefined) await needEngine(cli);
+async function listExperiments(cli: CliContext, lab: string | undefined): Promise<number> {
+  if (lab !== undefined) await requireEngine(cli);
   const cards = await cli.client.call('experiment.list', lab === undefined ? {} : { lab });
-  print(cli, 'experiments', cards, () =>
-    table([['NAME', 'WHAT IT DOES'], ...cards.map(({ name, description }) => [name, description])]),
+  printResult(cli, 'experiments', cards, () =>
+    formatTable([['NAME', 'WHAT IT DOES'], ...cards.map(({ name, description }) => [name, description])]),
   );
   return 0;
 }
 
 const formatSchedule = ({ title, steps, waits }: ExperimentPreview) => [
-  `${title} (${timeWords(waits)} of waits)`,
+  `${title} (${formatExperimentDuration(waits)} of waits)`,
   ...steps.map((step) => `  ${step}`),
 ];

@@ -1,35 +1,35 @@
 import { LabError } from '../../../shared/errors.ts';
-import { unknownLab } from '../../lib/unknown.ts';
+import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 import { readRequest } from '../../core/requests/request.ts';
-import { labFileOf, labFileText } from '../../core/requests/write-lab-file.ts';
-import { note, print, type Cli } from '../cli.ts';
+import { exportLabFile, formatLabFile } from '../../core/requests/write-lab-file.ts';
+import { printNote, printResult, type CliContext } from '../cli.ts';
 import { readPresentLab } from './present-lab.ts';
-import { recipeOf, type Catalogue } from '../../core/recipes/catalogue.ts';
+import { getLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 
 /**
  * Runs `quorate export`: prints a lab file that would deploy the lab again, and warns if the file would not reproduce
  * it.
  * @throws LabError 'input/unknown' | 'engine/*'
  */
-export async function exportLab(cli: Cli, lab: string): Promise<void> {
+export async function exportLab(cli: CliContext, lab: string): Promise<void> {
   const currentLab = await readPresentLab(cli, lab);
-  if (currentLab === null) throw unknownLab(lab);
+  if (currentLab === null) throw createUnknownLabError(lab);
   const { recipes } = cli;
-  const labFile = labFileOf(currentLab, recipeOf(recipes, currentLab.request, currentLab.found).info);
+  const labFile = exportLabFile(currentLab, getLabRecipe(recipes, currentLab.request, currentLab.found).info);
   const { card, changed } = await cli.client.call('lab.recipe', { lab });
   // A recipe folder is exported as its path, because a deploy only knows it by name once it has been added.
   const folder = card?.version?.origin === 'folder' ? card.version.folder : undefined;
   const file = { ...labFile, recipe: folder ?? labFile.recipe };
-  print(cli, 'export', file, () => [labFileText(file).replace(/\n$/, '')]);
+  printResult(cli, 'export', file, () => [formatLabFile(file).replace(/\n$/, '')]);
   const folderHasLabVersion =
     folder !== undefined && findFolderVersion(recipes, folder) === currentLab.request.recipeVersion;
   if (changed !== undefined && !folderHasLabVersion)
-    note(cli, `warning: ${changed} A lab from this file does not get it.`);
+    printNote(cli, `warning: ${changed} A lab from this file does not get it.`);
   try {
     readRequest({ ...labFile, recipeVersion: currentLab.request.recipeVersion }, { recipes, taken: [] });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    note(cli, `warning: The nodes have changed since the deploy, and this file needs an edit: ${error.message}`);
+    printNote(cli, `warning: The nodes have changed since the deploy, and this file needs an edit: ${error.message}`);
   }
 }
 

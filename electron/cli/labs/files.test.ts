@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LabDocument } from '../../../shared/model/recipe.ts';
-import type { Cli } from '../cli.ts';
-import { files, type FilesOptions } from './files.ts';
+import type { CliContext } from '../cli.ts';
+import { runFilesCommand, type FilesOptions } from './files.ts';
 
 const document = (name: string, node: string | null, note = ''): LabDocument => ({
   name,
@@ -23,8 +23,8 @@ async function run(name?: string, options: FilesOptions = {}, { there = all, jso
         return Promise.resolve({ documents: there });
       },
     },
-  } as unknown as Cli;
-  const error: unknown = await files(cli, 'a', name, options).then(
+  } as unknown as CliContext;
+  const error: unknown = await runFilesCommand(cli, 'a', name, options).then(
     () => null,
     (thrown: unknown) => thrown,
   );

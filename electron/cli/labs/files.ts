@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabDocument } from '../../../shared/model/recipe.ts';
-import { needEngine, print, type Cli } from '../cli.ts';
-import { namedNode } from '../nodes/find-node.ts';
+import { requireEngine, printResult, type CliContext } from '../cli.ts';
+import { resolveNodeArgument } from '../nodes/find-node.ts';
 
 /** The options of `quorate files`. */
 export interface FilesOptions {
@@ -14,16 +14,21 @@ export interface FilesOptions {
  * can be redirected. Several are printed as one YAML stream, each after a comment with its name.
  * @throws LabError 'input/*' if the lab has no files, or not the requested ones
  */
-export async function files(cli: Cli, lab: string, name: string | undefined, options: FilesOptions): Promise<void> {
-  await needEngine(cli);
-  const node = await namedNode(cli, lab, options.node);
-  const { documents: documents } = await cli.client.call('lab.documents', { lab });
+export async function runFilesCommand(
+  cli: CliContext,
+  lab: string,
+  name: string | undefined,
+  options: FilesOptions,
+): Promise<void> {
+  await requireEngine(cli);
+  const node = await resolveNodeArgument(cli, lab, options.node);
+  const { documents } = await cli.client.call('lab.documents', { lab });
   const selected = documents
     .filter((one) => name === undefined || one.name === name)
     .filter((one) => node === undefined || one.node === node);
   if (selected.length === 0) throw createNoMatchError(lab, documents, name, node);
   const isFiltered = name !== undefined || node !== undefined;
-  print(cli, 'files', selected, () =>
+  printResult(cli, 'files', selected, () =>
     isFiltered ? selected.map(({ text }) => text.trimEnd()) : formatYamlStream(selected),
   );
 }

@@ -1,8 +1,8 @@
 import { LabError, fromWireError, type WireError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import { publicKind, type RunKind, type RunView, type StepView } from '../../../shared/model/run.ts';
-import { note, type Cli } from '../cli.ts';
-import { jsonOf } from '../json/outputs.ts';
+import { toPublicRunKind, type RunKind, type RunView, type StepView } from '../../../shared/model/run.ts';
+import { printNote, type CliContext } from '../cli.ts';
+import { formatJsonOutput } from '../json/outputs.ts';
 import { setStatusLine } from '../../lib/status-line.ts';
 
 /**
@@ -21,7 +21,7 @@ const maxOutputLines = 20;
  * @throws LabError the error of the run; 'cancelled'
  */
 export async function followRun(
-  cli: Cli,
+  cli: CliContext,
   runId: string,
   options: {
     readonly keep: boolean;
@@ -42,7 +42,7 @@ export async function followRun(
   const run = await new Promise<RunView>((resolve, reject) => {
     let unsubscribe = () => undefined as void;
     const cancel = () => {
-      note(cli, 'Cancelling.');
+      printNote(cli, 'Cancelling.');
       decide('run.cancel', reject);
     };
     const finish = (act: () => void) => {
@@ -87,7 +87,7 @@ const cancellationMessages: Readonly<Record<RunKind, string>> = {
   action: 'Cancelled; the steps that can be undone were undone.',
   drill: "Cancelled; the broken node was brought back, and the canary's rows were removed.",
   experiment: 'Cancelled; the faults were ended, and the rows of the clients were removed.',
-  prove: 'Cancelled; the lab was put back.',
+  prove: 'Cancelled; the lab was restored.',
   'take-snapshot': 'Cancelled; no snapshot was taken.',
   'restore-snapshot': 'Cancelled; the lab is only partly restored. Run `quorate finish`, or restore it again.',
   'load-data': 'Cancelled; nothing was loaded.',
@@ -100,14 +100,14 @@ const connectionLostError: WireError = { code: 'internal', message: 'The connect
 type Reporter = (run: RunView, cause: WireError | undefined) => void;
 
 /** Creates a reporter that prints a line for each finished step. On a terminal, it also shows the current step. */
-function createProgressReporter(cli: Cli): Reporter {
+function createProgressReporter(cli: CliContext): Reporter {
   const reported = new Map<string, StepView['state']>();
   return (run) => {
     setStatusLine(cli.stderr, '');
     for (const [index, step] of run.steps.entries()) {
       if (reported.get(step.id) === step.state || step.state === 'todo' || step.state === 'running') continue;
       reported.set(step.id, step.state);
-      for (const line of formatStep(step, formatStepPosition(run, index))) note(cli, line);
+      for (const line of formatStep(step, formatStepPosition(run, index))) printNote(cli, line);
     }
     const current = run.steps.findIndex((step) => step.state === 'running');
     const step = run.steps[current];
@@ -143,16 +143,16 @@ function formatStep(step: StepView, position: string): string[] {
 }
 
 /** Creates a reporter that prints each change of a step as a JSON line, in the format of the lab's events. */
-function createJsonLinesReporter(cli: Cli): Reporter {
+function createJsonLinesReporter(cli: CliContext): Reporter {
   const reported = new Map<string, StepView['state']>();
   let state: RunView['state'] | null = null;
   const write = (run: RunView, action: string, at: number | null, attributes: LabEvent['attributes']) => {
     const timestamp = new Date(at ?? Date.now()).toISOString();
     const event: LabEvent = { timestamp, type: 'run', action, actor_id: run.id, actor_name: run.title, attributes };
-    cli.write(`${jsonOf('event', event)}\n`);
+    cli.write(`${formatJsonOutput('event', event)}\n`);
   };
   return (run, cause) => {
-    if (state === null) write(run, 'start', run.startedAt, { lab: run.lab, kind: publicKind(run.kind) });
+    if (state === null) write(run, 'start', run.startedAt, { lab: run.lab, kind: toPublicRunKind(run.kind) });
     for (const step of run.steps) {
       if (reported.get(step.id) === step.state || step.state === 'todo') continue;
       reported.set(step.id, step.state);

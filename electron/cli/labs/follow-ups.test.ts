@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FollowUp, FollowUpState } from '../../../shared/model/request.ts';
-import { followUpLines } from './follow-ups.ts';
+import { formatFollowUps } from './follow-ups.ts';
 
 const actions = (...states: readonly FollowUpState[]): readonly FollowUp[] =>
   states.map((state, index) => ({
@@ -12,7 +12,7 @@ const actions = (...states: readonly FollowUpState[]): readonly FollowUp[] =>
   }));
 
 it('lists the actions after the deploy with their states, and says how to continue', () => {
-  expect(followUpLines('a', actions('done', 'begun', 'todo'))).toEqual([
+  expect(formatFollowUps('a', actions('done', 'begun', 'todo'))).toEqual([
     '',
     '#  AFTER THE DEPLOY  STATE',
     '1  Set 0             done',
@@ -23,6 +23,6 @@ it('lists the actions after the deploy with their states, and says how to contin
 });
 
 it('prints nothing once all actions are done or skipped', () => {
-  expect(followUpLines('a', actions('done', 'left'))).toEqual([]);
-  expect(followUpLines('a', [])).toEqual([]);
+  expect(formatFollowUps('a', actions('done', 'left'))).toEqual([]);
+  expect(formatFollowUps('a', [])).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import type { FollowUp, FollowUpState } from '../../../shared/model/request.ts';
-import { shorten } from '../../core/requests/read-settings.ts';
-import { table } from '../cli.ts';
+import { truncateUserInput } from '../../core/requests/read-settings.ts';
+import { formatTable } from '../cli.ts';
 
 const stateLabels: Readonly<Record<FollowUpState, string>> = {
   todo: 'not started',
@@ -14,11 +14,11 @@ const stateLabels: Readonly<Record<FollowUpState, string>> = {
  * Formats the follow-up actions of a deploy (the `then:` list of the lab file) with their states, for
  * `quorate inspect`. Returns no lines once all are done or skipped.
  */
-export function followUpLines(lab: string, actions: readonly FollowUp[]): readonly string[] {
+export function formatFollowUps(lab: string, actions: readonly FollowUp[]): readonly string[] {
   if (actions.every(({ state }) => state === 'done' || state === 'left')) return [];
   return [
     '',
-    ...table([
+    ...formatTable([
       ['#', 'AFTER THE DEPLOY', 'STATE'],
       ...actions.map((action, index) => [String(index + 1), describeAction(action), stateLabels[action.state]]),
     ]),
@@ -32,7 +32,7 @@ export function followUpLines(lab: string, actions: readonly FollowUp[]): readon
  */
 function describeAction({ title, on, with: settings }: FollowUp): string {
   const settingTexts = Object.entries(settings).map(
-    ([key, value]) => `${key} ${shorten(String(value).replaceAll(/\s+/g, ' '))}`,
+    ([key, value]) => `${key} ${truncateUserInput(String(value).replaceAll(/\s+/g, ' '))}`,
   );
   return [`${title}${on === undefined ? '' : ` on ${on}`}`, ...settingTexts].join(', ');
 }

@@ -1,15 +1,15 @@
 import type { LabView } from '../../../shared/model/lab.ts';
-import { commandOf, type Remedy } from '../../../shared/verdict/remedy.ts';
-import { stripRepairs } from '../../../shared/verdict/strip-repairs.ts';
-import { summaryOf, type VerdictSummary } from '../../../shared/verdict/summary.ts';
-import { verdictOf } from '../../../shared/verdict/verdict.ts';
-import type { Verdict } from '../../../shared/verdict/judged.ts';
+import { formatRemedyCommand, type Remedy } from '../../../shared/verdict/remedy.ts';
+import { listHeadlineRepairs } from '../../../shared/verdict/strip-repairs.ts';
+import { summariseVerdict, type VerdictSummary } from '../../../shared/verdict/summary.ts';
+import { computeVerdict } from '../../../shared/verdict/verdict.ts';
+import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 
 /**
  * A lab's headline and its repairs, as the app shows them in the strip above a lab. `inspect --json` prints these keys.
  */
-export interface Headline {
+export interface HeadlineWithRepairs {
   /** Whether clients can write, and which nodes the lab can lose now. */
   readonly verdict: VerdictSummary;
   /** The text of `verdict`, as shown to the user. */
@@ -23,22 +23,22 @@ export interface Headline {
 }
 
 /** Computes a lab's headline, which says how many nodes it can lose now, and the commands that repair the lab. */
-export function headlineOf(view: LabView, recipe?: RecipeInfo): Headline {
-  const verdict = verdictOf(view, Date.now());
+export function buildHeadlineWithRepairs(view: LabView, recipe?: RecipeInfo): HeadlineWithRepairs {
+  const verdict = computeVerdict(view, Date.now());
   const { text, detail, mark } = verdict;
-  const remedies = stripRepairs(view, verdict, recipe);
-  const repairs = remedies.map((remedy) => ({ command: commandOf(view.name, remedy), remedy }));
-  return { verdict: summaryOf(view), headline: { text, detail, mark }, repairs };
+  const remedies = listHeadlineRepairs(view, verdict, recipe);
+  const repairs = remedies.map((remedy) => ({ command: formatRemedyCommand(view.name, remedy), remedy }));
+  return { verdict: summariseVerdict(view), headline: { text, detail, mark }, repairs };
 }
 
 /** Joins the two lines of a headline into one. */
-export const headlineText = ({ text, detail }: Pick<Verdict, 'text' | 'detail'>): string =>
+export const formatHeadlineText = ({ text, detail }: Pick<Verdict, 'text' | 'detail'>): string =>
   detail === '' ? text : `${text} (${detail})`;
 
 /** Formats the headline, followed by a line for each repair. The repairs are alternatives, not consecutive steps. */
-export function headlineLines({ headline, repairs }: Headline): string[] {
+export function formatHeadlineWithRepairs({ headline, repairs }: HeadlineWithRepairs): string[] {
   return [
-    headlineText(headline),
+    formatHeadlineText(headline),
     ...repairs.flatMap(({ command, remedy }, index) => [
       `  ${index === 0 ? 'fix' : ' or'}: ${remedy.do === 'type' && remedy.node === undefined ? 'on any member, ' : ''}${command}`,
       ...('caution' in remedy ? [`       ${remedy.caution}`] : []),

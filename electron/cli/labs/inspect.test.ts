@@ -3,8 +3,8 @@ import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../../../test/fakes/shared/replicas.ts';
 import { recipes } from '../../products/index.ts';
-import type { Cli } from '../cli.ts';
-import { inspect } from './inspect.ts';
+import type { CliContext } from '../cli.ts';
+import { runInspectCommand } from './inspect.ts';
 
 async function printed(entities: readonly EntityView[], more: Partial<LabView> = {}): Promise<string> {
   let out = '';
@@ -26,8 +26,8 @@ async function printed(entities: readonly EntityView[], more: Partial<LabView> =
     recipes,
     write: (text: string) => (out += text),
     client: { call: (call: string) => Promise.resolve(call === 'engine.look' ? { state: 'ready' } : view) },
-  } as unknown as Cli;
-  await inspect(cli, 'a');
+  } as unknown as CliContext;
+  await runInspectCommand(cli, 'a');
   return out;
 }
 
@@ -180,7 +180,7 @@ it.each([false, true])('measures the usage of the nodes only if it is printed, w
     if (name === 'engine.look') return { state: 'ready' };
     throw new Error('asked');
   });
-  await expect(inspect({ json, client: { call } } as unknown as Cli, 'a')).rejects.toThrow('asked');
+  await expect(runInspectCommand({ json, client: { call } } as unknown as CliContext, 'a')).rejects.toThrow('asked');
   expect(call).toHaveBeenLastCalledWith('lab.inspect', { lab: 'a', usage: json }, undefined);
 });
 

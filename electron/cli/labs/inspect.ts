@@ -1,30 +1,30 @@
-import { behindWords } from '../../../shared/verdict/copy-words.ts';
+import { formatReplicationLag } from '../../../shared/verdict/role-phrases.ts';
 import {
   hasVotes,
   type DatabaseView,
   type Replica,
   type ReplicaKind,
-  type Sync,
+  type ReplicaSync,
 } from '../../../shared/model/database.ts';
 import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabConnection, LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
-import { followingOf } from '../../../shared/verdict/activity.ts';
-import { isOutside } from '../../../shared/model/members.ts';
-import { labLinks } from '../../../shared/links/reach.ts';
-import { databaseWords } from '../../../shared/verdict/strip-cell.ts';
-import { needEngine, print, table, type Cli } from '../cli.ts';
-import { followUpLines } from './follow-ups.ts';
-import { headlineLines } from './headline.ts';
-import { inspectionOf, type Inspection } from './inspection.ts';
-import { linkLines } from './link-lines.ts';
+import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
+import { isUnlistedNode } from '../../../shared/model/members.ts';
+import { listLabLinks } from '../../../shared/links/reach.ts';
+import { describeDatabaseStatus } from '../../../shared/verdict/strip-cell.ts';
+import { requireEngine, printResult, formatTable, type CliContext } from '../cli.ts';
+import { formatFollowUps } from './follow-ups.ts';
+import { formatHeadlineWithRepairs } from './headline.ts';
+import { buildLabInspection, type LabInspection } from './inspection.ts';
+import { formatLinkFaults } from './link-lines.ts';
 import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
-import { quoteSource } from '../../../shared/text/quote-words.ts';
-import { recipeLines } from './recipe-lines.ts';
-import { knownRecipeOf } from '../../core/recipes/catalogue.ts';
-import { versionWords } from '../../../shared/text/version-words.ts';
+import { describeQuoteSource } from '../../../shared/text/quote-source.ts';
+import { formatRecipeCaveats } from './recipe-lines.ts';
+import { findLabRecipe } from '../../core/recipes/catalogue.ts';
+import { formatNodeVersions } from '../../../shared/text/node-versions.ts';
 
 /** Formats the `quorate logs` command that shows a quoted error in its log, if the error came from a log. */
 const formatLogCommand = (lab: string, { node, log }: Quote): string[] =>
@@ -33,34 +33,34 @@ const formatLogCommand = (lab: string, { node, log }: Quote): string[] =>
     : [`  log: quorate logs ${lab} ${node} --file ${log.file} --since ${new Date(log.at).toISOString()}`];
 
 /** Runs `quorate inspect`: prints the state of a lab, once every source has responded or timed out. */
-export async function inspect(cli: Cli, lab: string): Promise<void> {
-  await needEngine(cli);
+export async function runInspectCommand(cli: CliContext, lab: string): Promise<void> {
+  await requireEngine(cli);
   const view = await cli.client.call('lab.inspect', { lab, usage: cli.json }, cli.signal);
   const followUps = view.request.then === undefined ? [] : await cli.client.call('lab.followUps', { lab }, cli.signal);
-  const inspection = inspectionOf(view, followUps, await getRecipe(cli, view));
-  print(cli, 'inspect', inspection, () => [...formatInspection(inspection), ...followUpLines(lab, followUps)]);
+  const inspection = buildLabInspection(view, followUps, await getRecipe(cli, view));
+  printResult(cli, 'inspect', inspection, () => [...formatInspection(inspection), ...formatFollowUps(lab, followUps)]);
 }
 
 /**
  * Returns the lab's recipe. A built-in recipe is looked up locally, because the `lab.recipe` call also waits for the
  * engine to report on the recipe's image.
  */
-async function getRecipe(cli: Cli, { name: lab, request }: LabView): Promise<LabRecipe> {
-  const builtIn = request.recipeVersion === undefined ? knownRecipeOf(cli.recipes, request) : undefined;
+async function getRecipe(cli: CliContext, { name: lab, request }: LabView): Promise<LabRecipe> {
+  const builtIn = request.recipeVersion === undefined ? findLabRecipe(cli.recipes, request) : undefined;
   if (builtIn !== undefined) return { card: { ...builtIn.info, image: 'unknown' } };
   return cli.client.call('lab.recipe', { lab }, cli.signal);
 }
 
-function formatInspection(view: Inspection): string[] {
-  const nonMembers = new Set(view.nodes.filter((node) => isOutside(view, node)).map(({ name }) => name));
+function formatInspection(view: LabInspection): string[] {
+  const nonMembers = new Set(view.nodes.filter((node) => isUnlistedNode(view, node)).map(({ name }) => name));
   const hasHosts = view.nodes.some(({ host }) => host !== undefined);
   const hasVersions = view.nodes.some(({ versions }) => versions !== undefined);
   return [
     `${view.name} (${view.recipeTitle}), ${view.concealed ? 'challenge' : view.state}${view.place === undefined ? '' : `, on ${view.place}`}`,
-    ...headlineLines(view),
-    ...recipeLines(view.recipe),
+    ...formatHeadlineWithRepairs(view),
+    ...formatRecipeCaveats(view.recipe),
     '',
-    ...table([
+    ...formatTable([
       ['NODE', ...(hasHosts ? ['HOST'] : []), 'STATE', 'ADDRESSES', 'SERVICES', ...(hasVersions ? ['VERSION'] : [])],
       ...view.nodes.map((node) => [
         node.name,
@@ -68,17 +68,17 @@ function formatInspection(view: Inspection): string[] {
         node.cut ? `${node.state}, disconnected` : node.state,
         node.addresses.map(({ address }) => address).join(' '),
         node.services.join(' '),
-        ...(hasVersions ? [versionWords(node)] : []),
+        ...(hasVersions ? [formatNodeVersions(node)] : []),
       ]),
     ]),
-    ...(labLinks(view).length === 0 ? [] : ['', ...linkLines(labLinks(view))]),
+    ...(listLabLinks(view).length === 0 ? [] : ['', ...formatLinkFaults(listLabLinks(view))]),
     ...view.databases.flatMap((database) => [
       '',
       ...formatDatabase(database, nonMembers),
       ...formatClientCheck(database, view),
     ]),
     ...(view.members.length === 0 ? [] : ['', ...formatMembers(view)]),
-    ...(view.config === undefined ? [] : ['', ...table([['SETTING', 'VALUE'], ...Object.entries(view.config)])]),
+    ...(view.config === undefined ? [] : ['', ...formatTable([['SETTING', 'VALUE'], ...Object.entries(view.config)])]),
     ...formatEntities(view.entities?.entities ?? []),
     ...(view.connections ?? []).flatMap(formatConnection),
     ...(view.warnings.length === 0 ? [] : ['']),
@@ -105,8 +105,8 @@ function formatClientCheck({ clientCheck }: DatabaseView, { request }: Pick<LabV
 function formatDatabase(database: DatabaseView, nonMembers: ReadonlySet<string>): string[] {
   if (!hasVotes(database)) return formatNonVotingDatabase(database);
   return [
-    `${database.title}: ${databaseWords(database)}`,
-    ...table([
+    `${database.title}: ${describeDatabaseStatus(database)}`,
+    ...formatTable([
       ['  NODE', 'ROLE', 'TERM', 'INDEX', 'STATUS'],
       ...database.replicas.map((replica) => [
         `  ${replica.node}`,
@@ -125,12 +125,12 @@ function formatDatabase(database: DatabaseView, nonMembers: ReadonlySet<string>)
  */
 function formatNonVotingDatabase(database: DatabaseView): string[] {
   return [
-    `${database.title}: ${databaseWords(database)}`,
-    ...table([
+    `${database.title}: ${describeDatabaseStatus(database)}`,
+    ...formatTable([
       ['  NODE', 'ROLE', 'FROM', 'BEHIND', 'STATUS'],
       ...database.replicas.map((replica) => {
         const { answers, sync } = replica;
-        const following = followingOf(replica, database);
+        const following = getReplicationStatus(replica, database);
         const status =
           following?.state === 'outOfSync' ? `not in sync: ${following.why}` : describeReplicaStatus(replica);
         return [
@@ -148,8 +148,8 @@ function formatNonVotingDatabase(database: DatabaseView): string[] {
 }
 
 /** Formats a replica's replication lag. A number without a unit counts rows. */
-const formatReplicaLag = (sync: Sync): string =>
-  sync.lag === undefined ? String(sync.behind ?? '') : (behindWords(sync) ?? '');
+const formatReplicaLag = (sync: ReplicaSync): string =>
+  sync.lag === undefined ? String(sync.behind ?? '') : (formatReplicationLag(sync) ?? '');
 
 /** The text that is shown instead of the role if a replica does not respond. */
 const unresponsiveLabels: Partial<Record<ReplicaKind, string>> = {
@@ -196,7 +196,7 @@ function formatMembers({ members, nodes }: LabView): string[] {
   ]);
   const headings = ['MEMBER', 'ADDRESS', 'ROLE', 'STATUS', 'RESPONDS', 'FAILURE DOMAIN', 'MESSAGE'];
   const isShown = (_: string, column: number) => column < 4 || rows.some((row) => row[column] !== '');
-  return table([headings, ...rows].map((row) => row.filter(isShown)));
+  return formatTable([headings, ...rows].map((row) => row.filter(isShown)));
 }
 
 /**
@@ -220,7 +220,7 @@ function formatEntities(entities: readonly EntityView[]): string[] {
     );
   return [
     '',
-    ...table([
+    ...formatTable([
       ['KIND', 'NAME', 'STATE', 'ON'],
       ...entities.map((entity) => [entity.kind, entity.name, entity.state ?? '', listLocations(entity).join(', ')]),
     ]),
@@ -237,7 +237,7 @@ function formatEntities(entities: readonly EntityView[]): string[] {
  * command that shows the error in its log.
  */
 function formatWarning(lab: string, { message, fix, code, quote }: Warning): string[] {
-  const error = quote === undefined ? '' : ` ${quoteSource(quote)}: "${quote.text}"`;
+  const error = quote === undefined ? '' : ` ${describeQuoteSource(quote)}: "${quote.text}"`;
   return [
     `warning: ${message}${error}${fix ? ` (${fix})` : ''} [${code}]`,
     ...(quote === undefined ? [] : formatLogCommand(lab, quote)),

@@ -1,11 +1,11 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { FollowUp } from '../../../shared/model/request.ts';
-import { headlineOf, type Headline } from './headline.ts';
+import { buildHeadlineWithRepairs, type HeadlineWithRepairs } from './headline.ts';
 import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
-import { inspectedRecipe, type InspectedRecipe } from './recipe-lines.ts';
+import { toInspectedRecipe, type InspectedRecipe } from './recipe-lines.ts';
 
 /** Everything that `quorate inspect` reports about a lab. `json/labs.ts` defines which keys of it `--json` prints. */
-export interface Inspection extends LabView, Headline {
+export interface LabInspection extends LabView, HeadlineWithRepairs {
   /** The actions in the lab file's `then:` list, and whether they have run. Missing if there are none. */
   readonly followUps?: readonly FollowUp[];
   /** The state of the lab's recipe folder. Missing if the recipe is built in. */
@@ -13,11 +13,15 @@ export interface Inspection extends LabView, Headline {
 }
 
 /** Combines a lab's view with its headline, repairs, follow-up actions and the state of its recipe. */
-export function inspectionOf(view: LabView, followUps: readonly FollowUp[] = [], labRecipe?: LabRecipe): Inspection {
-  const recipe = labRecipe && inspectedRecipe(labRecipe);
+export function buildLabInspection(
+  view: LabView,
+  followUps: readonly FollowUp[] = [],
+  labRecipe?: LabRecipe,
+): LabInspection {
+  const recipe = labRecipe && toInspectedRecipe(labRecipe);
   return {
     ...view,
-    ...headlineOf(view, labRecipe?.card ?? undefined),
+    ...buildHeadlineWithRepairs(view, labRecipe?.card ?? undefined),
     ...(followUps.length === 0 ? {} : { followUps }),
     ...(recipe && { recipe }),
   };

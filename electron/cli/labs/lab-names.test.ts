@@ -1,9 +1,9 @@
 import xterm from '@xterm/headless';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
-import type { EngineCli } from '../cli.ts';
-import { draftLines } from '../draft-lines.ts';
-import { draftNames } from './lab-names.ts';
+import type { EngineCliContext } from '../cli.ts';
+import { createDraftWriter } from '../draft-lines.ts';
+import { showLabNamesDraft } from './lab-names.ts';
 
 function openTerminal(list: () => Promise<readonly { lab: string }[]>) {
   vi.stubEnv('TERM', 'xterm');
@@ -15,7 +15,7 @@ function openTerminal(list: () => Promise<readonly { lab: string }[]>) {
   const look = vi.fn(async () => ({ state: 'ready' }));
   const stdout = { isTTY: true, rows: 8, columns: 20, write };
   return {
-    cli: { engine: { at: async () => ({ health: look }), networks: { list } }, stdout } as unknown as EngineCli,
+    cli: { engine: { at: async () => ({ health: look }), networks: { list } }, stdout } as unknown as EngineCliContext,
     screen,
     write,
     look,
@@ -24,9 +24,9 @@ function openTerminal(list: () => Promise<readonly { lab: string }[]>) {
 
 it('shows each lab once, in the order of the table, which then takes their place', async () => {
   const { cli, screen } = openTerminal(async () => [{ lab: 'pg-10' }, { lab: 'pg-2' }, { lab: 'pg-10' }]);
-  await draftNames(cli);
+  await showLabNamesDraft(cli);
   await expect.poll(screen).toEqual(['NAME', 'pg-2', 'pg-10']);
-  draftLines(cli.stdout)(['NAME  RECIPE', 'pg-2  postgres']);
+  createDraftWriter(cli.stdout)(['NAME  RECIPE', 'pg-2  postgres']);
   await expect.poll(screen).toEqual(['NAME  RECIPE', 'pg-2  postgres']);
 });
 
@@ -36,20 +36,20 @@ it.each([
   ['hangs', () => new Promise<never>(() => {})],
 ])('shows nothing and lets the command go on if the engine %s', async (_case, list) => {
   const { cli, write } = openTerminal(list);
-  await draftNames(cli);
+  await showLabNamesDraft(cli);
   expect(write).not.toHaveBeenCalled();
 });
 
 it('does not wait for a slow search for the engine', async () => {
   const { cli, write, look } = openTerminal(async () => [{ lab: 'a' }]);
   look.mockReturnValue(new Promise(() => {}));
-  await draftNames(cli);
+  await showLabNamesDraft(cli);
   expect(write).not.toHaveBeenCalled();
 });
 
 it('asks nothing if the output is no terminal', async () => {
   const { cli, look } = openTerminal(async () => [{ lab: 'a' }]);
   cli.stdout.isTTY = false;
-  await draftNames(cli);
+  await showLabNamesDraft(cli);
   expect(look).not.toHaveBeenCalled();
 });

@@ -1,8 +1,8 @@
 import { LabError } from '../../../shared/errors.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { withFallback } from '../../lib/with-timeout.ts';
-import type { EngineCli } from '../cli.ts';
-import { draftLines, showsDrafts } from '../draft-lines.ts';
+import type { EngineCliContext } from '../cli.ts';
+import { createDraftWriter, canShowDrafts } from '../draft-lines.ts';
 
 /** How long to wait for the names. After that, `quorate list` continues without showing them first. */
 const namesTimeoutMs = 500;
@@ -11,18 +11,21 @@ const namesTimeoutMs = 500;
  * Shows the names of the labs on a terminal as a provisional first column of `quorate list`, while the backend is still
  * loading.
  */
-export async function draftNames({ engine, stdout }: Pick<EngineCli, 'engine' | 'stdout'>): Promise<void> {
-  if (!showsDrafts(stdout)) return;
+export async function showLabNamesDraft({
+  engine,
+  stdout,
+}: Pick<EngineCliContext, 'engine' | 'stdout'>): Promise<void> {
+  if (!canShowDrafts(stdout)) return;
   const names = await withFallback(readLabNames(engine), namesTimeoutMs, [], { ref: false });
-  if (names.length > 0) draftLines(stdout)(['NAME', ...names]);
+  if (names.length > 0) createDraftWriter(stdout)(['NAME', ...names]);
 }
 
 /** Reads the names from the labs' networks, which an engine lists in one request. */
-async function readLabNames(engines: EngineCli['engine']): Promise<readonly string[]> {
+async function readLabNames(engines: EngineCliContext['engine']): Promise<readonly string[]> {
   try {
     // Check only the default engine: `engines.health()` would also wait for the engines of earlier labs, which can be
     // on other machines.
-    await (await engines.at()).health();
+    await (await engines.getByTarget()).health();
     const networks = await engines.networks.list();
     return [...new Set(networks.map(({ lab }) => lab))].toSorted(compareNames);
   } catch (error) {

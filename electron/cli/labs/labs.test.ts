@@ -2,12 +2,12 @@ import xterm from '@xterm/headless';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { LabState, LabSummary } from '../../../shared/model/lab.ts';
 import type { NodeState } from '../../../shared/model/node.ts';
-import { commandLine } from '../../../test/fakes/cli/command-line.ts';
-import { labOf } from '../../../test/fakes/shared/judged.ts';
+import { runCommandLineInProcess } from '../../../test/fakes/cli/command-line.ts';
+import { buildVerdictInput } from '../../../test/fakes/shared/judged.ts';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
-import { unknownLab } from '../../lib/unknown.ts';
-import type { Cli } from '../cli.ts';
-import { list } from './labs.ts';
+import { createUnknownLabError } from '../../lib/unknown-errors.ts';
+import type { CliContext } from '../cli.ts';
+import { runListCommand } from './labs.ts';
 
 afterEach(() => vi.useRealTimers());
 
@@ -30,22 +30,22 @@ it('gets the state and the headline of each lab from its nodes, if any runs', as
     lab('asleep', 'stopped'),
     lab('away', 'unreachable'),
   ];
-  const well = labOf([cluster(['up', 'up', 'up'])]);
-  const hurt = labOf([cluster(['up', 'up', 'up', 'up', 'silent'])]);
-  const broken = { ...labOf([cluster(['up', 'silent', 'silent'], false)]), state: 'incomplete' };
-  const frozen = { ...labOf([cluster(['silent', 'silent', 'silent'], false)]), state: 'unknown' };
+  const well = buildVerdictInput([cluster(['up', 'up', 'up'])]);
+  const hurt = buildVerdictInput([cluster(['up', 'up', 'up', 'up', 'silent'])]);
+  const broken = { ...buildVerdictInput([cluster(['up', 'silent', 'silent'], false)]), state: 'incomplete' };
+  const frozen = { ...buildVerdictInput([cluster(['silent', 'silent', 'silent'], false)]), state: 'unknown' };
   const views: Readonly<Record<string, object>> = { well, hurt, broken, frozen, slow: { ...well, unsettled: true } };
   const asked: string[] = [];
   const call = (name: string, input: { readonly lab: string }) => {
     if (name === 'engine.look') return Promise.resolve({ state: 'ready' });
     asked.push(input.lab);
-    return input.lab in views ? Promise.resolve(views[input.lab]) : Promise.reject(unknownLab(input.lab));
+    return input.lab in views ? Promise.resolve(views[input.lab]) : Promise.reject(createUnknownLabError(input.lab));
   };
   const subscribe = (_topic: string, _input: unknown, onValue: (value: unknown) => void) => {
     queueMicrotask(() => onValue(labs));
     return () => undefined;
   };
-  const { stdout } = await commandLine({ client: { call, subscribe } }, 'list');
+  const { stdout } = await runCommandLineInProcess({ client: { call, subscribe } }, 'list');
   expect(
     stdout
       .trim()
@@ -72,7 +72,7 @@ it('shows names and quick headlines on a terminal while another lab is slow, and
     Array.from({ length: 10 }, (_, row) => terminal.buffer.active.getLine(row)?.translateToString(true) ?? '')
       .filter((line) => line !== '')
       .map((line) => line.replace(/ .* {2}/, ': '));
-  const well = labOf([cluster(['up', 'up', 'up'])]);
+  const well = buildVerdictInput([cluster(['up', 'up', 'up'])]);
   let respond = () => {};
   const call = (name: string, input: { readonly lab: string }) => {
     if (name === 'engine.look') return Promise.resolve({ state: 'ready' });
@@ -84,12 +84,12 @@ it('shows names and quick headlines on a terminal while another lab is slow, and
   };
   const write = (text: string) => terminal.write(text);
   const stdout = { isTTY: true, rows: 10, columns: 80, write };
-  const ended = list({
+  const ended = runListCommand({
     client: { call, subscribe },
     signal: new AbortController().signal,
     stdout,
     write,
-  } as unknown as Cli);
+  } as unknown as CliContext);
   await expect.poll(screen).toEqual(['NAME: HEADLINE', 'quick: Can lose any 1 node', 'slow-and-old: Checking…']);
   respond();
   await ended;
@@ -102,7 +102,9 @@ it('ends at Ctrl-C or at its time limit if the engine never lists its labs', asy
   vi.useFakeTimers();
   const client = { call: () => Promise.resolve({ state: 'ready' }), subscribe: () => () => {} };
   const [pressed, patient] = [new AbortController(), new AbortController()];
-  const ends = Promise.allSettled([pressed, patient].map(({ signal }) => list({ client, signal } as unknown as Cli)));
+  const ends = Promise.allSettled(
+    [pressed, patient].map(({ signal }) => runListCommand({ client, signal } as unknown as CliContext)),
+  );
   await vi.advanceTimersByTimeAsync(1000);
   pressed.abort();
   await vi.advanceTimersByTimeAsync(45_000);

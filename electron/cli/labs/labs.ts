@@ -1,32 +1,32 @@
 import { toWireError } from '../../../shared/errors.ts';
-import { foreignOwner } from '../../../shared/model/foreign-owner.ts';
+import { getForeignOwner } from '../../../shared/model/foreign-owner.ts';
 import type { LabSummary } from '../../../shared/model/lab.ts';
-import { summaryOf, type VerdictSummary } from '../../../shared/verdict/summary.ts';
-import { allEnded } from '../../lib/all-ended.ts';
-import { needEngine, print, table, type Cli } from '../cli.ts';
-import { draftLines } from '../draft-lines.ts';
-import { firstValue } from '../first-value.ts';
+import { summariseVerdict, type VerdictSummary } from '../../../shared/verdict/summary.ts';
+import { waitForAll } from '../../lib/wait-for-all.ts';
+import { requireEngine, printResult, formatTable, type CliContext } from '../cli.ts';
+import { createDraftWriter } from '../draft-lines.ts';
+import { awaitFirstValue } from '../first-value.ts';
 
 /**
  * Returns the summaries of all labs.
  * @throws LabError 'engine/*' if the engine does not respond, since an empty list would wrongly suggest that there are
  *   no labs
  */
-export async function labSummaries(cli: Cli): Promise<readonly LabSummary[]> {
-  await needEngine(cli);
-  return firstValue(cli, 'labs', {}, { what: 'the list of labs' });
+export async function fetchLabSummaries(cli: CliContext): Promise<readonly LabSummary[]> {
+  await requireEngine(cli);
+  return awaitFirstValue(cli, 'labs', {}, { what: 'the list of labs' });
 }
 
 /**
  * Adds the state and the verdict to a lab's summary. They require querying the nodes, since the engine does not know
  * them. Returns null if the lab was destroyed in the meantime.
  */
-async function addVerdict(cli: Cli, lab: LabSummary): Promise<ObservedLab | null> {
-  const unobserved = { ...lab, verdict: summaryOf(lab) };
+async function addVerdict(cli: CliContext, lab: LabSummary): Promise<ObservedLab | null> {
+  const unobserved = { ...lab, verdict: summariseVerdict(lab) };
   if (!lab.nodes.some(({ state }) => state === 'running' || state === 'paused')) return unobserved;
   try {
     const view = await cli.client.call('lab.inspect', { lab: lab.name, usage: false }, cli.signal);
-    return { ...lab, state: view.state, verdict: summaryOf(view) };
+    return { ...lab, state: view.state, verdict: summariseVerdict(view) };
   } catch (thrown) {
     const { code } = toWireError(thrown);
     if (code === 'input/unknown') return null;
@@ -40,11 +40,11 @@ async function addVerdict(cli: Cli, lab: LabSummary): Promise<ObservedLab | null
  * Runs `quorate list`: prints the labs, one per line. A terminal shows their names at once, and each headline when the
  * lab's nodes have responded.
  */
-export async function list(cli: Cli): Promise<void> {
-  const summaries = await labSummaries(cli);
+export async function runListCommand(cli: CliContext): Promise<void> {
+  const summaries = await fetchLabSummaries(cli);
   const formatRows = (labs: readonly LabRow[]) => formatLabTable(labs, !isNarrow(cli.stdout));
   const rowsSoFar: (LabRow | null)[] = [...summaries];
-  const draft = cli.json ? () => undefined : draftLines(cli.stdout);
+  const draft = cli.json ? () => undefined : createDraftWriter(cli.stdout);
   const fillIn = async (lab: LabSummary, index: number) => {
     const observedLab = (rowsSoFar[index] = await addVerdict(cli, lab));
     draft(formatRows(rowsSoFar.filter((other) => other !== null)));
@@ -53,10 +53,10 @@ export async function list(cli: Cli): Promise<void> {
   draft(formatRows(summaries));
   const pending = summaries.map(fillIn);
   // After Ctrl+C or an error, the provisional table stays on the screen.
-  await allEnded(pending);
+  await waitForAll(pending);
   const labs = (await Promise.all(pending)).filter((lab) => lab !== null);
   draft([]);
-  print(cli, 'list', labs, () => formatRows(labs));
+  printResult(cli, 'list', labs, () => formatRows(labs));
 }
 
 type ObservedLab = LabSummary & { readonly verdict: VerdictSummary };
@@ -66,14 +66,14 @@ type LabRow = LabSummary & { readonly verdict?: VerdictSummary };
  * Whether the terminal is so narrow that the CREATED column would wrap the headline onto a second row. A terminal
  * without a size reports 0 columns.
  */
-const isNarrow = ({ isTTY, columns }: Cli['stdout']): boolean => isTTY && columns > 0 && columns < 100;
+const isNarrow = ({ isTTY, columns }: CliContext['stdout']): boolean => isTTY && columns > 0 && columns < 100;
 
 function formatLabTable(labs: readonly LabRow[], showsCreated: boolean): readonly string[] {
   if (labs.length === 0) return ['There are no labs. `quorate recipes` lists what you can deploy.'];
-  const hasOtherOwners = labs.some((lab) => foreignOwner(lab) !== null);
+  const hasOtherOwners = labs.some((lab) => getForeignOwner(lab) !== null);
   const hasEngineTargets = labs.some(({ place }) => place !== undefined);
   const heading = ['NAME', 'RECIPE', 'NODES', 'RUNNING', 'STATE', ...(showsCreated ? ['CREATED'] : [])];
-  return table([
+  return formatTable([
     [...heading, ...(hasOtherOwners ? ['OWNER'] : []), ...(hasEngineTargets ? ['ON'] : []), 'HEADLINE'],
     ...labs.map((lab) => [
       lab.name,
@@ -81,7 +81,7 @@ function formatLabTable(labs: readonly LabRow[], showsCreated: boolean): readonl
       String(lab.nodes.length),
       ...stateCells(lab),
       ...(showsCreated ? [lab.createdAt === null ? '' : new Date(lab.createdAt).toISOString().slice(0, 19) + 'Z'] : []),
-      ...(hasOtherOwners ? [foreignOwner(lab) ?? ''] : []),
+      ...(hasOtherOwners ? [getForeignOwner(lab) ?? ''] : []),
       ...(hasEngineTargets ? [lab.place ?? ''] : []),
       headlineCell(lab),
     ]),

@@ -1,15 +1,15 @@
 import type { LabLink } from '../../../shared/model/link.ts';
-import { faultWords } from '../../../shared/text/link-words.ts';
-import { listed } from '../../../shared/text/sentences.ts';
+import { describeLinkEffect } from '../../../shared/text/link-text.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
 
 /**
  * Formats a line for each link fault, e.g. `link in mgmt, node-1 to node-2: everything lost, for another 28 s`. Equal
  * faults in both directions, or in several networks, share a line.
  */
-export function linkLines(links: readonly LabLink[], now = Date.now()): string[] {
+export function formatLinkFaults(links: readonly LabLink[], now = Date.now()): string[] {
   const describeEffect = ({ port, until, ...fault }: LabLink) => {
     const remaining = until === undefined ? '' : `, for another ${Math.max(0, Math.ceil((until - now) / 1000))} s`;
-    return `${port === undefined ? '' : `, port ${port}`}: ${faultWords(fault)}${remaining}`;
+    return `${port === undefined ? '' : `, port ${port}`}: ${describeLinkEffect(fault)}${remaining}`;
   };
   const toKey = (link: LabLink, from: string, to: string) => `${link.network} ${from} ${to}${describeEffect(link)}`;
   const indexByKey = new Map(links.map((link, index) => [toKey(link, link.from, link.to), index]));
@@ -20,5 +20,5 @@ export function linkLines(links: readonly LabLink[], now = Date.now()): string[]
     const line = `${reverseIndex === undefined ? `${link.from} to` : `between ${link.from} and`} ${link.to}${describeEffect(link)}`;
     networksByLine.set(line, [...(networksByLine.get(line) ?? []), link.network]);
   }
-  return [...networksByLine].map(([line, roles]) => `link in ${listed(roles)}, ${line}`);
+  return [...networksByLine].map(([line, roles]) => `link in ${formatList(roles)}, ${line}`);
 }

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
-import { dotOf, graphOf, mermaidOf } from '../../../shared/network/graph-text.ts';
-import { stopOf, warningsOf, type Hop, type TraceInput } from '../../../shared/network/trace.ts';
-import { needEngine, note, print, table, type Cli } from '../cli.ts';
+import { renderDot, buildNetworkGraph, renderMermaid } from '../../../shared/network/graph-text.ts';
+import { findStoppingHop, listTraceWarnings, type TraceHop, type TraceInput } from '../../../shared/network/trace.ts';
+import { requireEngine, printNote, printResult, formatTable, type CliContext } from '../cli.ts';
 
 /** The options of `quorate trace`. */
 export interface TraceOptions {
@@ -19,13 +19,13 @@ const marks = { passed: '✓', dropped: '✗', unknown: '?', unreached: '·' } a
  * Runs `quorate trace`: prints the path of a simulated packet through the lab's OVN network, and the path of the reply.
  * @returns the exit code: 0 if the path works and the real packet, if one was sent, has arrived; otherwise 1
  */
-export async function trace(
-  cli: Cli,
+export async function runTraceCommand(
+  cli: CliContext,
   endpoints: { lab: string; from: string; to: string },
   options: TraceOptions,
 ): Promise<number> {
   const packet = parsePacketOptions(options);
-  await needEngine(cli);
+  await requireEngine(cli);
   const result = await cli.client.call(
     'network.trace',
     {
@@ -38,25 +38,25 @@ export async function trace(
     cli.signal,
   );
   const { simulation, hops, answer, headline, sent } = result;
-  const formatHops = (path: readonly Hop[]) =>
-    table(path.map((hop) => [marks[hop.state], hop.name, describeHopKind(hop), hop.text]));
-  print(cli, 'trace', result, () => [
+  const formatHops = (path: readonly TraceHop[]) =>
+    formatTable(path.map((hop) => [marks[hop.state], hop.name, describeHopKind(hop), hop.text]));
+  printResult(cli, 'trace', result, () => [
     ...(options.verbose && simulation !== null ? [`${simulation.node}$ ${simulation.command}`, simulation.output] : []),
     ...formatHops(hops),
     ...(answer.length === 0
       ? []
-      : stopOf(answer) === undefined
+      : findStoppingHop(answer) === undefined
         ? ['The answer gets back.']
         : ['The answer:', ...formatHops(answer)]),
     `${headline} (simulated).`,
     ...(sent === null ? [] : [sent.text]),
-    ...warningsOf([...hops, ...answer]),
-    ...(result.rulesMayDiffer ? ['`--rules` asks whether the rules would let it through.'] : []),
+    ...listTraceWarnings([...hops, ...answer]),
+    ...(result.rulesMayDiffer ? ['`--rules` checks whether the rules would let it through.'] : []),
   ]);
   return result.verdict === 'works' && (sent === null || sent.arrived === true) ? 0 : 1;
 }
 
-const describeHopKind = ({ kind, node }: Hop) => (node === null ? kind : `${kind} on ${node}`);
+const describeHopKind = ({ kind, node }: TraceHop) => (node === null ? kind : `${kind} on ${node}`);
 
 function parsePacketOptions({ tcp, udp }: TraceOptions): Pick<TraceInput, 'protocol' | 'port'> {
   const [protocol, text] = tcp === undefined ? (['udp', udp] as const) : (['tcp', tcp] as const);
@@ -71,10 +71,12 @@ function parsePacketOptions({ tcp, udp }: TraceOptions): Pick<TraceInput, 'proto
 }
 
 /** Runs `quorate graph`: prints the logical switches, routers and ports of a lab as a DOT or Mermaid graph. */
-export async function graph(cli: Cli, lab: string, format: string): Promise<void> {
-  await needEngine(cli);
+export async function runGraphCommand(cli: CliContext, lab: string, format: string): Promise<void> {
+  await requireEngine(cli);
   const network = await cli.client.call('network.inspect', { lab }, cli.signal);
-  if (!network.northbound.answers) note(cli, 'The Northbound has no quorum, so this may be out of date.');
-  const drawn = graphOf(network);
-  print(cli, 'graph', { ...drawn, network }, () => [format === 'mermaid' ? mermaidOf(drawn) : dotOf(drawn)]);
+  if (!network.northbound.answers) printNote(cli, 'The Northbound has no quorum, so this may be out of date.');
+  const drawn = buildNetworkGraph(network);
+  printResult(cli, 'graph', { ...drawn, network }, () => [
+    format === 'mermaid' ? renderMermaid(drawn) : renderDot(drawn),
+  ]);
 }

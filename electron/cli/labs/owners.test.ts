@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { LabSummary } from '../../../shared/model/lab.ts';
-import { commandLine } from '../../../test/fakes/cli/command-line.ts';
+import { runCommandLineInProcess } from '../../../test/fakes/cli/command-line.ts';
 
 const unowned: LabSummary = {
   name: 'old',
@@ -28,7 +28,7 @@ async function quorate(labs: readonly LabSummary[], ...words: readonly string[])
     queueMicrotask(() => onValue(topic === 'labs' ? labs : { state: 'done', steps: [] }));
     return () => undefined;
   };
-  return { ...(await commandLine({ client: { call, subscribe } }, ...words)), destroyed };
+  return { ...(await runCommandLineInProcess({ client: { call, subscribe } }, ...words)), destroyed };
 }
 
 it('destroy --mine keeps the labs of others, and those without a known owner', async () => {

@@ -1,19 +1,19 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
-import { auxiliaryRole } from '../../engines/labels.ts';
-import type { Found } from '../../engines/found.ts';
-import { requestOf } from '../../core/labs/request-of.ts';
+import { getAuxiliaryRole } from '../../engines/labels.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import { readLabRequest } from '../../core/labs/read-lab-request.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { PresentLab } from '../../core/requests/lab-changes.ts';
-import { readApplied, type Applied } from '../../core/runs/recovery/applied-actions.ts';
-import { needEngine, type Cli } from '../cli.ts';
+import type { CurrentLab } from '../../core/requests/lab-changes.ts';
+import { readAppliedActions, type AppliedActions } from '../../core/runs/recovery/applied-actions.ts';
+import { requireEngine, type CliContext } from '../cli.ts';
 
 /**
  * A deployed lab as `quorate apply` and `quorate export` read it, with the record of earlier applies (`applied`) and
  * its objects in the engine (`found`).
  */
-export interface ReadLab extends PresentLab {
-  readonly applied: Applied;
-  readonly found: Found;
+export interface DeployedLabState extends CurrentLab {
+  readonly applied: AppliedActions;
+  readonly found: FoundResources;
 }
 
 /**
@@ -21,14 +21,14 @@ export interface ReadLab extends PresentLab {
  * files, so the lab may be stopped.
  * @throws LabError 'engine/*'
  */
-export async function readPresentLab(cli: Cli, lab: string): Promise<ReadLab | null> {
-  await needEngine(cli);
+export async function readPresentLab(cli: CliContext, lab: string): Promise<DeployedLabState | null> {
+  await requireEngine(cli);
   const labObjects = await cli.engine.list(lab);
   if (labObjects.missing.length > 0) throw new LabError('engine/unreachable', labObjects.missing.join('\n'));
   if (labObjects.nodes.length + labObjects.networks.length === 0) return null;
-  const request = requestOf(lab, labObjects);
-  const applied = await readApplied(cli.engine, lab);
-  const members = labObjects.nodes.filter(({ labels }) => auxiliaryRole(labels) === null).map(({ node }) => node);
+  const request = readLabRequest(lab, labObjects);
+  const applied = await readAppliedActions(cli.engine, lab);
+  const members = labObjects.nodes.filter(({ labels }) => getAuxiliaryRole(labels) === null).map(({ node }) => node);
   const actions = [...(request.then ?? []), ...applied.actions];
   return { request, members: members.toSorted(compareNames), actions, applied, found: labObjects };
 }

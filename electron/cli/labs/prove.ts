@@ -1,11 +1,17 @@
-import { optionAmount } from '../../../shared/amounts/read-amount.ts';
+import { parseOptionAmount } from '../../../shared/amounts/parse-amount.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { proofLimit, type ProofView } from '../../../shared/model/proof.ts';
+import { proofTimeoutSeconds, type ProofView } from '../../../shared/model/proof.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import { proofNotice, proofSummary, putBackWords, trialCells, trialNotes } from '../../../shared/text/proof-words.ts';
-import { needEngine, note, print, requireConsent, table, type Cli } from '../cli.ts';
+import {
+  describeProofPlan,
+  summariseProof,
+  describeProofRestore,
+  formatTrialCells,
+  listTrialNotes,
+} from '../../../shared/text/proof-text.ts';
+import { requireEngine, printNote, printResult, requireConsent, formatTable, type CliContext } from '../cli.ts';
 import { followRun } from './follow-run.ts';
-import { namedNodes } from '../nodes/find-node.ts';
+import { resolveNodeArguments } from '../nodes/find-node.ts';
 
 /** The options of `quorate prove`. */
 export interface ProveOptions {
@@ -22,15 +28,24 @@ export interface ProveOptions {
  * @returns the exit code: 1 if the headline promised too much, or if no node could be tested
  * @throws LabError 'input/*' | 'engine/*' before anything was changed; the error of the run; 'cancelled'
  */
-export async function prove(cli: Cli, lab: string, nodes: readonly string[], options: ProveOptions): Promise<number> {
-  const timeoutSeconds = optionAmount('limit', options.limit, proofLimit);
-  await needEngine(cli);
-  const request = { lab, nodes: [...(await namedNodes(cli, lab, nodes))], ...(options.force ? { force: true } : {}) };
+export async function runProveCommand(
+  cli: CliContext,
+  lab: string,
+  nodes: readonly string[],
+  options: ProveOptions,
+): Promise<number> {
+  const timeoutSeconds = parseOptionAmount('limit', options.limit, proofTimeoutSeconds);
+  await requireEngine(cli);
+  const request = {
+    lab,
+    nodes: [...(await resolveNodeArguments(cli, lab, nodes))],
+    ...(options.force ? { force: true } : {}),
+  };
   const preview = await cli.client.call('proof.preview', request);
-  for (const paragraph of proofNotice(preview)) note(cli, paragraph);
+  for (const paragraph of describeProofPlan(preview)) printNote(cli, paragraph);
   await requireConsent(cli, options, `Prove "${preview.headline}" on ${lab}?`, 'Nothing was changed.');
   const { runId } = await cli.client.call('lab.prove', { ...request, limit: timeoutSeconds });
-  const printProof = (proof: ProofView) => print(cli, 'prove', proof, () => proofLines(proof));
+  const printProof = (proof: ProofView) => printResult(cli, 'prove', proof, () => formatProofResult(proof));
   const failed = ({ proof }: RunView) => {
     if (proof !== undefined && proof.trials.length + proof.restarted.length + proof.restores.length > 0)
       printProof(proof);
@@ -38,25 +53,25 @@ export async function prove(cli: Cli, lab: string, nodes: readonly string[], opt
   const { proof } = await followRun(cli, runId, { keep: true, lines: false, failed });
   if (proof === undefined) throw new LabError('internal', 'The run has no result of a proof.');
   printProof(proof);
-  if (proof.judgement === null) note(cli, 'No node could be tried, so nothing is proved.');
+  if (proof.judgement === null) printNote(cli, 'No node could be tried, so nothing is proved.');
   return proof.judgement === 'right' || proof.judgement === 'too-careful' ? 0 : 1;
 }
 
 /** Formats a proof: a table with a row per node, the overall result, and what the proof has changed in the lab. */
-export function proofLines(proof: ProofView): readonly string[] {
+export function formatProofResult(proof: ProofView): readonly string[] {
   const { lab, headline, trials, skipped, changes } = proof;
   const rows = trials.map((trial) => {
-    const { predicted, happened, seconds, judgement } = trialCells(trial);
+    const { predicted, happened, seconds, judgement } = formatTrialCells(trial);
     return [trial.node, predicted, happened, seconds, judgement];
   });
-  const summary = proofSummary(proof);
+  const summary = summariseProof(proof);
   return [
     `${lab}: ${headline}`,
-    ...(rows.length === 0 ? [] : table([['NODE', 'PREDICTED', 'HAPPENED', 'WITHOUT WRITES', 'RESULT'], ...rows])),
-    ...trials.flatMap((trial) => trialNotes(trial, headline).map((line) => `${trial.node}: ${line}`)),
+    ...(rows.length === 0 ? [] : formatTable([['NODE', 'PREDICTED', 'HAPPENED', 'WITHOUT WRITES', 'RESULT'], ...rows])),
+    ...trials.flatMap((trial) => listTrialNotes(trial, headline).map((line) => `${trial.node}: ${line}`)),
     ...skipped.map(({ node, why }) => `${node} was not tried: ${why}.`),
     ...(summary === null ? [] : ['', summary]),
-    ...(changes === null ? [] : putBackWords(proof)),
+    ...(changes === null ? [] : describeProofRestore(proof)),
     ...(changes === null || changes.length === 0
       ? []
       : ['What is different now:', ...changes.map((one) => `  ${one}`)]),

@@ -1,6 +1,6 @@
 import { shortHash, type RecipeVersion } from '../../../shared/model/recipe-folder.ts';
 import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
-import { printable } from '../../../shared/text/printable.ts';
+import { escapeControlCharacters } from '../../../shared/text/printable.ts';
 
 /** What `quorate inspect` reports about a lab's recipe, if that is a recipe folder. */
 export interface InspectedRecipe {
@@ -13,7 +13,7 @@ export interface InspectedRecipe {
 }
 
 /** Extracts what `quorate inspect` reports about a lab's recipe. Returns undefined for a built-in recipe. */
-export function inspectedRecipe({ card, ...caveats }: LabRecipe): InspectedRecipe | undefined {
+export function toInspectedRecipe({ card, ...caveats }: LabRecipe): InspectedRecipe | undefined {
   if (card === null) return caveats;
   return card.version === undefined ? undefined : { version: card.version, ...caveats };
 }
@@ -22,17 +22,17 @@ export function inspectedRecipe({ card, ...caveats }: LabRecipe): InspectedRecip
  * Formats the caveats about a recipe that are printed under the headline, which is only as reliable as the recipe's
  * status scripts.
  */
-export function recipeLines({ version, problem, changed }: InspectedRecipe = {}): readonly string[] {
+export function formatRecipeCaveats({ version, problem, changed }: InspectedRecipe = {}): readonly string[] {
   return [
     ...(version === undefined || (version.origin === 'shipped' && version.test?.passed !== false)
       ? []
-      : [`Version ${shortHash(version.hash)} of its recipe ${testWords(version)}.`]),
-    ...[problem ?? [], changed ?? []].flat().map(printable),
+      : [`Version ${shortHash(version.hash)} of its recipe ${describeRecipeTestStatus(version)}.`]),
+    ...[problem ?? [], changed ?? []].flat().map(escapeControlCharacters),
   ];
 }
 
 /** Describes the test status of a recipe version as the end of a sentence, e.g. `has passed recipe test`. */
-export function testWords({ test }: RecipeVersion): string {
+export function describeRecipeTestStatus({ test }: RecipeVersion): string {
   if (test === undefined) return 'has not been tested on this machine (`quorate recipe test`)';
   if (!test.passed)
     return `has failed \`quorate recipe test\`${test.failed.length === 0 ? '' : `: ${test.failed.join('; ')}`}`;

@@ -1,13 +1,19 @@
 import { access, constants, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { LabError, toWireError } from '../../../shared/errors.ts';
-import { reportHtml } from '../../../shared/experiment/report-html.ts';
-import { clientTable, faultTable, findings, timeWords, verdictWords } from '../../../shared/experiment/report-words.ts';
-import { experimentFigures, type ExperimentView, type StoredExperiment } from '../../../shared/model/experiment.ts';
-import { printable } from '../../../shared/text/printable.ts';
+import { renderExperimentReport } from '../../../shared/experiment/report-html.ts';
+import {
+  clientTable,
+  faultTable,
+  listExperimentFindings,
+  formatExperimentDuration,
+  describeExperimentVerdict,
+} from '../../../shared/experiment/report-text.ts';
+import { toStoredExperiment, type ExperimentView, type StoredExperiment } from '../../../shared/model/experiment.ts';
+import { escapeControlCharacters } from '../../../shared/text/printable.ts';
 import { replaceFile } from '../../lib/files/drafts.ts';
-import { note, print, table, type Cli } from '../cli.ts';
-import { firstValue } from '../first-value.ts';
+import { printNote, printResult, formatTable, type CliContext } from '../cli.ts';
+import { awaitFirstValue } from '../first-value.ts';
 
 /** The options of `quorate report`, which `quorate experiment` also has. */
 export interface ReportOptions {
@@ -20,20 +26,20 @@ export interface ReportOptions {
  * table has all stored experiments.
  * @throws LabError 'input/*'
  */
-export async function report(cli: Cli, ids: readonly string[], options: ReportOptions): Promise<void> {
+export async function runReportCommand(cli: CliContext, ids: readonly string[], options: ReportOptions): Promise<void> {
   if (options.html !== undefined && ids.length !== 1)
     throw new LabError('input/invalid', '--html needs the id of one experiment.', {
       fix: '`quorate report` lists them.',
     });
   const reports = await Promise.all(ids.map((id) => cli.client.call('experiment.report', { id })));
   const [firstReport] = reports;
-  if (firstReport !== undefined && reports.length === 1) return showReport(cli, firstReport, options);
+  if (firstReport !== undefined && reports.length === 1) return showExperimentReport(cli, firstReport, options);
   const experiments =
     firstReport === undefined
-      ? await firstValue(cli, 'experiments', {}, { what: 'the experiments' })
-      : reports.flatMap((one) => experimentFigures(one) ?? []);
-  print(cli, 'reports', experiments, () =>
-    experiments.length === 0 ? ['No experiment has run yet.'] : comparisonLines(experiments),
+      ? await awaitFirstValue(cli, 'experiments', {}, { what: 'the experiments' })
+      : reports.flatMap((one) => toStoredExperiment(one) ?? []);
+  printResult(cli, 'reports', experiments, () =>
+    experiments.length === 0 ? ['No experiment has run yet.'] : formatExperimentComparison(experiments),
   );
 }
 
@@ -41,20 +47,24 @@ export async function report(cli: Cli, ids: readonly string[], options: ReportOp
  * Prints the report of an experiment, and saves it as HTML if `--html` is given.
  * @throws LabError 'input/invalid' if the file cannot be written
  */
-export async function showReport(cli: Cli, view: ExperimentView, { html }: ReportOptions): Promise<void> {
-  print(cli, 'experiment', view, () => reportLines(view));
+export async function showExperimentReport(
+  cli: CliContext,
+  view: ExperimentView,
+  { html }: ReportOptions,
+): Promise<void> {
+  printResult(cli, 'experiment', view, () => formatExperimentReport(view));
   if (html === undefined) return;
-  await replaceFile(html, reportHtml(view)).catch((error: unknown) => {
+  await replaceFile(html, renderExperimentReport(view)).catch((error: unknown) => {
     throw createWriteError(html, toWireError(error).message, `\`quorate report ${view.id} --html FILE\``);
   });
-  note(cli, `Saved ${html}.`);
+  printNote(cli, `Saved ${html}.`);
 }
 
 /**
  * Checks that the `--html` file can be written, so that a wrong path is reported before the experiment runs.
  * @throws LabError 'input/invalid'
  */
-export async function checkWritable(path: string): Promise<void> {
+export async function assertReportWritable(path: string): Promise<void> {
   const stats = await stat(path).catch(() => null);
   if (stats?.isDirectory() === true) throw createWriteError(path, 'it is a folder');
   await access(stats === null ? dirname(path) : path, constants.W_OK).catch((error: unknown) => {
@@ -70,32 +80,34 @@ const createWriteError = (path: string, why: string, fix?: string) =>
   });
 
 const formatWithUpperCaseHeadings = ([headings = [], ...rows]: readonly (readonly string[])[]) =>
-  table([headings.map((heading) => heading.toUpperCase()), ...rows]);
+  formatTable([headings.map((heading) => heading.toUpperCase()), ...rows]);
 
 /** Formats the report of an experiment as text. The verdict comes last, so that it stays visible on a terminal. */
-export function reportLines(view: ExperimentView): readonly string[] {
+export function formatExperimentReport(view: ExperimentView): readonly string[] {
   const { id, title, lab, recipe, settings, seed, duration, faults, left } = view;
   const context = [recipe, ...settings, ...(seed === undefined ? [] : [`seed ${seed}`])].join(', ');
   return [
-    `${title} on ${lab} (${context}), ${timeWords(duration)}, report ${id}`,
+    `${title} on ${lab} (${context}), ${formatExperimentDuration(duration)}, report ${id}`,
     ...(faults.length === 0 ? [] : ['', ...formatWithUpperCaseHeadings(faultTable(view))]),
     '',
     ...formatWithUpperCaseHeadings(clientTable(view)),
     '',
-    ...findings(view),
+    ...listExperimentFindings(view),
     ...left,
-    `${verdictWords(view)?.replace(/\.$/, '')}.`,
-  ].map(printable);
+    `${describeExperimentVerdict(view)?.replace(/\.$/, '')}.`,
+  ].map(escapeControlCharacters);
 }
 
 /** Formats a table that compares experiments, with a row for each. */
-export function comparisonLines(experiments: readonly StoredExperiment[]): readonly string[] {
-  const time = (ms: number | null) => (ms === null ? '-' : timeWords(ms));
-  return table([
+export function formatExperimentComparison(experiments: readonly StoredExperiment[]): readonly string[] {
+  const time = (ms: number | null) => (ms === null ? '-' : formatExperimentDuration(ms));
+  return formatTable([
     ['ID', 'EXPERIMENT', 'LAB', 'RECIPE', 'ACKNOWLEDGED', 'LOST', 'WITHOUT WRITES', 'MEDIAN', 'OLDEST READ'],
     ...experiments.map((one) => [
       one.id,
-      printable(`${one.name}${one.seed === undefined ? '' : ` ${one.seed}`}${one.complete ? '' : ' (ended early)'}`),
+      escapeControlCharacters(
+        `${one.name}${one.seed === undefined ? '' : ` ${one.seed}`}${one.complete ? '' : ' (ended early)'}`,
+      ),
       one.lab,
       [one.recipe, ...one.settings].join(' '),
       String(one.acknowledged),

@@ -3,10 +3,10 @@ import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
 import { findRecipe } from '../../core/requests/request.ts';
-import { needEngine, note, print, type Cli } from '../cli.ts';
-import { testWords } from './recipe-lines.ts';
-import { lookAt } from '../recipes/approve.ts';
-import { isPath } from '../recipes/recipe-path.ts';
+import { requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
+import { describeRecipeTestStatus } from './recipe-lines.ts';
+import { reviewRecipeFolder } from '../recipes/approve.ts';
+import { isPathArgument } from '../recipes/recipe-path.ts';
 import { shortHash } from '../../../shared/model/recipe-folder.ts';
 
 const detailsHint = '`quorate recipes NAME` explains the settings and actions of a recipe.';
@@ -16,38 +16,40 @@ const detailsHint = '`quorate recipes NAME` explains the settings and actions of
  * and action.
  * @throws LabError 'input/unknown'
  */
-export async function recipes(cli: Cli, name?: string): Promise<void> {
+export async function runRecipesCommand(cli: CliContext, name?: string): Promise<void> {
   const cards = await cli.client.call('recipe.list', {});
   if (name === undefined)
-    return print(cli, 'recipes', cards, () => [...cards.flatMap(formatRecipeCard), '', detailsHint]);
-  const { info } = findRecipe(isPath(name) ? resolve(name) : name, cli);
+    return printResult(cli, 'recipes', cards, () => [...cards.flatMap(formatRecipeCard), '', detailsHint]);
+  const { info } = findRecipe(isPathArgument(name) ? resolve(name) : name, cli);
   const { kind } = info;
-  const matchingCards = isPath(name)
+  const matchingCards = isPathArgument(name)
     ? [{ ...info, image: 'unknown' as const }]
     : cards.filter((one) => one.kind === kind);
   for (const card of matchingCards)
-    print(cli, 'recipe', card, () => [
+    printResult(cli, 'recipe', card, () => [
       ...formatRecipeCard({ ...card, parameters: [], actions: [] }),
-      ...(card.parameters.length === 0 ? [] : ['', `Settings (\`quorate deploy ${isPath(name) ? name : kind}\`):`]),
+      ...(card.parameters.length === 0
+        ? []
+        : ['', `Settings (\`quorate deploy ${isPathArgument(name) ? name : kind}\`):`]),
       ...card.parameters.flatMap((one) => [...formatParameters([one]), `      ${one.help}`]),
       ...(card.actions.length === 0 ? [] : ['', 'Actions (`quorate do LAB ACTION`):']),
-      ...card.actions.flatMap((action) => actionLines(action).map((line) => `  ${line}`)),
+      ...card.actions.flatMap((action) => formatActionHelp(action).map((line) => `  ${line}`)),
     ]);
 }
 
 /** Runs `quorate script`: prints the commands that deploy a lab, or a recipe's default lab, as a shell script. */
-export async function script(cli: Cli, target: string): Promise<void> {
+export async function runScriptCommand(cli: CliContext, target: string): Promise<void> {
   // An engine is needed even for a recipe, because the script contains the commands of the installed engine.
-  await needEngine(cli);
-  const review = isPath(target) ? await lookAt(cli, target) : null;
+  await requireEngine(cli);
+  const review = isPathArgument(target) ? await reviewRecipeFolder(cli, target) : null;
   const subject = [...cli.recipes.keys()].includes(target) ? { recipe: target } : { lab: target };
   const result = await cli.client.call(
     'lab.script',
     review ? { recipe: review.name, recipeVersion: review.hash } : subject,
   );
   if (review?.approved === false)
-    note(cli, `warning: You have not approved ${review.name}. Read the script before you run it.`);
-  print(cli, 'script', result, () => [result.script.trimEnd()]);
+    printNote(cli, `warning: You have not approved ${review.name}. Read the script before you run it.`);
+  printResult(cli, 'script', result, () => [result.script.trimEnd()]);
 }
 
 function formatRecipeCard(card: RecipeCard): string[] {
@@ -68,11 +70,11 @@ function formatRecipeCard(card: RecipeCard): string[] {
 function formatRecipeVersion({ version }: RecipeCard): string[] {
   if (version === undefined || version.origin === 'shipped') return [];
   const from = version.folder === undefined ? '' : ` from ${version.folder}`;
-  return [`  Added by you${from}. Version ${shortHash(version.hash)} ${testWords(version)}.`];
+  return [`  Added by you${from}. Version ${shortHash(version.hash)} ${describeRecipeTestStatus(version)}.`];
 }
 
 /** Formats an action with its usage, description and settings. */
-export function actionLines(action: ActionInfo): string[] {
+export function formatActionHelp(action: ActionInfo): string[] {
   return [
     `${formatUsage(action)}  ${action.title}`,
     `    ${action.help}`,

@@ -1,23 +1,23 @@
 import { LabError } from '../../../shared/errors.ts';
-import { diskSize } from '../../../shared/text/disk-size.ts';
+import { formatDiskSize } from '../../../shared/text/disk-size.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
-import { requireConsent, needEngine, note, print, table, type Cli } from '../cli.ts';
+import { requireConsent, requireEngine, printNote, printResult, formatTable, type CliContext } from '../cli.ts';
 import { followRun } from './follow-run.ts';
-import { labSummaries } from './labs.ts';
+import { fetchLabSummaries } from './labs.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
-async function findSnapshot(cli: Cli, lab: string, name: string): Promise<Snapshot | undefined> {
+async function findSnapshot(cli: CliContext, lab: string, name: string): Promise<Snapshot | undefined> {
   return (await cli.client.call('snapshot.list', { lab })).find((one) => one.name === name);
 }
 
 /** Runs `quorate snapshot take`: saves a snapshot of a lab, and prints its name and size. */
 export async function takeSnapshot(
-  cli: Cli,
+  cli: CliContext,
   lab: string,
   requestedName: string | undefined,
   options: { readonly force?: true } = {},
 ): Promise<void> {
-  await needEngine(cli);
+  await requireEngine(cli);
   const { runId, name } = await cli.client.call('snapshot.take', {
     lab,
     ...(requestedName === undefined ? {} : { name: requestedName }),
@@ -26,35 +26,40 @@ export async function takeSnapshot(
   await followRun(cli, runId, { keep: false, lines: false });
   const snapshot = await findSnapshot(cli, lab, name);
   if (snapshot === undefined) throw new LabError('engine/not-found', `${name} was saved, but has been removed since.`);
-  print(cli, 'snapshot', snapshot, () => [`${lab}: saved as ${name}, ${diskSize(snapshot.bytes)}`]);
+  printResult(cli, 'snapshot', snapshot, () => [`${lab}: saved as ${name}, ${formatDiskSize(snapshot.bytes)}`]);
 }
 
 /** Runs `quorate snapshot list`: prints the snapshots of one lab, or of all labs. */
-export async function listSnapshots(cli: Cli, lab: string | undefined): Promise<void> {
-  await needEngine(cli);
+export async function listSnapshots(cli: CliContext, lab: string | undefined): Promise<void> {
+  await requireEngine(cli);
   const snapshots = await cli.client.call('snapshot.list', lab === undefined ? {} : { lab });
-  print(cli, 'snapshots', snapshots, () => {
+  printResult(cli, 'snapshots', snapshots, () => {
     if (snapshots.length === 0)
       return [`There are no snapshots. \`quorate snapshot take ${lab ?? 'LAB'}\` saves a lab.`];
     const rows = snapshots.map((one) => [
       ...[one.lab, one.name, one.takenAt === 0 ? '' : `${new Date(one.takenAt).toISOString().slice(0, 19)}Z`],
-      ...[String(one.nodes.length), diskSize(one.bytes), getRemark(one)],
+      ...[String(one.nodes.length), formatDiskSize(one.bytes), getRemark(one)],
     ]);
-    return table([['LAB', 'SNAPSHOT', 'TAKEN', 'NODES', 'SIZE', ''], ...rows]);
+    return formatTable([['LAB', 'SNAPSHOT', 'TAKEN', 'NODES', 'SIZE', ''], ...rows]);
   });
 }
 
 function getRemark({ complete, proof }: Snapshot): string {
   if (!complete) return 'interrupted: cannot be restored';
-  return proof === true ? 'of a proof that has not ended' : '';
+  return proof === true ? 'taken by an unfinished proof' : '';
 }
 
 /**
  * Runs `quorate snapshot restore`. If the lab still exists, it first says what will be lost, and asks for confirmation.
  */
-export async function restoreSnapshot(cli: Cli, lab: string, name: string, options: ApprovalOptions): Promise<void> {
-  await needEngine(cli);
-  const currentLab = (await labSummaries(cli)).find((one) => one.name === lab);
+export async function restoreSnapshot(
+  cli: CliContext,
+  lab: string,
+  name: string,
+  options: ApprovalOptions,
+): Promise<void> {
+  await requireEngine(cli);
+  const currentLab = (await fetchLabSummaries(cli)).find((one) => one.name === lab);
   const snapshot = await findSnapshot(cli, lab, name);
   if (currentLab !== undefined && snapshot !== undefined) {
     const since = new Date(snapshot.takenAt).toLocaleString('en-GB');
@@ -65,19 +70,19 @@ export async function restoreSnapshot(cli: Cli, lab: string, name: string, optio
   }
   const { runId } = await withApproval(cli, options, () => cli.client.call('snapshot.restore', { lab, name }));
   await followRun(cli, runId, { keep: true, lines: false });
-  print(cli, 'snapshot-change', { lab, snapshot: name }, () => [`${lab}: restored to ${name}`]);
+  printResult(cli, 'snapshot-change', { lab, snapshot: name }, () => [`${lab}: restored to ${name}`]);
 }
 
 /** Runs `quorate snapshot remove`, after asking for confirmation. */
 export async function removeSnapshot(
-  cli: Cli,
+  cli: CliContext,
   lab: string,
   name: string,
   options: { readonly yes?: true },
 ): Promise<void> {
-  await needEngine(cli);
+  await requireEngine(cli);
   await requireConsent(cli, options, `Remove the snapshot ${name} of ${lab}?`, 'Nothing was removed.');
   await cli.client.call('snapshot.remove', { lab, name });
-  print(cli, 'snapshot-change', { lab, snapshot: name }, () => [`${lab}: snapshot ${name} removed`]);
-  if (!cli.json) note(cli, `${lab} itself was not changed.`);
+  printResult(cli, 'snapshot-change', { lab, snapshot: name }, () => [`${lab}: snapshot ${name} removed`]);
+  if (!cli.json) printNote(cli, `${lab} itself was not changed.`);
 }

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { toWireError } from '../../../shared/errors.ts';
 import { maskPasswords } from '../../lib/secrets/mask-passwords.ts';
 import { LabShell } from '../../features/walkthroughs/session/lab-shell.ts';
-import { note, type Cli } from '../cli.ts';
-import type { CommandGoal, Waiting } from './wait-goal.ts';
+import { printNote, type CliContext } from '../cli.ts';
+import type { CommandGoal, WaitControl } from './wait-goal.ts';
 
 /** The pause between two attempts of the command, and the timeout of each attempt. */
 const timingsMs = { pause: 1000, run: 15_000 } as const;
@@ -14,19 +14,19 @@ const timingsMs = { pause: 1000, run: 15_000 } as const;
  * @returns true once the command has succeeded, or false if only one attempt was requested and it failed
  * @throws LabError 'input/unknown' if the lab or the node is gone, 'engine/*', or the reason of the signal
  */
-export async function askUntilDone(
-  cli: Cli,
+export async function retryCommandUntilSuccess(
+  cli: CliContext,
   lab: string,
   { node, command }: CommandGoal,
-  waiting: Waiting,
+  waiting: WaitControl,
 ): Promise<boolean> {
   const { signal, once, onUnmet } = waiting;
   let lastRole = '';
   const onRole = (sentence: string) => {
-    if (sentence !== lastRole) note(cli, (lastRole = sentence));
+    if (sentence !== lastRole) printNote(cli, (lastRole = sentence));
   };
   const shell = new LabShell(lab, { ...cli, onRole });
-  onUnmet('The command has not ended.');
+  onUnmet('The command has not finished.');
   for (;;) {
     try {
       const result = await shell.exec(node, shell.fill({ text: command }), { timeout: timingsMs.run, signal });

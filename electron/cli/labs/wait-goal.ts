@@ -1,27 +1,31 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { whyUnhealthy } from '../../../shared/verdict/health.ts';
-import { verdictOf } from '../../../shared/verdict/verdict.ts';
+import { explainUnhealthy } from '../../../shared/verdict/health.ts';
+import { computeVerdict } from '../../../shared/verdict/verdict.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
-import { askView } from '../../features/walkthroughs/checks/ask-view.ts';
-import { readCondition, type Condition } from '../../features/walkthroughs/checks/conditions.ts';
-import { whyNoField } from '../../features/walkthroughs/parsing/check-fields.ts';
+import { evaluateViewCondition } from '../../features/walkthroughs/checks/evaluate-check.ts';
+import { parseCheckCondition, type CheckCondition } from '../../features/walkthroughs/checks/conditions.ts';
+import { validateConditionPath } from '../../features/walkthroughs/parsing/check-fields.ts';
 import { scanShell } from '../../features/walkthroughs/parsing/commands/shell-text.ts';
-import { whyAlwaysTrue, whyNeverTrue, whyUnlikely } from '../../features/walkthroughs/parsing/field-values.ts';
-import { whyNoNodeOrRole } from '../../features/walkthroughs/parsing/node-names.ts';
-import type { Why } from '../../features/walkthroughs/parsing/problems.ts';
-import { headlineText } from './headline.ts';
-import { knownRecipeOf, type Catalogue } from '../../core/recipes/catalogue.ts';
+import {
+  detectAlwaysTrue,
+  detectNeverTrue,
+  detectUnlikelyCondition,
+} from '../../features/walkthroughs/parsing/field-values.ts';
+import { validateNodeOrRole } from '../../features/walkthroughs/parsing/node-names.ts';
+import type { ProblemText } from '../../features/walkthroughs/parsing/problems.ts';
+import { formatHeadlineText } from './headline.ts';
+import { findLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 
 /** The condition that `quorate wait --for` waits for, with its text as typed. */
-export type Goal = (Condition | { readonly kind: 'healthy' }) & { readonly text: string };
+export type WaitGoal = (CheckCondition | { readonly kind: 'healthy' }) & { readonly text: string };
 /** A goal that is reached when a command succeeds on a node. */
-export type CommandGoal = Extract<Goal, { kind: 'command' }>;
+export type CommandGoal = Extract<WaitGoal, { kind: 'command' }>;
 /** A goal that is evaluated against the lab's view. */
-export type ViewGoal = Exclude<Goal, CommandGoal>;
+export type ViewGoal = Exclude<WaitGoal, CommandGoal>;
 
 /** Controls a running `quorate wait`: when it stops, and where it reports an unmet goal. */
-export interface Waiting {
+export interface WaitControl {
   readonly signal: AbortSignal;
   /** Whether to check only once, as with `--timeout 0`. */
   readonly once: boolean;
@@ -33,16 +37,19 @@ const createGoalError = (message: string, fix?: string) =>
   new LabError('input/invalid', message, { field: 'for', ...(fix === undefined ? {} : { fix }) });
 
 /** Parses `--for`, and validates it as far as that is possible without the lab. @throws LabError 'input/invalid' */
-export function readGoal([firstValue = 'healthy', ...extraValues]: readonly string[], recipes: Catalogue): Goal {
+export function parseWaitGoal(
+  [firstValue = 'healthy', ...extraValues]: readonly string[],
+  recipes: Catalogue,
+): WaitGoal {
   if (extraValues.length > 0)
     throw createGoalError('`--for` takes one condition.', 'Wait for each with a command of its own.');
   const text = firstValue.trim();
   if (text === 'healthy') return { kind: 'healthy', text };
   if (didYouMean(text, ['healthy']) !== null)
     throw createGoalError(`"${text}" is not a condition.`, 'Did you mean "healthy"?');
-  const condition = readCondition(text);
+  const condition = parseCheckCondition(text);
   if (typeof condition === 'string') throw createGoalError(condition);
-  if (condition.kind === 'view') throwIfInvalid(whyNoField(condition, { nodes: [], recipe: null, recipes }));
+  if (condition.kind === 'view') throwIfInvalid(validateConditionPath(condition, { nodes: [], recipe: null, recipes }));
   else {
     const { bare, missing } = scanShell(condition.command);
     if (bare.trim() === '') throw createGoalError('This command is only a comment.');
@@ -56,22 +63,22 @@ export function readGoal([firstValue = 'healthy', ...extraValues]: readonly stri
  * @returns a warning if the goal is probably not what the user meant, otherwise null
  * @throws LabError 'input/invalid'
  */
-export function checkGoal(goal: Goal, view: LabView, recipes: Catalogue): string | null {
+export function checkWaitGoal(goal: WaitGoal, view: LabView, recipes: Catalogue): string | null {
   if (goal.kind === 'healthy') return null;
   // A negated goal such as `not nodes.node-3` may name a node that has already been removed.
   const negatedNodes =
     goal.kind === 'view' && goal.not ? goal.path.map(({ name }) => name).filter((name) => /^node-\d+$/.test(name)) : [];
   const nodes = [...new Set([...view.nodes.map(({ name }) => name), ...negatedNodes])];
-  const lab = { nodes, recipe: knownRecipeOf(recipes, view.request)?.info ?? null, recipes };
+  const lab = { nodes, recipe: findLabRecipe(recipes, view.request)?.info ?? null, recipes };
   throwIfInvalid(
     goal.kind === 'command'
-      ? whyNoNodeOrRole(goal.node, lab)
-      : (whyNoField(goal, lab) ?? whyNeverTrue(goal, lab) ?? whyAlwaysTrue(goal, lab)),
+      ? validateNodeOrRole(goal.node, lab)
+      : (validateConditionPath(goal, lab) ?? detectNeverTrue(goal, lab) ?? detectAlwaysTrue(goal, lab)),
   );
-  return goal.kind === 'view' ? (whyUnlikely(goal, lab)?.join(' ') ?? null) : null;
+  return goal.kind === 'view' ? (detectUnlikelyCondition(goal, lab)?.join(' ') ?? null) : null;
 }
 
-function throwIfInvalid(why: Why | null): void {
+function throwIfInvalid(why: ProblemText | null): void {
   if (why !== null) throw createGoalError(why[0], why[1]);
 }
 
@@ -79,13 +86,13 @@ function throwIfInvalid(why: Why | null): void {
  * Returns null if the view has reached the goal, otherwise sentences that say what it shows instead. A goal that relies
  * on the absence of warnings is not reached while checks are still running.
  */
-export function whyNotReached(goal: ViewGoal, view: LabView): string | null {
+export function explainUnmetGoal(goal: ViewGoal, view: LabView): string | null {
   if (goal.kind === 'view') {
-    const { state, message } = askView(goal, view);
+    const { state, message } = evaluateViewCondition(goal, view);
     if (state !== 'done') return message;
     const countsOnAbsence = goal.path[0]?.name === 'warnings' && (goal.not || goal.compare !== null);
-    return view.unsettled === true && countsOnAbsence ? 'Some checks have not ended.' : null;
+    return view.unsettled === true && countsOnAbsence ? 'Some checks have not finished.' : null;
   }
-  const why = whyUnhealthy(view);
-  return why === null ? null : `${why}. Headline: ${headlineText(verdictOf(view, view.at))}.`;
+  const why = explainUnhealthy(view);
+  return why === null ? null : `${why}. Headline: ${formatHeadlineText(computeVerdict(view, view.at))}.`;
 }

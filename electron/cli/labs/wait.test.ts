@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import { commandLine } from '../../../test/fakes/cli/command-line.ts';
-import { labOf } from '../../../test/fakes/shared/judged.ts';
+import { runCommandLineInProcess } from '../../../test/fakes/cli/command-line.ts';
+import { buildVerdictInput } from '../../../test/fakes/shared/judged.ts';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
 
 beforeEach(() => vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
 afterEach(() => vi.useRealTimers());
 
 function viewOf(database: DatabaseView, more: object = {}) {
-  const lab = labOf([database]);
+  const lab = buildVerdictInput([database]);
   const nodes = lab.nodes.map((node) => ({ ...node, answers: { answers: true, observedAt: 1 } }));
   return {
     ...lab,
@@ -43,7 +43,7 @@ async function waited(views: readonly (object | null)[], settledAt: number, ...w
     if (second < settledAt) await new Promise<void>((resolve) => settling.push(resolve));
     return current();
   };
-  const result = commandLine({ client: { call, subscribe } }, 'wait', 'a', ...words);
+  const result = runCommandLineInProcess({ client: { call, subscribe } }, 'wait', 'a', ...words);
   const hasEnded = () => Promise.race([result.then(() => true), vi.advanceTimersByTimeAsync(1000).then(() => false)]);
   await vi.dynamicImportSettled();
   while (!(await hasEnded())) {

@@ -1,11 +1,11 @@
-import { optionAmount } from '../../../shared/amounts/read-amount.ts';
+import { parseOptionAmount } from '../../../shared/amounts/parse-amount.ts';
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { summaryOf } from '../../../shared/verdict/summary.ts';
-import { needEngine, note, print, type Cli } from '../cli.ts';
-import { firstValue } from '../first-value.ts';
-import { askUntilDone } from './wait-command.ts';
-import { checkGoal, readGoal, whyNotReached, type ViewGoal, type Waiting } from './wait-goal.ts';
+import { summariseVerdict } from '../../../shared/verdict/summary.ts';
+import { requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
+import { awaitFirstValue } from '../first-value.ts';
+import { retryCommandUntilSuccess } from './wait-command.ts';
+import { checkWaitGoal, parseWaitGoal, explainUnmetGoal, type ViewGoal, type WaitControl } from './wait-goal.ts';
 
 const timeoutRange = { unit: 's', min: 0, max: 86_400, fractions: true } as const;
 
@@ -19,24 +19,24 @@ export interface WaitOptions {
  * Runs `quorate wait`: waits until a lab is healthy, or fulfils a condition in the syntax that walkthroughs use.
  * @throws LabError 'step/timeout' with what was last seen, 'input/*', 'engine/*', 'cancelled'
  */
-export async function wait(cli: Cli, lab: string, options: WaitOptions): Promise<void> {
-  const goal = readGoal(options.for ?? [], cli.recipes);
-  const timeoutSeconds = optionAmount('timeout', options.timeout, timeoutRange);
-  await needEngine(cli);
+export async function runWaitCommand(cli: CliContext, lab: string, options: WaitOptions): Promise<void> {
+  const goal = parseWaitGoal(options.for ?? [], cli.recipes);
+  const timeoutSeconds = parseOptionAmount('timeout', options.timeout, timeoutRange);
+  await requireEngine(cli);
   const startedAt = performance.now();
-  const initialView = await firstValue(cli, 'lab', { lab }, { what: `the nodes of ${lab}` });
+  const initialView = await awaitFirstValue(cli, 'lab', { lab }, { what: `the nodes of ${lab}` });
   if (initialView.concealed === true && goal.kind !== 'command')
     throw new LabError('input/invalid', `A challenge hides the status of ${lab}.`, {
       field: 'lab',
       fix: `See whether it is solved: \`quorate challenge check ${lab}\``,
     });
-  const warning = checkGoal(goal, initialView, cli.recipes);
-  if (warning !== null) note(cli, `warning: ${warning}`);
+  const warning = checkWaitGoal(goal, initialView, cli.recipes);
+  if (warning !== null) printNote(cli, `warning: ${warning}`);
 
   let lastSeen = 'Nothing has responded yet.';
   const deadline = new AbortController();
   const timer = timeoutSeconds === 0 ? undefined : setTimeout(() => deadline.abort(), timeoutSeconds * 1000);
-  const waiting: Waiting = {
+  const waiting: WaitControl = {
     signal: AbortSignal.any([cli.signal, deadline.signal]),
     once: timeoutSeconds === 0,
     onUnmet: (reason) => (lastSeen = reason),
@@ -45,7 +45,7 @@ export async function wait(cli: Cli, lab: string, options: WaitOptions): Promise
   let view: LabView | null = null;
   let isDone = false;
   try {
-    if (goal.kind === 'command') isDone = await askUntilDone(cli, lab, goal, waiting);
+    if (goal.kind === 'command') isDone = await retryCommandUntilSuccess(cli, lab, goal, waiting);
     else isDone = (view = await watchUntilDone(cli, lab, goal, waiting)) !== null;
   } catch (error) {
     if (cli.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
@@ -62,17 +62,17 @@ export async function wait(cli: Cli, lab: string, options: WaitOptions): Promise
       },
     );
   const seconds = Math.round((performance.now() - startedAt) / 100) / 10;
-  const result = { lab, for: goal.text, seconds, ...(view === null ? {} : { verdict: summaryOf(view) }) };
-  print(cli, 'wait', result, () => [`${lab}: ${goal.text}, after ${seconds} s`]);
+  const result = { lab, for: goal.text, seconds, ...(view === null ? {} : { verdict: summariseVerdict(view) }) };
+  printResult(cli, 'wait', result, () => [`${lab}: ${goal.text}, after ${seconds} s`]);
 }
 
 /**
  * Observes the lab until it reaches the goal, and returns that view. Returns null if only one check was requested and
  * it failed.
  */
-async function watchUntilDone(cli: Cli, lab: string, goal: ViewGoal, { signal, once, onUnmet }: Waiting) {
+async function watchUntilDone(cli: CliContext, lab: string, goal: ViewGoal, { signal, once, onUnmet }: WaitControl) {
   const isReached = (view: LabView) => {
-    const why = whyNotReached(goal, view);
+    const why = explainUnmetGoal(goal, view);
     if (why !== null) onUnmet(why);
     return why === null;
   };
@@ -88,7 +88,7 @@ async function watchUntilDone(cli: Cli, lab: string, goal: ViewGoal, { signal, o
     const onView = (view: LabView) => {
       newest = view;
       if (!isReached(view)) return;
-      onUnmet('It looked so, but not all checks had ended.');
+      onUnmet('The condition seemed to hold, but not all checks had finished.');
       onReached(view);
     };
     unsubscribe = cli.client.subscribe('lab', { lab }, onView, (error) =>

@@ -1,18 +1,18 @@
 import type { Command } from 'commander';
 import { LabError } from '../../../shared/errors.ts';
-import { offeredWords } from '../../../shared/model/role-words.ts';
-import type { Cli } from '../cli.ts';
-import { actionsOf } from '../labs/do.ts';
-import { labSummaries } from '../labs/labs.ts';
+import { listRoleNames } from '../../../shared/model/role-words.ts';
+import type { CliContext } from '../cli.ts';
+import { listLabActions } from '../labs/do.ts';
+import { fetchLabSummaries } from '../labs/labs.ts';
 
 /** A command or subcommand of `quorate`, reduced to what shell completion needs. */
-export interface Verb {
+export interface CompletableCommand {
   readonly name: string;
   readonly options: readonly string[];
   /** The kind of each argument. The last one repeats if `variadic`. */
   readonly arguments: readonly ('lab' | 'node' | 'action' | 'recipe' | 'shell' | 'snapshot' | 'verb' | 'other')[];
   readonly variadic: boolean;
-  readonly verbs: readonly Verb[];
+  readonly verbs: readonly CompletableCommand[];
 }
 
 /** The options whose value is a node. */
@@ -24,16 +24,16 @@ const shells = ['bash', 'zsh', 'fish'] as const;
  * Returns the shell completions for the argument at the cursor.
  * @param argv the arguments after `quorate`, up to and including the one at the cursor, which can be empty
  */
-export async function candidates(
-  cli: Cli,
-  verbs: readonly Verb[],
+export async function listCompletions(
+  cli: CliContext,
+  verbs: readonly CompletableCommand[],
   argv: readonly string[],
 ): Promise<readonly string[]> {
   const current = argv.at(-1) ?? '';
   const preceding = argv.slice(0, -1);
   const verb = verbs.find((candidate) => candidate.name === preceding[0]);
   if (!verb) return preceding.length === 0 ? verbs.map(({ name }) => name) : [];
-  if (verb.verbs.length > 0) return candidates(cli, verb.verbs, argv.slice(1));
+  if (verb.verbs.length > 0) return listCompletions(cli, verb.verbs, argv.slice(1));
   if (preceding.at(-1) === '--on') return (await cli.client.call('engine.places', {})).map(({ name }) => name);
   if (current.startsWith('-')) return verb.options;
   const positionals = preceding
@@ -62,23 +62,23 @@ export async function candidates(
     return [...new Set(snapshots.map(({ lab, name }) => (kind === 'lab' ? lab : name)))];
   }
   if (kind !== 'lab' && kind !== 'node' && kind !== 'action') return [];
-  const labs = await labSummaries(cli);
+  const labs = await fetchLabSummaries(cli);
   if (kind === 'lab') return labs.map((lab) => lab.name);
   const lab = labs.find(({ name }) => name === positionals[0]);
   if (lab === undefined) return [];
-  const actions = verb.arguments.includes('action') ? await actionsOf(cli, lab.name) : [];
+  const actions = verb.arguments.includes('action') ? await listLabActions(cli, lab.name) : [];
   if (kind === 'action') return actions.map(({ id }) => id);
   const isForLab = actions.some(({ id, on }) => id === positionals[1] && on === 'lab');
   if (isForLab) return [];
   const { card } = await cli.client.call('lab.recipe', { lab: lab.name });
-  return [...lab.nodes.map((node) => node.name), ...offeredWords(card?.databases ?? [])];
+  return [...lab.nodes.map((node) => node.name), ...listRoleNames(card?.databases ?? [])];
 }
 
 /**
  * Returns the script with which a shell gets its completions from `quorate __complete`.
  * @throws LabError 'input/unknown'
  */
-export function completionScript(shell: string): string {
+export function getCompletionScript(shell: string): string {
   switch (shell) {
     case 'bash':
       return `_quorate() {
@@ -113,7 +113,7 @@ complete -c quorate -a '(__quorate)'
 }
 
 /** Converts the subcommands of a Commander command to the form that completion needs. Each alias gets its own entry. */
-export function verbsOf(parent: Command): Verb[] {
+export function listCompletableCommands(parent: Command): CompletableCommand[] {
   return parent.commands
     .filter((command) => !command.name().startsWith('__'))
     .flatMap((command) => [command.name(), ...command.aliases()].map((name) => ({ command, name })))
@@ -122,11 +122,11 @@ export function verbsOf(parent: Command): Verb[] {
       options: command.options.flatMap((option) => option.long ?? []),
       arguments: command.registeredArguments.map((argument) => getArgumentKind(argument.name())),
       variadic: command.registeredArguments.at(-1)?.variadic === true,
-      verbs: verbsOf(command),
+      verbs: listCompletableCommands(command),
     }));
 }
 
-function getArgumentKind(argument: string): Verb['arguments'][number] {
+function getArgumentKind(argument: string): CompletableCommand['arguments'][number] {
   const kinds = ['lab', 'node', 'action', 'recipe', 'shell', 'snapshot'] as const;
   return kinds.find((kind) => kind === argument) ?? 'other';
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
-import type { Cli } from '../cli.ts';
-import { doctor } from './doctor.ts';
+import type { CliContext } from '../cli.ts';
+import { runDoctorCommand } from './doctor.ts';
 
 const ready: EngineHealth = {
   state: 'ready',
@@ -40,8 +40,8 @@ async function run(answers: Readonly<Record<string, unknown>>, options: { clean?
         );
       },
     },
-  } as unknown as Cli;
-  const error: unknown = await doctor(cli, options).then(
+  } as unknown as CliContext;
+  const error: unknown = await runDoctorCommand(cli, options).then(
     () => null,
     (thrown: unknown) => thrown,
   );

@@ -1,13 +1,13 @@
-import { diskSize, totalBytes } from '../../../shared/text/disk-size.ts';
+import { formatDiskSize, sumDiskBytes } from '../../../shared/text/disk-size.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { EngineHealth, PlaceInfo } from '../../../shared/model/engine.ts';
+import type { EngineHealth, EngineTargetInfo } from '../../../shared/model/engine.ts';
 import type { OldImage } from '../../../shared/model/recipe.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import { thisHost } from '../../lib/host.ts';
-import { damagedFiles, damagedWords } from '../../lib/state/damaged-files.ts';
-import { stateFolder } from '../../lib/user-folders.ts';
-import { needReady, note, print, type Cli } from '../cli.ts';
-import { kernelLines, tryKernels } from './kernels.ts';
+import { listDamagedFiles, describeDamagedFile } from '../../lib/state/damaged-files.ts';
+import { getStateFolder } from '../../lib/user-folders.ts';
+import { assertEngineReady, printNote, printResult, type CliContext } from '../cli.ts';
+import { formatKernelSupport, checkKernelSupport } from './kernels.ts';
 
 /**
  * Runs `quorate doctor`: prints whether labs can run on this machine, which engines were tried, and how to fix
@@ -15,7 +15,10 @@ import { kernelLines, tryKernels } from './kernels.ts';
  * that were removed.
  * @throws LabError 'engine/*' if labs cannot run, or an image could not be removed
  */
-export async function doctor(cli: Cli, options: { readonly clean?: true; readonly links?: true }): Promise<void> {
+export async function runDoctorCommand(
+  cli: CliContext,
+  options: { readonly clean?: true; readonly links?: true },
+): Promise<void> {
   const health = await cli.client.call('engine.look', {});
   const cards = await cli.client.call('recipe.list', {});
   const images = cards.map(({ kind, image }) => ({ recipe: kind, image }));
@@ -26,29 +29,29 @@ export async function doctor(cli: Cli, options: { readonly clean?: true; readonl
   const forgotten = options.clean ? await cli.client.call('engine.forget', {}) : [];
   const oldImages = ready ? await cli.client.call('image.old', {}) : [];
   const snapshots = ready ? await cli.client.call('snapshot.list', {}) : [];
-  const kernels = await tryKernels(cli, targets, options.links === true);
+  const kernels = await checkKernelSupport(cli, targets, options.links === true);
   const optionalKeys = {
     ...(otherTargets.length === 0 ? {} : { places: targets }),
     ...(options.clean ? { removed, forgotten } : {}),
   };
-  print(cli, 'doctor', { engine: health, images, oldImages, snapshots, kernels, ...optionalKeys }, () => [
+  printResult(cli, 'doctor', { engine: health, images, oldImages, snapshots, kernels, ...optionalKeys }, () => [
     ...formatHealth(health),
     ...otherTargets.flatMap(formatEngineTarget),
-    ...kernels.flatMap(kernelLines),
+    ...kernels.flatMap(formatKernelSupport),
     ...images.map(({ recipe, image }) => `image of ${recipe}: ${image}`),
     ...removed.filter(({ why }) => why === '').map(({ tag }) => `removed ${tag}`),
     ...forgotten.map((lab) => `forgot ${lab}, whose engine was removed`),
     ...oldImages.map(formatOldImage),
     ...formatSnapshotUsage(snapshots),
   ]);
-  for (const file of await damagedFiles(stateFolder(thisHost()))) note(cli, damagedWords(file));
+  for (const file of await listDamagedFiles(getStateFolder(thisHost()))) printNote(cli, describeDamagedFile(file));
   // The engines that were tried are already printed, so the error leaves them out.
-  needReady({ ...health, tried: [] });
+  assertEngineReady({ ...health, tried: [] });
   const notRemoved = removed.filter(({ why }) => why !== '');
   if (notRemoved.length > 0)
     throw new LabError('engine/refused', notRemoved.map(({ tag, why }) => `${tag}: ${why}`).join('\n'));
   if (oldImages.some(({ usedBy }) => usedBy.length === 0))
-    note(cli, '`quorate doctor --clean` removes the unused images.');
+    printNote(cli, '`quorate doctor --clean` removes the unused images.');
 }
 
 function formatOldImage({ tag, usedBy }: OldImage): string {
@@ -59,12 +62,12 @@ function formatOldImage({ tag, usedBy }: OldImage): string {
 function formatSnapshotUsage(snapshots: readonly Snapshot[]): string[] {
   return [...new Set(snapshots.map(({ lab }) => lab))].toSorted().map((lab) => {
     const labSnapshots = snapshots.filter((snapshot) => snapshot.lab === lab);
-    return `${labSnapshots.length} ${labSnapshots.length === 1 ? 'snapshot' : 'snapshots'} of ${lab}: ${diskSize(totalBytes(labSnapshots))}`;
+    return `${labSnapshots.length} ${labSnapshots.length === 1 ? 'snapshot' : 'snapshots'} of ${lab}: ${formatDiskSize(sumDiskBytes(labSnapshots))}`;
   });
 }
 
 /** Formats the health of an engine target other than the default one. */
-function formatEngineTarget({ name, health }: PlaceInfo): string[] {
+function formatEngineTarget({ name, health }: EngineTargetInfo): string[] {
   if (health === undefined) return [];
   return [
     `--on ${name}: ${health.state === 'ready' && health.engine !== 'vm' ? 'ready' : health.message}`,

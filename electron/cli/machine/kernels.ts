@@ -1,12 +1,12 @@
 import { toWireError } from '../../../shared/errors.ts';
-import type { PlaceInfo } from '../../../shared/model/engine.ts';
+import type { EngineTargetInfo } from '../../../shared/model/engine.ts';
 import { kernelAbilities, type KernelCheck } from '../../../shared/model/link.ts';
-import type { Cli } from '../cli.ts';
-import { showingBuild } from '../labs/link.ts';
+import type { CliContext } from '../cli.ts';
+import { withSidecarBuildProgress } from '../labs/link.ts';
 
 /** What the kernel of one engine target supports for link faults and packet capture, as `quorate doctor` reports it. */
-export interface Kernel {
-  /** The name of the engine target (`PlaceInfo.name`). */
+export interface KernelSupport {
+  /** The name of the engine target (`EngineTargetInfo.name`). */
   readonly place: string;
   /** The result for each feature, or null if nothing was tested because the sidecar image is not built. */
   readonly checks: readonly KernelCheck[] | null;
@@ -22,12 +22,16 @@ const featureLabels: Readonly<Record<KernelCheck['ability'], string>> = {
  * Tests the kernel of each container engine that is ready.
  * @param build whether to build the sidecar image if it is missing
  */
-export async function tryKernels(cli: Cli, targets: readonly PlaceInfo[], build: boolean): Promise<readonly Kernel[]> {
-  const kernels: Kernel[] = [];
+export async function checkKernelSupport(
+  cli: CliContext,
+  targets: readonly EngineTargetInfo[],
+  build: boolean,
+): Promise<readonly KernelSupport[]> {
+  const kernels: KernelSupport[] = [];
   for (const { name: place, health } of targets) {
     if (health?.state !== 'ready' || health.engine === 'vm' || health.engine === 'incus') continue;
     const call = () => cli.client.call('links.check', { on: place, build }, cli.signal);
-    const checks = await (build ? showingBuild(cli, call) : call()).catch((thrown: unknown) => {
+    const checks = await (build ? withSidecarBuildProgress(cli, call) : call()).catch((thrown: unknown) => {
       const { code, message: why } = toWireError(thrown);
       if (code === 'cancelled' || code.startsWith('image/')) throw thrown;
       return kernelAbilities.map((ability) => ({ ability, works: false, why }));
@@ -38,7 +42,7 @@ export async function tryKernels(cli: Cli, targets: readonly PlaceInfo[], build:
 }
 
 /** Formats the kernel checks of one engine target. */
-export function kernelLines({ place, checks }: Kernel): string[] {
+export function formatKernelSupport({ place, checks }: KernelSupport): string[] {
   if (checks === null)
     return [`links on ${place}: not tried; \`quorate doctor --links\` builds their image and tries them`];
   return [

@@ -1,14 +1,19 @@
 import { Readable } from 'node:stream';
 import { FrameReader } from '../../engines/commands/frames.ts';
-import { startCopyProgram, type CopyPlace } from '../../engines/nodes/copy-program.ts';
-import { notACopy, type LocalTarget } from './copy-target.ts';
+import { startCopyProgram, type CopyEndpoint } from '../../engines/nodes/copy-program.ts';
+import { createInvalidCopyError, type LocalCopyTarget } from './copy-target.ts';
 
 /**
  * Copies a file or a folder out of a node for `quorate cp`: runs the `send-files` program there, and passes its frames
  * to `target`, which it closes afterwards.
  * @throws LabError, and the errors of `node:fs`
  */
-export async function copyOut(place: CopyPlace, path: string, target: LocalTarget, signal: AbortSignal): Promise<void> {
+export async function copyOutOfNode(
+  place: CopyEndpoint,
+  path: string,
+  target: LocalCopyTarget,
+  signal: AbortSignal,
+): Promise<void> {
   let resume = () => {};
   // In object mode the stream does not concatenate the chunks.
   const output = new Readable({ objectMode: true, signal, read: () => resume() });
@@ -30,14 +35,14 @@ export async function copyOut(place: CopyPlace, path: string, target: LocalTarge
       const nonFrameOutput = reader.feed(chunk);
       for (const frame of frames.splice(0)) {
         signal.throwIfAborted();
-        await target.take(...frame);
+        await target.receiveFrame(...frame);
         if (frame[0] === 'E') return;
       }
       // If the engine cannot start the program, it sends its error message instead.
-      if (nonFrameOutput !== null) throw notACopy(JSON.stringify(nonFrameOutput.slice(0, 200)));
+      if (nonFrameOutput !== null) throw createInvalidCopyError(JSON.stringify(nonFrameOutput.slice(0, 200)));
     }
     await program.ended;
-    throw notACopy('only a part');
+    throw createInvalidCopyError('only a part');
   } finally {
     await Promise.all([program.stop(), target.close()]);
   }

@@ -1,9 +1,9 @@
 import * as fs from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { inFolder } from '../../lib/files/byte-paths.ts';
-import { hasCode, refusal } from '../../lib/files/drafts.ts';
-import { copyFrame } from '../../engines/nodes/copy-frames.ts';
-import type { CopyIn } from '../../engines/nodes/copy-in.ts';
+import { joinBytePath } from '../../lib/files/byte-paths.ts';
+import { hasFsErrorCode, createFsError } from '../../lib/files/drafts.ts';
+import { encodeCopyFrame } from '../../engines/nodes/copy-frames.ts';
+import type { InboundCopy } from '../../engines/nodes/inbound-copy.ts';
 
 /** Receives the messages of `quorate cp` about individual files. */
 export interface CopyRemarks {
@@ -21,9 +21,9 @@ const slash = Buffer.from('/');
  * The sending side of `quorate cp` into a node: reads local files and sends them as frames.
  * `resources/node-programs/send-files.pl` applies the same rules when a node is the source.
  */
-export class LocalSource {
+export class LocalCopySource {
   constructor(
-    private readonly into: CopyIn,
+    private readonly into: InboundCopy,
     private readonly remarks: CopyRemarks,
   ) {}
 
@@ -39,19 +39,19 @@ export class LocalSource {
       if (stats.isFile()) await this.#sendFile(path, relative);
       else if (stats.isDirectory()) {
         const names = fs.readdirSync(path, 'buffer').sort((a, b) => a.compare(b));
-        await this.#sendFrame(copyFrame('D', getMode(stats), relative));
+        await this.#sendFrame(encodeCopyFrame('D', getMode(stats), relative));
         for (const name of names)
-          await this.send(inFolder(path, name), isRoot ? name : Buffer.concat([relative, slash, name]));
-      } else if (isRoot) throw refusal(path, 'Neither a file nor a folder');
+          await this.send(joinBytePath(path, name), isRoot ? name : Buffer.concat([relative, slash, name]));
+      } else if (isRoot) throw createFsError(path, 'Neither a file nor a folder');
       else if (stats.isSymbolicLink())
         await this.#sendFrame(
-          copyFrame('L', 0, Buffer.concat([relative, Buffer.alloc(1), fs.readlinkSync(path, 'buffer')])),
+          encodeCopyFrame('L', 0, Buffer.concat([relative, Buffer.alloc(1), fs.readlinkSync(path, 'buffer')])),
         );
-      else if (stats.isFIFO()) await this.#sendFrame(copyFrame('P', getMode(stats), relative));
+      else if (stats.isFIFO()) await this.#sendFrame(encodeCopyFrame('P', getMode(stats), relative));
       else if (stats.isSocket()) this.remarks.note(`${path.toString()} is a socket, and was left out.`);
       else this.remarks.skip(`${path.toString()} is a device.`);
     } catch (error) {
-      if (isRoot || !hasCode(error, 'ENOENT')) throw error;
+      if (isRoot || !hasFsErrorCode(error, 'ENOENT')) throw error;
       this.remarks.note(`${path.toString()} was removed before it was read.`);
     }
   }
@@ -65,7 +65,7 @@ export class LocalSource {
     try {
       const before = fs.fstatSync(fd);
       const { size } = before;
-      await this.#sendFrame(copyFrame('F', getMode(before), relative));
+      await this.#sendFrame(encodeCopyFrame('F', getMode(before), relative));
       // A compressing file system also reports fewer blocks, so this only decides whether to scan for holes.
       const isSparse = before.blocks * 512 < size;
       const sentBytes = isSparse
@@ -78,10 +78,10 @@ export class LocalSource {
         isSparse || size === 0 ? zeros.length : chunkBytes,
       )) {
         const isHole = isSparse && bytes.equals(zeros.subarray(0, bytes.length));
-        await this.#sendFrame(isHole ? copyFrame('Z', bytes.length) : copyFrame('B', 0, bytes));
+        await this.#sendFrame(isHole ? encodeCopyFrame('Z', bytes.length) : encodeCopyFrame('B', 0, bytes));
       }
       const after = fs.fstatSync(fd);
-      if (after.size < size) throw refusal(path, 'It became shorter while it was read', 'EIO');
+      if (after.size < size) throw createFsError(path, 'It became shorter while it was read', 'EIO');
       if (after.size !== size || after.mtimeMs !== before.mtimeMs)
         this.remarks.note(`${path.toString()} changed while it was read.`);
     } finally {

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { LabError } from '../../../shared/errors.ts';
-import { inFolder, inRealFolder, realPath } from '../../lib/files/byte-paths.ts';
-import { Drafts, hasCode, refusal, writeAt } from '../../lib/files/drafts.ts';
-import type { Output } from '../special-files.ts';
+import { joinBytePath, resolveBytePathFolder, resolveBytePath } from '../../lib/files/byte-paths.ts';
+import { Drafts, hasFsErrorCode, createFsError, writeFully } from '../../lib/files/drafts.ts';
+import type { ByteOutput } from '../special-files.ts';
 import type { CopyRemarks } from './copy-source.ts';
 
 /**
@@ -28,7 +28,7 @@ const unsafeNamePattern = process.platform === 'win32' ? /^[. ]*$|[\0\\:]/ : /^\
  * never through a link that the node has sent. `resources/node-programs/receive-files.pl` applies the same rules when a
  * node is the target.
  */
-export class LocalTarget {
+export class LocalCopyTarget {
   readonly #drafts = new Drafts();
   /** The folders received so far, by their relative path in the copy. */
   readonly #folders = new Map<string, Destination>();
@@ -38,7 +38,7 @@ export class LocalTarget {
    */
   readonly #restrictedFolders: { readonly path: Buffer; readonly mode: number }[] = [];
   #file: { readonly fd: number; at: number } | null = null;
-  #sink: Output | null = null;
+  #sink: ByteOutput | null = null;
   #hasRoot = false;
   /** The local path of the latest entry, for error messages. */
   current: Buffer;
@@ -48,7 +48,7 @@ export class LocalTarget {
     private readonly target: string,
     private readonly name: string,
     private readonly remarks: CopyRemarks,
-    private readonly openSink: (path: Buffer) => Promise<Output>,
+    private readonly openSink: (path: Buffer) => Promise<ByteOutput>,
   ) {
     this.current = Buffer.from(target);
   }
@@ -58,7 +58,7 @@ export class LocalTarget {
    * bytes, `Z` a hole, `N` a note, `S` a skipped entry. `E` ends the copy, and moves everything into place.
    * @throws LabError, and the errors of `node:fs`
    */
-  async take(type: string, number: number, content: Buffer): Promise<void> {
+  async receiveFrame(type: string, number: number, content: Buffer): Promise<void> {
     if (type === 'B') return this.#addBytes(content);
     if (type === 'Z') return this.#addHole(number);
     if (type === 'N') return this.remarks.note(content.toString());
@@ -74,7 +74,7 @@ export class LocalTarget {
     else if (type === 'F') await this.#addFile(destination, existing, number & 0o777);
     else if (type === 'L') this.#addLink(destination, existing, content.subarray(end + 1));
     else if (type === 'P') this.#addPipe(destination, existing, number & 0o777);
-    else throw notACopy(`a frame of the type ${type}`);
+    else throw createInvalidCopyError(`a frame of the type ${type}`);
   }
 
   /** Removes the temporary files that were not moved into place. Must always be called. */
@@ -89,24 +89,25 @@ export class LocalTarget {
     }
     const [, parent = '', name = ''] = /^(?:(.+)\/)?([^/]+)$/s.exec(relative) ?? [];
     const folder = this.#folders.get(parent);
-    if (folder === undefined || unsafeNamePattern.test(name)) throw notACopy(`the path ${JSON.stringify(relative)}`);
+    if (folder === undefined || unsafeNamePattern.test(name))
+      throw createInvalidCopyError(`the path ${JSON.stringify(relative)}`);
     const bytes = Buffer.from(name, 'latin1');
-    return { path: inFolder(folder.path, bytes), draft: folder.draft && inFolder(folder.draft, bytes) };
+    return { path: joinBytePath(folder.path, bytes), draft: folder.draft && joinBytePath(folder.draft, bytes) };
   }
 
   #resolveRoot(type: 'D' | 'F'): Buffer {
     const target = Buffer.from(this.target);
     if (fs.statSync(target, { throwIfNoEntry: false })?.isDirectory() === true)
-      return inFolder(realPath(target), this.name);
+      return joinBytePath(resolveBytePath(target), this.name);
     if (type === 'F' && /[/\\]$/.test(this.target))
       throw new LabError('input/invalid', `There is no folder ${this.target}.`);
-    return inRealFolder(target);
+    return resolveBytePathFolder(target);
   }
 
   #addFolder({ path, draft }: Destination, existing: fs.Stats | undefined, mode: number): Destination {
     if (existing?.isDirectory() === true) return { path, draft: null };
-    if (existing !== undefined) throw refusal(path, 'Cannot overwrite a file or a link with a folder');
-    const createdPath = draft ?? this.#drafts.ofNew(path);
+    if (existing !== undefined) throw createFsError(path, 'Cannot overwrite a file or a link with a folder');
+    const createdPath = draft ?? this.#drafts.createForNewFile(path);
     fs.mkdirSync(createdPath, mode | 0o700);
     const denied = 0o700 & ~mode;
     if (denied !== 0) this.#restrictedFolders.unshift({ path, mode: fs.statSync(createdPath).mode & 0o7777 & ~denied });
@@ -115,33 +116,33 @@ export class LocalTarget {
 
   async #addFile({ path, draft }: Destination, existing: fs.Stats | undefined, mode: number): Promise<void> {
     if (existing === undefined) {
-      this.#file = { fd: fs.openSync(draft ?? this.#drafts.ofNew(path), 'wx', mode), at: 0 };
+      this.#file = { fd: fs.openSync(draft ?? this.#drafts.createForNewFile(path), 'wx', mode), at: 0 };
       return;
     }
     const real = fs.statSync(path, { throwIfNoEntry: false });
-    if (real === undefined) throw refusal(path, 'Not writing through a dangling link');
-    if (real.isDirectory()) throw refusal(path, 'Cannot overwrite a folder with a file');
-    if (real.isFile()) this.#file = { fd: fs.openSync(this.#drafts.ofExisting(path), 'wx', 0o600), at: 0 };
+    if (real === undefined) throw createFsError(path, 'Not writing through a dangling link');
+    if (real.isDirectory()) throw createFsError(path, 'Cannot overwrite a folder with a file');
+    if (real.isFile()) this.#file = { fd: fs.openSync(this.#drafts.createForExistingFile(path), 'wx', 0o600), at: 0 };
     else this.#sink = await this.openSink(path);
   }
 
   #addLink({ path, draft }: Destination, existing: fs.Stats | undefined, text: Buffer): void {
     if (existing !== undefined && !existing.isFile() && !existing.isSymbolicLink())
-      throw refusal(path, 'Only a file can be replaced by a link');
-    const createdPath = draft ?? this.#drafts.ofNew(path, { isLink: true });
+      throw createFsError(path, 'Only a file can be replaced by a link');
+    const createdPath = draft ?? this.#drafts.createForNewFile(path, { isLink: true });
     try {
       fs.symlinkSync(text, createdPath);
     } catch (error) {
       // Windows needs a privilege for links, and some file systems have none.
-      if (!hasCode(error, 'EPERM', 'ENOTSUP')) throw error;
+      if (!hasFsErrorCode(error, 'EPERM', 'ENOTSUP')) throw error;
       this.#skip(createdPath, `${path.toString()} is a link, which cannot be made there.`);
     }
   }
 
   #addPipe({ path, draft }: Destination, existing: fs.Stats | undefined, mode: number): void {
     if (existing?.isFIFO() === true) return;
-    if (existing !== undefined) throw refusal(path, 'Cannot overwrite it with a pipe');
-    const createdPath = draft ?? this.#drafts.ofNew(path);
+    if (existing !== undefined) throw createFsError(path, 'Cannot overwrite it with a pipe');
+    const createdPath = draft ?? this.#drafts.createForNewFile(path);
     // Node.js cannot create a named pipe itself, nor pass `mkfifo` an argument that is not UTF-8.
     const isText = Buffer.from(createdPath.toString()).equals(createdPath);
     if (!isText || spawnSync('mkfifo', ['-m', (mode & 0o755).toString(8), '--', createdPath.toString()]).status !== 0)
@@ -155,10 +156,10 @@ export class LocalTarget {
 
   async #addBytes(bytes: Buffer): Promise<void> {
     if (this.#file !== null) {
-      writeAt(this.#file.fd, bytes, this.#file.at);
+      writeFully(this.#file.fd, bytes, this.#file.at);
       this.#file.at += bytes.length;
-    } else if (this.#sink === null) throw notACopy('bytes without a file');
-    else if (!(await this.#sink.write(bytes))) throw refusal(this.current, 'Its reader is gone', 'EPIPE');
+    } else if (this.#sink === null) throw createInvalidCopyError('bytes without a file');
+    else if (!(await this.#sink.write(bytes))) throw createFsError(this.current, 'Its reader is gone', 'EPIPE');
   }
 
   async #addHole(length: number): Promise<void> {
@@ -176,14 +177,14 @@ export class LocalTarget {
   }
 
   #moveIntoPlace(): void {
-    if (!this.#hasRoot) throw notACopy('no file');
+    if (!this.#hasRoot) throw createInvalidCopyError('no file');
     this.current = Buffer.from(this.target);
-    this.#drafts.place();
+    this.#drafts.commit();
     for (const { path, mode } of this.#restrictedFolders)
       if (fs.lstatSync(path).isDirectory()) fs.chmodSync(path, mode);
   }
 }
 
 /** Creates the error for something that a node has sent and that no valid copy contains. */
-export const notACopy = (what: string): LabError =>
+export const createInvalidCopyError = (what: string): LabError =>
   new LabError('source/unreadable', `The node has sent ${what}, which cannot be copied. Nothing was changed.`);

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
-import { localNode, type LocalNode } from '../../../test/fakes/engines/local-node.ts';
-import { copyFrame } from '../../engines/nodes/copy-frames.ts';
-import { copy } from './copy.ts';
+import { startLocalNode, type LocalNode } from '../../../test/fakes/engines/local-node.ts';
+import { encodeCopyFrame } from '../../engines/nodes/copy-frames.ts';
+import { runCopyCommand } from './copy.ts';
 
 let node: LocalNode;
 let notes: string[];
@@ -16,7 +16,7 @@ const sh = (script: string, folder = '') =>
 
 beforeEach(async ({ skip }) => {
   skip(process.platform !== 'linux', 'The programs of this machine stand for those of a node.');
-  node = await localNode();
+  node = await startLocalNode();
   notes = [];
 });
 afterEach(() => {
@@ -27,12 +27,12 @@ afterEach(() => {
 function run(direction: 'in' | 'out', from: string, to: string, signal = new AbortController().signal) {
   const [source, target] = [`${node.folder}/${from}`, `${node.folder}/${to}`];
   const stream = { write: (line: string) => notes.push(line) };
-  const look = () => Promise.resolve({ state: 'ready' } as EngineHealth);
+  const detectEngine = () => Promise.resolve({ state: 'ready' } as EngineHealth);
   const withBackend = () => Promise.reject(new Error('A name needs no backend.'));
-  const cli = { engine: node.engine, look, withBackend, signal, stdout: stream, stderr: stream };
+  const cli = { engine: node.engine, detectEngine, withBackend, signal, stdout: stream, stderr: stream };
   return direction === 'in'
-    ? copy(cli, 'a', source, `node-1:${target}`, {})
-    : copy(cli, 'a', `node-1:${source}`, target, {});
+    ? runCopyCommand(cli, 'a', source, `node-1:${target}`, {})
+    : runCopyCommand(cli, 'a', `node-1:${source}`, target, {});
 }
 
 /** Types, modes, owners, numbers of names, texts of links, and contents. */
@@ -198,8 +198,8 @@ describe('a source that changes', () => {
 });
 
 describe('a node that sends something else', () => {
-  const entry = (type: 'D' | 'F' | 'L', path: string) => copyFrame(type, 0o755, Buffer.from(path));
-  const [root, bytes, end] = [entry('D', ''), copyFrame('B', 0, Buffer.from('theirs')), copyFrame('E')];
+  const entry = (type: 'D' | 'F' | 'L', path: string) => encodeCopyFrame(type, 0o755, Buffer.from(path));
+  const [root, bytes, end] = [entry('D', ''), encodeCopyFrame('B', 0, Buffer.from('theirs')), encodeCopyFrame('E')];
   const outside = () => entry('L', `l\0${at('outside')}`);
 
   it.each<[string, () => Buffer[], RegExp]>([

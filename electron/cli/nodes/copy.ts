@@ -1,17 +1,17 @@
 import { statSync } from 'node:fs';
 import { basename, posix, resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
-import { printable } from '../../../shared/text/printable.ts';
-import { hasCode } from '../../lib/files/drafts.ts';
-import { CopyIn } from '../../engines/nodes/copy-in.ts';
-import type { CopyPlace } from '../../engines/nodes/copy-program.ts';
-import { needReady, type EngineCli } from '../cli.ts';
-import { openSpecial, reasonOf } from '../special-files.ts';
-import { copyOut } from './copy-out.ts';
-import { LocalSource, type CopyRemarks } from './copy-source.ts';
-import { LocalTarget } from './copy-target.ts';
-import { jsonOf } from '../json/outputs.ts';
-import { runningNode } from './find-node.ts';
+import { escapeControlCharacters } from '../../../shared/text/printable.ts';
+import { hasFsErrorCode } from '../../lib/files/drafts.ts';
+import { InboundCopy } from '../../engines/nodes/inbound-copy.ts';
+import type { CopyEndpoint } from '../../engines/nodes/copy-program.ts';
+import { assertEngineReady, type EngineCliContext } from '../cli.ts';
+import { openSpecialFile, describeFsError } from '../special-files.ts';
+import { copyOutOfNode } from './copy-out.ts';
+import { LocalCopySource, type CopyRemarks } from './copy-source.ts';
+import { LocalCopyTarget } from './copy-target.ts';
+import { formatJsonOutput } from '../json/outputs.ts';
+import { resolveRunningNode } from './find-node.ts';
 
 /** The options of `quorate cp`. */
 export interface CopyOptions {
@@ -20,7 +20,7 @@ export interface CopyOptions {
   readonly json?: true;
 }
 
-type CopyCli = Pick<EngineCli, 'engine' | 'look' | 'signal' | 'withBackend'> &
+type CopyCli = Pick<EngineCliContext, 'engine' | 'detectEngine' | 'signal' | 'withBackend'> &
   Record<'stdout' | 'stderr', { write(text: string): unknown }>;
 
 /** A copy between this computer and a node. */
@@ -40,48 +40,59 @@ const nodePathPattern = /^([a-z][a-z0-9-]+):(.*)$/s;
  * the target is either complete or untouched.
  * @throws LabError 'input/*' | 'node/not-running' | 'command/failed' with the node's error message, 'cancelled'
  */
-export async function copy(cli: CopyCli, lab: string, from: string, to: string, options: CopyOptions): Promise<number> {
-  const request = readCopy(from, to);
+export async function runCopyCommand(
+  cli: CopyCli,
+  lab: string,
+  from: string,
+  to: string,
+  options: CopyOptions,
+): Promise<number> {
+  const request = parseCopyPaths(from, to);
   const { engine, signal } = cli;
-  needReady(await cli.look());
-  const place = { engine, node: await runningNode(cli, lab, request.node), user: options.user };
+  assertEngineReady(await cli.detectEngine());
+  const place = { engine, node: await resolveRunningNode(cli, lab, request.node), user: options.user };
   const skipped: string[] = [];
-  const note = (text: string) => void cli.stderr.write(`${printable(text)}\n`);
-  const remarks: CopyRemarks = { note, skip: (text) => void skipped.push(printable(text)) };
-  const open = (path: Buffer) => openSpecial(path, signal, () => note(`Waiting for a reader of ${path.toString()}.`));
+  const note = (text: string) => void cli.stderr.write(`${escapeControlCharacters(text)}\n`);
+  const remarks: CopyRemarks = { note, skip: (text) => void skipped.push(escapeControlCharacters(text)) };
+  const open = (path: Buffer) =>
+    openSpecialFile(path, signal, () => note(`Waiting for a reader of ${path.toString()}.`));
   const name = getCopyName(request.remote, posix.basename(request.remote));
-  const target = request.direction === 'out' ? new LocalTarget(request.local, name, remarks, open) : null;
+  const target = request.direction === 'out' ? new LocalCopyTarget(request.local, name, remarks, open) : null;
   try {
-    await (target === null ? copyIn(place, request, remarks, signal) : copyOut(place, request.remote, target, signal));
+    await (target === null
+      ? copyIn(place, request, remarks, signal)
+      : copyOutOfNode(place, request.remote, target, signal));
   } catch (error) {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     if (error instanceof LabError || !(error instanceof Error && 'code' in error)) throw error;
-    const code = hasCode(error, 'ENOSPC', 'EDQUOT', 'EFBIG', 'EIO', 'EPIPE') ? 'command/failed' : 'input/invalid';
+    const code = hasFsErrorCode(error, 'ENOSPC', 'EDQUOT', 'EFBIG', 'EIO', 'EPIPE')
+      ? 'command/failed'
+      : 'input/invalid';
     // The error's own message would name a temporary file, so the final path is shown instead.
     const why =
-      target !== null && 'syscall' in error ? `${target.current.toString()}: ${reasonOf(error)}` : error.message;
-    throw new LabError(code, printable(`${from} cannot be copied to ${to}: ${why}`), { cause: error });
+      target !== null && 'syscall' in error ? `${target.current.toString()}: ${describeFsError(error)}` : error.message;
+    throw new LabError(code, escapeControlCharacters(`${from} cannot be copied to ${to}: ${why}`), { cause: error });
   }
   if (skipped.length > 0)
     throw new LabError('command/failed', 'Not everything was copied.', { detail: skipped.join('\n') });
-  if (options.json === true) cli.stdout.write(`${jsonOf('cp', { lab, from, to }, 2)}\n`);
+  if (options.json === true) cli.stdout.write(`${formatJsonOutput('cp', { lab, from, to }, 2)}\n`);
   return 0;
 }
 
 async function copyIn(
-  place: CopyPlace,
+  place: CopyEndpoint,
   { remote, local }: CopyRequest,
   remarks: CopyRemarks,
   signal: AbortSignal,
 ): Promise<void> {
   // Fail on a missing source before anything is started in the node.
   statSync(local);
-  const into = await CopyIn.start(place, { path: remote, name: getCopyName(local, basename(resolve(local))) });
+  const into = await InboundCopy.start(place, { path: remote, name: getCopyName(local, basename(resolve(local))) });
   const cancel = () => void into.cancel();
   signal.addEventListener('abort', cancel);
   try {
     signal.throwIfAborted();
-    await new LocalSource(into, remarks).send(Buffer.from(local));
+    await new LocalCopySource(into, remarks).send(Buffer.from(local));
     await into.end();
   } catch (error) {
     await into.cancel();
@@ -99,7 +110,7 @@ const getCopyName = (typed: string, name: string): string =>
   name === '' || /(^|[/\\])\.\.?[/\\]*$/.test(typed) ? '.' : name;
 
 /** Parses the two paths of `quorate cp`, exactly one of which must be `NODE:PATH`. @throws LabError 'input/invalid' */
-export function readCopy(from: string, to: string): CopyRequest {
+export function parseCopyPaths(from: string, to: string): CopyRequest {
   const [source, target] = [nodePathPattern.exec(from), nodePathPattern.exec(to)];
   const [, node, remote] = source ?? target ?? [];
   const local = source === null ? from : to;

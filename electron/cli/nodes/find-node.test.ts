@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { CallInput } from '../../../shared/rpc/rpc.ts';
 import { resolveNodes } from '../../../shared/verdict/roles.ts';
 import { labView } from '../../../test/e2e/lab/views.ts';
-import { commandLine } from '../../../test/fakes/cli/command-line.ts';
+import { runCommandLineInProcess } from '../../../test/fakes/cli/command-line.ts';
 
 const view = labView({ name: 'a', nodes: 3, leaders: { cluster: 2, nb: 2, sb: 2 } });
 const card = { databases: view.databases, actions: [{ id: 'promote', on: 'node', title: 'Promote' }] };
@@ -25,7 +25,7 @@ async function run(line: string) {
   const nodes = view.nodes.map(({ name }) => ({ node: name, id: name, state: 'running' }));
   const engine = { list: () => Promise.resolve({ nodes, networks: [], missing: [] }), attach: reach };
   const backend = { client: { call, subscribe }, engine, openCapture: reach, stdout: process.stdout };
-  const { stdout, stderr } = await commandLine(backend, ...line.split(' '));
+  const { stdout, stderr } = await runCommandLineInProcess(backend, ...line.split(' '));
   return { asked: `${asked}${stdout}`, stderr };
 }
 

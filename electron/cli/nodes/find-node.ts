@@ -1,8 +1,8 @@
-import { isNumbered } from '../../../shared/model/role-words.ts';
-import { nodesMeant } from '../../../shared/rpc/nodes-meant.ts';
-import type { FoundNode } from '../../engines/found.ts';
-import { nodesOfLab, runningNodeOf } from '../../engines/nodes/running-node.ts';
-import { needEngine, note, type Cli, type EngineCli } from '../cli.ts';
+import { isNumberedNodeName } from '../../../shared/model/role-words.ts';
+import { resolveNodesViaBackend } from '../../../shared/rpc/resolve-nodes.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import { requireLabNodes, requireRunningNode } from '../../engines/nodes/running-node.ts';
+import { requireEngine, printNote, type CliContext, type EngineCliContext } from '../cli.ts';
 
 /**
  * Resolves node arguments, which are names or roles such as `leader`, to node names. Prints to stderr which node each
@@ -10,24 +10,29 @@ import { needEngine, note, type Cli, type EngineCli } from '../cli.ts';
  * @param port if a database has this port, the roles refer to that database
  * @throws LabError 'input/*' | 'engine/*'
  */
-export async function namedNodes(
-  cli: Cli,
+export async function resolveNodeArguments(
+  cli: CliContext,
   lab: string,
   nodeArgs: readonly string[],
   port?: number,
 ): Promise<readonly string[]> {
-  if (nodeArgs.every(isNumbered)) return nodeArgs;
-  await needEngine(cli);
-  return nodesMeant(cli.client, { lab, words: [...nodeArgs], port }, (sentence) => note(cli, sentence), cli.signal);
+  if (nodeArgs.every(isNumberedNodeName)) return nodeArgs;
+  await requireEngine(cli);
+  return resolveNodesViaBackend(
+    cli.client,
+    { lab, words: [...nodeArgs], port },
+    (sentence) => printNote(cli, sentence),
+    cli.signal,
+  );
 }
 
 /** Resolves one node argument, a name or a role, to a node name. Returns undefined if the argument is missing. */
-export async function namedNode<Arg extends string | undefined>(
-  cli: Cli,
+export async function resolveNodeArgument<Arg extends string | undefined>(
+  cli: CliContext,
   lab: string,
   nodeArg: Arg,
 ): Promise<string | Arg> {
-  return nodeArg === undefined ? nodeArg : ((await namedNodes(cli, lab, [nodeArg]))[0] ?? nodeArg);
+  return nodeArg === undefined ? nodeArg : ((await resolveNodeArguments(cli, lab, [nodeArg]))[0] ?? nodeArg);
 }
 
 /**
@@ -35,11 +40,16 @@ export async function namedNode<Arg extends string | undefined>(
  * backend is started only if the argument is a role.
  * @throws LabError 'input/*' | 'node/not-running' | 'engine/*'
  */
-export async function runningNode(
-  { engine, withBackend }: Pick<EngineCli, 'engine' | 'withBackend'>,
+export async function resolveRunningNode(
+  { engine, withBackend }: Pick<EngineCliContext, 'engine' | 'withBackend'>,
   lab: string,
   nodeArg: string,
 ): Promise<FoundNode> {
-  const isName = isNumbered(nodeArg) || (await nodesOfLab(engine, lab)).some(({ node }) => node === nodeArg);
-  return runningNodeOf(engine, lab, isName ? nodeArg : await withBackend((cli) => namedNode(cli, lab, nodeArg)));
+  const isName =
+    isNumberedNodeName(nodeArg) || (await requireLabNodes(engine, lab)).some(({ node }) => node === nodeArg);
+  return requireRunningNode(
+    engine,
+    lab,
+    isName ? nodeArg : await withBackend((cli) => resolveNodeArgument(cli, lab, nodeArg)),
+  );
 }

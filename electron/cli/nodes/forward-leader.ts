@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
-import { note, type Cli } from '../cli.ts';
-import { databaseFor, leaderIn } from './forward-target.ts';
+import { printNote, type CliContext } from '../cli.ts';
+import { selectForwardedDatabase, findForwardedLeader } from './forward-target.ts';
 import type { NodePipes } from './node-pipes.ts';
-import { reset } from './piped-connection.ts';
+import { resetConnection } from './piped-connection.ts';
 
 /** How long a new connection waits for a leader. MicroOVN's elections take 16 s. */
 const leaderTimeoutMs = 30_000;
@@ -24,16 +24,16 @@ export interface LeaderRoute {
  * @throws LabError 'input/*'
  */
 export async function followLeader(
-  cli: Cli,
+  cli: CliContext,
   { lab, word, port }: { readonly lab: string; readonly word: string; readonly port: number },
   pipes: NodePipes,
   onRefused: (message: string) => void,
 ): Promise<LeaderRoute> {
   const inspected = await cli.client.call('lab.inspect', { lab, usage: false }, cli.signal);
-  const database = databaseFor(inspected, word, port);
+  const database = selectForwardedDatabase(inspected, word, port);
   const waiting = new Map<Socket, NodeJS.Timeout>();
   const connected = new Set<Socket>();
-  let leader = leaderIn(inspected, database);
+  let leader = findForwardedLeader(inspected, database);
   /** The node to which the open connections go. It is unchanged during an election, while `leader` is null. */
   let connectedNode: string | null = null;
 
@@ -42,7 +42,7 @@ export async function followLeader(
     waiting.delete(client);
   };
   const connectWaitingClients = () => {
-    if (leader === null || pipes.obstacle(leader) !== null) return;
+    if (leader === null || pipes.findObstacle(leader) !== null) return;
     for (const client of waiting.keys()) {
       stopWaiting(client);
       connected.add(client);
@@ -50,17 +50,17 @@ export async function followLeader(
     }
   };
   const onClientTimeout = (client: Socket) => {
-    const why = leader === null ? 'No node leads.' : pipes.obstacle(leader);
+    const why = leader === null ? 'No node leads.' : pipes.findObstacle(leader);
     onRefused(`A connection to port ${port} was reset after ${leaderTimeoutMs / 1000} s without a leader. ${why}`);
     stopWaiting(client);
-    reset(client);
+    resetConnection(client);
   };
   const onLeader = (node: string | null) => {
     leader = node;
     if (node !== null && node !== connectedNode) {
       connectedNode = node;
-      note(cli, `${node} leads.`);
-      for (const client of connected) reset(client);
+      printNote(cli, `${node} leads.`);
+      for (const client of connected) resetConnection(client);
       void pipes.open(node);
     }
     connectWaitingClients();
@@ -70,7 +70,7 @@ export async function followLeader(
   onLeader(leader);
   pipes.on('change', connectWaitingClients);
   const unsubscribe = cli.client.subscribe('lab', { lab, boundPortsOnly: true, usage: false }, (view) =>
-    onLeader(leaderIn(view, database)),
+    onLeader(findForwardedLeader(view, database)),
   );
   return {
     connect: (client) => {

@@ -1,20 +1,20 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { databasesMeant, writingNode, databaseAt } from '../../../shared/verdict/roles.ts';
-import { wordIn } from '../../../shared/model/role-words.ts';
+import { listDatabasesForRole, findWritingNode, findDatabaseIdByPort } from '../../../shared/verdict/roles.ts';
+import { qualifyRoleName } from '../../../shared/model/role-words.ts';
 
 /** The node argument of `quorate forward` that selects all nodes. */
-export const allWord = 'all';
+export const allNodesArgument = 'all';
 
 /** A port of a node, and the local port that is forwarded to it. A local port of 0 means any free one. */
-export interface Mapping {
+export interface PortMapping {
   readonly node: string;
   readonly port: number;
   readonly local: number;
 }
 
 /** Parses `PORT[:LOCAL]`. A local port of 0 means any free one. @throws LabError 'input/invalid' */
-export function readPorts(text: string): Omit<Mapping, 'node'> {
+export function parsePortArgument(text: string): Omit<PortMapping, 'node'> {
   const [, first, second = first] = /^(\d{1,5})(?::(\d{1,5}))?$/.exec(text) ?? [];
   const [port, local] = [Number(first), Number(second)];
   if (port >= 1 && port <= 65_535 && local <= 65_535) return { port, local };
@@ -29,7 +29,11 @@ export function readPorts(text: string): Omit<Mapping, 'node'> {
  * even if a node in between was removed. Nodes with other names come after them.
  * @throws LabError 'input/invalid' if two mappings get the same local port, or one is above 65535
  */
-export function mapPorts(nodes: readonly string[], ports: readonly Omit<Mapping, 'node'>[], isAll: boolean): Mapping[] {
+export function mapPorts(
+  nodes: readonly string[],
+  ports: readonly Omit<PortMapping, 'node'>[],
+  isAll: boolean,
+): PortMapping[] {
   const getNodeNumber = (node: string) => Number(/^node-(\d+)$/.exec(node)?.[1] ?? 0);
   const unnumberedNodes = nodes.filter((node) => getNodeNumber(node) === 0).toSorted();
   const highest = Math.max(0, ...nodes.map(getNodeNumber));
@@ -39,7 +43,7 @@ export function mapPorts(nodes: readonly string[], ports: readonly Omit<Mapping,
   const mappings = ports.flatMap(({ port, local }) =>
     sorted.map((node) => ({ node, port, local: local === 0 ? 0 : local + getPortOffset(node) })),
   );
-  const describe = ({ node, port }: Mapping) => `${port} of ${node}`;
+  const describe = ({ node, port }: PortMapping) => `${port} of ${node}`;
   for (const one of mappings) {
     const first = mappings.find(({ local }) => local === one.local) ?? one;
     const fix = `Choose another one with ${one.port}:LOCAL, or any free one with ${one.port}:0.`;
@@ -58,14 +62,14 @@ export function mapPorts(nodes: readonly string[], ports: readonly Omit<Mapping,
  * @param roleName the role as typed, e.g. `primary`
  * @throws LabError 'input/invalid' if no database or several match
  */
-export function databaseFor(view: LabView, roleName: string, port: number): string {
-  const matches = databasesMeant(view, roleName, databaseAt(view, port));
+export function selectForwardedDatabase(view: LabView, roleName: string, port: number): string {
+  const matches = listDatabasesForRole(view, roleName, findDatabaseIdByPort(view, port));
   const [only, another] = matches;
   if (only !== undefined && another === undefined) return only.id;
   const leaderPorts = matches.flatMap(({ short, ports }) =>
     ports?.clients === undefined ? [] : `${ports.clients} (${short})`,
   );
-  const choice = matches.map((one) => `\`${wordIn(one, roleName)}\``).join(' or ');
+  const choice = matches.map((one) => `\`${qualifyRoleName(one, roleName)}\``).join(' or ');
   throw new LabError('input/invalid', `No database of ${view.name} has a leader for port ${port}.`, {
     field: 'port',
     fix: `Name a node${matches.length === 0 ? '' : `, or choose the database with ${choice}`}.${leaderPorts.length === 0 ? '' : ` Ports with a leader: ${leaderPorts.join(', ')}.`}`,
@@ -73,7 +77,7 @@ export function databaseFor(view: LabView, roleName: string, port: number): stri
 }
 
 /** Returns the node that accepts writes for the database with this id, or null while none or several do. */
-export function leaderIn(view: LabView, id: string): string | null {
+export function findForwardedLeader(view: LabView, id: string): string | null {
   const database = view.databases.find((one) => one.id === id);
-  return database === undefined ? null : writingNode(view, database);
+  return database === undefined ? null : findWritingNode(view, database);
 }

@@ -1,19 +1,19 @@
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { LabSummary } from '../../../shared/model/lab.ts';
-import { isNumbered, roleOf } from '../../../shared/model/role-words.ts';
-import { nodesOfLab, runningNodeOf } from '../../engines/nodes/running-node.ts';
-import { needEngine, note, table, type Cli } from '../cli.ts';
+import { isNumberedNodeName, findRole } from '../../../shared/model/role-words.ts';
+import { requireLabNodes, requireRunningNode } from '../../engines/nodes/running-node.ts';
+import { requireEngine, printNote, formatTable, type CliContext } from '../cli.ts';
 import { followLeader, type LeaderRoute } from './forward-leader.ts';
-import { allWord, mapPorts, readPorts, type Mapping } from './forward-target.ts';
+import { allNodesArgument, mapPorts, parsePortArgument, type PortMapping } from './forward-target.ts';
 import { LocalPort } from './local-port.ts';
 import { NodePipes } from './node-pipes.ts';
-import { jsonOf } from '../json/outputs.ts';
-import { namedNodes } from './find-node.ts';
+import { formatJsonOutput } from '../json/outputs.ts';
+import { resolveNodeArguments } from './find-node.ts';
 
 /** How long an identical message about a connection is suppressed. A connection pool retries many times a second. */
 const repeatSuppressionMs = 5000;
 
-interface Forward extends Mapping {
+interface Forward extends PortMapping {
   readonly listener: LocalPort;
 }
 
@@ -23,23 +23,28 @@ interface Forward extends Mapping {
  * @param portArgs each `PORT[:LOCAL]`
  * @throws LabError 'input/*' | 'node/not-running' before it listens; 'engine/not-found' when the lab is destroyed
  */
-export async function forward(cli: Cli, lab: string, nodeArg: string, portArgs: readonly string[]): Promise<void> {
-  const requestedPorts = portArgs.map(readPorts);
+export async function runForwardCommand(
+  cli: CliContext,
+  lab: string,
+  nodeArg: string,
+  portArgs: readonly string[],
+): Promise<void> {
+  const requestedPorts = portArgs.map(parsePortArgument);
   const ports = [...new Set(requestedPorts.map(({ port }) => port))];
-  await needEngine(cli);
+  await requireEngine(cli);
   const followsLeader = await isLeaderRole(cli, lab, nodeArg);
   const [target = nodeArg] =
-    followsLeader || nodeArg === allWord ? [] : await namedNodes(cli, lab, [nodeArg], ports[0]);
+    followsLeader || nodeArg === allNodesArgument ? [] : await resolveNodeArguments(cli, lab, [nodeArg], ports[0]);
   const nodes = followsLeader ? [nodeArg] : await listTargetNodes(cli, lab, target);
-  const mappings = mapPorts(nodes, requestedPorts, target === allWord);
-  const onRefused = withoutRepeats((message) => note(cli, message));
+  const mappings = mapPorts(nodes, requestedPorts, target === allNodesArgument);
+  const onRefused = withoutRepeats((message) => printNote(cli, message));
   const pipes = new NodePipes(cli.engine, lab, ports).on('refused', onRefused);
   const leaders = new Map<number, LeaderRoute>();
   const forwards = mappings.map(({ node, port, local }): Forward => {
     const listener = new LocalPort(
       local,
       (client) => (followsLeader ? leaders.get(port)?.connect(client) : pipes.connect(node, port, client)),
-      (message) => note(cli, message),
+      (message) => printNote(cli, message),
     );
     return { node, port, local, listener };
   });
@@ -48,19 +53,19 @@ export async function forward(cli: Cli, lab: string, nodeArg: string, portArgs: 
       for (const port of ports)
         leaders.set(port, await followLeader(cli, { lab, word: nodeArg, port }, pipes, onRefused));
     else await Promise.all(nodes.map((node) => pipes.open(node)));
-    const obstacle = followsLeader || target === allWord ? null : pipes.obstacle(target);
+    const obstacle = followsLeader || target === allNodesArgument ? null : pipes.findObstacle(target);
     if (obstacle !== null) throw new LabError('node/not-running', obstacle);
     for (const { listener, port } of forwards) await listener.open(port);
     if (!followsLeader) {
       // Stop listening while a node is unreachable. A client with several addresses only tries the next one if the
       // connection is refused, not if it is accepted and then closed.
       const updateListeners = () =>
-        forwards.forEach(({ node, port, listener }) => listener.refuseFor(pipes.obstacle(node, port)));
+        forwards.forEach(({ node, port, listener }) => listener.setObstacle(pipes.findObstacle(node, port)));
       pipes.on('change', updateListeners);
       updateListeners();
     }
     announce(cli, lab, followsLeader ? `the ${nodeArg}` : target, forwards);
-    await watchLabUntilAborted(cli, lab, (summary) => pipes.follow(summary.nodes));
+    await watchLabUntilAborted(cli, lab, (summary) => pipes.updateRunningNodes(summary.nodes));
   } finally {
     pipes.close();
     for (const route of leaders.values()) route.close();
@@ -72,34 +77,35 @@ export async function forward(cli: Cli, lab: string, nodeArg: string, portArgs: 
  * Whether the node argument names the leader's role, which is followed across failovers. Any other role stays with the
  * node that has it at the start.
  */
-async function isLeaderRole({ client, engine }: Cli, lab: string, nodeArg: string): Promise<boolean> {
-  if (nodeArg === allWord || isNumbered(nodeArg)) return false;
-  if ((await nodesOfLab(engine, lab)).some(({ node }) => node === nodeArg)) return false;
+async function isLeaderRole({ client, engine }: CliContext, lab: string, nodeArg: string): Promise<boolean> {
+  if (nodeArg === allNodesArgument || isNumberedNodeName(nodeArg)) return false;
+  if ((await requireLabNodes(engine, lab)).some(({ node }) => node === nodeArg)) return false;
   const { card } = await client.call('lab.recipe', { lab });
-  return roleOf(nodeArg, card?.databases) === 'leader';
+  return findRole(nodeArg, card?.databases) === 'leader';
 }
 
 /**
  * Returns the nodes to forward to. With `all`, that includes nodes that are not running.
  * @throws LabError 'input/unknown' | 'node/not-running' | 'engine/*'
  */
-async function listTargetNodes({ engine }: Cli, lab: string, target: string): Promise<readonly string[]> {
-  const nodes = target === allWord ? await nodesOfLab(engine, lab) : [await runningNodeOf(engine, lab, target)];
+async function listTargetNodes({ engine }: CliContext, lab: string, target: string): Promise<readonly string[]> {
+  const nodes =
+    target === allNodesArgument ? await requireLabNodes(engine, lab) : [await requireRunningNode(engine, lab, target)];
   return nodes.map(({ node }) => node);
 }
 
-function announce(cli: Cli, lab: string, target: string, activeForwards: readonly Forward[]): void {
+function announce(cli: CliContext, lab: string, target: string, activeForwards: readonly Forward[]): void {
   const forwards = activeForwards.map(({ node, port, listener }) => ({ node, port, address: listener.address }));
   const [only] = forwards;
-  if (only !== undefined && forwards.length === 1 && target !== allWord) {
+  if (only !== undefined && forwards.length === 1 && target !== allNodesArgument) {
     const { address, port } = only;
-    cli.write(`${cli.json ? jsonOf('forward', { lab, ...only }) : address}\n`);
-    note(cli, `${address} leads to port ${port} of ${target}, until Ctrl-C.`);
+    cli.write(`${cli.json ? formatJsonOutput('forward', { lab, ...only }) : address}\n`);
+    printNote(cli, `${address} leads to port ${port} of ${target}, until Ctrl-C.`);
     return;
   }
-  const lines = table(forwards.map(({ node, port, address }) => [address, node, String(port)]));
-  cli.write(`${cli.json ? jsonOf('forwards', { lab, forwards }) : lines.join('\n')}\n`);
-  note(cli, 'These addresses lead to the ports of the nodes, until Ctrl-C.');
+  const lines = formatTable(forwards.map(({ node, port, address }) => [address, node, String(port)]));
+  cli.write(`${cli.json ? formatJsonOutput('forwards', { lab, forwards }) : lines.join('\n')}\n`);
+  printNote(cli, 'These addresses lead to the ports of the nodes, until Ctrl-C.');
 }
 
 function withoutRepeats(say: (message: string) => void): (message: string) => void {
@@ -117,7 +123,7 @@ function withoutRepeats(say: (message: string) => void): (message: string) => vo
  * unlike a lab's view, starts no observers.
  */
 async function watchLabUntilAborted(
-  { client, signal }: Cli,
+  { client, signal }: CliContext,
   lab: string,
   onLab: (summary: LabSummary) => void,
 ): Promise<void> {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { LabError } from '../../../shared/errors.ts';
-import { connectionLimit } from './port-pipe.ts';
+import { maxConnectionsPerNode } from './port-pipe.ts';
 
 /** The interval between attempts to listen again on a port that another program has taken. */
 const retryIntervalMs = 500;
@@ -56,7 +56,7 @@ export class LocalPort {
    * Refuses new connections, or accepts them again if `obstacle` is null. Open connections are not affected.
    * @param obstacle the reason, as a sentence
    */
-  refuseFor(obstacle: string | null): void {
+  setObstacle(obstacle: string | null): void {
     const previousObstacle = this.#obstacle;
     this.#obstacle = obstacle;
     if (obstacle !== null) {
@@ -86,7 +86,7 @@ export class LocalPort {
   async #listen(): Promise<string | null> {
     try {
       await once(
-        this.#server.listen({ port: this.local, host: '127.0.0.1', backlog: 2 * connectionLimit }),
+        this.#server.listen({ port: this.local, host: '127.0.0.1', backlog: 2 * maxConnectionsPerNode }),
         'listening',
       );
       return null;

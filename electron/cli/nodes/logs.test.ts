@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LogBatch, LogLine } from '../../../shared/model/logs.ts';
-import { commandLine } from '../../../test/fakes/cli/command-line.ts';
-import { readSince } from './logs.ts';
+import { runCommandLineInProcess } from '../../../test/fakes/cli/command-line.ts';
+import { parseSinceOption } from './logs.ts';
 
 const line = (age: number, text: string, more: Partial<LogLine> = {}): LogLine => ({
   at: Date.now() - age,
@@ -26,7 +26,12 @@ function logs(batches: readonly LogBatch[], ...words: readonly string[]) {
     const timers = [...batches.map((one) => setTimeout(() => push(one))), setTimeout(() => end(null))];
     return () => timers.forEach((timer) => clearTimeout(timer));
   };
-  return commandLine({ client: { call: () => Promise.resolve({ state: 'ready' }), subscribe } }, 'logs', 'x', ...words);
+  return runCommandLineInProcess(
+    { client: { call: () => Promise.resolve({ state: 'ready' }), subscribe } },
+    'logs',
+    'x',
+    ...words,
+  );
 }
 
 it('prints what there is, and new lines only with --follow', async () => {
@@ -51,6 +56,9 @@ it('ends with 1 if a log cannot be read, and says which lines are missing', asyn
 });
 
 it('reads an age or a time', () => {
-  expect(['90s', '2h', '1970-01-01T00:00:05Z'].map((text) => readSince(text, 0))).toEqual([-90_000, -7_200_000, 5000]);
-  for (const text of ['soon', '5', '2026-13-01']) expect(() => readSince(text, 0)).toThrow('must be an age or a time');
+  expect(['90s', '2h', '1970-01-01T00:00:05Z'].map((text) => parseSinceOption(text, 0))).toEqual([
+    -90_000, -7_200_000, 5000,
+  ]);
+  for (const text of ['soon', '5', '2026-13-01'])
+    expect(() => parseSinceOption(text, 0)).toThrow('must be an age or a time');
 });

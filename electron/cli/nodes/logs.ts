@@ -1,10 +1,10 @@
-import { readAmount } from '../../../shared/amounts/read-amount.ts';
+import { parseAmount } from '../../../shared/amounts/parse-amount.ts';
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import { filterLogs, type LogBatch, type LogLevel, type LogLine } from '../../../shared/model/logs.ts';
-import { needEngine, note, type Cli } from '../cli.ts';
-import { jsonOf } from '../json/outputs.ts';
-import { namedNode } from './find-node.ts';
+import { requireEngine, printNote, type CliContext } from '../cli.ts';
+import { formatJsonOutput } from '../json/outputs.ts';
+import { resolveNodeArgument } from './find-node.ts';
 
 /** The options of `quorate logs`. */
 export interface LogsOptions {
@@ -20,11 +20,16 @@ export interface LogsOptions {
  * @returns the exit code: 1 if a log could not be read and `--follow` is not set, otherwise 0
  * @throws LabError 'input/*' | 'engine/*'
  */
-export async function logs(cli: Cli, lab: string, nodeArg: string | undefined, options: LogsOptions): Promise<number> {
-  const since = options.since === undefined ? null : readSince(options.since, Date.now());
+export async function runLogsCommand(
+  cli: CliContext,
+  lab: string,
+  nodeArg: string | undefined,
+  options: LogsOptions,
+): Promise<number> {
+  const since = options.since === undefined ? null : parseSinceOption(options.since, Date.now());
   const { file = null, level = null } = options;
-  await needEngine(cli);
-  const node = await namedNode(cli, lab, nodeArg);
+  await requireEngine(cli);
+  const node = await resolveNodeArgument(cli, lab, nodeArg);
   let printedNotes: readonly string[] = [];
   const printBatch = ({ lines, files, notes, completeFrom }: LogBatch) => {
     if (file !== null && !files.includes(file))
@@ -37,11 +42,11 @@ export async function logs(cli: Cli, lab: string, nodeArg: string | undefined, o
       ? [`A log is too long, so lines before ${new Date(completeFrom).toISOString()} are missing.`]
       : [];
     const texts = [...notes.map(({ text }) => text), ...truncationNotes];
-    for (const text of texts) if (!printedNotes.includes(text)) note(cli, text);
+    for (const text of texts) if (!printedNotes.includes(text)) printNote(cli, text);
     printedNotes = texts;
     const width = file === null ? Math.max(...files.map(({ length }) => length)) : 0;
     const shown = filterLogs(lines, { file, level, since });
-    cli.write(shown.map((line) => `${cli.json ? jsonOf('log', line) : formatLine(line, width)}\n`).join(''));
+    cli.write(shown.map((line) => `${cli.json ? formatJsonOutput('log', line) : formatLine(line, width)}\n`).join(''));
   };
   let unsubscribe = () => {};
   try {
@@ -79,8 +84,8 @@ const ageRange = { unit: 'ms', min: 0, max: Infinity, fractions: true, needsUnit
  * zone.
  * @throws LabError 'input/invalid'
  */
-export function readSince(text: string, now: Millis): Millis {
-  const age = readAmount(text, ageRange);
+export function parseSinceOption(text: string, now: Millis): Millis {
+  const age = parseAmount(text, ageRange);
   const isTime = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d|$)/.test(text);
   // Add a time of day, because `Date.parse` takes a date alone as midnight in UTC rather than local time.
   const time = text.length === 10 ? `${text}T00:00` : text.replace(' ', 'T');

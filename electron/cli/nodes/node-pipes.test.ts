@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { localNode } from '../../../test/fakes/engines/local-node.ts';
+import { startLocalNode } from '../../../test/fakes/engines/local-node.ts';
 import { LocalPort } from './local-port.ts';
 import { NodePipes } from './node-pipes.ts';
-import { connectionLimit } from './port-pipe.ts';
+import { maxConnectionsPerNode } from './port-pipe.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
 const soon = (check: () => unknown) => vi.waitFor(check, 20_000);
@@ -15,7 +15,7 @@ const digest = (bytes: Buffer) => createHash('sha256').update(bytes).digest('hex
 
 /** A server of this machine behind the real `pipe.pl`. */
 async function forwarded(serve: (socket: Socket) => void, host = '127.0.0.1') {
-  const node = await localNode();
+  const node = await startLocalNode();
   const server = createServer({ allowHalfOpen: true }, (socket) => serve(socket.on('error', () => socket.destroy())));
   await once(server.listen({ port: 0, host, backlog: 1024 }), 'listening');
   const { port } = server.address() as AddressInfo;
@@ -32,7 +32,7 @@ async function forwarded(serve: (socket: Socket) => void, host = '127.0.0.1') {
   });
   await pipes.open('node-1');
   await listener.open(port);
-  pipes.on('change', () => listener.refuseFor(pipes.obstacle('node-1', port)));
+  pipes.on('change', () => listener.setObstacle(pipes.findObstacle('node-1', port)));
   const local = Number(listener.address.split(':')[1]);
   const dial = () => connect({ port: local, host: '127.0.0.1', allowHalfOpen: true });
   return { node, server, port, local, pipes, said, dial, ask: (words: string) => text(dial().end(words)) };
@@ -84,7 +84,7 @@ test('stops the senders of connections that nobody reads, and serves the others'
 
 test('resets a connection above the limit, says why, and has room again when one has ended', async () => {
   const { dial, ask, said } = await forwarded(echo);
-  const clients = await Promise.all(Array.from({ length: connectionLimit }, () => greeted(dial())));
+  const clients = await Promise.all(Array.from({ length: maxConnectionsPerNode }, () => greeted(dial())));
   await expect(text(dial())).rejects.toThrow('ECONNRESET');
   expect(said).toEqual([expect.stringContaining('the limit of 512 connections to one node is reached')]);
   clients[0]?.end();
@@ -127,6 +127,6 @@ test('already refuses when a client learns that its node has died, and accepts w
   node.killProgram();
   await once(open, 'error');
   await expect(ask('now')).rejects.toThrow('ECONNREFUSED');
-  pipes.follow([{ name: 'node-1', state: 'running', cut: false }]);
+  pipes.updateRunningNodes([{ name: 'node-1', state: 'running', cut: false }]);
   await soon(async () => expect(await ask('back')).toBe('back'));
 });

@@ -4,9 +4,9 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabSummary } from '../../../shared/model/lab.ts';
 import type { LabListing } from '../../engines/engine.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
-import { runningNodeOf } from '../../engines/nodes/running-node.ts';
-import { reset } from './piped-connection.ts';
-import { pipeCommand, PortPipe } from './port-pipe.ts';
+import { requireRunningNode } from '../../engines/nodes/running-node.ts';
+import { resetConnection } from './piped-connection.ts';
+import { buildPipeCommand, PortPipe } from './port-pipe.ts';
 
 /** The interval between attempts to restart `pipe.pl` in a node that the engine reports as running. */
 const retryIntervalMs = 1000;
@@ -20,7 +20,7 @@ type PipeState =
   | { readonly is: 'up'; readonly pipe: PortPipe; readonly listening: ReadonlySet<number> };
 
 interface Events {
-  /** The result of {@link NodePipes.obstacle} may have changed. */
+  /** The result of {@link NodePipes.findObstacle} may have changed. */
   change: [];
   /** A client was reset. The message says why. */
   refused: [message: string];
@@ -54,14 +54,14 @@ export class NodePipes extends EventEmitter<Events> {
   }
 
   /** Updates which nodes are running, so that restarts are only attempted in those. */
-  follow(nodes: LabSummary['nodes']): void {
+  updateRunningNodes(nodes: LabSummary['nodes']): void {
     const previouslyRunning = this.#running;
     this.#running = new Set(nodes.filter(({ state }) => state === 'running').map(({ name }) => name));
     if ([...this.#running].some((node) => !previouslyRunning.has(node))) this.#restart();
   }
 
   /** Returns a sentence that says why a node, or the given port of it, cannot be reached. Returns null if it can. */
-  obstacle(node: string, port?: number): string | null {
+  findObstacle(node: string, port?: number): string | null {
     const state = this.#states.get(node);
     if (state?.is !== 'up') return state?.is === 'down' ? state.why : `${node} has not responded yet.`;
     return port === undefined || state.listening.has(port) ? null : `Nothing listens on port ${port} of ${node}.`;
@@ -74,7 +74,7 @@ export class NodePipes extends EventEmitter<Events> {
   connect(node: string, port: number, client: Socket): void {
     const state = this.#states.get(node);
     if (state?.is === 'up') state.pipe.connect(port, client);
-    else reset(client);
+    else resetConnection(client);
   }
 
   close(): void {
@@ -101,8 +101,8 @@ export class NodePipes extends EventEmitter<Events> {
   }
 
   async #attach(node: string): Promise<void> {
-    const target = await runningNodeOf(this.engine, this.lab, node);
-    const attached = await this.engine.attach(target.id, pipeCommand(target, this.ports), { tty: false });
+    const target = await requireRunningNode(this.engine, this.lab, node);
+    const attached = await this.engine.attach(target.id, buildPipeCommand(target, this.ports), { tty: false });
     if (this.#isClosed) return attached.endInput();
     const timeoutMs = startTimeoutMs * (target.timeoutFactor ?? 1);
     await new Promise<void>((resolve) => {

@@ -1,11 +1,11 @@
-import type { Attached } from '../../engines/node-access.ts';
+import type { AttachedProcess } from '../../engines/node-access.ts';
 
 /**
  * Copies the output of a command in a node to local streams, with backpressure: the command is paused while a reader is
  * slow.
  */
-export function passOutput(
-  attached: Attached,
+export function pipeCommandOutput(
+  attached: AttachedProcess,
   stdout: NodeJS.WritableStream,
   stderr: NodeJS.WritableStream | null,
 ): void {

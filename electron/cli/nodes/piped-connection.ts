@@ -15,9 +15,9 @@ const minWindowBytes = 2 * KiB;
 const sharedWindowBytes = 1024 * KiB;
 
 /** The channel to one `pipe.pl`, which all connections to a node share. */
-export interface Carrier {
+export interface PipeChannel {
   /** The bytes of all connections that the node has not yet passed on to its servers. */
-  underWay: number;
+  inFlightBytes: number;
   send(type: 'O' | 'D' | 'E' | 'A' | 'C', id: number, content?: Uint8Array | number): void;
   /** Unregisters a connection that the node has closed. */
   forget(id: number): void;
@@ -27,7 +27,7 @@ export interface Carrier {
  * Resets a connection, so that its client sees an error and does not mistake what it has received for a complete
  * response.
  */
-export function reset(client: Socket): void {
+export function resetConnection(client: Socket): void {
   // Node.js cannot reset a socket whose writable side has already been ended.
   if (client.destroyed || client.writableEnded) client.destroy();
   else client.resetAndDestroy();
@@ -49,7 +49,7 @@ export class PipedConnection {
 
   /** @param client a paused socket with `allowHalfOpen` and an error listener */
   constructor(
-    private readonly carrier: Carrier,
+    private readonly carrier: PipeChannel,
     private readonly id: number,
     readonly port: number,
     private readonly client: Socket,
@@ -86,13 +86,13 @@ export class PipedConnection {
   break(): void {
     this.#forget();
     if (this.client.writableEnded) this.client.destroySoon();
-    else this.client.write('', () => reset(this.client));
+    else this.client.write('', () => resetConnection(this.client));
   }
 
   #sendPending(): void {
     if (this.#isForgotten) return;
     // Use only a quarter of the free budget, so that a few stalled connections do not slow down the others.
-    const shareBytes = Math.floor((sharedWindowBytes - this.carrier.underWay) / 4);
+    const shareBytes = Math.floor((sharedWindowBytes - this.carrier.inFlightBytes) / 4);
     const freeBytes = Math.min(maxWindowBytes, Math.max(minWindowBytes, shareBytes)) - this.#inFlightBytes;
     const piece = this.#unsent.subarray(0, Math.max(0, freeBytes));
     this.#unsent = this.#unsent.subarray(piece.length);
@@ -120,7 +120,7 @@ export class PipedConnection {
 
   #addInFlight(bytes: number): void {
     this.#inFlightBytes += bytes;
-    this.carrier.underWay += bytes;
+    this.carrier.inFlightBytes += bytes;
   }
 
   #forget(): void {

@@ -1,19 +1,22 @@
 import type { Socket } from 'node:net';
-import { FrameReader, frameOf } from '../../engines/commands/frames.ts';
-import { nodeProgram } from '../../engines/commands/program.ts';
-import type { FoundNode } from '../../engines/found.ts';
-import type { Attached } from '../../engines/node-access.ts';
-import { PipedConnection, reset, type Carrier } from './piped-connection.ts';
+import { FrameReader, encodeFrame } from '../../engines/commands/frames.ts';
+import { buildNodeProgramCommand } from '../../engines/commands/program.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import type { AttachedProcess } from '../../engines/node-access.ts';
+import { PipedConnection, resetConnection, type PipeChannel } from './piped-connection.ts';
 
 /**
  * The most connections to one node, across all its ports. It bounds the memory that forwarding takes from the node's
  * servers.
  */
-export const connectionLimit = 512;
+export const maxConnectionsPerNode = 512;
 
 /** Builds the command that starts `pipe.pl` in a node, for a {@link PortPipe} to talk to. */
-export const pipeCommand = ({ attached }: Pick<FoundNode, 'attached'>, ports: readonly number[]): readonly string[] => [
-  ...nodeProgram('pipe'),
+export const buildPipeCommand = (
+  { attached }: Pick<FoundNode, 'attached'>,
+  ports: readonly number[],
+): readonly string[] => [
+  ...buildNodeProgramCommand('pipe'),
   ports.join(','),
   ...attached.map(({ address }) => address),
 ];
@@ -37,17 +40,17 @@ export interface PipeEvents {
  */
 export class PortPipe {
   readonly #connections = new Map<number, PipedConnection>();
-  readonly #carrier: Carrier;
+  readonly #carrier: PipeChannel;
   #nextId = 1;
 
   constructor(
-    private readonly attached: Attached,
+    private readonly attached: AttachedProcess,
     private readonly events: PipeEvents,
   ) {
     this.#carrier = {
-      underWay: 0,
+      inFlightBytes: 0,
       send: (type, id, content) =>
-        attached.write(frameOf(type, id, typeof content === 'number' ? Buffer.from(String(content)) : content)),
+        attached.write(encodeFrame(type, id, typeof content === 'number' ? Buffer.from(String(content)) : content)),
       forget: (id) => void this.#connections.delete(id),
     };
     const reader = new FrameReader((type, id, bytes) => this.#receive(type, id, bytes));
@@ -71,9 +74,9 @@ export class PortPipe {
    * @param client a paused socket with `allowHalfOpen` and an error listener
    */
   connect(port: number, client: Socket): void {
-    if (this.#connections.size >= connectionLimit) {
-      reset(client);
-      return this.events.refused(port, `the limit of ${connectionLimit} connections to one node is reached`);
+    if (this.#connections.size >= maxConnectionsPerNode) {
+      resetConnection(client);
+      return this.events.refused(port, `the limit of ${maxConnectionsPerNode} connections to one node is reached`);
     }
     const id = this.#nextId++;
     this.#connections.set(id, new PipedConnection(this.#carrier, id, port, client));

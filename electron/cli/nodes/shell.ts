@@ -1,17 +1,17 @@
 import { LabError } from '../../../shared/errors.ts';
 import { historyEnvironment } from '../../features/terminals/shell-hooks.ts';
-import { needEngine, type Cli } from '../cli.ts';
-import { passOutput } from './pass-output.ts';
+import { requireEngine, type CliContext } from '../cli.ts';
+import { pipeCommandOutput } from './pass-output.ts';
 import { isInWindowsConsole } from '../process/windows-console.ts';
-import { namedNode } from './find-node.ts';
-import { runningNodeOf } from '../../engines/nodes/running-node.ts';
+import { resolveNodeArgument } from './find-node.ts';
+import { requireRunningNode } from '../../engines/nodes/running-node.ts';
 
 /**
  * Runs `quorate shell`: opens a login shell on a node in the current terminal, with the terminal's size and in raw
  * mode, so that the shell gets every key. Returns the shell's exit code.
  * @throws LabError 'input/invalid' without a terminal, 'node/not-running' if the node stopped while the shell was open
  */
-export async function shell(cli: Cli, lab: string, nodeName: string): Promise<number> {
+export async function runShellCommand(cli: CliContext, lab: string, nodeName: string): Promise<number> {
   const { stdin, stdout } = cli;
   if (!stdin.isTTY && isInWindowsConsole())
     throw new LabError('input/invalid', "The desktop app's `quorate` cannot pass keys to a shell on Windows.", {
@@ -21,8 +21,8 @@ export async function shell(cli: Cli, lab: string, nodeName: string): Promise<nu
     throw new LabError('input/invalid', '`quorate shell` needs a terminal.', {
       fix: `\`quorate exec ${lab} ${nodeName} -- COMMAND\``,
     });
-  await needEngine(cli);
-  const node = await runningNodeOf(cli.engine, lab, await namedNode(cli, lab, nodeName));
+  await requireEngine(cli);
+  const node = await requireRunningNode(cli.engine, lab, await resolveNodeArgument(cli, lab, nodeName));
   const attached = await cli.engine.attach(node.id, ['bash', '-l'], {
     tty: true,
     cols: stdout.columns,
@@ -35,7 +35,7 @@ export async function shell(cli: Cli, lab: string, nodeName: string): Promise<nu
   stdin.on('data', (bytes: Buffer) => attached.write(bytes));
   stdout.on('resize', resize);
   cli.signal.addEventListener('abort', hangUp);
-  passOutput(attached, stdout, null);
+  pipeCommandOutput(attached, stdout, null);
   try {
     const code = await new Promise<number | null>((resolve) => attached.onEnd(resolve));
     if (code === null && !cli.signal.aborted)

@@ -2,7 +2,7 @@ import { chownSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, wri
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { codeFile, runScript } from './code-cache.ts';
+import { getCodeCachePath, runWithCodeCache } from './code-cache.ts';
 
 const isRoot = process.geteuid?.() === 0;
 let folder = '';
@@ -26,7 +26,7 @@ function run(word: string, file = kept()) {
   writeFileSync(at('main.cjs'), `require('node:fs').writeFileSync(__dirname + '/said', '${word}');`);
   const isThere = () => statSync(kept(), { throwIfNoEntry: false });
   if (isThere()) utimesSync(kept(), 0, 0);
-  runScript(at('main.cjs'), file)();
+  runWithCodeCache(at('main.cjs'), file)();
   return { said: readFileSync(at('said'), 'utf8'), isWritten: (isThere()?.mtimeMs ?? 0) > 0 };
 }
 
@@ -67,11 +67,11 @@ it.runIf(isRoot)('does not use the code or the home folder of another user', () 
   chownSync(kept(), 1234, 1234);
   expect(run('one').isWritten).toBe(true);
   chownSync(folder, 1234, 1234);
-  expect(codeFile(['list'])).toBeNull();
+  expect(getCodeCachePath(['list'])).toBeNull();
 });
 
 it('has a file for each verb, and none for what is not a word', () => {
-  const verbOf = (...words: string[]) => basename(codeFile(words) ?? 'none').split('-')[0];
+  const verbOf = (...words: string[]) => basename(getCodeCachePath(words) ?? 'none').split('-')[0];
   expect([verbOf('list', '--json'), verbOf('list', '--help'), verbOf('--version')]).toEqual([
     'list',
     'help',

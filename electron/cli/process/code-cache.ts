@@ -3,18 +3,18 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { Script } from 'node:vm';
-import { cacheFile, checksum, readCached, writeCached } from '../../lib/cache-file.ts';
+import { getCacheFilePath, checksumCacheSource, readCached, writeCached } from '../../lib/cache-file.ts';
 
 /**
  * Returns the path of the V8 code cache for a command line. Each subcommand has its own file, because V8 only compiles
  * the functions that run.
  * @returns null if no cache is to be used
  */
-export function codeFile(argv: readonly string[]): string | null {
+export function getCodeCachePath(argv: readonly string[]): string | null {
   const verb = argv.some((arg) => ['--help', '-h'].includes(arg)) ? 'help' : argv[0]?.replace(/^-+/, '');
   // `serve` gets no cache, because the long-running server would hold in memory all the code that it has ever run.
   if (verb === undefined || verb === 'serve' || !/^\w+$/.test(verb)) return null;
-  return cacheFile(`${verb}-${process.arch}-${process.versions.v8}`);
+  return getCacheFilePath(`${verb}-${process.arch}-${process.versions.v8}`);
 }
 
 /** The size of the header before the cached code. It holds the CPU time, in ms, of the command that wrote the cache. */
@@ -31,10 +31,10 @@ const rewriteCpuFactor = 1.25;
  * does this itself from version 22.8.
  * @returns a function that saves the code compiled so far, unless the existing cache was sufficient. It never throws
  */
-export function runScript(filename: string, cachePath: string | null): () => void {
+export function runWithCodeCache(filename: string, cachePath: string | null): () => void {
   const source = readAsFunction(filename);
   // The cache needs its own checksum, because V8 only compares the length of the source.
-  const sourceChecksum = cachePath === null ? 0 : checksum(source);
+  const sourceChecksum = cachePath === null ? 0 : checksumCacheSource(source);
   const bytes = cachePath === null ? null : readCached(cachePath, sourceChecksum);
   // Node.js stores a long Latin-1 string outside V8's heap, which spares a garbage collection.
   const wrapped = source.toString(isAscii(source) ? 'latin1' : 'utf8');

@@ -2,11 +2,11 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import { confirm, type Cli } from '../cli.ts';
-import { shell } from '../nodes/shell.ts';
+import { askYesOrNo, type CliContext } from '../cli.ts';
+import { runShellCommand } from '../nodes/shell.ts';
 import { askInWindowsConsole } from './windows-console.ts';
 
-const withoutTerminal = { stdin: {}, stdout: {}, stderr: {} } as Cli;
+const withoutTerminal = { stdin: {}, stdout: {}, stderr: {} } as CliContext;
 afterEach(() => vi.unstubAllEnvs());
 
 it('writes the question to the console, and reads the answer from it', async () => {
@@ -20,14 +20,14 @@ it('writes the question to the console, and reads the answer from it', async () 
 
 it.skipIf(process.platform === 'win32')('lets a script go on, but not a person whom it cannot ask', async () => {
   vi.stubEnv('QUORATE_CONSOLE', 'no');
-  expect(await confirm(withoutTerminal, 'Destroy a?')).toBe(true);
+  expect(await askYesOrNo(withoutTerminal, 'Destroy a?')).toBe(true);
   vi.stubEnv('QUORATE_CONSOLE', 'yes');
-  await expect(confirm(withoutTerminal, 'Destroy a?')).rejects.toThrow('nothing was changed');
+  await expect(askYesOrNo(withoutTerminal, 'Destroy a?')).rejects.toThrow('nothing was changed');
 });
 
 it('names the npm package if a shell cannot get the keys', async () => {
   vi.stubEnv('QUORATE_CONSOLE', 'yes');
-  await expect(shell(withoutTerminal, 'a', 'node-1')).rejects.toMatchObject({
+  await expect(runShellCommand(withoutTerminal, 'a', 'node-1')).rejects.toMatchObject({
     fix: expect.stringContaining('npm package') as string,
   });
 });

@@ -22,7 +22,7 @@ export async function askInWindowsConsole(
     const { buffer, bytesRead } = await input.read(Buffer.alloc(256), 0, 256).finally(() => input.close());
     return buffer.toString('utf8', 0, bytesRead);
   } catch (cause) {
-    const fix = 'Add `--yes` to go on without a question.';
+    const fix = 'Add `--yes` to continue without confirmation.';
     throw new LabError('input/invalid', 'Quorate cannot ask in this console, so nothing was changed.', { cause, fix });
   }
 }

@@ -1,7 +1,7 @@
 import type { EngineTargets } from '../../engines/routing/engine-targets.ts';
 import { joinEngines } from '../../engines/routing/joined-engine.ts';
-import { userTargets } from '../../engines/routing/user-targets.ts';
-import type { EngineCli } from '../cli.ts';
+import { createUserEngineTargets } from '../../engines/routing/user-targets.ts';
+import type { EngineCliContext } from '../cli.ts';
 
 /**
  * Runs a command with access to the engines, but without the rest of the backend, which would load all recipes and list
@@ -10,15 +10,18 @@ import type { EngineCli } from '../cli.ts';
  */
 export async function withEngine<T>(
   signal: AbortSignal,
-  command: (cli: EngineCli, targets: EngineTargets) => Promise<T>,
+  command: (cli: EngineCliContext, targets: EngineTargets) => Promise<T>,
 ): Promise<T> {
-  const targets = userTargets();
+  const targets = createUserEngineTargets();
   const engine = joinEngines(targets);
   const { stdin, stdout, stderr } = process;
-  const withBackend: EngineCli['withBackend'] = async (request) =>
-    (await import('./in-workbench.ts')).inWorkbench({ json: false, write: () => undefined, signal }, request);
+  const withBackend: EngineCliContext['withBackend'] = async (request) =>
+    (await import('./in-workbench.ts')).runWithWorkbench({ json: false, write: () => undefined, signal }, request);
   try {
-    return await command({ engine, stdin, stdout, stderr, signal, withBackend, look: () => targets.look() }, targets);
+    return await command(
+      { engine, stdin, stdout, stderr, signal, withBackend, detectEngine: () => targets.checkAll() },
+      targets,
+    );
   } finally {
     await targets.close();
   }

@@ -1,12 +1,12 @@
 import { Option, type Command } from 'commander';
-import { drillLimit, faults } from '../../../shared/model/drill.ts';
+import { drillTimeoutSeconds, drillFaults } from '../../../shared/model/drill.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
-import { isWayBack } from '../../../shared/verdict/second-primary.ts';
-import { proofLimit } from '../../../shared/model/proof.ts';
+import { isReturnAction } from '../../../shared/verdict/second-primary.ts';
+import { proofTimeoutSeconds } from '../../../shared/model/proof.ts';
 import type { DrillOptions } from '../labs/drill.ts';
 import type { ProveOptions } from '../labs/prove.ts';
 import { addLinkVerbs } from './link-verbs.ts';
-import { json, wantsJson, yes, type Options, type Runner, nodeHelp } from './verb-parts.ts';
+import { jsonOption, wantsJson, yesOption, type WithJsonOption, type CommandRunner, nodeHelp } from './verb-parts.ts';
 import type { DiskOptions } from '../labs/disk.ts';
 
 /** The help text of each node command, in the order in which `--help` lists them. */
@@ -22,7 +22,7 @@ const actionHelp: Readonly<Record<NodeAction, string>> = {
 };
 
 /** Declares the commands that break and repair nodes, disks and links, with their help texts. */
-export function addFaultVerbs(program: Command, runner: Runner): void {
+export function addFaultVerbs(program: Command, runner: CommandRunner): void {
   for (const action of Object.keys(actionHelp) as NodeAction[]) {
     const command = program
       .command(action)
@@ -30,15 +30,16 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
       .description(actionHelp[action])
       .argument('<lab>')
       .argument('[node]', `${nodeHelp}; default: all nodes of the lab`);
-    if (isWayBack(action)) command.option('--force', 'also if the other nodes would copy its empty or old data');
-    if (action === 'stop') command.option('--force', 'also if writes are only in the memory of these nodes');
+    if (isReturnAction(action))
+      command.option('--force', 'even if the other nodes would replicate its empty or stale data');
+    if (action === 'stop') command.option('--force', 'even if some writes exist only in the memory of these nodes');
     if (action === 'kill')
       command.option('--power', 'cut their power: the servers also lose what they have not synced');
     command
-      .addOption(json())
-      .action((lab: string, node: string | undefined, options: Options<{ force: true; power: true }>) =>
+      .addOption(jsonOption())
+      .action((lab: string, node: string | undefined, options: WithJsonOption<{ force: true; power: true }>) =>
         runner.withWorkbench(wantsJson(options), (cli, verbs) =>
-          options.power ? verbs.cutPower(cli, lab, node) : verbs.change(cli, action, lab, node, options),
+          options.power ? verbs.cutPower(cli, lab, node) : verbs.runNodeActionCommand(cli, action, lab, node, options),
         ),
       );
   }
@@ -48,47 +49,50 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
     .argument('<lab>')
     .argument('<node...>', nodeHelp)
     .option('--slow <duration>', 'each sync takes this much longer, in ms or with a unit')
-    .option('--full', 'no file of the servers can grow')
+    .option('--full', 'make the disk full: the servers cannot grow any file')
     .option('--errors', 'each sync fails with an I/O error')
     .option('--wipe', 'erase the data of its servers, and restart the node; asks first')
-    .option('--force', 'with --wipe: also if the node may have the only copy of something')
-    .addOption(yes())
-    .addOption(json())
-    .action((lab: string, nodes: readonly string[], options: Options<DiskOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.disk(cli, lab, nodes, options)),
+    .option('--force', 'with --wipe: even if the node may hold the only copy of some data')
+    .addOption(yesOption())
+    .addOption(jsonOption())
+    .action((lab: string, nodes: readonly string[], options: WithJsonOption<DiskOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runDiskCommand(cli, lab, nodes, options)),
     );
   addLinkVerbs(program, runner);
   program
     .command('drill')
     .description('break a node while a client writes, and measure the failover')
     .argument('<lab>')
-    .addOption(new Option('--fault <fault>', 'how to break the node').choices([...faults]).default('kill'))
+    .addOption(new Option('--fault <fault>', 'how to break the node').choices([...drillFaults]).default('kill'))
     .option('--target <target>', nodeHelp, 'leader')
     .option('--restore', 'bring the node back at the end, and check the writes again')
-    .option('--force', 'also if your own data would be lost, e.g. because a stale copy could be promoted')
+    .option('--force', 'even if your own data would be lost, e.g. because a stale replica could be promoted')
     .option(
       '--limit <duration>',
       'end the drill after this time, in seconds or with a unit, even if writes still fail',
-      String(drillLimit.usual),
+      String(drillTimeoutSeconds.usual),
     )
-    .addOption(json())
-    .action((lab: string, options: Options<DrillOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.drill(cli, lab, options)),
+    .addOption(jsonOption())
+    .action((lab: string, options: WithJsonOption<DrillOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runDrillCommand(cli, lab, options)),
     );
   program
     .command('prove')
-    .description('test the headline: kill each node while a client writes, and put the lab back')
+    .description('test the headline: kill each node while a client writes, and restore the lab afterwards')
     .argument('<lab>')
     .argument('[node...]', 'the nodes to kill, by name or role; default: all')
     .option(
       '--limit <duration>',
       'time in which writes must work again after a kill, in seconds or with a unit',
-      String(proofLimit.usual),
+      String(proofTimeoutSeconds.usual),
     )
-    .option('--force', 'also if your own data would be lost, e.g. unlogged tables, or what a stale copy lacks')
-    .addOption(yes())
-    .addOption(json())
-    .action((lab: string, nodes: readonly string[], options: Options<ProveOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.prove(cli, lab, nodes, options)),
+    .option(
+      '--force',
+      'even if your own data would be lost, e.g. unlogged tables, or writes missing from a stale replica',
+    )
+    .addOption(yesOption())
+    .addOption(jsonOption())
+    .action((lab: string, nodes: readonly string[], options: WithJsonOption<ProveOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runProveCommand(cli, lab, nodes, options)),
     );
 }

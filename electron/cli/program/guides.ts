@@ -1,5 +1,5 @@
 /** The notes and examples that `--help` and the reference manual show for a command, after its options. */
-export interface Guide {
+export interface CommandGuide {
   /** Explanatory paragraphs. */
   readonly notes?: readonly string[];
   /** Example command lines without the leading `quorate`, each mapped to a comment that says what it does. */
@@ -10,36 +10,36 @@ export interface Guide {
  * The notes and examples of each command. The key is the command's path after `quorate`, e.g. `recipe add`; the empty
  * key is `quorate` itself.
  */
-export const guides: Readonly<Record<string, Guide>> = {
+export const commandGuides: Readonly<Record<string, CommandGuide>> = {
   '': {
     examples: {
       'deploy ovn-raft --name demo': 'a cluster of three nodes',
       'kill demo leader': 'break it',
-      'inspect demo': 'see who leads now',
+      'inspect demo': 'see which node is the leader now',
       'destroy demo': 'remove it',
     },
     notes: [
-      'A role can stand for the name of a node: `leader` (`primary`, `active`, `promoted`), `follower` (`standby`, `replica`, `backup`, `unpromoted`), `gateway`, or the word that `inspect` prints for a leader or a follower. `leader-sb` is the leader of the database `sb`.',
+      'You can give a role instead of the name of a node: `leader` (`primary`, `active`, `promoted`), `follower` (`standby`, `replica`, `backup`, `unpromoted`), `gateway`, or the role name that `inspect` prints for a leader or a follower. `leader-sb` is the leader of the database `sb`.',
       '`quorate COMMAND --help` describes a command.',
     ],
   },
   recipes: { examples: { recipes: 'everything that you can deploy', 'recipes postgres': 'its settings and actions' } },
   'recipe add': {
     notes: [
-      'Quorate keeps a copy, so the folder is no longer needed. Add it again after a change: labs that exist keep their version. Without a terminal, the command needs `--yes`.',
+      'Quorate keeps a copy, so the folder is no longer needed. After you change the folder, add it again; existing labs keep their version. Without a terminal, the command needs `--yes`.',
     ],
     examples: {
       'recipe add ./nats': 'then `quorate deploy nats`',
-      'recipe add ./nats --trust': 'as its author: no question for later changes',
+      'recipe add ./nats --trust': 'for its author: also approve later changes',
     },
   },
   'recipe test': {
     notes: [
-      'Deploys labs named `recipe-test-…`, kills nodes while the canary writes, and removes the labs. A full test takes minutes. Only a pass of all cases is recorded for this version.',
-      'The exit code is 1 if a case fails, and 2 if the recipe has mistakes. A verdict that promises too little is only a warning.',
+      'Deploys labs named `recipe-test-…`, kills nodes while the canary writes, and removes the labs. A full test takes minutes. This version is recorded as having passed only if all cases run and pass.',
+      'The exit code is 1 if a case fails, and 2 if the recipe is invalid. A verdict that is too pessimistic is only a warning.',
     ],
     examples: {
-      'recipe test ./my-recipe --quick': 'while you write it',
+      'recipe test ./my-recipe --quick': 'a short test, while you write the recipe',
       'recipe test ./my-recipe': 'all cases',
       'recipe test ./my-recipe --only members --keep': 'one group, and keep the lab if it fails',
     },
@@ -53,12 +53,12 @@ export const guides: Readonly<Record<string, Guide>> = {
       'deploy ovn-raft --name demo --nodes 5': 'with a name and five nodes',
       'deploy lxd --set form=false': 'nodes that you join by hand',
       'deploy ./my-recipe': 'a recipe of your own, after you have approved it',
-      'deploy demo.quorate.yaml --replace': 'from a lab file, once more',
+      'deploy demo.quorate.yaml --replace': 'from a lab file, replacing the existing lab',
     },
   },
   list: {
     notes: [
-      'The state is `complete` if every node has joined, and `incomplete` if a deploy or another change was interrupted, has failed, or still runs in another process. It is `unknown` if no node runs, or none responds. `unreachable` means that the engine or the hosts do not respond. The headline is that of `quorate inspect`, so a lab with a fault can take 10 seconds.',
+      'The state is `complete` if every node has joined, and `incomplete` if a deploy or another change was interrupted, has failed, or is still running in another process. It is `unknown` if no node is running, or none responds. `unreachable` means that the engine or the hosts do not respond. The headline is computed as in `quorate inspect`, so listing a lab with a fault can take 10 seconds.',
       'With `--json`, it prints a list. Each lab has `name`, `recipe`, `recipeTitle`, `state`, `verdict`, `createdAt` (milliseconds since 1970), and `nodes` with `name`, `state` and `cut`. `owner` and `place` can be missing. For databases and warnings, use `quorate inspect`.',
     ],
   },
@@ -68,8 +68,8 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   wait: {
     notes: [
-      'A lab is healthy if every node and server works, clients can write, and no warning reports a fault. The exit code is 1 at the time limit, with what was last seen, and 2 for a condition that this lab can never fulfil.',
-      'With `--json`, it prints `lab`, `for` and `seconds`, and unless the condition is a command, `verdict`.',
+      'A lab is healthy if every node and server works, clients can write, and no warning reports a fault. On a timeout, it prints the last observed state and exits with 1. The exit code is 2 for a condition that this lab can never fulfil.',
+      'With `--json`, it prints `lab`, `for` and `seconds`. It also prints `verdict`, unless the condition is a command.',
     ],
     examples: {
       'wait demo --for healthy --timeout 5m': 'after a repair',
@@ -78,32 +78,32 @@ export const guides: Readonly<Record<string, Guide>> = {
     },
   },
   destroy: {
-    notes: ['Asks first if it runs in a terminal. Node images are kept.'],
+    notes: ['In a terminal, it asks for confirmation first. Node images are kept.'],
     examples: { 'destroy demo': 'one lab, with its snapshots', 'destroy --mine --yes': 'all your labs' },
   },
   finish: { examples: { 'finish demo': 'create only what is missing' } },
   snapshot: {
     notes: [
-      'All nodes are paused briefly and saved with their disks and data volumes. Virtual machines are saved with their memory, and resume where they left off. The memory of containers is not saved: a restored lab starts as after a crash of all programs, with everything that they had written to files.',
+      'All nodes are paused briefly and saved with their disks and data volumes. Virtual machines are saved with their memory, and resume where they left off. The memory of containers is not saved: a restored lab starts as if all its programs had crashed, with everything that they had written to files.',
     ],
     examples: {
       'snapshot take demo before-upgrade': 'save the lab',
-      'snapshot restore demo before-upgrade': 'discard all changes since',
+      'snapshot restore demo before-upgrade': 'discard all changes since then',
       'destroy demo --keep-snapshots': 'restore the lab later',
     },
   },
   data: {
     notes: [
-      'For PostgreSQL, Patroni, etcd, Valkey, the Northbound of OVN, and recipe folders with the key `data`. `load` says what the files have, what they replace and what is left out, and asks if it runs in a terminal. It never changes the files, and prints the path of a file with the data that it has replaced. A file that the lab cannot load or hold is refused with exit code 2 before anything changes.',
+      'Works with PostgreSQL, Patroni, etcd, Valkey, the Northbound database of OVN, and recipe folders that have the key `data`. `load` shows what the files contain, what they replace and what is left out; in a terminal, it then asks for confirmation. It never changes the files. It saves the data that it replaces to a file, and prints the path of that file. A file that the lab cannot load or hold is refused with exit code 2 before anything changes.',
     ],
     examples: {
-      'data save demo before.db': 'keep what the lab has now',
-      'data load demo ovnnb_db.db': 'replace it by the network of a real site',
+      'data save demo before.db': 'save the current data of the lab',
+      'data load demo ovnnb_db.db': 'replace it with the network of a real site',
     },
   },
   shell: { examples: { 'shell demo node-1': 'Ctrl-D ends it' } },
   exec: {
-    notes: ['Everything after the node belongs to the command. It gets no shell and no terminal.'],
+    notes: ['All arguments after the node belong to the command. It runs without a shell and without a terminal.'],
     examples: {
       'exec demo node-1 ovn-nbctl show': 'one program',
       "exec demo node-1 -- sh -c 'ps -e | wc -l'": 'a pipe on the node',
@@ -111,9 +111,7 @@ export const guides: Readonly<Record<string, Guide>> = {
     },
   },
   cp: {
-    notes: [
-      'If the target is a folder, the copy goes into it. A file that exists is overwritten, and keeps its owner.',
-    ],
+    notes: ['If the target is a folder, the copy goes into it. An existing file is overwritten, and keeps its owner.'],
     examples: {
       'cp demo schema.sql node-1:/root': 'a file into a node',
       'cp demo node-1:/var/log/ovn logs': 'a folder out of it',
@@ -127,7 +125,7 @@ export const guides: Readonly<Record<string, Guide>> = {
     ],
     examples: {
       'forward demo node-1 6641': 'the same port on this computer',
-      'forward demo leader 5432:15432': 'the primary, also after a failover',
+      'forward demo leader 5432:15432': 'the primary, even after a failover',
       'forward demo all 5432:15432': 'node-1 on 15432, node-2 on 15433, and so on',
     },
   },
@@ -136,7 +134,7 @@ export const guides: Readonly<Record<string, Guide>> = {
       'Times are in UTC. With `--json`, each line is one JSON object. Without `--follow`, the exit code is 1 if a log could not be read.',
     ],
     examples: {
-      'logs demo --since 2m --level warning': 'what went wrong lately',
+      'logs demo --since 2m --level warning': 'recent warnings and errors',
       'logs demo node-1 --file ovn-northd -f': 'one log, as it is written',
     },
   },
@@ -159,7 +157,7 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   member: {
     notes: [
-      'A stopped or killed node is removed without `--force`, unless it has data of its own, or may have. The error then says what would be lost (`docs/headline.md`).',
+      'A stopped or killed node is removed without `--force`, unless it has, or may have, data that no other node has. The error then says what would be lost (`docs/headline.md`).',
     ],
     examples: {
       'member add demo': 'one more node',
@@ -169,8 +167,8 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   capture: {
     notes: [
-      'Without `-w`, a terminal gets a list and a pipe gets pcap. Packets of several nodes are merged by time, and each appears once. With `--json`, each line is one packet, with `number`, `micros` (since 1970), `network`, `from`, `to`, `service`, `bytes` and `text`.',
-      'The exit code is 0 at a limit and after Ctrl-C, 1 if the nodes have stopped or the capture has failed, and 2 for a filter that tcpdump refuses.',
+      'Without `-w`, it prints a list of packets to a terminal, and writes pcap to a pipe. Packets of several nodes are merged by time, and each appears once. With `--json`, each line is one packet, with `number`, `micros` (since 1970), `network`, `from`, `to`, `service`, `bytes` and `text`.',
+      'The exit code is 0 when a limit is reached and after Ctrl-C, 1 if the nodes have stopped or the capture has failed, and 2 for a filter that tcpdump refuses.',
     ],
     examples: {
       'capture demo node-1': 'a live list',
@@ -181,30 +179,35 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   trace: {
     notes: [
-      'Without `--tcp` or `--udp` the packet is a ping. The exit code is 0 if it is delivered and its answer gets back, and 1 if not or if that is not known. UDP needs no answer. With `--send`, the real packet must arrive, too.',
+      'Without `--tcp` or `--udp` the packet is a ping. The exit code is 0 if the packet is delivered and its reply gets back, and 1 if not or if that is unknown. UDP needs no reply. With `--send`, the real packet must arrive, too.',
     ],
     examples: {
       'trace demo vm1 vm2': 'a ping between two ports',
       'trace demo web-1 db-1 --tcp 5432 --send': 'simulated, and for real',
-      'trace demo web-1 db-1 --tcp 22 --rules': 'only the rules, also for unbound ports',
+      'trace demo web-1 db-1 --tcp 22 --rules': 'check only the rules, even for unbound ports',
       'trace demo web-1 203.0.113.1': 'to an address outside',
     },
   },
   graph: { examples: { 'graph demo | dot -Tsvg > network.svg': 'a picture, with Graphviz' } },
   kill: {
     notes: [
-      'Without `--power`, this is not a power failure: in a container, what was written to files survives, also without fsync. A virtual machine can lose about the last second.',
+      'Without `--power`, this is not a power failure: in a container, what was written to files survives, even without fsync. A virtual machine can lose about the last second of writes.',
     ],
     examples: { 'kill demo node-1': 'a crash of one node', 'start demo node-1': 'bring it back' },
   },
-  cut: { examples: { 'cut demo node-1': 'it runs, but reaches no other node', 'reconnect demo node-1': 'undo it' } },
+  cut: {
+    examples: {
+      'cut demo node-1': 'the node keeps running, but reaches no other node',
+      'reconnect demo node-1': 'undo it',
+    },
+  },
   link: {
     notes: [
-      'The options replace the earlier fault of this link and port. With `--for`, they come on top of a lasting one.',
+      'The options replace any earlier fault on this link and port. With `--for`, the temporary fault is added on top of a persistent one.',
     ],
     examples: {
       'link demo node-1 node-2 --delay 200': 'a slow link',
-      'link demo node-1 node-2 --delay 50 --jitter 10 --loss 1 --rate 10mbit': 'a bad line to another site',
+      'link demo node-1 node-2 --delay 50 --jitter 10 --loss 1 --rate 10mbit': 'a poor connection to another site',
       'link demo node-1 node-2 --cut --port 6643 --for 30s': 'a firewall blocks one port for a while',
       'link demo node-1 node-2 --cut --one-way': 'node-2 receives nothing',
       'link demo node-1 node-2': 'repair it',
@@ -219,13 +222,13 @@ export const guides: Readonly<Record<string, Guide>> = {
     },
   },
   heal: {
-    notes: ['Nodes that are stopped, paused or disconnected stay so.'],
+    notes: ['It does not start, resume or reconnect nodes that are stopped, paused or disconnected.'],
     examples: { 'heal demo': 'all links are normal again' },
   },
   prove: {
     notes: [
-      'Takes a snapshot, and kills one node at a time while a test client on another node writes and reads its earlier rows back. The table compares this with the headline as it was just before each kill. The exit code is 1 if the headline promised too much.',
-      'Each node is started again, and the snapshot is restored if that does not bring the lab back, also after Ctrl-C. If Quorate is killed, `quorate finish` restores it. A snapshot holds disks, not processes: daemons that you stopped or paused run again afterwards. The result lists what is different.',
+      'Takes a snapshot, and kills one node at a time while a test client on another node writes and reads its earlier rows back. The table compares the outcome with the headline as it was just before each kill. The exit code is 1 if the headline promised too much.',
+      'Each node is started again afterwards, even after Ctrl-C. If the lab does not recover from that, the snapshot is restored. If Quorate itself is killed, `quorate finish` restores the lab. A snapshot holds disks, not processes: daemons that you stopped or paused run again afterwards. The result lists such differences.',
     ],
     examples: {
       'prove demo': 'try every node',
@@ -234,11 +237,11 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   experiment: {
     notes: [
-      "A client on every node writes to that node's server, and reads all rows from it. Each write is acknowledged, refused or unknown. After the schedule, Quorate ends the faults, repairs a split, looks for every acknowledged write, and removes the rows. It also does that after Ctrl-C. If Quorate is killed, `quorate finish` ends the faults and removes the rows.",
-      'The exit code is 1 if an acknowledged write was lost, if that is unknown, or if the lab could not be put back. Without `--force`, no action erases anything but the rows of the clients.',
+      "A client on every node writes to that node's server, and reads all rows from it. Each write is acknowledged, refused or unknown. After the schedule, Quorate ends the faults, repairs any split brain, checks that every acknowledged write exists, and removes the rows. It also does that after Ctrl-C. If Quorate is killed, `quorate finish` ends the faults and removes the rows.",
+      'The exit code is 1 if an acknowledged write was lost, if that is unknown, or if the lab could not be restored. Without `--force`, no action erases anything but the rows of the clients.',
     ],
     examples: {
-      experiment: 'list the experiments that are part of Quorate',
+      experiment: 'list the built-in experiments',
       'experiment demo split-brain --html report.html': 'isolate the leader, and save the report with its plot',
       'experiment demo --seed 7': 'three random faults',
       'experiment demo my.experiment.yaml --yes --json': 'your own schedule, for a script',
@@ -252,7 +255,7 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   drill: {
     notes: [
-      "A test client, the canary, writes to the database every 200 ms. So does a client on every node, to that node's own server. Once the canary's writes succeed, the node is broken. The result has the last good write before the fault and the first one after it, the leader at each moment, and every acknowledged write that was lost. Times are seconds after the fault. The drill ends when writes work again and the roles are stable, or at the limit. Then it removes the canary's rows.",
+      "A test client, the canary, writes to the database every 200 ms. So does a client on every node, to that node's own server. Once the canary's writes succeed, the node is broken. The result shows the last successful write before the fault and the first one after it, the leader at each moment, and every acknowledged write that was lost. Times are seconds after the fault. The drill ends when writes work again and the roles are stable, or when `--limit` is reached. Then it removes the canary's rows.",
       'Faults: `kill`, `pause`, `cut` (disconnect from the networks), `process` (kill only the database server).',
     ],
     examples: {
@@ -262,15 +265,15 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   walkthrough: {
     notes: [
-      'A walkthrough is one Markdown file. `validate` and `run` accept a file, or the name of a walkthrough that is part of Quorate.',
-      'Exit codes of `run`: 0 everything worked, 1 a command or check did not, 2 the file has mistakes.',
+      'A walkthrough is one Markdown file. `validate` and `run` accept a file, or the name of a built-in walkthrough.',
+      'Exit codes of `run`: 0 if everything worked, 1 if a command or check failed, 2 if the file is invalid.',
     ],
     examples: { 'walkthrough start first-lab': 'follow it in the app', 'walkthrough run mine.md': 'test your own' },
   },
   challenge: {
     notes: [
-      'Until it is solved or given up, Quorate hides the warnings, repairs and roles of the lab. Shells, logs and the tools of the product work.',
-      '`easy` has one trouble, which a restart may repair. That of `medium` outlasts a restart of all nodes. `hard` has two.',
+      'Until you solve the challenge or give up, Quorate hides the warnings, repairs and roles of the lab. Shells, logs and the tools of the product remain available.',
+      '`easy` has one trouble, which a restart may repair. `medium` has one that survives a restart of all nodes. `hard` has two troubles.',
     ],
     examples: {
       'challenge postgres --name quiz': 'any easy one',
@@ -278,17 +281,19 @@ export const guides: Readonly<Record<string, Guide>> = {
     },
   },
   'challenge check': {
-    notes: ['Exit codes: 0 it is solved, 1 it is not.'],
+    notes: ['The exit code is 0 if the challenge is solved, and 1 if it is not.'],
     examples: { 'challenge check quiz': 'after your repair' },
   },
   validate: {
-    notes: ['Creates nothing and needs no container engine. Exit codes: 0 no mistakes, 2 the file has some.'],
+    notes: [
+      'Creates nothing and needs no container engine. The exit code is 0 if the file is valid, and 2 if it has errors.',
+    ],
     examples: { 'validate demo.quorate.yaml': 'before you deploy it', 'validate ./mine': 'the folder of a recipe' },
   },
   export: { examples: { 'export demo > demo.quorate.yaml': 'to share or to edit' } },
   apply: {
     notes: [
-      'The exit code is 2 if a difference needs a new lab. With `--json`, it prints `lab`, `needsReplace`, `add`, `remove` and `actions` before it changes anything.',
+      'The exit code is 2 if a difference can only be applied by deploying a new lab. With `--json`, it prints `lab`, `needsReplace`, `add`, `remove` and `actions` before it changes anything.',
     ],
     examples: { 'apply demo.quorate.yaml --dry-run': 'what would change', 'apply demo.quorate.yaml': 'change it' },
   },
@@ -307,13 +312,16 @@ export const guides: Readonly<Record<string, Guide>> = {
     notes: [
       'An administrator of the cluster creates a project with networks for labs, and a token for it (`docs/engines.md`). The key for the cluster is generated on this computer, in a file that only you can read.',
     ],
-    examples: { 'remote add lab TOKEN': 'once', 'deploy ovn-raft --on incus:lab': 'a lab on that cluster' },
+    examples: {
+      'remote add lab TOKEN': 'register the cluster, once',
+      'deploy ovn-raft --on incus:lab': 'a lab on that cluster',
+    },
   },
   completion: { examples: { 'completion bash >> ~/.bashrc': 'complete commands, labs and nodes with Tab' } },
 };
 
 /** Formats the examples of a guide as shell command lines, with aligned comments. */
-export function exampleLines({ examples = {} }: Guide): string[] {
+export function formatGuideExamples({ examples = {} }: CommandGuide): string[] {
   const width = Math.max(...Object.keys(examples).map((line) => line.length));
   return Object.entries(examples).map(([line, comment]) => `quorate ${line.padEnd(width)}  # ${comment}`);
 }

@@ -4,26 +4,26 @@ import type { DestroyOptions } from '../labs/destroy.ts';
 import type { WaitOptions } from '../labs/wait.ts';
 import { addSnapshotVerbs } from './snapshot-verbs.ts';
 import {
-  allow,
-  approvalOptions,
-  json,
-  keep,
-  repeated,
+  allowOption,
+  addApprovalOptions,
+  jsonOption,
+  keepOption,
+  repeatableOption,
   wantsJson,
-  yes,
-  type Options,
-  type Runner,
+  yesOption,
+  type WithJsonOption,
+  type CommandRunner,
 } from './verb-parts.ts';
 
 /** Declares the commands that create, show and remove labs, with their help texts. */
-export function addLabVerbs(program: Command, runner: Runner): void {
+export function addLabVerbs(program: Command, runner: CommandRunner): void {
   program
     .command('recipes')
     .description('list the recipes, or explain the settings and actions of one')
     .argument('[recipe]')
-    .addOption(json())
-    .action((name: string | undefined, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.recipes(cli, name)),
+    .addOption(jsonOption())
+    .action((name: string | undefined, options: WithJsonOption<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runRecipesCommand(cli, name)),
     );
   const deploy = program
     .command('deploy')
@@ -34,35 +34,35 @@ export function addLabVerbs(program: Command, runner: Runner): void {
     .option('--memory <size>', 'memory limit of each node, e.g. 1G; a number alone is in MiB')
     .option('--on <engine>', 'where the lab runs: docker, podman, a Docker context, vm, or incus:NAME')
     .option('--vm', 'with --on incus:NAME: virtual machines instead of containers')
-    .addOption(repeated('--set <key=value>', 'a setting of the recipe'))
-    .addOption(repeated('--set-file <key=path>', 'a setting whose value is in a file, e.g. a preseed'))
+    .addOption(repeatableOption('--set <key=value>', 'a setting of the recipe'))
+    .addOption(repeatableOption('--set-file <key=path>', 'a setting whose value is in a file, e.g. a preseed'))
     .option('--replace', 'replace an existing lab with this name; asks first');
-  approvalOptions(deploy)
-    .addOption(keep())
-    .addOption(json())
-    .action((target: string, options: Options<DeployOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.deploy(cli, target, options)),
+  addApprovalOptions(deploy)
+    .addOption(keepOption())
+    .addOption(jsonOption())
+    .action((target: string, options: WithJsonOption<DeployOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runDeployCommand(cli, target, options)),
     );
   program
     .command('list')
     .description('list the labs, with the headline of each')
-    .addOption(json())
-    .action((options: Options<object>) =>
+    .addOption(jsonOption())
+    .action((options: WithJsonOption<object>) =>
       runner.withWorkbench(
         wantsJson(options),
-        (cli, verbs) => verbs.list(cli),
+        (cli, verbs) => verbs.runListCommand(cli),
         async (cli) => {
-          if (!wantsJson(options)) await (await import('../labs/lab-names.ts')).draftNames(cli);
+          if (!wantsJson(options)) await (await import('../labs/lab-names.ts')).showLabNamesDraft(cli);
         },
       ),
     );
   program
     .command('inspect')
-    .description('show the state of a lab: what it can lose, repairs, nodes, databases, warnings')
+    .description('show the state of a lab: how many nodes it can lose, repairs, nodes, databases, warnings')
     .argument('<lab>')
-    .addOption(json())
-    .action((lab: string, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.inspect(cli, lab)),
+    .addOption(jsonOption())
+    .action((lab: string, options: WithJsonOption<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runInspectCommand(cli, lab)),
     );
   program
     .command('wait')
@@ -70,38 +70,38 @@ export function addLabVerbs(program: Command, runner: Runner): void {
     .argument('<lab>')
     .option(
       '--for <condition>',
-      '`healthy` (the default), or a condition as in walkthroughs',
+      '`healthy` (the default), or a condition in the syntax of walkthroughs',
       (text, earlier: readonly string[] = []) => [...earlier, text],
     )
-    .option('--timeout <duration>', 'e.g. 90s or 5m; 0 looks once', '2m')
-    .addOption(json())
-    .action((lab: string, options: Options<WaitOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.wait(cli, lab, options)),
+    .option('--timeout <duration>', 'e.g. 90s or 5m; with 0, check once and do not wait', '2m')
+    .addOption(jsonOption())
+    .action((lab: string, options: WithJsonOption<WaitOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runWaitCommand(cli, lab, options)),
     );
   program
     .command('destroy')
-    .description('remove labs with all their data, and print a receipt')
+    .description('remove labs with all their data, and list what was removed')
     .argument('[lab...]')
     .option('--mine', 'all labs that you have deployed')
     .option('--all', 'all labs')
     .option('--keep-snapshots', 'keep the snapshots, so that the labs can be restored')
-    .addOption(yes())
-    .addOption(json())
-    .action((labs: string[], options: Options<DestroyOptions>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.destroy(cli, labs, options)),
+    .addOption(yesOption())
+    .addOption(jsonOption())
+    .action((labs: string[], options: WithJsonOption<DestroyOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runDestroyCommand(cli, labs, options)),
     );
   program
     .command('finish')
     .description(
-      'complete an interrupted deploy or restore, with the actions in `then:` of its lab file, or put a lab back after an interrupted trial',
+      'complete an interrupted deploy or restore, with the actions in `then:` of its lab file, or restore a lab after an interrupted trial',
     )
     .argument('<lab>')
     .option('--from <number>', 'continue with this action of `then:` (1 is the first), and skip the ones before it')
-    .addOption(yes())
-    .addOption(allow())
-    .addOption(json())
-    .action((lab: string, options: Options<{ from?: string }>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.finish(cli, lab, options)),
+    .addOption(yesOption())
+    .addOption(allowOption())
+    .addOption(jsonOption())
+    .action((lab: string, options: WithJsonOption<{ from?: string }>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runFinishCommand(cli, lab, options)),
     );
   addSnapshotVerbs(program, runner);
 }

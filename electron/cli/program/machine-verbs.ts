@@ -1,17 +1,17 @@
 import type { Command } from 'commander';
 import { addRemoteVerbs } from './remote-verbs.ts';
-import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
+import { jsonOption, wantsJson, type WithJsonOption, type CommandRunner } from './verb-parts.ts';
 
 /** Declares the commands that set up this machine and its shell, with their help texts. */
-export function addMachineVerbs(program: Command, runner: Runner): void {
+export function addMachineVerbs(program: Command, runner: CommandRunner): void {
   program
     .command('doctor')
-    .description('check whether labs can run on this machine, and how to fix it')
+    .description('check whether labs can run on this machine, and say how to fix problems')
     .option('--clean', 'remove old node images that no container uses, and forget labs whose engine was removed')
-    .option('--links', 'try faults of links and captures, also if their image has to be built for it')
-    .addOption(json())
-    .action((options: Options<{ clean?: true; links?: true }>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.doctor(cli, options)),
+    .option('--links', 'test link faults and packet capture, even if their image has to be built first')
+    .addOption(jsonOption())
+    .action((options: WithJsonOption<{ clean?: true; links?: true }>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runDoctorCommand(cli, options)),
     );
   addRemoteVerbs(program, runner);
   program
@@ -23,13 +23,13 @@ export function addMachineVerbs(program: Command, runner: Runner): void {
     .command('completion')
     .description('print a completion script for bash, zsh or fish')
     .argument('<shell>')
-    .action(async (name: string) => runner.print((await import('../machine/complete.ts')).completionScript(name)));
+    .action(async (name: string) => runner.print((await import('../machine/complete.ts')).getCompletionScript(name)));
   program
     .command('__complete', { hidden: true })
     .argument('[words...]')
     .action((argv: string[]) =>
       runner.withWorkbench(false, async (cli, verbs) => {
-        const completions = await verbs.candidates(cli, verbs.verbsOf(program), argv);
+        const completions = await verbs.listCompletions(cli, verbs.listCompletableCommands(program), argv);
         cli.write(completions.map((word) => `${word}\n`).join(''));
       }),
     );

@@ -2,21 +2,21 @@ import { Command, type Argument } from 'commander';
 import { addExperimentVerbs } from './experiment-verbs.ts';
 import { addFaultVerbs } from './fault-verbs.ts';
 import { addFileVerbs } from './file-verbs.ts';
-import { exampleLines, guides, type Guide } from './guides.ts';
+import { formatGuideExamples, commandGuides, type CommandGuide } from './guides.ts';
 import { addLabVerbs } from './lab-verbs.ts';
 import { addMachineVerbs } from './machine-verbs.ts';
 import { addNetworkVerbs } from './network-verbs.ts';
-import { explainMistakes } from './usage.ts';
-import type { Runner } from './verb-parts.ts';
+import { configureUsageErrors } from './usage.ts';
+import type { CommandRunner } from './verb-parts.ts';
 import { addWorkVerbs } from './work-verbs.ts';
 
 /** Creates the Commander program with all commands of `quorate`, in the groups that `--help` shows. */
-export function createProgram(runner: Runner, version: string): Command {
+export function createProgram(runner: CommandRunner, version: string): Command {
   const program = new Command('quorate')
     .description('A desktop lab for clusters: real multi-node clusters in local containers.')
     .version(version)
     .configureHelp({
-      subcommandTerm: (command) => [command.name(), ...command.registeredArguments.map(argumentName)].join(' '),
+      subcommandTerm: (command) => [command.name(), ...command.registeredArguments.map(formatArgumentName)].join(' '),
     })
     .enablePositionalOptions()
     .exitOverride();
@@ -28,9 +28,9 @@ export function createProgram(runner: Runner, version: string): Command {
   addFileVerbs(program.commandsGroup('Files and walkthroughs:'), runner);
   addMachineVerbs(program.commandsGroup('This machine:'), runner);
   program.helpCommand('help [command]', 'describe a command');
-  for (const { command, words } of commandsOf(program)) {
-    command.addHelpText('after', () => formatGuide(command, guides[words] ?? {}));
-    explainMistakes(command, `quorate ${words}`.trim());
+  for (const { command, words } of listCommandTree(program)) {
+    command.addHelpText('after', () => formatGuide(command, commandGuides[words] ?? {}));
+    configureUsageErrors(command, `quorate ${words}`.trim());
   }
   return program;
 }
@@ -39,19 +39,22 @@ export function createProgram(runner: Runner, version: string): Command {
  * Lists a command and all its subcommands, in the order of the help. `words` is the path that is typed after `quorate`,
  * e.g. `member add`.
  */
-export function commandsOf(command: Command, words = ''): { readonly command: Command; readonly words: string }[] {
-  return [{ command, words }, ...command.commands.flatMap((one) => commandsOf(one, `${words} ${one.name()}`.trim()))];
+export function listCommandTree(command: Command, words = ''): { readonly command: Command; readonly words: string }[] {
+  return [
+    { command, words },
+    ...command.commands.flatMap((one) => listCommandTree(one, `${words} ${one.name()}`.trim())),
+  ];
 }
 
 /** Formats an argument for a usage line, e.g. `<lab>`, `[node]` or `<command...>`. */
-export function argumentName(argument: Argument): string {
+export function formatArgumentName(argument: Argument): string {
   const name = `${argument.name()}${argument.variadic ? '...' : ''}`;
   return argument.required ? `<${name}>` : `[${name}]`;
 }
 
-function formatGuide(command: Command, guide: Guide): string {
+function formatGuide(command: Command, guide: CommandGuide): string {
   const width = command.configureOutput().getOutHelpWidth?.() ?? 80;
-  const examples = exampleLines(guide).map((line) => `\n  ${line}`);
+  const examples = formatGuideExamples(guide).map((line) => `\n  ${line}`);
   return [
     ...(guide.notes ?? []).map((text) => `\n${command.createHelp().boxWrap(text, width)}`),
     ...(examples.length === 0 ? [] : [`\nExamples:${examples.join('')}`]),

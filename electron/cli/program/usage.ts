@@ -29,7 +29,7 @@ const synonyms: readonly (readonly [words: string, meant: string])[] = [
  * Makes Commander print a command's usage errors in the format of all other errors, with a suggested fix.
  * @param path e.g. `quorate member`
  */
-export function explainMistakes(command: Command, path: string): void {
+export function configureUsageErrors(command: Command, path: string): void {
   command.configureOutput({ outputError: (text, write) => write(formatUsageError(text, command, path)) });
 }
 

@@ -1,54 +1,57 @@
 import { Option, type Command } from 'commander';
-import type { Cli, EngineCli } from '../cli.ts';
+import type { CliContext, EngineCliContext } from '../cli.ts';
 import type * as verbs from '../verbs.ts';
 
 /** The implementation of a command that needs the whole backend. Returns its exit code, or nothing for 0. */
-export type WorkbenchVerb = (cli: Cli, commands: typeof verbs) => Promise<number | void>;
+export type WorkbenchVerb = (cli: CliContext, commands: typeof verbs) => Promise<number | void>;
 
 /**
  * Runs the commands that the `*-verbs.ts` files declare, loading only what each needs: the whole backend (the
  * workbench), only the engines, or neither (`completion`, `serve`).
  */
-export interface Runner {
+export interface CommandRunner {
   /** Runs a command with the whole backend. @param before runs first, while only the engines are loaded */
-  withWorkbench(json: boolean, verb: WorkbenchVerb, before?: (cli: EngineCli) => Promise<void>): Promise<void>;
+  withWorkbench(json: boolean, verb: WorkbenchVerb, before?: (cli: EngineCliContext) => Promise<void>): Promise<void>;
   /** Runs a command with only the engines. `verb` returns the exit code. */
-  withEngine(verb: (cli: EngineCli) => Promise<number>, json?: boolean): Promise<void>;
+  withEngine(verb: (cli: EngineCliContext) => Promise<number>, json?: boolean): Promise<void>;
   print(text: string): void;
   serve(port: string): Promise<void>;
 }
 
 /** The parsed options of a command that has `--json`. */
-export type Options<T> = T & { readonly json?: true };
+export type WithJsonOption<T> = T & { readonly json?: true };
 
 /** The help text of an argument that names a node. */
 export const nodeHelp = 'the name of a node, or a role such as `leader` or `follower`';
 
 /** Creates the option `--json`. */
-export const json = () => new Option('--json', 'print JSON');
+export const jsonOption = () => new Option('--json', 'print JSON');
 
 /** Creates the option `--yes`. */
-export const yes = () => new Option('-y, --yes', 'do not ask for confirmation');
+export const yesOption = () => new Option('-y, --yes', 'do not ask for confirmation');
 
 /** Creates the option `--keep`. */
-export const keep = () => new Option('--keep', 'if the command fails, keep what was created');
+export const keepOption = () => new Option('--keep', 'if the command fails, keep what was created');
 
 /** Creates an option that can be repeated. Its value is a list. */
-export const repeated = (flags: string, description: string) =>
+export const repeatableOption = (flags: string, description: string) =>
   new Option(flags, `${description}; can be repeated`)
     .argParser((text, earlier: readonly string[]) => [...earlier, text])
     .default([], 'none');
 
 /** Creates the option `--allow`. */
-export const allow = () =>
-  repeated('--allow <need>', 'grant a recipe of your own this need, although it reaches beyond its containers');
+export const allowOption = () =>
+  repeatableOption(
+    '--allow <need>',
+    'grant this privilege to a recipe of your own, even though it reaches beyond its containers',
+  );
 
 /** Adds the options that approve a recipe folder (`ApprovalOptions`) to a command. */
-export const approvalOptions = (command: Command): Command =>
+export const addApprovalOptions = (command: Command): Command =>
   command
-    .addOption(yes())
-    .addOption(allow())
+    .addOption(yesOption())
+    .addOption(allowOption())
     .option('--trust', "also approve later versions in the recipe's folder, until they need more privileges");
 
 /** Whether `--json` was passed. */
-export const wantsJson = (options: Options<object>) => options.json === true;
+export const wantsJson = (options: WithJsonOption<object>) => options.json === true;

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import type { RecipeReview, RecipeSource } from '../../../shared/model/recipe-folder.ts';
-import { errorOf, mistake } from '../../lib/files/mistakes.ts';
-import { canAsk, note, requireConsent, type Cli } from '../cli.ts';
-import { isFolder, isPath } from './recipe-path.ts';
-import { reviewLines } from './review-lines.ts';
+import { combineValidationErrors, createValidationError } from '../../lib/files/validation-errors.ts';
+import { canPrompt, printNote, requireConsent, type CliContext } from '../cli.ts';
+import { isFolder, isPathArgument } from './recipe-path.ts';
+import { formatRecipeReview } from './review-lines.ts';
 
 /** The options with which a recipe folder is approved: `--yes`, `--allow` and `--trust`. */
 export interface ApprovalOptions {
@@ -18,22 +18,23 @@ export interface ApprovalOptions {
  * @param target a path, or the name of a shipped or added recipe
  * @throws LabError 'input/*' with all its validation errors
  */
-export async function lookAt(cli: Cli, target: string): Promise<RecipeReview> {
-  const isNamed = !isPath(target) && ([...cli.recipes.keys()].includes(target) || !isFolder(target));
+export async function reviewRecipeFolder(cli: CliContext, target: string): Promise<RecipeReview> {
+  const isNamed = !isPathArgument(target) && ([...cli.recipes.keys()].includes(target) || !isFolder(target));
   return fetchReview(cli, isNamed ? { name: target } : { path: resolve(target) });
 }
 
-async function fetchReview(cli: Cli, source: RecipeSource): Promise<RecipeReview> {
+async function fetchReview(cli: CliContext, source: RecipeSource): Promise<RecipeReview> {
   const { review, problems, warnings } = await cli.client.call('recipe.look', source);
   if (review === null)
-    throw errorOf(
+    throw combineValidationErrors(
       problems.map(({ file, line, column, message, fix }) => ({
-        ...mistake({ line, column }, 'recipe', message, fix),
+        ...createValidationError({ line, column }, 'recipe', message, fix),
         file,
       })),
       null,
     );
-  for (const { file, line, column, message } of warnings) note(cli, `${file}:${line}:${column}: warning: ${message}`);
+  for (const { file, line, column, message } of warnings)
+    printNote(cli, `${file}:${line}:${column}: warning: ${message}`);
   return review;
 }
 
@@ -42,8 +43,12 @@ async function fetchReview(cli: Cli, source: RecipeSource): Promise<RecipeReview
  * `{ recipe: name, recipeVersion: hash }`.
  * @throws LabError the errors of {@link reviewRecipeFolder} and {@link approveRecipeReview}
  */
-export async function approvedRecipe(cli: Cli, target: string, options: ApprovalOptions): Promise<RecipeReview> {
-  return approve(cli, await lookAt(cli, target), options);
+export async function reviewAndApproveRecipe(
+  cli: CliContext,
+  target: string,
+  options: ApprovalOptions,
+): Promise<RecipeReview> {
+  return approveRecipeReview(cli, await reviewRecipeFolder(cli, target), options);
 }
 
 /**
@@ -52,8 +57,8 @@ export async function approvedRecipe(cli: Cli, target: string, options: Approval
  * @param add whether to also add the recipe to the list under its name
  * @throws LabError 'cancelled' if the user says no, 'input/unapproved' if there is no terminal to ask in
  */
-export async function approve(
-  cli: Cli,
+export async function approveRecipeReview(
+  cli: CliContext,
   review: RecipeReview,
   options: ApprovalOptions,
   add = false,
@@ -64,12 +69,12 @@ export async function approve(
   return cli.client.call('recipe.approve', { hash: review.hash, add, trustFolder: trust === true, allow: [...allow] });
 }
 
-async function promptForApproval(cli: Cli, review: RecipeReview, options: ApprovalOptions): Promise<void> {
-  note(cli, 'This recipe is not part of Quorate.');
-  for (const line of reviewLines(review, options.yes ? 'names' : 'changes')) note(cli, line);
+async function promptForApproval(cli: CliContext, review: RecipeReview, options: ApprovalOptions): Promise<void> {
+  printNote(cli, 'This recipe is not part of Quorate.');
+  for (const line of formatRecipeReview(review, options.yes ? 'names' : 'changes')) printNote(cli, line);
   // Other prompts treat a missing terminal as a yes. This one does not, because it is about running somebody else's
   // code.
-  if (options.yes !== true && !canAsk(cli))
+  if (options.yes !== true && !canPrompt(cli))
     throw new LabError('input/unapproved', `You have not approved the recipe ${review.name}. Nothing of it has run.`, {
       fix: 'Read it, then add `--yes`. In a terminal, Quorate asks.',
       recipeVersion: review.hash,
@@ -79,12 +84,12 @@ async function promptForApproval(cli: Cli, review: RecipeReview, options: Approv
 }
 
 /** Makes a backend call. If it fails because a recipe is not approved, asks for the approval and retries the call. */
-export async function withApproval<T>(cli: Cli, options: ApprovalOptions, call: () => Promise<T>): Promise<T> {
+export async function withApproval<T>(cli: CliContext, options: ApprovalOptions, call: () => Promise<T>): Promise<T> {
   try {
     return await call();
   } catch (error) {
     if (!(error instanceof LabError) || error.recipeVersion === undefined) throw error;
-    await approve(cli, await fetchReview(cli, { hash: error.recipeVersion }), options);
+    await approveRecipeReview(cli, await fetchReview(cli, { hash: error.recipeVersion }), options);
     return call();
   }
 }

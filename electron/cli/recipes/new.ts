@@ -1,22 +1,22 @@
 import { isAbsolute, relative, sep } from 'node:path';
-import { shellLine } from '../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { writeNewRecipe } from '../../core/recipe-folders/format/new-recipe.ts';
-import { print, table, type Cli } from '../cli.ts';
+import { printResult, formatTable, type CliContext } from '../cli.ts';
 
 /**
  * Runs `quorate recipe new`: creates a folder with a small working recipe to start from.
  * @param path the folder to create
  * @throws LabError 'input/invalid'
  */
-export async function newRecipe(cli: Cli, path: string): Promise<void> {
+export async function newRecipe(cli: CliContext, path: string): Promise<void> {
   const cards = await cli.client.call('recipe.list', {});
   const reserved = cards.filter(({ version }) => version?.origin !== 'added').map(({ kind }) => kind);
   const written = await writeNewRecipe(path, reserved);
-  const folder = shellLine([toPathArgument(written.folder)]);
-  print(cli, 'recipe-new', written, () => [
+  const folder = formatShellLine([toPathArgument(written.folder)]);
+  printResult(cli, 'recipe-new', written, () => [
     `Wrote ${written.files.join(' and ')} to ${folder}. The recipe works as it is: replace its commands with those of your product.`,
     '',
-    ...table([
+    ...formatTable([
       [`  quorate validate ${folder}`, 'find mistakes'],
       [`  quorate deploy ${folder}`, 'deploy a lab'],
       [`  quorate recipe test ${folder}`, 'check its verdict with real faults'],

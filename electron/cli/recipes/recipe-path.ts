@@ -1,13 +1,13 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { isRecipeFile } from '../../core/recipe-folders/storage/folder-files.ts';
+import { isRecipeYamlPath } from '../../core/recipe-folders/storage/folder-files.ts';
 
 /** Whether an argument is a path rather than the name of a recipe. Recipe names contain neither dots nor slashes. */
-export const isPath = (target: string): boolean => /[./\\]/.test(target);
+export const isPathArgument = (target: string): boolean => /[./\\]/.test(target);
 
 /** Whether an argument names a recipe folder (or its `recipe.yaml`), rather than a recipe's name or a lab file. */
 export const isRecipeFolder = (target: string): boolean =>
-  isPath(target) && (isFolder(target) || isRecipeFile(basename(target)));
+  isPathArgument(target) && (isFolder(target) || isRecipeYamlPath(basename(target)));
 
 /** Whether the path exists and is a directory. */
 export function isFolder(path: string): boolean {

@@ -7,7 +7,7 @@ import { plural } from '../../../shared/text/sentences.ts';
  * @param shown `names`: only the file names; `changes`: only the differences from the version that the user approved
  *   before, if any; `all`: every file in full
  */
-export function reviewLines(review: RecipeReview, shown: 'names' | 'changes' | 'all'): readonly string[] {
+export function formatRecipeReview(review: RecipeReview, shown: 'names' | 'changes' | 'all'): readonly string[] {
   const { name, title, hash, folder, earlier, files } = review;
   const isCompared = shown !== 'all' && earlier !== undefined;
   const notShown = files.filter(({ text, change }) => text === null && !(isCompared && change === 'same'));

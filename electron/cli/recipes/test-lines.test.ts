@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { reportLines } from './test-lines.ts';
+import { formatRecipeTestReport } from './test-lines.ts';
 
 it('does not widen the whole table for a long piece of advice', () => {
   const advice = `law 5: ${'quorate restart LAB node-1; '.repeat(20)}quorate heal LAB`;
@@ -7,7 +7,9 @@ it('does not widen the whole table for a long piece of advice', () => {
     (what) => ({ what, claimed: 'works', happened: 'yes', result: 'passed' }) as const,
   );
   const cases = [{ id: 'a/b', title: 'B', result: 'passed', seconds: 1, checks }] as const;
-  expect(reportLines('demo', { scope: 'full', passed: true, seconds: 1, cases, kept: [] }).slice(1, 6)).toEqual([
+  expect(
+    formatRecipeTestReport('demo', { scope: 'full', passed: true, seconds: 1, cases, kept: [] }).slice(1, 6),
+  ).toEqual([
     'CASE       CLAIMED  HAPPENED',
     'a/b: B',
     '  ✓ write  works    yes',

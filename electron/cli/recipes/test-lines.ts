@@ -1,24 +1,24 @@
 import { plural } from '../../../shared/text/sentences.ts';
-import type { CaseResult, Check, TestReport } from '../../features/trials/recipe-test/report.ts';
-import { table } from '../cli.ts';
+import type { CaseResult, CaseCheck, TestReport } from '../../features/trials/recipe-test/report.ts';
+import { formatTable } from '../cli.ts';
 
 const marks = { passed: '✓', warning: '!', failed: '✗', skipped: '–', 'not-run': ' ' } as const;
 
-const needsAttention = ({ result }: Check) => result === 'failed' || result === 'warning';
+const needsAttention = ({ result }: CaseCheck) => result === 'failed' || result === 'warning';
 
-const formatCheckName = ({ result, what }: Check): string => `  ${marks[result]} ${what}`;
+const formatCheckName = ({ result, what }: CaseCheck): string => `  ${marks[result]} ${what}`;
 
 /**
  * Whether a check's name needs a line of its own in the table. The name can quote a warning's advice, which can be many
  * commands.
  */
-const isLong = ({ what }: Check): boolean => what.length > 60;
+const isLong = ({ what }: CaseCheck): boolean => what.length > 60;
 
 /**
  * Formats a finished case of `quorate recipe test`: one line, and the details of each check that failed or gave a
  * warning.
  */
-export function caseLines({ id, title, result, seconds, checks }: CaseResult): readonly string[] {
+export function formatTestCaseResult({ id, title, result, seconds, checks }: CaseResult): readonly string[] {
   return [
     `${marks[result]} ${id}: ${title}  ${seconds.toFixed(0)} s`,
     ...checks
@@ -37,12 +37,12 @@ export function caseLines({ id, title, result, seconds, checks }: CaseResult): r
  * @param recipe e.g. `demo (version 3f2a9c81d0e4)`
  * @param isRecorded whether a pass can be recorded, which is the case for recipe folders
  */
-export function reportLines(recipe: string, report: TestReport, isRecorded = true): readonly string[] {
+export function formatRecipeTestReport(recipe: string, report: TestReport, isRecorded = true): readonly string[] {
   const ran = report.cases.filter(({ checks }) => checks.length > 0);
   const rows = ran.flatMap(({ checks }) =>
     checks.map((one) => [isLong(one) ? '' : formatCheckName(one), one.claimed, one.happened]),
   );
-  const [heading = '', ...lines] = table([['CASE', 'CLAIMED', 'HAPPENED'], ...rows]);
+  const [heading = '', ...lines] = formatTable([['CASE', 'CLAIMED', 'HAPPENED'], ...rows]);
   const body = ran.flatMap(({ id, title, checks }) => [
     `${id}: ${title}`,
     ...checks.flatMap((one) => [...(isLong(one) ? [formatCheckName(one)] : []), ...lines.splice(0, 1)]),

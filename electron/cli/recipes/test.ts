@@ -4,15 +4,21 @@ import { shortHash, type RecipeReview } from '../../../shared/model/recipe-folde
 import { plural } from '../../../shared/text/sentences.ts';
 import { readRecipeFile } from '../../core/recipe-folders/format/read-recipe-file.ts';
 import { recipeFileNames, type RecipeFile } from '../../core/recipe-folders/format/recipe-file.ts';
-import { hasMistakes, type LineOf } from '../../features/trials/recipe-test/cases/file.ts';
-import { backendOf } from '../../features/trials/scripted/backend-of.ts';
-import { casesOf, planBuiltIn, planTest, type Choice, type TestPlan } from '../../features/trials/recipe-test/plan.ts';
-import { resultToKeep, type CaseResult } from '../../features/trials/recipe-test/report.ts';
+import { hasScriptSyntaxErrors, type ScriptLineMapper } from '../../features/trials/recipe-test/cases/file.ts';
+import { createRecipeTestBackend } from '../../features/trials/scripted/create-backend.ts';
+import {
+  listPlanCases,
+  planBuiltInTest,
+  planFolderTest,
+  type CaseSelection,
+  type TestPlan,
+} from '../../features/trials/recipe-test/plan.ts';
+import { toStoredTestResult, type CaseResult } from '../../features/trials/recipe-test/report.ts';
 import { runRecipeTest } from '../../features/trials/recipe-test/run-recipe-test.ts';
-import { needEngine, note, print, table, type Cli } from '../cli.ts';
-import { approve, lookAt, type ApprovalOptions } from './approve.ts';
-import { caseLines, reportLines } from './test-lines.ts';
-import { testedOf, type Tested } from '../../features/trials/scripted/tested.ts';
+import { requireEngine, printNote, printResult, formatTable, type CliContext } from '../cli.ts';
+import { approveRecipeReview, reviewRecipeFolder, type ApprovalOptions } from './approve.ts';
+import { formatTestCaseResult, formatRecipeTestReport } from './test-lines.ts';
+import { toRecipeUnderTest, type RecipeUnderTest } from '../../features/trials/scripted/recipe-under-test.ts';
 import { setStatusLine } from '../../lib/status-line.ts';
 
 /** The options of `quorate recipe test`. */
@@ -38,7 +44,7 @@ const jobLimits = { usual: 4, most: 16 } as const;
  * @returns the exit code: 1 if a case has failed, 2 if a script has a syntax error
  * @throws LabError 'input/*' before anything runs; 'cancelled', 'engine/*' and 'image/*' after the labs were removed
  */
-export async function testRecipe(cli: Cli, target: string, options: RecipeTestOptions): Promise<number> {
+export async function testRecipe(cli: CliContext, target: string, options: RecipeTestOptions): Promise<number> {
   const jobs = readJobs(options);
   const quick = options.quick === true;
   const choice = { only: options.only.flatMap((names) => names.split(',')), quick };
@@ -47,17 +53,17 @@ export async function testRecipe(cli: Cli, target: string, options: RecipeTestOp
   if (options.list) return listCases(cli, plan);
   const { name } = tested;
   const hash = await approved();
-  await needEngine(cli);
+  await requireEngine(cli);
   const { on, vm } = options;
   const version = hash === null ? {} : { recipeVersion: hash };
   const request = { recipe: name, ...version, ...(on === undefined ? {} : { on }), ...(vm && { vm }) };
   // Validate the request first, so that a wrong `--on` does not count as a failure of the recipe.
   await cli.client.call('lab.check', request);
   const recipe = hash === null ? name : `${name} (version ${shortHash(hash)})`;
-  note(cli, `Testing ${recipe}. The first test also builds its image.`);
+  printNote(cli, `Testing ${recipe}. The first test also builds its image.`);
   const progress = new TestProgress(cli);
   const { report, error } = await runRecipeTest(plan, {
-    backend: backendOf(file, cli),
+    backend: createRecipeTestBackend(file, cli),
     recipe: tested,
     request,
     jobs,
@@ -67,54 +73,54 @@ export async function testRecipe(cli: Cli, target: string, options: RecipeTestOp
     onProgress: (id, activity) => progress.doing(id, activity),
     onCase: (result) => progress.ended(result),
   }).finally(() => progress.close());
-  print(cli, 'recipe-test', { recipe: name, hash: hash ?? '', ...report }, () =>
-    reportLines(recipe, report, hash !== null),
+  printResult(cli, 'recipe-test', { recipe: name, hash: hash ?? '', ...report }, () =>
+    formatRecipeTestReport(recipe, report, hash !== null),
   );
   if (report.cases.some((one) => one.result === 'failed')) warnIfOverloaded(cli);
-  const result = resultToKeep(report, Date.now());
+  const result = toStoredTestResult(report, Date.now());
   if (result !== null && hash !== null) await cli.client.call('recipe.keepTest', { hash, result });
   if (error instanceof LabError && error.code === 'cancelled')
     throw new LabError('cancelled', 'Cancelled; the labs of the test were removed.');
   if (error !== undefined) throw error;
-  return report.passed ? 0 : hasMistakes(report) ? 2 : 1;
+  return report.passed ? 0 : hasScriptSyntaxErrors(report) ? 2 : 1;
 }
 
 /** The recipe under test, and the plan of the selected cases. */
 interface TestTarget {
-  readonly tested: Tested;
+  readonly tested: RecipeUnderTest;
   readonly plan: TestPlan;
   readonly file: RecipeFile | null;
   /** Asks for approval if the recipe is a folder. @returns its version hash, or null for a built-in recipe */
   readonly approved: () => Promise<string | null>;
 }
 
-function findBuiltInTarget({ recipes }: Cli, target: string, choice: Choice): TestTarget | null {
+function findBuiltInTarget({ recipes }: CliContext, target: string, choice: CaseSelection): TestTarget | null {
   const recipe = recipes.get(target);
   const troubles = recipe?.troubles;
   if (recipe === undefined || troubles === undefined) return null;
-  const tested = testedOf(recipe.info, troubles);
-  const plan = planBuiltIn(tested, recipe, troubles.troubles, choice);
+  const tested = toRecipeUnderTest(recipe.info, troubles);
+  const plan = planBuiltInTest(tested, recipe, troubles.troubles, choice);
   return { tested, plan, file: null, approved: () => Promise.resolve(null) };
 }
 
 async function loadFolderTarget(
-  cli: Cli,
+  cli: CliContext,
   target: string,
-  choice: Choice,
+  choice: CaseSelection,
   options: ApprovalOptions,
 ): Promise<TestTarget> {
-  const review = await lookAt(cli, target);
+  const review = await reviewRecipeFolder(cli, target);
   const { file, lineOf } = readReviewed(review);
-  const approved = async () => (await approve(cli, review, options)).hash;
-  return { tested: file, plan: planTest(file, lineOf, choice), file, approved };
+  const approved = async () => (await approveRecipeReview(cli, review, options)).hash;
+  return { tested: file, plan: planFolderTest(file, lineOf, choice), file, approved };
 }
 
 /** Prints a hint if the machine is overloaded, since status scripts and failovers that wait for a CPU can time out. */
-function warnIfOverloaded(cli: Cli): void {
+function warnIfOverloaded(cli: CliContext): void {
   const [, load = 0] = loadavg();
   const cores = availableParallelism();
   if (load > 4 * cores)
-    note(
+    printNote(
       cli,
       `This machine is busy (load ${load.toFixed(0)} on ${cores} ${plural(cores, 'core', 'cores')}), which can fail a case. Try it again with \`--only\` and \`--jobs 1\`.`,
     );
@@ -139,14 +145,14 @@ function readReviewed({ name, files }: RecipeReview) {
   const text = files.find(({ path }) => recipeFileNames.some((one) => one === path))?.text;
   const read = readRecipeFile(text ?? '');
   if (read.recipe === null) throw new LabError('internal', `The review of ${name} has no valid recipe.yaml.`);
-  const lineOf: LineOf = ({ path }, line) => read.placeIn(path, line).line;
+  const lineOf: ScriptLineMapper = ({ path }, line) => read.locateScriptLine(path, line).line;
   return { file: read.recipe, lineOf };
 }
 
-function listCases(cli: Cli, plan: TestPlan): 0 {
-  const cases = casesOf(plan).map(({ id, title, quick }) => ({ id, title, quick: quick === true }));
+function listCases(cli: CliContext, plan: TestPlan): 0 {
+  const cases = listPlanCases(plan).map(({ id, title, quick }) => ({ id, title, quick: quick === true }));
   const rows = cases.map(({ id, title, quick }) => [id, quick ? 'yes' : '', title]);
-  print(cli, 'recipe-cases', cases, () => table([['CASE', 'QUICK', 'TITLE'], ...rows]));
+  printResult(cli, 'recipe-cases', cases, () => formatTable([['CASE', 'QUICK', 'TITLE'], ...rows]));
   return 0;
 }
 
@@ -155,13 +161,13 @@ class TestProgress {
   readonly #activities = new Map<string, string>();
   readonly #cancelling = () => this.doing(null, 'Cancelling, and removing the labs.');
 
-  constructor(private readonly cli: Cli) {
+  constructor(private readonly cli: CliContext) {
     cli.signal.addEventListener('abort', this.#cancelling);
   }
 
   doing(id: string | null, activity: string): void {
     this.#clear();
-    if (id === null) note(this.cli, activity);
+    if (id === null) printNote(this.cli, activity);
     else this.#activities.set(id, activity);
     this.#show();
   }
@@ -170,8 +176,8 @@ class TestProgress {
     const { cli } = this;
     this.#activities.delete(result.id);
     this.#clear();
-    const text = caseLines(result).join('\n');
-    if (cli.json) note(cli, text);
+    const text = formatTestCaseResult(result).join('\n');
+    if (cli.json) printNote(cli, text);
     else cli.write(`${text}\n`);
     this.#show();
   }

@@ -3,14 +3,14 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { FolderProblem } from '../../../shared/model/recipe-folder.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { recipeFileNames } from '../../core/recipe-folders/format/recipe-file.ts';
-import { problemLines } from '../../features/walkthroughs/parsing/problems.ts';
-import { print, type Cli } from '../cli.ts';
+import { formatWalkthroughProblems } from '../../features/walkthroughs/parsing/problems.ts';
+import { printResult, type CliContext } from '../cli.ts';
 
 /**
  * Returns the recipe folder that a path refers to: the path itself if it is a folder, or the parent of a `recipe.yaml`
  * or `Dockerfile`. Otherwise returns null.
  */
-export function recipeFolderOf(path: string): string | null {
+export function resolveRecipeFolderPath(path: string): string | null {
   if (statSync(path).isDirectory()) return path;
   return [...recipeFileNames, 'Dockerfile'].includes(basename(path)) ? dirname(path) : null;
 }
@@ -19,7 +19,7 @@ export function recipeFolderOf(path: string): string | null {
  * Implements `quorate validate` for a recipe folder: prints every error and warning of its files, without running any
  * of them. Returns the exit code, which is 2 if there is an error.
  */
-export async function validateFolder(cli: Cli, folder: string): Promise<number> {
+export async function printRecipeFolderValidation(cli: CliContext, folder: string): Promise<number> {
   const { review, problems, warnings } = await cli.client.call('recipe.look', { path: resolve(folder) });
   const files = [...new Set([...problems, ...warnings].map(({ file }) => file))];
   const inFile = (file: string, findings: readonly FolderProblem[]) => findings.filter((one) => one.file === file);
@@ -27,8 +27,10 @@ export async function validateFolder(cli: Cli, folder: string): Promise<number> 
     warnings.length === 0
       ? 'No mistakes.'
       : `It can be used, but look at the ${plural(warnings.length, 'warning', 'warnings')}.`;
-  print(cli, 'validate', { file: folder, kind: 'recipe', problems, warnings, notes: [] }, () => [
-    ...files.flatMap((file) => problemLines(join(folder, file), inFile(file, problems), inFile(file, warnings))),
+  printResult(cli, 'validate', { file: folder, kind: 'recipe', problems, warnings, notes: [] }, () => [
+    ...files.flatMap((file) =>
+      formatWalkthroughProblems(join(folder, file), inFile(file, problems), inFile(file, warnings)),
+    ),
     ...(review === null ? [] : [`${folder}: recipe "${review.name}". ${result}`]),
   ]);
   return problems.length > 0 ? 2 : 0;

@@ -1,6 +1,6 @@
-import { rightsOf, type ExistingLab } from '../../../shared/walkthrough/rights.ts';
+import { getWalkthroughRights, type ExistingLab } from '../../../shared/walkthrough/rights.ts';
 import type { WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
-import { note, requireConsent, type Cli } from '../cli.ts';
+import { printNote, requireConsent, type CliContext } from '../cli.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 /**
@@ -10,25 +10,25 @@ import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
  * @param question the general prompt, or null to ask only about rights over the host
  * @throws LabError 'cancelled'
  */
-export async function consentToFile(
-  cli: Cli,
+export async function requireWalkthroughConsent(
+  cli: CliContext,
   { labs = [], commands }: Pick<WalkthroughFile, 'labs' | 'commands'>,
   question: string | null,
   options: { readonly yes?: true; readonly existing?: ExistingLab | null },
 ): Promise<boolean> {
-  const rights = rightsOf(labs, options.existing);
+  const rights = getWalkthroughRights(labs, options.existing);
   const isOverHost = rights.overHost.length > 0;
-  note(cli, 'This walkthrough is not part of Quorate.');
+  printNote(cli, 'This walkthrough is not part of Quorate.');
   if (question !== null || isOverHost) {
-    note(cli, 'It can run these commands in its lab:');
-    for (const { on, text } of commands) note(cli, `  ${on}: ${text.replaceAll('\n', '\n    ')}`);
+    printNote(cli, 'It can run these commands in its lab:');
+    for (const { on, text } of commands) printNote(cli, `  ${on}: ${text.replaceAll('\n', '\n    ')}`);
   }
   for (const { text, privileges } of rights.labs) {
-    note(cli, `Lab: ${text.replaceAll('\n', '\n    ')}`);
-    if (privileges.length > 0) note(cli, '  Its nodes get:');
-    for (const privilege of privileges) note(cli, `    ${privilege}`);
+    printNote(cli, `Lab: ${text.replaceAll('\n', '\n    ')}`);
+    if (privileges.length > 0) printNote(cli, '  Its nodes get:');
+    for (const privilege of privileges) printNote(cli, `    ${privilege}`);
   }
-  for (const right of rights.overHost) note(cli, `\nWARNING: it gets rights over this machine.\n  ${right}.\n`);
+  for (const right of rights.overHost) printNote(cli, `\nWARNING: it gets rights over this machine.\n  ${right}.\n`);
   if (question !== null) await requireConsent(cli, options, question, 'Nothing was started.');
   if (isOverHost) await requireConsent(cli, options, 'Give it rights over this machine?', 'Nothing was started.');
   return isOverHost;
@@ -40,7 +40,7 @@ export async function consentToFile(
  * @throws LabError 'input/*' | 'cancelled'
  */
 export async function approveRecipes(
-  cli: Cli,
+  cli: CliContext,
   labs: WalkthroughFile['labs'] = [],
   options: ApprovalOptions,
 ): Promise<void> {

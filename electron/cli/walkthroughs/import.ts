@@ -2,12 +2,12 @@ import { writeFile } from 'node:fs/promises';
 import { LabError } from '../../../shared/errors.ts';
 import { findRecipe } from '../../core/requests/request.ts';
 import { importKillercoda } from '../../features/walkthroughs/parsing/killercoda.ts';
-import { problemLines } from '../../features/walkthroughs/parsing/problems.ts';
+import { formatWalkthroughProblems } from '../../features/walkthroughs/parsing/problems.ts';
 import { readWalkthrough } from '../../features/walkthroughs/parsing/read-walkthrough.ts';
-import { note, type Cli } from '../cli.ts';
+import { printNote, type CliContext } from '../cli.ts';
 
 /** The options of `quorate walkthrough import`. */
-export interface ImportOptions {
+export interface WalkthroughImportOptions {
   readonly recipe: string;
   readonly out?: string;
 }
@@ -17,7 +17,11 @@ export interface ImportOptions {
  * be corrected by hand. Never overwrites a file.
  * @throws LabError 'input/*'
  */
-export async function importWalkthrough(cli: Cli, path: string, { recipe, out }: ImportOptions): Promise<void> {
+export async function importWalkthrough(
+  cli: CliContext,
+  path: string,
+  { recipe, out }: WalkthroughImportOptions,
+): Promise<void> {
   const { text, notes } = await importKillercoda(path, findRecipe(recipe, cli).info.kind);
   if (out === undefined) cli.write(text);
   else
@@ -26,8 +30,9 @@ export async function importWalkthrough(cli: Cli, path: string, { recipe, out }:
       throw new LabError('input/invalid', `Cannot write ${out}: ${why}.`, { field: 'out', cause: error });
     });
   const { problems, warnings } = readWalkthrough(text, cli.recipes);
-  for (const line of [...notes, ...problemLines(out ?? 'output', problems, warnings)]) note(cli, line);
-  note(
+  for (const line of [...notes, ...formatWalkthroughProblems(out ?? 'output', problems, warnings)])
+    printNote(cli, line);
+  printNote(
     cli,
     `Its commands run on node-1 of ${recipe}, which has other programs than Killercoda. Try it with \`quorate walkthrough run\`.`,
   );

@@ -1,23 +1,27 @@
 import { fromWireError, LabError, type WireError } from '../../../shared/errors.ts';
 import { replaceFile } from '../../lib/files/drafts.ts';
-import { Recorder } from '../../features/walkthroughs/record/recorder.ts';
-import { needEngine, note, type Cli } from '../cli.ts';
+import { WalkthroughRecorder } from '../../features/walkthroughs/record/recorder.ts';
+import { requireEngine, printNote, type CliContext } from '../cli.ts';
 
 /**
  * Runs `quorate walkthrough record`: records the commands and actions in a lab until Ctrl-C, then prints them as the
  * draft of a walkthrough. Commands can be typed in the app or with `quorate shell`.
  */
-export async function recordWalkthrough(cli: Cli, lab: string, options: { readonly out?: string }): Promise<void> {
-  await needEngine(cli);
+export async function recordWalkthrough(
+  cli: CliContext,
+  lab: string,
+  options: { readonly out?: string },
+): Promise<void> {
+  await requireEngine(cli);
   const deps = { client: cli.client, engine: cli.engine, recipes: cli.recipes };
-  const recorder = await new Promise<Recorder>((resolve, reject) => {
+  const recorder = await new Promise<WalkthroughRecorder>((resolve, reject) => {
     const onEnd = (error: WireError | null) => (error === null ? resolve(recording) : reject(fromWireError(error)));
     const onStart = () =>
-      note(
+      printNote(
         cli,
         `Recording ${lab}. Work in its terminals, in the app or with \`quorate shell\`. Ctrl-C ends the recording.`,
       );
-    const recording = new Recorder(lab, deps, onStart, onEnd);
+    const recording = new WalkthroughRecorder(lab, deps, onStart, onEnd);
     if (cli.signal.aborted) resolve(recording);
     else cli.signal.addEventListener('abort', () => resolve(recording));
   });
@@ -30,5 +34,5 @@ export async function recordWalkthrough(cli: Cli, lab: string, options: { readon
     const message = `Cannot write ${options.out}, so the draft was printed instead.`;
     throw new LabError('input/invalid', message, { field: 'out', detail: error.message, cause: error });
   });
-  note(cli, `Written to ${options.out}.`);
+  printNote(cli, `Written to ${options.out}.`);
 }

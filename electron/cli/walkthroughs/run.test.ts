@@ -5,7 +5,7 @@ import { recipes } from '../../products/index.ts';
 import type { Recipe } from '../../core/recipes/recipe.ts';
 import { toyRecipe } from '../../../test/fakes/runs/toy-recipe.ts';
 import { ToyLab } from '../../../test/fakes/walkthroughs/toy-lab.ts';
-import { commandLine } from '../../../test/fakes/cli/command-line.ts';
+import { runCommandLineInProcess } from '../../../test/fakes/cli/command-line.ts';
 
 const known = recipes as Map<string, Recipe>;
 beforeAll(() => void known.set('toy', toyRecipe));
@@ -21,7 +21,7 @@ async function walkthrough(verb: string, node = 'node-1', check = 'members.node-
   await writeFile(file, `---\ntitle: Toys\nminutes: 2\nrecipe: toy\n---\n\n${step}`);
   const call = (...asked: Parameters<typeof client.call>) =>
     asked[0] === 'engine.look' ? Promise.resolve({ state: 'ready' }) : client.call(...asked);
-  const result = await commandLine(
+  const result = await runCommandLineInProcess(
     { client: { ...client, call }, engine },
     'walkthrough',
     verb,
@@ -68,7 +68,7 @@ it('run asks about rights over the host before anything is created', async () =>
   const file = join(folder, 'rights.md');
   const deploy = 'quorate deploy lxd --name $lab --replace --set instances=yes';
   await writeFile(file, `---\ntitle: A\nminutes: 1\nrecipe: lxd\n---\n## B\n\`\`\`quorate\n${deploy}\n\`\`\`\n`);
-  const { error, stderr } = await commandLine({ client: {} }, 'walkthrough', 'run', file);
+  const { error, stderr } = await runCommandLineInProcess({ client: {} }, 'walkthrough', 'run', file);
   expect(error).toMatchObject({ code: 'cancelled' });
   expect(stderr).toMatch(/WARNING.*\n.*SYS_ADMIN[^]*Give it rights over this machine\?/);
 });

@@ -1,19 +1,23 @@
 import { basename, dirname, resolve } from 'node:path';
 import { plural } from '../../../shared/text/sentences.ts';
-import { askedLabs } from '../../../shared/walkthrough/rights.ts';
-import { problemLines } from '../../features/walkthroughs/parsing/problems.ts';
-import { notesOn, readWalkthrough } from '../../features/walkthroughs/parsing/read-walkthrough.ts';
+import { listRequestedLabs } from '../../../shared/walkthrough/rights.ts';
+import { formatWalkthroughProblems } from '../../features/walkthroughs/parsing/problems.ts';
+import { listAuthorHints, readWalkthrough } from '../../features/walkthroughs/parsing/read-walkthrough.ts';
 import { runWalkthrough, type StepReport } from '../../features/walkthroughs/run-walkthrough.ts';
-import { isFile, pathOf, textOf } from '../../features/walkthroughs/storage/shipped.ts';
-import { commandsIn } from '../../features/walkthroughs/storage/walkthrough-files.ts';
-import { needEngine, note, print, type Cli } from '../cli.ts';
-import { approveRecipes, consentToFile } from './consent.ts';
-import { beside } from '../../core/recipes/catalogue.ts';
-import { neededRecipe } from '../../features/walkthroughs/needed-recipe.ts';
+import {
+  isUserWalkthroughPath,
+  resolveWalkthroughPath,
+  readWalkthroughText,
+} from '../../features/walkthroughs/storage/shipped.ts';
+import { listRunnableCommands } from '../../features/walkthroughs/storage/walkthrough-files.ts';
+import { requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
+import { approveRecipes, requireWalkthroughConsent } from './consent.ts';
+import { withBaseDirectory } from '../../core/recipes/catalogue.ts';
+import { findNeededRecipe } from '../../features/walkthroughs/needed-recipe.ts';
 import type { ApprovalOptions } from '../recipes/approve.ts';
 
 /** The options of `quorate walkthrough run`. */
-export interface RunOptions extends ApprovalOptions {
+export interface WalkthroughRunOptions extends ApprovalOptions {
   readonly name?: string;
   readonly keep?: true;
 }
@@ -22,22 +26,27 @@ export interface RunOptions extends ApprovalOptions {
  * Runs `quorate walkthrough run`: executes a walkthrough on a new lab, and prints a line for each step. Returns the
  * exit code: 1 if a command or check did not behave as expected, 2 if the file is invalid.
  */
-export async function runWalkthroughFile(cli: Cli, name: string, options: RunOptions): Promise<number> {
-  const path = await pathOf(name);
+export async function runWalkthroughFile(
+  cli: CliContext,
+  name: string,
+  options: WalkthroughRunOptions,
+): Promise<number> {
+  const path = await resolveWalkthroughPath(name);
   const file = basename(path);
-  const recipes = beside(cli.recipes, resolve(dirname(path)));
-  const { walkthrough, problems, warnings } = readWalkthrough(await textOf(path), recipes);
+  const recipes = withBaseDirectory(cli.recipes, resolve(dirname(path)));
+  const { walkthrough, problems, warnings } = readWalkthrough(await readWalkthroughText(path), recipes);
   if (walkthrough === null) {
-    print(cli, 'walkthrough-mistakes', { file: path, problems, warnings }, () =>
-      problemLines(file, problems, warnings),
+    printResult(cli, 'walkthrough-mistakes', { file: path, problems, warnings }, () =>
+      formatWalkthroughProblems(file, problems, warnings),
     );
     return 2;
   }
-  for (const line of problemLines(file, [], warnings)) note(cli, line);
-  for (const line of notesOn(walkthrough)) note(cli, `${file}: ${line}`);
-  const labs = askedLabs(walkthrough, (needs) => neededRecipe(recipes, needs));
-  if (isFile(name)) await consentToFile(cli, { labs, commands: commandsIn(walkthrough) }, null, options);
-  await needEngine(cli);
+  for (const line of formatWalkthroughProblems(file, [], warnings)) printNote(cli, line);
+  for (const line of listAuthorHints(walkthrough)) printNote(cli, `${file}: ${line}`);
+  const labs = listRequestedLabs(walkthrough, (needs) => findNeededRecipe(recipes, needs));
+  if (isUserWalkthroughPath(name))
+    await requireWalkthroughConsent(cli, { labs, commands: listRunnableCommands(walkthrough) }, null, options);
+  await requireEngine(cli);
   await approveRecipes(cli, labs, options);
   const steps = await runWalkthrough(walkthrough, {
     client: cli.client,
@@ -45,12 +54,12 @@ export async function runWalkthroughFile(cli: Cli, name: string, options: RunOpt
     signal: cli.signal,
     keep: options.keep === true,
     ...(options.name === undefined ? {} : { lab: options.name }),
-    onProgress: (line) => note(cli, `  ${line}`),
+    onProgress: (line) => printNote(cli, `  ${line}`),
     onStep: (report) => {
       if (!cli.json) cli.write(`${formatStepReport(file, report).join('\n')}\n`);
     },
   });
-  if (cli.json) print(cli, 'walkthrough-run', { file: path, steps }, () => []);
+  if (cli.json) printResult(cli, 'walkthrough-run', { file: path, steps }, () => []);
   return steps.some(({ faults }) => faults.length > 0) ? 1 : 0;
 }
 

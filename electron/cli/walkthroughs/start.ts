@@ -1,18 +1,18 @@
 import { resolve } from 'node:path';
 import { fromWireError } from '../../../shared/errors.ts';
-import { isFile } from '../../features/walkthroughs/storage/shipped.ts';
-import { needEngine, note, print, table, type Cli } from '../cli.ts';
-import { firstValue } from '../first-value.ts';
+import { isUserWalkthroughPath } from '../../features/walkthroughs/storage/shipped.ts';
+import { requireEngine, printNote, printResult, formatTable, type CliContext } from '../cli.ts';
+import { awaitFirstValue } from '../first-value.ts';
 import { followRun } from '../labs/follow-run.ts';
-import { approveRecipes, consentToFile } from './consent.ts';
+import { approveRecipes, requireWalkthroughConsent } from './consent.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 /** Runs `quorate walkthrough list`: prints the built-in walkthroughs, with the user's progress. */
-export async function listWalkthroughs(cli: Cli): Promise<void> {
+export async function listWalkthroughs(cli: CliContext): Promise<void> {
   await cli.client.call('engine.look', {});
-  const cards = await firstValue(cli, 'walkthroughs', {}, { what: 'the list of walkthroughs' });
-  print(cli, 'walkthroughs', cards, () =>
-    table([
+  const cards = await awaitFirstValue(cli, 'walkthroughs', {}, { what: 'the list of walkthroughs' });
+  printResult(cli, 'walkthroughs', cards, () =>
+    formatTable([
       ['NAME', 'MINUTES', 'RECIPE', 'DONE', 'LAB', 'TITLE'],
       ...cards.map(({ name, title, minutes, needs, steps, progress }) => [
         ...[name, String(Math.ceil(minutes)), needs.recipe, `${progress?.done ?? 0} of ${steps.length}`],
@@ -27,18 +27,18 @@ export async function listWalkthroughs(cli: Cli): Promise<void> {
  * its steps.
  */
 export async function startWalkthrough(
-  cli: Cli,
+  cli: CliContext,
   target: string,
   options: ApprovalOptions & { readonly lab?: string },
 ): Promise<void> {
-  const name = isFile(target) ? resolve(target) : target;
-  const hostRights = isFile(name) && (await askForConsent(cli, name, options));
-  await needEngine(cli);
+  const name = isUserWalkthroughPath(target) ? resolve(target) : target;
+  const hostRights = isUserWalkthroughPath(name) && (await askForConsent(cli, name, options));
+  await requireEngine(cli);
   const request = { name, confirmed: true, hostRights, ...(options.lab === undefined ? {} : { lab: options.lab }) };
   const { lab, runId } = await withApproval(cli, options, () => cli.client.call('walkthrough.start', request));
   if (runId !== null) await followRun(cli, runId, { keep: false, lines: false });
   // Wait until the backend has taken the snapshot of the first step, which the exit of this process would interrupt.
-  const view = await firstValue(
+  const view = await awaitFirstValue(
     cli,
     'walkthrough',
     { lab },
@@ -49,21 +49,21 @@ export async function startWalkthrough(
     },
   );
   if (view?.error) throw fromWireError(view.error);
-  print(cli, 'walkthrough-start', { lab, step: view?.step.title ?? null }, () => [lab]);
-  if (!cli.json) note(cli, `Open ${lab} in the app to continue with "${view?.step.title ?? ''}".`);
+  printResult(cli, 'walkthrough-start', { lab, step: view?.step.title ?? null }, () => [lab]);
+  if (!cli.json) printNote(cli, `Open ${lab} in the app to continue with "${view?.step.title ?? ''}".`);
 }
 
 /**
  * Asks for consent to a walkthrough file, and returns whether it gets rights over the host. An invalid file is not
  * handled here, because starting it fails.
  */
-async function askForConsent(cli: Cli, name: string, options: ApprovalOptions & { readonly lab?: string }) {
-  const file = await firstValue(cli, 'walkthroughFile', { name }, { what: name });
+async function askForConsent(cli: CliContext, name: string, options: ApprovalOptions & { readonly lab?: string }) {
+  const file = await awaitFirstValue(cli, 'walkthroughFile', { name }, { what: name });
   if (file.walkthrough === null) return false;
   const { lab } = options;
-  if (lab !== undefined) await needEngine(cli);
+  if (lab !== undefined) await requireEngine(cli);
   const existing = lab === undefined ? null : (await cli.client.call('lab.inspect', { lab })).request;
-  const hostRights = await consentToFile(cli, file, 'Start it?', { ...options, existing });
+  const hostRights = await requireWalkthroughConsent(cli, file, 'Start it?', { ...options, existing });
   // Skip the first lab, which may exist already.
   await approveRecipes(cli, file.labs?.slice(1), options);
   return hostRights;

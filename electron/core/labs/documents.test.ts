@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import { label } from '../../engines/labels.ts';
-import { labDocuments } from './documents.ts';
+import { getLabDocuments } from './documents.ts';
 import { recipes } from '../../products/index.ts';
 import { readRequest } from '../requests/request.ts';
 
 /** A lab with one node, described only by its labels. */
-function found(kind: string, networks: readonly string[] = ['mgmt', 'underlay']): Found {
+function found(kind: string, networks: readonly string[] = ['mgmt', 'underlay']): FoundResources {
   const request = readRequest({ recipe: kind, name: 'a', nodes: 1 }, { recipes, taken: [] });
   const labels = { [label.spec]: JSON.stringify(request) };
   return {
@@ -35,7 +35,7 @@ function found(kind: string, networks: readonly string[] = ['mgmt', 'underlay'])
     })),
   };
 }
-const ask = (lab: Found) => labDocuments({ labs: { find: () => Promise.resolve(lab) }, recipes }, 'a');
+const ask = (lab: FoundResources) => getLabDocuments({ labs: { find: () => Promise.resolve(lab) }, recipes }, 'a');
 
 it('derives the preseeds of a lab from its labels, even if the lab is stopped', async () => {
   const { request, documents } = await ask(found('lxd'));

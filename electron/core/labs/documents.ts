@@ -1,9 +1,9 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabDocuments } from '../../../shared/rpc/calls/lab-calls.ts';
 import type { Labs } from './labs.ts';
-import { requestOf } from './request-of.ts';
-import { subnetsOf } from '../../engines/subnets.ts';
-import { recipeOf, type Catalogue } from '../recipes/catalogue.ts';
+import { readLabRequest } from './read-lab-request.ts';
+import { deriveLabSubnets } from '../../engines/subnets.ts';
+import { getLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
 
 /**
  * Returns the files that a lab was deployed with, e.g. preseeds. They are derived from its labels, so this also works
@@ -11,13 +11,13 @@ import { recipeOf, type Catalogue } from '../recipes/catalogue.ts';
  * @throws LabError 'input/unknown' if there is no such lab, 'input/invalid' if its recipe uses no files,
  *   'engine/not-found' if its networks are gone
  */
-export async function labDocuments(
+export async function getLabDocuments(
   { labs, recipes }: { readonly labs: Pick<Labs, 'find'>; readonly recipes: Catalogue },
   lab: string,
 ): Promise<LabDocuments> {
   const found = await labs.find(lab);
-  const request = requestOf(lab, found);
-  const recipe = recipeOf(recipes, request, found);
+  const request = readLabRequest(lab, found);
+  const recipe = getLabRecipe(recipes, request, found);
   if (recipe.documents === undefined) {
     throw new LabError(
       'input/invalid',
@@ -29,7 +29,7 @@ export async function labDocuments(
     );
   }
   const roles = recipe.networks(request).map(({ role }) => role);
-  const subnets = subnetsOf(found, roles);
+  const subnets = deriveLabSubnets(found, roles);
   if (subnets === null)
     throw new LabError('engine/not-found', `The networks of ${lab} are missing.`, {
       fix: `Finish or destroy ${lab}.`,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { HistoryEntry } from '../../../shared/model/history.ts';
-import { actionRemedy, advise, repairKey } from '../../../shared/verdict/remedy.ts';
-import { repairsOf } from '../../../shared/verdict/repairs.ts';
+import { actionRemedy, advise, getRepairKey } from '../../../shared/verdict/remedy.ts';
+import { listRepairs } from '../../../shared/verdict/repairs.ts';
 import { labView } from '../../../test/e2e/lab/views.ts';
 import { FailedRepairs } from './failed-repairs.ts';
 
@@ -16,12 +16,12 @@ const done: HistoryEntry = {
   endedAt: 0,
   rows: [],
 };
-const failed: HistoryEntry = { ...done, state: 'failed', failedRepair: repairKey(start) };
+const failed: HistoryEntry = { ...done, state: 'failed', failedRepair: getRepairKey(start) };
 
 function shown(entries: readonly HistoryEntry[], at: number) {
   const watch = (onHistory: (history: { entries: typeof entries }) => void) => (onHistory({ entries }), () => {});
   const view = new FailedRepairs(watch, () => {}).mark({ ...labView({ nodes: 3 }), warnings: [warning], at });
-  return [view.warnings[0]?.fix, repairsOf(view, [])];
+  return [view.warnings[0]?.fix, listRepairs(view, [])];
 }
 
 test('a repair that has just failed is not offered again', () => {

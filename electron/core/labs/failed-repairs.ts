@@ -1,7 +1,7 @@
 import type { HistoryEntry, LabHistory } from '../../../shared/model/history.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
-import { repairKey } from '../../../shared/verdict/remedy.ts';
+import { getRepairKey } from '../../../shared/verdict/remedy.ts';
 
 /**
  * How long a failed repair is not offered again. This expires because the user may remove its obstacle in a terminal,
@@ -56,9 +56,9 @@ export class FailedRepairs {
 /** Removes the failed repairs from a warning, and says so in its advice. */
 function dropFailedRemedies(failed: readonly HistoryEntry[], warning: Warning): Warning {
   const { remedies = [], ...rest } = warning;
-  const entry = failed.findLast(({ failedRepair }) => remedies.some((one) => repairKey(one) === failedRepair));
+  const entry = failed.findLast(({ failedRepair }) => remedies.some((one) => getRepairKey(one) === failedRepair));
   if (entry === undefined) return warning;
-  const remaining = remedies.filter((one) => failed.every(({ failedRepair }) => failedRepair !== repairKey(one)));
+  const remaining = remedies.filter((one) => failed.every(({ failedRepair }) => failedRepair !== getRepairKey(one)));
   const fix = `"${entry.title}" has just failed.`;
   return remaining.length === 0
     ? { ...rest, fix: `${fix} No other repair is known.` }

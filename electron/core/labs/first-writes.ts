@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 
 /**
  * Remembers which databases have ever been writable. A deploy sets up the clients' address last, so an outage before
@@ -15,7 +15,7 @@ export class FirstWrites {
   mark(databases: readonly DatabaseView[], isRunActive: boolean): readonly DatabaseView[] {
     return databases.map((database) => {
       const { id, outage } = database;
-      if (!isRunActive || (outage === undefined && quorumOf(database).leader !== null)) this.#writable.add(id);
+      if (!isRunActive || (outage === undefined && getQuorum(database).leader !== null)) this.#writable.add(id);
       return outage === undefined || this.#writable.has(id)
         ? database
         : { ...database, outage: { ...outage, initial: true as const } };

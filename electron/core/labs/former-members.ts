@@ -1,5 +1,5 @@
 import type { Observations } from '../observers/observer.ts';
-import { memberNodes } from './member-nodes.ts';
+import { findMemberNodes } from './member-nodes.ts';
 
 /**
  * Remembers which nodes were members while the lab was observed. If such a node stops being a member, somebody has
@@ -12,9 +12,9 @@ export class FormerMembers {
    * Records the current members, and returns the nodes that are or were members.
    * @param isRunActive whether a run is changing the lab. It can replace nodes, so the record is cleared
    */
-  of(observations: Observations | null, isRunActive: boolean): ReadonlySet<string> {
+  update(observations: Observations | null, isRunActive: boolean): ReadonlySet<string> {
     if (isRunActive) this.#members.clear();
-    else if (observations !== null) for (const node of memberNodes(observations) ?? []) this.#members.add(node);
+    else if (observations !== null) for (const node of findMemberNodes(observations) ?? []) this.#members.add(node);
     return this.#members;
   }
 }

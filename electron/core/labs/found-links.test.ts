@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LinkState } from '../../../shared/model/link.ts';
 import { KnownLinks, noLinks } from '../../../shared/verdict/known-links.ts';
-import { timeoutFactorOf } from './found-links.ts';
+import { getLinkTimeoutFactor } from './found-links.ts';
 
 const linked = (fault: Partial<LinkState>) =>
   new KnownLinks({
@@ -10,11 +10,14 @@ const linked = (fault: Partial<LinkState>) =>
   });
 
 it('gives more time on slow links, by the weight of the client, and at most ten times as much', () => {
-  const factors = (weight?: number) => [25, 200, 5000].map((delayMs) => timeoutFactorOf(linked({ delayMs }), weight));
+  const factors = (weight?: number) =>
+    [25, 200, 5000].map((delayMs) => getLinkTimeoutFactor(linked({ delayMs }), weight));
   expect(factors()).toEqual([1, 2, 10]);
   expect(factors(5)).toEqual([2, 5, 10]);
 });
 
 it('gives no more time without faults, or for a link that is cut', () => {
-  expect([timeoutFactorOf(noLinks, 5), timeoutFactorOf(linked({ delayMs: 200, loss: 100 }), 5)]).toEqual([1, 1]);
+  expect([getLinkTimeoutFactor(noLinks, 5), getLinkTimeoutFactor(linked({ delayMs: 200, loss: 100 }), 5)]).toEqual([
+    1, 1,
+  ]);
 });

@@ -1,18 +1,21 @@
 import { KnownLinks, noLinks } from '../../../shared/verdict/known-links.ts';
-import type { Found, FoundNode } from '../../engines/found.ts';
-import { auxiliaryRole, label } from '../../engines/labels.ts';
-import { detachedAddresses, labelledAddresses } from '../../engines/nodes/addresses.ts';
+import type { FoundResources, FoundNode } from '../../engines/found-resources.ts';
+import { getAuxiliaryRole, label } from '../../engines/labels.ts';
+import { listDetachedAddresses, getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 
 /** Builds the index of a lab's link faults from the engine's listing. @param entryRole see `RecipeInfo.entryRole` */
-export function linksOf({ nodes, networks }: Pick<Found, 'nodes' | 'networks'>, entryRole?: string): KnownLinks {
+export function buildKnownLinks(
+  { nodes, networks }: Pick<FoundResources, 'nodes' | 'networks'>,
+  entryRole?: string,
+): KnownLinks {
   if (networks.every(({ links = [] }) => links.length === 0)) return noLinks;
   return new KnownLinks({
     nodes: nodes.map((node) => ({
       name: node.node,
       state: node.state,
-      cut: detachedAddresses(node).length > 0,
-      ...(auxiliaryRole(node.labels) === entryRole ? { entry: true } : {}),
-      addresses: [...labelledAddresses(node).keys()].map((network) => ({ network })),
+      cut: listDetachedAddresses(node).length > 0,
+      ...(getAuxiliaryRole(node.labels) === entryRole ? { entry: true } : {}),
+      addresses: [...getLabelledAddresses(node).keys()].map((network) => ({ network })),
     })),
     networks: networks.map(({ name, labels, links = [] }) => ({ name, role: labels[label.role] ?? '', links })),
   });
@@ -28,11 +31,11 @@ const maxTimeoutFactor = 10;
  * Returns the factor by which timeouts are multiplied for these link faults.
  * @param weight see `CanarySpec.linkWeight`
  */
-export const timeoutFactorOf = ({ slowest: slowestMs }: KnownLinks, weight = 1): number =>
+export const getLinkTimeoutFactor = ({ slowestMs }: KnownLinks, weight = 1): number =>
   Math.min(maxTimeoutFactor, 1 + Math.round((weight * slowestMs) / delayPerFactorMs));
 
 /** Raises the nodes' timeout factor while links are slow, so that a late response is not mistaken for none. */
 export function withTimeoutFactor(nodes: readonly FoundNode[], links: KnownLinks): readonly FoundNode[] {
-  const factor = timeoutFactorOf(links);
+  const factor = getLinkTimeoutFactor(links);
   return factor === 1 ? nodes : nodes.map((node) => ({ ...node, timeoutFactor: (node.timeoutFactor ?? 1) * factor }));
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { between, linkedLab } from '../../../test/fakes/shared/linked.ts';
+import { linkFaultBetween, buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
 import { unknownCause } from '../recipes/causes.ts';
 import { HealedLinks } from './healed-links.ts';
@@ -12,8 +12,8 @@ const warnings = ['node-2', 'node-3'].map(
 it('knows the cause of what a healed link leaves behind, but not forever', () => {
   const healed = new HealedLinks();
   const fixesAt = (at: number) =>
-    healed.explain({ ...linkedLab(databases, [], { warnings }), at }).warnings.map(({ fix }) => fix);
-  const cut = healed.explain({ ...linkedLab(databases, between(1, 2)), warnings, at: 1000 });
+    healed.explain({ ...buildViewWithLinkFaults(databases, [], { warnings }), at }).warnings.map(({ fix }) => fix);
+  const cut = healed.explain({ ...buildViewWithLinkFaults(databases, linkFaultBetween(1, 2)), warnings, at: 1000 });
   expect(cut.warnings[0]?.fix, 'while the link is still cut').toBe(unknownCause().fix);
   expect(fixesAt(2000)).toEqual([expect.stringContaining('A link of node-2 was bad'), unknownCause().fix]);
   expect(fixesAt(40_000)).toEqual([unknownCause().fix, unknownCause().fix]);

@@ -1,6 +1,6 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
-import { isSymptom } from '../../../shared/verdict/link-warnings.ts';
+import { isLinkSymptom } from '../../../shared/verdict/link-warnings.ts';
 
 /**
  * How long servers can take to reconnect after a link is healed. TCP backs off after each lost packet, and so do
@@ -21,7 +21,7 @@ export class HealedLinks {
     const warnings = view.warnings.map((warning) => {
       const { isCauseUnknown, ...rest } = warning;
       const { node = '' } = warning;
-      if (!isSymptom(warning) || !this.#lastFault.has(node) || faultyNodes.includes(node) || !isCauseUnknown)
+      if (!isLinkSymptom(warning) || !this.#lastFault.has(node) || faultyNodes.includes(node) || !isCauseUnknown)
         return warning;
       return { ...rest, fix: `A link of ${node} was bad until a moment ago. Wait until it has connected again.` };
     });

@@ -3,8 +3,8 @@ import type { StoredIncident } from '../../../shared/model/incident.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { LinkState } from '../../../shared/model/link.ts';
-import { labOf } from '../../../test/fakes/shared/judged.ts';
-import { apart, between, linkedLab } from '../../../test/fakes/shared/linked.ts';
+import { buildVerdictInput } from '../../../test/fakes/shared/judged.ts';
+import { partitionFaults, linkFaultBetween, buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
 import { Incidents } from './incidents.ts';
 
@@ -22,7 +22,7 @@ function opened() {
   return {
     /** Shows the lab with its last nodes killed. */
     see(seconds: number, killed: number, runId: string | null = null) {
-      const lab = labOf([cluster([0, 1, 2].map((index) => (index < 3 - killed ? 'up' : 'silent')))]);
+      const lab = buildVerdictInput([cluster([0, 1, 2].map((index) => (index < 3 - killed ? 'up' : 'silent')))]);
       const dead = { state: 'stopped', ended: 'killed', since: null };
       const nodes = lab.nodes.map((node, index) => ({ ...node, ...(index >= 3 - killed && dead) }));
       now = seconds * 1000;
@@ -31,7 +31,7 @@ function opened() {
     /** Shows a lab of five nodes. */
     seeLinks(seconds: number, links: readonly LinkState[], ...warnings: Warning[]) {
       now = seconds * 1000;
-      onView(linkedLab([cluster(['up', 'up', 'up', 'up', 'up'])], links, { warnings }));
+      onView(buildViewWithLinkFaults([cluster(['up', 'up', 'up', 'up', 'up'])], links, { warnings }));
     },
     reopen() {
       leave();
@@ -92,19 +92,19 @@ it('does not count the time in which the lab was closed, and does not guess when
   expect(await lab.kept()).toMatchObject([{ until: 103_000, isRepaired: false, headlines: [{ ms: 8000 }] }]);
 });
 
-const ring = [...apart([1], [3, 4]), ...apart([2], [4, 5]), ...between(3, 5)];
-const threeSides = [...apart([1, 2], [3, 4, 5]), ...apart([3, 4], [5])];
+const ring = [...partitionFaults([1], [3, 4]), ...partitionFaults([2], [4, 5]), ...linkFaultBetween(3, 5)];
+const threeSides = [...partitionFaults([1, 2], [3, 4, 5]), ...partitionFaults([3, 4], [5])];
 const symptom: Warning = { code: 'replica/unreachable', node: 'node-2', message: 'A symptom.' };
 const [asRing, asSides] = ['Links were cut to a ring of 5 nodes', 'Partition node-1, node-2 | node-3, node-4 | node-5'];
 const told = (all: readonly StoredIncident[]) => all.map(({ faults }) => faults.map(({ happened }) => happened));
 
 it('begins a new incident with a partition that replaces another, and leaves out the steps between them', async () => {
   const lab = opened();
-  lab.seeLinks(0, between(3, 5));
+  lab.seeLinks(0, linkFaultBetween(3, 5));
   lab.seeLinks(1, ring);
-  lab.seeLinks(20, [...ring, ...between(4, 5)]);
+  lab.seeLinks(20, [...ring, ...linkFaultBetween(4, 5)]);
   lab.seeLinks(21, threeSides);
-  lab.seeLinks(60, between(1, 3));
+  lab.seeLinks(60, linkFaultBetween(1, 3));
   lab.seeLinks(61, []);
   const kept = await lab.kept();
   expect(told(kept)).toEqual([[asRing], [asSides]]);

@@ -1,4 +1,4 @@
-import { calmFor, Story } from '../../../shared/incident/story.ts';
+import { incidentGapMs, IncidentTracker } from '../../../shared/incident/incident-tracker.ts';
 import type { StoredIncident } from '../../../shared/model/incident.ts';
 import type { Labs } from './labs.ts';
 
@@ -6,10 +6,10 @@ import type { Labs } from './labs.ts';
 const storeIntervalMs = 10_000;
 
 interface TrackedLab {
-  readonly story: Story;
+  readonly tracker: IncidentTracker;
   pages: number;
   stop: () => void;
-  kept: StoredIncident | null;
+  lastStored: StoredIncident | null;
 }
 
 /** Stores the incidents of the labs that are open in the app. */
@@ -29,18 +29,23 @@ export class Incidents {
    * @returns a function to call when the page no longer shows the lab
    */
   follow(lab: string): () => void {
-    const tracked = this.#labs.get(lab) ?? { story: new Story(), pages: 0, stop: () => undefined, kept: null };
-    const { story: tracker } = tracked;
+    const tracked = this.#labs.get(lab) ?? {
+      tracker: new IncidentTracker(),
+      pages: 0,
+      stop: () => undefined,
+      lastStored: null,
+    };
+    const { tracker } = tracked;
     this.#labs.set(lab, tracked);
     const leave = () => {
-      tracker.leave(this.now());
+      tracker.stopObserving(this.now());
       this.#store(tracked, tracker.incident, true);
     };
     if (tracked.pages++ === 0)
       tracked.stop = this.labs.watch(
         lab,
         (view) => {
-          this.#store(tracked, tracker.see(view, this.now()), true);
+          this.#store(tracked, tracker.observe(view, this.now()), true);
           this.#store(tracked, tracker.incident, false);
         },
         () => {
@@ -62,13 +67,13 @@ export class Incidents {
 
   /** Stores an incident, unless it was too short or has hardly changed since it was last stored. */
   #store(tracked: TrackedLab, incident: StoredIncident | null, isLast: boolean): void {
-    const { kept: lastStored } = tracked;
-    if (incident === null || incident.until - incident.at < calmFor) return;
+    const { lastStored } = tracked;
+    if (incident === null || incident.until - incident.at < incidentGapMs) return;
     const fingerprint = ({ at, isRepaired, isReplaced, writes, faults }: StoredIncident) =>
       [at, isRepaired, isReplaced, writes, faults.length].join();
     const isSame = lastStored !== null && fingerprint(lastStored) === fingerprint(incident);
     if (isSame && incident.until - lastStored.until < (isLast ? 1 : storeIntervalMs)) return;
-    tracked.kept = incident;
+    tracked.lastStored = incident;
     this.#writing = this.#writing.then(() => this.save(incident));
   }
 }

@@ -2,18 +2,18 @@ import { expect, it, vi } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../../lib/deferred.ts';
-import type { Found } from '../../engines/found.ts';
-import { Inventory } from './inventory.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import { EngineInventory } from './inventory.ts';
 
 it('keeps a new lab when an older listing without it arrives late', async () => {
   const engine = new FakeEngine();
   engine.imageTags.add('i');
-  const late = deferred<Found>();
+  const late = deferred<FoundResources>();
   const before = await engine.list();
   const list = (lab?: string) => (lab === undefined ? late.promise : FakeEngine.prototype.list.call(engine, lab));
   engine.list = list;
   const none = () => undefined;
-  const inventory = new Inventory(engine, { event: none, found: none, listed: none });
+  const inventory = new EngineInventory(engine, { event: none, found: none, listed: none });
   const { signal } = new AbortController();
   await vi.waitFor(() => expect(engine.calls).toContain('events'));
 
@@ -27,7 +27,7 @@ it('keeps a new lab when an older listing without it arrives late', async () => 
   };
   await vi.waitFor(() => expect(held()).toEqual(['a-node-1', 'a-mgmt']));
   late.resolve(before);
-  await inventory.look();
+  await inventory.ensureListed();
   expect(held()).toEqual(['a-node-1', 'a-mgmt']);
   inventory.close();
 });
@@ -36,7 +36,7 @@ it('lists everything again before it answers if the events ended during the list
   const engine = new FakeEngine();
   const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
   await engine.networks.create(network, new AbortController().signal);
-  const before: Found = { nodes: [], networks: [], missing: [] };
+  const before: FoundResources = { nodes: [], networks: [], missing: [] };
   let listings = 0;
   engine.list = async () => {
     if (++listings > 1) return FakeEngine.prototype.list.call(engine);
@@ -45,8 +45,8 @@ it('lists everything again before it answers if the events ended during the list
     return before;
   };
   const none = () => undefined;
-  const inventory = new Inventory(engine, { event: none, found: none, listed: none });
-  await inventory.look();
+  const inventory = new EngineInventory(engine, { event: none, found: none, listed: none });
+  await inventory.ensureListed();
   expect([...inventory.labs.keys()]).toEqual(['a']);
   inventory.close();
 });
@@ -57,8 +57,8 @@ it('lists again if a listing failed while the events continue', async ({ onTestF
   const engine = new FakeEngine();
   vi.spyOn(engine, 'list').mockResolvedValueOnce({ nodes: [], networks: [], missing: ['no response'] });
   const none = () => undefined;
-  const inventory = new Inventory(engine, { event: none, found: none, listed: none });
-  await inventory.look();
+  const inventory = new EngineInventory(engine, { event: none, found: none, listed: none });
+  await inventory.ensureListed();
   expect(inventory.complete).toBe(false);
   await vi.advanceTimersByTimeAsync(5000);
   expect(inventory.complete).toBe(true);
@@ -74,10 +74,10 @@ it('lists again if a node could not be read after its event', async ({ onTestFin
   const spec = { ...node, memoryMiB: 1, pids: 1, environment: {} };
   const id = await engine.nodes.create(spec, new AbortController().signal);
   const none = () => undefined;
-  const inventory = new Inventory(engine, { event: none, found: none, listed: none });
+  const inventory = new EngineInventory(engine, { event: none, found: none, listed: none });
   onTestFinished(() => inventory.close());
-  await inventory.look();
-  vi.spyOn(engine, 'look').mockRejectedValue(new LabError('engine/unreachable', 'No response within 30 s.'));
+  await inventory.ensureListed();
+  vi.spyOn(engine, 'inspectNode').mockRejectedValue(new LabError('engine/unreachable', 'No response within 30 s.'));
   await engine.nodes.start(id);
   await vi.advanceTimersByTimeAsync(5000);
   expect(inventory.labs.get('a')?.nodes.map(({ state }) => state)).toEqual(['running']);
@@ -103,7 +103,7 @@ it('lists a lab with faults of links again when one ends by itself, and when a n
     return { ...found, networks: found.networks.map((network) => ({ ...network, links })) };
   };
   const none = () => undefined;
-  const inventory = new Inventory(engine, { event: none, found: none, listed: none });
+  const inventory = new EngineInventory(engine, { event: none, found: none, listed: none });
   const shown = () => inventory.labs.get('a')?.networks[0]?.links;
   await vi.waitFor(() => expect(shown()).toEqual([cut]), { timeout: 5000 });
   lasting = [];
@@ -117,12 +117,12 @@ it('lists an asked lab again once it follows the events, since a change may have
   const accepted = deferred<void>();
   engine.events = (...asked) => accepted.promise.then(() => FakeEngine.prototype.events.apply(engine, asked));
   const none = () => undefined;
-  const inventory = new Inventory(engine, { event: none, found: none, listed: none }, 'asked');
+  const inventory = new EngineInventory(engine, { event: none, found: none, listed: none }, 'asked');
   await inventory.refresh('a');
   const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
   await engine.networks.create(network, new AbortController().signal);
   accepted.resolve();
-  await inventory.look();
+  await inventory.ensureListed();
   expect([...inventory.labs.keys()]).toEqual(['a']);
   inventory.close();
 });

@@ -1,8 +1,8 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabListing } from '../../engines/engine.ts';
-import type { EngineEvent, Found, FoundNode } from '../../engines/found.ts';
-import { NewestAnswers } from './newest-answers.ts';
+import type { EngineEvent, FoundResources, FoundNode } from '../../engines/found-resources.ts';
+import { ResponseSequencer } from './response-sequencer.ts';
 
 const resubscribeDelayMs = { first: 250, most: 5000 };
 
@@ -13,9 +13,9 @@ export type InventoryScope = 'all' | 'asked';
  * A cache of the containers and networks of each lab. The labs in its scope are listed once; after that, each engine
  * event refreshes only the node it names. If the engine goes away, the subscription is renewed when it comes back.
  */
-export class Inventory {
-  readonly #found = new Map<string, Found>();
-  readonly #responses = new NewestAnswers();
+export class EngineInventory {
+  readonly #found = new Map<string, FoundResources>();
+  readonly #responses = new ResponseSequencer();
   readonly #refreshing = new Map<string, Promise<void>>();
   readonly #requestedLabs = new Set<string>();
   readonly #refreshAgain = new Set<string>();
@@ -39,29 +39,29 @@ export class Inventory {
     private readonly on: {
       readonly event: (event: EngineEvent) => void;
       /** Called with the current objects of a lab; empty if it is gone. */
-      readonly found: (lab: string, found: Found) => void;
+      readonly found: (lab: string, found: FoundResources) => void;
       /** Called when all labs have been listed. */
       readonly listed: () => void;
     },
     private scope: InventoryScope = 'all',
   ) {
-    void this.look();
+    void this.ensureListed();
   }
 
   /** Widens the scope to `all`, then does the same as {@link ensureListed}. */
-  async lookAtAll(): Promise<void> {
+  async ensureAllListed(): Promise<void> {
     const wasNarrow = this.scope === 'asked';
     this.scope = 'all';
     if (wasNarrow && this.#subscribed) this.#widening = this.#listScope();
     await this.#widening;
-    await this.look();
+    await this.ensureListed();
   }
 
   /**
    * Resolves when the scope has been listed, or the engine cannot be reached. If it could not be reached before, this
    * tries again immediately.
    */
-  look(): Promise<void> {
+  ensureListed(): Promise<void> {
     if (this.#subscribed) return this.#following ?? Promise.resolve();
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
@@ -70,7 +70,7 @@ export class Inventory {
   }
 
   /** The last known state. Labs without objects are not included. */
-  get labs(): ReadonlyMap<string, Found> {
+  get labs(): ReadonlyMap<string, FoundResources> {
     return this.#found;
   }
 
@@ -113,7 +113,7 @@ export class Inventory {
     try {
       do {
         this.#refreshAgain.delete(lab);
-        await this.#responses.ask((sequence) => this.#listOne(lab, sequence));
+        await this.#responses.track((sequence) => this.#listOne(lab, sequence));
       } while (this.#refreshAgain.has(lab));
     } finally {
       // No `await` since the last check of `#refreshAgain`, otherwise a call in between would be lost.
@@ -151,7 +151,7 @@ export class Inventory {
 
   #scheduleRetry(): void {
     if (this.#abort.signal.aborted) return;
-    this.#timer = setTimeout(() => void this.look(), this.#retryDelayMs);
+    this.#timer = setTimeout(() => void this.ensureListed(), this.#retryDelayMs);
     this.#timer.unref();
     this.#retryDelayMs = Math.min(this.#retryDelayMs * 2, resubscribeDelayMs.most);
   }
@@ -176,10 +176,10 @@ export class Inventory {
     }
     do {
       this.#refreshingNodes.set(id, false);
-      await this.#responses.ask(async (sequence) => {
+      await this.#responses.track(async (sequence) => {
         try {
-          const node = await this.engine.look(id);
-          if (this.#abort.signal.aborted || !this.#responses.take(id, sequence)) return;
+          const node = await this.engine.inspectNode(id);
+          if (this.#abort.signal.aborted || !this.#responses.accept(id, sequence)) return;
           this.#replace(lab, id, node);
         } catch (error) {
           if (!(error instanceof LabError)) throw error;
@@ -191,16 +191,16 @@ export class Inventory {
   }
 
   #replace(lab: string, id: string, node: FoundNode | null): void {
-    if (node === null) this.#responses.gone(id);
+    if (node === null) this.#responses.markRemoved(id);
     const { nodes, networks } = this.#found.get(lab) ?? { nodes: [], networks: [] };
     const others = nodes.filter((other) => other.id !== id);
     this.#put(lab, { nodes: sortByName(node === null ? others : [...others, node]), networks, missing: [] });
   }
 
   async #listScope(): Promise<void> {
-    if (this.scope === 'all') return this.#responses.ask((sequence) => this.#listAll(sequence));
+    if (this.scope === 'all') return this.#responses.track((sequence) => this.#listAll(sequence));
     await Promise.all(
-      [...this.#requestedLabs].map((lab) => this.#responses.ask((sequence) => this.#listOne(lab, sequence))),
+      [...this.#requestedLabs].map((lab) => this.#responses.track((sequence) => this.#listOne(lab, sequence))),
     );
   }
 
@@ -241,26 +241,26 @@ export class Inventory {
   }
 
   /** Stores a listing, except for objects about which a newer response has arrived. */
-  #storeListing(lab: string, found: Found, sequence: number): void {
+  #storeListing(lab: string, found: FoundResources, sequence: number): void {
     if (found.missing.length > 0) {
       this.#markUnreachable(lab, found);
       return;
     }
     const before = this.#found.get(lab);
-    const newer = (before?.nodes ?? []).filter(({ id }) => this.#responses.isNewer(id, sequence));
-    const listed = found.nodes.filter(({ id }) => this.#responses.take(id, sequence));
-    const networks = this.#responses.take(`networks of ${lab}`, sequence) ? found.networks : (before?.networks ?? []);
+    const newer = (before?.nodes ?? []).filter(({ id }) => this.#responses.isSuperseded(id, sequence));
+    const listed = found.nodes.filter(({ id }) => this.#responses.accept(id, sequence));
+    const networks = this.#responses.accept(`networks of ${lab}`, sequence) ? found.networks : (before?.networks ?? []);
     this.#put(lab, { ...found, nodes: sortByName([...listed, ...newer]), networks });
   }
 
   /** Keeps the known nodes and marks them as unreachable, because they may still exist. */
-  #markUnreachable(lab: string, found: Found): void {
+  #markUnreachable(lab: string, found: FoundResources): void {
     const before = this.#found.get(lab);
     const nodes = (before?.nodes ?? []).map((node) => ({ ...node, state: 'unreachable' as const }));
     this.#put(lab, before === undefined ? found : { ...before, nodes, missing: found.missing });
   }
 
-  #put(lab: string, found: Found): void {
+  #put(lab: string, found: FoundResources): void {
     if (found.nodes.length + found.networks.length > 0) this.#found.set(lab, found);
     else this.#found.delete(lab);
     this.#scheduleFaultRefresh(lab, found);
@@ -271,7 +271,7 @@ export class Inventory {
    * Schedules a refresh for when the lab's first link fault expires. The engine has no event for that while the node
    * has other faults.
    */
-  #scheduleFaultRefresh(lab: string, { networks, missing }: Found): void {
+  #scheduleFaultRefresh(lab: string, { networks, missing }: FoundResources): void {
     clearTimeout(this.#faultTimers.get(lab));
     this.#faultTimers.delete(lab);
     const expiries = networks.flatMap(({ links = [] }) => links.map(({ until = Infinity }) => until));

@@ -30,7 +30,7 @@ test('sends the list again after engine events', async () => {
   const lists: (readonly LabSummary[])[] = [];
   const undo = lab.labs.watchList((list) => lists.push(list));
   await vi.waitFor(() => expect(lists).toHaveLength(1));
-  await lab.engine.nodes.stop(lab.idOf('node-2'), 1);
+  await lab.engine.nodes.stop(lab.getNodeId('node-2'), 1);
   await vi.waitFor(() => expect(lists.at(-1)?.[0]?.nodes[1]?.state).toBe('stopped'));
   undo();
 });
@@ -58,10 +58,10 @@ test('refreshes only the node of an event, not the whole lab', async () => {
   await lab.labs.summaries();
   lab.engine.calls.length = 0;
   const asked = () => lab.engine.calls.filter((call) => /^(list|look)/.test(call));
-  await lab.engine.nodes.pause(lab.idOf('node-1'));
+  await lab.engine.nodes.pause(lab.getNodeId('node-1'));
   await vi.waitFor(async () => expect((await lab.labs.summaries())[0]?.nodes[0]?.state).toBe('paused'));
   expect(asked()).toEqual(['look a-node-1']);
-  await lab.engine.nodes.remove(lab.idOf('node-2'));
+  await lab.engine.nodes.remove(lab.getNodeId('node-2'));
   await vi.waitFor(async () => expect((await lab.labs.summaries())[0]?.nodes).toHaveLength(1));
   expect(asked().filter((call) => call.startsWith('list'))).toEqual([]);
 });
@@ -101,7 +101,7 @@ test.for([
   await vi.waitFor(() => expect(states).toEqual(['running', 'running']));
   lab.labs.setRun('a', 'run-1');
   lab.labs.setRun('a', null, { removed });
-  await lab.engine.nodes.remove(lab.idOf('node-2'));
+  await lab.engine.nodes.remove(lab.getNodeId('node-2'));
   await vi.waitFor(() => expect(states).toEqual(shown));
   unwatch();
 });

@@ -1,43 +1,51 @@
 import type { LabSummary } from '../../../shared/model/lab.ts';
-import type { Endings } from './endings.ts';
-import type { Found } from '../../engines/found.ts';
-import { ownerOf } from '../../engines/owner.ts';
-import { auxiliaryOf, createdAt, isCut, labelledRequest, labState, nodeWarnings, targetOf } from './lab-view.ts';
+import type { NodeExitTracker } from './node-exit-tracker.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import { readLabOwner } from '../../engines/owner.ts';
+import {
+  getAuxiliaryFields,
+  getLabCreationTime,
+  isNodeDisconnected,
+  readRequestOrGuess,
+  deriveLabState,
+  outOfMemoryWarnings,
+  getEngineTarget,
+} from './lab-view.ts';
 import type { LabWatch } from './lab-watch.ts';
-import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
+import { findLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
 
 /** Builds a lab's entry for lists, from its labels and its last observation. */
-export function labSummary(
+export function buildLabSummary(
   name: string,
-  found: Found,
+  found: FoundResources,
   watch: Pick<LabWatch, 'runId' | 'lastSeen'> | null,
   recipes: Catalogue,
-  endings: Endings,
+  endings: NodeExitTracker,
 ): LabSummary {
-  const request = labelledRequest(name, found);
-  const recipe = knownRecipeOf(recipes, request, found);
-  const engineTarget = targetOf(found);
+  const request = readRequestOrGuess(name, found);
+  const recipe = findLabRecipe(recipes, request, found);
+  const engineTarget = getEngineTarget(found);
   const runId = watch?.runId ?? null;
   const lastSeen = watch?.lastSeen ?? null;
-  const fromLabels = labState(found.nodes, null, runId, recipe?.formsCluster?.(request) ?? true);
+  const fromLabels = deriveLabState(found.nodes, null, runId, recipe?.formsCluster?.(request) ?? true);
   return {
     name,
     recipe: request.recipe,
     recipeTitle: recipe?.info.title ?? request.recipe,
-    createdAt: createdAt(found),
+    createdAt: getLabCreationTime(found),
     nodes: found.nodes.map((node) => ({
       name: node.node,
       state: node.state,
-      cut: isCut(node),
-      ...auxiliaryOf(node, recipe?.info.entryRole),
+      cut: isNodeDisconnected(node),
+      ...getAuxiliaryFields(node, recipe?.info.entryRole),
       ...(lastSeen?.outside.includes(node.node) === true ? { outside: true as const } : {}),
       ...(node.host === undefined ? {} : { host: node.host }),
     })),
     databases: lastSeen?.databases ?? [],
     state: fromLabels === 'unknown' ? (lastSeen?.state ?? 'unknown') : fromLabels,
     runId,
-    ...ownerOf(found),
-    warnings: lastSeen?.warnings ?? nodeWarnings(found.nodes, endings),
+    ...readLabOwner(found),
+    warnings: lastSeen?.warnings ?? outOfMemoryWarnings(found.nodes, endings),
     ...(lastSeen?.saving === undefined ? {} : { saving: lastSeen.saving }),
     ...(engineTarget === undefined ? {} : { place: engineTarget.name }),
   };

@@ -1,16 +1,16 @@
 import type { Millis } from '../../../shared/model/observed.ts';
-import { takeTitle } from '../../../shared/model/snapshot.ts';
+import { takeSnapshotTitle } from '../../../shared/model/snapshot.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import type { Observer } from '../observers/observer.ts';
-import { activeByFiles } from '../recipes/active-by-files.ts';
+import { readDatabasesActiveOnStart } from '../recipes/active-on-start.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { FailedRepairs, type WatchHistory } from './failed-repairs.ts';
 import { withTimeoutFactor } from './found-links.ts';
 import type { LabResources } from './lab-resources.ts';
 import { OpenRunWatch } from './open-run-watch.ts';
-import type { Recorder } from './recorder.ts';
-import { SnapshotCalm, type Taking } from './snapshot-calm.ts';
+import type { FlightRecorder } from './recorder.ts';
+import { SnapshotMask, type SnapshotInProgress } from './snapshot-mask.ts';
 import { StartRoles } from './start-roles.ts';
 import { UsagePoll } from './usage-poll.ts';
 
@@ -19,7 +19,7 @@ export interface LabRecords {
   /** Returns the warning about a trial or another change of the lab that has not ended. */
   readonly openRun?: (lab: string) => Promise<Warning | null>;
   /** Returns the snapshot that is being taken of the lab. */
-  readonly beingTaken?: (lab: string) => Promise<Taking | null>;
+  readonly beingTaken?: (lab: string) => Promise<SnapshotInProgress | null>;
   readonly watchHistory?: (lab: string, ...rest: Parameters<WatchHistory>) => () => void;
 }
 
@@ -27,7 +27,7 @@ export interface LabRecords {
 export interface LabObserverDependencies {
   readonly lab: string;
   readonly engine: NodeAccess;
-  readonly recorder: Recorder;
+  readonly recorder: FlightRecorder;
   readonly now: () => Millis;
   readonly records: LabRecords;
 }
@@ -38,7 +38,7 @@ export interface LabObserverDependencies {
 export class LabObservers {
   readonly product: Observer;
   readonly startRoles: StartRoles | null;
-  readonly snapshot: SnapshotCalm | null;
+  readonly snapshot: SnapshotMask | null;
   readonly failedRepairs: FailedRepairs | null;
   /** The poll of processor and memory usage. It is null until a watcher needs it. */
   usage: UsagePoll | null = null;
@@ -56,10 +56,12 @@ export class LabObservers {
     recorder.observing(lab, true);
     this.product = recipe.observe({ request: resources.request, engine, now, onChange, links: () => resources.links });
     this.startRoles =
-      recipe.startsActive === undefined ? null : new StartRoles((id) => activeByFiles(engine, recipe, id), onChange);
+      recipe.startsActive === undefined
+        ? null
+        : new StartRoles((id) => readDatabasesActiveOnStart(engine, recipe, id), onChange);
     const onTaking = this.#recordSnapshot.bind(this);
     this.snapshot =
-      beingTaken === undefined ? null : new SnapshotCalm({ ask: () => beingTaken(lab), onChange, onTaking, now });
+      beingTaken === undefined ? null : new SnapshotMask({ ask: () => beingTaken(lab), onChange, onTaking, now });
     this.failedRepairs = watchHistory === undefined ? null : new FailedRepairs(watchHistory.bind(null, lab), onChange);
   }
 
@@ -88,7 +90,7 @@ export class LabObservers {
     const openRun = records.openRun?.bind(null, lab);
     this.openRuns?.close();
     this.openRuns = openRun !== undefined && runId === null ? new OpenRunWatch(openRun, this.onChange, assumed) : null;
-    this.openRuns?.look();
+    this.openRuns?.poll();
   }
 
   close(): void {
@@ -97,10 +99,16 @@ export class LabObservers {
   }
 
   /** Adds a snapshot to the flight recorder, unless it is a run of this backend, which records itself. */
-  #recordSnapshot(action: 'start' | 'end', { name, since, isOwnRun }: Taking): void {
+  #recordSnapshot(action: 'start' | 'end', { name, since, isOwnRun }: SnapshotInProgress): void {
     const { lab, recorder, now } = this.dependencies;
     const attributes = { kind: 'take-snapshot', snapshot: name, ...(action === 'end' ? { state: 'done' } : {}) };
-    const event = { type: 'run', action, actor_id: name, actor_name: takeTitle(lab, name), attributes } as const;
+    const event = {
+      type: 'run',
+      action,
+      actor_id: name,
+      actor_name: takeSnapshotTitle(lab, name),
+      attributes,
+    } as const;
     if (!isOwnRun) recorder.add(lab, event, action === 'start' ? since : now());
   }
 }

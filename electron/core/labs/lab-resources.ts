@@ -1,15 +1,15 @@
 import { noLinks } from '../../../shared/verdict/known-links.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import type { Found, FoundNode } from '../../engines/found.ts';
-import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
+import type { FoundResources, FoundNode } from '../../engines/found-resources.ts';
+import { findLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
 import type { Recipe } from '../recipes/recipe.ts';
-import { linksOf } from './found-links.ts';
-import { labelledRequest } from './lab-view.ts';
+import { buildKnownLinks } from './found-links.ts';
+import { readRequestOrGuess } from './lab-view.ts';
 
 /** The containers and networks that the engine lists for one lab, and what their labels say about it. */
 export class LabResources {
   /** The engine's latest listing. */
-  found: Found = { nodes: [], networks: [], missing: [] };
+  found: FoundResources = { nodes: [], networks: [], missing: [] };
   /** The link faults that are set now. */
   links = noLinks;
   /** The lab's recipe, or undefined if this backend does not know it. */
@@ -36,19 +36,19 @@ export class LabResources {
 
   /** The request that the lab was deployed with, read from its labels. */
   get request(): LabRequest {
-    return labelledRequest(this.lab, this.found);
+    return readRequestOrGuess(this.lab, this.found);
   }
 
   /** Takes a new listing. With `keepsLostNodes`, a node that is missing from it stays, in the state `gone`. */
-  update(found: Found, { keepsLostNodes }: { readonly keepsLostNodes: boolean }): void {
+  update(found: FoundResources, { keepsLostNodes }: { readonly keepsLostNodes: boolean }): void {
     const listed = new Set(found.nodes.map(({ node }) => node));
     const isLost = ({ node }: FoundNode) => !listed.has(node) && !this.#removedByRun.includes(node);
     const lost = keepsLostNodes ? this.nodes.filter(isLost) : [];
     this.#removedByRun = this.#removedByRun.filter((node) => listed.has(node));
     this.#lostNodes = lost.map((node) => ({ ...node, state: 'gone' as const, attached: [] }));
     this.found = found;
-    this.recipe = knownRecipeOf(this.recipes, this.request, found);
-    this.links = linksOf(found, this.recipe?.info.entryRole);
+    this.recipe = findLabRecipe(this.recipes, this.request, found);
+    this.links = buildKnownLinks(found, this.recipe?.info.entryRole);
   }
 
   /** Notes the nodes that a run has removed, so that they do not count as lost when the listing catches up. */

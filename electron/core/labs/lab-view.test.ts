@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { FoundNode } from '../../engines/found.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
 import { label } from '../../engines/labels.ts';
-import { hostWarnings, labState, labView, type ViewParts } from './lab-view.ts';
+import { hostWarnings, deriveLabState, buildLabView, type LabViewInput } from './lab-view.ts';
 import type { Observations } from '../observers/observer.ts';
-import { Endings } from './endings.ts';
+import { NodeExitTracker } from './node-exit-tracker.ts';
 
 const node = (name: string, state: FoundNode['state'], labels = {}) => ({ node: name, state, labels }) as FoundNode;
 const members = (...names: string[]) =>
@@ -16,38 +16,38 @@ describe('the state of a lab', () => {
   const running = [node('node-1', 'running'), node('node-2', 'running')];
 
   it('is incomplete while a node is not a member', () => {
-    expect(labState(running, members('node-1'), null, true)).toBe('incomplete');
-    expect(labState(running, members('node-1', 'node-2'), null, true)).toBe('complete');
+    expect(deriveLabState(running, members('node-1'), null, true)).toBe('incomplete');
+    expect(deriveLabState(running, members('node-1', 'node-2'), null, true)).toBe('complete');
   });
 
   it('is incomplete while a member is not completely set up', () => {
     const all = members('node-1', 'node-2');
-    expect(labState(running, { ...all, unfinished: new Set(['node-2']) }, null, true)).toBe('incomplete');
-    expect(labState(running, { ...all, unfinished: new Set() }, null, true)).toBe('complete');
+    expect(deriveLabState(running, { ...all, unfinished: new Set(['node-2']) }, null, true)).toBe('incomplete');
+    expect(deriveLabState(running, { ...all, unfinished: new Set() }, null, true)).toBe('complete');
   });
 
   it('is incomplete if a node is not set up, even if nothing says who is a member', () => {
-    expect(labState(running, members(), null, true)).toBe('unknown');
-    expect(labState(running, { ...members(), unfinished: new Set(['node-1']) }, null, true)).toBe('incomplete');
+    expect(deriveLabState(running, members(), null, true)).toBe('unknown');
+    expect(deriveLabState(running, { ...members(), unfinished: new Set(['node-1']) }, null, true)).toBe('incomplete');
   });
 
   it('is unknown while a node may or may not be a member', () => {
     const seen = { ...members('node-1'), possibleMembers: ['node-2'] };
-    expect(labState(running, seen, null, true)).toBe('unknown');
-    expect(labState([...running, node('node-3', 'running')], seen, null, true)).toBe('incomplete');
+    expect(deriveLabState(running, seen, null, true)).toBe('unknown');
+    expect(deriveLabState([...running, node('node-3', 'running')], seen, null, true)).toBe('incomplete');
   });
 
   it('is complete although a load balancer is not a member', () => {
     const balancer = node('balancer', 'running', { [label.role]: 'balancer' });
-    expect(labState([...running, balancer], members('node-1', 'node-2'), null, true)).toBe('complete');
-    expect(labState([...running, balancer], members('node-1'), null, true)).toBe('incomplete');
+    expect(deriveLabState([...running, balancer], members('node-1', 'node-2'), null, true)).toBe('complete');
+    expect(deriveLabState([...running, balancer], members('node-1'), null, true)).toBe('incomplete');
   });
 
   it('is complete without a cluster if none was requested, once every node was started', () => {
-    expect(labState(running, members(), null, false)).toBe('complete');
-    expect(labState(running, members('node-1'), null, false)).toBe('complete');
-    expect(labState([...running, node('node-3', 'created')], null, null, false)).toBe('incomplete');
-    expect(labState(running, null, 'run-1', false)).toBe('forming');
+    expect(deriveLabState(running, members(), null, false)).toBe('complete');
+    expect(deriveLabState(running, members('node-1'), null, false)).toBe('complete');
+    expect(deriveLabState([...running, node('node-3', 'created')], null, null, false)).toBe('incomplete');
+    expect(deriveLabState(running, null, 'run-1', false)).toBe('forming');
   });
 });
 
@@ -66,8 +66,8 @@ describe('a lab in which node-2 is not a member', () => {
     { code: 'port/unbound', message: '', unfinished: true },
     { code: 'database/even-voters', message: '' },
   ] as const;
-  const viewOf = (more: Partial<ViewParts>) =>
-    labView({
+  const viewOf = (more: Partial<LabViewInput>) =>
+    buildLabView({
       lab: 'a',
       found: {
         nodes: ['node-1', 'node-2'].map((name) => ({ ...node(name, 'running'), id: name, attached: [], since: 0 })),
@@ -81,11 +81,11 @@ describe('a lab in which node-2 is not a member', () => {
       runId: null,
       observations: { ...members('node-1'), services: new Map(), answers: new Map(), warnings },
       usage: new Map(),
-      endings: new Endings(),
+      endings: new NodeExitTracker(),
       now: 60_000,
       ...more,
     });
-  const codes = (more: Partial<ViewParts>) => viewOf(more).warnings.map(({ code }) => code);
+  const codes = (more: Partial<LabViewInput>) => viewOf(more).warnings.map(({ code }) => code);
 
   it('says so', () => {
     expect(viewOf({}).nodes.map(({ outside }) => outside)).toEqual([undefined, true]);
@@ -107,8 +107,8 @@ describe('a lab in which node-2 is not a member', () => {
   });
 
   it('also warns for a minute of a program that was killed for memory', () => {
-    const endings = new Endings();
-    endings.note({ at: 10_000, kind: 'node', action: 'oom', lab: 'a', name: 'node-1', id: 'node-1', exitCode: null });
+    const endings = new NodeExitTracker();
+    endings.record({ at: 10_000, kind: 'node', action: 'oom', lab: 'a', name: 'node-1', id: 'node-1', exitCode: null });
     expect(codes({ endings })).toContain('node/out-of-memory');
     expect(codes({ endings, now: 70_000 })).not.toContain('node/out-of-memory');
   });

@@ -1,35 +1,35 @@
-import { connectionsOf } from '../../../shared/connections.ts';
+import { listLabConnections } from '../../../shared/connections.ts';
 import type { NetworkView } from '../../../shared/model/lab-network.ts';
 import type { LabState, LabView } from '../../../shared/model/lab.ts';
 import type { NodeUsage, NodeView } from '../../../shared/model/node.ts';
 import type { Millis, Observed } from '../../../shared/model/observed.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
-import type { Connection } from '../../../shared/model/recipe.ts';
+import type { ConnectionTemplate } from '../../../shared/model/recipe.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import { listed, plural } from '../../../shared/text/sentences.ts';
-import { isBroken } from '../../../shared/verdict/half-formed.ts';
+import { formatList, plural } from '../../../shared/text/sentences.ts';
+import { hasFaultDuringDeploy } from '../../../shared/verdict/half-formed.ts';
 import { noLinks, type KnownLinks } from '../../../shared/verdict/known-links.ts';
 import { withLinkWarnings } from '../../../shared/verdict/link-warnings.ts';
 import { markLinks } from '../../../shared/verdict/mark-links.ts';
-import { moreMemory } from '../../engines/nodes/out-of-memory.ts';
-import type { Endings } from './endings.ts';
-import type { Found, FoundNetwork, FoundNode, TargetInUse } from '../../engines/found.ts';
-import { auxiliaryRole, label } from '../../engines/labels.ts';
-import { detachedAddresses, labelledAddresses } from '../../engines/nodes/addresses.ts';
+import { suggestMoreMemory } from '../../engines/nodes/out-of-memory.ts';
+import type { NodeExitTracker } from './node-exit-tracker.ts';
+import type { FoundResources, FoundNetwork, FoundNode, TargetInUse } from '../../engines/found-resources.ts';
+import { getAuxiliaryRole, label } from '../../engines/labels.ts';
+import { listDetachedAddresses, getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 import type { Observations } from '../observers/observer.ts';
-import { memberNodes, nonMemberWarnings, outsideNodes } from './member-nodes.ts';
-import { labelledSpec } from './request-of.ts';
+import { findMemberNodes, nonMemberWarnings, findNonMembers } from './member-nodes.ts';
+import { parseRequestLabel } from './read-lab-request.ts';
 
 /** Everything that {@link buildLabView} combines into a view. */
-export interface ViewParts {
+export interface LabViewInput {
   readonly lab: string;
-  readonly found: Found;
+  readonly found: FoundResources;
   readonly request: LabRequest;
   readonly recipeTitle: string;
   /** See `RecipeInfo.entryRole`. */
   readonly entryRole?: string | undefined;
   /** See `RecipeInfo.connections`. */
-  readonly connections?: readonly Connection[] | undefined;
+  readonly connections?: readonly ConnectionTemplate[] | undefined;
   /** The titles of the networks, by role. */
   readonly networkTitles: ReadonlyMap<string, string>;
   /** False if the user asked for nodes without a cluster. */
@@ -44,7 +44,7 @@ export interface ViewParts {
   /** Nodes that were members at some time. */
   readonly wereMembers?: ReadonlySet<string>;
   readonly usage: ReadonlyMap<string, NodeUsage>;
-  readonly endings: Endings;
+  readonly endings: NodeExitTracker;
   readonly now: Millis;
 }
 
@@ -53,16 +53,16 @@ const notObserved: Observed = { source: '', observedAt: null, answers: false };
 /**
  * Builds the view of a lab that all screens and commands show, by combining the engine's objects with the observations.
  */
-export function labView(input: ViewParts): LabView {
+export function buildLabView(input: LabViewInput): LabView {
   const { lab, found, request, observations, runId, now, links = noLinks } = input;
-  const engineTarget = targetOf(found);
-  const outside = outsideNodes(found.nodes, observations);
+  const engineTarget = getEngineTarget(found);
+  const outside = findNonMembers(found.nodes, observations);
   const view: LabView = {
     name: lab,
     request,
     recipeTitle: input.recipeTitle,
-    createdAt: createdAt(found),
-    state: labState(found.nodes, observations, runId, input.forms),
+    createdAt: getLabCreationTime(found),
+    state: deriveLabState(found.nodes, observations, runId, input.forms),
     runId,
     observed: observations !== null,
     nodes: found.nodes.map((node) => nodeView(node, input, outside.has(node.node))),
@@ -81,7 +81,7 @@ export function labView(input: ViewParts): LabView {
     entities: observations?.entities ?? null,
     ...(observations?.config === undefined ? {} : { config: observations.config }),
     warnings: [
-      ...nodeWarnings(found.nodes, input.endings),
+      ...outOfMemoryWarnings(found.nodes, input.endings),
       ...killedProgramWarnings(found.nodes, input.endings, now),
       ...hostWarnings(found.nodes),
       ...(observations === null ? [] : nonMemberWarnings(lab, found.nodes, observations, now)),
@@ -90,10 +90,10 @@ export function labView(input: ViewParts): LabView {
     at: now,
     ...(engineTarget === undefined ? {} : { place: engineTarget.name, cli: engineTarget.cli }),
   };
-  const connections = observations === null ? [] : connectionsOf(input.connections ?? [], view);
+  const connections = observations === null ? [] : listLabConnections(input.connections ?? [], view);
   // During a deploy, a missing quorum is normal: new voters count before they vote, and the nodes' first responses
   // arrive in any order.
-  const isJoining = input.isDeploy === true && !isBroken(view);
+  const isJoining = input.isDeploy === true && !hasFaultDuringDeploy(view);
   const warnings = view.warnings.filter(({ code }) => !(isJoining && code === 'database/no-quorum'));
   return {
     ...view,
@@ -110,7 +110,11 @@ export const isAboutSetUp = ({ code, unfinished }: Warning): boolean =>
  * Whether a warning is only about a cluster that a run or the user is forming, or about a node that the user has taken
  * out of it.
  */
-function isIntended(warning: Warning, { runId, forms, wereMembers }: ViewParts, outside: ReadonlySet<string>): boolean {
+function isIntended(
+  warning: Warning,
+  { runId, forms, wereMembers }: LabViewInput,
+  outside: ReadonlySet<string>,
+): boolean {
   if (runId !== null) return isAboutSetUp(warning);
   const { code, node = '', unfinished } = warning;
   if (code === 'node/not-a-member') return !forms || wereMembers?.has(node) === true;
@@ -119,16 +123,17 @@ function isIntended(warning: Warning, { runId, forms, wereMembers }: ViewParts, 
 }
 
 /** Returns the engine target on which a lab runs, if several engines are in use. */
-export const targetOf = ({ nodes, networks }: Found): TargetInUse | undefined => [...nodes, ...networks][0]?.place;
+export const getEngineTarget = ({ nodes, networks }: FoundResources): TargetInUse | undefined =>
+  [...nodes, ...networks][0]?.place;
 
 /** Returns when the oldest node was created; null for a lab without nodes. */
-export function createdAt(found: Found): Millis | null {
+export function getLabCreationTime(found: FoundResources): Millis | null {
   return found.nodes.length === 0 ? null : Math.min(...found.nodes.map((node) => node.createdAt));
 }
 
 /** Whether the node is disconnected from one of the networks in its labels. */
-export function isCut(node: FoundNode): boolean {
-  return detachedAddresses(node).length > 0;
+export function isNodeDisconnected(node: FoundNode): boolean {
+  return listDetachedAddresses(node).length > 0;
 }
 
 /**
@@ -137,7 +142,7 @@ export function isCut(node: FoundNode): boolean {
  * neither responds, the state is unknown. Without a cluster (`formsCluster` is false), it is enough that all nodes were
  * started.
  */
-export function labState(
+export function deriveLabState(
   nodes: readonly FoundNode[],
   observations: Observations | null,
   runId: string | null,
@@ -146,9 +151,9 @@ export function labState(
   if (runId !== null) return 'forming';
   if (nodes.length === 0 || nodes.some((node) => node.state === 'created')) return 'incomplete';
   if (!formsCluster) return 'complete';
-  const members = observations === null ? null : memberNodes(observations);
+  const members = observations === null ? null : findMemberNodes(observations);
   if (members === null) return (observations?.unfinished?.size ?? 0) > 0 ? 'incomplete' : 'unknown';
-  const expectedMembers = nodes.filter(({ state, labels }) => state !== 'gone' && auxiliaryRole(labels) === null);
+  const expectedMembers = nodes.filter(({ state, labels }) => state !== 'gone' && getAuxiliaryRole(labels) === null);
   const isFormed = (node: string) => members.has(node) && observations?.unfinished?.has(node) !== true;
   if (!expectedMembers.every(({ node }) => isFormed(node))) return 'incomplete';
   return (observations?.possibleMembers?.length ?? 0) > 0 ? 'unknown' : 'complete';
@@ -158,19 +163,19 @@ export function labState(
  * Returns the fields that mark an auxiliary node (one that is not meant to be a member, e.g. a load balancer). Empty
  * for others.
  */
-export function auxiliaryOf(
+export function getAuxiliaryFields(
   { labels }: FoundNode,
   entryRole: string | undefined,
 ): Pick<NodeView, 'auxiliary' | 'entry'> {
-  const auxiliary = auxiliaryRole(labels);
+  const auxiliary = getAuxiliaryRole(labels);
   if (auxiliary === null) return {};
   return auxiliary === entryRole ? { auxiliary, entry: true } : { auxiliary };
 }
 
-function nodeView(node: FoundNode, input: ViewParts, isOutside: boolean): NodeView {
+function nodeView(node: FoundNode, input: LabViewInput, isOutside: boolean): NodeView {
   const { observations, endings } = input;
   const attached = new Set(node.attached.map(({ network }) => network));
-  const addresses = [...labelledAddresses(node)].map(([network, address]) => ({
+  const addresses = [...getLabelledAddresses(node)].map(([network, address]) => ({
     network,
     address,
     connected: attached.has(network),
@@ -180,7 +185,7 @@ function nodeView(node: FoundNode, input: ViewParts, isOutside: boolean): NodeVi
   const disk = observations?.disks?.get(node.node);
   return {
     name: node.node,
-    ...auxiliaryOf(node, input.entryRole),
+    ...getAuxiliaryFields(node, input.entryRole),
     ...(observations?.clients?.includes(node.node) === true ? { client: true as const } : {}),
     ...(isOutside ? { outside: true as const } : {}),
     ...(observations?.unfinished?.has(node.node) === true ? { unfinished: true as const } : {}),
@@ -189,8 +194,8 @@ function nodeView(node: FoundNode, input: ViewParts, isOutside: boolean): NodeVi
     state: node.state,
     since: node.state === 'paused' ? endings.pausedSince(node.id) : node.since,
     exitCode: node.exitCode,
-    ended: endings.ended(node.id),
-    cut: isCut(node),
+    ended: endings.getExitReason(node.id),
+    cut: isNodeDisconnected(node),
     addresses,
     services: observations?.services.get(node.node) ?? [],
     ...(versions.length > 0 && node.state === 'running' ? { versions: Object.fromEntries(versions) } : {}),
@@ -213,13 +218,13 @@ function networkView(
  * Returns a warning for each node that was killed for lack of memory. These need only the engine's events, no
  * observers.
  */
-export function nodeWarnings(nodes: readonly FoundNode[], endings: Endings): readonly Warning[] {
+export function outOfMemoryWarnings(nodes: readonly FoundNode[], endings: NodeExitTracker): readonly Warning[] {
   return nodes
-    .filter((node) => node.state === 'stopped' && endings.ended(node.id) === 'out of memory')
+    .filter((node) => node.state === 'stopped' && endings.getExitReason(node.id) === 'out of memory')
     .map(({ node, memoryMiB }) => ({
       code: 'node/out-of-memory',
       message: `${node} was killed because it used up its ${memoryMiB} MiB of memory.`,
-      fix: moreMemory(memoryMiB),
+      fix: suggestMoreMemory(memoryMiB),
       node,
     }));
 }
@@ -228,13 +233,13 @@ export function nodeWarnings(nodes: readonly FoundNode[], endings: Endings): rea
  * Returns a warning for each running node in which a program was recently killed for lack of memory. The supervisor
  * restarts a server at once, so nothing else would show why it was gone.
  */
-function killedProgramWarnings(nodes: readonly FoundNode[], endings: Endings, now: Millis): readonly Warning[] {
+function killedProgramWarnings(nodes: readonly FoundNode[], endings: NodeExitTracker, now: Millis): readonly Warning[] {
   return nodes
     .filter(({ id, state }) => state === 'running' && now - (endings.outOfMemoryAt(id) ?? -Infinity) < 60_000)
     .map(({ node, memoryMiB }) => ({
       code: 'node/out-of-memory',
       message: `A program on ${node} was killed within the last minute, because the node used up its ${memoryMiB} MiB of memory.`,
-      fix: moreMemory(memoryMiB),
+      fix: suggestMoreMemory(memoryMiB),
       node,
     }));
 }
@@ -246,7 +251,7 @@ export function hostWarnings(nodes: readonly FoundNode[]): readonly Warning[] {
     const names = unreachable.filter((node) => node.host === host).map(({ node }) => node);
     return {
       code: 'host/away',
-      message: `${host} does not respond. ${listed(names)} ${plural(names.length, 'is', 'are')} on this host and may still run.`,
+      message: `${host} does not respond. ${formatList(names)} ${plural(names.length, 'is', 'are')} on this host and may still run.`,
       fix: `When ${host} is back, its nodes are shown again.`,
     };
   });
@@ -256,9 +261,9 @@ export function hostWarnings(nodes: readonly FoundNode[]): readonly Warning[] {
  * Reads the request of a lab from the labels of any of its objects. If no label is readable, it is derived from the
  * objects themselves.
  */
-export function labelledRequest(lab: string, found: Found): LabRequest {
+export function readRequestOrGuess(lab: string, found: FoundResources): LabRequest {
   for (const { labels } of [...found.nodes, ...found.networks]) {
-    const request = labelledSpec(labels);
+    const request = parseRequestLabel(labels);
     if (request?.name === lab) return request;
   }
   const recipe = [...found.nodes, ...found.networks][0]?.labels[label.recipe] ?? '';

@@ -18,15 +18,15 @@ const latest = (views: readonly LabView[]) => views.at(-1) ?? expect.fail('no vi
 
 test('observes a lab while it is watched, and a few seconds longer', async () => {
   await lab.labs.summaries();
-  const first = lab.look();
-  const second = lab.look();
+  const first = lab.watch();
+  const second = lab.watch();
   expect(lab.script.open).toBe(1);
   expect(latest(first.views)).toMatchObject({ observed: true, state: 'unknown', recipeTitle: 'A recipe' });
   vi.useFakeTimers();
   first.undo();
   second.undo();
   vi.advanceTimersByTime(4000);
-  const third = lab.look();
+  const third = lab.watch();
   vi.advanceTimersByTime(60_000);
   expect(lab.script.open).toBe(1);
   third.undo();
@@ -37,7 +37,7 @@ test('observes a lab while it is watched, and a few seconds longer', async () =>
 test('sends the first change immediately, and combines the next ones', async () => {
   await lab.labs.summaries();
   vi.useFakeTimers();
-  const { views } = lab.look();
+  const { views } = lab.watch();
   vi.advanceTimersByTime(40);
   const before = views.length;
   lab.script.update({ services: new Map([['node-1', ['central']]]) });
@@ -51,12 +51,12 @@ test('sends the first change immediately, and combines the next ones', async () 
 
 test('shows how a node ended, and that a node is disconnected', async () => {
   await lab.labs.summaries();
-  const { views } = lab.look();
-  await lab.engine.nodes.kill(lab.idOf('node-1'));
+  const { views } = lab.watch();
+  await lab.engine.nodes.kill(lab.getNodeId('node-1'));
   await vi.waitFor(() =>
     expect(latest(views).nodes[0]).toMatchObject({ state: 'stopped', ended: 'killed', exitCode: 137 }),
   );
-  await lab.engine.nodes.disconnect(lab.idOf('node-2'), 'a-mgmt');
+  await lab.engine.nodes.disconnect(lab.getNodeId('node-2'), 'a-mgmt');
   await vi.waitFor(() =>
     expect(latest(views).nodes[1]).toMatchObject({
       cut: true,
@@ -71,7 +71,7 @@ test.each([
   ['unknown', cluster(['silent', 'silent'], false)],
 ])('a lab is %s depending on its members', async (state, database) => {
   await lab.labs.summaries();
-  const { views } = lab.look();
+  const { views } = lab.watch();
   lab.script.update({ databases: [database] });
   await vi.waitFor(() => expect(latest(views).state).toBe(state));
   expect((await lab.labs.summaries())[0]).toMatchObject({ state, databases: { length: 1 } });
@@ -79,7 +79,7 @@ test.each([
 
 test('lists forget that another process changes a lab once nobody watches it', async () => {
   await lab.labs.summaries();
-  const { views, undo } = lab.look();
+  const { views, undo } = lab.watch();
   lab.script.update({ warnings: [{ code: 'change/running', message: '' }] });
   await vi.waitFor(() => expect(latest(views).warnings).toHaveLength(1));
   vi.useFakeTimers();
@@ -90,7 +90,7 @@ test('lists forget that another process changes a lab once nobody watches it', a
 
 test('a watch ends when the lab is destroyed, and immediately if there is no such lab', async () => {
   await lab.labs.summaries();
-  const { ends } = lab.look();
+  const { ends } = lab.watch();
   for (const id of lab.ids) await lab.engine.nodes.remove(id);
   await lab.engine.networks.remove('a-mgmt');
   await vi.waitFor(() => expect(ends).toEqual([null]));
@@ -119,7 +119,7 @@ test('a lab can be watched before its run has created it', async () => {
 
 test('nodes are shown as unreachable while the engine is, and the watch continues', async () => {
   await lab.labs.summaries();
-  const { views, ends } = lab.look();
+  const { views, ends } = lab.watch();
   lab.engine.goAway();
   await vi.waitFor(() => expect(latest(views).nodes.map(({ state }) => state)).toEqual(['unreachable', 'unreachable']));
   expect(ends).toEqual([]);
@@ -133,7 +133,7 @@ test('measures the usage of nodes for a viewer, but not for a run', async () => 
   expect(lab.script.open).toBe(1);
   await vi.advanceTimersByTimeAsync(5000);
   expect(lab.engine.calls.filter((call) => call.startsWith('stats'))).toEqual([]);
-  lab.look();
+  lab.watch();
   await vi.advanceTimersByTimeAsync(5000);
   expect(lab.engine.calls).toContain('stats a-node-1');
   release();
@@ -158,7 +158,7 @@ test('measures the usage of the nodes only for a watcher that wants it', async (
   lab.labs.watch('a', vi.fn(), vi.fn(), false);
   await Promise.all([lab.labs.inspect('a', { timeout: 100 }), vi.advanceTimersByTimeAsync(5000)]);
   expect(stats).not.toHaveBeenCalled();
-  lab.look();
+  lab.watch();
   await vi.advanceTimersByTimeAsync(5000);
   expect(stats).toHaveBeenCalled();
 });
@@ -195,7 +195,7 @@ test('does not slow down the views of a screen during a first look', async () =>
   await lab.labs.summaries();
   vi.useFakeTimers();
   lab.script.settled = false;
-  const { views } = lab.look();
+  const { views } = lab.watch();
   const looked = lab.labs.inspect('a', { timeout: 5000 });
   await vi.advanceTimersByTimeAsync(200);
   lab.script.update({ services: new Map([['node-1', ['central']]]) });

@@ -3,27 +3,27 @@ import type { WireError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
-import { isChangedElsewhere } from '../../../shared/verdict/elsewhere.ts';
-import type { Endings } from './endings.ts';
-import type { Found } from '../../engines/found.ts';
+import { isChangedByOtherProcess } from '../../../shared/verdict/other-process.ts';
+import type { NodeExitTracker } from './node-exit-tracker.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import { FirstWrites } from './first-writes.ts';
 import { HealedLinks } from './healed-links.ts';
 import { LabObservers, type LabObserverDependencies } from './lab-observers.ts';
 import { LabResources } from './lab-resources.ts';
-import { labView } from './lab-view.ts';
-import { lastSeenOf, stillKnown, type LastSeen } from './last-seen.ts';
+import { buildLabView } from './lab-view.ts';
+import { toLastSeen, dropStaleObservations, type LastSeen } from './last-seen.ts';
 import { withLostContainers } from './lost-containers.ts';
 import type { Observations } from '../observers/observer.ts';
 import { FormerMembers } from './former-members.ts';
-import { SteadyQuotes } from './steady-quotes.ts';
-import { subnetsOf } from '../../engines/subnets.ts';
-import { ViewPace, type ViewUse } from './view-pace.ts';
+import { QuoteStabiliser } from './quote-stabiliser.ts';
+import { deriveLabSubnets } from '../../engines/subnets.ts';
+import { ViewThrottle, type ViewDemand } from './view-throttle.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
-import { Lasting } from '../observers/lasting.ts';
+import { ProblemDebouncer } from '../observers/problem-debouncer.ts';
 import { withMissingWarnings } from './missing-warnings.ts';
 
 /** A subscriber to the views of a lab. */
-export interface Watcher {
+export interface LabWatcher {
   readonly onView: (view: LabView) => void;
   readonly onEnd: (error: WireError | null) => void;
   /** Whether it needs the processor and memory usage of the nodes. */
@@ -41,9 +41,9 @@ export interface RunFacts {
   readonly removed?: readonly string[];
 }
 
-export interface LabWatchParts extends LabObserverDependencies {
+export interface LabWatchDependencies extends LabObserverDependencies {
   readonly recipes: Catalogue;
-  readonly endings: Endings;
+  readonly endings: NodeExitTracker;
   /** Called when the lab's entry in lists may have changed. */
   readonly onSummary: () => void;
 }
@@ -51,7 +51,7 @@ export interface LabWatchParts extends LabObserverDependencies {
 /** A view, and what it was made from. */
 export interface ViewSources {
   readonly view: LabView;
-  readonly found: Found;
+  readonly found: FoundResources;
   readonly observations: Observations | null;
 }
 
@@ -68,22 +68,22 @@ const lingerMs = 5000;
  * watchers.
  */
 export class LabWatch {
-  readonly #watchers = new Set<Watcher>();
+  readonly #watchers = new Set<LabWatcher>();
   readonly #resources: LabResources;
   #runId: string | null = null;
   #hasExisted = false;
   #isDeploy = false;
   #observers: LabObservers | null = null;
-  #debouncer = new Lasting(() => this.#changed());
+  #debouncer = new ProblemDebouncer(() => this.#changed());
   #lastSeen: LastSeen | null = null;
   #firstWrites = new FirstWrites();
   #formerMembers = new FormerMembers();
   readonly #healed = new HealedLinks();
-  readonly #quotes = new SteadyQuotes();
-  readonly #throttle = new ViewPace(() => this.#push());
+  readonly #quotes = new QuoteStabiliser();
+  readonly #throttle = new ViewThrottle(() => this.#push());
   #closeTimer: NodeJS.Timeout | null = null;
 
-  constructor(private readonly dependencies: LabWatchParts) {
+  constructor(private readonly dependencies: LabWatchDependencies) {
     this.#resources = new LabResources(dependencies.lab, dependencies.recipes);
   }
 
@@ -103,7 +103,7 @@ export class LabWatch {
   get lastSeen(): LastSeen | null {
     return this.#lastSeen === null || this.#observers !== null
       ? this.#lastSeen
-      : stillKnown(this.#lastSeen, this.#resources.found);
+      : dropStaleObservations(this.#lastSeen, this.#resources.found);
   }
 
   /** The lab's logical network, or null if it has none or is not observed. */
@@ -136,15 +136,15 @@ export class LabWatch {
     this.#changed();
   }
 
-  setFound(found: Found): void {
+  setFound(found: FoundResources): void {
     this.#resources.update(found, { keepsLostNodes: this.#runId === null && this.watched });
     this.#hasExisted ||= !this.#resources.isEmpty;
-    this.#observers?.openRuns?.look();
+    this.#observers?.openRuns?.poll();
     if (this.watched || this.#observers !== null) this.#observe();
     this.#changed();
   }
 
-  add(watcher: Watcher): () => void {
+  add(watcher: LabWatcher): () => void {
     this.#watchers.add(watcher);
     if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
@@ -164,7 +164,7 @@ export class LabWatch {
     if (this.#resources.isEmpty) return null;
     const { found, nodes, links, request, recipe } = this.#resources;
     const networks = recipe?.networks(request) ?? [];
-    const baseView = labView({
+    const baseView = buildLabView({
       lab,
       found: { ...found, nodes },
       request,
@@ -177,14 +177,14 @@ export class LabWatch {
       isDeploy: this.#isDeploy,
       observations,
       links,
-      wereMembers: this.#formerMembers.of(observations, this.#runId !== null),
+      wereMembers: this.#formerMembers.update(observations, this.#runId !== null),
       usage: this.#observers?.usage?.usage ?? new Map(),
       endings,
       now: now(),
     });
     const view = this.#healed.explain(this.#observers?.openRuns?.mark(baseView) ?? baseView);
     const roles = networks.map(({ role }) => role);
-    const subnets = recipe?.upgrade === undefined ? null : subnetsOf(found, roles);
+    const subnets = recipe?.upgrade === undefined ? null : deriveLabSubnets(found, roles);
     const completed = this.#postProcess(subnets === null ? view : withLostContainers(view, found, subnets));
     viewChannel.publish({ view: completed, found, observations } satisfies ViewSources);
     return completed;
@@ -223,7 +223,7 @@ export class LabWatch {
   #observations(): Observations | null {
     const observations = this.#observers?.product.current() ?? null;
     if (observations === null) return null;
-    const { databases, warnings } = this.#quotes.of(observations, this.dependencies.now());
+    const { databases, warnings } = this.#quotes.stabilise(observations, this.dependencies.now());
     const withRoles = this.#observers?.startRoles?.mark(databases, this.#resources.found.nodes) ?? databases;
     return { ...observations, warnings, databases: this.#firstWrites.mark(withRoles, this.#runId !== null) };
   }
@@ -247,10 +247,10 @@ export class LabWatch {
     this.#observers.close();
     this.#observers = null;
     this.#debouncer.close();
-    this.#debouncer = new Lasting(() => this.#changed());
+    this.#debouncer = new ProblemDebouncer(() => this.#changed());
     // Without observers, the end of a snapshot or of another process's run would never be noticed, so forget that
     // state.
-    if (this.#lastSeen?.saving !== undefined || isChangedElsewhere(this.#lastSeen ?? {})) this.#lastSeen = null;
+    if (this.#lastSeen?.saving !== undefined || isChangedByOtherProcess(this.#lastSeen ?? {})) this.#lastSeen = null;
   }
 
   #changed(): void {
@@ -258,7 +258,7 @@ export class LabWatch {
   }
 
   /** How urgently the watchers need the next view, which decides how it is throttled. */
-  #getViewDemand(): ViewUse {
+  #getViewDemand(): ViewDemand {
     const watchers = [...this.#watchers];
     if (!this.watched || watchers.some(({ awaits }) => awaits === undefined)) return 'shown';
     if (watchers.some(({ awaits }) => awaits?.() === true)) return 'awaited';
@@ -272,7 +272,7 @@ export class LabWatch {
     if (view === null) return;
     if (view.observed) {
       this.dependencies.recorder.view(view, observations?.network ?? null);
-      this.#lastSeen = lastSeenOf(view, this.#resources.found);
+      this.#lastSeen = toLastSeen(view, this.#resources.found);
       this.dependencies.onSummary();
     }
     for (const watcher of [...this.#watchers]) watcher.onView(view);

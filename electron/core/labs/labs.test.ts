@@ -4,7 +4,7 @@ import type { LabSummary, LabView } from '../../../shared/model/lab.ts';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
 import { ScriptedLab } from '../../../test/fakes/runs/scripted-lab.ts';
 import { deferred } from '../../lib/deferred.ts';
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import { Labs } from './labs.ts';
 
 let lab: ScriptedLab;
@@ -59,7 +59,7 @@ test('inspect waits for warnings that need time, and a plan does not', async () 
 
 test('a watcher of an unknown lab gets an error, even if the listing of the inventory responds first', async () => {
   const labs = new Labs({ engine: lab.engine, recipes: lab.recipes, scope: 'asked' });
-  vi.spyOn(labs, 'find').mockReturnValue(deferred<Found>().promise);
+  vi.spyOn(labs, 'find').mockReturnValue(deferred<FoundResources>().promise);
   const ended = await new Promise((resolve) => labs.watch('b', vi.fn(), resolve));
   labs.close();
   expect(ended).toMatchObject({ code: 'input/unknown' });
@@ -70,7 +70,7 @@ test('sends a new listener no list while a slow engine is still being listed', a
   const first = vi.fn();
   lab.labs.watchList(first);
   await vi.waitFor(() => expect(first).toHaveBeenCalled());
-  const slow = deferred<Found>();
+  const slow = deferred<FoundResources>();
   const listing = vi.spyOn(lab.engine, 'list');
   lab.engine.goAway();
   lab.engine.comeBack();
@@ -78,7 +78,7 @@ test('sends a new listener no list while a slow engine is still being listed', a
   lab.labs.watchList((labs) => lists.push(labs.length));
   await vi.waitFor(() => expect(listing).toHaveBeenCalled());
   first.mockClear();
-  await lab.engine.nodes.pause(lab.idOf('node-1'));
+  await lab.engine.nodes.pause(lab.getNodeId('node-1'));
   await vi.waitFor(() => expect(first).toHaveBeenCalled());
   expect(lists).toEqual([]);
   slow.resolve(await lab.engine.list());
@@ -87,8 +87,8 @@ test('sends a new listener no list while a slow engine is still being listed', a
 
 test('records node events while the lab is not watched', async () => {
   await vi.waitFor(async () => expect((await lab.labs.summaries())[0]?.nodes[1]?.state).toBe('running'));
-  await lab.engine.nodes.pause(lab.idOf('node-1'));
-  await lab.engine.nodes.disconnect(lab.idOf('node-2'), 'a-mgmt');
+  await lab.engine.nodes.pause(lab.getNodeId('node-1'));
+  await lab.engine.nodes.disconnect(lab.getNodeId('node-2'), 'a-mgmt');
   const lines: string[] = [];
   lab.labs.watchEvents('a', (events) =>
     lines.push(...events.map(({ action, actor_name }) => `${action} ${actor_name}`)),
@@ -119,7 +119,7 @@ test.for(['watchEvents', 'hold', 'setRun'] as const)(
     if (call === 'setRun') labs.setRun('a', 'run-1');
     else labs[call]('a', () => undefined);
     await vi.waitFor(() => expect(listing).toHaveResolved());
-    await lab.engine.nodes.disconnect(lab.idOf('node-2'), 'a-mgmt');
+    await lab.engine.nodes.disconnect(lab.getNodeId('node-2'), 'a-mgmt');
     const actions: string[] = [];
     labs.watchEvents('a', (events) => actions.push(...events.map(({ action }) => action)));
     await vi.waitFor(() => expect(actions).toContain('cut'));
@@ -130,14 +130,14 @@ test('the list forgets what was observed when a node changes while nobody watche
   const lists: (readonly LabSummary[])[] = [];
   lab.labs.watchList((labs) => lists.push(labs));
   lab.script.update({ databases: [cluster(['up', 'up'])] });
-  const { undo } = lab.look();
+  const { undo } = lab.watch();
   await vi.waitFor(() => expect(lists.at(-1)?.[0]?.databases).toHaveLength(1));
   vi.useFakeTimers();
   undo();
   vi.runOnlyPendingTimers();
   vi.useRealTimers();
   expect(lab.script.open).toBe(0);
-  await lab.engine.nodes.pause(lab.idOf('node-1'));
+  await lab.engine.nodes.pause(lab.getNodeId('node-1'));
   await vi.waitFor(() => expect(lists.at(-1)?.[0]?.nodes[0]?.state).toBe('paused'));
   expect(lists.at(-1)?.[0]?.databases).toEqual([]);
 });

@@ -5,18 +5,18 @@ import type { LabSummary, LabView, PastView } from '../../../shared/model/lab.ts
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
-import { unknownLab } from '../../lib/unknown.ts';
-import { Endings } from './endings.ts';
+import { createUnknownLabError } from '../../lib/unknown-errors.ts';
+import { NodeExitTracker } from './node-exit-tracker.ts';
 import type { LabListing } from '../../engines/engine.ts';
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
-import { linksOf, withTimeoutFactor } from './found-links.ts';
-import { Inventory, type InventoryScope } from './inventory.ts';
-import { labSummary } from './lab-list.ts';
+import { buildKnownLinks, withTimeoutFactor } from './found-links.ts';
+import { EngineInventory, type InventoryScope } from './inventory.ts';
+import { buildLabSummary } from './lab-list.ts';
 import type { LabRecords } from './lab-observers.ts';
-import { LabWatch, type RunFacts, type Watcher } from './lab-watch.ts';
-import { Recorder } from './recorder.ts';
-import { settledView, waitForView, type SettleOptions, type WaitOptions } from './view-waits.ts';
+import { LabWatch, type RunFacts, type LabWatcher } from './lab-watch.ts';
+import { FlightRecorder } from './recorder.ts';
+import { waitForSettledView, waitForView, type SettleOptions, type WaitOptions } from './view-waits.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
 
 /** Changes of the lab list within this time are sent as one. While a lab is deployed, many come together. */
@@ -25,7 +25,7 @@ const listBatchMs = 33;
 /** How long a failed run waits for the warnings that could explain it. */
 const causeTimeoutMs = 5000;
 
-export interface LabsParts extends LabRecords {
+export interface LabsDependencies extends LabRecords {
   readonly engine: LabListing & NodeAccess;
   readonly recipes: Catalogue;
   readonly now?: () => Millis;
@@ -41,24 +41,24 @@ export class Labs {
   readonly #recipes: Catalogue;
   readonly #now: () => Millis;
   readonly #records: LabRecords;
-  readonly #exits = new Endings();
-  readonly #recorder: Recorder;
-  readonly #inventory: Inventory;
+  readonly #exits = new NodeExitTracker();
+  readonly #recorder: FlightRecorder;
+  readonly #inventory: EngineInventory;
   readonly #watches = new Map<string, LabWatch>();
   readonly #listeners = new Set<(labs: readonly LabSummary[]) => void>();
   #listTimer: NodeJS.Timeout | null = null;
 
-  constructor(deps: LabsParts) {
+  constructor(deps: LabsDependencies) {
     this.#records = deps;
     this.#engine = deps.engine;
     this.#recipes = deps.recipes;
     this.#now = deps.now ?? Date.now;
-    this.#recorder = new Recorder(this.#now, deps.keepsPast);
-    this.#inventory = new Inventory(
+    this.#recorder = new FlightRecorder(this.#now, deps.keepsPast);
+    this.#inventory = new EngineInventory(
       deps.engine,
       {
         event: (event) => {
-          this.#exits.note(event);
+          this.#exits.record(event);
           this.#recorder.engineEvent(event);
         },
         found: (lab, found) => this.#handleListing(lab, found),
@@ -70,7 +70,7 @@ export class Labs {
 
   /** All labs, sorted by name. */
   async summaries(): Promise<readonly LabSummary[]> {
-    await this.#inventory.lookAtAll();
+    await this.#inventory.ensureAllListed();
     return this.#summaries();
   }
 
@@ -82,7 +82,7 @@ export class Labs {
     let isSubscribed = true;
     // The listener is added after the listing. Otherwise an event of one engine would send it a list without the labs
     // of a slower one.
-    void this.#inventory.lookAtAll().then(() => {
+    void this.#inventory.ensureAllListed().then(() => {
       if (!isSubscribed) return;
       this.#listeners.add(onValue);
       if (this.#inventory.missing.length === 0) onValue(this.#summaries());
@@ -108,7 +108,7 @@ export class Labs {
   }
 
   /** Like `watch`, for the lab's logical network. Sends nothing while the lab has none. */
-  watchNetwork(lab: string, onValue: (network: LogicalNetwork) => void, onEnd: Watcher['onEnd']): () => void {
+  watchNetwork(lab: string, onValue: (network: LogicalNetwork) => void, onEnd: LabWatcher['onEnd']): () => void {
     let last: LogicalNetwork | null = null;
     const onView = () => {
       const network = this.network(lab);
@@ -154,12 +154,12 @@ export class Labs {
    */
   async inspect(lab: string, options: SettleOptions & { readonly afresh?: boolean }): Promise<LabView> {
     const found = await this.#refreshed(lab);
-    const nodes = withTimeoutFactor(found.nodes, linksOf(found));
+    const nodes = withTimeoutFactor(found.nodes, buildKnownLinks(found));
     const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
     const awaitView = (watch: LabWatch) =>
-      settledView(lab, watch, { ...options, timeout: options.timeout * timeoutFactor });
+      waitForSettledView(lab, watch, { ...options, timeout: options.timeout * timeoutFactor });
     if (options.afresh !== true) return awaitView(this.#getWatch(lab));
-    const separateWatch = this.#newWatch(lab, new Endings(), new Recorder(this.#now, false));
+    const separateWatch = this.#newWatch(lab, new NodeExitTracker(), new FlightRecorder(this.#now, false));
     separateWatch.setFound(found);
     return awaitView(separateWatch).finally(() => separateWatch.close());
   }
@@ -182,20 +182,20 @@ export class Labs {
    * Lists the containers and networks of a lab.
    * @throws LabError 'input/unknown' if there are none, 'engine/unreachable'
    */
-  async find(lab: string): Promise<Found> {
+  async find(lab: string): Promise<FoundResources> {
     const found = await this.#engine.list(lab);
     if (found.missing.length > 0)
       throw new LabError('engine/unreachable', 'The engine of this lab does not respond.', {
         detail: found.missing.join('\n'),
       });
-    if (found.nodes.length + found.networks.length === 0) throw unknownLab(lab);
+    if (found.nodes.length + found.networks.length === 0) throw createUnknownLabError(lab);
     return found;
   }
 
   /** Sets the run that is changing this lab, or null. Views show it, and the lab's state is `forming` meanwhile. */
   setRun(lab: string, runId: string | null, facts?: RunFacts): void {
     // The nodes that a run adds or removes are only stored for the next process if all labs are known.
-    void this.#inventory.lookAtAll();
+    void this.#inventory.ensureAllListed();
     this.#getWatch(lab).setRun(runId, facts);
     this.#listChanged();
     // Podman has no events for removed networks.
@@ -209,7 +209,7 @@ export class Labs {
 
   /** To be called when the engine responds again, so that the next attempt starts immediately. */
   engineReady(): void {
-    void this.#inventory.look();
+    void this.#inventory.ensureListed();
   }
 
   close(): void {
@@ -221,20 +221,20 @@ export class Labs {
   }
 
   /** Like {@link find}, but also updates the inventory, so that views reflect the result. */
-  async #refreshed(lab: string): Promise<Found> {
+  async #refreshed(lab: string): Promise<FoundResources> {
     await this.#inventory.refresh(lab);
     const found = this.#inventory.labs.get(lab);
     return found === undefined || found.missing.length > 0 ? this.find(lab) : found;
   }
 
-  #handleListing(lab: string, found: Found): void {
+  #handleListing(lab: string, found: FoundResources): void {
     this.#recorder.found(lab, found);
     const gone = found.nodes.length + found.networks.length === 0 && found.missing.length === 0;
     const watch = this.#watches.get(lab);
     if (!gone) (watch ?? this.#getWatch(lab)).setFound(found);
     else if (watch !== undefined && watch.runId === null) {
       this.#watches.delete(lab);
-      watch.end(watch.hasExisted ? null : toWireError(unknownLab(lab)));
+      watch.end(watch.hasExisted ? null : toWireError(createUnknownLabError(lab)));
       this.#recorder.forget(lab);
     } else watch?.setFound(found);
     this.#listChanged();
@@ -250,7 +250,7 @@ export class Labs {
     return watch;
   }
 
-  #newWatch(lab: string, endings: Endings, recorder: Recorder): LabWatch {
+  #newWatch(lab: string, endings: NodeExitTracker, recorder: FlightRecorder): LabWatch {
     return new LabWatch({
       lab,
       engine: this.#engine,
@@ -263,7 +263,7 @@ export class Labs {
     });
   }
 
-  #add(lab: string, watcher: Watcher): () => void {
+  #add(lab: string, watcher: LabWatcher): () => void {
     const watch = this.#getWatch(lab);
     this.#inventory.include(lab);
     const unsubscribe = watch.add(watcher);
@@ -290,7 +290,7 @@ export class Labs {
 
   #summaries(): readonly LabSummary[] {
     return [...this.#inventory.labs]
-      .map(([lab, found]) => labSummary(lab, found, this.#watches.get(lab) ?? null, this.#recipes, this.#exits))
+      .map(([lab, found]) => buildLabSummary(lab, found, this.#watches.get(lab) ?? null, this.#recipes, this.#exits))
       .sort((a, b) => compareNames(a.name, b.name));
   }
 

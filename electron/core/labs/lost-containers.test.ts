@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import { withLostContainers } from './lost-containers.ts';
 
 const subnets = { mgmt: '172.28.0' };
 const found = (...names: string[]) =>
-  ({ nodes: names.map((node) => ({ node, labels: {} })), networks: [], missing: [] }) as unknown as Found;
+  ({ nodes: names.map((node) => ({ node, labels: {} })), networks: [], missing: [] }) as unknown as FoundResources;
 const member = (name: string, answers = true) => ({ name, answers }) as MemberView;
 const view = (
   members: readonly MemberView[],

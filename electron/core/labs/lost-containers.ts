@@ -1,19 +1,19 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
-import type { Found } from '../../engines/found.ts';
-import type { Subnets } from '../../engines/subnets.ts';
-import { hasContainer, withNodeNames } from './left-behind.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import type { LabSubnets } from '../../engines/subnets.ts';
+import { hasContainer, withNodeNames } from './members-without-container.ts';
 
 /**
  * Adds a warning for each member without a container. This happens if an upgrade is interrupted between
  * removing a container and creating the next one, or if a user removes one by hand. Only for recipes that keep
  * the data of their nodes in volumes.
  */
-export function withLostContainers(view: LabView, found: Found, subnets: Subnets): LabView {
+export function withLostContainers(view: LabView, found: FoundResources, subnets: LabSubnets): LabView {
   if (view.runId !== null || found.nodes.length === 0) return view;
   const existing = new Set(found.nodes.map(({ node }) => node));
   for (const member of view.members) if (hasContainer(found, member)) existing.add(member.name);
-  const lost = countedNodes(view, subnets).filter((name) => !existing.has(name));
+  const lost = listCountedNodes(view, subnets).filter((name) => !existing.has(name));
   if (lost.length === 0) return view;
   return {
     ...view,
@@ -26,14 +26,14 @@ export function withLostContainers(view: LabView, found: Found, subnets: Subnets
  * Lists the members according to the product's list or, if that does not respond, according to its databases. Empty if
  * neither responds.
  */
-export function countedNodes(view: LabView, subnets: Subnets): readonly string[] {
+export function listCountedNodes(view: LabView, subnets: LabSubnets): readonly string[] {
   const listed = view.members.some(({ answers }) => answers)
     ? view.members.map(({ name }) => name)
     : listServerNodes(view, subnets);
   return [...new Set(listed)].toSorted();
 }
 
-const listServerNodes = (view: LabView, subnets: Subnets) =>
+const listServerNodes = (view: LabView, subnets: LabSubnets) =>
   withNodeNames(view, subnets)
     .databases.flatMap(({ replicas }) => replicas)
     .flatMap((replica) => replica.servers.flatMap(({ node }) => node ?? []));

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { cluster, database, replica } from '../../../test/fakes/shared/replicas.ts';
-import type { FoundNode } from '../../engines/found.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
 import { label } from '../../engines/labels.ts';
 import type { Observations } from '../observers/observer.ts';
 import { nonMemberWarnings } from './member-nodes.ts';

@@ -1,11 +1,11 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { FoundNode } from '../../engines/found.ts';
-import { auxiliaryRole } from '../../engines/labels.ts';
-import { labelledAddresses } from '../../engines/nodes/addresses.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import { getAuxiliaryRole } from '../../engines/labels.ts';
+import { getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 import type { Observations } from '../observers/observer.ts';
-import { joinAdvice } from '../observers/quorum-remedies.ts';
+import { joinAdvice } from '../observers/quorum-warnings.ts';
 import { noRole } from '../../../shared/model/members.ts';
 
 /**
@@ -17,14 +17,14 @@ const joinGraceMs = 10_000;
  * Returns the members according to the product or, if it has no list, according to its databases. Null while neither
  * responds.
  */
-export function memberNodes(observations: Observations): ReadonlySet<string> | null {
+export function findMemberNodes(observations: Observations): ReadonlySet<string> | null {
   const { members = [], databases, clients = [], otherMembers = [], possibleMembers = [] } = observations;
   if (members.some((member) => member.answers))
     return new Set([...members.filter(({ role }) => role !== noRole).map(({ name }) => name), ...possibleMembers]);
   // If every server responds and none has a replica, there are no members.
   const allReplicas = databases.flatMap(({ replicas }) => replicas);
   if (allReplicas.length > 0 && allReplicas.every(({ kind, answers }) => answers && kind === 'none')) return new Set();
-  const quorums = databases.map(quorumOf);
+  const quorums = databases.map(getQuorum);
   if (members.length > 0 || quorums.length === 0 || quorums.some((quorum) => quorum.state === 'unknown')) return null;
   return new Set([...quorums.flatMap((quorum) => quorum.members), ...clients, ...otherMembers]);
 }
@@ -33,16 +33,18 @@ export function memberNodes(observations: Observations): ReadonlySet<string> | n
  * Returns the nodes that are known not to be members. Also compares addresses, because users can choose any member
  * names when they form a cluster by hand.
  */
-export function outsideNodes(nodes: readonly FoundNode[], observations: Observations | null): ReadonlySet<string> {
-  const members = observations === null ? null : memberNodes(observations);
+export function findNonMembers(nodes: readonly FoundNode[], observations: Observations | null): ReadonlySet<string> {
+  const members = observations === null ? null : findMemberNodes(observations);
   if (observations === null || members === null) return new Set();
   const isListed = (node: FoundNode) =>
     (observations.members ?? []).some(
       (member) =>
         (member.node ?? member.name) === node.node ||
-        [...labelledAddresses(node).values()].some((address) => member.address.startsWith(`${address}:`)),
+        [...getLabelledAddresses(node).values()].some((address) => member.address.startsWith(`${address}:`)),
     );
-  const outside = nodes.filter((one) => auxiliaryRole(one.labels) === null && !members.has(one.node) && !isListed(one));
+  const outside = nodes.filter(
+    (one) => getAuxiliaryRole(one.labels) === null && !members.has(one.node) && !isListed(one),
+  );
   return new Set(outside.map(({ node }) => node));
 }
 
@@ -57,7 +59,7 @@ export function nonMemberWarnings(
   observations: Observations,
   now: Millis,
 ): readonly Warning[] {
-  const members = memberNodes(observations);
+  const members = findMemberNodes(observations);
   if (members === null || members.size === 0) return [];
   const known = new Set([
     ...(observations.members ?? []).map(({ name }) => name),
@@ -66,7 +68,7 @@ export function nonMemberWarnings(
   return nodes
     .filter(({ node }) => !members.has(node) && !known.has(node))
     .filter(({ state, since, labels }) => {
-      return state === 'running' && auxiliaryRole(labels) === null && now - (since ?? 0) >= joinGraceMs;
+      return state === 'running' && getAuxiliaryRole(labels) === null && now - (since ?? 0) >= joinGraceMs;
     })
     .map(({ node }) => ({
       code: 'node/not-a-member',

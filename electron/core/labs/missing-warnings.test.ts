@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
-import { repairsOf } from '../../../shared/verdict/repairs.ts';
-import { verdictOf } from '../../../shared/verdict/verdict.ts';
-import { labOf, withCopies } from '../../../test/fakes/shared/judged.ts';
+import { listRepairs } from '../../../shared/verdict/repairs.ts';
+import { computeVerdict } from '../../../shared/verdict/verdict.ts';
+import { buildVerdictInput, withReplicaOverrides } from '../../../test/fakes/shared/judged.ts';
 import { activeBackup, cluster, dqlite } from '../../../test/fakes/shared/replicas.ts';
 import { withMissingWarnings } from './missing-warnings.ts';
 
 const viewOf = (database: DatabaseView, dead: readonly string[] = [], warnings: readonly Warning[] = []) =>
-  ({ ...labOf([database], dead), observed: true, warnings, at: 0 }) as unknown as LabView;
+  ({ ...buildVerdictInput([database], dead), observed: true, warnings, at: 0 }) as unknown as LabView;
 
 const said = (view: LabView, hasLasted = true) =>
   withMissingWarnings(view, [], () => hasLasted).warnings.map(({ message, fix }) => `${message} ${fix ?? ''}`.trim());
@@ -24,7 +24,7 @@ test('a green lab, one at rest and one that a run changes get none', () => {
 test('a server that hangs gets a warning and a button, but only after it has lasted', () => {
   const view = viewOf(dqlite(['up', 'up', 'silent']));
   const repairs = (hasLasted: boolean) =>
-    repairsOf(
+    listRepairs(
       withMissingWarnings(view, [], () => hasLasted),
       [],
     );
@@ -42,7 +42,7 @@ test('a warning about a link of that node does not explain its silence', () => {
 
 test('an amber headline is never without a warning, which says if no repair is known', () => {
   const managed = activeBackup(['active', 'backup'], 1, { promotedBy: 'Manager' });
-  const passedOver = withCopies(managed, { 'node-2': { passedOver: 'node-2 has priority 0' } });
+  const passedOver = withReplicaOverrides(managed, { 'node-2': { passedOver: 'node-2 has priority 0' } });
   expect(said(viewOf(passedOver))).toEqual([
     'Can lose only node-2: node-2 has priority 0. No repair is known, but another node may help.',
   ]);
@@ -51,7 +51,7 @@ test('an amber headline is never without a warning, which says if no repair is k
 
 test('the headline after a failover names the dead node', () => {
   const view = viewOf(activeBackup(['dead', 'active', 'backup'], 2), ['node-1']);
-  expect(verdictOf(view, 0).detail).toMatch(/^node-1 is not running · /);
+  expect(computeVerdict(view, 0).detail).toMatch(/^node-1 is not running · /);
 });
 
 test('advice on the size of the quorum does not hide that a fault has no known repair', () => {

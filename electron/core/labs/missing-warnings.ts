@@ -3,12 +3,12 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
-import { listed, plural } from '../../../shared/text/sentences.ts';
-import { awayWords } from '../../../shared/verdict/away.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import { repairsOf } from '../../../shared/verdict/repairs.ts';
-import { verdictOf } from '../../../shared/verdict/verdict.ts';
-import type { Lasts } from '../observers/lasting.ts';
+import { formatList, plural } from '../../../shared/text/sentences.ts';
+import { describeUnavailableNodes } from '../../../shared/verdict/unavailable-nodes.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
+import { listRepairs } from '../../../shared/verdict/repairs.ts';
+import { computeVerdict } from '../../../shared/verdict/verdict.ts';
+import type { HasPersisted } from '../observers/problem-debouncer.ts';
 
 /** How long a state must persist to get a warning. A supervisor restarts a server, and an election ends, in less. */
 const debounceMs = 2000;
@@ -20,18 +20,22 @@ const sizeCodes: readonly Warning['code'][] = ['lab/at-risk', 'database/even-vot
  * node, and says so if no repair is known.
  * @param actions the recipe's actions
  */
-export function withMissingWarnings(view: LabView, actions: readonly ActionInfo[], hasPersisted: Lasts): LabView {
+export function withMissingWarnings(
+  view: LabView,
+  actions: readonly ActionInfo[],
+  hasPersisted: HasPersisted,
+): LabView {
   const isStopped = view.nodes.every(({ state }) => state !== 'running' && state !== 'paused');
   if (!view.observed || view.state === 'forming' || isStopped) return view;
   const warned = {
     ...view,
     warnings: [...view.warnings, ...unavailableNodeWarnings(view), ...unresponsiveServerWarnings(view, hasPersisted)],
   };
-  const { mark, text, detail, healthy, cells } = verdictOf(warned, view.at);
+  const { mark, text, detail, healthy, cells } = computeVerdict(warned, view.at);
   if (mark !== 'warn' && mark !== 'danger') return warned;
   // Advice on the size of a quorum does not repair a fault, so it does not count for an unhealthy lab.
   const faults = healthy ? warned.warnings : warned.warnings.filter(({ code }) => !sizeCodes.includes(code));
-  const hasAdvice = faults.some(({ fix }) => fix !== undefined) || repairsOf(warned, actions).length > 0;
+  const hasAdvice = faults.some(({ fix }) => fix !== undefined) || listRepairs(warned, actions).length > 0;
   const isTooSmall = healthy && cells.every(({ quorum }) => quorum.members.length < 3) && detail === '';
   const advice = hasAdvice
     ? {}
@@ -55,7 +59,7 @@ export function withMissingWarnings(view: LabView, actions: readonly ActionInfo[
  */
 function unavailableNodeWarnings({ nodes, warnings }: LabView): readonly Warning[] {
   const unnamed = nodes.filter(({ name }) => warnings.every(({ node }) => node !== name));
-  return awayWords(unnamed).map(({ nodes: [node = '', other], words }) => ({
+  return describeUnavailableNodes(unnamed).map(({ nodes: [node = '', other], words }) => ({
     code: 'node/away',
     message: `${words}.`,
     ...(other === undefined ? { node } : {}),
@@ -63,7 +67,10 @@ function unavailableNodeWarnings({ nodes, warnings }: LabView): readonly Warning
 }
 
 /** Returns a warning for each running node whose servers are stopped or unresponsive. */
-function unresponsiveServerWarnings({ nodes, databases, warnings }: LabView, hasPersisted: Lasts): readonly Warning[] {
+function unresponsiveServerWarnings(
+  { nodes, databases, warnings }: LabView,
+  hasPersisted: HasPersisted,
+): readonly Warning[] {
   // A voter that is cut off can be unresponsive until it reaches the others again.
   const isUnresponsive = ({ kind, answers, asking, cutFrom }: Replica) =>
     !answers && asking !== true && (kind === 'stopped' || (kind === 'unknown' && cutFrom === undefined));
@@ -72,7 +79,7 @@ function unresponsiveServerWarnings({ nodes, databases, warnings }: LabView, has
   const leftOut = databases
     .filter(({ traits }) => traits.needsAllLinks === true)
     .flatMap((group) => {
-      const { voting } = quorumOf(group);
+      const { voting } = getQuorum(group);
       return group.replicas.filter(({ node, cutFrom }) => cutFrom !== undefined && !voting.includes(node));
     });
   const isUsable = ({ name, state, cut, outside }: NodeView) =>
@@ -89,7 +96,7 @@ function unresponsiveServerWarnings({ nodes, databases, warnings }: LabView, has
     const state = unresponsive.every(({ kind }) => kind === 'stopped')
       ? `${plural(unresponsive.length, 'is', 'are')} not running`
       : `${plural(unresponsive.length, 'does', 'do')} not respond`;
-    const message = `${listed(unresponsive.map(({ short }) => short))} ${state} on ${name}.`;
+    const message = `${formatList(unresponsive.map(({ short }) => short))} ${state} on ${name}.`;
     return [{ code: 'replica/stopped', message, node: name }];
   });
 }

@@ -1,8 +1,8 @@
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import { repairsOf } from '../../../shared/verdict/repairs.ts';
+import { listRepairs } from '../../../shared/verdict/repairs.ts';
 import { labView } from '../../../test/e2e/lab/views.ts';
-import { changingWarning } from '../runs/lab-lock.ts';
-import { proofWarning } from '../../features/trials/beside-trials.ts';
+import { lockedLabWarning } from '../runs/lab-lock.ts';
+import { buildProofWarning } from '../../features/trials/trial-rules.ts';
 import { OpenRunWatch } from './open-run-watch.ts';
 
 afterEach(() => {
@@ -12,7 +12,7 @@ afterEach(() => {
 it('follows a proof of another process to its end, and then asks no more', async () => {
   vi.useFakeTimers();
   const states = ['running', 'interrupted'] as const;
-  const answers = states.map((state) => proofWarning('a', { snapshot: 'proof-1', restores: false, state }));
+  const answers = states.map((state) => buildProofWarning('a', { snapshot: 'proof-1', restores: false, state }));
   const ask = vi.fn(async () => answers.shift() ?? null);
   const watch = new OpenRunWatch(ask, () => undefined);
   const view = labView({ nodes: 3, fate: { 2: 'killed' } });
@@ -21,12 +21,12 @@ it('follows a proof of another process to its end, and then asks no more', async
     return [
       marked.state,
       marked.warnings.map(({ code }) => code).join(),
-      repairsOf(marked, [])
+      listRepairs(marked, [])
         .map((one) => one.do)
         .join(),
     ];
   };
-  watch.look();
+  watch.poll();
   expect([watch.settled, shown()[0]]).toEqual([false, 'unknown']);
   await vi.advanceTimersByTimeAsync(0);
   expect(shown()).toEqual(['complete', 'proof/running', '']);
@@ -38,11 +38,11 @@ it('follows a proof of another process to its end, and then asks no more', async
 
 it('advises no repair while another process sets a lab up, but keeps its faults', async () => {
   const watch = new OpenRunWatch(
-    async () => changingWarning('a'),
+    async () => lockedLabWarning('a'),
     () => undefined,
   );
   onTestFinished(() => watch.close());
-  watch.look();
+  watch.poll();
   await expect.poll(() => watch.settled).toBe(true);
   const warnings = [
     { code: 'node/unfinished', message: '', remedies: [{ do: 'finish' }], unfinished: true },
@@ -51,7 +51,7 @@ it('advises no repair while another process sets a lab up, but keeps its faults'
   ] as const;
   const view = { ...labView({ nodes: 3, fate: { 2: 'killed' } }), warnings };
   const marked = watch.mark({ ...view, state: 'incomplete' });
-  expect([marked.state, marked.warnings.map(({ code }) => code), repairsOf(marked, [])]).toEqual([
+  expect([marked.state, marked.warnings.map(({ code }) => code), listRepairs(marked, [])]).toEqual([
     'incomplete',
     ['change/running', 'node/out-of-memory'],
     [],

@@ -32,7 +32,7 @@ export class OpenRunWatch {
   }
 
   /** Polls now, or again after the poll that is in progress. */
-  look(): void {
+  poll(): void {
     this.#pollsAgain = this.#isPolling;
     if (!this.#isPolling) void this.#pollOnce();
   }
@@ -73,7 +73,7 @@ export class OpenRunWatch {
     }
     if (this.#isClosed) return;
     if (JSON.stringify(before) !== JSON.stringify(this.#warning)) this.onChange();
-    if (this.#pollsAgain) this.look();
-    else if (this.#warning !== null) this.#timer = setTimeout(() => this.look(), pollIntervalMs).unref();
+    if (this.#pollsAgain) this.poll();
+    else if (this.#warning !== null) this.#timer = setTimeout(() => this.poll(), pollIntervalMs).unref();
   }
 }

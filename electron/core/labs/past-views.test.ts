@@ -12,8 +12,8 @@ const leaderAt = (past: PastViews, at: number) => past.at(at, 1000).view?.databa
 
 test('returns the last view before a moment, and how long it was valid', () => {
   const past = new PastViews();
-  past.keep(view(100, 'node-1'));
-  past.keep(view(200, 'node-2'));
+  past.store(view(100, 'node-1'));
+  past.store(view(200, 'node-2'));
   expect([99, 100, 199, 200, 900].map((at) => leaderAt(past, at))).toEqual([
     null,
     'node-1',
@@ -28,8 +28,8 @@ test('returns the last view before a moment, and how long it was valid', () => {
 
 test('stores no view if only ages and figures changed, and no figures at all', () => {
   const past = new PastViews();
-  past.keep(view(100, 'node-1', 1));
-  past.keep(view(200, 'node-1', 2));
+  past.store(view(100, 'node-1', 1));
+  past.store(view(200, 'node-1', 2));
   expect(past.at(250, 1000)).toMatchObject({
     from: 100,
     view: { at: 100, databases: [{ replicas: [{ index: null }] }] },
@@ -39,9 +39,9 @@ test('stores no view if only ages and figures changed, and no figures at all', (
 test('returns no view for a time without observation', () => {
   const past = new PastViews();
   past.pause(50);
-  past.keep(view(100, 'node-1'));
+  past.store(view(100, 'node-1'));
   past.pause(200);
-  past.keep(view(300, 'node-1'));
+  past.store(view(300, 'node-1'));
   expect([150, 250, 350].map((at) => leaderAt(past, at))).toEqual(['node-1', null, 'node-1']);
   expect(past.at(250, 1000)).toEqual({ view: null, from: 200, until: 300 });
   expect(past.at(60, 1000).from).toBeNull();
@@ -49,6 +49,6 @@ test('returns no view for a time without observation', () => {
 
 test('drops the oldest views above the limit', () => {
   const past = new PastViews(3.5 * JSON.stringify(view(100, 'node-1')).length);
-  for (let at = 100; at <= 500; at += 100) past.keep(view(at, `node-${at / 100}`));
+  for (let at = 100; at <= 500; at += 100) past.store(view(at, `node-${at / 100}`));
   expect([150, 250, 350, 550].map((at) => leaderAt(past, at))).toEqual([null, null, 'node-3', 'node-5']);
 });

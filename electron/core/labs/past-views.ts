@@ -32,7 +32,7 @@ export class PastViews {
   constructor(private readonly limit = maxStoredChars) {}
 
   /** Stores a view. @param since when it became valid. Stored views that are later than this are dropped */
-  keep(view: LabView, since = view.at): void {
+  store(view: LabView, since = view.at): void {
     const fingerprint = JSON.stringify(view, (key, value: unknown) =>
       timestampKeys.has(key) || metricKeys.has(key) ? undefined : value,
     );

@@ -2,17 +2,17 @@ import { expect, test, vi } from 'vitest';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { labView } from '../../../test/e2e/lab/views.ts';
-import { networkOf, switchOf } from '../../../test/fakes/shared/networks.ts';
+import { buildTestNetwork, buildTestSwitch } from '../../../test/fakes/shared/networks.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
-import type { Found, FoundNode } from '../../engines/found.ts';
+import type { FoundResources, FoundNode } from '../../engines/found-resources.ts';
 import { label } from '../../engines/labels.ts';
-import { Recorder, recordLimit, PastNetworks } from './recorder.ts';
+import { FlightRecorder, maxRecordedEvents, PastNetworks } from './recorder.ts';
 
 const draft = (action: string) => ({ type: 'run' as const, action, actor_id: '', actor_name: '', attributes: {} });
 const actions = (events: readonly LabEvent[]) => events.map(({ action }) => action);
 
 test('sends all events so far, then new ones in batches', async () => {
-  const recorder = new Recorder(() => 0);
+  const recorder = new FlightRecorder(() => 0);
   recorder.add('a', draft('one'));
   const batches: string[][] = [];
   const undo = recorder.subscribe('a', (events) => batches.push(actions(events)));
@@ -27,15 +27,19 @@ test('sends all events so far, then new ones in batches', async () => {
 });
 
 test('drops the oldest events above the limit', () => {
-  const recorder = new Recorder(() => 0);
-  for (let i = 0; i <= recordLimit; i++) recorder.add('a', draft(String(i)));
+  const recorder = new FlightRecorder(() => 0);
+  for (let i = 0; i <= maxRecordedEvents; i++) recorder.add('a', draft(String(i)));
   let record: readonly LabEvent[] = [];
   recorder.subscribe('a', (events) => (record = events));
-  expect([record.length, record[0]?.action, record.at(-1)?.action]).toEqual([recordLimit, '1', String(recordLimit)]);
+  expect([record.length, record[0]?.action, record.at(-1)?.action]).toEqual([
+    maxRecordedEvents,
+    '1',
+    String(maxRecordedEvents),
+  ]);
 });
 
 test('always records disconnected networks, and marks when observation starts and stops', () => {
-  const recorder = new Recorder(() => 1_000);
+  const recorder = new FlightRecorder(() => 1_000);
   const node = (attached: string[]): FoundNode => ({
     id: 'x',
     name: 'a-node-1',
@@ -49,7 +53,7 @@ test('always records disconnected networks, and marks when observation starts an
     labels: { [label.addresses]: '{"a-mgmt":"10.0.0.11","a-underlay":"10.0.1.11"}' },
     attached: attached.map((network) => ({ network, address: '' })),
   });
-  const found = (attached: string[]): Found => ({ nodes: [node(attached)], networks: [], missing: [] });
+  const found = (attached: string[]): FoundResources => ({ nodes: [node(attached)], networks: [], missing: [] });
   recorder.found('a', found(['a-mgmt', 'a-underlay']));
   recorder.found('a', found(['a-mgmt']));
   recorder.observing('a', true);
@@ -70,7 +74,7 @@ test('always records disconnected networks, and marks when observation starts an
 });
 
 test('records no cut while the networks of a new node are connected', () => {
-  const recorder = new Recorder(() => 1_000);
+  const recorder = new FlightRecorder(() => 1_000);
   const node = (attached: string[], state: FoundNode['state']): FoundNode => ({
     id: 'x',
     lab: 'a',
@@ -84,7 +88,7 @@ test('records no cut while the networks of a new node are connected', () => {
     labels: { [label.addresses]: '{"a-mgmt":"10.0.0.11","a-underlay":"10.0.1.11"}' },
     attached: attached.map((network) => ({ network, address: '' })),
   });
-  const found = (one: FoundNode): Found => ({ nodes: [one], networks: [], missing: [] });
+  const found = (one: FoundNode): FoundResources => ({ nodes: [one], networks: [], missing: [] });
   recorder.found('a', found(node(['a-mgmt'], 'created')));
   recorder.found('a', found(node(['a-mgmt', 'a-underlay'], 'running')));
   const record: LabEvent[] = [];
@@ -94,7 +98,7 @@ test('records no cut while the networks of a new node are connected', () => {
 
 test('returns the lab as it was at a moment, and nothing for a time without observation', () => {
   let now = 1_000;
-  const recorder = new Recorder(() => now);
+  const recorder = new FlightRecorder(() => now);
   const logical = { nb: { answers: false }, ports: [] };
   const seen = (state: string) =>
     recorder.view({
@@ -121,11 +125,11 @@ test('returns the lab as it was at a moment, and nothing for a time without obse
   expect(recorder.past('elsewhere', 2_500)).toEqual({ view: null, from: null, until: 4_000 });
 });
 
-function recordedKill(diedAt: number): Recorder {
-  const recorder = new Recorder(() => 20_000);
+function recordedKill(diedAt: number): FlightRecorder {
+  const recorder = new FlightRecorder(() => 20_000);
   const see = (at: number, node2: 'silent' | 'killed' | null) => {
     const view = labView({ name: 'a', nodes: 3, fate: node2 === null ? {} : { 2: node2 } });
-    recorder.view({ ...view, at }, networkOf({ switches: [switchOf(node2 ?? 'running')] }));
+    recorder.view({ ...view, at }, buildTestNetwork({ switches: [buildTestSwitch(node2 ?? 'running')] }));
   };
   recorder.observing('a', true);
   see(1000, null);
@@ -150,7 +154,7 @@ test.each([
 );
 
 test('records only the logical ports that are bound', () => {
-  const recorder = new Recorder(() => 0);
+  const recorder = new FlightRecorder(() => 0);
   const view = labView({ name: 'a', nodes: 3 });
   const unbound = { name: 'p', parent: 'ls0', type: '', addresses: [], node: null, up: false };
   recorder.observing('a', true);
@@ -174,24 +178,24 @@ const namesAt = (past: PastNetworks, ...moments: number[]) =>
 
 test('has the network of each moment, and none for a time without observation', () => {
   const past = new PastNetworks();
-  past.keep(network('a'), 10);
-  past.keep(network('b'), 20);
-  past.keep(null, 30);
+  past.store(network('a'), 10);
+  past.store(network('b'), 20);
+  past.store(null, 30);
   expect(namesAt(past, 5, 10, 25, 35)).toEqual([null, 'a', 'b', null]);
 });
 
 test('drops the oldest networks at its limit, and counts an unchanged one once', () => {
   const past = new PastNetworks(4);
   const same = network('a');
-  for (const at of [10, 11, 12]) past.keep(same, at);
-  past.keep(network('b'), 20);
+  for (const at of [10, 11, 12]) past.store(same, at);
+  past.store(network('b'), 20);
   expect(namesAt(past, 10, 20)).toEqual(['a', 'b']);
-  past.keep(network('c'), 30);
+  past.store(network('c'), 30);
   expect(namesAt(past, 10, 20, 30)).toEqual([null, 'b', 'c']);
 });
 
 test.each([true, false])('records the changes of views, whether it keeps the views (%s) or not', (keepsPast) => {
-  const recorder = new Recorder(() => 0, keepsPast);
+  const recorder = new FlightRecorder(() => 0, keepsPast);
   const [before, after] = [1, 2].map((nb) => labView({ nodes: 3, leaders: { cluster: 1, nb, sb: 1 } })) as [
     LabView,
     LabView,

@@ -3,13 +3,13 @@ import type { LabView, PastView } from '../../../shared/model/lab.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import { withBoundPorts } from '../../../shared/network/bound-ports.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
-import type { EngineEvent, Found } from '../../engines/found.ts';
-import { isCut } from './lab-view.ts';
+import type { EngineEvent, FoundResources } from '../../engines/found-resources.ts';
+import { isNodeDisconnected } from './lab-view.ts';
 import { PastViews } from './past-views.ts';
 import { ViewChanges } from './view-changes.ts';
 
 /** The number of events stored per lab. The oldest are dropped first. */
-export const recordLimit = 5000;
+export const maxRecordedEvents = 5000;
 
 /**
  * The longest plausible delay between an event and the view that shows it. An event that seems older comes from an
@@ -34,7 +34,7 @@ export class PastNetworks {
   constructor(private readonly limit = maxNetworkRows) {}
 
   /** Stores a network if it has changed. @param network null if the lab is not observed from now on */
-  keep(network: LogicalNetwork | null, at: Millis): void {
+  store(network: LogicalNetwork | null, at: Millis): void {
     if (network === (this.#networks.at(-1)?.network ?? null)) return;
     this.#networks.push({ at, network });
     this.#rows += countRows(network);
@@ -71,7 +71,7 @@ interface LabRecord {
  * and members only while the lab is observed. `recorder start` and `recorder stop` mark this time, so that a gap is not
  * mistaken for a quiet period.
  */
-export class Recorder {
+export class FlightRecorder {
   readonly #records = new Map<string, LabRecord>();
 
   /** @param keepsPast if false, only events are stored, and no past views or networks */
@@ -93,7 +93,7 @@ export class Recorder {
     const record = this.#record(lab);
     const event = { timestamp: new Date(at).toISOString(), ...draft };
     record.events.push(event);
-    if (record.events.length > recordLimit) record.events.shift();
+    if (record.events.length > maxRecordedEvents) record.events.shift();
     record.fresh.push(event);
     if (record.fresh.length === 1) setImmediate(() => this.#flush(record));
   }
@@ -106,7 +106,7 @@ export class Recorder {
     if (!isObserving) {
       record.running.clear();
       record.past.pause(this.now());
-      record.networks.keep(null, this.now());
+      record.networks.store(null, this.now());
     }
     this.add(lab, {
       type: 'recorder',
@@ -124,8 +124,8 @@ export class Recorder {
     const running = view.nodes.filter(({ state }) => state === 'running');
     record.running = new Map(running.map(({ name }) => [name, record.running.get(name) ?? null]));
     if (this.keepsPast) {
-      record.past.keep(withBoundPorts(view), since);
-      record.networks.keep(network, since);
+      record.past.store(withBoundPorts(view), since);
+      record.networks.store(network, since);
     }
     for (const draft of record.changes.next(view)) this.add(view.name, draft);
   }
@@ -150,11 +150,11 @@ export class Recorder {
     if ((action === 'die' || action === 'pause') && running.has(name)) running.set(name, event.at);
   }
 
-  found(lab: string, found: Found): void {
+  found(lab: string, found: FoundResources): void {
     const record = this.#record(lab);
     // The networks of a new node are connected one after the other. That is not a restore.
     const startedNodes = found.nodes.filter((node) => node.state !== 'created');
-    const cut = new Map(startedNodes.map((node) => [node.id, isCut(node)]));
+    const cut = new Map(startedNodes.map((node) => [node.id, isNodeDisconnected(node)]));
     for (const node of startedNodes) {
       const wasCut = record.cut.get(node.id);
       const isCutNow = cut.get(node.id) ?? false;

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
-import type { FoundNode } from '../../engines/found.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
 import { StartRoles, type ReadRoles } from './start-roles.ts';
 
 const nodes = [

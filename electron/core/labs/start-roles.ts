@@ -1,12 +1,12 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
-import type { FoundNode } from '../../engines/found.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
 
 /** Reads the ids of the databases in which a node would start as the primary. Null if its files cannot be read. */
 export type ReadRoles = (id: string) => Promise<readonly string[] | null>;
 
 interface Reading {
   /** The node's id, state and start time when its files were read. */
-  readonly of: string;
+  readonly nodeKey: string;
   /** The result. Undefined until the files have been read. */
   leading?: readonly string[] | null;
 }
@@ -51,8 +51,8 @@ export class StartRoles {
 
   #startReading({ id, node, state, since }: FoundNode): void {
     const nodeKey = `${id} ${state} ${since}`;
-    if (this.#readings.get(node)?.of === nodeKey) return;
-    const reading: Reading = { of: nodeKey };
+    if (this.#readings.get(node)?.nodeKey === nodeKey) return;
+    const reading: Reading = { nodeKey };
     this.#readings.set(node, reading);
     void this.read(id).then((leading) => {
       reading.leading = leading;

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeUsage } from '../../../shared/model/node.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
-import type { FoundNode } from '../../engines/found.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 
 const pollIntervalMs = 4000;

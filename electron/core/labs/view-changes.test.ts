@@ -3,7 +3,7 @@ import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
 import type { Replica } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
-import { apart, linkedLab } from '../../../test/fakes/shared/linked.ts';
+import { partitionFaults, buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { ViewChanges } from './view-changes.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };
@@ -226,7 +226,9 @@ test('reports the quorum of a database without a leader', () => {
 });
 
 test('counts the sides of a partition', () => {
-  const events = new ViewChanges().next(linkedLab([cluster(['up', 'up', 'up'])], apart([1], [2, 3])));
+  const events = new ViewChanges().next(
+    buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], partitionFaults([1], [2, 3])),
+  );
   expect(events.find(({ type }) => type === 'link')?.attributes['sides']).toBe('2');
 });
 

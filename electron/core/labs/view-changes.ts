@@ -1,10 +1,10 @@
-import { endsOf, overviewOf, summaryOf } from '../../../shared/links/overview.ts';
+import { formatLinkEnds, buildLinkOverview, summariseLinkOverview } from '../../../shared/links/overview.ts';
 import type { Replica } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import { holdersOf } from '../../../shared/model/holders.ts';
+import { listEntityHolders } from '../../../shared/model/holders.ts';
 import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 
 type EventDraft = Omit<LabEvent, 'timestamp'>;
 
@@ -33,19 +33,27 @@ export class ViewChanges {
 
   /** Returns at most one event for all links, since a partition changes many at once. */
   #diffLinks(view: LabView): readonly EventDraft[] {
-    const overview = overviewOf(view);
-    const is = overview.all.map((link) => `${endsOf(link)}: ${link.short}`).join('; ');
+    const overview = buildLinkOverview(view);
+    const is = overview.all.map((link) => `${formatLinkEnds(link)}: ${link.short}`).join('; ');
     const was = this.#swap('links', is) ?? '';
     if (was === is) return [];
     const action = is === '' ? 'heal' : 'change';
     const attributes = { is, ...(overview.sides && { sides: String(overview.sides.groups.length) }) };
-    return [{ type: 'link', action, actor_id: 'links', actor_name: summaryOf(overview) || 'all links', attributes }];
+    return [
+      {
+        type: 'link',
+        action,
+        actor_id: 'links',
+        actor_name: summariseLinkOverview(overview) || 'all links',
+        attributes,
+      },
+    ];
   }
 
   #diffDatabases(view: LabView): readonly EventDraft[] {
     return view.databases.flatMap((database) => {
       const { id, title, replicas } = database;
-      const quorum = quorumOf(database);
+      const quorum = getQuorum(database);
       const term = quorum.term === null ? {} : { term: String(quorum.term) };
       const draft = (action: string, attributes: Record<string, string>): EventDraft => ({
         type: 'database',
@@ -214,5 +222,5 @@ function entityDraft(action: string, key: string, attributes: Record<string, str
 
 /** Lists the nodes that have an entity, e.g. `node-1, node-2`. */
 function formatHolders(entity: EntityView): string {
-  return holdersOf(entity).join(', ');
+  return listEntityHolders(entity).join(', ');
 }

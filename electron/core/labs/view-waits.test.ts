@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { LabWatch, Watcher } from './lab-watch.ts';
-import { settledView } from './view-waits.ts';
+import type { LabWatch, LabWatcher } from './lab-watch.ts';
+import { waitForSettledView } from './view-waits.ts';
 
 afterEach(() => vi.useRealTimers());
 
@@ -10,11 +10,14 @@ it.each([
   [false, { name: 'a' }],
 ])('marks a view if a warning may still come at the time limit (%s)', async (awaitsWarnings, expected) => {
   vi.useFakeTimers();
-  const add = ({ onView }: Watcher) => {
+  const add = ({ onView }: LabWatcher) => {
     onView({ name: 'a' } as LabView);
     return () => {};
   };
-  const view = settledView('a', { settled: true, awaitsWarnings, add } as LabWatch, { timeout: 1000, warnings: true });
+  const view = waitForSettledView('a', { settled: true, awaitsWarnings, add } as LabWatch, {
+    timeout: 1000,
+    warnings: true,
+  });
   await vi.advanceTimersByTimeAsync(1000);
   expect(await view).toEqual(expected);
 });

@@ -1,7 +1,7 @@
 import { fromWireError, LabError, type WireError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { LabWatch, Watcher } from './lab-watch.ts';
-import { unknownLab } from '../../lib/unknown.ts';
+import type { LabWatch, LabWatcher } from './lab-watch.ts';
+import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 
 export interface WaitOptions {
   /** In milliseconds. */
@@ -25,7 +25,7 @@ export interface SettleOptions {
  * Waits for the first view in which every source has responded. On a timeout, returns the latest view.
  * @throws LabError 'input/unknown'
  */
-export function settledView(lab: string, watch: LabWatch, options: SettleOptions): Promise<LabView> {
+export function waitForSettledView(lab: string, watch: LabWatch, options: SettleOptions): Promise<LabView> {
   return new Promise((resolve, reject) => {
     let last: LabView | null = null;
     const isSettled = () => watch.settled && !(options.warnings === true && watch.awaitsWarnings);
@@ -36,7 +36,7 @@ export function settledView(lab: string, watch: LabWatch, options: SettleOptions
     const finish = () => {
       clearTimeout(timer);
       unsubscribe();
-      if (last === null) reject(unknownLab(lab));
+      if (last === null) reject(createUnknownLabError(lab));
       else resolve(last);
     };
     // `add` may send the first view before it returns.
@@ -51,7 +51,7 @@ export function settledView(lab: string, watch: LabWatch, options: SettleOptions
       },
       onEnd: () => {
         clearTimeout(timer);
-        reject(unknownLab(lab));
+        reject(createUnknownLabError(lab));
       },
     });
   });
@@ -64,7 +64,7 @@ export function settledView(lab: string, watch: LabWatch, options: SettleOptions
  */
 export function waitForView(
   lab: string,
-  watch: (watcher: Watcher) => () => void,
+  watch: (watcher: LabWatcher) => () => void,
   options: WaitOptions & { readonly unmet: (view: LabView) => string | null },
 ): Promise<void> {
   const { timeout, signal, onUnmet, unmet } = options;
@@ -101,7 +101,8 @@ export function waitForView(
         finish(error);
       }
     };
-    const onEnd = (error: WireError | null) => finish(error === null ? unknownLab(lab) : fromWireError(error));
+    const onEnd = (error: WireError | null) =>
+      finish(error === null ? createUnknownLabError(lab) : fromWireError(error));
     unsubscribe = watch({ onView, onEnd, usage: false });
   });
 }

@@ -1,17 +1,17 @@
 import { LabError } from '../../../shared/errors.ts';
-import { withLinks, withoutEnds, withPartition } from '../../../shared/links/change.ts';
-import { planPartition, wordsOf } from '../../../shared/links/partition.ts';
+import { applyLinkFaults, makeFaultsPermanent, applyPartition } from '../../../shared/links/change.ts';
+import { planPartition, listPartitionNames } from '../../../shared/links/partition.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { LabLink, LinkInput, LinksChanged, LinksPreview } from '../../../shared/model/link.ts';
 import type { CallInput } from '../../../shared/rpc/rpc.ts';
 import type { Engine } from '../../engines/engine.ts';
-import type { Found } from '../../engines/found.ts';
-import { auxiliaryRole } from '../../engines/labels.ts';
-import type { LinkEdit, LinkWork } from '../../engines/links.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import { getAuxiliaryRole } from '../../engines/labels.ts';
+import type { LinkEdit, LinkChangeOptions } from '../../engines/links.ts';
 import { netImage, type Images } from '../../engines/images/images.ts';
-import { linksTitle } from '../../../shared/links/titles.ts';
-import { wantedLinks } from './wanted-links.ts';
+import { formatLinkChangeTitle } from '../../../shared/links/titles.ts';
+import { resolveRequestedLinks } from './requested-links.ts';
 
 /**
  * The services needed to change link faults (delay, loss or cuts between nodes). `RunsDeps` satisfies this interface.
@@ -20,14 +20,14 @@ export interface LinkDeps {
   /** The engine of the lab. */
   readonly engine: Engine;
   readonly labs: {
-    find(lab: string): Promise<Found>;
+    find(lab: string): Promise<FoundResources>;
     inspect(lab: string, options: { readonly timeout: number }): Promise<LabView>;
   };
   readonly images: Pick<Images, 'ensure' | 'tag'>;
 }
 
 /** The hooks that a caller can attach to a change of link faults. */
-export interface LinkOptions extends Partial<Pick<LinkWork, 'signal' | 'onCommand'>> {
+export interface LinkChangeHooks extends Partial<Pick<LinkChangeOptions, 'signal' | 'onCommand'>> {
   /** Called before the change begins. It can refuse the change by throwing. */
   readonly check?: (edit: LinkEdit) => Promise<void>;
   /** Called with the change's title once the input is accepted, before the first command. */
@@ -44,29 +44,33 @@ const rolesTimeoutMs = 10_000;
 export const setLinks = async (
   deps: LinkDeps,
   input: CallInput<'links.set'>,
-  options?: LinkOptions,
+  options?: LinkChangeHooks,
 ): Promise<LinksChanged> => applyChange(deps, input.lab, await planLinks(deps, input), options);
 
 /** Partitions a lab's network, replacing its earlier cuts. @throws as {@link setLinks} */
 export const partitionLab = async (
   deps: LinkDeps,
   input: CallInput<'links.partition'>,
-  options?: LinkOptions,
+  options?: LinkChangeHooks,
 ): Promise<LinksChanged> => applyChange(deps, input.lab, await planLabPartition(deps, input), options);
 
 /**
  * Removes all link faults. Nodes that are stopped or disconnected stay that way.
  * @throws LabError 'input/unknown' | 'engine/*'
  */
-export const healLinks = async (deps: LinkDeps, lab: string, options?: LinkOptions): Promise<LinksChanged> =>
+export const healLinks = async (deps: LinkDeps, lab: string, options?: LinkChangeHooks): Promise<LinksChanged> =>
   applyChange(deps, lab, await planHealing(deps, lab), options);
 
 /** Makes all timed link faults permanent by removing their expiry. @throws as {@link healLinks} */
-export const keepLinks = (deps: LinkDeps, lab: string, options?: LinkOptions): Promise<LinksChanged> =>
+export const makeLinkFaultsPermanent = (
+  deps: LinkDeps,
+  lab: string,
+  options?: LinkChangeHooks,
+): Promise<LinksChanged> =>
   applyChange(
     deps,
     lab,
-    { title: 'Keep the timed faults: their end would lose data', editAt: () => withoutEnds },
+    { title: 'Keep the timed faults: their end would lose data', editAt: () => makeFaultsPermanent },
     options,
   );
 
@@ -82,7 +86,7 @@ export async function previewLinks(deps: LinkDeps, input: CallInput<'links.previ
       ? planLabPartition(deps, input)
       : planHealing(deps, input.lab));
   const [image, edit] = [await images.tag(netImage), editAt(Date.now())];
-  const lines = await engine.links.lines(input.lab, edit, image);
+  const lines = await engine.links.previewCommands(input.lab, edit, image);
   const needsImage = engine.traits.hasSidecars === true && edit([]).length > 0;
   return { title, lines, buildsImage: needsImage && !(await engine.images.has(image)) };
 }
@@ -97,25 +101,30 @@ interface PlannedLinkChange {
 }
 
 async function planLinks(deps: LinkDeps, { lab, links, seconds }: CallInput<'links.set'>): Promise<PlannedLinkChange> {
-  return buildChange(linksTitle(links), withLinks, wantedLinks(lab, await deps.labs.find(lab), links), seconds);
+  return buildChange(
+    formatLinkChangeTitle(links),
+    applyLinkFaults,
+    resolveRequestedLinks(lab, await deps.labs.find(lab), links),
+    seconds,
+  );
 }
 
 async function planLabPartition(deps: LinkDeps, input: CallInput<'links.partition'>): Promise<PlannedLinkChange> {
   const { lab, partition, network, seconds } = input;
   const found = await deps.labs.find(lab);
   const nodes = found.nodes.map(({ node, labels }) => {
-    const auxiliary = auxiliaryRole(labels);
+    const auxiliary = getAuxiliaryRole(labels);
     return auxiliary === null ? { name: node } : { name: node, auxiliary };
   });
-  const hasOnlyNames = wordsOf(partition).every((word) => nodes.some(({ name }) => name === word));
+  const hasOnlyNames = listPartitionNames(partition).every((word) => nodes.some(({ name }) => name === word));
   const view = hasOnlyNames
     ? { name: lab, nodes, databases: [] }
     : await deps.labs.inspect(lab, { timeout: rolesTimeoutMs });
   const { title, links } = planPartition(view, partition);
   const inNetwork = (link: LinkInput) => (network === undefined ? link : { ...link, network });
-  const cuts = wantedLinks(lab, found, links.map(inNetwork), { skipsUnlinked: true });
+  const cuts = resolveRequestedLinks(lab, found, links.map(inNetwork), { skipsUnlinked: true });
   if (cuts.length === 0) throw new LabError('input/invalid', 'These nodes have no link to cut.', { field: 'network' });
-  return buildChange(network === undefined ? title : `${title} (in ${network})`, withPartition, cuts, seconds);
+  return buildChange(network === undefined ? title : `${title} (in ${network})`, applyPartition, cuts, seconds);
 }
 
 async function planHealing(deps: LinkDeps, lab: string): Promise<PlannedLinkChange> {
@@ -125,7 +134,7 @@ async function planHealing(deps: LinkDeps, lab: string): Promise<PlannedLinkChan
 
 function buildChange(
   title: string,
-  add: typeof withLinks,
+  add: typeof applyLinkFaults,
   links: readonly LabLink[],
   seconds: number | undefined,
 ): PlannedLinkChange {
@@ -142,14 +151,18 @@ function buildChange(
  * Replaces the lab's link faults with the result of applying `edit` to them.
  * @throws LabError 'engine/*' | 'image/*'
  */
-export const editLinks = (deps: LinkDeps, lab: string, edit: LinkEdit, options?: LinkOptions): Promise<LinksChanged> =>
-  applyChange(deps, lab, { title: 'Change the links', editAt: () => edit }, options);
+export const editLinks = (
+  deps: LinkDeps,
+  lab: string,
+  edit: LinkEdit,
+  options?: LinkChangeHooks,
+): Promise<LinksChanged> => applyChange(deps, lab, { title: 'Change the links', editAt: () => edit }, options);
 
 async function applyChange(
   { engine, images }: LinkDeps,
   lab: string,
   { title, editAt }: PlannedLinkChange,
-  { signal = new AbortController().signal, onCommand = () => undefined, check, onTitle }: LinkOptions = {},
+  { signal = new AbortController().signal, onCommand = () => undefined, check, onTitle }: LinkChangeHooks = {},
 ): Promise<LinksChanged> {
   await check?.(editAt(Date.now()));
   onTitle?.(title);

@@ -8,7 +8,7 @@ import { netImage, type Images } from '../../engines/images/images.ts';
  * @returns null if that image is missing and may not be built; an empty list for an engine without sidecars, or one
  *   whose hosts each have their own kernel
  */
-export async function checkKernel(
+export async function checkLinkKernelSupport(
   { engine, images }: { readonly engine: Engine; readonly images: Pick<Images, 'ensure' | 'tag'> },
   mayBuildImage: boolean,
   signal: AbortSignal,

@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest';
-import { readFault, readPartition, readSeconds, type LinkOptions } from './link-input.ts';
+import { parseLinkFault, parsePartitionArguments, parseFaultDuration, type LinkCommandOptions } from './link-input.ts';
 
 it('reads numbers with and without their units', () => {
-  expect(readFault({ delay: '1.1s', jitter: '10ms', loss: '0.5%', rate: '2.5Mbit/s', port: '6643' })).toEqual({
+  expect(parseLinkFault({ delay: '1.1s', jitter: '10ms', loss: '0.5%', rate: '2.5Mbit/s', port: '6643' })).toEqual({
     delayMs: 1100,
     jitterMs: 10,
     loss: 0.5,
     rateKbit: 2500,
     port: 6643,
   });
-  expect(readFault({ delay: '200', cut: true })).toEqual({ delayMs: 200, loss: 100 });
-  expect(['30', '30s', '1.5m'].map((time) => readSeconds({ for: time }).seconds)).toEqual([30, 30, 90]);
+  expect(parseLinkFault({ delay: '200', cut: true })).toEqual({ delayMs: 200, loss: 100 });
+  expect(['30', '30s', '1.5m'].map((time) => parseFaultDuration({ for: time }).seconds)).toEqual([30, 30, 90]);
 });
 
-it.each<[LinkOptions, string]>([
+it.each<[LinkCommandOptions, string]>([
   [{ delay: '' }, '`--delay` must be a duration, not empty'],
   [{ delay: '-1' }, '`--delay` must be at least 0 ms'],
   [{ delay: '0.5' }, '`--delay` must be a whole number of ms'],
@@ -23,16 +23,16 @@ it.each<[LinkOptions, string]>([
   [{ port: '7; id' }, 'not "7; id"'],
   [{ for: '30s' }, '--for needs a fault'],
 ])('refuses %j', (options, message) => {
-  expect(() => readFault(options)).toThrow(message);
+  expect(() => parseLinkFault(options)).toThrow(message);
 });
 
 it('reads exactly one partition', () => {
-  expect(readPartition(['a', 'b,c,'], {})).toEqual({ shape: 'groups', groups: [['a'], ['b', 'c']] });
-  expect(readPartition(['a'], { oneWay: true })).toEqual({ shape: 'groups', groups: [['a']], oneWay: true });
-  expect([readPartition([], { isolate: true }), readPartition([], { oneWay: 'a' })]).toEqual([
+  expect(parsePartitionArguments(['a', 'b,c,'], {})).toEqual({ shape: 'groups', groups: [['a'], ['b', 'c']] });
+  expect(parsePartitionArguments(['a'], { oneWay: true })).toEqual({ shape: 'groups', groups: [['a']], oneWay: true });
+  expect([parsePartitionArguments([], { isolate: true }), parsePartitionArguments([], { oneWay: 'a' })]).toEqual([
     { shape: 'isolate' },
     { shape: 'one-way', node: 'a' },
   ]);
-  expect(() => readPartition([], {})).toThrow('Name either the sides or one shape.');
-  expect(() => readPartition(['a'], { ring: true })).toThrow('not several');
+  expect(() => parsePartitionArguments([], {})).toThrow('Name either the sides or one shape.');
+  expect(() => parsePartitionArguments(['a'], { ring: true })).toThrow('not several');
 });

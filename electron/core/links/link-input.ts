@@ -1,4 +1,4 @@
-import { optionAmount } from '../../../shared/amounts/read-amount.ts';
+import { parseOptionAmount } from '../../../shared/amounts/parse-amount.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { linkAmounts, type LinkState, type Partition } from '../../../shared/model/link.ts';
 
@@ -11,7 +11,7 @@ interface CommonOptions {
 }
 
 /** The command line options of `quorate link`. */
-export interface LinkOptions extends CommonOptions {
+export interface LinkCommandOptions extends CommonOptions {
   /** The added delay, e.g. `200ms`. */
   readonly delay?: string;
   readonly jitter?: string;
@@ -36,14 +36,14 @@ export interface PartitionOptions extends CommonOptions {
 }
 
 /** Parses the options of `quorate link` into a link fault. @throws LabError 'input/invalid' */
-export function readFault(options: LinkOptions): Omit<LinkState, 'from' | 'to'> {
+export function parseLinkFault(options: LinkCommandOptions): Omit<LinkState, 'from' | 'to'> {
   const { delay = '0', loss = '0', jitter, rate, port } = options;
   const fault = {
-    delayMs: optionAmount('delay', delay, linkAmounts.delay),
-    loss: options.cut === true ? 100 : optionAmount('loss', loss, linkAmounts.loss),
-    ...(jitter === undefined ? {} : { jitterMs: optionAmount('jitter', jitter, linkAmounts.delay) }),
-    ...(rate === undefined ? {} : { rateKbit: optionAmount('rate', rate, linkAmounts.rate) }),
-    ...(port === undefined ? {} : { port: optionAmount('port', port, linkAmounts.port) }),
+    delayMs: parseOptionAmount('delay', delay, linkAmounts.delay),
+    loss: options.cut === true ? 100 : parseOptionAmount('loss', loss, linkAmounts.loss),
+    ...(jitter === undefined ? {} : { jitterMs: parseOptionAmount('jitter', jitter, linkAmounts.delay) }),
+    ...(rate === undefined ? {} : { rateKbit: parseOptionAmount('rate', rate, linkAmounts.rate) }),
+    ...(port === undefined ? {} : { port: parseOptionAmount('port', port, linkAmounts.port) }),
   };
   if (options.for !== undefined && fault.delayMs + fault.loss === 0 && rate === undefined)
     throw new LabError('input/invalid', '--for needs a fault, such as --cut or --delay.', { field: 'for' });
@@ -51,14 +51,14 @@ export function readFault(options: LinkOptions): Omit<LinkState, 'from' | 'to'> 
 }
 
 /** Parses `--for` into the `seconds` field of an RPC call. @throws LabError 'input/invalid' */
-export const readSeconds = (options: CommonOptions): { readonly seconds?: number } =>
-  options.for === undefined ? {} : { seconds: optionAmount('for', options.for, linkAmounts.for) };
+export const parseFaultDuration = (options: CommonOptions): { readonly seconds?: number } =>
+  options.for === undefined ? {} : { seconds: parseOptionAmount('for', options.for, linkAmounts.for) };
 
 /**
  * Parses the arguments of `quorate partition`.
  * @throws LabError 'input/invalid' unless they describe exactly one partition
  */
-export function readPartition(
+export function parsePartitionArguments(
   sides: readonly string[],
   { isolate, bridge, oneWay, ring }: PartitionOptions,
 ): Partition {

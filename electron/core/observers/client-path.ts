@@ -4,7 +4,7 @@ import { nodeTimers } from '../../lib/node-timers.ts';
 import { withFallback } from '../../lib/with-timeout.ts';
 
 /** The intervals and delays of a {@link ClientPath}. */
-export const pathTimes = {
+export const pathTimesMs = {
   /** The usual interval between checks, e.g. of the server that accepts writes. */
   often: 5000,
   /** The interval for the other servers. */
@@ -59,7 +59,7 @@ export class ClientPath {
   }
 
   /** Whether a failure may be reported soon: there is no result yet, or a failure is not confirmed yet. */
-  get isOpen(): boolean {
+  get isPending(): boolean {
     return this.result === null || (this.#failingSince !== null && this.result.error === null);
   }
 
@@ -85,19 +85,19 @@ export class ClientPath {
     const before = this.#summary();
     const hasWorked = this.#failingSince === null;
     this.#failingSince = latest === null || latest.error === null ? null : (this.#failingSince ?? startedAt);
-    if (this.#failingSince === null || now() - this.#failingSince >= pathTimes.confirm) this.result = latest;
-    const delayMs = this.isOpen
-      ? pathTimes.secondClient
+    if (this.#failingSince === null || now() - this.#failingSince >= pathTimesMs.confirm) this.result = latest;
+    const delayMs = this.isPending
+      ? pathTimesMs.secondClient
       : this.#failingSince !== null
-        ? pathTimes.failing
-        : pathTimes[pace];
+        ? pathTimesMs.failing
+        : pathTimesMs[pace];
     this.#stopTimer = nodeTimers.after(delayMs, () => void this.#check());
     if (hasWorked && this.#failingSince !== null) onDoubt?.();
     if (this.#summary() !== before) onChange();
   }
 
   #summary(): string {
-    return JSON.stringify([this.isOpen, this.result?.from, this.result?.error?.message]);
+    return JSON.stringify([this.isPending, this.result?.from, this.result?.error?.message]);
   }
 
   /**
@@ -113,7 +113,7 @@ export class ClientPath {
     if (firstClient === undefined) return null;
     const first = this.#tryFrom(firstClient);
     if (secondClient === undefined) return this.#confirmRefusal(await first);
-    const early = await withFallback(first, pathTimes.secondClient, null, { ref: false });
+    const early = await withFallback(first, pathTimesMs.secondClient, null, { ref: false });
     if (early?.error === null || this.#closed) return early;
     const second = this.#tryFrom(secondClient);
     const sooner = await Promise.race([first, second]);

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { between, linkedLab } from '../../../test/fakes/shared/linked.ts';
+import { linkFaultBetween, buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { KnownLinks, noLinks } from '../../../shared/verdict/known-links.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { raftWords, replicaWith } from '../../../shared/model/database.ts';
+import { raftRoleNames, createReplica } from '../../../shared/model/database.ts';
 import { canWriteTo } from '../../../shared/verdict/can-write.ts';
-import { probeClients, type Attempt, type ClientProbe } from './client-probe.ts';
-import type { Part } from './observed-lab.ts';
+import { probeClients, type ClientAttempt, type ClientProbe } from './client-probe.ts';
+import type { ObserverPart } from './observed-lab.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -19,24 +19,32 @@ const ledBy = (leader: string, traits = {}) => ({
   title: 'the store',
   short: 'DB',
   protocol: 'test',
-  traits: { decides: 'majority', label: 'test', words: raftWords, ...traits },
+  traits: { decides: 'majority', label: 'test', words: raftRoleNames, ...traits },
   electionTimer: null,
   replicas: names.map((node) =>
-    replicaWith({ node, kind: 'voter', source: '', observedAt: 1, answers: true, votes: true, leads: node === leader }),
+    createReplica({
+      node,
+      kind: 'voter',
+      source: '',
+      observedAt: 1,
+      answers: true,
+      votes: true,
+      leads: node === leader,
+    }),
   ),
 });
 
 function probing(
-  attempt: (one: Attempt) => unknown,
+  attempt: (one: ClientAttempt) => unknown,
   traits = {},
   links = noLinks,
   canRunOn: (node: string) => boolean = () => true,
   more: Partial<ClientProbe> = {},
 ) {
-  let part!: Required<Part>;
+  let part!: Required<ObserverPart>;
   const tried: string[] = [];
   const lab = {
-    add: (added: Required<Part>) => (part = added),
+    add: (added: Required<ObserverPart>) => (part = added),
     nodes: { named: (id: string) => ({ id }) },
     sockets: () => ({ timeoutFactor: 1 }),
     links,
@@ -44,7 +52,7 @@ function probing(
     changed: () => {},
   };
   const judge = probeClients(lab as never, {
-    addressOf: ({ node }) => `tcp:${node}`,
+    getAddress: ({ node }) => `tcp:${node}`,
     attempt: async (one) => {
       tried.push(`${one.from}>${one.node}`);
       await attempt(one);
@@ -71,7 +79,7 @@ test('asks each server from another node, and reports the write that worked', as
 });
 
 test('asks from no node that a cut link keeps from the server', async () => {
-  const links = new KnownLinks(linkedLab([ledBy('node-1') as never], between(1, 2)));
+  const links = new KnownLinks(buildViewWithLinkFaults([ledBy('node-1') as never], linkFaultBetween(1, 2)));
   const { after, tried } = probing(() => {}, {}, links);
   await after(1);
   expect(tried).toEqual(['node-3>node-1', 'node-1>node-3']);
@@ -140,7 +148,7 @@ test('forgets a write from the node of the server as soon as another node can tr
 });
 
 test('where each client has its own login, one that is refused is named, and is no outage', async () => {
-  const attempt = ({ from }: Attempt) => (from === 'node-3' ? Promise.reject(refused) : null);
+  const attempt = ({ from }: ClientAttempt) => (from === 'node-3' ? Promise.reject(refused) : null);
   const { after } = probing(attempt, {}, noLinks, undefined, { hasOwnLogin: true });
   const { database, warnings } = await after(5000);
   expect([database.outage, warnings.map(({ quote }) => quote?.node)]).toEqual([undefined, ['node-3']]);
@@ -150,14 +158,14 @@ test.for([
   ['refused', refused, undefined],
   ['not connected', silent, 'clients cannot reach node-1'],
 ] as const)('the only other client has its own login, and is %s', async ([, error, outage]) => {
-  const attempt = ({ from }: Attempt) => (from === 'node-3' ? Promise.reject(error) : null);
+  const attempt = ({ from }: ClientAttempt) => (from === 'node-3' ? Promise.reject(error) : null);
   const { after } = probing(attempt, {}, noLinks, (node) => node !== 'node-2', { hasOwnLogin: true });
   const { database, warnings } = await after(5000);
   expect([database.outage?.why, warnings.map(({ quote }) => quote?.node)]).toEqual([outage, ['node-3']]);
 });
 
 test('a refused client is no outage of a database that shares its logins either, and is not named again', async () => {
-  const attempt = ({ from }: Attempt) => (from === 'node-3' ? Promise.reject(refused) : null);
+  const attempt = ({ from }: ClientAttempt) => (from === 'node-3' ? Promise.reject(refused) : null);
   const { after } = probing(attempt, {}, noLinks, (node) => node !== 'node-2', {
     hasOwnLogin: true,
     sharesLogins: true,
@@ -168,7 +176,7 @@ test('a refused client is no outage of a database that shares its logins either,
 
 test('a wrong address stays wrong for the other clients when one is repaired', async () => {
   let wrong = names;
-  const attempt = ({ address }: Attempt) => (address === 'tcp:wrong' ? Promise.reject(silent) : null);
+  const attempt = ({ address }: ClientAttempt) => (address === 'tcp:wrong' ? Promise.reject(silent) : null);
   const configured = (from: string) => (wrong.includes(from) ? 'tcp:wrong' : undefined);
   const { after } = probing(attempt, {}, noLinks, undefined, { configured });
   expect((await after(5000)).warnings).toHaveLength(1);
@@ -185,7 +193,7 @@ test('when one server begins to fail, the others are asked at once, so an outage
 });
 
 test('one client with a wrong address gets a warning, and is no outage', async () => {
-  const attempt = ({ address }: Attempt) => (address === 'tcp:wrong' ? Promise.reject(silent) : null);
+  const attempt = ({ address }: ClientAttempt) => (address === 'tcp:wrong' ? Promise.reject(silent) : null);
   const configured = (from: string) => (from === 'node-3' ? 'tcp:wrong' : undefined);
   const { database, warnings } = await probing(attempt, {}, noLinks, undefined, { configured }).after(5000);
   expect([canWriteTo(database, []), warnings.map(({ quote }) => quote?.node)]).toEqual([{ can: true }, ['node-3']]);

@@ -3,12 +3,12 @@ import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import { markLinks } from '../../../shared/verdict/mark-links.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { Advice } from '../../../shared/verdict/remedy.ts';
 import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
 import { ClientPath } from './client-path.ts';
 import type { WatchedNode } from './node-sources.ts';
-import type { ObservedLab, Part } from './observed-lab.ts';
+import type { ObservedLab, ObserverPart } from './observed-lab.ts';
 
 /**
  * The timeout of one attempt. It is generous because a login takes several round trips, and a slow link is not a broken
@@ -17,7 +17,7 @@ import type { ObservedLab, Part } from './observed-lab.ts';
 const attemptTimeoutMs = 8000;
 
 /** A server, and the address by which clients reach it. */
-export interface Target {
+export interface ClientTarget {
   readonly node: string;
   /** E.g. `tcp:172.28.31.11:6641`. */
   readonly address: string;
@@ -30,7 +30,7 @@ export interface Target {
 }
 
 /** One attempt of a client to connect to a server. */
-export interface Attempt extends Target {
+export interface ClientAttempt extends ClientTarget {
   /** The node of the client. */
   readonly from: string;
   /** Opens connections from the node `from`. */
@@ -40,7 +40,7 @@ export interface Attempt extends Target {
 }
 
 /** An attempt that failed. */
-export interface Failure extends Target {
+export interface ClientFailure extends ClientTarget {
   /** The error that `attempt` threw. */
   readonly error: LabError;
   readonly quote: Quote;
@@ -54,12 +54,12 @@ export interface ClientProbe {
   /**
    * Returns the address by which clients reach this server. Null if they do not connect to it in this role, or not yet.
    */
-  addressOf(replica: Replica, writes: boolean): string | null;
+  getAddress(replica: Replica, writes: boolean): string | null;
   /**
    * Returns the address that the client on a node is configured with, if that differs from `getAddress`. Such clients
    * are tried separately, but only with the server that accepts writes.
    */
-  configured?(from: string, target: Target): string | undefined;
+  configured?(from: string, target: ClientTarget): string | undefined;
   /**
    * Set if the client on each node has its own login or certificate, so one that works says nothing about the others.
    */
@@ -72,14 +72,14 @@ export interface ClientProbe {
    * @throws LabError 'source/unreadable' with the server's own message if it refuses, 'source/silent' if it is not
    *   reached
    */
-  attempt(attempt: Attempt): Promise<void>;
+  attempt(attempt: ClientAttempt): Promise<void>;
   /** Returns the advice for a failure; see `explainError` in `recipes/causes.ts`. */
-  explain(failure: Failure): Advice;
+  explain(failure: ClientFailure): Advice;
   /** Whether a node has what a client needs, e.g. certificates. By default, all nodes with a replica do. */
   canRunOn?(node: string): boolean;
 }
 
-export interface Probed {
+export interface ProbedDatabase {
   /** The database, with `clientCheck`, `outage` and each replica's `refusesClients` filled in. */
   readonly database: DatabaseView;
   readonly warnings: readonly Warning[];
@@ -90,20 +90,20 @@ export interface Probed {
  * @returns a function to call in every `current()`: it takes the database as its servers report it, and adds the
  *   clients' results
  */
-export function probeClients(lab: ObservedLab, probe: ClientProbe): (database: DatabaseView) => Probed {
+export function probeClients(lab: ObservedLab, probe: ClientProbe): (database: DatabaseView) => ProbedDatabase {
   const paths = lab.add(new ClientPaths(lab, probe));
-  return (database) => paths.judge(markLinks(database, lab.links));
+  return (database) => paths.annotate(markLinks(database, lab.links));
 }
 
 interface ProbedPath {
-  readonly target: Target;
+  readonly target: ClientTarget;
   readonly path: ClientPath;
 }
 
 /** Maintains one {@link ClientPath} for each target, and turns their results into warnings and outages. */
-class ClientPaths implements Part {
+class ClientPaths implements ObserverPart {
   #paths: ReadonlyMap<string, ClientPath> = new Map();
-  #targets: ReadonlyMap<string, Target> = new Map();
+  #targets: ReadonlyMap<string, ClientTarget> = new Map();
   #nodes: readonly WatchedNode[] = [];
   #replicaNodes: readonly string[] = [];
   #replicas: readonly Replica[] = [];
@@ -116,7 +116,7 @@ class ClientPaths implements Part {
   ) {}
 
   get waiting(): boolean {
-    return [...this.#paths.values()].some(({ isOpen }) => isOpen);
+    return [...this.#paths.values()].some(({ isPending }) => isPending);
   }
 
   follow(nodes: readonly WatchedNode[]): void {
@@ -128,7 +128,7 @@ class ClientPaths implements Part {
     for (const path of this.#paths.values()) path.close();
   }
 
-  judge(database: DatabaseView): Probed {
+  annotate(database: DatabaseView): ProbedDatabase {
     this.#replicas = database.replicas;
     this.#replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
     const allPaths = this.#updatePaths(this.#closed ? [] : this.#listTargets(database));
@@ -176,14 +176,14 @@ class ClientPaths implements Part {
    * Lists the servers to probe. There are none without a single leader or during a known outage, because clients then
    * fail for a reason that is already shown.
    */
-  #listTargets(database: DatabaseView): readonly Target[] {
-    const { state, leader, voting } = quorumOf(database);
+  #listTargets(database: DatabaseView): readonly ClientTarget[] {
+    const { state, leader, voting } = getQuorum(database);
     if (state !== 'quorum' || (database.outage !== undefined && database.outage.partly !== true)) return [];
     return database.replicas.flatMap((replica) => {
       const { node, cut, impaired } = replica;
       const writes = node === leader;
       if (!voting.includes(node) || cut === true || (impaired !== undefined && !writes)) return [];
-      const address = this.probe.addressOf(replica, writes);
+      const address = this.probe.getAddress(replica, writes);
       return address === null || this.#listPreferredClients(node).length === 0
         ? []
         : this.#expandTarget({ node, address, writes });
@@ -194,7 +194,7 @@ class ClientPaths implements Part {
    * Returns one target for each address by which clients try to reach a server, and one for each login that is tried
    * separately.
    */
-  #expandTarget(usual: Target): readonly Target[] {
+  #expandTarget(usual: ClientTarget): readonly ClientTarget[] {
     const possibleClients = this.#listPossibleClients(usual.node);
     const others = [...new Set(possibleClients.flatMap((from) => this.#getConfiguredAddress(from, usual) ?? []))].map(
       (address) => ({
@@ -209,11 +209,11 @@ class ClientPaths implements Part {
     return [...(this.#listTargetClients(usual).length > 0 ? [usual] : []), ...others, ...loginTargets];
   }
 
-  #getConfiguredAddress(from: string, target: Target): string | undefined {
+  #getConfiguredAddress(from: string, target: ClientTarget): string | undefined {
     return target.writes ? this.probe.configured?.(from, target) : undefined;
   }
 
-  #listTargetClients(target: Target): readonly string[] {
+  #listTargetClients(target: ClientTarget): readonly string[] {
     if (target.own !== undefined) return [target.own];
     if (target.only !== undefined) return target.only;
     const isUsual = (from: string) => this.#getConfiguredAddress(from, target) === undefined;
@@ -225,7 +225,7 @@ class ClientPaths implements Part {
    * Opens a path for each new target, and closes those that are no longer needed. A path's result only holds for one
    * start of a node in one role, and for the same cut links, so these are part of its key.
    */
-  #updatePaths(targets: readonly Target[]): readonly ProbedPath[] {
+  #updatePaths(targets: readonly ClientTarget[]): readonly ProbedPath[] {
     const entries = targets.map((target) => {
       const { id, since } = this.#nodes.find(({ name }) => name === target.node) ?? {};
       // At first, the server's own node may be the only one that has responded.
@@ -242,14 +242,14 @@ class ClientPaths implements Part {
     return entries;
   }
 
-  #open(key: string, target: Target): ClientPath {
+  #open(key: string, target: ClientTarget): ClientPath {
     const { lab, probe } = this;
     return new ClientPath({
       pace: target.writes && target.own === undefined ? 'often' : 'rarely',
       witness: probe.hasOwnLogin === true && (target.own ?? target.only) === undefined ? target.node : undefined,
       clients: () => this.#listTargetClients(this.#targets.get(key) ?? target),
       attempt: (from) => {
-        const sockets = lab.sockets(lab.nodes.named(from)?.id ?? '');
+        const sockets = lab.sockets(lab.nodes.findByName(from)?.id ?? '');
         return probe.attempt({ ...target, from, sockets, timeout: attemptTimeoutMs * sockets.timeoutFactor });
       },
       now: lab.now,
@@ -285,7 +285,7 @@ class ClientPaths implements Part {
     return this.#replicas.find(({ node }) => node === server)?.reachedBy;
   }
 
-  #buildWarning({ id, title, traits }: DatabaseView, failure: Failure): Warning {
+  #buildWarning({ id, title, traits }: DatabaseView, failure: ClientFailure): Warning {
     const { node, address, writes, error, quote } = failure;
     const isRefusal = error.code === 'source/unreadable';
     const verb = isRefusal && (writes || traits.forwardsWrites === true) ? 'write to' : isRefusal ? 'use' : 'reach';
@@ -301,12 +301,12 @@ class ClientPaths implements Part {
   }
 }
 
-const listFailures = (paths: readonly ProbedPath[]): readonly Failure[] =>
+const listFailures = (paths: readonly ProbedPath[]): readonly ClientFailure[] =>
   paths.flatMap(({ target, path: { result } }) =>
     result === null || result.error === null
       ? []
       : [{ ...target, error: result.error, quote: { node: result.from, text: result.error.message } }],
   );
 
-const describeFailure = ({ node, error }: Failure): string =>
+const describeFailure = ({ node, error }: ClientFailure): string =>
   error.code === 'source/unreadable' ? `${node} refuses clients: ${error.message}` : `clients cannot reach ${node}`;

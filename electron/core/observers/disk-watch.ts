@@ -1,10 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import { diskWords, type DiskFaults } from '../../../shared/model/disk.ts';
+import { describeDiskFaults, type DiskFaults } from '../../../shared/model/disk.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { advise } from '../../../shared/verdict/remedy.ts';
-import { diskFiles, readFaults } from '../../engines/nodes/disk-files.ts';
-import { readFile } from '../../engines/nodes/read-file.ts';
+import { diskFaultFiles, parseDiskFaults } from '../../engines/nodes/disk-files.ts';
+import { readNodeFile } from '../../engines/nodes/read-file.ts';
 import type { ObservedLab, SourceOptions } from './observed-lab.ts';
 import type { Observations } from './observer.ts';
 import { PolledSource } from './polled-source.ts';
@@ -59,7 +59,7 @@ export function withDiskFaults(
   };
   const warnings = [...disks].map(([node, faults]): Warning => ({
     code: 'disk/fault',
-    message: `The disk of ${node} ${diskWords(faults)}.`,
+    message: `The disk of ${node} ${describeDiskFaults(faults)}.`,
     ...advise(lab, 'End the fault', { do: 'heal', of: 'disks' }),
     node,
   }));
@@ -83,22 +83,26 @@ class DiskSource extends PolledSource {
     return this.open ? this.#faults : null;
   }
 
-  protected async ask(): Promise<void> {
+  protected async pollOnce(): Promise<void> {
     const { sockets } = this.options;
     try {
-      const file = await readFile(sockets, `file:${diskFiles.faults}`, pollTimesMs.timeout * sockets.timeoutFactor);
-      this.#faults = readFaults(file?.toString() ?? '');
+      const file = await readNodeFile(
+        sockets,
+        `file:${diskFaultFiles.faults}`,
+        pollTimesMs.timeout * sockets.timeoutFactor,
+      );
+      this.#faults = parseDiskFaults(file?.toString() ?? '');
     } catch (error) {
       // The other sources report a node that does not respond.
       if (!(error instanceof LabError)) throw error;
     }
   }
 
-  protected pause(): number {
+  protected getPollIntervalMs(): number {
     return pollTimesMs.interval;
   }
 
-  protected asked(): void {
-    if (this.isNews(this.#faults)) this.options.onChange();
+  protected afterPoll(): void {
+    if (this.hasResultChanged(this.#faults)) this.options.onChange();
   }
 }

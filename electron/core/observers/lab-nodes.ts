@@ -1,6 +1,6 @@
 import type { NodeState } from '../../../shared/model/node.ts';
-import type { FoundNode } from '../../engines/found.ts';
-import { detachedAddresses, hostOf, labelledAddresses } from '../../engines/nodes/addresses.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import { listDetachedAddresses, parseRaftHost, getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 
 /** The nodes of a lab as the engine last listed them, with look-ups by name and address for observers. */
 export class LabNodes {
@@ -10,7 +10,7 @@ export class LabNodes {
   set(nodes: readonly FoundNode[]): void {
     this.#all = nodes;
     this.#byAddress = new Map(
-      nodes.flatMap((node) => [...labelledAddresses(node).values()].map((address) => [address, node.node] as const)),
+      nodes.flatMap((node) => [...getLabelledAddresses(node).values()].map((address) => [address, node.node] as const)),
     );
   }
 
@@ -26,23 +26,23 @@ export class LabNodes {
     return this.#all.filter(({ state }) => state === 'running').map(({ node }) => node);
   }
 
-  named(name: string): FoundNode | undefined {
+  findByName(name: string): FoundNode | undefined {
     return this.#all.find(({ node }) => node === name);
   }
 
   /** Returns a node's addresses, including those on networks from which it is disconnected. */
-  addressesOf(name: string): readonly string[] {
-    const node = this.named(name);
-    return node === undefined ? [] : [...labelledAddresses(node).values()];
+  listAddresses(name: string): readonly string[] {
+    const node = this.findByName(name);
+    return node === undefined ? [] : [...getLabelledAddresses(node).values()];
   }
 
-  stateOf(name: string): NodeState | undefined {
-    return this.named(name)?.state;
+  getState(name: string): NodeState | undefined {
+    return this.findByName(name)?.state;
   }
 
   /** Returns the name of the node with this IP or Raft address, or null if it does not belong to the lab. */
-  at(address: string): string | null {
-    return this.#byAddress.get(hostOf(address)) ?? null;
+  findByAddress(address: string): string | null {
+    return this.#byAddress.get(parseRaftHost(address)) ?? null;
   }
 
   /**
@@ -50,7 +50,7 @@ export class LabNodes {
    * others may be out of date.
    */
   preferConnected<T extends { readonly node: string }>(sources: readonly T[]): readonly T[] {
-    const cut = new Set(this.#all.filter((node) => detachedAddresses(node).length > 0).map(({ node }) => node));
+    const cut = new Set(this.#all.filter((node) => listDetachedAddresses(node).length > 0).map(({ node }) => node));
     const connected = sources.filter(({ node }) => !cut.has(node));
     return connected.length > 0 ? connected : sources;
   }

@@ -1,7 +1,7 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 
 /** Tracks since when a database has been without a leader. The time before its first leader does not count. */
-export class Leaderless {
+export class LeaderlessTimer {
   #hadLeader = false;
   #since: Millis | null = null;
 
@@ -11,7 +11,7 @@ export class Leaderless {
   }
 
   /** Records an observation. @param hasLeader whether there is a leader now */
-  see(hasLeader: boolean, now: Millis): void {
+  record(hasLeader: boolean, now: Millis): void {
     this.#hadLeader ||= hasLeader;
     if (hasLeader) this.#since = null;
     else if (this.#hadLeader) this.#since ??= now;

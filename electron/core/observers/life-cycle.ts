@@ -1,19 +1,27 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import { noLinks, type KnownLinks } from '../../../shared/verdict/known-links.ts';
-import type { FoundNode } from '../../engines/found.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import { LabSockets } from '../../engines/nodes/lab-sockets.ts';
 import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
 import { LabNodes } from './lab-nodes.ts';
-import { Lasting } from './lasting.ts';
-import { NodeSources, watchedNodes } from './node-sources.ts';
+import { ProblemDebouncer } from './problem-debouncer.ts';
+import { NodeSources, toWatchedNodes } from './node-sources.ts';
 import type { Observations, ObserveContext, Observer } from './observer.ts';
 import { diskFaultsKey } from '../../../shared/model/disk.ts';
 import { watchDisks } from './disk-watch.ts';
 import { probePeers } from './peer-probe.ts';
-import type { NodeFilter, ObservedLab, OpenSource, OpenWatch, Part, Source, Watch } from './observed-lab.ts';
+import type {
+  NodeFilter,
+  ObservedLab,
+  OpenSource,
+  OpenWatch,
+  ObserverPart,
+  ObserverSource,
+  ProductWatch,
+} from './observed-lab.ts';
 
 /** How long a new view is delayed after a response that changes nothing, so that many such responses share one view. */
 const confirmDelayMs = 1500;
@@ -36,7 +44,7 @@ export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (con
       nodes: (nodes) => {
         sockets.setTimeoutFactors(nodes);
         cycle.follow(nodes);
-        sockets.keep(nodes);
+        sockets.retainOnly(nodes);
       },
       current: () => additions.reduce((observations, add) => add(observations), cycle.current()),
       settled: () => cycle.settled,
@@ -55,9 +63,9 @@ class LifeCycle implements ObservedLab {
   readonly engine: NodeAccess;
   readonly now: () => Millis;
   readonly nodes = new LabNodes();
-  readonly #parts: Part[] = [];
-  readonly #debouncer: Lasting;
-  readonly #watch: Watch;
+  readonly #parts: ObserverPart[] = [];
+  readonly #debouncer: ProblemDebouncer;
+  readonly #watch: ProductWatch;
   /** Suppresses change reports before the first list of nodes, and while the parts process a new list. */
   #isMuted = true;
   #closed = false;
@@ -72,7 +80,7 @@ class LifeCycle implements ObservedLab {
     this.request = context.request;
     this.engine = context.engine;
     this.now = context.now;
-    this.#debouncer = this.add(new Lasting(this.changed));
+    this.#debouncer = this.add(new ProblemDebouncer(this.changed));
     this.#watch = this.add(open(this));
   }
 
@@ -82,7 +90,7 @@ class LifeCycle implements ObservedLab {
 
   readonly settledFor = (): number => (this.#settledAt === null ? 0 : this.now() - this.#settledAt);
 
-  readonly sockets = (id: string): NodeSockets => this.shared.of(id);
+  readonly sockets = (id: string): NodeSockets => this.shared.getForNode(id);
 
   readonly changed = (): void => {
     this.#stopConfirm?.();
@@ -97,19 +105,19 @@ class LifeCycle implements ObservedLab {
     if (!this.#closed) this.#stopConfirm ??= nodeTimers.after(confirmDelayMs, this.changed);
   };
 
-  add<P extends Part>(part: P): P {
+  add<P extends ObserverPart>(part: P): P {
     this.#parts.push(part);
     return part;
   }
 
-  sources<S extends Source>(open: OpenSource<S>, includes: NodeFilter = () => true): NodeSources<S> {
+  sources<S extends ObserverSource>(open: OpenSource<S>, includes: NodeFilter = () => true): NodeSources<S> {
     const { now, changed: onChange } = this;
     const sources = new NodeSources((node) =>
       open({ node: node.name, sockets: this.sockets(node.id), now, onChange }, node),
     );
     this.add({
       follow: () => {
-        const nodes = watchedNodes(this.nodes.all.filter(includes));
+        const nodes = toWatchedNodes(this.nodes.all.filter(includes));
         sources.set(nodes);
         // While the engine does not respond, the state of its nodes is unknown, so their sources stay as they are.
         for (const { name, state } of nodes) if (state !== 'unreachable') sources.of(name)?.freeze(state === 'paused');
@@ -139,7 +147,7 @@ class LifeCycle implements ObservedLab {
 
   follow(nodes: readonly FoundNode[]): void {
     this.nodes.set(nodes);
-    const watched = watchedNodes(nodes);
+    const watched = toWatchedNodes(nodes);
     // Report this as one change, since a view in between would show a node in two states at once.
     this.#isMuted = true;
     for (const part of this.#parts) part.follow?.(watched);

@@ -1,7 +1,7 @@
 import type { NodeState } from '../../../shared/model/node.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
-import type { FoundNode } from '../../engines/found.ts';
-import { detachedAddresses } from '../../engines/nodes/addresses.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import { listDetachedAddresses } from '../../engines/nodes/addresses.ts';
 
 /** The state of a node that matters to its sources (connections or pollers that read a server's status). */
 export interface WatchedNode {
@@ -15,13 +15,13 @@ export interface WatchedNode {
 }
 
 /** Converts the engine's nodes to {@link WatchedNode}s. */
-export function watchedNodes(nodes: readonly FoundNode[]): readonly WatchedNode[] {
+export function toWatchedNodes(nodes: readonly FoundNode[]): readonly WatchedNode[] {
   return nodes.map((node) => ({
     id: node.id,
     name: node.node,
     state: node.state,
     since: node.since,
-    detached: detachedAddresses(node),
+    detached: listDetachedAddresses(node),
   }));
 }
 

@@ -1,19 +1,19 @@
 import type { Warning } from '../../../shared/model/warning.ts';
-import type { Lasts } from './lasting.ts';
+import type { HasPersisted } from './problem-debouncer.ts';
 import { observeWith } from './life-cycle.ts';
 import type { ObservedLab } from './observed-lab.ts';
 import type { Observations, ObserveContext, Observer } from './observer.ts';
-import { observedBy, pollNodes, type Poll, type Seen } from './poll-nodes.ts';
+import { toObserved, pollNodes, type NodePoll, type NodePollResult } from './poll-nodes.ts';
 
 /** The observations that a recipe derives from the reports of its nodes. */
 export type ProductView = Omit<Observations, 'services' | 'answers' | 'warnings'>;
 
 /** A product that is observed by polling each node with one query. */
-export interface PolledProduct<Report> extends Poll<Report> {
+export interface PolledProduct<Report> extends NodePoll<Report> {
   /** Name of the daemon that is polled. It is shown on each node that responds. */
   readonly service: string;
-  view(nodes: readonly Seen<Report>[], lab: ObservedLab): ProductView;
-  warnings?(view: ProductView, hasPersisted: Lasts, lab: ObservedLab): readonly Warning[];
+  view(nodes: readonly NodePollResult<Report>[], lab: ObservedLab): ProductView;
+  warnings?(view: ProductView, hasPersisted: HasPersisted, lab: ObservedLab): readonly Warning[];
 }
 
 /**
@@ -31,7 +31,7 @@ export function observeNodes<Report>(product: PolledProduct<Report>): (context: 
         return {
           ...view,
           services: new Map(nodes.map(({ name, answers }) => [name, answers ? [service] : []])),
-          answers: new Map(nodes.map((node) => [node.name, observedBy(service, node)])),
+          answers: new Map(nodes.map((node) => [node.name, toObserved(service, node)])),
           warnings: product.warnings?.(view, hasPersisted, lab) ?? [],
         };
       },

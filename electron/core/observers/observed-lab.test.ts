@@ -5,9 +5,9 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { LabError } from '../../../shared/errors.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
-import { localNode } from '../../../test/fakes/engines/local-node.ts';
+import { startLocalNode } from '../../../test/fakes/engines/local-node.ts';
 import type { Engine } from '../../engines/engine.ts';
-import type { FoundNode } from '../../engines/found.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
 import { observeNodes } from './observe-nodes.ts';
 import { observeWith } from './life-cycle.ts';
 import type { OpenWatch } from './observed-lab.ts';
@@ -138,7 +138,7 @@ describe('a product that polls its nodes', () => {
 
 describe('a nested watch', () => {
   it('shares one relay in each node with the outer one, which ends with the observer', async () => {
-    const node = await localNode();
+    const node = await startLocalNode();
     onTestFinished(() => node.remove());
     const file = join(node.folder, 'role');
     writeFileSync(file, 'leader');

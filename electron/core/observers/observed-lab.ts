@@ -1,11 +1,11 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { KnownLinks } from '../../../shared/verdict/known-links.ts';
-import type { FoundNode } from '../../engines/found.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
 import type { LabNodes } from './lab-nodes.ts';
-import type { Lasts } from './lasting.ts';
+import type { HasPersisted } from './problem-debouncer.ts';
 import type { NodeSources, WatchedNode } from './node-sources.ts';
 import type { Observations } from './observer.ts';
 
@@ -13,7 +13,7 @@ import type { Observations } from './observer.ts';
  * A component of an observer, e.g. a poller or a probe, which lives as long as the lab is observed. All its members are
  * optional.
  */
-export interface Part {
+export interface ObserverPart {
   /** Called with each new list of nodes from the engine. Changes are reported after all parts have been called. */
   follow?(nodes: readonly WatchedNode[]): void;
   /** Called after each change, before it is reported. */
@@ -26,19 +26,19 @@ export interface Part {
 }
 
 /** The product-specific part of an observer, which turns what its sources have read into observations. */
-export interface Watch extends Part {
+export interface ProductWatch extends ObserverPart {
   /**
    * Returns the current observations.
    * @param hasPersisted debounces problems that only count if they persist. One that is not reported in a call is over.
    */
-  current(hasPersisted: Lasts): Observations;
+  current(hasPersisted: HasPersisted): Observations;
 }
 
 /** Opens the sources of a product, and returns its watch. */
-export type OpenWatch = (lab: ObservedLab) => Watch;
+export type OpenWatch = (lab: ObservedLab) => ProductWatch;
 
 /** A source of status (a poller or a connection) in one node, for one start of that node. */
-export interface Source {
+export interface ObserverSource {
   /** True until the initial poll has finished. */
   readonly asking: boolean;
   readonly settled: boolean;
@@ -85,12 +85,12 @@ export interface ObservedLab {
    */
   readonly confirmed: () => void;
   /** Includes a part in the life cycle. Parts are called in the order in which they were added, the watch last. */
-  add<P extends Part>(part: P): P;
+  add<P extends ObserverPart>(part: P): P;
   /**
    * Maintains one source on each node, or on those that `includes` accepts. Each is opened when its node starts and
    * frozen while it is paused, and the observer is not settled before its first result.
    */
-  sources<S extends Source>(open: OpenSource<S>, includes?: NodeFilter): NodeSources<S>;
+  sources<S extends ObserverSource>(open: OpenSource<S>, includes?: NodeFilter): NodeSources<S>;
   /**
    * Observes another product in the same lab, on all nodes or on those that `includes` accepts.
    * @returns a function for its current observations

@@ -8,7 +8,7 @@ import type { Warning } from '../../../shared/model/warning.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { KnownLinks } from '../../../shared/verdict/known-links.ts';
-import type { FoundNode } from '../../engines/found.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import type { DiskFaults } from '../../../shared/model/disk.ts';
 

@@ -24,7 +24,7 @@ async function judged(cutOff: string | null) {
   const judge = probePeers(lab as never, {
     code: 'member/no-link',
     isCheap: false,
-    whyBlocked: async ({ from, address }) => {
+    findBlockage: async ({ from, address }) => {
       tried.add(`${from} ${address}`);
       return from === cutOff ? 'No route to host' : null;
     },

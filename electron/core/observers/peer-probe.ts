@@ -1,14 +1,14 @@
 import { LabError } from '../../../shared/errors.ts';
 import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
-import { peerTraffic } from '../../../shared/verdict/mark-links.ts';
-import { tallyOf } from '../../../shared/verdict/quorum.ts';
-import { addressOn } from '../../engines/nodes/addresses.ts';
-import { readFile } from '../../engines/nodes/read-file.ts';
+import { getPeerTraffic } from '../../../shared/verdict/mark-links.ts';
+import { getTally } from '../../../shared/verdict/quorum.ts';
+import { findNodeAddress } from '../../engines/nodes/addresses.ts';
+import { readNodeFile } from '../../engines/nodes/read-file.ts';
 import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
 import { ClientPath } from './client-path.ts';
-import { withFollowersApart } from './followers-apart.ts';
-import type { ObservedLab, Part } from './observed-lab.ts';
+import { withDisconnectedFollowers } from './disconnected-followers.ts';
+import type { ObservedLab, ObserverPart } from './observed-lab.ts';
 import type { Observations } from './observer.ts';
 
 /** The timeout of a TCP handshake. A lost SYN is retransmitted after one second. */
@@ -33,7 +33,7 @@ export interface PeerCheck {
    * @param sockets those of the node `route.from`
    * @returns the error if the route is blocked; null if it is open, or the test was inconclusive
    */
-  whyBlocked(route: PeerRoute, sockets: NodeSockets): Promise<string | null>;
+  findBlockage(route: PeerRoute, sockets: NodeSockets): Promise<string | null>;
   /** Whether a node takes part. By default, all followers that vote do. */
   includes?(node: string): boolean;
 }
@@ -42,9 +42,9 @@ export interface PeerCheck {
 const handshakeCheck: PeerCheck = {
   code: 'replica/half-connected',
   isCheap: true,
-  whyBlocked: async ({ address }, sockets) => {
+  findBlockage: async ({ address }, sockets) => {
     const seconds = Math.ceil(handshakeTimeoutSeconds * sockets.timeoutFactor);
-    const output = await readFile(sockets, `knock:${address} ${seconds}`, (seconds + 3) * 1000).catch(
+    const output = await readNodeFile(sockets, `knock:${address} ${seconds}`, (seconds + 3) * 1000).catch(
       ignoreUnresponsive,
     );
     return output === null || output.length === 0 ? null : `${address}: ${output.toString()}`;
@@ -63,10 +63,10 @@ export function probePeers(
   check = handshakeCheck,
 ): <S extends DatabaseObservations>(observations: S) => S {
   const probe = lab.add(new PeerProbe(lab, check));
-  return (observations) => probe.judge(observations);
+  return (observations) => probe.annotate(observations);
 }
 
-class PeerProbe implements Part {
+class PeerProbe implements ObserverPart {
   #paths: ReadonlyMap<string, ClientPath> = new Map();
   #closed = false;
 
@@ -76,7 +76,7 @@ class PeerProbe implements Part {
   ) {}
 
   get waiting(): boolean {
-    return [...this.#paths.values()].some(({ isOpen }) => isOpen);
+    return [...this.#paths.values()].some(({ isPending }) => isPending);
   }
 
   close(): void {
@@ -84,7 +84,7 @@ class PeerProbe implements Part {
     this.#updatePaths([]);
   }
 
-  judge<S extends DatabaseObservations>(observations: S): S {
+  annotate<S extends DatabaseObservations>(observations: S): S {
     const blocked = this.#updatePaths(
       this.#closed ? [] : observations.databases.flatMap((one) => this.#listRoutes(one)),
     );
@@ -92,7 +92,7 @@ class PeerProbe implements Part {
     // One blocked direction is enough: a server that has a dead connection beside a good one can send its vote into
     // either.
     const databases = observations.databases.map((one) =>
-      withFollowersApart(one, (a, b) =>
+      withDisconnectedFollowers(one, (a, b) =>
         blocked.some(
           ({ database, from, to }) => database === one && [from, to].every((end) => end === a.node || end === b.node),
         ),
@@ -114,7 +114,7 @@ class PeerProbe implements Part {
    */
   #listRoutes(database: DatabaseView): readonly PeerRoute[] {
     const { nodes, links } = this.lab;
-    const { state, leader, voting } = tallyOf(database);
+    const { state, leader, voting } = getTally(database);
     if (!hasVotes(database) || state !== 'quorum' || leader === null) return [];
     const followers = database.replicas
       .filter(
@@ -123,11 +123,11 @@ class PeerProbe implements Part {
       .filter(({ node }) => this.check.includes?.(node) !== false);
     return followers.flatMap((replica) => {
       const { node: to } = replica;
-      const { port } = peerTraffic(database, replica);
-      const host = addressOn(nodes.named(to), links.mainNetwork ?? 'mgmt');
+      const { port } = getPeerTraffic(database, replica);
+      const host = findNodeAddress(nodes.findByName(to), links.mainNetwork ?? 'mgmt');
       if (port === undefined || host === null) return [];
       return followers.flatMap(({ node: from }) => {
-        const { loss, roundTrip: roundTripMs } = links.between(from, to, { port });
+        const { loss, roundTripMs } = links.between(from, to, { port });
         return from === to || loss + roundTripMs > 0 ? [] : { database, from, to, address: `${host}:${port}` };
       });
     });
@@ -151,7 +151,7 @@ class PeerProbe implements Part {
   #open(route: PeerRoute): ClientPath {
     const { lab, check } = this;
     const attempt = async (from: string) => {
-      const why = await check.whyBlocked(route, lab.sockets(lab.nodes.named(from)?.id ?? ''));
+      const why = await check.findBlockage(route, lab.sockets(lab.nodes.findByName(from)?.id ?? ''));
       if (why !== null) throw new LabError('source/silent', why);
     };
     const pace = check.isCheap ? 'often' : 'rarely';

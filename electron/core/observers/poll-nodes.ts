@@ -6,9 +6,9 @@ import type { ObservedLab, SourceOptions } from './observed-lab.ts';
 import { PolledSource } from './polled-source.ts';
 
 /** A query that is sent to every running node at regular intervals. */
-export interface Poll<Report> {
+export interface NodePoll<Report> {
   /**
-   * Queries one node, and must finish within a timeout, as `askSocket` does. Reports are compared as JSON.
+   * Queries one node, and must finish within a timeout, as `querySocket` does. Reports are compared as JSON.
    * @throws LabError if the node does not respond
    */
   probe(node: { readonly node: string; readonly sockets: NodeSockets }): Promise<Report>;
@@ -17,7 +17,7 @@ export interface Poll<Report> {
 }
 
 /** A node, with the result of polling it. */
-export interface Seen<Report> extends WatchedNode {
+export interface NodePollResult<Report> extends WatchedNode {
   /** True if the node is running, and responded to the last poll. */
   readonly answers: boolean;
   /** True while the initial poll is pending, so that it is too early to call the node unresponsive. */
@@ -28,7 +28,7 @@ export interface Seen<Report> extends WatchedNode {
 }
 
 /** Polls all nodes of a lab. @returns a function that gives the latest result for each */
-export function pollNodes<Report>(lab: ObservedLab, poll: Poll<Report>): () => readonly Seen<Report>[] {
+export function pollNodes<Report>(lab: ObservedLab, poll: NodePoll<Report>): () => readonly NodePollResult<Report>[] {
   const sources = lab.sources((options) => new ProbeSource(options, poll));
   return () =>
     sources.nodes.map((node) => {
@@ -44,9 +44,9 @@ export function pollNodes<Report>(lab: ObservedLab, poll: Poll<Report>): () => r
 }
 
 /** Builds the record of whether and when a source last responded. @param source what was queried, e.g. `PostgreSQL` */
-export function observedBy(
+export function toObserved(
   source: string,
-  { answers, asking, lastAnswerAt }: Pick<Seen<unknown>, 'answers' | 'asking' | 'lastAnswerAt'>,
+  { answers, asking, lastAnswerAt }: Pick<NodePollResult<unknown>, 'answers' | 'asking' | 'lastAnswerAt'>,
 ): Observed {
   return { source, observedAt: lastAnswerAt, answers, ...(asking ? { asking } : {}) };
 }
@@ -56,28 +56,28 @@ class ProbeSource<Report> extends PolledSource {
 
   constructor(
     private readonly options: SourceOptions,
-    private readonly query: Poll<Report>,
+    private readonly query: NodePoll<Report>,
   ) {
     super(options.now);
     void this.poll();
   }
 
-  protected async ask(): Promise<void> {
+  protected async pollOnce(): Promise<void> {
     const { node, sockets } = this.options;
     try {
       this.report = await this.query.probe({ node, sockets });
-      this.heard();
+      this.recordResponse();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      this.silent();
+      this.recordNoResponse();
     }
   }
 
-  protected asked(): void {
-    if (this.isNews(this.answers, this.report)) this.options.onChange();
+  protected afterPoll(): void {
+    if (this.hasResultChanged(this.answers, this.report)) this.options.onChange();
   }
 
-  protected pause(): number {
+  protected getPollIntervalMs(): number {
     return this.query.every ?? 1000;
   }
 }

@@ -68,13 +68,13 @@ export abstract class PolledSource {
    * Queries the server once, and calls {@link recordResponse} or {@link recordNoResponse}. Only rejects for bugs in
    * Quorate.
    */
-  protected abstract ask(): Promise<void>;
+  protected abstract pollOnce(): Promise<void>;
 
   /** Returns the time until the next poll. */
-  protected abstract pause(): number;
+  protected abstract getPollIntervalMs(): number;
 
   /** Called after each poll, successful or not, unless the node is paused or the source is closed by then. */
-  protected abstract asked(): void;
+  protected abstract afterPoll(): void;
 
   protected get closed(): boolean {
     return this.#closed;
@@ -91,25 +91,25 @@ export abstract class PolledSource {
   }
 
   /** True while a poll is in progress. */
-  protected get underWay(): boolean {
+  protected get isPollInProgress(): boolean {
     return this.#isPolling;
   }
 
   /** Whether these values differ from those of the last call, compared as JSON. */
-  protected isNews(...values: readonly unknown[]): boolean {
+  protected hasResultChanged(...values: readonly unknown[]): boolean {
     const before = this.#reported;
     this.#reported = JSON.stringify(values);
     return this.#reported !== before;
   }
 
   /** Records that the server has responded. */
-  protected heard(): void {
+  protected recordResponse(): void {
     this.#answers = this.open;
     this.#lastAnswerAt = this.now();
   }
 
   /** Records that the server has not responded. */
-  protected silent(): void {
+  protected recordNoResponse(): void {
     this.#answers = false;
   }
 
@@ -119,19 +119,20 @@ export abstract class PolledSource {
     this.#isPolling = true;
     this.#stopTimer();
     try {
-      await this.ask();
+      await this.pollOnce();
     } finally {
       this.#isPolling = false;
     }
     this.#hasPolled = true;
     if (!this.open) return;
-    this.asked();
+    this.afterPoll();
     this.pollLater();
   }
 
   /** Schedules the next poll after {@link getPollIntervalMs}, replacing any earlier schedule. */
   protected pollLater(): void {
     this.#stopTimer();
-    if (this.open && !this.#isPolling) this.#stopTimer = nodeTimers.after(this.pause(), () => void this.poll());
+    if (this.open && !this.#isPolling)
+      this.#stopTimer = nodeTimers.after(this.getPollIntervalMs(), () => void this.poll());
   }
 }

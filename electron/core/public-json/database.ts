@@ -1,18 +1,24 @@
-import type { DatabaseInfo, DatabaseView, Replica, Sync, Traits } from '../../../shared/model/database.ts';
+import type {
+  DatabaseInfo,
+  DatabaseView,
+  Replica,
+  ReplicaSync,
+  ReplicationTraits,
+} from '../../../shared/model/database.ts';
 import type { Observed } from '../../../shared/model/observed.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import { adviceKeys } from './advice.ts';
-import type { Keys } from './keys.ts';
+import type { JsonKeys } from './keys.ts';
 
 /** The public JSON keys that give the source and the age of an observed value. */
-export const observedKeys: Keys<Observed, Json.Observed> = {
+export const observedKeys: JsonKeys<Observed, Json.Observed> = {
   source: 'text',
   observedAt: 'number',
   answers: 'boolean',
   asking: 'flag',
 };
 
-const syncKeys: Keys<Sync, Json.Sync> = {
+const syncKeys: JsonKeys<ReplicaSync, Json.Sync> = {
   from: 'text',
   unset: 'flag',
   node: 'text',
@@ -27,7 +33,7 @@ const syncKeys: Keys<Sync, Json.Sync> = {
   lacks: 'number',
 };
 
-const replicaKeys: Keys<Replica, Json.Replica> = {
+const replicaKeys: JsonKeys<Replica, Json.Replica> = {
   node: 'text',
   kind: 'text',
   role: 'text',
@@ -61,7 +67,7 @@ const replicaKeys: Keys<Replica, Json.Replica> = {
   ...observedKeys,
 };
 
-const traitsKeys: Keys<Traits, Json.Traits> = {
+const traitsKeys: JsonKeys<ReplicationTraits, Json.Traits> = {
   decides: 'text',
   label: 'text',
   words: { leader: 'text', leaders: 'text', follower: 'text', term: 'text', inTerm: 'text', id: 'text' },
@@ -77,7 +83,7 @@ const traitsKeys: Keys<Traits, Json.Traits> = {
 };
 
 /** The public JSON keys of a database's static description, which is known before it runs. */
-export const databaseInfoKeys: Keys<DatabaseInfo, Json.DatabaseInfo> = {
+export const databaseInfoKeys: JsonKeys<DatabaseInfo, Json.DatabaseInfo> = {
   protocol: 'text',
   traits: traitsKeys,
   id: 'text',
@@ -90,7 +96,7 @@ export const databaseInfoKeys: Keys<DatabaseInfo, Json.DatabaseInfo> = {
  * The public JSON keys of an observed database with its replicas. These tables define what `--json` publishes of the
  * internal model; see `keys.ts`.
  */
-export const databaseKeys: Keys<DatabaseView, Json.Database> = {
+export const databaseKeys: JsonKeys<DatabaseView, Json.Database> = {
   ...databaseInfoKeys,
   electionTimer: 'number',
   needed: 'number',

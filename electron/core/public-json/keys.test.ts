@@ -1,5 +1,5 @@
 import { expect, expectTypeOf, it } from 'vitest';
-import { computed, from, publish, type Keys } from './keys.ts';
+import { computedKey, fromModelKey, toPublicJson, type JsonKeys } from './keys.ts';
 
 interface Model {
   readonly name: string;
@@ -14,22 +14,22 @@ interface Json {
 }
 
 it('keeps the keys and words that the model has renamed', () => {
-  const keys: Keys<Model, Json> = {
+  const keys: JsonKeys<Model, Json> = {
     name: 'text',
-    kind: computed('text', ({ kind }: Model) => (kind === 'new' ? 'old' : kind)),
-    pieces: from('parts', [{ size: 'number' }]),
+    kind: computedKey('text', ({ kind }: Model) => (kind === 'new' ? 'old' : kind)),
+    pieces: fromModelKey('parts', [{ size: 'number' }]),
   };
-  const json = publish<Model, Json>(keys, { name: 'a', kind: 'new', parts: [{ size: null, hidden: true }] });
+  const json = toPublicJson<Model, Json>(keys, { name: 'a', kind: 'new', parts: [{ size: null, hidden: true }] });
   expect(json).toStrictEqual({ name: 'a', kind: 'old', pieces: [{ size: null }] });
 });
 
 it('does not compile if the model would break a promise', () => {
   type Copied = { a: 'text' };
-  expectTypeOf<Copied>().toExtend<Keys<{ a: 'x'; more: 1 }, { a?: string | null }>>();
-  expectTypeOf<Copied>().not.toExtend<Keys<{ renamed?: string }, { a?: string }>>();
-  expectTypeOf<Copied>().not.toExtend<Keys<{ a: 'x' | 'new word' }, { a: 'x' }>>();
-  expectTypeOf<Copied>().not.toExtend<Keys<{ a: string | null }, { a: string }>>();
-  expectTypeOf<Copied>().not.toExtend<Keys<{ a?: string }, { a: string }>>();
-  expectTypeOf<Copied>().not.toExtend<Keys<{ a: string; b?: string }, { a: string; b?: string }>>();
-  expectTypeOf<{ a: 'any' }>().not.toExtend<Keys<{ a: { b: string } }, { a: { b: string } }>>();
+  expectTypeOf<Copied>().toExtend<JsonKeys<{ a: 'x'; more: 1 }, { a?: string | null }>>();
+  expectTypeOf<Copied>().not.toExtend<JsonKeys<{ renamed?: string }, { a?: string }>>();
+  expectTypeOf<Copied>().not.toExtend<JsonKeys<{ a: 'x' | 'new word' }, { a: 'x' }>>();
+  expectTypeOf<Copied>().not.toExtend<JsonKeys<{ a: string | null }, { a: string }>>();
+  expectTypeOf<Copied>().not.toExtend<JsonKeys<{ a?: string }, { a: string }>>();
+  expectTypeOf<Copied>().not.toExtend<JsonKeys<{ a: string; b?: string }, { a: string; b?: string }>>();
+  expectTypeOf<{ a: 'any' }>().not.toExtend<JsonKeys<{ a: { b: string } }, { a: { b: string } }>>();
 });

@@ -2,7 +2,7 @@
  * The type of a JSON value that has no keys of its own. `flag` is true or absent, `value` can have several types, and
  * `any` is an object whose keys are data.
  */
-export type Leaf = 'text' | 'number' | 'boolean' | 'flag' | 'value' | 'any';
+export type JsonLeafType = 'text' | 'number' | 'boolean' | 'flag' | 'value' | 'any';
 
 /**
  * A table that maps a value of the internal model to its public JSON, which is a stable interface. A leaf is copied,
@@ -10,7 +10,7 @@ export type Leaf = 'text' | 'number' | 'boolean' | 'flag' | 'value' | 'any';
  * published. The table does not compile if an entry is missing, or if the model no longer provides what the public type
  * promises.
  */
-export type Keys<Model, Json> = [Extract<Model, null>] extends [Json] ? NonNullKeys<Model & {}, Json & {}> : never;
+export type JsonKeys<Model, Json> = [Extract<Model, null>] extends [Json] ? NonNullKeys<Model & {}, Json & {}> : never;
 
 type NonNullKeys<Model, Json> = [Json] extends [Plain]
   ? [Model] extends [Json]
@@ -18,7 +18,7 @@ type NonNullKeys<Model, Json> = [Json] extends [Plain]
     : never
   : [Json] extends [readonly (infer JsonItem)[]]
     ? [Model] extends [readonly (infer Item)[]]
-      ? readonly [Keys<Item, JsonItem>]
+      ? readonly [JsonKeys<Item, JsonItem>]
       : never
     : string extends keyof Json
       ? [Required<Model>] extends [Json]
@@ -37,7 +37,7 @@ type Entry<Model, K extends PropertyKey, Json> =
   | ([Json] extends [Plain | null | undefined] ? Computed<Model, Json> : never);
 
 /** Ensures that a key which is required in the JSON is also required in the model. */
-type RequiredKeys<Model, Json> = [Extract<Model, undefined>] extends [Json] ? Keys<Model, Json> : never;
+type RequiredKeys<Model, Json> = [Extract<Model, undefined>] extends [Json] ? JsonKeys<Model, Json> : never;
 
 type Plain = string | number | boolean;
 type LeafOf<T> = [T] extends [true]
@@ -63,44 +63,45 @@ class From<Name, Inner> {
 
 class Computed<Model, Json> {
   constructor(
-    readonly keys: Leaf,
+    readonly keys: JsonLeafType,
     readonly valueIn: (model: Model) => Json,
   ) {}
 }
 
 /** Creates the entry for a public key that has another name in the model. */
-export const from = <const Name extends string, const Inner>(name: Name, keys: Inner) => new From(name, keys);
+export const fromModelKey = <const Name extends string, const Inner>(name: Name, keys: Inner) => new From(name, keys);
 
 /**
  * Creates the entry for a plain value that the model does not have in this form, e.g. a word that has been renamed in
  * the model.
  */
-export const computed = <Model, const Json>(leaf: Leaf, valueIn: (model: Model) => Json) => new Computed(leaf, valueIn);
+export const computedKey = <Model, const Json>(leaf: JsonLeafType, valueIn: (model: Model) => Json) =>
+  new Computed(leaf, valueIn);
 
 /** {@link JsonKeys} without its type parameters, for code that walks any such table. */
-export type AnyKeys = Leaf | readonly [AnyKeys] | { readonly [key: string]: AnyEntry };
-type AnyEntry = AnyKeys | From<string, AnyKeys> | Computed<unknown, unknown>;
+export type AnyJsonKeys = JsonLeafType | readonly [AnyJsonKeys] | { readonly [key: string]: AnyEntry };
+type AnyEntry = AnyJsonKeys | From<string, AnyJsonKeys> | Computed<unknown, unknown>;
 
 /** Whether this table describes a list. */
-export const isList = (keys: AnyKeys): keys is readonly [AnyKeys] => Array.isArray(keys);
+export const isListKeys = (keys: AnyJsonKeys): keys is readonly [AnyJsonKeys] => Array.isArray(keys);
 
 /** Returns the table for the value that an entry yields, whether that value is copied, renamed or computed. */
-export const keysOf = (entry: AnyEntry): AnyKeys =>
+export const getEntryKeys = (entry: AnyEntry): AnyJsonKeys =>
   entry instanceof From || entry instanceof Computed ? entry.keys : entry;
 
 /** Converts a value of the model to its public JSON, copying only the keys in the table. */
-export function publish<Model, Json>(keys: Keys<Model, Json>, value: Model): Json {
-  return copy(keys as AnyKeys, value) as Json;
+export function toPublicJson<Model, Json>(keys: JsonKeys<Model, Json>, value: Model): Json {
+  return copy(keys as AnyJsonKeys, value) as Json;
 }
 
-function copy(keys: AnyKeys, value: unknown): unknown {
+function copy(keys: AnyJsonKeys, value: unknown): unknown {
   if (value === null || value === undefined || typeof keys === 'string') return value;
-  if (isList(keys)) return (value as readonly unknown[]).map((item) => copy(keys[0], item));
+  if (isListKeys(keys)) return (value as readonly unknown[]).map((item) => copy(keys[0], item));
   const model = value as Readonly<Record<string, unknown>>;
   const json: Record<string, unknown> = {};
   for (const [key, entry] of Object.entries(keys)) {
     const part = entry instanceof Computed ? entry.valueIn(model) : model[entry instanceof From ? entry.name : key];
-    if (part !== undefined) json[key] = copy(keysOf(entry), part);
+    if (part !== undefined) json[key] = copy(getEntryKeys(entry), part);
   }
   return json;
 }

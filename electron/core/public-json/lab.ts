@@ -1,4 +1,4 @@
-import type { EntityView, Fact } from '../../../shared/model/entity.ts';
+import type { EntityView, EntityFact } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LogicalView } from '../../../shared/model/logical-view.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
@@ -9,15 +9,15 @@ import type * as Json from '../../../shared/public/index.ts';
 import type { VerdictSummary } from '../../../shared/verdict/summary.ts';
 import { warningKeys } from './advice.ts';
 import { databaseKeys, observedKeys } from './database.ts';
-import { from, type Keys } from './keys.ts';
+import { fromModelKey, type JsonKeys } from './keys.ts';
 
 /** A lab's view together with its verdict. The text of `headline` can depend on the current time. */
-export interface JudgedView extends LabView {
+export interface LabViewWithVerdict extends LabView {
   readonly verdict: VerdictSummary;
   readonly headline: Pick<VerdictSummary, 'text' | 'detail' | 'mark'>;
 }
 
-const linkStateKeys: Keys<LinkState, Json.LinkState> = {
+const linkStateKeys: JsonKeys<LinkState, Json.LinkState> = {
   from: 'text',
   to: 'text',
   delayMs: 'number',
@@ -29,13 +29,13 @@ const linkStateKeys: Keys<LinkState, Json.LinkState> = {
 };
 
 /** The public JSON keys of a link fault, with its network. */
-export const labLinkKeys: Keys<LabLink, Json.LabLink> = { ...linkStateKeys, network: 'text' };
+export const labLinkKeys: JsonKeys<LabLink, Json.LabLink> = { ...linkStateKeys, network: 'text' };
 
-const factKeys: Keys<Fact, Json.Fact> = { label: 'text', value: 'text', explains: 'flag' };
+const factKeys: JsonKeys<EntityFact, Json.Fact> = { label: 'text', value: 'text', explains: 'flag' };
 
-const nodeKeys: Keys<NodeView, Json.Node> = {
+const nodeKeys: JsonKeys<NodeView, Json.Node> = {
   name: 'text',
-  aside: from('auxiliary', 'text'),
+  aside: fromModelKey('auxiliary', 'text'),
   entry: 'flag',
   client: 'flag',
   outside: 'flag',
@@ -56,7 +56,7 @@ const nodeKeys: Keys<NodeView, Json.Node> = {
   answers: observedKeys,
 };
 
-const memberKeys: Keys<MemberView, Json.Member> = {
+const memberKeys: JsonKeys<MemberView, Json.Member> = {
   name: 'text',
   node: 'text',
   address: 'text',
@@ -71,7 +71,7 @@ const memberKeys: Keys<MemberView, Json.Member> = {
 };
 
 /** The public JSON keys of an entity: an object of a product, such as an LXD instance. */
-export const entityKeys: Keys<EntityView, Json.Entity> = {
+export const entityKeys: JsonKeys<EntityView, Json.Entity> = {
   kind: 'text',
   name: 'text',
   state: 'text',
@@ -81,7 +81,7 @@ export const entityKeys: Keys<EntityView, Json.Entity> = {
   command: 'text',
 };
 
-const logicalKeys: Keys<LogicalView, Json.Logical> = {
+const logicalKeys: JsonKeys<LogicalView, Json.Logical> = {
   switches: [{ name: 'text', ports: 'number' }],
   routers: [{ name: 'text', ports: 'number' }],
   ports: [
@@ -103,9 +103,9 @@ const logicalKeys: Keys<LogicalView, Json.Logical> = {
 };
 
 /** The public JSON keys of an action in a lab file. */
-export const nextActionKeys: Keys<NextAction, Json.NextAction> = { do: 'text', on: 'text', with: 'any' };
+export const nextActionKeys: JsonKeys<NextAction, Json.NextAction> = { do: 'text', on: 'text', with: 'any' };
 
-const labRequestKeys: Keys<LabRequest, Json.LabRequest> = {
+const labRequestKeys: JsonKeys<LabRequest, Json.LabRequest> = {
   name: 'text',
   recipe: 'text',
   recipeVersion: 'text',
@@ -118,7 +118,7 @@ const labRequestKeys: Keys<LabRequest, Json.LabRequest> = {
 };
 
 /** The public JSON keys of a verdict: how many nodes a lab can lose. */
-export const verdictKeys: Keys<VerdictSummary, Json.Verdict> = {
+export const verdictKeys: JsonKeys<VerdictSummary, Json.Verdict> = {
   text: 'text',
   detail: 'text',
   mark: 'text',
@@ -131,7 +131,7 @@ export const verdictKeys: Keys<VerdictSummary, Json.Verdict> = {
  * The public JSON keys of a lab that `quorate inspect` and conditions have in common. The two differ only in the form
  * of `entities`. These tables define what is published of the internal model; see `keys.ts`.
  */
-export const labKeys: Keys<Omit<JudgedView, 'entities'>, Omit<Json.Lab, 'entities'>> = {
+export const labJsonKeys: JsonKeys<Omit<LabViewWithVerdict, 'entities'>, Omit<Json.Lab, 'entities'>> = {
   name: 'text',
   request: labRequestKeys,
   recipeTitle: 'text',

@@ -5,7 +5,7 @@ import type { FileDatabase, RecipeFile } from './format/recipe-file.ts';
  * Converts a database declared in a recipe folder's `recipe.yaml` to the `DatabaseInfo` that product-independent code
  * uses.
  */
-export function databaseInfo(database: FileDatabase, file: Pick<RecipeFile, 'databases' | 'founders'>): DatabaseInfo {
+export function toDatabaseInfo(database: FileDatabase, file: Pick<RecipeFile, 'databases' | 'founders'>): DatabaseInfo {
   const { id, title, short, label, kind, words, ports } = database;
   // The title of the failover manager, if any, that needs this database in order to promote a replica.
   const manager = file.databases.find(({ promotedBy }) => promotedBy?.needs === id)?.promotedBy?.title;

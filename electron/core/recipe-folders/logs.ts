@@ -33,7 +33,7 @@ export const serviceLog = (name: string): LogFile => ({
  * Lists the log files of a recipe folder: the output of each service, then the recipe's other logs. A line of those has
  * a time if it begins with an ISO 8601 timestamp.
  */
-export function logsOf({ services, logs }: Pick<RecipeFile, 'services' | 'logs'>): readonly LogFile[] {
+export function listRecipeLogs({ services, logs }: Pick<RecipeFile, 'services' | 'logs'>): readonly LogFile[] {
   const time = /^\[?([\d-]{10}[T ][\d:]{8}(?:\.\d+)?)(?:,\d+)?(?:Z|\+00:?00| UTC)?\]? /;
   return [
     ...services.map(({ name }) => serviceLog(name)),

@@ -1,12 +1,12 @@
 import type { ReviewedPrivilege } from '../../../shared/model/recipe-folder.ts';
 import type { Privilege } from '../../../shared/model/recipe.ts';
-import type { Need } from '../../engines/specs.ts';
+import type { NodeCapability } from '../../engines/specs.ts';
 
 /**
  * Quorate's own description of what `engines/docker/needs.ts` grants for each need (a privilege that a recipe requests
  * for its nodes). The author supplies only the reason, so a recipe cannot understate what it gets.
  */
-const needDescriptions: Readonly<Record<Need, Pick<ReviewedPrivilege, 'text' | 'level'>>> = {
+const needDescriptions: Readonly<Record<NodeCapability, Pick<ReviewedPrivilege, 'text' | 'level'>>> = {
   'low-ports': { level: 'usual', text: 'NET_BIND_SERVICE: listen on ports below 1024' },
   'all-files': { level: 'usual', text: 'CHOWN, DAC_OVERRIDE: use the files of all users in the node' },
   'file-modes': { level: 'usual', text: 'FOWNER: change the modes of all files in the node' },
@@ -29,13 +29,13 @@ const needDescriptions: Readonly<Record<Need, Pick<ReviewedPrivilege, 'text' | '
 };
 
 /** The names of all needs, the most harmless first. */
-export const needNames = Object.keys(needDescriptions) as [Need, ...Need[]];
+export const needNames = Object.keys(needDescriptions) as [NodeCapability, ...NodeCapability[]];
 
 /** The needs that a recipe declares, each with the author's reason. */
-export type Needs = Readonly<Partial<Record<Need, string>>>;
+export type DeclaredNeeds = Readonly<Partial<Record<NodeCapability, string>>>;
 
 /** Describes the needs of a recipe for its review, the most harmless first. */
-export function explainNeeds(needs: Needs): readonly ReviewedPrivilege[] {
+export function explainNeeds(needs: DeclaredNeeds): readonly ReviewedPrivilege[] {
   return needNames.flatMap((need) => {
     const reason = needs[need];
     return reason === undefined ? [] : [{ need, reason, ...needDescriptions[need] }];
@@ -43,7 +43,7 @@ export function explainNeeds(needs: Needs): readonly ReviewedPrivilege[] {
 }
 
 /** Describes the needs of a recipe in the form of `RecipeInfo.privileges`. */
-export function privilegesOf(needs: Needs): readonly Privilege[] {
+export function toPrivileges(needs: DeclaredNeeds): readonly Privilege[] {
   return explainNeeds(needs).map(({ text, reason, level }) => ({
     text: `${text}. The recipe's reason: ${reason.replace(/\.$/, '')}`,
     ...(level === 'host' ? { overHost: true } : {}),
@@ -51,4 +51,4 @@ export function privilegesOf(needs: Needs): readonly Privilege[] {
 }
 
 /** Whether a need weakens the isolation between a container and its host. */
-export const reachesHost = (need: Need): boolean => needDescriptions[need].level === 'host';
+export const weakensHostIsolation = (need: NodeCapability): boolean => needDescriptions[need].level === 'host';

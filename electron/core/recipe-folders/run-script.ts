@@ -1,15 +1,16 @@
-import type { Subnets } from '../../engines/subnets.ts';
+import type { LabSubnets } from '../../engines/subnets.ts';
 import { on } from '../recipes/commands.ts';
-import { placeOf } from '../recipes/lab-objects.ts';
+import { getNodeAddresses } from '../recipes/lab-objects.ts';
 import type { NetworkRole } from '../recipes/recipe.ts';
 import type { NodeCommand } from '../steps/step.ts';
-import type { Script } from './format/recipe-file.ts';
+import type { BashScript } from './format/recipe-file.ts';
 
 /** The only network of a lab that is deployed from a recipe folder. */
-export const network: NetworkRole = { role: 'mgmt', title: 'Management', internal: true };
+export const folderLabNetwork: NetworkRole = { role: 'mgmt', title: 'Management', internal: true };
 
 /** Returns a node's IP address in the lab's network. */
-export const addressOf = (node: string, subnets: Subnets): string => placeOf(node, subnets).address[network.role] ?? '';
+export const getFolderNodeAddress = (node: string, subnets: LabSubnets): string =>
+  getNodeAddresses(node, subnets).address[folderLabNetwork.role] ?? '';
 
 /**
  * Builds the argv that runs a recipe's Bash script in a node, optionally as another user. Steps use the node's
@@ -17,13 +18,13 @@ export const addressOf = (node: string, subnets: Subnets): string => placeOf(nod
  * @param timeoutMs the caller enforces this timeout too, but root in a node may be unable to kill the processes of
  *   another user, so that user's `timeout` command does it
  */
-export function scriptWords(script: Script, user: string | null, timeoutMs: number): readonly string[] {
+export function buildScriptArgv(script: BashScript, user: string | null, timeoutMs: number): readonly string[] {
   const asUser = user === null ? [] : ['as-user', user, 'timeout', '-s', 'KILL', String(timeoutMs / 1000 + 0.5)];
   return [...asUser, 'bash', '-eu', '-o', 'pipefail', '-c', script];
 }
 
 /** Builds the plan command that runs a recipe's script in a node, as `user`, or as root if that is null. */
-export const scriptOn = (node: string, script: Script, user: string | null): NodeCommand => ({
+export const scriptCommand = (node: string, script: BashScript, user: string | null): NodeCommand => ({
   ...on(node, 'run-script', ...(user === null ? [] : ['--user', user])),
   stdin: [script],
 });
@@ -32,7 +33,9 @@ export const scriptOn = (node: string, script: Script, user: string | null): Nod
  * Builds the script variables `addresses` and `members`, which list all members.
  * @param members the node names, each with its address
  */
-export function memberValues(members: readonly (readonly [node: string, address: string])[]): Record<string, string> {
+export function buildMemberVariables(
+  members: readonly (readonly [node: string, address: string])[],
+): Record<string, string> {
   return {
     addresses: members.map(([, address]) => address).join(' '),
     members: members.map((member) => member.join('=')).join(' '),
@@ -40,11 +43,11 @@ export function memberValues(members: readonly (readonly [node: string, address:
 }
 
 /** Like {@link buildMemberVariables}, for nodes that are given by name only. */
-export const valuesOfNodes = (nodes: readonly string[], subnets: Subnets): Record<string, string> =>
-  memberValues(nodes.map((node) => [node, addressOf(node, subnets)]));
+export const buildNodeListVariables = (nodes: readonly string[], subnets: LabSubnets): Record<string, string> =>
+  buildMemberVariables(nodes.map((node) => [node, getFolderNodeAddress(node, subnets)]));
 
 /**
  * Whether a script contains a variable's name as a whole word, and so may use it. `name` must consist of letters and
  * digits.
  */
-export const mentions = (script: Script, name: string): boolean => new RegExp(`\\b${name}\\b`).test(script);
+export const mentionsVariable = (script: BashScript, name: string): boolean => new RegExp(`\\b${name}\\b`).test(script);

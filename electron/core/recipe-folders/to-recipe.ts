@@ -1,26 +1,26 @@
 import type { KnownPort } from '../recipes/known-port.ts';
-import { untilEnded } from '../recipes/commands.ts';
+import { waitForExitCommand } from '../recipes/commands.ts';
 import { defineRecipe } from '../recipes/define-recipe.ts';
 import type { Recipe } from '../recipes/recipe.ts';
-import { canaryOf } from './client/canary.ts';
-import { databaseInfo } from './database-info.ts';
+import { buildCanaryClientSpec } from './client/canary.ts';
+import { toDatabaseInfo } from './database-info.ts';
 import type { RecipeFile } from './format/recipe-file.ts';
-import { logsOf } from './logs.ts';
-import { observeStatus } from './observe/observe-status.ts';
+import { listRecipeLogs } from './logs.ts';
+import { createStatusObserver } from './observe/observe-status.ts';
 import { folderWarnings } from './observe/warnings.ts';
-import { actionsOf } from './plans/actions.ts';
-import { FolderCopies } from './plans/copies.ts';
-import { addSteps, deploySteps } from './plans/deploy.ts';
-import { checkSize } from './plans/refusals.ts';
-import { formParameter, forms } from './plans/nodes.ts';
-import { removeSteps } from './plans/remove.ts';
-import { privilegesOf } from './privileges.ts';
-import { network } from './run-script.ts';
+import { buildFolderActions } from './plans/actions.ts';
+import { FolderReplicaComparer } from './plans/replica-comparer.ts';
+import { planFolderAddMember, planFolderDeploy } from './plans/deploy.ts';
+import { checkMinimumClusterSize } from './plans/refusals.ts';
+import { formParameter, shouldFormCluster } from './plans/nodes.ts';
+import { planFolderRemoveMember } from './plans/remove.ts';
+import { toPrivileges } from './privileges.ts';
+import { folderLabNetwork } from './run-script.ts';
 import type { DiskPart } from '../recipes/disk.ts';
-import { dataOf } from './plans/data.ts';
-import { recoveryOf } from './plans/recover.ts';
-import { versionsOf } from './plans/upgrade.ts';
-import { previousImage } from './storage/recipe-images.ts';
+import { buildFolderRecipeData } from './plans/data.ts';
+import { buildFolderRecoveryAction } from './plans/recover.ts';
+import { buildFolderVersions } from './plans/upgrade.ts';
+import { getPreviousImageName } from './storage/recipe-images.ts';
 
 /**
  * Converts the validated `recipe.yaml` of a recipe folder into an ordinary `Recipe`, the same interface that built-in
@@ -29,7 +29,7 @@ import { previousImage } from './storage/recipe-images.ts';
  */
 export function toRecipe(file: RecipeFile, { image }: { readonly image: string }): Recipe {
   const canResize = file.join.length > 0;
-  const canary = canaryOf(file);
+  const canary = buildCanaryClientSpec(file);
   const { upgrade, recoverQuorum, data } = file;
   const diskParts = file.databases.flatMap(({ data: dataFolder, writtenBy }): readonly DiskPart[] =>
     dataFolder === null
@@ -45,33 +45,38 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
       defaultNodes: file.nodes.default,
       maxNodes: file.nodes.max,
       memoryMiB: file.memoryMiB,
-      databases: file.databases.map((database) => databaseInfo(database, file)),
+      databases: file.databases.map((database) => toDatabaseInfo(database, file)),
       warnings: folderWarnings,
       parameters: [...file.settings, formParameter],
       console: file.console,
       ...(file.connect.length === 0 ? {} : { connections: file.connect }),
-      privileges: privilegesOf(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))),
+      privileges: toPrivileges(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))),
       canResize,
       objects: false,
     },
     image,
-    check: (request) => checkSize(file, request),
-    networks: () => [network],
-    deploy: (lab) => deploySteps(file, lab, image),
-    ...(canResize ? { addMember: (lab) => addSteps(file, lab), removeMember: (lab) => removeSteps(file, lab) } : {}),
-    actions: [...actionsOf(file), ...(recoverQuorum === null ? [] : [recoveryOf(file, recoverQuorum)])],
-    ...(upgrade && { versions: versionsOf(file, upgrade, previousImage(image)) }),
-    ...(data && { data: dataOf(file, data) }),
+    check: (request) => checkMinimumClusterSize(file, request),
+    networks: () => [folderLabNetwork],
+    deploy: (lab) => planFolderDeploy(file, lab, image),
+    ...(canResize
+      ? { addMember: (lab) => planFolderAddMember(file, lab), removeMember: (lab) => planFolderRemoveMember(file, lab) }
+      : {}),
+    actions: [
+      ...buildFolderActions(file),
+      ...(recoverQuorum === null ? [] : [buildFolderRecoveryAction(file, recoverQuorum)]),
+    ],
+    ...(upgrade && { versions: buildFolderVersions(file, upgrade, getPreviousImageName(image)) }),
+    ...(data && { data: buildFolderRecipeData(file, data) }),
     ...(diskParts.length > 0 && { disk: { parts: diskParts } }),
     ...(canary === null ? {} : { canary }),
-    copies: (lab) => new FolderCopies(file, lab),
-    observe: observeStatus(file),
-    logs: logsOf(file),
+    copies: (lab) => new FolderReplicaComparer(file, lab),
+    observe: createStatusObserver(file),
+    logs: listRecipeLogs(file),
     ports: () => listKnownPorts(file),
     programs: new RegExp(`^(?:${[...file.programs, 'node-status', 'ask-http'].join('|').replaceAll('.', '\\.')})$`),
-    waitUntilIdle: untilEnded('run-script', 180),
+    waitUntilIdle: waitForExitCommand('run-script', 180),
     respondsUnformed: true,
-    formsCluster: forms,
+    formsCluster: shouldFormCluster,
   });
 }
 

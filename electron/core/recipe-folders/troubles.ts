@@ -1,14 +1,14 @@
 import { fillSmallDisk, freeSmallDisk, nodeTroubles, serviceTroubles } from '../recipes/troubles/common.ts';
-import { cannotStage, type Trouble } from '../recipes/troubles/trouble.ts';
-import { mainDatabase, type FileDatabase, type RecipeFile } from './format/recipe-file.ts';
+import { cannotStageExitCode, type Trouble } from '../recipes/troubles/trouble.ts';
+import { getMainDatabase, type FileDatabase, type RecipeFile } from './format/recipe-file.ts';
 
 /**
  * Lists the troubles (scripted faults with an expected diagnosis) of a recipe folder: the generic ones derived from its
  * services, data and membership, followed by those that it declares. A declared trouble replaces a generic one of the
  * same name.
  */
-export function troublesOf(file: RecipeFile): readonly Trouble[] {
-  const main = mainDatabase(file);
+export function listRecipeTroubles(file: RecipeFile): readonly Trouble[] {
+  const main = getMainDatabase(file);
   const services = [...new Set(file.databases.flatMap(({ service }) => service ?? []))];
   const generic = [
     ...nodeTroubles(main.leaderless ? null : main.words),
@@ -63,7 +63,7 @@ function buildDataTroubles({ data, service }: FileDatabase): readonly Trouble[] 
       { on: 'follower', run, user },
       { on: 'follower', run: `systemctl start ${service}` },
     ] as const;
-  const moveToSmallDisk = `[ "$(du -sm ${data.path} | cut -f1)" -lt 50 ] || exit ${cannotStage}
+  const moveToSmallDisk = `[ "$(du -sm ${data.path} | cut -f1)" -lt 50 ] || exit ${cannotStageExitCode}
 mv ${data.path} /dev/shm/data && ln -s /dev/shm/data ${data.path}`;
   const says = { about: 'follower' } as const;
   return [

@@ -1,16 +1,16 @@
 import { LabError } from '../../../shared/errors.ts';
 import { hasVotes, isCutFrom, type DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { someNodes } from '../../../shared/text/link-summary.ts';
+import { formatNodeList } from '../../../shared/text/link-summary.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { isCutOffAlone } from '../../../shared/verdict/promotion-forecast.ts';
-import { tallyOf } from '../../../shared/verdict/quorum.ts';
-import { quoted } from '../../../shared/verdict/remedy.ts';
+import { getTally } from '../../../shared/verdict/quorum.ts';
+import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
 import type { Step } from '../steps/step.ts';
 import { procedureStep } from './commands.ts';
-import { replicaOn } from './promote-by-hand.ts';
+import { findReplica } from './manual-promotion.ts';
 
-export { beyondCut } from '../../../shared/verdict/beyond-cut.ts';
+export { listNodesBeyondCut } from '../../../shared/verdict/beyond-cut.ts';
 
 // Checks that keep actions from working across a cut link. The container engine can run commands in every node,
 // whatever the state of the links, but an administrator on one side of a partition could not (docs/headline.md).
@@ -20,21 +20,21 @@ export { beyondCut } from '../../../shared/verdict/beyond-cut.ts';
  * @param message the reason, without a full stop
  * @param alternative a sentence that offers another option than ending the cut
  */
-export const cutError = (lab: string, message: string, alternative = ''): LabError =>
+export const createCutLinkError = (lab: string, message: string, alternative = ''): LabError =>
   new LabError('input/invalid', `${message}. Nothing was changed.`, {
     field: 'node',
-    fix: `End the cut first: ${quoted(lab, { do: 'heal' })}${alternative === '' ? '' : `. ${alternative}`}`,
+    fix: `End the cut first: ${quoteRemedy(lab, { do: 'heal' })}${alternative === '' ? '' : `. ${alternative}`}`,
   });
 
 /**
  * Returns the first quorum-based database whose quorum this node cannot use because of a cut link. Cluster commands
  * would hang on such a node.
  */
-export function quorumBeyondCut(view: LabView | null, node: string): DatabaseView | undefined {
+export function findUnreachableQuorum(view: LabView | null, node: string): DatabaseView | undefined {
   return view?.databases.filter(hasVotes).find((database) => {
-    const replica = replicaOn(database, node);
-    if (replica?.cutFrom?.some((other) => replicaOn(database, other)?.answers === true) !== true) return false;
-    const { state, leader, members, voting } = tallyOf(database);
+    const replica = findReplica(database, node);
+    if (replica?.cutFrom?.some((other) => findReplica(database, other)?.answers === true) !== true) return false;
+    const { state, leader, members, voting } = getTally(database);
     if (state === 'lost') return database.withoutQuorum === undefined;
     return (
       (leader !== null && isCutFrom(replica, leader)) ||
@@ -47,26 +47,30 @@ export function quorumBeyondCut(view: LabView | null, node: string): DatabaseVie
  * Sorts nodes by connectivity, otherwise keeping their order: first those without cut links, then those cut from some
  * other node, and last those cut from a quorum.
  */
-export function bestLinked(view: LabView | null, nodes: readonly string[]): readonly string[] {
-  const isCut = (node: string) => view?.databases.some((one) => replicaOn(one, node)?.cutFrom !== undefined) === true;
-  const rank = (node: string) => (!isCut(node) ? 0 : quorumBeyondCut(view, node) === undefined ? 1 : 2);
+export function sortByConnectivity(view: LabView | null, nodes: readonly string[]): readonly string[] {
+  const isCut = (node: string) => view?.databases.some((one) => findReplica(one, node)?.cutFrom !== undefined) === true;
+  const rank = (node: string) => (!isCut(node) ? 0 : findUnreachableQuorum(view, node) === undefined ? 1 : 2);
   return nodes.toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** @throws LabError 'input/invalid' if a cut link keeps the server on `node` from replicating from `source` */
 export function refuseCutSource(lab: string, database: DatabaseView | undefined, node: string, source: string): void {
-  if (isCutFrom(replicaOn(database, node), source))
-    throw cutError(lab, `${node} cannot replicate from ${source}, because their link is cut`);
+  if (isCutFrom(findReplica(database, node), source))
+    throw createCutLinkError(lab, `${node} cannot replicate from ${source}, because their link is cut`);
 }
 
 /**
  * @throws LabError 'input/invalid' if the replica that is to be promoted is cut off on its own, while the other
  *   replicas still work together
  */
-export function refuseAlone(lab: string, database: DatabaseView | undefined, node: string): void {
+export function refuseIsolatedCandidate(lab: string, database: DatabaseView | undefined, node: string): void {
   if (database === undefined || !isCutOffAlone(database, node)) return;
-  const anyway = quoted(lab, { do: 'action', action: 'promote', node, settings: { others: false } });
-  throw cutError(lab, `${node} is cut off, so no other server could follow it`, `To cause split brain: ${anyway}`);
+  const anyway = quoteRemedy(lab, { do: 'action', action: 'promote', node, settings: { others: false } });
+  throw createCutLinkError(
+    lab,
+    `${node} is cut off, so no other server could follow it`,
+    `To cause split brain: ${anyway}`,
+  );
 }
 
 /**
@@ -74,12 +78,16 @@ export function refuseAlone(lab: string, database: DatabaseView | undefined, nod
  * @param unreachable the nodes on the other side of the cut
  * @param active the unreachable nodes that accept writes
  */
-export function leaveSteps(node: string, unreachable: readonly string[], active: readonly string[]): readonly Step[] {
+export function unreachableNodesSteps(
+  node: string,
+  unreachable: readonly string[],
+  active: readonly string[],
+): readonly Step[] {
   if (unreachable.length === 0) return [];
-  const cannot = `An operator on the side of ${node} cannot reach ${someNodes(unreachable)}.`;
-  const effect = `${someNodes(active)} ${plural(active.length, 'keeps its role', 'keep their roles')}, so the promotion causes split brain.`;
+  const cannot = `An operator on the side of ${node} cannot reach ${formatNodeList(unreachable)}.`;
+  const effect = `${formatNodeList(active)} ${plural(active.length, 'keeps its role', 'keep their roles')}, so the promotion causes split brain.`;
   const message = active.length === 0 ? cannot : `${cannot} ${effect}`;
   return [
-    procedureStep('beyond-cut', `Leave ${someNodes(unreachable)} beyond the cut`, () => Promise.resolve(message)),
+    procedureStep('beyond-cut', `Leave ${formatNodeList(unreachable)} beyond the cut`, () => Promise.resolve(message)),
   ];
 }

@@ -19,7 +19,7 @@ export interface Catalogue<R = Recipe> {
  * The networks of a lab, from an engine, a plan or a snapshot. If the lab was deployed from a recipe folder, their
  * labels contain that recipe.
  */
-export type Carriers = readonly { readonly labels: Readonly<Record<string, string>> }[];
+export type RecipeNetworks = readonly { readonly labels: Readonly<Record<string, string>> }[];
 
 /** Access to recipes that are defined by folders. Each version of a folder is identified by the hash of its files. */
 export interface RecipeFolders {
@@ -27,7 +27,7 @@ export interface RecipeFolders {
    * Returns one version of a recipe folder.
    * @throws LabError 'source/unreadable' if neither the networks' labels nor this machine have a readable copy of it
    */
-  withHash(name: string, hash: string, networks: Carriers): Recipe;
+  withHash(name: string, hash: string, networks: RecipeNetworks): Recipe;
   /**
    * Loads the current contents of a recipe folder, without running anything.
    * @param path absolute
@@ -38,7 +38,7 @@ export interface RecipeFolders {
    * @throws LabError 'input/unapproved' unless the user has agreed that these nodes are created, and their image is
    *   built
    */
-  refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], networks: Carriers): Promise<void>;
+  refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], networks: RecipeNetworks): Promise<void>;
 }
 
 /** The fields that identify a recipe in a lab, a snapshot or a walkthrough. */
@@ -49,10 +49,10 @@ type RecipeReference = Pick<RequestInput, 'recipe' | 'recipeVersion'>;
  * @param lab can be left out if this process has looked the lab up before, or the request is new
  * @throws LabError 'input/unknown' | 'source/unreadable'
  */
-export function recipeOf<R extends Pick<Recipe, 'version'>>(
+export function getLabRecipe<R extends Pick<Recipe, 'version'>>(
   recipes: Catalogue<R>,
   { recipe: name, recipeVersion }: RecipeReference,
-  lab: { readonly networks: Carriers } | null = null,
+  lab: { readonly networks: RecipeNetworks } | null = null,
 ): R | Recipe {
   if (recipeVersion !== undefined && recipes.folders !== undefined)
     return recipes.folders.withHash(name, recipeVersion, lab?.networks ?? []);
@@ -65,11 +65,11 @@ export function recipeOf<R extends Pick<Recipe, 'version'>>(
 /**
  * Like {@link getLabRecipe}, but returns undefined instead of throwing. For callers that also work without the recipe.
  */
-export function knownRecipeOf<R extends Pick<Recipe, 'version'>>(
-  ...args: Parameters<typeof recipeOf<R>>
+export function findLabRecipe<R extends Pick<Recipe, 'version'>>(
+  ...args: Parameters<typeof getLabRecipe<R>>
 ): R | Recipe | undefined {
   try {
-    return recipeOf(...args);
+    return getLabRecipe(...args);
   } catch (error) {
     if (error instanceof LabError) return undefined;
     throw error;
@@ -80,7 +80,7 @@ export function knownRecipeOf<R extends Pick<Recipe, 'version'>>(
  * Returns a view of the catalogue for reading one file in the directory `base`. That file can refer to a recipe as
  * `./folder`.
  */
-export function beside<R>(recipes: Catalogue<R>, base: string): Catalogue<R> {
+export function withBaseDirectory<R>(recipes: Catalogue<R>, base: string): Catalogue<R> {
   let cached: readonly R[] | undefined;
   return {
     get: (name) => recipes.get(name),

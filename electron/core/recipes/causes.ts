@@ -3,8 +3,8 @@ import type { Quote } from '../../../shared/model/quote.ts';
 import type { Advice } from '../../../shared/verdict/remedy.ts';
 import type { ErrorReason } from '../../../shared/errors.ts';
 import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
-import { readEnd } from '../../engines/nodes/read-file.ts';
-import { readLines, type LogFile } from './log-file.ts';
+import { readNodeFileTail } from '../../engines/nodes/read-file.ts';
+import { parseLogLines, type LogFile } from './log-file.ts';
 
 /**
  * A known cause of an error, with advice on repairing it. It is matched either by a pattern in the product's own
@@ -25,7 +25,7 @@ export const unknownCause = (suggestions = ''): Advice => ({
 });
 
 /** Returns the advice of the first known cause that matches the quoted error, together with the quote. */
-export function explain(quote: Quote | null, known: readonly KnownCause[], reason?: ErrorReason): Advice {
+export function explainError(quote: Quote | null, known: readonly KnownCause[], reason?: ErrorReason): Advice {
   if (quote === null) return unknownCause();
   for (const cause of known) {
     if ('reason' in cause) {
@@ -39,12 +39,16 @@ export function explain(quote: Quote | null, known: readonly KnownCause[], reaso
 }
 
 /** Converts a log line into a quote that a warning can show. */
-export const quoteOf = ({ node, text, file, at }: LogLine): Quote => ({ node, text, log: { file, at } });
+export const quoteLogLine = ({ node, text, file, at }: LogLine): Quote => ({ node, text, log: { file, at } });
 
 /**
  * Reads the lines in the last 16 KiB of a log, parsed as on the Logs screen. Returns null if the log cannot be read.
  */
-export async function lastLines(sockets: NodeSockets, node: string, log: LogFile): Promise<readonly LogLine[] | null> {
-  const text = await readEnd(sockets, log.path, log.owner);
-  return text === null ? null : readLines(text, log, { node, before: null, changedAt: Date.now() });
+export async function readLastLogLines(
+  sockets: NodeSockets,
+  node: string,
+  log: LogFile,
+): Promise<readonly LogLine[] | null> {
+  const text = await readNodeFileTail(sockets, log.path, log.owner);
+  return text === null ? null : parseLogLines(text, log, { node, before: null, changedAt: Date.now() });
 }

@@ -1,7 +1,7 @@
-import type { NodeCommand, Step, StepOf, Word } from '../steps/step.ts';
+import type { NodeCommand, Step, StepOf, CommandArgument } from '../steps/step.ts';
 
 /** Builds a command to run in a node, e.g. `on('node-1', 'ovn-nbctl', 'show')`. */
-export const on = (node: string, ...words: readonly Word[]): NodeCommand => ({ node, words });
+export const on = (node: string, ...words: readonly CommandArgument[]): NodeCommand => ({ node, words });
 
 /**
  * Builds a step that runs commands, with a timeout of one minute unless `options` sets another. The chains run in
@@ -35,7 +35,7 @@ export function procedureStep(id: string, title: string, run: StepOf<'procedure'
  * ignored: a user started them, and they may be waiting for a password.
  * @param program name of the process for `ps -C`, e.g. `pcs`; never user input
  */
-export const untilEnded =
+export const waitForExitCommand =
   (program: string, timeoutSeconds: number) =>
   (node: string): NodeCommand =>
     on(
@@ -48,5 +48,5 @@ export const untilEnded =
  * Marks each commands step to run concurrently with the step before it. If several fail, the run reports the error of
  * the first one in this list.
  */
-export const together = (steps: readonly Step[]): readonly Step[] =>
+export const runConcurrently = (steps: readonly Step[]): readonly Step[] =>
   steps.map((step, index) => (index > 0 && step.kind === 'commands' ? { ...step, beside: true } : step));

@@ -1,16 +1,16 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../shared/model/quorum.ts';
 import { plural } from '../../../shared/text/sentences.ts';
-import { afterLeaving } from '../../../shared/verdict/resizing.ts';
+import { getQuorumAfterLeave } from '../../../shared/verdict/resizing.ts';
 
 /**
  * A wait condition, like the other `check…` functions here: returns what is still missing as text, or null once it is
  * met. This one is met when exactly one responding server is the leader.
  */
-export function missingLeader(database: DatabaseView): string | null {
+export function checkSingleLeader(database: DatabaseView): string | null {
   const leading = database.replicas.filter((replica) => replica.answers && replica.leads === true);
   if (leading.length === 1) return null;
   return leading.length === 0
@@ -22,17 +22,17 @@ export function missingLeader(database: DatabaseView): string | null {
  * Wait condition: returns null once no database lists the node as a member and each has a leader, otherwise what is
  * missing.
  */
-export function missingVoteRemoval(view: LabView, node: string): string | null {
+export function checkVoterRemoved(view: LabView, node: string): string | null {
   for (const database of view.databases) {
-    if (quorumOf(database).members.includes(node)) return `${database.short} still lists ${node}`;
-    const leader = missingLeader(database);
+    if (getQuorum(database).members.includes(node)) return `${database.short} still lists ${node}`;
+    const leader = checkSingleLeader(database);
     if (leader !== null) return leader;
   }
   return null;
 }
 
 /** Wait condition: returns null once the product lists exactly these nodes as members, otherwise the difference. */
-export function missingMembership(view: LabView, nodes: readonly string[]): string | null {
+export function checkMembership(view: LabView, nodes: readonly string[]): string | null {
   const names = new Set(view.members.map(({ name }) => name));
   const missing = nodes.filter((node) => !names.has(node));
   if (missing.length > 0) return `not a member yet: ${missing.join(', ')}`;
@@ -44,7 +44,7 @@ export function missingMembership(view: LabView, nodes: readonly string[]): stri
  * Wait condition: returns null once the product lists this node as a member with a role and this status, e.g. `ONLINE`.
  * A join checks only the new node, because it can succeed while another member is down.
  */
-export function missingJoin(view: LabView, node: string, expectedStatus: string): string | null {
+export function checkMemberJoined(view: LabView, node: string, expectedStatus: string): string | null {
   const member = view.members.find(({ name }) => name === node);
   if (member === undefined) return `${node} is not a member yet`;
   if (member.role === 'PENDING') return `${node} has no role yet`;
@@ -55,7 +55,7 @@ export function missingJoin(view: LabView, node: string, expectedStatus: string)
 }
 
 /** Wait condition: returns null once the product responds and all members have this status, e.g. `ONLINE`. */
-export function missingStatus(view: LabView, expectedStatus: string): string | null {
+export function checkMemberStatuses(view: LabView, expectedStatus: string): string | null {
   if (view.members.some(({ answers }) => !answers)) return 'status of the members unknown';
   const mismatched = view.members.filter(({ status }) => status !== expectedStatus);
   if (mismatched.length === 0) return null;
@@ -76,8 +76,8 @@ function describeContainerState({ nodes }: LabView, name: string): string {
  * recreated, the old one is still listed with the same address, so `cluster/kick` needs the id.
  * @param scope `old` leaves out the server that is running there
  */
-export function serversOn(database: DatabaseView, node: string, scope: 'all' | 'old'): readonly string[] {
-  const { leader } = quorumOf(database);
+export function listRaftServerIds(database: DatabaseView, node: string, scope: 'all' | 'old'): readonly string[] {
+  const { leader } = getQuorum(database);
   const informedReplicas = database.replicas.filter(
     ({ answers, servers, foreign }) => answers && servers.length > 0 && foreign !== true,
   );
@@ -101,7 +101,7 @@ export function refuseQuorumLoss(view: LabView, node: string, databaseIds: reado
     });
   }
   for (const database of view.databases.filter(({ id }) => databaseIds.includes(id))) {
-    const quorum = quorumOf(database);
+    const quorum = getQuorum(database);
     refuseIfUnknown(database, quorum, node);
     if (!quorum.members.includes(node)) continue;
     if (quorum.state === 'no-leader') {
@@ -121,7 +121,7 @@ export function refuseQuorumLoss(view: LabView, node: string, databaseIds: reado
         },
       );
     }
-    const { voters, left, needed, hasQuorum } = afterLeaving(quorum, node);
+    const { voters, left, needed, hasQuorum } = getQuorumAfterLeave(quorum, node);
     if (voters === 0) {
       throw new LabError('input/invalid', `${database.short} would lose its quorum: ${node} is its only voter.`, {
         field: 'node',

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
-import { canFail, diskFaultsParameter } from './disk.ts';
+import { supportsDiskFaults, diskFaultsParameter } from './disk.ts';
 import { withNodeSetup } from './node-setup.ts';
 import type { Recipe } from './recipe.ts';
 import { upgradeAction } from './upgrade.ts';
@@ -25,7 +25,7 @@ export function defineRecipe(
   const parameters = [
     ...info.parameters,
     ...(versions === undefined ? [] : [versionParameter(versions)]),
-    ...(canFail(disk) ? [diskFaultsParameter] : []),
+    ...(supportsDiskFaults(disk) ? [diskFaultsParameter] : []),
   ];
   return {
     removeMember: refuse,
@@ -37,7 +37,7 @@ export function defineRecipe(
       ...info,
       parameters,
       actions: actions.map((action) => action.info),
-      ...(disk && { disk: canFail(disk) ? 'can fail' : 'can be wiped' }),
+      ...(disk && { disk: supportsDiskFaults(disk) ? 'can fail' : 'can be wiped' }),
     },
   };
 }

@@ -2,17 +2,17 @@ import { diskFaultsKey } from '../../../shared/model/disk.ts';
 import type { LabRequest, Parameter } from '../../../shared/model/request.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';
 import { on } from './commands.ts';
-import type { Consent } from './losses.ts';
-import type { Lab } from './lab.ts';
-import type { Leaving } from './lab.ts';
+import type { LossConsent } from './losses.ts';
+import type { LabContext } from './lab.ts';
+import type { RemovalRequest } from './lab.ts';
 
 /** Where the servers of a node keep their data. The key `disk` of a recipe. */
-export interface Disk {
+export interface DiskSpec {
   readonly parts: readonly DiskPart[];
   /** The reason why only a wipe can be simulated, if no part has `writtenBy`. Without a full stop. */
   readonly whyNotReal?: string;
   /** Returns guard steps for the data that a node stores outside its databases, to run before its disk is wiped. */
-  beforeWipe?(lab: Lab & Leaving, consent: Consent): readonly Step[];
+  beforeWipe?(lab: LabContext & RemovalRequest, consent: LossConsent): readonly Step[];
 }
 
 /** The data of one server. */
@@ -28,7 +28,7 @@ export interface DiskPart {
 }
 
 /** Whether the disk supports injected faults (slow, full, failing) in addition to a wipe. */
-export const canFail = (disk: Disk | undefined): boolean =>
+export const supportsDiskFaults = (disk: DiskSpec | undefined): boolean =>
   disk?.parts.some(({ writtenBy }) => writtenBy !== undefined) === true;
 
 /** The deploy setting that enables disk faults. */
@@ -46,7 +46,7 @@ export const hasDiskFaults = ({ settings }: Pick<LabRequest, 'settings'>): boole
  * Returns idempotent commands that make each later start of the servers go through the fault-injecting wrapper
  * `with-faults`.
  */
-export const installFaults = ({ parts }: Disk, node: string): readonly NodeCommand[] =>
+export const installDiskFaultCommands = ({ parts }: DiskSpec, node: string): readonly NodeCommand[] =>
   parts.flatMap(({ writtenBy, folders }) =>
     writtenBy === undefined ? [] : [on(node, 'with-faults', '--install', writtenBy, ...folders)],
   );

@@ -1,4 +1,4 @@
-import type { Message } from '../../../shared/model/capture.ts';
+import type { ProtocolMessage } from '../../../shared/model/capture.ts';
 
 /**
  * A port that a recipe's product uses, and how to decode its traffic in packet captures. TLS need not be declared: it
@@ -23,5 +23,5 @@ export interface KnownPort {
 /** Reads a stream that can begin in the middle of a message. It skips what it cannot read, and never throws. */
 export interface MessageReader {
   /** Consumes the next bytes of the stream, and returns the messages that they complete. */
-  push(bytes: Buffer): readonly Message[];
+  push(bytes: Buffer): readonly ProtocolMessage[];
 }

@@ -2,12 +2,12 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import type { Found } from '../../engines/found.ts';
-import type { Need, NodeSpec } from '../../engines/specs.ts';
-import { label, labLabels } from '../../engines/labels.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import type { NodeCapability, NodeSpec } from '../../engines/specs.ts';
+import { label, buildLabLabels } from '../../engines/labels.ts';
 import type { Step, StepOf } from '../steps/step.ts';
-import type { Subnets } from '../../engines/subnets.ts';
-import type { LabNow } from './lab.ts';
+import type { LabSubnets } from '../../engines/subnets.ts';
+import type { CurrentLabState } from './lab.ts';
 import type { NetworkRole } from './recipe.ts';
 
 /** A node and its addresses. The last byte of each address is 10 + the number of the node. */
@@ -20,7 +20,7 @@ export interface NodeAddresses<R extends string = string> {
 }
 
 /** Returns the addresses of the node with this name, e.g. `node-2`. */
-export function placeOf<R extends string>(node: string, subnets: Subnets<R>): NodeAddresses<R> {
+export function getNodeAddresses<R extends string>(node: string, subnets: LabSubnets<R>): NodeAddresses<R> {
   const number = Number(node.replace('node-', ''));
   const addresses = Object.entries<string>(subnets).map(([role, prefix]) => [role, `${prefix}.${10 + number}`]);
   return { node, number, address: Object.fromEntries(addresses) as Record<R, string> };
@@ -30,7 +30,7 @@ export function placeOf<R extends string>(node: string, subnets: Subnets<R>): No
  * Lists the nodes that a deploy has to set up. All containers are created before the first one is started. So if one
  * has ever run, the others exist, too, and a missing one was removed on purpose.
  */
-export function requestedNodes(request: LabRequest, found: Found): readonly string[] {
+export function listNodesToDeploy(request: LabRequest, found: FoundResources): readonly string[] {
   const existing = found.nodes.map((node) => node.node);
   const hasRun = found.nodes.some((node) => node.state !== 'created');
   const requested = hasRun ? [] : Array.from({ length: request.nodes }, (_, index) => `node-${index + 1}`);
@@ -41,7 +41,7 @@ export function requestedNodes(request: LabRequest, found: Found): readonly stri
  * Returns the observed view of a lab.
  * @throws LabError 'source/silent' if the lab was not observed, so its members are unknown
  */
-export function viewOf({ view }: LabNow): LabView {
+export function requireView({ view }: CurrentLabState): LabView {
   if (view !== null) return view;
   throw new LabError('source/silent', 'The members of the lab are unknown, because no node is running.');
 }
@@ -49,7 +49,7 @@ export function viewOf({ view }: LabNow): LabView {
 /** The first steps of every deploy: the image and the networks. @param image folder in `resources/images/` */
 export function imageAndNetworkSteps(
   request: LabRequest,
-  subnets: Subnets,
+  subnets: LabSubnets,
   image: string,
   { image: tag, networks }: NodeKind,
 ): readonly Step[] {
@@ -66,7 +66,7 @@ export function imageAndNetworkSteps(
         role,
         subnet: `${subnets[role]}.0/24`,
         internal,
-        labels: labLabels(request, { role }),
+        labels: buildLabLabels(request, { role }),
       })),
     },
   ];
@@ -77,7 +77,7 @@ export interface NodeKind {
   /** The image's tag in the engine. */
   readonly image: string;
   readonly networks: readonly NetworkRole[];
-  readonly needs: readonly Need[];
+  readonly needs: readonly NodeCapability[];
   /** See `NodeSpec.ipv6`. */
   readonly ipv6?: true;
   /** Maximum number of processes and threads. */
@@ -140,7 +140,7 @@ export function nodeSpec(request: LabRequest, place: NodeAddresses, kind: NodeKi
         }),
     environment: kind.environment?.(place) ?? {},
     labels: {
-      ...labLabels(request, { role: 'node', node: place.node }),
+      ...buildLabLabels(request, { role: 'node', node: place.node }),
       ...kind.labels,
       [label.addresses]: JSON.stringify(Object.fromEntries(networks.map(({ name, address }) => [name, address]))),
     },

@@ -1,12 +1,12 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
-import type { Found } from '../../engines/found.ts';
-import type { Subnets } from '../../engines/subnets.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import type { LabSubnets } from '../../engines/subnets.ts';
 
 /** Everything a plan is made from: what the user asked for, what exists, and what was observed. */
-export interface Lab<R extends string = string> extends LabNow {
+export interface LabContext<R extends string = string> extends CurrentLabState {
   readonly request: LabRequest;
-  readonly subnets: Subnets<R>;
+  readonly subnets: LabSubnets<R>;
   /** Tag of `Recipe.image` in the engine; for a new member of an upgraded lab, the tag of the next version. */
   readonly image: string;
   /** Tags of `Recipe.otherImages`, by folder. */
@@ -14,15 +14,15 @@ export interface Lab<R extends string = string> extends LabNow {
 }
 
 /** The current state of a lab. */
-export interface LabNow {
+export interface CurrentLabState {
   /** Its containers and networks. */
-  readonly found: Found;
+  readonly found: FoundResources;
   /** A fresh observation; null if no node is running. */
   readonly view: LabView | null;
 }
 
 /** The input for planning an action that the user has started on a lab. */
-export interface ActionRequest extends Lab {
+export interface ActionRequest extends LabContext {
   /** The node it was started on; null for an action of the whole lab. */
   readonly node: string | null;
   /** The action's settings: complete, and validated against its parameters. */
@@ -46,7 +46,7 @@ export interface NodeActionRequest extends ActionRequest {
 }
 
 /** A request to remove a node from its lab. */
-export interface Leaving {
+export interface RemovalRequest {
   readonly node: string;
   /** Remove the node even if it does not respond, or its data would be lost. */
   readonly force: boolean;

@@ -43,7 +43,7 @@ const maxLineLength = 4000;
  * @param changedAt when the file was last changed. It supplies the year for timestamps without one, and the time for a
  *   file without timestamps
  */
-export function readLines(
+export function parseLogLines(
   text: string,
   { name: file, format }: Pick<LogFile, 'name' | 'format'>,
   { node, before, changedAt }: { readonly node: string; readonly before: LogMark | null; readonly changedAt: Millis },

@@ -1,10 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
-import { quoted } from '../../../shared/verdict/remedy.ts';
+import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
 import type { Operator } from '../steps/step.ts';
-import type { ActionRequest, Lab } from './lab.ts';
-import type { Leaving } from './lab.ts';
+import type { ActionRequest, LabContext } from './lab.ts';
+import type { RemovalRequest } from './lab.ts';
 
 /** The setting of an action that can erase the only copy of acknowledged writes. */
 export const forceParameter: Parameter = {
@@ -16,11 +16,11 @@ export const forceParameter: Parameter = {
 };
 
 /** Whether an action has the `force` setting, and so refuses to erase anything without it. */
-export const hasForce = ({ parameters }: ActionInfo): boolean =>
+export const hasForceParameter = ({ parameters }: ActionInfo): boolean =>
   parameters.some(({ key }) => key === forceParameter.key);
 
 /** Whether the user has accepted the loss of writes, and how they could. */
-export interface Consent {
+export interface LossConsent {
   readonly force: boolean;
   /** How to accept the loss, e.g. a command in backticks. Null if the command has no `force`. */
   readonly howToForce: string | null;
@@ -30,15 +30,15 @@ export interface Consent {
  * Returns the user's consent for an action with {@link forceParameter}.
  * @param settings other settings that the suggested command must repeat
  */
-export function consentTo(
+export function getActionConsent(
   action: string,
   actionRequest: ActionRequest,
   settings: ActionRequest['settings'] = {},
-): Consent {
+): LossConsent {
   const target = actionRequest.node === null ? {} : { node: actionRequest.node };
   return {
     force: actionRequest.settings[forceParameter.key] === true,
-    howToForce: quoted(actionRequest.request.name, {
+    howToForce: quoteRemedy(actionRequest.request.name, {
       do: 'action',
       action,
       ...target,
@@ -48,23 +48,28 @@ export function consentTo(
 }
 
 /** The consent for a command that has no `force`. */
-export const noConsent: Consent = { force: false, howToForce: null };
+export const noConsent: LossConsent = { force: false, howToForce: null };
 
 /** Returns the user's consent for removing or replacing a node. */
-export const consentToRemove = ({ request, node, force, isReplaced }: Pick<Lab, 'request'> & Leaving): Consent => ({
+export const getRemovalConsent = ({
+  request,
+  node,
   force,
-  howToForce: quoted(request.name, { do: isReplaced ? 'replace-member' : 'remove-member', node, force: true }),
+  isReplaced,
+}: Pick<LabContext, 'request'> & RemovalRequest): LossConsent => ({
+  force,
+  howToForce: quoteRemedy(request.name, { do: isReplaced ? 'replace-member' : 'remove-member', node, force: true }),
 });
 
 /**
  * Reads a text file in a node. Returns null if the file does not exist, and undefined if the engine cannot read it. A
  * failed read proves nothing, and must not stop a forced action.
  */
-export const fileIfReadable = (operator: Operator, node: string, path: string): Promise<string | null | undefined> =>
-  ifReadable(operator.file(node, path));
+export const tryReadNodeFile = (operator: Operator, node: string, path: string): Promise<string | null | undefined> =>
+  tryRead(operator.file(node, path));
 
 /** Awaits a read from a node, and returns undefined if it fails with a LabError. */
-export async function ifReadable<T>(reading: Promise<T>): Promise<T | undefined> {
+export async function tryRead<T>(reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;
   } catch (error) {

@@ -7,14 +7,14 @@ import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { deferred, type Deferred } from '../../lib/deferred.ts';
 import { recipes } from '../../products/index.ts';
 import { Images } from '../../engines/images/images.ts';
-import { makeImages, nodeImages, watchImages } from './node-images.ts';
+import { buildImagesInOrder, listPrebuiltImages, watchImages } from './node-images.ts';
 
 test('nodeImages lists each image once, in the order of the recipes, and images of upgrades only on request', () => {
-  const names = nodeImages(recipes);
+  const names = listPrebuiltImages(recipes);
   expect(names[0]).toBe('microovn');
   expect(new Set(names).size).toBe(names.length);
   expect(names).toContain('haproxy');
-  expect(nodeImages(recipes, true).filter((name) => !names.includes(name))).toEqual(['lxd-next', 'incus-next']);
+  expect(listPrebuiltImages(recipes, true).filter((name) => !names.includes(name))).toEqual(['lxd-next', 'incus-next']);
 });
 
 test('makeImages builds the first image alone, then two at a time, and goes on after a failure', async () => {
@@ -25,7 +25,7 @@ test('makeImages builds the first image alone, then two at a time, and goes on a
     return one.promise;
   };
   const started = (...names: string[]) => vi.waitFor(() => expect([...builds.keys()]).toEqual(names));
-  const made = makeImages(['a', 'b', 'c', 'd'], build, new AbortController().signal);
+  const made = buildImagesInOrder(['a', 'b', 'c', 'd'], build, new AbortController().signal);
   await started('a');
   builds.get('a')?.resolve();
   await started('a', 'b', 'c');

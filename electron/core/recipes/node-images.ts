@@ -8,7 +8,7 @@ import type { Catalogue } from './catalogue.ts';
  * folders are never built in advance.
  * @param withUpgrades also list the images to which nodes can be upgraded
  */
-export function nodeImages(recipes: Catalogue, withUpgrades = false): readonly string[] {
+export function listPrebuiltImages(recipes: Catalogue, withUpgrades = false): readonly string[] {
   const compiled = [...recipes.values()].filter(({ version }) => version === undefined);
   const names = compiled.flatMap(({ image, upgrade, otherImages = [] }) => [
     ...[image, ...otherImages],
@@ -22,7 +22,7 @@ export function nodeImages(recipes: Catalogue, withUpgrades = false): readonly s
  * a time: one can unpack packages while the other downloads. A failure does not stop the others.
  * @returns the errors, by the name of the image
  */
-export async function makeImages(
+export async function buildImagesInOrder(
   names: readonly string[],
   build: (name: string) => Promise<unknown>,
   signal: AbortSignal,

@@ -1,28 +1,32 @@
-import { auxiliaryRole } from '../../engines/labels.ts';
+import { getAuxiliaryRole } from '../../engines/labels.ts';
 import type { Step, StepOf } from '../steps/step.ts';
 import { commandsStep } from './commands.ts';
-import { hasDiskFaults, installFaults } from './disk.ts';
-import type { Lab } from './lab.ts';
+import { hasDiskFaults, installDiskFaultCommands } from './disk.ts';
+import type { LabContext } from './lab.ts';
 import type { Recipe } from './recipe.ts';
-import { hasBegun } from './upgrade.ts';
-import { versionOf } from './versions.ts';
+import { hasUpgradeBegun } from './upgrade.ts';
+import { getDeployedVersion } from './versions.ts';
 
 type SetupRecipe = Pick<Recipe, 'image' | 'versions' | 'disk'>;
 
 /** Returns the name of the image with which the nodes of a lab are created. */
-export const imageOf = ({ image, versions }: SetupRecipe, request: Pick<Lab['request'], 'settings'>): string =>
-  versions !== undefined && versionOf(versions, request) === versions.other.is ? versions.other.image : image;
+export const getNodeImageName = (
+  { image, versions }: SetupRecipe,
+  request: Pick<LabContext['request'], 'settings'>,
+): string =>
+  versions !== undefined && getDeployedVersion(versions, request) === versions.other.is ? versions.other.image : image;
 
 /**
  * Adapts a plan to the settings `version` and `diskFaults`: selects the image, and inserts a setup step after each step
  * that starts nodes, before any server starts there.
  */
-export function withNodeSetup(recipe: SetupRecipe, lab: Lab, steps: readonly Step[]): readonly Step[] {
+export function withNodeSetup(recipe: SetupRecipe, lab: LabContext, steps: readonly Step[]): readonly Step[] {
   let hasInsertedSetup = false;
   return steps.flatMap((step): readonly Step[] => {
     const followsSetup = hasInsertedSetup;
     hasInsertedSetup = false;
-    if (step.kind === 'image' && step.image === recipe.image) return [{ ...step, image: imageOf(recipe, lab.request) }];
+    if (step.kind === 'image' && step.image === recipe.image)
+      return [{ ...step, image: getNodeImageName(recipe, lab.request) }];
     if (step.kind === 'commands' && followsSetup) {
       // These commands must wait for the inserted setup step, so they cannot run while the nodes start.
       const later = { ...step };
@@ -41,18 +45,20 @@ export function withNodeSetup(recipe: SetupRecipe, lab: Lab, steps: readonly Ste
  */
 function buildSetupStep(
   { versions, disk }: SetupRecipe,
-  { request, found, view }: Lab,
+  { request, found, view }: LabContext,
   step: StepOf<'nodes'>,
 ): Step | null {
   const install =
-    versions && versionOf(versions, request) === 'previous' && hasBegun(versions, view) ? versions : undefined;
+    versions && getDeployedVersion(versions, request) === 'previous' && hasUpgradeBegun(versions, view)
+      ? versions
+      : undefined;
   const isNew = (node: string) =>
     step.replaces?.includes(node) === true || found.nodes.every((one) => one.node !== node || one.state === 'created');
   const chains = step.nodes
-    .filter(({ labels }) => auxiliaryRole(labels) === null)
+    .filter(({ labels }) => getAuxiliaryRole(labels) === null)
     .map(({ node }) => [
       ...((isNew(node) ? install?.install?.(node) : undefined) ?? []),
-      ...(disk !== undefined && hasDiskFaults(request) ? installFaults(disk, node) : []),
+      ...(disk !== undefined && hasDiskFaults(request) ? installDiskFaultCommands(disk, node) : []),
     ]);
   if (chains.flat().length === 0) return null;
   const title =

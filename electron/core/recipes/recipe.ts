@@ -2,21 +2,21 @@ import { LabError } from '../../../shared/errors.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { ActionInfo, LabDocument, RecipeInfo } from '../../../shared/model/recipe.ts';
-import type { Fault } from '../../../shared/model/drill.ts';
+import type { DrillFault } from '../../../shared/model/drill.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';
-import type { Copies, Digest } from './guard/copies.ts';
+import type { ReplicaComparer, ReplicaDigester } from './guard/replica-comparer.ts';
 import type { RecipeData } from './data/data.ts';
 import type { KnownPort } from './known-port.ts';
 import type { LogFile } from './log-file.ts';
 import type { ClientNode, TestClient } from './test-client.ts';
-import type { Workloads } from './workloads.ts';
+import type { DrillWorkloads } from './workloads.ts';
 import type { Observer, ObserveContext } from '../observers/observer.ts';
 import type { SqlClient } from './sql-client.ts';
 import type { RecipeTroubles } from './troubles/trouble.ts';
-import type { ActionRequest, Lab, Leaving, NodeActionRequest } from './lab.ts';
-import type { Disk } from './disk.ts';
-import type { Versions } from './versions.ts';
+import type { ActionRequest, LabContext, RemovalRequest, NodeActionRequest } from './lab.ts';
+import type { DiskSpec } from './disk.ts';
+import type { ProductVersions } from './versions.ts';
 
 /**
  * Everything that Quorate knows about one product: how to deploy, change, observe and test a lab of it. Plans are data:
@@ -55,13 +55,13 @@ export interface Recipe {
   settingsFrom?(text: string): LabRequest['settings'] | null;
   /** Returns the lab's networks, at least one. The databases and daemons use the first. */
   networks(request: LabRequest): readonly NetworkRole[];
-  deploy(lab: Lab): readonly Step[];
-  addMember(lab: Lab & { readonly node: string }): readonly Step[];
-  removeMember(lab: Lab & Leaving): readonly Step[];
+  deploy(lab: LabContext): readonly Step[];
+  addMember(lab: LabContext & { readonly node: string }): readonly Step[];
+  removeMember(lab: LabContext & RemovalRequest): readonly Step[];
   /** What users can do with a running lab, apart from adding, removing and breaking nodes. In the order of menus. */
   readonly actions: readonly RecipeAction[];
   /** How the test clients of drills write to the product. A recipe without this has no drills. */
-  readonly canary?: ClientSpec;
+  readonly canary?: CanarySpec;
   /**
    * The troubles that `quorate recipe test` stages for a built-in recipe, and the client whose writes show their
    * effect. A recipe folder declares them in its file.
@@ -71,13 +71,13 @@ export interface Recipe {
    * Returns the comparer with which the guard checks the replicas of a database without a quorum. If it is missing,
    * every change of a primary needs `force`.
    */
-  copies?(lab: Lab): Copies;
+  copies?(lab: LabContext): ReplicaComparer;
   /** How `quorate data` saves and loads the database. If this is missing, both are refused. */
   readonly data?: RecipeData;
   /** Present if a lab can start on an older version, and be upgraded. */
-  readonly versions?: Versions;
+  readonly versions?: ProductVersions;
   /** Where the servers store their data. If this is missing, all disk faults are refused. */
-  readonly disk?: Disk;
+  readonly disk?: DiskSpec;
   /** Starts an observer of the lab's status. It runs while somebody watches the lab, or a step waits for it. */
   observe(context: ObserveContext): Observer;
   /** The logs that its nodes can have, the most important first. */
@@ -92,7 +92,7 @@ export interface Recipe {
   /** Present if blocks of SQL in walkthroughs can run. */
   readonly sql?: SqlClient;
   /** The files that a lab was deployed with, for recipes with `info.documents`. Empty if this lab has none. */
-  documents?(lab: Pick<Lab, 'request' | 'subnets' | 'found'>): readonly LabDocument[];
+  documents?(lab: Pick<LabContext, 'request' | 'subnets' | 'found'>): readonly LabDocument[];
   /**
    * Returns a command that waits in a node until the commands of a killed backend have exited, and prints those that
    * are running. It fails if they take too long. Needed if such commands could disturb the next plan.
@@ -162,7 +162,7 @@ export interface RecipeAction {
    * Lists the nodes that the action deletes at its end. If it is interrupted after its checks, `finish` plans it again,
    * with this list as `gaveUp`.
    */
-  givesUp?(request: ActionRequest): readonly string[];
+  listDeletedNodes?(request: ActionRequest): readonly string[];
 }
 
 interface NodeAction extends Pick<RecipeAction, 'check' | 'needs'> {
@@ -170,7 +170,7 @@ interface NodeAction extends Pick<RecipeAction, 'check' | 'needs'> {
   plan(request: NodeActionRequest): readonly Step[];
   hasNothingToDo?(request: NodeActionRequest): boolean;
   readonly caution?: (request: NodeActionRequest) => string | null;
-  readonly givesUp?: (request: NodeActionRequest) => readonly string[];
+  readonly listDeletedNodes?: (request: NodeActionRequest) => readonly string[];
 }
 
 /** Builds an action that is started on a node. Its callbacks get a request whose `node` is never null. */
@@ -179,11 +179,11 @@ export function nodeAction(action: NodeAction): RecipeAction {
     if (node === null) throw new LabError('internal', `${action.info.id} needs a node.`);
     return { ...request, node };
   };
-  const { caution, givesUp, ...otherFields } = action;
+  const { caution, listDeletedNodes, ...otherFields } = action;
   return {
     ...otherFields,
     ...(caution && { caution: (request) => caution(withNode(request)) }),
-    ...(givesUp && { givesUp: (request) => givesUp(withNode(request)) }),
+    ...(listDeletedNodes && { listDeletedNodes: (request) => listDeletedNodes(withNode(request)) }),
     info: { ...action.info, on: 'node', ...(caution && { warns: true }) },
     plan: (request) => action.plan(withNode(request)),
     hasNothingToDo: (request) => action.hasNothingToDo?.(withNode(request)) === true,
@@ -191,11 +191,11 @@ export function nodeAction(action: NodeAction): RecipeAction {
 }
 
 /** Returns these actions with {@link RecipeAction.needs} set to a database. */
-export const needing = (database: string, actions: readonly RecipeAction[]): readonly RecipeAction[] =>
+export const requiringDatabase = (database: string, actions: readonly RecipeAction[]): readonly RecipeAction[] =>
   actions.map((action) => ({ ...action, needs: database }));
 
 /** How trials write to the product, and how they break its database server. The key `canary` of a recipe. */
-export interface ClientSpec {
+export interface CanarySpec {
   /** Id in `info.databases` of the database that is written to. Its leader is the drill's target `leader`. */
   readonly database: string;
   /** Creates the test client for a node. */
@@ -205,18 +205,18 @@ export interface ClientSpec {
    * writes need many round trips. Default 1.
    */
   readonly linkWeight?: number;
-  readonly workloads?: Workloads;
+  readonly workloads?: DrillWorkloads;
   /**
    * Names the route by which clients reach the servers, if labs of this recipe differ in that, e.g. `haproxy`. Only
    * drills with the same value are compared.
    */
-  way?(request: LabRequest): string;
+  getClientRoute?(request: LabRequest): string;
   /** Kills only the node's server of this database, with SIGKILL. */
   killServer(node: string): NodeCommand;
   /** Starts the killed server, and returns when it responds. Not needed if a supervisor starts it. */
   startServer?(node: string): NodeCommand;
   /** Returns the node that `promote` chooses, which the guard then checks, or null if it promotes none. */
-  heir?(drill: DrillRequest): string | null;
+  chooseCandidate?(drill: DrillRequest): string | null;
   /** The commands that an administrator types after the fault, in order, if the product has no automatic failover. */
   promote?(drill: DrillRequest): readonly NodeCommand[];
   /**
@@ -230,13 +230,13 @@ export interface ClientSpec {
    * Returns the observed values of the recipe's settings that can change after the deploy. Reports of experiments name
    * them.
    */
-  settingsNow?(database: DatabaseView): LabRequest['settings'];
+  getObservedSettings?(database: DatabaseView): LabRequest['settings'];
   /** What experiments need if the product has no automatic failover. */
-  readonly byHand?: ByHand;
+  readonly byHand?: ManualFailover;
 }
 
 /** How an experiment uses the recipe's actions to promote a standby, and to repair the split brain afterwards. */
-export interface ByHand {
+export interface ManualFailover {
   /** Id of the action that promotes its node. */
   readonly promote: string;
   /** Returns the action that makes a node follow `survivor`. @param leads whether the node accepts writes, too */
@@ -248,7 +248,7 @@ export interface ByHand {
   /** Ids of the actions that have no `force` setting, and lose only data that is missing from some replicas. */
   readonly replaceCopies: readonly string[];
   /** Computes a digest of a replica's data. Missing if replicas cannot be compared without the rows of test clients. */
-  readonly digest?: Digest;
+  readonly digest?: ReplicaDigester;
   /**
    * Returns the commands that make an old primary read-only (`hold`), and those that undo this (`release`). `follow`
    * and `rejoin` still work on a held node.
@@ -260,11 +260,11 @@ export interface ByHand {
 }
 
 /** A drill that was started on a lab. */
-export interface DrillRequest extends Lab {
+export interface DrillRequest extends LabContext {
   readonly view: LabView;
   /** Nodes with a replica of the canary's database, sorted by name. */
   readonly nodes: readonly string[];
   /** The node to break. */
   readonly target: string;
-  readonly fault: Fault;
+  readonly fault: DrillFault;
 }

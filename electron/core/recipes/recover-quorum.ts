@@ -3,26 +3,26 @@ import { hasVotes, withoutImpairments, type DatabaseView } from '../../../shared
 import type { LabView } from '../../../shared/model/lab.ts';
 import { recoverQuorumId, type ActionInfo } from '../../../shared/model/recipe.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
-import { listed, plural } from '../../../shared/text/sentences.ts';
-import { copyWords } from '../../../shared/verdict/copy-words.ts';
-import { quorumOf, tallyOf } from '../../../shared/verdict/quorum.ts';
-import { isCheck, type Step } from '../steps/step.ts';
-import type { Change } from './guard/changes.ts';
-import type { Copies } from './guard/copies.ts';
+import { formatList, plural } from '../../../shared/text/sentences.ts';
+import { getRolePhrases } from '../../../shared/verdict/role-phrases.ts';
+import { getQuorum, getTally } from '../../../shared/verdict/quorum.ts';
+import { isCheckStep, type Step } from '../steps/step.ts';
+import type { GuardedChange } from './guard/changes.ts';
+import type { ReplicaComparer } from './guard/replica-comparer.ts';
 import { guardSteps } from './guard/guard.ts';
-import { viewOf } from './lab-objects.ts';
-import { consentTo, forceParameter } from './losses.ts';
-import { replicaOn } from './promote-by-hand.ts';
+import { requireView } from './lab-objects.ts';
+import { getActionConsent, forceParameter } from './losses.ts';
+import { findReplica } from './manual-promotion.ts';
 import type { NodeActionRequest } from './lab.ts';
 import { nodeAction, type RecipeAction } from './recipe.ts';
 
 /** The product-specific part of recovering from the permanent loss of a quorum, by making one node the only voter. */
-export interface Recovery {
+export interface QuorumRecovery {
   /** Ids of the databases whose replicas `findMissingWrites` compares by their files, even on stopped nodes. */
   readonly byFiles: readonly string[];
   /** Ids of the databases that only hold data that the product recreates, e.g. locks. */
   readonly madeAgain: readonly string[];
-  copies(request: NodeActionRequest): Copies;
+  copies(request: NodeActionRequest): ReplicaComparer;
   /**
    * Returns the steps that make the survivor the only voter. Checks among them run first; the others run once the lost
    * members are turned off, and again after an interruption.
@@ -44,31 +44,31 @@ export const recoveryInfo = {
  * Builds the action that recovers a lost quorum on one surviving node. The other members are turned off before the
  * survivor forms its own cluster, and deleted once that works.
  */
-export const recoverQuorum = (recovery: Recovery): RecipeAction =>
+export const recoverQuorumAction = (recovery: QuorumRecovery): RecipeAction =>
   nodeAction({
     info: {
       ...recoveryInfo,
       parameters: [forceParameter],
       loses: 'The other members. Writes that may not have reached this node are only given up with Force.',
     },
-    givesUp: listLostMembers,
+    listDeletedNodes: listLostMembers,
     caution: (request) => {
       const lost = listLostMembers(request);
       const [are, their] = lost.length === 1 ? ['is', 'its'] : ['are', 'their'];
-      return `${listed(lost)} ${are} deleted with ${their} data once ${request.node} works alone, so that no second cluster can form. Only what ${request.node} has is kept.`;
+      return `${formatList(lost)} ${are} deleted with ${their} data once ${request.node} works alone, so that no second cluster can form. Only what ${request.node} has is kept.`;
     },
     plan: (request) => {
       const lost = listLostMembers(request);
       const existing = lost.filter((one) => request.found.nodes.some(({ node }) => node === one));
       const isResumed = request.gaveUp !== undefined;
       if (!isResumed) refuseRecovery(request);
-      refuseOtherPrimary(viewOf(request), request.node);
+      refuseOtherPrimary(requireView(request), request.node);
       const steps = recovery.steps(request, lost);
       return [
         // An interrupted recovery has already passed the checks, and the survivor's new log can no longer be compared.
-        ...(isResumed ? [] : [...steps.filter(isCheck), ...compareSteps(recovery, request, existing)]),
+        ...(isResumed ? [] : [...steps.filter(isCheckStep), ...compareSteps(recovery, request, existing)]),
         ...turnOffSteps(request, existing),
-        ...steps.filter((step) => !isCheck(step)),
+        ...steps.filter((step) => !isCheckStep(step)),
         waitUntilAloneStep(request.node, lost),
         ...deleteSteps(existing),
       ];
@@ -78,27 +78,27 @@ export const recoverQuorum = (recovery: Recovery): RecipeAction =>
 /** Lists the members that the recovery gives up: all other nodes that vote or have a replica. */
 function listLostMembers(request: NodeActionRequest): readonly string[] {
   if (request.gaveUp !== undefined) return request.gaveUp;
-  const members = viewOf(request).databases.flatMap((database) =>
+  const members = requireView(request).databases.flatMap((database) =>
     hasVotes(database)
-      ? quorumOf(database).members
+      ? getQuorum(database).members
       : database.replicas.flatMap(({ node, kind }) => (kind === 'none' ? [] : node)),
   );
   return [...new Set(members)].filter((node) => node !== request.node).toSorted(compareNames);
 }
 
 /** Builds the guard step that checks that the survivor has every write of these nodes. */
-function compareSteps(recovery: Recovery, request: NodeActionRequest, nodes: readonly string[]): readonly Step[] {
+function compareSteps(recovery: QuorumRecovery, request: NodeActionRequest, nodes: readonly string[]): readonly Step[] {
   const { node: survivor } = request;
-  const listChanges = (database: DatabaseView, node: string): readonly Change[] => {
+  const listChanges = (database: DatabaseView, node: string): readonly GuardedChange[] => {
     if (recovery.madeAgain.includes(database.id)) return [];
     return hasVotes(database) || recovery.byFiles.includes(database.id)
-      ? [{ does: 'replace', database, source: node, keeper: survivor }]
+      ? [{ does: 'replace', database, source: node, survivor }]
       : [{ does: 'erase', database, node }];
   };
   const guarded = {
-    changes: viewOf(request).databases.flatMap((database) => nodes.flatMap((node) => listChanges(database, node))),
+    changes: requireView(request).databases.flatMap((database) => nodes.flatMap((node) => listChanges(database, node))),
     copies: recovery.copies(request),
-    consent: consentTo(recoverQuorumId, request),
+    consent: getActionConsent(recoverQuorumId, request),
     instead: 'Start the other nodes if they can still run, or recover with the one that has the newest copy.',
   };
   return guardSteps('compare', guarded, `Check that ${survivor} has every write`);
@@ -119,7 +119,7 @@ const turnOffSteps = ({ found }: NodeActionRequest, lost: readonly string[]): re
 
 function deleteSteps(nodes: readonly string[]): readonly Step[] {
   if (nodes.length === 0) return [];
-  const title = `Delete ${listed(nodes)}, so that ${plural(nodes.length, 'it', 'they')} cannot come back`;
+  const title = `Delete ${formatList(nodes)}, so that ${plural(nodes.length, 'it', 'they')} cannot come back`;
   return [{ kind: 'remove-nodes', id: 'lost', title, timeout: 60_000, nodes }];
 }
 
@@ -132,17 +132,17 @@ export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
   for (const database of quorumDatabases) {
     // A voter that is blocked, lagging or out of disk space still has its data and can be repaired, so it counts here.
     const repaired = withoutImpairments(database, ['cannot-write', 'blocked', 'behind']);
-    const { state, answering, voters, needed } = quorumOf(repaired);
+    const { state, answering, voters, needed } = getQuorum(repaired);
     if (state !== 'quorum' && state !== 'no-leader') continue;
     const count = `${answering} of ${voters} voters respond, ${needed} are needed`;
     const practice = 'To practise this, kill voters until there is none.';
-    const [why] = quorumOf(database).state === 'lost' ? quorumOf(database).impaired : [];
+    const [why] = getQuorum(database).state === 'lost' ? getQuorum(database).impaired : [];
     throw refusal(`There is still a majority (${count}).`, why === undefined ? practice : `Repair that first: ${why}.`);
   }
-  if (quorumDatabases.every((one) => quorumOf(one).state !== 'lost') && running * 2 > found.nodes.length)
+  if (quorumDatabases.every((one) => getQuorum(one).state !== 'lost') && running * 2 > found.nodes.length)
     throw refusal('It is not known yet whether there is a majority.', 'Wait for the response of the nodes.');
   for (const database of view?.databases ?? []) {
-    const replica = replicaOn(database, node);
+    const replica = findReplica(database, node);
     if (replica?.kind === 'spare' || replica?.kind === 'none' || replica?.foreign === true)
       throw refusal(`${node} has no copy of the database.`, 'Choose a running voter or stand-by.');
   }
@@ -154,9 +154,12 @@ export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
  */
 function refuseOtherPrimary({ databases }: LabView, node: string): void {
   for (const database of databases.filter((one) => !hasVotes(one))) {
-    const primary = tallyOf(database).leaders.find((one) => one !== node);
+    const primary = getTally(database).leaders.find((one) => one !== node);
     if (primary !== undefined)
-      throw refusal(`${primary} is still ${copyWords(database).theActive} of ${database.short}.`, `Choose ${primary}.`);
+      throw refusal(
+        `${primary} is still ${getRolePhrases(database).theActive} of ${database.short}.`,
+        `Choose ${primary}.`,
+      );
   }
 }
 
@@ -165,10 +168,10 @@ const refusal = (message: string, fix: string) => new LabError('input/invalid', 
 /** Builds the step that waits until the survivor leads every database without the lost members. */
 function waitUntilAloneStep(node: string, lost: readonly string[]): Step {
   const checkDatabase = (database: DatabaseView): string | null => {
-    const { state, members, leaders } = quorumOf(database);
+    const { state, members, leaders } = getQuorum(database);
     if (!hasVotes(database)) return leaders.includes(node) ? null : `${node} does not lead ${database.short} yet`;
     const counted = members.filter((one) => lost.includes(one));
-    if (counted.length > 0) return `${database.short} still counts ${listed(counted)}`;
+    if (counted.length > 0) return `${database.short} still counts ${formatList(counted)}`;
     return state === 'quorum' ? null : `${database.short} has no quorum yet`;
   };
   return {

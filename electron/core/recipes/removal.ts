@@ -1,6 +1,6 @@
 import { hasVotes, type ReplicaKind } from '../../../shared/model/database.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { LabNow, Leaving } from './lab.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
+import type { CurrentLabState, RemovalRequest } from './lab.ts';
 
 const healthyKinds: readonly ReplicaKind[] = ['leader', 'voter', 'active', 'standby', 'spare', 'none'];
 
@@ -8,14 +8,19 @@ const healthyKinds: readonly ReplicaKind[] = ['leader', 'voter', 'active', 'stan
  * Whether the other members must remove a node from the cluster without its cooperation. That is so if the user forces
  * the removal, or if the node is being replaced and is too broken to leave by itself.
  */
-export function isPutOut({ node, force, isReplaced, view }: Leaving & Pick<LabNow, 'view'>): boolean {
+export function needsForcedRemoval({
+  node,
+  force,
+  isReplaced,
+  view,
+}: RemovalRequest & Pick<CurrentLabState, 'view'>): boolean {
   if (force || isReplaced !== true || view === null) return force;
   if (view.nodes.some(({ name, outside, cut }) => name === node && (outside === true || cut))) return true;
   return view.databases.some((database) => {
     const replica = database.replicas.find((one) => one.node === node);
     if (replica === undefined) return false;
     if (replica.impaired?.cause === 'damaged') return true;
-    const { members, voting } = quorumOf(database);
+    const { members, voting } = getQuorum(database);
     const hasLostVote =
       hasVotes(database) && (members.includes(node) || replica.votes === true) && !voting.includes(node);
     return hasLostVote || !healthyKinds.includes(replica.kind) || (replica.kind !== 'none' && !replica.answers);

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { isOwnSeries, newSeries } from './series.ts';
+import { isOwnSeries, createSeriesName } from './series.ts';
 
 it('knows its own series, and none that only looks like one', () => {
-  const own = newSeries();
+  const own = createSeriesName();
   expect([own, `${own}.2`, `${own}.look`].filter(isOwnSeries)).toHaveLength(3);
   expect(['', 'orders', '20261231', '202612310800', 'deadbeefcafe', `${own}0`].filter(isOwnSeries)).toEqual([]);
 });

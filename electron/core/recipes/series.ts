@@ -11,19 +11,19 @@ const computeChecksum = (randomHalf: string) =>
  * Creates a name for the rows that one drill, experiment, proof or test writes: 12 hexadecimal digits. Each of its
  * clients appends a dot and a suffix to name its own series of writes.
  */
-export function newSeries(): string {
+export function createSeriesName(): string {
   const randomHalf = randomBytes(3).toString('hex');
   return `${randomHalf}${computeChecksum(randomHalf)}`;
 }
 
 /** Returns the part of a series name before the dot, which {@link createSeriesName} created. */
-export const ownerOf = (series: string): string => series.split('.')[0] ?? series;
+export const getSeriesOwner = (series: string): string => series.split('.')[0] ?? series;
 
 /**
  * Whether a series name comes from {@link createSeriesName}. Quorate leaves all other rows alone, unless it has a
  * record of them.
  */
 export function isOwnSeries(series: string): boolean {
-  const owner = ownerOf(series);
+  const owner = getSeriesOwner(series);
   return owner.slice(6) === computeChecksum(owner.slice(0, 6));
 }

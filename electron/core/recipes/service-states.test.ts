@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { Restarts, serviceStates } from './service-states.ts';
+import { CrashLoopDetector, parseServiceStates } from './service-states.ts';
 
 test('reads what `sv status` prints', () => {
   const printed = `run: /etc/service/a: (pid 12) 3s, normally down; run: log: (pid 9) 50s
 down: /etc/service/b: 1s, normally up, want up
 down: c: 40s, normally up; run: log: (pid 4) 41s, want up
 fail: /etc/service/d: runsv not running`;
-  expect(Object.fromEntries(serviceStates(printed))).toEqual({
+  expect(Object.fromEntries(parseServiceStates(printed))).toEqual({
     a: { pid: 12, seconds: 3, isWanted: true },
     b: { pid: null, seconds: 1, isWanted: true },
     c: { pid: null, seconds: 40, isWanted: false },
@@ -20,7 +20,7 @@ test.each([
   ['ends after seconds', ['run: a: (pid 1) 2s', 'run: a: (pid 2) 1s', 'run: a: (pid 3) 0s'], true],
   ['runs again', ['down: a: 0s, want up', 'down: a: 1s, want up', 'run: a: (pid 5) 8s'], false],
 ])('a service that %s', (_what, looks, isCrashing) => {
-  const restarts = new Restarts();
-  const seen = looks.map((line, at) => restarts.see(serviceStates(line), at * 2000));
+  const restarts = new CrashLoopDetector();
+  const seen = looks.map((line, at) => restarts.record(parseServiceStates(line), at * 2000));
   expect(seen.at(-1)?.get('a')?.isCrashing).toBe(isCrashing);
 });

@@ -14,7 +14,7 @@ export interface ServiceState {
  * Parses `sv status` of runit 2.1 and 2.2 into states by service name, e.g. `down: /etc/service/etcd: 1s, normally up,
  * want up; run: log: (pid 9) 5s`.
  */
-export function serviceStates(output: string): ReadonlyMap<string, ServiceState> {
+export function parseServiceStates(output: string): ReadonlyMap<string, ServiceState> {
   const lines = output.matchAll(/^(run|down|finish): (?:\S*\/)?([^\s/]+)\/?: (?:\(pid (\d+)\) )?(\d+)s([^;\n]*)/gm);
   return new Map(
     [...lines].map(([, state, name = '', pid, seconds, flags = '']) => {
@@ -34,11 +34,11 @@ const crashLoop = { exits: 2, windowMs: 30_000, stableSeconds: 8 } as const;
  * Distinguishes a service in a crash loop from one that was merely restarted, by comparing successive polls of one
  * node.
  */
-export class Restarts {
+export class CrashLoopDetector {
   #last: ReadonlyMap<string, ServiceState> = new Map();
   readonly #exitTimes = new Map<string, readonly Millis[]>();
 
-  see(services: ReadonlyMap<string, ServiceState>, now: Millis) {
+  record(services: ReadonlyMap<string, ServiceState>, now: Millis) {
     const judged = [...services].map(([name, state]) => {
       const before = this.#last.get(name);
       // runsv only delays a start if the last run was shorter than a second, so an exit often shows only as a new pid.

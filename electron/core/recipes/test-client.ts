@@ -1,24 +1,24 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { ExecOptions, ExecResult } from '../../engines/node-access.ts';
-import type { Subnets } from '../../engines/subnets.ts';
+import type { LabSubnets } from '../../engines/subnets.ts';
 import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
 
 /** How long a client waits for the first response of a server, and for each later one, in ms. */
-export const clientTimeouts = { greeting: 3000, request: 2000 } as const;
+export const clientTimeoutsMs = { greeting: 3000, request: 2000 } as const;
 
-export type ClientTimeouts = Readonly<Record<keyof typeof clientTimeouts, number>>;
+export type ClientTimeouts = Readonly<Record<keyof typeof clientTimeoutsMs, number>>;
 
 /** Returns a client's timeouts, scaled by its timeout factor, which is raised while links are slow. */
-export const timeoutsOf = ({ timeoutFactor = 1 }: Pick<ClientNode, 'timeoutFactor'>): ClientTimeouts => ({
-  greeting: clientTimeouts.greeting * timeoutFactor,
-  request: clientTimeouts.request * timeoutFactor,
+export const getClientTimeouts = ({ timeoutFactor = 1 }: Pick<ClientNode, 'timeoutFactor'>): ClientTimeouts => ({
+  greeting: clientTimeoutsMs.greeting * timeoutFactor,
+  request: clientTimeoutsMs.request * timeoutFactor,
 });
 
 /** The node that a test client runs on. Any number of nodes can have one. */
 export interface ClientNode {
   readonly request: LabRequest;
-  readonly subnets: Subnets;
+  readonly subnets: LabSubnets;
   /** Nodes with a replica of the database, sorted by name. */
   readonly nodes: readonly string[];
   readonly node: string;
@@ -34,7 +34,7 @@ export interface ClientNode {
 }
 
 /** An address that clients write to. `node` is null if the address moves between nodes. */
-export interface Remote {
+export interface ServerEndpoint {
   /** E.g. `tcp:172.28.31.11:6641`. */
   readonly address: string;
   readonly node: string | null;
@@ -43,19 +43,19 @@ export interface Remote {
 /** Writes to a product with the addresses, login and certificates of its clients. */
 export interface TestClient {
   /** All servers that could accept writes, or the one address that clients know. */
-  readonly remotes: readonly Remote[];
+  readonly remotes: readonly ServerEndpoint[];
   /**
    * The server on the client's own node, by a route that needs no network. A disconnected node has lost its address,
    * but its server can still accept writes. Default: the node's entry in `remotes`.
    */
-  readonly local?: Remote;
+  readonly local?: ServerEndpoint;
   /**
    * Set if each request starts a process. The client then gets fewer requests, and a drill only reads from the servers
    * with the role `copy`.
    */
   readonly isCostly?: true;
   /** Starts to connect. Reports no event before it has returned. */
-  connect(remote: Remote, events: ConnectionEvents): Connection;
+  connect(remote: ServerEndpoint, events: ConnectionEvents): TestConnection;
   /**
    * Arranges for the node to remove these series if Quorate is killed. If this is missing, the next drill removes them.
    */
@@ -87,7 +87,7 @@ export interface ConnectionEvents {
  * A method that returns was acknowledged. One that throws LabError 'source/unreadable' was refused, with the server's
  * message. After 'source/silent' the result is unknown: the server can still commit it.
  */
-export interface Connection {
+export interface TestConnection {
   /** Writes the marker record that enables writes to a series. The marker may already exist. */
   mark(series: string): Promise<void>;
   /**
@@ -109,7 +109,9 @@ export interface Connection {
  * Groups records by series, for {@link TestConnection.list}.
  * @param records pairs of series and number; a value that is not an integer is a marker
  */
-export function bySeries(records: readonly (readonly [string, unknown])[]): ReadonlyMap<string, ReadonlySet<number>> {
+export function groupBySeries(
+  records: readonly (readonly [string, unknown])[],
+): ReadonlyMap<string, ReadonlySet<number>> {
   const numbersBySeries = new Map<string, Set<number>>();
   for (const [series, n] of records) {
     const numbers = numbersBySeries.get(series) ?? new Set();

@@ -3,23 +3,30 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import { upgradeId } from '../../../shared/model/recipe.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import { listed, plural } from '../../../shared/text/sentences.ts';
-import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { formatList, plural } from '../../../shared/text/sentences.ts';
+import { getTally } from '../../../shared/verdict/quorum.ts';
 import type { Step } from '../steps/step.ts';
 import type { ActionRequest, NodeActionRequest } from './lab.ts';
 import { forceParameter } from './losses.ts';
-import { replicaOn } from './promote-by-hand.ts';
+import { findReplica } from './manual-promotion.ts';
 import { nodeAction, type RecipeAction } from './recipe.ts';
-import { isRelease, usualOf, versionKey, versionOf, type NodeUpgrade, type Versions } from './versions.ts';
+import {
+  isRelease,
+  getDefaultVersion,
+  versionKey,
+  getDeployedVersion,
+  type NodeUpgrade,
+  type ProductVersions,
+} from './versions.ts';
 
 const listVersions = ({ versions = {} }: NodeView) => Object.values(versions);
 
 /** Whether any node is known to run a program of the current (newer) version. */
-export const hasBegun = ({ current }: Versions, view: LabView | null): boolean =>
+export const hasUpgradeBegun = ({ current }: ProductVersions, view: LabView | null): boolean =>
   view?.nodes.flatMap(listVersions).some((version) => isRelease(version, current)) === true;
 
 /** Lists the members that still have to be upgraded. */
-function listOlderNodes(versions: Versions, actionRequest: ActionRequest): readonly string[] {
+function listOlderNodes(versions: ProductVersions, actionRequest: ActionRequest): readonly string[] {
   if (versions.older !== undefined) return versions.older(actionRequest);
   const isCurrent = (node: NodeView) =>
     listVersions(node).length > 0 && listVersions(node).every((version) => isRelease(version, versions.current));
@@ -34,18 +41,18 @@ function listOlderNodes(versions: Versions, actionRequest: ActionRequest): reado
  * Plans the node upgrades that bring a whole lab to the current version. By default, leaders are upgraded last.
  * @throws LabError 'input/invalid' if there is nothing to upgrade
  */
-export function upgradeOrder(versions: Versions, actionRequest: ActionRequest): readonly NodeUpgrade[] {
+export function planUpgradeOrder(versions: ProductVersions, actionRequest: ActionRequest): readonly NodeUpgrade[] {
   refuseCurrent(versions, actionRequest.request);
   const countLedDatabases = (node: string) =>
-    actionRequest.view?.databases.filter((one) => tallyOf(one).leaders.includes(node)).length ?? 0;
+    actionRequest.view?.databases.filter((one) => getTally(one).leaders.includes(node)).length ?? 0;
   const older = listOlderNodes(versions, actionRequest).toSorted((a, b) => countLedDatabases(a) - countLedDatabases(b));
   const order = versions.order?.(actionRequest, older) ?? older.map((node) => ({ node }));
   if (order.length > 0) return order;
   throw new LabError('input/invalid', `All nodes already have ${versions.current}.`, { field: 'lab' });
 }
 
-function refuseCurrent(versions: Versions, request: LabRequest): void {
-  if (versionOf(versions, request) === 'previous') return;
+function refuseCurrent(versions: ProductVersions, request: LabRequest): void {
+  if (getDeployedVersion(versions, request) === 'previous') return;
   throw new LabError('input/invalid', `${request.name} was deployed with the current version, ${versions.current}.`, {
     field: 'lab',
     fix: `Deploy a lab with the previous one, on Home or with \`quorate deploy ${request.recipe} --set ${versionKey}=previous\``,
@@ -53,7 +60,7 @@ function refuseCurrent(versions: Versions, request: LabRequest): void {
 }
 
 /** Builds the action that upgrades one node to the current version. */
-export const upgradeAction = (versions: Versions): RecipeAction =>
+export const upgradeAction = (versions: ProductVersions): RecipeAction =>
   nodeAction({
     info: {
       id: upgradeId,
@@ -66,7 +73,7 @@ export const upgradeAction = (versions: Versions): RecipeAction =>
         { ...forceParameter, help: 'Continue even if other members do not respond, or writes would be lost.' },
       ],
       loses: 'The option to downgrade: the older version may not read the upgraded data.',
-      ...(usualOf(versions) === 'current' ? { where: { setting: versionKey, is: 'previous' } } : {}),
+      ...(getDefaultVersion(versions) === 'current' ? { where: { setting: versionKey, is: 'previous' } } : {}),
     },
     check: ({ request }) => refuseCurrent(versions, request),
     caution: (actionRequest) => versions.caution?.(actionRequest, listOlderNodes(versions, actionRequest)) ?? null,
@@ -86,12 +93,12 @@ export const upgradeAction = (versions: Versions): RecipeAction =>
  * @throws LabError 'input/invalid' if the node is not running; without `force`, in addition if another replica does not
  *   respond, so that writes could stop
  */
-export function refuseRestart({ view, node, settings, again }: NodeActionRequest): void {
+export function refuseUnsafeRestart({ view, node, settings, again }: NodeActionRequest): void {
   if (view?.nodes.find(({ name }) => name === node)?.state !== 'running')
     throw new LabError('input/invalid', `${node} is not running.`, { field: 'node', fix: 'Start it first.' });
   if (again === true || settings[forceParameter.key] === true) return;
   const affectedReplicas = view.databases
-    .filter((one) => (replicaOn(one, node)?.kind ?? 'none') !== 'none')
+    .filter((one) => (findReplica(one, node)?.kind ?? 'none') !== 'none')
     .flatMap(({ replicas }) => replicas);
   const unresponsive = [
     ...new Set(
@@ -101,10 +108,10 @@ export function refuseRestart({ view, node, settings, again }: NodeActionRequest
   if (unresponsive.length === 0) return;
   throw new LabError(
     'input/invalid',
-    `${listed(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond, so writes could stop while ${node} restarts.`,
+    `${formatList(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond, so writes could stop while ${node} restarts.`,
     {
       field: 'settings.force',
-      fix: `Repair ${listed(unresponsive)} first. To upgrade ${node} anyway, turn on Force (\`--set force=true\`).`,
+      fix: `Repair ${formatList(unresponsive)} first. To upgrade ${node} anyway, turn on Force (\`--set force=true\`).`,
     },
   );
 }
@@ -114,7 +121,7 @@ export function refuseRestart({ view, node, settings, again }: NodeActionRequest
  * before the upgrade.
  * @param programs the programs to check; by default all
  */
-export function upgradedStep(
+export function waitForUpgradeStep(
   { view: before, node }: NodeActionRequest,
   current: string,
   programs?: readonly string[],
@@ -122,7 +129,7 @@ export function upgradedStep(
   const unmet = (view: LabView): string | null => {
     const reportedVersions = view.nodes.find(({ name }) => name === node)?.versions ?? {};
     const names = programs ?? Object.keys(reportedVersions);
-    if (names.length === 0) return `${node} has not told its version yet`;
+    if (names.length === 0) return `${node} has not reported its version yet`;
     const old = names.find((name) => !isRelease(reportedVersions[name], current));
     if (old !== undefined)
       return `${old} ${reportedVersions[old] === undefined ? 'does not respond yet' : `still has ${reportedVersions[old]}`}`;
@@ -130,15 +137,15 @@ export function upgradedStep(
       const databaseBefore = before?.databases.find(({ id }) => id === database.id);
       if (
         databaseBefore === undefined ||
-        tallyOf(databaseBefore).state !== 'quorum' ||
-        replicaOn(databaseBefore, node)?.answers !== true
+        getTally(databaseBefore).state !== 'quorum' ||
+        findReplica(databaseBefore, node)?.answers !== true
       )
         continue;
-      const replica = replicaOn(database, node);
+      const replica = findReplica(database, node);
       const works =
         replica?.answers === true && replica.connected !== false && !['candidate', 'joining'].includes(replica.kind);
       if (!works) return `${database.short} does not work on ${node} yet`;
-      if (tallyOf(database).state !== 'quorum') return `${database.short} takes no writes yet`;
+      if (getTally(database).state !== 'quorum') return `${database.short} takes no writes yet`;
     }
     return null;
   };

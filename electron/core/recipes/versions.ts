@@ -14,7 +14,7 @@ export interface NodeUpgrade {
  * The two versions of a product that a lab can have, and how to upgrade from `previous` to `current`. The key
  * `versions` of a recipe.
  */
-export interface Versions extends Readonly<Record<Version, string>> {
+export interface ProductVersions extends Readonly<Record<Version, string>> {
   /** E.g. `OVN`. */
   readonly product: string;
   /** The version that `Recipe.image` does not have, and its image. */
@@ -45,19 +45,20 @@ export interface Versions extends Readonly<Record<Version, string>> {
 export const versionKey = 'version';
 
 /** Returns the version of a lab that does not set one: the version in `Recipe.image`. */
-export const usualOf = ({ other }: Versions): Version => (other.is === 'previous' ? 'current' : 'previous');
+export const getDefaultVersion = ({ other }: ProductVersions): Version =>
+  other.is === 'previous' ? 'current' : 'previous';
 
 /** Returns the version with which a lab was deployed. */
-export const versionOf = (versions: Versions, { settings }: Pick<LabRequest, 'settings'>): Version =>
-  settings[versionKey] === versions.other.is ? versions.other.is : usualOf(versions);
+export const getDeployedVersion = (versions: ProductVersions, { settings }: Pick<LabRequest, 'settings'>): Version =>
+  settings[versionKey] === versions.other.is ? versions.other.is : getDefaultVersion(versions);
 
 /** Builds the deploy setting that selects the version. */
-export const versionParameter = (versions: Versions): Parameter => ({
+export const versionParameter = (versions: ProductVersions): Parameter => ({
   key: versionKey,
   title: 'Version to start on',
   help: 'Start on the previous one to rehearse an upgrade. Its image is built at its first use.',
   type: 'choice',
-  default: usualOf(versions),
+  default: getDefaultVersion(versions),
   choices: (['current', 'previous'] as const).map((value) => ({ value, title: `${value}: ${versions[value]}` })),
 });
 

@@ -1,16 +1,16 @@
-import type { Fault } from '../../../shared/model/drill.ts';
+import type { DrillFault } from '../../../shared/model/drill.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 
 /**
  * The user traffic that a product carries (e.g. through OVN gateways), which drills measure in addition to database
  * writes.
  */
-export interface Workloads {
+export interface DrillWorkloads {
   /**
    * Extra drill targets by role, e.g. `gateway`. Each function refuses a drill that could measure nothing.
    * @throws LabError 'input/invalid'
    */
-  readonly targets: Readonly<Record<string, (view: LabView, fault: Fault) => void>>;
+  readonly targets: Readonly<Record<string, (view: LabView, fault: DrillFault) => void>>;
   /**
    * Returns the endpoints to ping during a drill, or null if there are none.
    * @param writer the node that the test client runs on
@@ -20,7 +20,7 @@ export interface Workloads {
    * Lists the resources that must fail over from a broken node before traffic flows again.
    * @param view from before the fault
    */
-  movesFrom(view: LabView, broken: string): readonly Move[];
+  listFailovers(view: LabView, broken: string): readonly FailoverResource[];
 }
 
 /** Two ports on two surviving nodes. `from.port` is also a network interface of its node. */
@@ -30,10 +30,10 @@ export interface PingEndpoints {
 }
 
 /** A resource, such as a gateway, that another node takes over after a fault. */
-export interface Move {
+export interface FailoverResource {
   /** E.g. `gateway`. Also the id of the drill's event. */
   readonly kind: string;
   readonly name: string;
   /** Returns the node that has the resource: null while none has it, undefined if the resource no longer exists. */
-  nodeIn(view: LabView): string | null | undefined;
+  findHost(view: LabView): string | null | undefined;
 }

@@ -3,10 +3,10 @@ import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { RpcClient } from '../../../shared/rpc/rpc-client.ts';
 import type { CallInput, CallName } from '../../../shared/rpc/rpc.ts';
-import { labLabels } from '../../engines/labels.ts';
+import { buildLabLabels } from '../../engines/labels.ts';
 import { EngineWatch } from '../../engines/routing/engine-watch.ts';
 import { recipes } from '../../products/index.ts';
-import { memoryTransports } from '../../lib/rpc/memory-transport.ts';
+import { createMemoryTransports } from '../../lib/rpc/memory-transport.ts';
 import { serveClient } from '../../lib/rpc/rpc-server.ts';
 import { createWorkbench, type Workbench } from '../../backend/workbench.ts';
 
@@ -33,19 +33,19 @@ const everything = async () => ({ ...(await engine.list()), subnets: await engin
 beforeAll(async () => {
   const { signal } = new AbortController();
   const request = { name: 'mine', recipe: 'ovn-raft', nodes: 1, memoryMiB: 256, settings: {} };
-  const mine = { lab: 'mine', labels: labLabels(request, { role: 'mgmt' }) };
+  const mine = { lab: 'mine', labels: buildLabLabels(request, { role: 'mgmt' }) };
   await engine.networks.create(
     { ...mine, name: 'mine-mgmt', role: 'mgmt', subnet: '172.28.0.0/24', internal: false },
     signal,
   );
   engine.imageTags.add('i');
   const limits = { memoryMiB: 256, pids: 100, needs: [], environment: {}, networks: [] };
-  const labels = labLabels(request, { role: 'node', node: 'node-1' });
+  const labels = buildLabLabels(request, { role: 'node', node: 'node-1' });
   await engine.nodes.create({ ...mine, ...limits, labels, name: 'mine-node-1', node: 'node-1', image: 'i' }, signal);
   before = await everything();
   const detected = { health: ready, engine, close: () => Promise.resolve() };
   workbench = createWorkbench({ watch: new EngineWatch(() => Promise.resolve(detected)) });
-  const [near, far] = memoryTransports();
+  const [near, far] = createMemoryTransports();
   serveClient(far, workbench.handlers);
   client = new RpcClient(near);
   await client.call('engine.look', {});

@@ -1,6 +1,6 @@
-import { needAmount } from '../../../shared/amounts/read-amount.ts';
+import { requireAmount } from '../../../shared/amounts/parse-amount.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { slowDisk, type DiskFault } from '../../../shared/model/disk.ts';
+import { slowDiskLimits, type DiskFault } from '../../../shared/model/disk.ts';
 
 /** The options of `quorate disk` that select the fault. */
 export interface DiskFlags {
@@ -14,9 +14,9 @@ export interface DiskFlags {
  * Parses the options of `quorate disk` into a fault: either a wipe, or any combination of slow, full and failing.
  * @throws LabError 'input/invalid'
  */
-export function diskFaultOf({ slow, full, errors, wipe }: DiskFlags): DiskFault {
+export function parseDiskFault({ slow, full, errors, wipe }: DiskFlags): DiskFault {
   const persistentFaults = {
-    ...(slow === undefined ? {} : { slowMs: needAmount(slow, slowDisk, '--slow') }),
+    ...(slow === undefined ? {} : { slowMs: requireAmount(slow, slowDiskLimits, '--slow') }),
     ...(full && { full }),
     ...(errors && { errors }),
   };
@@ -25,7 +25,7 @@ export function diskFaultOf({ slow, full, errors, wipe }: DiskFlags): DiskFault 
     return hasPersistentFault ? { is: 'bad', ...persistentFaults } : { is: 'wipe' };
   throw new LabError(
     'input/invalid',
-    hasPersistentFault ? '--wipe cannot be used with another fault.' : 'Which fault is the disk to have?',
+    hasPersistentFault ? '--wipe cannot be used with another fault.' : 'Which fault should the disk have?',
     {
       field: 'fault',
       fix: 'Use --slow 300ms, --full or --errors, also together. Or use --wipe.',

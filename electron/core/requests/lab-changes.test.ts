@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { RequestInput } from '../../../shared/model/request.ts';
 import { recipes } from '../../products/index.ts';
-import { labChanges, type PresentLab } from './lab-changes.ts';
+import { diffLabAgainstFile, type CurrentLab } from './lab-changes.ts';
 import { readLabFile } from './lab-file.ts';
 import { findRecipe, readRequest } from './request.ts';
-import { labFileOf, labFileText } from './write-lab-file.ts';
+import { exportLabFile, formatLabFile } from './write-lab-file.ts';
 
 const read = (input: Partial<RequestInput>) =>
   readRequest({ recipe: 'lxd', name: 'a', ...input }, { recipes, taken: [] });
@@ -12,13 +12,13 @@ const infoOf = (recipe: string) => findRecipe(recipe, { recipes }).info;
 const voters = { do: 'max-voters', with: { value: '5' } };
 const none = { needsReplace: [], add: 0, remove: [], actions: [] };
 
-function labOf(input: Partial<RequestInput>, ...numbers: readonly number[]): PresentLab {
+function labOf(input: Partial<RequestInput>, ...numbers: readonly number[]): CurrentLab {
   const request = read(input);
   return { request, members: numbers.map((number) => `node-${number}`), actions: request.then ?? [] };
 }
 
-const changes = (lab: PresentLab, file: Partial<RequestInput>) =>
-  labChanges(lab, read(file), infoOf(file.recipe ?? 'lxd'));
+const changes = (lab: CurrentLab, file: Partial<RequestInput>) =>
+  diffLabAgainstFile(lab, read(file), infoOf(file.recipe ?? 'lxd'));
 
 describe('an edited lab file', () => {
   it('adds nodes, or removes those with the highest numbers', () => {
@@ -51,7 +51,7 @@ describe('an edited lab file', () => {
 });
 
 describe('an exported lab file', () => {
-  const exported = (lab: PresentLab) => labFileText(labFileOf(lab, infoOf(lab.request.recipe)));
+  const exported = (lab: CurrentLab) => formatLabFile(exportLabFile(lab, infoOf(lab.request.recipe)));
 
   it.each([...recipes.keys()])('of %s has no defaults, and does not differ from its lab', (recipe) => {
     const lab = labOf({ recipe }, 1, 2, 3, 4);

@@ -4,7 +4,7 @@ import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { LabRequest, NextAction, Setting } from '../../../shared/model/request.ts';
 
 /** The current state of a lab, in the terms of a lab file. */
-export interface PresentLab {
+export interface CurrentLab {
   /** The request with which the lab was deployed. */
   readonly request: LabRequest;
   /** The nodes that the key `nodes` counts, in numerical order. */
@@ -14,7 +14,7 @@ export interface PresentLab {
 }
 
 /** A difference in a value that cannot be changed in an existing lab, so that the lab must be replaced. */
-export interface FixedDifference {
+export interface ImmutableDifference {
   /** The key in the lab file, e.g. `settings.transport` or `then.2`. */
   readonly key: string;
   readonly lab: Setting | null;
@@ -22,8 +22,8 @@ export interface FixedDifference {
 }
 
 /** How a lab file differs from an existing lab, i.e. what `quorate apply` has to do. */
-export interface LabChanges {
-  readonly needsReplace: readonly FixedDifference[];
+export interface LabFileDiff {
+  readonly needsReplace: readonly ImmutableDifference[];
   /** The number of nodes to add. */
   readonly add: number;
   /** The nodes to remove, which are those with the highest numbers. */
@@ -35,18 +35,18 @@ export interface LabChanges {
 /**
  * Returns the net number of nodes that these actions add. The key `nodes` of a lab file is the number before they run.
  */
-export const growthBy = (actions: readonly NextAction[]): number =>
+export const countNetAddedNodes = (actions: readonly NextAction[]): number =>
   actions.reduce(
     (sum, one) => sum + Number(one.do === memberActions.add.id) - Number(one.do === memberActions.remove.id),
     0,
   );
 
 /** Compares an existing lab with a lab file. @param desired the lab file, with all its defaults filled in */
-export function labChanges(
-  { request, members, actions }: PresentLab,
+export function diffLabAgainstFile(
+  { request, members, actions }: CurrentLab,
   desired: LabRequest,
   info: RecipeInfo,
-): LabChanges {
+): LabFileDiff {
   const { then = [] } = desired;
   const getImmutableValues = (source: LabRequest): Readonly<Record<string, Setting>> => ({
     recipe: source.recipe,
@@ -69,9 +69,15 @@ export function labChanges(
     const next = then[index];
     return next !== undefined && isSameAction(done, next)
       ? []
-      : [{ key: `then.${index}`, lab: actionLine(done), file: next === undefined ? null : actionLine(next) }];
+      : [
+          {
+            key: `then.${index}`,
+            lab: formatActionLine(done),
+            file: next === undefined ? null : formatActionLine(next),
+          },
+        ];
   });
-  const targetNodes = desired.nodes + growthBy(then.slice(0, actions.length));
+  const targetNodes = desired.nodes + countNetAddedNodes(then.slice(0, actions.length));
   return {
     needsReplace: [...differing, ...changedActions],
     add: Math.max(0, targetNodes - members.length),
@@ -88,5 +94,5 @@ const isSameAction = (done: NextAction, next: NextAction): boolean =>
   done.do === next.do && done.on === next.on && isDeepStrictEqual({ ...next.with, ...done.with }, next.with);
 
 /** Formats an action on one line, e.g. `max-voters value=5` or `evacuate node-2`. */
-export const actionLine = (action: NextAction): string =>
+export const formatActionLine = (action: NextAction): string =>
   [action.do, action.on ?? [], Object.entries(action.with).map(([key, value]) => `${key}=${value}`)].flat().join(' ');

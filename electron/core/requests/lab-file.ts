@@ -1,44 +1,47 @@
 import type { WireError } from '../../../shared/errors.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
-import type { Mistake } from '../../lib/files/mistakes.ts';
-import { otherFile } from '../../lib/files/other-files.ts';
+import type { ValidationError } from '../../lib/files/validation-errors.ts';
+import { recogniseForeignFile } from '../../lib/files/foreign-files.ts';
 import { checkYaml } from '../../lib/files/shape/check-yaml.ts';
-import type { Findings } from '../../lib/files/shape/findings.ts';
-import { onlyWritten } from '../../lib/files/shape/section.ts';
+import type { ValidationFindings } from '../../lib/files/shape/findings.ts';
+import { pickWrittenValues } from '../../lib/files/shape/section.ts';
 import { YamlText } from '../../lib/files/yaml-text.ts';
-import { AllErrors } from '../../lib/all-errors.ts';
+import { ErrorCollector } from '../../lib/error-collector.ts';
 import { labFileShape } from './lab-keys.ts';
 import { readRequest, type RequestContext } from './request.ts';
 
 /** A parsed lab file: as much of it as could be read, and its validation errors. */
-export interface LabFile {
+export interface ParsedLabFile {
   /**
    * The deploy request, without the values that {@link mistakes} rejects. Null if the file names no readable recipe.
    */
   readonly input: RequestInput | null;
-  readonly mistakes: readonly Mistake[];
+  readonly mistakes: readonly ValidationError[];
   /** If the file belongs to another program, the lab that comes closest to what it describes. */
   readonly nearest: RequestInput | null;
   /**
    * Adds the position in the file to those errors of a later check that have a field, e.g. `nodes` or `settings.tls`.
    * @param overriddenFields the fields whose values do not come from the file
    */
-  locate(errors: readonly WireError[], overriddenFields?: readonly string[]): readonly Mistake[];
+  locate(errors: readonly WireError[], overriddenFields?: readonly string[]): readonly ValidationError[];
 }
 
 /** Parses a lab file (`*.quorate.yaml`), and validates it as far as is possible without its recipe. */
-export function readLabFile(text: string): LabFile {
+export function readLabFile(text: string): ParsedLabFile {
   const yaml = new YamlText(text);
-  const foreignFile = yaml.find(['recipe']) === undefined ? otherFile(text, yaml) : null;
+  const foreignFile = yaml.find(['recipe']) === undefined ? recogniseForeignFile(text, yaml) : null;
   if (foreignFile !== null)
     return { input: null, mistakes: [foreignFile.mistake], nearest: foreignFile.nearest, locate: (errors) => errors };
   const { value, found } = checkYaml(yaml, labFileShape);
-  return labFileIn(value, found);
+  return buildLabFile(value, found);
 }
 
 /** Builds a `ParsedLabFile` from the lab keys of a YAML document that has already been checked. */
-export function labFileIn(values: Partial<typeof labFileShape.blank> | null, found: Findings): LabFile {
-  const { recipe, then, ...others } = onlyWritten(values ?? {}, { path: [], found });
+export function buildLabFile(
+  values: Partial<typeof labFileShape.blank> | null,
+  found: ValidationFindings,
+): ParsedLabFile {
+  const { recipe, then, ...others } = pickWrittenValues(values ?? {}, { path: [], found });
   return {
     input: recipe === undefined ? null : { recipe, ...others, ...(then && { then: [...then] }) },
     mistakes: found.mistakes,
@@ -52,27 +55,27 @@ export function labFileIn(values: Partial<typeof labFileShape.blank> | null, fou
  * @param overrides the request after command line options have changed it, and the fields that they changed
  */
 export function checkLabFile(
-  file: LabFile,
+  file: ParsedLabFile,
   context: RequestContext,
   overrides: { readonly input: RequestInput | null; readonly elsewhere: readonly string[] } = {
     ...file,
     elsewhere: [],
   },
-): readonly Mistake[] {
-  const errors = new AllErrors();
+): readonly ValidationError[] {
+  const errors = new ErrorCollector();
   if (overrides.input !== null) errors.of(() => readRequest(overrides.input as RequestInput, context), null);
-  return [...file.mistakes, ...laterMistakes(file, errors.all, overrides.elsewhere)];
+  return [...file.mistakes, ...locateRequestErrors(file, errors.all, overrides.elsewhere)];
 }
 
 /**
  * Adds positions in the file to the errors of `readRequest`. Errors about a value that the file's own check has already
  * rejected, and that is therefore missing from the input, are dropped.
  */
-export function laterMistakes(
-  file: LabFile,
+export function locateRequestErrors(
+  file: ParsedLabFile,
   errors: readonly WireError[],
   overriddenFields: readonly string[] = [],
-): readonly Mistake[] {
+): readonly ValidationError[] {
   const rejectedFields = new Set(file.mistakes.map(({ field }) => getDeduplicationKey(field)));
   return file.locate(errors, overriddenFields).filter(({ field }) => !rejectedFields.has(getDeduplicationKey(field)));
 }
@@ -82,9 +85,13 @@ export function laterMistakes(
  */
 const getDeduplicationKey = (field = '') => /^then\.\d+/.exec(field)?.[0] ?? field;
 
-function locate(found: Findings, error: Mistake, overriddenFields: readonly string[]): Mistake {
+function locate(
+  found: ValidationFindings,
+  error: ValidationError,
+  overriddenFields: readonly string[],
+): ValidationError {
   if (error.field === undefined || overriddenFields.includes(error.field)) return error;
   const keys = error.field.split('.');
   const path = [keys, ['settings', ...keys]].find((one) => found.has(one));
-  return path === undefined ? error : { ...error, at: found.placeOfValue(path, error.at) };
+  return path === undefined ? error : { ...error, at: found.getValuePosition(path, error.at) };
 }

@@ -1,42 +1,42 @@
-import { readAmount, type Wanted } from '../../../shared/amounts/read-amount.ts';
-import { memoryLimits, nextLimit, nodeLimits } from '../../../shared/model/request.ts';
-import { onlyWritten, optional, required, section } from '../../lib/files/shape/section.ts';
-import { listOf, mapped, refined, type Shape } from '../../lib/files/shape/shape.ts';
-import { amount, settingValue, settingValues, text, truth } from '../../lib/files/shape/values.ts';
+import { parseAmount, type AmountSpec } from '../../../shared/amounts/parse-amount.ts';
+import { memoryLimits, maxFollowUpActions, nodeLimits } from '../../../shared/model/request.ts';
+import { pickWrittenValues, optional, required, section } from '../../lib/files/shape/section.ts';
+import { listShape, transformShape, refineShape, type YamlShape } from '../../lib/files/shape/shape.ts';
+import { amountShape, settingValue, settingValues, text, booleanShape } from '../../lib/files/shape/values.ts';
 
 /**
  * The shape of an amount that `readRequest` validates later. An invalid value is passed on as it was typed, because the
  * limits depend on the recipe, and a command line option can override the value.
  */
-function deferredAmount(limits: Wanted): Shape<number | string> {
-  const { what, schema } = amount(limits);
-  const typed = mapped(settingValue, (value) => {
-    const read = readAmount(value, limits);
+function deferredAmount(limits: AmountSpec): YamlShape<number | string> {
+  const { what, schema } = amountShape(limits);
+  const typed = transformShape(settingValue, (value) => {
+    const read = parseAmount(value, limits);
     return 'value' in read ? read.value : typeof value === 'number' ? value : String(value);
   });
   return { ...typed, what, schema };
 }
 
-const action = refined(
+const action = refineShape(
   section(
     'an action of `then`',
     {
       do: required(text, 'An action of the recipe, `add-member` or `remove-member`.'),
-      on: optional(text, null, 'Its node, if it needs one.'),
-      with: optional(settingValues, null, 'Its settings.'),
+      on: optional(text, null, 'The node that the action runs on, if it needs one.'),
+      with: optional(settingValues, null, 'The settings of the action.'),
     },
     { synonyms: { action: 'do', node: 'on', settings: 'with' } },
   ),
   { do: '' },
   // An invalid action stays in the list, so that the ones after it keep their numbers.
-  (values, spot) => ({ do: '', ...onlyWritten(values, spot) }),
+  (values, spot) => ({ do: '', ...pickWrittenValues(values, spot) }),
 );
 
 /** The keys that describe a lab, in a lab file and in the front matter of a walkthrough. */
 export const labKeys = {
   recipe: required(
     text,
-    'The name of a recipe, or the path of its folder. A path such as `./nats` begins at this file.',
+    'The name of a recipe, or the path of its folder. A relative path such as `./nats` is resolved from the folder of this file.',
   ),
   nodes: optional(
     deferredAmount({ unit: '', ...nodeLimits }),
@@ -46,17 +46,17 @@ export const labKeys = {
   memoryMiB: optional(
     deferredAmount(memoryLimits),
     null,
-    'The memory limit of each node. Default: that of the recipe.',
+    'The memory limit of each node. Default: the limit that the recipe sets.',
   ),
   settings: optional(
     settingValues,
     null,
-    'Settings of the recipe. A choice can also be written as the app calls it, e.g. `tls` for `ssl`.',
+    'Values for the settings of the recipe. A choice can also be written as its title in the app, e.g. `tls` for `ssl`.',
   ),
   then: optional(
-    listOf(action, 'a list of actions', { most: nextLimit }),
+    listShape(action, 'a list of actions', { most: maxFollowUpActions }),
     null,
-    `Up to ${nextLimit} actions that run one after another once the lab is healthy.`,
+    `Up to ${maxFollowUpActions} actions that run one after another once the lab is healthy.`,
   ),
 };
 
@@ -82,9 +82,9 @@ export const labFileShape = section(
       'Where the lab runs: `docker`, `podman`, a Docker context, `vm` or `incus:NAME`. Default: the engine that is found first.',
     ),
     vm: optional(
-      truth,
+      booleanShape,
       null,
-      'The nodes are virtual machines: with `on: incus:NAME` on that cluster, otherwise on this computer.',
+      'Whether the nodes are virtual machines. They run on this computer, or with `on: incus:NAME` on that cluster.',
     ),
     then,
   },

@@ -1,9 +1,9 @@
-import { truthIn } from '../../lib/files/typed-values.ts';
-import { hasThousands, needAmount, numberIn } from '../../../shared/amounts/read-amount.ts';
+import { parseBooleanWord } from '../../lib/files/typed-values.ts';
+import { hasThousandsSeparator, requireAmount, parseYamlNumber } from '../../../shared/amounts/parse-amount.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
-import { plainLines } from '../../lib/files/decode-text.ts';
-import { AllErrors } from '../../lib/all-errors.ts';
+import { normaliseLineEnds } from '../../lib/files/decode-text.ts';
+import { ErrorCollector } from '../../lib/error-collector.ts';
 
 /**
  * Validates the settings of a recipe or action against its parameters, and fills in the defaults.
@@ -12,26 +12,26 @@ import { AllErrors } from '../../lib/all-errors.ts';
  * @throws LabError 'input/unknown' | 'input/invalid' with the field `PARENT.KEY`, e.g. `settings.tls`. If several
  *   values are invalid, the further errors are in `others`
  */
-export function readSettings(
+export function validateSettings(
   given: Readonly<Record<string, Setting>>,
   parameters: readonly Parameter[],
   owner: 'recipe' | 'action' = 'recipe',
   parentField = 'settings',
 ): Readonly<Record<string, Setting>> {
-  const errors = new AllErrors();
+  const errors = new ErrorCollector();
   const settings = collectSettings(given, parameters, errors, owner, parentField);
   errors.end();
   return settings;
 }
 
 /**
- * Like {@link readSettings}, but adds errors to `errors` instead of throwing. Invalid values are replaced with their
- * defaults.
+ * Like {@link validateSettings}, but adds errors to `errors` instead of throwing. Invalid values are replaced with
+ * their defaults.
  */
 export function collectSettings(
   given: Readonly<Record<string, Setting>>,
   parameters: readonly Parameter[],
-  errors: AllErrors,
+  errors: ErrorCollector,
   owner: 'recipe' | 'action' = 'recipe',
   parentField = 'settings',
 ): Readonly<Record<string, Setting>> {
@@ -39,7 +39,7 @@ export function collectSettings(
     if (parameters.some((parameter) => parameter.key === key)) continue;
     const known = parameters.map((parameter) => parameter.key).join(', ');
     const fix = known === '' ? 'It has no settings.' : `Available settings: ${known}.`;
-    const message = `This ${owner} has no setting "${shorten(key)}".`;
+    const message = `This ${owner} has no setting "${truncateUserInput(key)}".`;
     errors.add(new LabError('input/unknown', message, { field: `${parentField}.${key}`, fix }));
   }
   const settings = parameters.map((parameter) => {
@@ -56,17 +56,17 @@ export function collectSettings(
 const formatField = (field: string) => field.replace(/(?<=^then\.)\d+/, (index) => String(Number(index) + 1));
 
 function readSetting(value: Setting, parameter: Parameter, field: string): Setting {
-  if (parameter.type === 'integer') return needAmount(value, parameter, field, formatField(field));
+  if (parameter.type === 'integer') return requireAmount(value, parameter, field, formatField(field));
   if (parameter.type === 'text') return readText(String(value), parameter, field);
   const text =
     parameter.type === 'boolean'
-      ? String(truthIn(String(value)) ?? value)
+      ? String(parseBooleanWord(String(value)) ?? value)
       : resolveChoice(String(value), parameter.choices);
   const allowed = parameter.type === 'boolean' ? ['true', 'false'] : parameter.choices.map((choice) => choice.value);
   if (!allowed.includes(text)) {
     throw new LabError(
       'input/invalid',
-      `\`${formatField(field)}\` must be ${allowed.join(' or ')}, not "${shorten(text)}".`,
+      `\`${formatField(field)}\` must be ${allowed.join(' or ')}, not "${truncateUserInput(text)}".`,
       {
         field,
       },
@@ -80,7 +80,7 @@ function readSetting(value: Setting, parameter: Parameter, field: string): Setti
  * matches.
  */
 function resolveChoice(word: string, choices: readonly { readonly value: string; readonly title: string }[]): string {
-  const exactMatch = [word, ...(hasThousands(word) ? [] : [String(numberIn(word))])].find((one) =>
+  const exactMatch = [word, ...(hasThousandsSeparator(word) ? [] : [String(parseYamlNumber(word))])].find((one) =>
     choices.some(({ value }) => value === one),
   );
   if (exactMatch !== undefined) return exactMatch;
@@ -90,7 +90,7 @@ function resolveChoice(word: string, choices: readonly { readonly value: string;
 
 function readText(given: string, parameter: Extract<Parameter, { type: 'text' }>, field: string): string {
   // Normalise line endings, since a shell passes those of a file unchanged: `--set key="$(cat FILE)"`.
-  const text = parameter.lines === true ? plainLines(given) : given;
+  const text = parameter.lines === true ? normaliseLineEnds(given) : given;
   const invalid = (why: string) => new LabError('input/invalid', `\`${formatField(field)}\` ${why}.`, { field });
   if (parameter.required === true && text.trim() === '') throw invalid('must not be empty');
   if (text.length > parameter.max)
@@ -101,6 +101,6 @@ function readText(given: string, parameter: Extract<Parameter, { type: 'text' }>
 }
 
 /** Shortens user input for an error message. */
-export function shorten(text: string): string {
+export function truncateUserInput(text: string): string {
   return text.length > 40 ? `${text.slice(0, 40)}…` : text;
 }

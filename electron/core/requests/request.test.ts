@@ -3,7 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
 import { microovn } from '../../products/ovn/microovn/microovn.ts';
 import { ovnRaft } from '../../products/ovn/raft/ovn-raft.ts';
-import { freeName } from '../../lib/names.ts';
+import { findFreeName } from '../../lib/names.ts';
 import { readRequest } from './request.ts';
 
 const context = {
@@ -164,7 +164,7 @@ describe('readRequest', () => {
 
 describe('freeName', () => {
   it('returns the lowest free number', () =>
-    expect(freeName('microovn', ['microovn-1', 'microovn-3'])).toBe('microovn-2'));
+    expect(findFreeName('microovn', ['microovn-1', 'microovn-3'])).toBe('microovn-2'));
 });
 
 it('asks for virtual machines only where there are some', () => {

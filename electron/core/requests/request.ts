@@ -1,21 +1,21 @@
 import { isAbsolute, resolve } from 'node:path';
 import * as v from 'valibot';
-import { needAmount } from '../../../shared/amounts/read-amount.ts';
-import { fromWireError, LabError, suggesting } from '../../../shared/errors.ts';
+import { requireAmount } from '../../../shared/amounts/parse-amount.ts';
+import { fromWireError, LabError, suggestValue } from '../../../shared/errors.ts';
 import {
   memoryLimits,
-  nodeLimitsOf,
+  getNodeLimits,
   offersBothKinds,
   requestInput,
   type LabRequest,
   type RequestInput,
 } from '../../../shared/model/request.ts';
-import { freeName, nextFree, suggestName, invalidNameReason } from '../../lib/names.ts';
-import { AllErrors, joinErrors } from '../../lib/all-errors.ts';
+import { findFreeName, findSimilarFreeName, suggestName, describeInvalidName } from '../../lib/names.ts';
+import { ErrorCollector, joinErrors } from '../../lib/error-collector.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
-import { collectSettings, shorten } from './read-settings.ts';
-import { readFollowUps, type RecipeRules } from './read-next.ts';
-import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
+import { collectSettings, truncateUserInput } from './read-settings.ts';
+import { validateFollowUps, type RecipeRules } from './read-actions.ts';
+import { findLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
 
 /** What is needed to validate a deploy request. */
 export interface RequestContext {
@@ -33,31 +33,31 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const parsed = v.safeParse(requestInput, input);
   if (!parsed.success) throw parsed.issues.map(toTypeError).reduce(joinErrors);
   const { recipe: recipeName, recipeVersion, name, nodes, memoryMiB, settings, on, vm, then } = parsed.output;
-  const recipe = recipeFor({ recipe: recipeName, recipeVersion }, context);
+  const recipe = getRequestedRecipe({ recipe: recipeName, recipeVersion }, context);
   const { info } = recipe;
   const { kind } = info;
-  const errors = new AllErrors();
-  const nodeBounds = { unit: '', ...nodeLimitsOf(info) };
+  const errors = new ErrorCollector();
+  const nodeBounds = { unit: '', ...getNodeLimits(info) };
   const request = {
-    name: errors.of(() => (name === undefined ? freeName(kind, context.taken) : readName(name, context.taken)), ''),
+    name: errors.of(() => (name === undefined ? findFreeName(kind, context.taken) : readName(name, context.taken)), ''),
     recipe: kind,
     ...(recipe.version === undefined ? {} : { recipeVersion: recipe.version }),
     // If the number is invalid, continue with the maximum, so that no follow-up action is refused merely because of it.
-    nodes: errors.of(() => needAmount(nodes ?? info.defaultNodes, nodeBounds, 'nodes'), nodeBounds.max),
+    nodes: errors.of(() => requireAmount(nodes ?? info.defaultNodes, nodeBounds, 'nodes'), nodeBounds.max),
     memoryMiB: errors.of(
-      () => needAmount(memoryMiB ?? info.memoryMiB ?? memoryLimits.default, memoryLimits, 'memoryMiB'),
+      () => requireAmount(memoryMiB ?? info.memoryMiB ?? memoryLimits.default, memoryLimits, 'memoryMiB'),
       0,
     ),
     settings: collectSettings(settings ?? {}, info.parameters, errors),
     ...errors.of(() => readEngineTarget(on, vm), {}),
   };
   const areValid = errors.all.length === 0;
-  const recipeErrors = new AllErrors();
+  const recipeErrors = new ErrorCollector();
   recipeErrors.of(() => recipe.check?.(request), undefined);
   // If a value was rejected and replaced with its default, the recipe's check may find conflicts that are not real.
   // Then report only errors with a position inside a text, which do not depend on other settings.
   for (const error of recipeErrors.all) if (areValid || error.at !== undefined) errors.add(fromWireError(error));
-  const followUps = readFollowUps(then ?? [], areValid ? recipe : { info }, request, errors);
+  const followUps = validateFollowUps(then ?? [], areValid ? recipe : { info }, request, errors);
   errors.end();
   return followUps.length === 0 ? request : { ...request, then: followUps };
 }
@@ -70,7 +70,7 @@ function readEngineTarget(on: string | undefined, vm = false): Pick<LabRequest, 
   if (!vm) return on === undefined ? {} : { on };
   if (on === undefined || on === 'vm') return { on: 'vm' };
   if (offersBothKinds(on)) return { on, vm };
-  throw new LabError('input/invalid', `"${shorten(on)}" has no virtual machines.`, {
+  throw new LabError('input/invalid', `"${truncateUserInput(on)}" has no virtual machines.`, {
     field: 'vm',
     reason: 'no-machines',
     fix: 'They run on this computer (`--on vm`) and on Incus clusters (`--on incus:NAME --vm`).',
@@ -93,17 +93,21 @@ const lookUpRecipe = (name: string, recipes: RequestContext['recipes']): RecipeR
  * Returns the recipe that a deploy request names, in the requested version if there is one.
  * @throws LabError 'input/*'
  */
-export function recipeFor(
+export function getRequestedRecipe(
   { recipe, recipeVersion }: Pick<RequestInput, 'recipe' | 'recipeVersion'>,
   context: Pick<RequestContext, 'recipes'>,
 ): RecipeRules {
   if (recipeVersion === undefined) return findRecipe(recipe, context);
-  const version = knownRecipeOf(context.recipes, { recipe, recipeVersion });
+  const version = findLabRecipe(context.recipes, { recipe, recipeVersion });
   if (version !== undefined) return version;
-  throw new LabError('input/unknown', `This version of the recipe "${shorten(recipe)}" is not on this machine.`, {
-    field: 'recipe',
-    fix: 'Deploy it from its folder.',
-  });
+  throw new LabError(
+    'input/unknown',
+    `This version of the recipe "${truncateUserInput(recipe)}" is not on this machine.`,
+    {
+      field: 'recipe',
+      fix: 'Deploy it from its folder.',
+    },
+  );
 }
 
 /**
@@ -115,7 +119,7 @@ export const isRecipePath = (name: string): boolean => /^(\.\.?([/\\]|$)|\/(?![/
 function loadRecipeFromFolder(path: string, { folders, base }: RequestContext['recipes']): RecipeRules {
   if (folders !== undefined && (base !== undefined || isAbsolute(path)))
     return folders.inFolder(resolve(base ?? '', path));
-  throw new LabError('input/unknown', `It is not known in which folder "${shorten(path)}" begins.`, {
+  throw new LabError('input/unknown', `It is not known which folder "${truncateUserInput(path)}" is relative to.`, {
     field: 'recipe',
     fix: 'Add the recipe, and write its name here. Or pass this file to the command line, which knows its path.',
   });
@@ -137,7 +141,7 @@ export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'reci
     });
   const suggestion = didYouMean(name, [...recipes.keys()]);
   const available = `Available recipes: ${[...recipes.keys()].join(', ')}.`;
-  throw new LabError('input/unknown', `There is no recipe "${shorten(name)}".`, {
+  throw new LabError('input/unknown', `There is no recipe "${truncateUserInput(name)}".`, {
     field: 'recipe',
     fix: suggestion === null ? available : `Did you mean ${suggestion}? ${available}`,
   });
@@ -147,18 +151,20 @@ function readName(name: string, taken: readonly string[]): string {
   const refuse = (why: string) => {
     const suggestion = suggestName(name);
     const fix =
-      suggestion === null ? {} : suggesting(taken.includes(suggestion) ? nextFree(suggestion, taken) : suggestion);
-    return new LabError('input/invalid', `"${shorten(name)}" is not a valid lab name: ${why}.`, {
+      suggestion === null
+        ? {}
+        : suggestValue(taken.includes(suggestion) ? findSimilarFreeName(suggestion, taken) : suggestion);
+    return new LabError('input/invalid', `"${truncateUserInput(name)}" is not a valid lab name: ${why}.`, {
       field: 'name',
       ...fix,
     });
   };
-  const why = invalidNameReason(name);
+  const why = describeInvalidName(name);
   if (why !== null) throw refuse(why);
   if (taken.includes(name)) {
     throw new LabError('input/taken', `A lab named ${name} already exists.`, {
       field: 'name',
-      ...suggesting(nextFree(name, taken)),
+      ...suggestValue(findSimilarFreeName(name, taken)),
     });
   }
   return name;

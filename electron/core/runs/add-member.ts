@@ -1,12 +1,17 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { tallyOf } from '../../../shared/verdict/quorum.ts';
-import { quoted } from '../../../shared/verdict/remedy.ts';
-import { refuseJoin, whyCannotLeave, whyNoJoin, whyStillNeeded } from '../recipes/guard/membership.ts';
-import { isCheck, nodesOf, type Step } from '../steps/step.ts';
+import { getTally } from '../../../shared/verdict/quorum.ts';
+import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
+import {
+  refuseJoin,
+  explainLeaveRefusal,
+  explainJoinRefusal,
+  explainWhyNodeIsNeeded,
+} from '../recipes/guard/membership.ts';
+import { isCheckStep, listStepNodes, type Step } from '../steps/step.ts';
 import type { RunsDeps } from './deps.ts';
-import { imageForNewNode, imagesOf, imageStep, keptImage } from './node-images.ts';
-import { inspectTimeout, readLab, type LabWithRecipe } from './read-lab.ts';
+import { chooseNewNodeImage, getLabImages, imageStep, findImageInUse } from './node-images.ts';
+import { planInspectTimeoutMs, readLab, type LabWithRecipe } from './read-lab.ts';
 import { refuseDuringRecovery } from './recovery/retained-nodes.ts';
 import { refuseAnyCut } from './refuse-cuts.ts';
 
@@ -18,14 +23,17 @@ const formsCluster = ({ recipe, request }: LabWithRecipe) => recipe.formsCluster
  * end by themselves.
  * @param isSettling whether a member has just left. If so, every other obstacle to the join is waited for as well
  */
-export async function readForJoin(deps: RunsDeps, name: string, isSettling = false): Promise<LabWithRecipe> {
+export async function readLabForJoin(deps: RunsDeps, name: string, isSettling = false): Promise<LabWithRecipe> {
   const lab = await readLab(deps, name);
   const isElecting = ({ databases }: LabView) =>
-    databases.map(tallyOf).some(({ state, votes }) => votes && state === 'no-leader');
-  const findObstacle = (view: LabView) => (isSettling || isElecting(view) ? whyNoJoin(view) : null);
+    databases.map(getTally).some(({ state, votes }) => votes && state === 'no-leader');
+  const findObstacle = (view: LabView) => (isSettling || isElecting(view) ? explainJoinRefusal(view) : null);
   if (lab.view === null || !formsCluster(lab) || findObstacle(lab.view) === null) return lab;
   try {
-    await deps.labs.waitFor(name, findObstacle, { timeout: inspectTimeout, signal: new AbortController().signal });
+    await deps.labs.waitFor(name, findObstacle, {
+      timeout: planInspectTimeoutMs,
+      signal: new AbortController().signal,
+    });
   } catch (error) {
     // Ignore the timeout: the guard in `buildJoinSteps` reports what still blocks the join.
     if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
@@ -38,7 +46,7 @@ export async function readForJoin(deps: RunsDeps, name: string, isSettling = fal
  * changes.
  * @throws LabError 'input/invalid' if the node cannot join
  */
-export async function joinSteps(deps: RunsDeps, lab: LabWithRecipe, node: string): Promise<readonly Step[]> {
+export async function buildJoinSteps(deps: RunsDeps, lab: LabWithRecipe, node: string): Promise<readonly Step[]> {
   const { recipe, ...labState } = lab;
   const { request, found, view } = labState;
   refuseAnyCut(request.name, found, 'A node cannot be added');
@@ -47,9 +55,9 @@ export async function joinSteps(deps: RunsDeps, lab: LabWithRecipe, node: string
   if (view !== null && formsCluster(lab)) refuseJoin(view);
   const steps = recipe.addMember({ ...labState, image, node });
   refuseUnavailable(lab, steps, node);
-  const changes = steps.filter((step) => !isCheck(step));
+  const changes = steps.filter((step) => !isCheckStep(step));
   return [
-    ...steps.filter(isCheck),
+    ...steps.filter(isCheckStep),
     ...build,
     ...changes.map((step) => (formsCluster(lab) ? withUndoGuard(step, node) : step)),
   ];
@@ -57,17 +65,17 @@ export async function joinSteps(deps: RunsDeps, lab: LabWithRecipe, node: string
 
 /** Adds a guard to a join step, so that its undo is refused while the cluster still depends on the new node. */
 function withUndoGuard(step: Step, node: string): Step {
-  if (step.kind === 'nodes') return { ...step, undoGuard: (view) => whyStillNeeded(view, node) };
+  if (step.kind === 'nodes') return { ...step, undoGuard: (view) => explainWhyNodeIsNeeded(view, node) };
   // An undo with `undoAtOnce` only restarts what its step stopped. It does not remove the node from the cluster, so it
   // needs no guard.
   const undoLeavesCluster = step.kind === 'commands' && step.undo !== undefined && step.undoAtOnce !== true;
-  return undoLeavesCluster ? { ...step, undoGuard: (view) => whyCannotLeave(view, node) } : step;
+  return undoLeavesCluster ? { ...step, undoGuard: (view) => explainLeaveRefusal(view, node) } : step;
 }
 
 async function chooseImage(deps: RunsDeps, lab: LabWithRecipe): Promise<{ image: string; build: readonly Step[] }> {
-  const retainedImage = await keptImage(deps.engine, lab.recipe, lab);
+  const retainedImage = await findImageInUse(deps.engine, lab.recipe, lab);
   if (retainedImage !== null) return { image: retainedImage, build: [] };
-  const image = imageForNewNode(lab.found.nodes, await imagesOf(deps, lab.recipe, lab));
+  const image = chooseNewNodeImage(lab.found.nodes, await getLabImages(deps, lab.recipe, lab));
   // The image may be missing, because another version of Quorate, with other images, may have deployed the lab.
   const { vm } = lab.request;
   return { image: image.tag, build: !vm && (await deps.engine.images.has(image.tag)) ? [] : [imageStep(image, vm)] };
@@ -79,7 +87,7 @@ async function chooseImage(deps: RunsDeps, lab: LabWithRecipe): Promise<{ image:
  */
 function refuseUnavailable({ request, found }: LabWithRecipe, steps: readonly Step[], joining: string): void {
   for (const step of steps.filter(({ kind }) => kind !== 'wait')) {
-    const needed = nodesOf(step).filter((node) => node !== joining);
+    const needed = listStepNodes(step).filter((node) => node !== joining);
     const getNodeState = (name: string) => found.nodes.find(({ node }) => node === name)?.state;
     const node = needed.find((one) => getNodeState(one) !== 'running');
     if (node === undefined) continue;
@@ -89,7 +97,7 @@ function refuseUnavailable({ request, found }: LabWithRecipe, steps: readonly St
       `No node can join, because "${step.title}" needs ${node}, which is not running.`,
       {
         field: 'node',
-        ...(getNodeState(node) !== undefined && { fix: quoted(request.name, remedy) }),
+        ...(getNodeState(node) !== undefined && { fix: quoteRemedy(request.name, remedy) }),
       },
     );
   }

@@ -1,6 +1,6 @@
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
-import { labelledSpec } from '../labs/request-of.ts';
+import { parseRequestLabel } from '../labs/read-lab-request.ts';
 import type { Step } from '../steps/step.ts';
 
 /**
@@ -10,18 +10,18 @@ import type { Step } from '../steps/step.ts';
  * @param listExisting lists the lab's existing networks in the engine
  * @throws LabError 'input/unapproved'
  */
-export async function refuseUnapproved(
+export async function refuseUnapprovedSteps(
   recipes: Catalogue,
   steps: readonly Step[],
-  listExisting: () => Promise<Pick<Found, 'networks'>>,
+  listExisting: () => Promise<Pick<FoundResources, 'networks'>>,
 ): Promise<void> {
   const plannedNetworks = steps.flatMap((step) => (step.kind === 'networks' ? step.networks : []));
   const nodes = steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
-  let found: Pick<Found, 'networks'> | undefined;
+  let found: Pick<FoundResources, 'networks'> | undefined;
   // Check each node's own labels: the nodes may come from the record of a snapshot, which cannot be trusted to be
   // consistent.
   for (const node of nodes) {
-    const request = labelledSpec(node.labels);
+    const request = parseRequestLabel(node.labels);
     if (request?.recipeVersion === undefined) continue;
     found ??= await listExisting();
     await recipes.folders?.refuseUnapproved(request, [node], [...found.networks, ...plannedNetworks]);

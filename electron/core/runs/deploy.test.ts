@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import { answering, RunsOnFake, secret } from '../../../test/fakes/runs/runs-on-fake.ts';
+import { respondPerCommand, RunsOnFake, secret } from '../../../test/fakes/runs/runs-on-fake.ts';
 import { deferred } from '../../lib/deferred.ts';
 
 let fake: RunsOnFake;
@@ -34,7 +34,7 @@ describe('deploying microovn', () => {
 
   it('explains a refused token, and creates a new one if it is retried', async () => {
     let refuse = true;
-    fake.engine.onExec = answering((words, node) => {
+    fake.engine.onExec = respondPerCommand((words, node) => {
       fake.typed.push(`${node}: ${words.join(' ')}`);
       if (words[2] === 'add') return { stdout: secret };
       if (words[2] !== 'join' || !refuse) return {};
@@ -53,7 +53,7 @@ describe('deploying microovn', () => {
     const done = await fake.runs.done(runId);
     expect([done.id, done.state]).toEqual([failed.id, 'done']);
     expect(fake.typed).toContain('node-1: microovn cluster add node-2');
-    expect(await fake.everything()).toBe(4);
+    expect(await fake.countResources()).toBe(4);
   });
 });
 
@@ -99,13 +99,13 @@ describe('deploying ovn-raft', () => {
 
   it('configures a node as soon as it runs, while others are still starting', async () => {
     const formed = deferred();
-    fake.engine.onExec = answering((words, node) => {
+    fake.engine.onExec = respondPerCommand((words, node) => {
       if (node === 'node-1' && words[0] === 'sv') formed.resolve();
       return {};
     });
     const start = fake.engine.nodes.start.bind(fake.engine);
     fake.engine.nodes.start = async (id) => {
-      if ((await fake.engine.look(id))?.node === 'node-2') await formed.promise;
+      if ((await fake.engine.inspectNode(id))?.node === 'node-2') await formed.promise;
       return start(id);
     };
     expect((await fake.deploy('ovn-raft', 2)).state).toBe('done');
@@ -131,7 +131,7 @@ describe('deploying ovn-raft', () => {
   });
 
   it('names the failed command of a chain, with its output and exit code', async () => {
-    fake.engine.onExec = answering((words) =>
+    fake.engine.onExec = respondPerCommand((words) =>
       words[0] === 'sv' ? { exitCode: 3, stdout: 'fail: ovn-nb: no runsv\n' } : {},
     );
     const run = await fake.deploy('ovn-raft', 1);
@@ -165,7 +165,7 @@ describe('deploying ovn-raft', () => {
     const lost = ended.findIndex(({ state }) => state === 'failed');
     expect(ended[lost]?.error).toMatchObject({ code: 'input/taken', field: 'name' });
     await [one, other][lost]!.undo(begun[lost]!.runId);
-    expect(await fake.everything()).toBe(4);
+    expect(await fake.countResources()).toBe(4);
   });
 
   it('chooses other subnets if the engine refuses the first ones', async () => {

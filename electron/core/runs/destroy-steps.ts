@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Engine } from '../../engines/engine.ts';
-import { recordVolume, snapshotNote } from '../../engines/snapshot-names.ts';
-import { allEnded } from '../../lib/all-ended.ts';
+import { getRecordVolumeName, getSnapshotMarkerName } from '../../engines/snapshot-names.ts';
+import { waitForAll } from '../../lib/wait-for-all.ts';
 import type { Step } from '../steps/step.ts';
-import type { Inventory } from './lab-inventory.ts';
+import type { LabInventory } from './lab-inventory.ts';
 
 /**
  * How long Docker needs to finish saving a node that was removed during the save. Docker has no call or event that
@@ -15,7 +15,7 @@ const pendingSaveGraceMs = 3000;
  * Builds the steps that destroy a lab by removing everything in its inventory. A step is omitted if the lab has no
  * object of that kind.
  */
-export function destroySteps(engine: Engine, lab: string, inventory: Inventory): readonly Step[] {
+export function buildDestroySteps(engine: Engine, lab: string, inventory: LabInventory): readonly Step[] {
   const { found, volumes, snapshots, sidecars } = inventory;
   const nodes = found.nodes.map(({ node }) => node);
   const networks = found.networks.map(({ name }) => name);
@@ -27,7 +27,7 @@ export function destroySteps(engine: Engine, lab: string, inventory: Inventory):
       title: 'Remove the sidecars',
       timeout: timeoutMs,
       lines: sidecars.map((name) => ({ on: 'engine', line: engine.traits.lines.removeNode(name, true) })),
-      run: () => allEnded(sidecars.map((name) => engine.sidecars.remove(name))),
+      run: () => waitForAll(sidecars.map((name) => engine.sidecars.remove(name))),
     },
     { kind: 'remove-nodes', id: 'nodes', title: 'Remove the nodes', timeout: timeoutMs, nodes },
     { kind: 'remove-networks', id: 'networks', title: 'Remove the networks', timeout: timeoutMs, networks },
@@ -39,12 +39,12 @@ export function destroySteps(engine: Engine, lab: string, inventory: Inventory):
       timeout: timeoutMs,
       lines: snapshots.map((name) => ({
         on: 'engine',
-        line: engine.traits.lines.record('remove', recordVolume({ lab, name })),
+        line: engine.traits.lines.record('remove', getRecordVolumeName({ lab, name })),
       })),
       run: async ({ signal }) => {
         // The marker volume shows that a snapshot was being taken. The engine keeps saving nodes even if the process
         // that requested it was killed, so let it finish.
-        if (volumes.includes(snapshotNote(lab))) await setTimeout(pendingSaveGraceMs, undefined, { signal });
+        if (volumes.includes(getSnapshotMarkerName(lab))) await setTimeout(pendingSaveGraceMs, undefined, { signal });
         for (const name of snapshots) await engine.snapshots.remove({ lab, name });
       },
     },

@@ -30,7 +30,7 @@ describe('a deploy in which one call of the engine fails', () => {
     const undone = await fake.runs.done(run.id);
     expect(undone.state).toBe('undone');
     expect(undone.receipt?.remained).toEqual([]);
-    expect(await fake.everything()).toBe(0);
+    expect(await fake.countResources()).toBe(0);
   });
 
   it.each(failures)('%s, %s number %i: can be retried', async (recipe, call, nth) => {
@@ -39,7 +39,7 @@ describe('a deploy in which one call of the engine fails', () => {
     expect(run.state).toBe('failed');
     const { runId } = await fake.runs.retry(run.id);
     expect((await fake.runs.done(runId)).state).toBe('done');
-    expect(await fake.everything()).toBe(5);
+    expect(await fake.countResources()).toBe(5);
   });
 
   it.for(failures)(
@@ -48,10 +48,10 @@ describe('a deploy in which one call of the engine fails', () => {
       fake.engine.fail(call, nth);
       expect((await fake.deploy(recipe)).state).toBe('failed');
       fake.runs = fake.makeRuns();
-      skip((await fake.everything()) === 0, 'Nothing was created before this call, so there is no lab to finish.');
+      skip((await fake.countResources()) === 0, 'Nothing was created before this call, so there is no lab to finish.');
       const finish = await fake.runs.finish('a');
       expect((await fake.runs.done(finish.runId)).state).toBe('done');
-      expect(await fake.everything()).toBe(5);
+      expect(await fake.countResources()).toBe(5);
       const destroy = await fake.runs.destroy('a');
       const gone = await fake.runs.done(destroy.runId);
       expect(gone.receipt?.removed.map(({ kind, name }) => `${kind} ${name}`).toSorted()).toEqual([
@@ -61,7 +61,7 @@ describe('a deploy in which one call of the engine fails', () => {
         'network a-mgmt',
         'network a-underlay',
       ]);
-      expect(await fake.everything()).toBe(0);
+      expect(await fake.countResources()).toBe(0);
     },
   );
 
@@ -118,7 +118,7 @@ describe('a deploy in which one call of the engine fails', () => {
     expect(run.error?.message).toContain('device busy');
     await fake.runs.retry(runId);
     expect((await fake.runs.done(runId)).state).toBe('done');
-    expect(await fake.everything()).toBe(0);
+    expect(await fake.countResources()).toBe(0);
     expect(fake.closed).toContain('a');
   });
 });

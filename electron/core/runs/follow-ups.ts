@@ -1,7 +1,7 @@
 import type { FollowUpState } from '../../../shared/model/request.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { Step } from '../steps/step.ts';
-import { writeStates, type FollowUpList } from './recovery/follow-up-states.ts';
+import { writeFollowUpStates, type FollowUpList } from './recovery/follow-up-states.ts';
 
 /**
  * Tracks the follow-up actions that a run performs after the deploy. Their states are stored on the nodes, so that a
@@ -47,6 +47,6 @@ export class FollowUps {
   async #write(states: readonly FollowUpState[]): Promise<void> {
     // Update the states in memory first: if the write fails, the next write still includes this change.
     this.#states = states;
-    await writeStates(this.engine, this.lab, { seq: ++this.#seq, states });
+    await writeFollowUpStates(this.engine, this.lab, { seq: ++this.#seq, states });
   }
 }

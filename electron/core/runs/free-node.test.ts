@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
-import type { Found } from '../../engines/found.ts';
-import { freeNode } from './free-node.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import { chooseFreeNodeName } from './free-node.ts';
 
-const found = (...names: readonly string[]): Found =>
-  ({ nodes: names.map((node) => ({ node })), networks: [], missing: [] }) as unknown as Found;
+const found = (...names: readonly string[]): FoundResources =>
+  ({ nodes: names.map((node) => ({ node })), networks: [], missing: [] }) as unknown as FoundResources;
 
 test('a new node gets the lowest free name, up to node-9', () => {
-  expect(freeNode(found('node-1', 'node-3'), [])).toBe('node-2');
+  expect(chooseFreeNodeName(found('node-1', 'node-3'), [])).toBe('node-2');
   const names = [1, 2, 3, 4, 5, 6, 7, 8, 9].map((number) => `node-${number}`);
-  expect(() => freeNode(found(...names), [])).toThrow('at most 9 nodes');
+  expect(() => chooseFreeNodeName(found(...names), [])).toThrow('at most 9 nodes');
 });
 
 test('no node can be added while a member without a container is not removed', () => {
-  expect(() => freeNode(found('node-1', 'node-2'), ['node-3'])).toThrow(
+  expect(() => chooseFreeNodeName(found('node-1', 'node-2'), ['node-3'])).toThrow(
     expect.objectContaining({
       message: 'node-3 is still a member of the cluster, but its container is gone.',
       fix: 'Remove node-3, then add a node.',

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { nodeLimits } from '../../../shared/model/request.ts';
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 
 /**
  * Returns the lowest unused node name (`node-<number>`) for a new node.
@@ -8,7 +8,11 @@ import type { Found } from '../../engines/found.ts';
  *   one, the lab would not become healthy after a node was added
  * @throws LabError 'input/invalid' if there is a stale member, or if the lab already has the maximum number of nodes
  */
-export function freeNode(found: Found, staleMembers: readonly string[], max: number = nodeLimits.usual): string {
+export function chooseFreeNodeName(
+  found: FoundResources,
+  staleMembers: readonly string[],
+  max: number = nodeLimits.usual,
+): string {
   const [first] = staleMembers;
   if (first !== undefined) {
     throw new LabError('input/invalid', `${first} is still a member of the cluster, but its container is gone.`, {

@@ -48,7 +48,7 @@ it('does not go back later on request either, if the decisive step is done', asy
 
 it('says so if going back fails', async () => {
   expect((await switchOver('compare', 'start')).error?.message).toBe(
-    '`compare` on node-1 ended with exit code 1. Going back failed, too: start: no start',
+    '`compare` on node-1 ended with exit code 1. The rollback failed too: start: no start',
   );
 });
 

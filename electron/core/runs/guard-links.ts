@@ -2,12 +2,12 @@ import { viewWithLinks } from '../../../shared/links/change.ts';
 import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabLink } from '../../../shared/model/link.ts';
-import { inSync } from '../../../shared/verdict/activity.ts';
+import { listReplicatingBackups } from '../../../shared/verdict/activity.ts';
 import { KnownLinks } from '../../../shared/verdict/known-links.ts';
-import { peerTraffic } from '../../../shared/verdict/mark-links.ts';
-import { linksFound, type LinkEdit } from '../../engines/links.ts';
-import type { ChangeOf } from '../recipes/guard/changes.ts';
-import { copiesOf, guardNow, type GuardDeps } from './guard-now.ts';
+import { getPeerTraffic } from '../../../shared/verdict/mark-links.ts';
+import { listFoundLinks, type LinkEdit } from '../../engines/links.ts';
+import type { GuardedChangeOfKind } from '../recipes/guard/changes.ts';
+import { findReplicaComparer, guardDirectChange, type GuardDeps } from './guard-direct-change.ts';
 
 /**
  * The packet loss and round-trip time from which a failover manager (Patroni, Sentinel, Pacemaker) may consider a node
@@ -25,13 +25,13 @@ const partitionThreshold = { lossPercent: 20, roundTripMs: 500 } as const;
  */
 export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, howToForce: string): Promise<boolean> {
   const found = await deps.labs.find(lab);
-  const before = linksFound(found);
+  const before = listFoundLinks(found);
   const after = edit(before);
   const isTimed = after.some(({ until }) => until !== undefined);
   if (before.length === 0 && !isTimed) return false;
-  const copies = await copiesOf(deps, lab, found);
-  if (copies?.takesOver === undefined) return false;
-  await guardNow(deps, { lab, found, copies }, howToForce, (view) => reunions(view, before, after));
+  const copies = await findReplicaComparer(deps, lab, found);
+  if (copies?.findTakeoverLoss === undefined) return false;
+  await guardDirectChange(deps, { lab, found, copies }, howToForce, (view) => listReunions(view, before, after));
   return isTimed;
 }
 
@@ -39,11 +39,11 @@ export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, h
  * Lists the nodes that a failover manager regains when the faults in `after` replace those in `before`, or when the
  * timed faults in `after` expire. Databases that elect their own leader by vote are skipped.
  */
-export function reunions(
+export function listReunions(
   view: LabView,
   before: readonly LabLink[],
   after: readonly LabLink[],
-): readonly ChangeOf<'reunite'>[] {
+): readonly GuardedChangeOfKind<'reunite'>[] {
   const untimedFaults = after.filter(({ until }) => until === undefined);
   const [wasPartitioned, isPartitioned, staysPartitioned] = [
     createPartitionTest(view, before),
@@ -56,8 +56,8 @@ export function reunions(
     const members = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
     const up = members.filter(isUp);
     const mayKeepQuorum = (node: string) => 2 * up.filter((one) => !isPartitioned(node, one)).length >= members.length;
-    const inSyncNodes = inSync(database).map(({ node }) => node);
-    return up.flatMap((node): readonly ChangeOf<'reunite'>[] => {
+    const inSyncNodes = listReplicatingBackups(database).map(({ node }) => node);
+    return up.flatMap((node): readonly GuardedChangeOfKind<'reunite'>[] => {
       const change = { does: 'reunite', database, node } as const;
       const rejoinsStale =
         !inSyncNodes.includes(node) && up.some((one) => wasPartitioned(node, one) && !isPartitioned(node, one));
@@ -74,10 +74,10 @@ export function reunions(
 /** Returns a predicate that tells whether these faults partition the failover managers on two nodes from each other. */
 function createPartitionTest(view: LabView, faults: readonly LabLink[]): (a: string, b: string) => boolean {
   const links = new KnownLinks(viewWithLinks(view, faults));
-  const trafficKinds = [{}, ...view.databases.filter(hasVotes).map((one) => peerTraffic(one, { address: null }))];
+  const trafficKinds = [{}, ...view.databases.filter(hasVotes).map((one) => getPeerTraffic(one, { address: null }))];
   return (a, b) =>
     trafficKinds.some((traffic) => {
-      const { loss, roundTrip } = links.between(a, b, traffic);
-      return loss >= partitionThreshold.lossPercent || roundTrip >= partitionThreshold.roundTripMs;
+      const { loss, roundTripMs } = links.between(a, b, traffic);
+      return loss >= partitionThreshold.lossPercent || roundTripMs >= partitionThreshold.roundTripMs;
     });
 }

@@ -1,10 +1,10 @@
 import type { NodeAction } from '../../../shared/model/node-action.ts';
-import { hasMachines } from '../../../shared/model/request.ts';
-import { isWayBack, type WayBack } from '../../../shared/verdict/second-primary.ts';
-import type { FoundNode } from '../../engines/found.ts';
-import { isCut, labelledRequest } from '../labs/lab-view.ts';
-import type { Change } from '../recipes/guard/changes.ts';
-import { copiesOf, guardNow, type GuardDeps } from './guard-now.ts';
+import { usesVirtualMachines } from '../../../shared/model/request.ts';
+import { isReturnAction, type ReturnAction } from '../../../shared/verdict/second-primary.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import { isNodeDisconnected, readRequestOrGuess } from '../labs/lab-view.ts';
+import type { GuardedChange } from '../recipes/guard/changes.ts';
+import { findReplicaComparer, guardDirectChange, type GuardDeps } from './guard-direct-change.ts';
 import { refuseSecondCluster } from './recovery/retained-nodes.ts';
 
 /**
@@ -15,14 +15,14 @@ import { refuseSecondCluster } from './recovery/retained-nodes.ts';
  * @param isImplied whether the start is part of another command rather than requested directly
  * @throws LabError 'input/invalid' if a replica with less data would become the replication source of the others
  */
-export async function guardReturn(
+export async function guardNodeReturn(
   deps: GuardDeps,
   lab: string,
   action: NodeAction,
   names?: readonly string[],
   { isImplied = false } = {},
 ): Promise<void> {
-  if (!isWayBack(action)) return;
+  if (!isReturnAction(action)) return;
   const found = await deps.labs.find(lab);
   const returning = found.nodes
     .filter((one) => (names?.includes(one.node) ?? true) && comesBack(one, action, names === undefined))
@@ -33,16 +33,17 @@ export async function guardReturn(
     returning.map(({ node }) => node),
     formatForceCommand(lab, action, names),
   );
-  const copies = await copiesOf(deps, lab, found);
+  const copies = await findReplicaComparer(deps, lab, found);
   if (copies === null) return;
   const canLoseWrites = ({ keepsMemory }: (typeof returning)[number]) =>
-    copies.takesOver !== undefined ||
-    copies.givenUp !== undefined ||
+    copies.findTakeoverLoss !== undefined ||
+    copies.explainPendingFailover !== undefined ||
     (isImplied && copies.isDiskUnknown === true) ||
-    (!keepsMemory && (copies.startsEmpty !== undefined || (action === 'restart' && copies.unsaved !== undefined)));
+    (!keepsMemory &&
+      (copies.explainEmptyStart !== undefined || (action === 'restart' && copies.findUnsavedData !== undefined)));
   if (!returning.some(canLoseWrites)) return;
-  await guardNow(deps, { lab, found, copies }, formatForceCommand(lab, action, names), ({ databases }) =>
-    databases.flatMap((database) => returning.map((one): Change => ({ does: 'start', database, ...one }))),
+  await guardDirectChange(deps, { lab, found, copies }, formatForceCommand(lab, action, names), ({ databases }) =>
+    databases.flatMap((database) => returning.map((one): GuardedChange => ({ does: 'start', database, ...one }))),
   );
 }
 
@@ -53,25 +54,25 @@ export async function guardReturn(
  */
 export async function guardStop(deps: GuardDeps, lab: string, names?: readonly string[]): Promise<void> {
   const found = await deps.labs.find(lab);
-  const copies = await copiesOf(deps, lab, found);
+  const copies = await findReplicaComparer(deps, lab, found);
   if (copies === null) return;
   // Not every engine can read a failover manager's state from a stopped virtual machine, so check now whether the next
   // start would be safe.
-  const checksNextStart = copies.takesOver !== undefined && hasMachines(labelledRequest(lab, found));
-  if (!checksNextStart && copies.startsEmpty === undefined && copies.unsaved === undefined) return;
+  const checksNextStart = copies.findTakeoverLoss !== undefined && usesVirtualMachines(readRequestOrGuess(lab, found));
+  if (!checksNextStart && copies.explainEmptyStart === undefined && copies.findUnsavedData === undefined) return;
   const nodes = found.nodes
     .filter(({ node, state }) => (names?.includes(node) ?? true) && (state === 'running' || state === 'paused'))
     .map(({ node }) => node);
   if (nodes.length === 0) return;
-  await guardNow(deps, { lab, found, copies }, formatForceCommand(lab, 'stop', names), ({ databases }) =>
-    databases.flatMap((database): readonly Change[] => {
+  await guardDirectChange(deps, { lab, found, copies }, formatForceCommand(lab, 'stop', names), ({ databases }) =>
+    databases.flatMap((database): readonly GuardedChange[] => {
       const stopsPrimary = database.replicas.some(
         ({ node, leads, answers }) => answers && leads && nodes.includes(node),
       );
       const unresponsive = checksNextStart && stopsPrimary ? database.replicas.filter(({ answers }) => !answers) : [];
       return [
         { does: 'stop', database, nodes },
-        ...unresponsive.map(({ node }): Change => ({ does: 'reunite', database, node })),
+        ...unresponsive.map(({ node }): GuardedChange => ({ does: 'reunite', database, node })),
       ];
     }),
   );
@@ -86,9 +87,9 @@ function formatForceCommand(lab: string, action: NodeAction, names: readonly str
  * Whether the action brings this node back, given its current state.
  * @param isWholeLab whether the action applies to the whole lab. Starting a whole lab also resumes its paused nodes
  */
-function comesBack(node: FoundNode, action: WayBack, isWholeLab: boolean): boolean {
+function comesBack(node: FoundNode, action: ReturnAction, isWholeLab: boolean): boolean {
   const { state } = node;
-  if (action === 'reconnect') return state === 'running' && isCut(node);
+  if (action === 'reconnect') return state === 'running' && isNodeDisconnected(node);
   if (state === 'paused') return action === 'resume' || (action === 'start' && isWholeLab);
   return state === 'stopped' ? action !== 'resume' : state === 'running' && action === 'restart';
 }

@@ -1,10 +1,10 @@
 import { setTimeout } from 'node:timers/promises';
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import { linkLimits } from '../../../shared/model/link.ts';
-import { linksFound, type LinkEdit } from '../../engines/links.ts';
+import { listFoundLinks, type LinkEdit } from '../../engines/links.ts';
 import { takeProcessLock } from '../../lib/state/process-lock.mjs';
 import { guardLinks } from './guard-links.ts';
-import type { GuardDeps } from './guard-now.ts';
+import type { GuardDeps } from './guard-direct-change.ts';
 
 /**
  * `lead` is how long before an expiry the guard starts checking, which must be enough even if a node hangs. `near` and
@@ -71,7 +71,7 @@ export async function guardTimedLinks(
  */
 async function listExpiries({ labs }: GuardDeps, lab: string): Promise<readonly number[]> {
   const found = await labs.find(lab);
-  const expiries = linksFound(found).flatMap(({ until = 0 }) => (until > Date.now() ? until : []));
+  const expiries = listFoundLinks(found).flatMap(({ until = 0 }) => (until > Date.now() ? until : []));
   const unreachable = found.nodes.find(({ state }) => state === 'unreachable');
   if (expiries.length === 0 && unreachable !== undefined)
     throw new LabError('engine/unreachable', `The engine does not report the faults of ${unreachable.node}.`);

@@ -1,13 +1,13 @@
-import type { Receipt } from '../../../shared/model/run.ts';
+import type { RemovalReceipt } from '../../../shared/model/run.ts';
 import type { Engine } from '../../engines/engine.ts';
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import type { ExecutionRecord } from '../steps/execution-record.ts';
 
-type Item = Receipt['removed'][number];
+type Item = RemovalReceipt['removed'][number];
 
 /** All objects in the engine that carry a lab's label. */
-export interface Inventory {
-  readonly found: Found;
+export interface LabInventory {
+  readonly found: FoundResources;
   /** The names of the lab's volumes. */
   readonly volumes: readonly string[];
   /** The names of the lab's snapshots. */
@@ -17,7 +17,7 @@ export interface Inventory {
 }
 
 /** Lists the nodes, networks, volumes, snapshots and sidecars that the engine has for a lab. */
-export async function takeInventory(engine: Engine, lab: string): Promise<Inventory> {
+export async function takeInventory(engine: Engine, lab: string): Promise<LabInventory> {
   const [found, volumes, snapshots, sidecars] = await Promise.all([
     engine.list(lab),
     engine.volumes.list(lab),
@@ -31,11 +31,11 @@ export async function takeInventory(engine: Engine, lab: string): Promise<Invent
  * Compares the inventories from before and after a removal, for its receipt. Each object that remains gets a reason
  * from the run's record.
  */
-export function compare(
-  before: Inventory,
-  after: Inventory,
+export function compareInventories(
+  before: LabInventory,
+  after: LabInventory,
   record: ExecutionRecord | null,
-): Pick<Receipt, 'removed' | 'remained'> {
+): Pick<RemovalReceipt, 'removed' | 'remained'> {
   const remaining = new Map(listItems(after).map((item) => [getItemKey(item), item]));
   return {
     removed: listItems(before).filter((item) => !remaining.has(getItemKey(item))),
@@ -43,7 +43,7 @@ export function compare(
   };
 }
 
-function listItems({ found, volumes, snapshots, sidecars }: Inventory): readonly Item[] {
+function listItems({ found, volumes, snapshots, sidecars }: LabInventory): readonly Item[] {
   return [
     ...found.nodes.map(({ name }) => ({ kind: 'container' as const, name })),
     ...sidecars.map((name) => ({ kind: 'container' as const, name })),

@@ -23,12 +23,12 @@ export const isLabLocked = (engine: Engine, lab: string): Promise<boolean> => is
 const fix = 'Wait until it has ended, or cancel it there.';
 
 /** Builds the warning shown for a lab that another process has locked. */
-export const changingWarning = (lab: string): Warning => ({
+export const lockedLabWarning = (lab: string): Warning => ({
   code: 'change/running',
   message: `Another Quorate process is changing ${lab}.`,
   fix,
 });
 
 /** Builds the error for a run that cannot start because another process has locked the lab. */
-export const changedElsewhere = (lab: string): LabError =>
-  new LabError('lab/busy', changingWarning(lab).message, { fix });
+export const lockedLabError = (lab: string): LabError =>
+  new LabError('lab/busy', lockedLabWarning(lab).message, { fix });

@@ -1,22 +1,22 @@
 import type { LabRequest, RequestInput } from '../../../shared/model/request.ts';
 import type { Engines } from '../../engines/engine.ts';
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import type { Step } from '../steps/step.ts';
-import { toScript } from '../steps/to-script.ts';
-import { subnetsOf } from '../../engines/subnets.ts';
+import { formatPlanAsScript } from '../steps/to-script.ts';
+import { deriveLabSubnets } from '../../engines/subnets.ts';
 import { readRequest } from '../requests/request.ts';
 import type { RunsDeps } from './deps.ts';
-import { engineNames } from './engine-names.ts';
-import { imageTags, networkRoles, emptyLab } from './read-lab.ts';
-import { requestOf } from '../labs/request-of.ts';
+import { listLabNames } from './lab-names.ts';
+import { resolveImageTags, listNetworkRoles, emptyLab } from './read-lab.ts';
+import { readLabRequest } from '../labs/read-lab-request.ts';
 import type { SubnetChoice } from './subnet-choice.ts';
-import { recipeOf } from '../recipes/catalogue.ts';
+import { getLabRecipe } from '../recipes/catalogue.ts';
 
 /**
  * Exports a deploy plan as a POSIX shell script. The target is either an existing lab, or a recipe, whose default lab
  * is planned with a name and subnets that are currently free.
  */
-export async function labScript(
+export async function buildLabScript(
   deps: Omit<RunsDeps, 'engine'> & { readonly engine: Engines },
   subnetChoice: SubnetChoice,
   target: { readonly lab: string } | Pick<RequestInput, 'recipe' | 'recipeVersion'>,
@@ -25,12 +25,16 @@ export async function labScript(
   const found = 'lab' in target ? await labs.find(target.lab) : null;
   const request =
     'recipe' in target
-      ? readRequest(target, { recipes, taken: await engineNames(engine) })
-      : requestOf(target.lab, found);
+      ? readRequest(target, { recipes, taken: await listLabNames(engine) })
+      : readLabRequest(target.lab, found);
   const steps = await planDeploy(deps, subnetChoice, request, found);
-  const { traits } = await ('lab' in target ? engine.of(target.lab) : engine.at());
-  const { title } = recipeOf(recipes, request, found).info;
-  return toScript(steps, { lab: request.name, lines: traits.script, title: `${title}: ${request.nodes} nodes` });
+  const { traits } = await ('lab' in target ? engine.getForLab(target.lab) : engine.getByTarget());
+  const { title } = getLabRecipe(recipes, request, found).info;
+  return formatPlanAsScript(steps, {
+    lab: request.name,
+    lines: traits.script,
+    title: `${title}: ${request.nodes} nodes`,
+  });
 }
 
 /**
@@ -42,10 +46,10 @@ export async function planDeploy(
   { images, recipes }: Pick<RunsDeps, 'images' | 'recipes'>,
   subnetChoice: SubnetChoice,
   request: LabRequest,
-  found: Found | null = null,
+  found: FoundResources | null = null,
 ): Promise<readonly Step[]> {
-  const recipe = recipeOf(recipes, request, found);
-  const roles = networkRoles(recipe, request);
-  const subnets = (found === null ? null : subnetsOf(found, roles)) ?? (await subnetChoice.free(roles, []));
-  return recipe.deploy({ ...emptyLab, request, subnets, ...(await imageTags(images, recipe, request)) });
+  const recipe = getLabRecipe(recipes, request, found);
+  const roles = listNetworkRoles(recipe, request);
+  const subnets = (found === null ? null : deriveLabSubnets(found, roles)) ?? (await subnetChoice.findFree(roles, []));
+  return recipe.deploy({ ...emptyLab, request, subnets, ...(await resolveImageTags(images, recipe, request)) });
 }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { dockerLines } from '../../engines/docker/lines.ts';
+import { createDockerCommandLines } from '../../engines/docker/command-lines.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
-import type { Ability } from '../../engines/specs.ts';
+import type { EngineAbility } from '../../engines/specs.ts';
 import { RunsOnFake } from '../../../test/fakes/runs/runs-on-fake.ts';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { ToyRuns } from '../../../test/fakes/runs/toy-runs.ts';
 
-function toyWithout(...abilities: readonly Ability[]): ToyRuns {
+function toyWithout(...abilities: readonly EngineAbility[]): ToyRuns {
   const toy = new ToyRuns();
   const lacks = [{ abilities, message: 'It cannot.', why: 'No way.', fix: '' }];
-  Object.assign(toy.engine.traits, { lacks, lines: dockerLines('docker', lacks) });
+  Object.assign(toy.engine.traits, { lacks, lines: createDockerCommandLines('docker', lacks) });
   return toy;
 }
 
@@ -30,7 +30,7 @@ describe('a note about the engine', () => {
   const ovn = { recipe: 'microovn', name: 'a' };
   const refusal = { code: 'engine/refused', message: 'It cannot. No way.', fix: '`mend it`' };
 
-  function fakeWithout(...abilities: readonly Ability[]): RunsOnFake {
+  function fakeWithout(...abilities: readonly EngineAbility[]): RunsOnFake {
     const fake = new RunsOnFake();
     Object.assign(fake.engine.traits, {
       lacks: [{ abilities, message: 'It cannot.', why: 'No way.', fix: 'mend it' }],
@@ -38,7 +38,7 @@ describe('a note about the engine', () => {
     return fake;
   }
 
-  it.each<[Ability, RequestInput]>([
+  it.each<[EngineAbility, RequestInput]>([
     ['internal-traffic', ovn],
     ['internal-traffic', { recipe: 'ovn-raft', settings: { demo: false } }],
     ['internal-traffic', { recipe: 'lxd' }],
@@ -51,10 +51,10 @@ describe('a note about the engine', () => {
     const fake = fakeWithout(ability);
     await expect(fake.runs.check(input)).rejects.toMatchObject(refusal);
     await expect(fake.runs.deploy(input)).rejects.toMatchObject(refusal);
-    expect([fake.events, await fake.everything()]).toEqual([[], 0]);
+    expect([fake.events, await fake.countResources()]).toEqual([[], 0]);
   });
 
-  it.each<[Ability, RequestInput]>([
+  it.each<[EngineAbility, RequestInput]>([
     ['internal-traffic', { recipe: 'postgres' }],
     ['internal-traffic', { recipe: 'ovn-active-backup' }],
     ['internal-traffic', { ...ovn, nodes: 1 }],

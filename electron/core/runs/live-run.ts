@@ -1,22 +1,28 @@
 import { setImmediate } from 'node:timers';
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import { refusalOf } from '../../../shared/model/refusal.ts';
-import { publicKind, type Receipt, type RunKind, type RunState, type RunView } from '../../../shared/model/run.ts';
+import { findRunRefusal } from '../../../shared/model/refusal.ts';
+import {
+  toPublicRunKind,
+  type RemovalReceipt,
+  type RunKind,
+  type RunState,
+  type RunView,
+} from '../../../shared/model/run.ts';
 import { deferred } from '../../lib/deferred.ts';
 import { ExecutionRecord } from '../steps/execution-record.ts';
 import { undoExecution } from '../steps/execute.ts';
-import { compare, takeInventory, type Inventory } from './lab-inventory.ts';
-import { PlannedSteps, type StepDeps } from './planned-steps.ts';
-import type { Conducted, RunPlan } from './run-plan.ts';
-import { withCause } from './with-cause.ts';
+import { compareInventories, takeInventory, type LabInventory } from './lab-inventory.ts';
+import { PlannedSteps, type PlannedStepsDependencies } from './planned-steps.ts';
+import type { ConductedRun, RunPlan } from './run-plan.ts';
+import { addFailureCause } from './failure-cause.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 
 /**
  * The services that one `LiveRun` needs: those for executing steps, and `record`, which adds an event to the lab's
  * flight recorder.
  */
-export interface RunDeps extends StepDeps {
+export interface LiveRunDependencies extends PlannedStepsDependencies {
   readonly record: (lab: string, event: Omit<LabEvent, 'timestamp'>) => void;
   /** Returns the current warnings of a lab, which may explain why a step failed. */
   readonly warningsOf?: ((lab: string) => Promise<readonly Warning[]>) | undefined;
@@ -39,7 +45,7 @@ export class LiveRun {
   #endedAt: number | null = null;
   #closedTerminals = 0;
   #error: LabError | null = null;
-  #receipt: Receipt | null = null;
+  #receipt: RemovalReceipt | null = null;
   #abort = new AbortController();
   #settled = deferred();
   #view: RunView | null = null;
@@ -49,7 +55,7 @@ export class LiveRun {
   constructor(
     readonly id: string,
     private plan: RunPlan,
-    private readonly deps: RunDeps,
+    private readonly deps: LiveRunDependencies,
   ) {
     this.record = new ExecutionRecord(plan.steps, deps.engine.traits.lines, plan.lab);
     this.#steps = this.#createPlannedSteps(plan);
@@ -80,7 +86,7 @@ export class LiveRun {
 
   /**
    * Whether the run has failed and can be retried, kept or undone. A run whose steps are added by a conductor (see
-   * `Conducted`) never can.
+   * `ConductedRun`) never can.
    */
   get canResume(): boolean {
     return this.plan.conducted === undefined && (this.#state === 'failed' || this.#state === 'kept');
@@ -128,7 +134,7 @@ export class LiveRun {
     } catch (thrown) {
       const error = asLabError(thrown);
       if (error.code !== 'cancelled') {
-        this.#error = await this.#addAdvice(await this.#steps.goBack(await this.#addCause(error)));
+        this.#error = await this.#addAdvice(await this.#steps.rollBack(await this.#addCause(error)));
         this.#end('failed');
       } else if (kindsWithoutUndo.includes(this.kind)) {
         this.#end('cancelled');
@@ -192,7 +198,7 @@ export class LiveRun {
   }
 
   /** Executes a plan whose conductor adds steps as it goes, and restores the lab itself. */
-  async #conduct(conducted: Conducted): Promise<void> {
+  async #conduct(conducted: ConductedRun): Promise<void> {
     try {
       await conducted.conduct({
         run: (steps) => this.#steps.add(steps, this.#abort.signal),
@@ -201,10 +207,12 @@ export class LiveRun {
       this.#end('done');
     } catch (thrown) {
       const error = asLabError(thrown);
-      const fix = conducted.wayBack ?? `The lab is not as it began. \`quorate finish ${this.lab}\` puts it back.`;
-      if (!conducted.isBack()) this.#error = new LabError(error.code, error.message, { ...toWireError(error), fix });
+      const fix =
+        conducted.recoveryAdvice ?? `The lab is not in its original state. \`quorate finish ${this.lab}\` restores it.`;
+      if (!conducted.isRestored())
+        this.#error = new LabError(error.code, error.message, { ...toWireError(error), fix });
       else if (error.code !== 'cancelled') this.#error = error;
-      this.#end(conducted.isBack() ? 'undone' : 'kept');
+      this.#end(conducted.isRestored() ? 'undone' : 'kept');
     }
   }
 
@@ -215,7 +223,7 @@ export class LiveRun {
   async #addCause(error: LabError): Promise<LabError> {
     const { warningsOf } = this.deps;
     if (warningsOf === undefined || this.kind === 'destroy') return error;
-    return withCause(error, this.record.steps, () => warningsOf(this.lab));
+    return addFailureCause(error, this.record.steps, () => warningsOf(this.lab));
   }
 
   async #addAdvice(error: LabError): Promise<LabError> {
@@ -237,16 +245,20 @@ export class LiveRun {
    * Builds the receipt of a removal by comparing `before` with what the engine has now.
    * @param made the names of the objects that should have been removed; by default everything of the lab
    */
-  async #takeReceipt(before: Inventory, startedAt: number, made?: ReadonlySet<string>): Promise<void> {
+  async #takeReceipt(before: LabInventory, startedAt: number, made?: ReadonlySet<string>): Promise<void> {
     const after = await takeInventory(this.deps.engine, this.lab);
-    const compared = compare(before, this.plan.keepsSnapshots ? { ...after, snapshots: [] } : after, this.record);
+    const compared = compareInventories(
+      before,
+      this.plan.keepsSnapshots ? { ...after, snapshots: [] } : after,
+      this.record,
+    );
     const remained = compared.remained.filter(({ name }) => made === undefined || made.has(name));
     this.#closedTerminals += this.plan.closeTerminals();
     const keptSnapshots = this.plan.keepsSnapshots ? after.snapshots : [];
     this.#receipt = {
       ...compared,
       remained,
-      ...(keptSnapshots.length === 0 ? {} : { keptSnapshots: keptSnapshots }),
+      ...(keptSnapshots.length === 0 ? {} : { keptSnapshots }),
       closedTerminals: this.#closedTerminals,
       ms: Date.now() - startedAt,
     };
@@ -261,7 +273,7 @@ export class LiveRun {
     this.#setState(state);
     this.#recordEvent('end', {
       state,
-      ...(refusalOf(this.#buildView()) === null ? {} : { refused: 'true' }),
+      ...(findRunRefusal(this.#buildView()) === null ? {} : { refused: 'true' }),
       ...(this.#error === null ? {} : { error: this.record.secrets.mask(this.#error.message) }),
     });
   }
@@ -298,7 +310,7 @@ export class LiveRun {
       action,
       actor_id: this.id,
       actor_name: this.plan.title,
-      attributes: { kind: publicKind(this.kind), ...this.#snapshotField, ...attributes },
+      attributes: { kind: toPublicRunKind(this.kind), ...this.#snapshotField, ...attributes },
     });
   }
 

@@ -3,30 +3,30 @@ import { LabError } from '../../../shared/errors.ts';
 import type { RunKind, RunView } from '../../../shared/model/run.ts';
 import type { Engine, Engines } from '../../engines/engine.ts';
 import type { RunsDeps } from './deps.ts';
-import { observeDuringRun } from './hold-for-waits.ts';
-import { changedElsewhere, isLabLocked, type LockLab } from './lab-lock.ts';
-import { LiveRun, type RunDeps } from './live-run.ts';
-import { Plans } from './plans.ts';
+import { observeDuringRun } from './observe-during-run.ts';
+import { lockedLabError, isLabLocked, type LockLab } from './lab-lock.ts';
+import { LiveRun, type LiveRunDependencies } from './live-run.ts';
+import { RunPlanner } from './plans.ts';
 import type { RunPlan } from './run-plan.ts';
-import { refuseDuringProof } from './snapshots/of-proofs.ts';
+import { refuseDuringProof } from './snapshots/proof-snapshots.ts';
 import { SubnetChoice } from './subnet-choice.ts';
-import { refuseUnapproved } from './approval.ts';
+import { refuseUnapprovedSteps } from './approval.ts';
 import type { Step } from '../steps/step.ts';
 
 /** How many ended runs are kept in memory. */
 const maxEndedRuns = 50;
 
 /** Creates the plan of a run. `deps.engine` is the engine of the run's lab. */
-export type Prepare = (plans: Plans, deps: RunsDeps) => Promise<RunPlan>;
+export type PreparePlan = (plans: RunPlanner, deps: RunsDeps) => Promise<RunPlan>;
 
 /** The hooks through which runs coordinate with a trial on the same lab. The trial may belong to another process. */
-export interface TrialRules {
+export interface TrialHooks {
   /** Whether the lab was created by a trial that was then interrupted. `quorate finish` destroys such a lab. */
   isAbandoned(lab: string): Promise<boolean>;
   /**
    * Plans what `quorate finish` does to clean up after an interrupted trial. Returns null if no trial was interrupted.
    */
-  planEnd(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null>;
+  planEnd(deps: RunsDeps, plans: RunPlanner, lab: string): Promise<RunPlan | null>;
   /**
    * Refuses a change during a trial.
    * @throws LabError 'lab/busy' if a running trial would mistake the change for an effect of its faults
@@ -37,20 +37,20 @@ export interface TrialRules {
   /** Announces a run to the clients of Keep writing, and resolves when they are ready for it. */
   announce(deps: RunsDeps, lab: string, kind: RunKind): Promise<void>;
   /** Returns the step that removes the rows left behind by the clients of Keep writing, or null if there are none. */
-  leftRows(deps: RunsDeps, lab: string): Promise<Step | null>;
+  planLeftoverRowRemoval(deps: RunsDeps, lab: string): Promise<Step | null>;
   /** Called after the lab was destroyed. */
   destroyed(lab: string): Promise<void>;
 }
 
 /** The dependencies of `LiveRuns`. Unlike in `RunsDeps`, `engine` covers all engines, not that of one lab. */
-export interface RunsParts extends Omit<RunsDeps, 'engine'> {
+export interface LiveRunsDependencies extends Omit<RunsDeps, 'engine'> {
   readonly engine: Engines;
   /** Called with each run before it starts, so that the command history can record it. */
   readonly onRun?: (run: LiveRun) => void;
   /** Locks a lab across processes. If it is absent, only the runs of this backend exclude each other. */
   readonly lockLab?: LockLab;
-  readonly trials?: TrialRules;
-  readonly warningsOf?: RunDeps['warningsOf'];
+  readonly trials?: TrialHooks;
+  readonly warningsOf?: LiveRunDependencies['warningsOf'];
 }
 
 /**
@@ -64,13 +64,13 @@ export class LiveRuns {
   readonly #listeners = new Set<(runs: readonly RunView[]) => void>();
   protected readonly subnets: SubnetChoice;
 
-  constructor(protected readonly deps: RunsParts) {
+  constructor(protected readonly deps: LiveRunsDependencies) {
     this.subnets = new SubnetChoice(deps.engine);
   }
 
   /** Cancels a run. Resolves when it has stopped and any undo has finished. */
   async cancel(runId: string): Promise<void> {
-    await this.runOf(runId).cancel();
+    await this.getRun(runId).cancel();
   }
 
   /** Runs the remaining steps of a failed run. @throws LabError 'lab/busy' */
@@ -93,14 +93,14 @@ export class LiveRuns {
    * @throws LabError 'input/unknown'
    */
   reveal(runId: string, step: string, command: number): { readonly line: string; readonly output: string } {
-    const record = this.runOf(runId).record.steps.find((one) => one.step.id === step)?.commands[command];
+    const record = this.getRun(runId).record.steps.find((one) => one.step.id === step)?.commands[command];
     if (record === undefined) throw new LabError('input/unknown', `Step ${step} has no command ${command}.`);
     return { line: record.line, output: record.output };
   }
 
   /** Calls `onValue` with the run's current view, then after each change. @returns a function that unsubscribes */
   watch(runId: string, onValue: (run: RunView) => void): () => void {
-    return this.runOf(runId).watch(onValue);
+    return this.getRun(runId).watch(onValue);
   }
 
   /**
@@ -110,13 +110,13 @@ export class LiveRuns {
    */
   watchAll(onValue: (runs: readonly RunView[]) => void): () => void {
     this.#listeners.add(onValue);
-    onValue(this.open());
+    onValue(this.listOpenRuns());
     return () => this.#listeners.delete(onValue);
   }
 
   /** Resolves when the run is neither running nor being undone. */
   async done(runId: string): Promise<RunView> {
-    return this.runOf(runId).settled();
+    return this.getRun(runId).settled();
   }
 
   /**
@@ -128,17 +128,18 @@ export class LiveRuns {
    */
   protected async begin(
     lab: string,
-    prepare: Prepare,
+    prepare: PreparePlan,
     { at, always }: { at?: Promise<Engine>; always?: true } = {},
   ): Promise<string> {
     this.refuseBusy(lab);
     this.#preparing.add(lab);
     let unlock = () => {};
     try {
-      const deps = { ...this.deps, engine: await (at ?? this.deps.engine.of(lab)) };
+      const deps = { ...this.deps, engine: await (at ?? this.deps.engine.getForLab(lab)) };
       unlock = await this.#lock(deps, lab, always);
-      const plan = await prepare(new Plans(deps, this.subnets), deps);
-      const approve = (steps: readonly Step[]) => refuseUnapproved(deps.recipes, steps, () => deps.engine.list(lab));
+      const plan = await prepare(new RunPlanner(deps, this.subnets), deps);
+      const approve = (steps: readonly Step[]) =>
+        refuseUnapprovedSteps(deps.recipes, steps, () => deps.engine.list(lab));
       // The run checks the approval again itself. Checking here first means that a refusal leaves no failed run behind.
       await approve(plan.steps);
       // Once another run changes the lab, an earlier failed run cannot safely be retried or undone, so mark it as kept.
@@ -174,7 +175,7 @@ export class LiveRuns {
     // Prefer the more specific errors, which say what the other process is doing.
     await refuseDuringProof(deps.engine, lab);
     await this.deps.trials?.refuseWhileRunning(deps, lab);
-    throw changedElsewhere(lab);
+    throw lockedLabError(lab);
   }
 
   /**
@@ -183,7 +184,7 @@ export class LiveRuns {
    */
   async #resume(runId: string, resume: (run: LiveRun) => Promise<void>): Promise<{ readonly ended: Promise<void> }> {
     const { lab } = this.#getFailedRun(runId);
-    const unlock = await this.#lock(await this.depsOf(lab), lab);
+    const unlock = await this.#lock(await this.getLabDeps(lab), lab);
     try {
       const run = this.#getFailedRun(runId);
       const ended = resume(run);
@@ -196,12 +197,12 @@ export class LiveRuns {
   }
 
   /** Returns the run dependencies with the engine that hosts this lab. */
-  async depsOf(lab: string): Promise<RunsDeps> {
-    return { ...this.deps, engine: await this.deps.engine.of(lab) };
+  async getLabDeps(lab: string): Promise<RunsDeps> {
+    return { ...this.deps, engine: await this.deps.engine.getForLab(lab) };
   }
 
   /** Lists the labs that a run is changing, or whose run is being planned. */
-  protected busyLabs(): readonly string[] {
+  protected listBusyLabs(): readonly string[] {
     return [...this.#preparing, ...[...this.#runs.values()].filter((run) => run.isBusy).map((run) => run.lab)];
   }
 
@@ -227,12 +228,12 @@ export class LiveRuns {
 
   /** Whether a run of another process holds the lab's lock. */
   async isChangedElsewhere(lab: string, engine: Engine): Promise<boolean> {
-    return this.deps.lockLab !== undefined && (await isLabLocked(engine, lab)) && !this.busyLabs().includes(lab);
+    return this.deps.lockLab !== undefined && (await isLabLocked(engine, lab)) && !this.listBusyLabs().includes(lab);
   }
 
   /** Whether a run of any process is changing the lab, or is being planned for it. */
   async isChanging(lab: string, engine: Engine): Promise<boolean> {
-    if (this.busyLabs().includes(lab)) return true;
+    if (this.listBusyLabs().includes(lab)) return true;
     const unlock = await this.deps.lockLab?.(engine, lab);
     unlock?.();
     return unlock === null;
@@ -249,7 +250,7 @@ export class LiveRuns {
 
   /** Returns a failed run that can be resumed. @throws LabError 'input/invalid' if the run has not failed */
   #getFailedRun(runId: string): LiveRun {
-    const run = this.runOf(runId);
+    const run = this.getRun(runId);
     this.refuseBusy(run.lab);
     if (run.canResume) return run;
     throw new LabError('input/invalid', `This run cannot be retried, kept or undone: its state is ${run.state}.`, {
@@ -258,19 +259,19 @@ export class LiveRuns {
   }
 
   /** Returns the run with this id. @throws LabError 'input/unknown' */
-  runOf(runId: string): LiveRun {
+  getRun(runId: string): LiveRun {
     const run = this.#runs.get(runId);
     if (run === undefined) throw new LabError('input/unknown', `There is no run ${runId}.`, { field: 'runId' });
     return run;
   }
 
-  protected open(): readonly RunView[] {
+  protected listOpenRuns(): readonly RunView[] {
     return [...this.#runs.values()].filter((run) => run.isBusy || run.state === 'failed').map((run) => run.view());
   }
 
   #notifyWatchers(): void {
     if (this.#listeners.size === 0) return;
-    const open = this.open();
+    const open = this.listOpenRuns();
     for (const listener of this.#listeners) listener(open);
   }
 

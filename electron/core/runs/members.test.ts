@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
-import { folderWith } from '../../../test/fakes/own-recipes.ts';
-import { fileWith, raftLine, StatusLab } from '../../../test/fakes/recipe-folders/status-lab.ts';
+import { createFolderWithFiles } from '../../../test/fakes/own-recipes.ts';
+import { parseTestRecipeFile, buildRaftStatus, StatusLab } from '../../../test/fakes/recipe-folders/status-lab.ts';
 import { OpenChanges } from './recovery/open-changes.ts';
 import { Runs } from './runs.ts';
 
-const file = fileWith(`databases: { raft: { kind: majority, status: raft } }
+const file = parseTestRecipeFile(`databases: { raft: { kind: majority, status: raft } }
 join: [{ title: Check, on: leader, check: true, run: check }, { title: Join, run: join }, { title: Tune, run: tune }]
 leave: [{ title: Leave, on: peer, run: leave }]
 recoverQuorum: { steps: [{ title: Check, check: true, run: check }, { title: Alone, run: alone }, { title: Tune, run: tune }] }`);
@@ -21,7 +21,7 @@ async function cluster(size: number, ...killed: readonly number[]) {
   let voters = Array.from({ length: size }, (_, index) => index + 1);
   let running = voters.filter((one) => !killed.includes(one));
   const leader = () => (voters.filter((one) => running.includes(one)).length * 2 > voters.length ? 1 : null);
-  lab.says = (_, n) => (voters.includes(n) ? raftLine(n, leader(), voters) : { role: 'none' });
+  lab.says = (_, n) => (voters.includes(n) ? buildRaftStatus(n, leader(), voters) : { role: 'none' });
   const observed = engine.onExec;
   engine.onExec = (exec) => {
     const { command, options, node } = exec;
@@ -38,8 +38,8 @@ async function cluster(size: number, ...killed: readonly number[]) {
   const nodes = async () => (await engine.list('a')).nodes;
   const inspect = async () => {
     running = (await nodes()).filter(({ state }) => state === 'running').map(({ node }) => Number(node.slice(5)));
-    await lab.follow();
-    return (await lab.now(20_000)).view;
+    await lab.syncObserver();
+    return (await lab.readState(20_000)).view;
   };
   const runs = new Runs({
     engine,
@@ -56,7 +56,7 @@ async function cluster(size: number, ...killed: readonly number[]) {
     },
     images: { tag: async () => 'i', ensure: async () => 'i' },
     recipes: new Map([[file.name, lab.recipe]]),
-    openChanges: new OpenChanges(folderWith()),
+    openChanges: new OpenChanges(createFolderWithFiles()),
     closeTerminals: () => 0,
   });
   const done = async (begun: Promise<{ readonly runId: string }>) => runs.done((await begun).runId);
@@ -93,7 +93,7 @@ describe('member add', () => {
     const { lab, runs, failing, done, nodes } = await cluster(2);
     failing.add('tune');
     const { id } = await done(runs.addMember('a'));
-    await lab.engine.nodes.kill(await lab.idOf(2));
+    await lab.engine.nodes.kill(await lab.getNodeId(2));
     await runs.undo(id);
     expect((await runs.done(id)).error?.message).toContain('node-3 is kept');
     expect(await nodes()).toHaveLength(3);
@@ -124,7 +124,7 @@ describe('member replace', () => {
 
   it('can restore the old disk without touching the other nodes', async () => {
     const { lab, runs, failing, replace, done, nodes } = await cluster(3);
-    await lab.engine.copyInto(await lab.idOf(3), [{ path: '/note', content: 'old', mode: 0o600 }]);
+    await lab.engine.copyInto(await lab.getNodeId(3), [{ path: '/note', content: 'old', mode: 0o600 }]);
     const [first, second] = await nodes();
     failing.add('tune');
     const { id } = await replace();
@@ -133,7 +133,7 @@ describe('member replace', () => {
     await runs.undo(id);
     await done(runs.restoreSnapshot('a', name));
     expect(await nodes()).toEqual([first, second, expect.objectContaining({ state: 'stopped' })]);
-    expect(Buffer.from((await lab.engine.copyFrom(await lab.idOf(3), '/note')) ?? []).toString()).toBe('old');
+    expect(Buffer.from((await lab.engine.copyFrom(await lab.getNodeId(3), '/note')) ?? []).toString()).toBe('old');
   });
 });
 
@@ -167,8 +167,8 @@ describe('recover-quorum', () => {
     const { lab, failing, recover } = await cluster(3, 2, 3);
     failing.add('alone');
     await recover();
-    await lab.engine.nodes.start(await lab.idOf(2));
-    await lab.engine.nodes.kill(await lab.idOf(2));
+    await lab.engine.nodes.start(await lab.getNodeId(2));
+    await lab.engine.nodes.kill(await lab.getNodeId(2));
     failing.clear();
     expect((await recover(false)).error?.reason).toBe('loses-data');
   });

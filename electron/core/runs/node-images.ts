@@ -1,11 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
-import { listed, plural } from '../../../shared/text/sentences.ts';
+import { formatList, plural } from '../../../shared/text/sentences.ts';
 import type { Engine } from '../../engines/engine.ts';
-import type { Found, FoundImage, FoundNode } from '../../engines/found.ts';
+import type { FoundResources, FoundImage, FoundNode } from '../../engines/found-resources.ts';
 import type { Step } from '../steps/step.ts';
 import type { Images } from '../../engines/images/images.ts';
-import { imageOf } from '../recipes/node-setup.ts';
-import type { Lab } from '../recipes/lab.ts';
+import { getNodeImageName } from '../recipes/node-setup.ts';
+import type { LabContext } from '../recipes/lab.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 
 /** A node image that a recipe uses. */
@@ -28,16 +28,16 @@ export interface LabImages {
 }
 
 /** Resolves the tags of a lab's images, and finds which of its nodes have been upgraded. */
-export async function imagesOf(
+export async function getLabImages(
   { engine, images }: { readonly engine: Pick<Engine, 'images'>; readonly images: Pick<Images, 'tag'> },
   recipe: Pick<Recipe, 'image' | 'upgrade' | 'versions'>,
-  { request, found }: Pick<Lab, 'request'> & { readonly found: Pick<Found, 'nodes'> },
+  { request, found }: Pick<LabContext, 'request'> & { readonly found: Pick<FoundResources, 'nodes'> },
 ): Promise<LabImages> {
   const resolveImage = async (folder: string): Promise<NodeImage> => ({ folder, tag: await images.tag(folder) });
-  const usual = await resolveImage(imageOf(recipe, request));
+  const usual = await resolveImage(getNodeImageName(recipe, request));
   if (recipe.upgrade === undefined) return { usual, next: null, upgraded: [] };
   const next = await resolveImage(recipe.upgrade.image);
-  return { usual, next, upgraded: nodesWithImage(found.nodes, await engine.images.list(), next) };
+  return { usual, next, upgraded: listNodesWithImage(found.nodes, await engine.images.list(), next) };
 }
 
 const getRepository = (tag: string) => tag.replace(/:[^:]*$/, '');
@@ -46,7 +46,7 @@ const getRepository = (tag: string) => tag.replace(/:[^:]*$/, '');
  * Lists the nodes that were created from this image, or from an earlier build of it (another tag of the same
  * repository).
  */
-export function nodesWithImage(
+export function listNodesWithImage(
   nodes: readonly FoundNode[],
   images: readonly FoundImage[],
   { tag }: NodeImage,
@@ -62,11 +62,11 @@ export function nodesWithImage(
  * members of another version.
  * @throws LabError 'input/invalid' with field `node` in the middle of an upgrade
  */
-export function imageForNewNode(nodes: readonly FoundNode[], { usual, next, upgraded }: LabImages): NodeImage {
+export function chooseNewNodeImage(nodes: readonly FoundNode[], { usual, next, upgraded }: LabImages): NodeImage {
   if (next === null || upgraded.length === 0) return usual;
   const older = nodes.map(({ node }) => node).filter((node) => !upgraded.includes(node));
   if (older.length === 0) return next;
-  const names = listed(older);
+  const names = formatList(older);
   throw new LabError(
     'input/invalid',
     `${names} still ${plural(older.length, 'has', 'have')} the older version. No node can join until the upgrade is complete.`,
@@ -91,10 +91,10 @@ export const imageStep = ({ folder, tag }: NodeImage, vm?: true): Step => ({
  * recipe, or if no node runs such an image.
  * @param lab `image` is the tag that a newly deployed lab would get
  */
-export async function keptImage(
+export async function findImageInUse(
   engine: Pick<Engine, 'images'>,
   { version }: Pick<Recipe, 'version'>,
-  lab: { readonly found: Pick<Found, 'nodes'>; readonly image: string },
+  lab: { readonly found: Pick<FoundResources, 'nodes'>; readonly image: string },
 ): Promise<string | null> {
   if (version === undefined) return null;
   const builds = (await engine.images.list()).filter(({ tag }) => getRepository(tag) === getRepository(lab.image));

@@ -1,8 +1,8 @@
 import { LabError, toWireError } from '../../../shared/errors.ts';
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import type { ExecutionRecord, StepRecord } from '../steps/execution-record.ts';
 import type { ExecutionDeps } from '../steps/execution.ts';
-import { execute, undoExecution } from '../steps/execute.ts';
+import { executeSteps, undoExecution } from '../steps/execute.ts';
 import type { Step } from '../steps/step.ts';
 import type { RunPlan } from './run-plan.ts';
 
@@ -10,7 +10,7 @@ import type { RunPlan } from './run-plan.ts';
 const maxSubnetAttempts = 8;
 
 /** The services for executing steps, plus an approval check. */
-export interface StepDeps extends ExecutionDeps {
+export interface PlannedStepsDependencies extends ExecutionDeps {
   /** Called with the steps that are about to run, however they were planned. @throws LabError if they must not run */
   readonly approve?: (steps: readonly Step[]) => Promise<void>;
 }
@@ -21,7 +21,7 @@ export interface StepDeps extends ExecutionDeps {
  */
 export class PlannedSteps {
   /** The lab's nodes and networks at planning time, if known. Used once only, because the first step makes it stale. */
-  #found: Found | undefined;
+  #found: FoundResources | undefined;
   /** The number of completed follow-up actions (`plan.next`). */
   #nextDone = 0;
   /** Whether the record already contains the steps of the current follow-up action. */
@@ -31,7 +31,7 @@ export class PlannedSteps {
   constructor(
     private readonly plan: RunPlan,
     private readonly record: ExecutionRecord,
-    private readonly deps: StepDeps,
+    private readonly deps: PlannedStepsDependencies,
     private readonly hooks: { readonly changed: () => void; readonly onStep: (step: StepRecord) => void },
   ) {
     this.#found = plan.found;
@@ -64,9 +64,9 @@ export class PlannedSteps {
     const from = this.record.steps.length;
     this.record.append(steps);
     try {
-      await execute(this.record, this.deps, { ...this.hooks, signal, from });
+      await executeSteps(this.record, this.deps, { ...this.hooks, signal, from });
     } catch (thrown) {
-      throw await this.goBack(thrown, from);
+      throw await this.rollBack(thrown, from);
     }
   }
 
@@ -75,12 +75,12 @@ export class PlannedSteps {
    * stopped.
    * @returns `error`, or an error that also reports the failure of the rollback
    */
-  async goBack<E>(error: E, from = 0): Promise<E | LabError> {
+  async rollBack<E>(error: E, from = 0): Promise<E | LabError> {
     const [failure] = await undoExecution(this.record, this.deps, this.hooks.changed, 'at once', from).catch(
       (thrown: unknown) => [{ why: toWireError(thrown).message }],
     );
     if (failure === undefined) return error;
-    const message = `${toWireError(error).message} Going back failed, too: ${failure.why}`;
+    const message = `${toWireError(error).message} The rollback failed too: ${failure.why}`;
     return new LabError('command/failed', message, { ...toWireError(error), cause: error });
   }
 
@@ -115,7 +115,7 @@ export class PlannedSteps {
     await this.deps.approve?.(this.record.steps.filter(({ state }) => state !== 'done').map(({ step }) => step));
     const found = this.#found;
     this.#found = undefined;
-    return execute(this.record, this.deps, {
+    return executeSteps(this.record, this.deps, {
       signal,
       changed: this.hooks.changed,
       onStep: (record) => {

@@ -1,46 +1,46 @@
 import { LabError } from '../../../shared/errors.ts';
 import { actionTitle, bringBackTitle } from '../../../shared/text/action-title.ts';
-import { bringBack } from '../../../shared/verdict/second-primary.ts';
+import { findRejoinRemedy } from '../../../shared/verdict/second-primary.ts';
 import { memberActions } from '../../../shared/model/member-actions.ts';
 import type { FollowUp, LabRequest, NextAction } from '../../../shared/model/request.ts';
 import type { Step } from '../steps/step.ts';
 import type { RunsDeps } from './deps.ts';
-import { destroySteps } from './destroy-steps.ts';
-import { preserveApplied } from './recovery/applied-actions.ts';
-import { finishSteps, recreateMissing } from './recovery/finish.ts';
-import { nodeAddedBy, type ActionInput } from '../requests/read-next.ts';
+import { buildDestroySteps } from './destroy-steps.ts';
+import { preserveAppliedActions } from './recovery/applied-actions.ts';
+import { planFinishSteps, recreateMissingNodes } from './recovery/finish.ts';
+import { getAddedNodeName, type ActionInput } from '../requests/read-actions.ts';
 import { FollowUps } from './follow-ups.ts';
 import {
-  firstToRun,
-  newFollowUps,
-  preserveStates,
+  findFirstFollowUpToRun,
+  createFollowUpList,
+  preserveFollowUpStates,
   readFollowUps,
   type FollowUpList,
 } from './recovery/follow-up-states.ts';
-import { readAction } from './read-action.ts';
-import { imagesOf } from './node-images.ts';
-import { isOffered, planAction } from './possible-action.ts';
+import { resolveRecipeAction } from './read-action.ts';
+import { getLabImages } from './node-images.ts';
+import { isActionOffered, planAction } from './possible-action.ts';
 import { takeInventory } from './lab-inventory.ts';
 import type { RunPlan } from './run-plan.ts';
-import { imageTags, networkRoles, emptyLab, readLab, type LabWithRecipe } from './read-lab.ts';
-import { clearInterrupted } from './snapshots/snapshot-store.ts';
+import { resolveImageTags, listNetworkRoles, emptyLab, readLab, type LabWithRecipe } from './read-lab.ts';
+import { cleanUpInterruptedSnapshots } from './snapshots/snapshot-store.ts';
 import type { ActionRequest } from '../recipes/lab.ts';
-import { requestOf } from '../labs/request-of.ts';
+import { readLabRequest } from '../labs/read-lab-request.ts';
 import type { SubnetChoice } from './subnet-choice.ts';
-import { refuseAnyCut, removalWithinCuts } from './refuse-cuts.ts';
-import { recipeOf } from '../recipes/catalogue.ts';
-import { foreignVoterGuard } from '../recipes/guard/foreign-voter.ts';
-import { resolveWords } from '../labs/resolve-words.ts';
-import type { Leaving } from '../recipes/lab.ts';
-import { joinSteps, readForJoin } from './add-member.ts';
-import { recoveryAdvice, resumed, withRecoveryRecord } from './recovery/retained-nodes.ts';
+import { refuseAnyCut, checkRemovalAgainstCuts } from './refuse-cuts.ts';
+import { getLabRecipe } from '../recipes/catalogue.ts';
+import { foreignVoterGuardSteps } from '../recipes/guard/foreign-voter.ts';
+import { resolveLabNodeNames } from '../labs/resolve-node-names.ts';
+import type { RemovalRequest } from '../recipes/lab.ts';
+import { buildJoinSteps, readLabForJoin } from './add-member.ts';
+import { getRecoveryAdvice, findResumedRecovery, withRecoveryRecord } from './recovery/retained-nodes.ts';
 import { endReplacements } from './snapshots/replaced-disks.ts';
 
 /**
  * Creates the plan (`RunPlan`) for each kind of run, from the lab's current objects in the engine and, where needed, a
  * fresh view of the lab.
  */
-export class Plans {
+export class RunPlanner {
   constructor(
     private readonly deps: RunsDeps,
     private readonly subnets: SubnetChoice,
@@ -52,30 +52,30 @@ export class Plans {
    */
   async deploy(request: LabRequest): Promise<RunPlan> {
     const lab = request.name;
-    const recipe = recipeOf(this.deps.recipes, request);
+    const recipe = getLabRecipe(this.deps.recipes, request);
     const avoid: string[] = [];
-    const roles = networkRoles(recipe, request);
+    const roles = listNetworkRoles(recipe, request);
     const waited = new Set<string>();
     const planWithFreeSubnets = async () => {
       const [subnets, tags] = await Promise.all([
         this.subnets.choose(lab, roles, avoid),
-        imageTags(this.deps.images, recipe, request),
+        resolveImageTags(this.deps.images, recipe, request),
       ]);
       return recipe.deploy({ ...emptyLab, request, subnets, ...tags });
     };
     const replan = async (failed: LabError | null) => {
-      const previousSubnets = this.subnets.of(lab);
-      if (failed !== null && previousSubnets.length > 0) await this.subnets.whenListed(previousSubnets);
+      const previousSubnets = this.subnets.getReserved(lab);
+      if (failed !== null && previousSubnets.length > 0) await this.subnets.waitUntilListed(previousSubnets);
       if (!(await this.#isEmpty(lab))) {
         // This run has undone its own objects, so what exists belongs to another backend that is deploying a lab with
         // the same name.
         if (failed !== null) throw new LabError('input/taken', `A lab named ${lab} already exists.`, { field: 'name' });
-        return finishSteps(this.deps, this.subnets, lab, waited);
+        return planFinishSteps(this.deps, this.subnets, lab, waited);
       }
       avoid.push(...previousSubnets);
       return planWithFreeSubnets();
     };
-    const followUpFields = this.#followUps(request, 0, newFollowUps(request));
+    const followUpFields = this.#followUps(request, 0, createFollowUpList(request));
     return {
       kind: 'deploy',
       lab,
@@ -93,12 +93,12 @@ export class Plans {
    * @param from the number of the follow-up action to continue with, starting at 1
    */
   async finish(lab: string, from?: number): Promise<RunPlan> {
-    await clearInterrupted(this.deps.engine, lab);
+    await cleanUpInterruptedSnapshots(this.deps.engine, lab);
     refuseAnyCut(lab, await this.deps.engine.list(lab), 'The lab cannot be finished');
     const waited = new Set<string>();
-    const steps = () => finishSteps(this.deps, this.subnets, lab, waited);
+    const steps = () => planFinishSteps(this.deps, this.subnets, lab, waited);
     const before = await readFollowUps(this.deps, lab);
-    const next = this.#followUps(before.request, firstToRun(before, from), before);
+    const next = this.#followUps(before.request, findFirstFollowUpToRun(before, from), before);
     return {
       kind: 'finish',
       lab,
@@ -136,22 +136,22 @@ export class Plans {
   /** Plans the steps of one follow-up action. */
   async #followUpSteps(request: LabRequest, action: NextAction, index: number): Promise<readonly Step[]> {
     const { name: lab } = request;
-    if (action.do === memberActions.add.id) return this.#addSteps(lab, nodeAddedBy(request, index));
+    if (action.do === memberActions.add.id) return this.#addSteps(lab, getAddedNodeName(request, index));
     if (action.do === memberActions.remove.id && action.on !== undefined)
       return this.#removeSteps(lab, { node: action.on, force: action.with['force'] === true });
-    const [on] = await resolveWords(this.deps, { lab, words: action.on === undefined ? [] : [action.on] });
+    const [on] = await resolveLabNodeNames(this.deps, { lab, words: action.on === undefined ? [] : [action.on] });
     return (await this.actionSteps(lab, { action: action.do, node: on?.node, settings: action.with })).steps;
   }
 
   async #addSteps(lab: string, node: string, isSettling = false): Promise<readonly Step[]> {
-    return joinSteps(this.deps, await readForJoin(this.deps, lab, isSettling), node);
+    return buildJoinSteps(this.deps, await readLabForJoin(this.deps, lab, isSettling), node);
   }
 
-  async #removeSteps(lab: string, leaving: Leaving): Promise<readonly Step[]> {
+  async #removeSteps(lab: string, leaving: RemovalRequest): Promise<readonly Step[]> {
     const { recipe, ...labState } = await readLab(this.deps, lab);
     const removal = { ...labState, ...leaving };
-    const steps = removalWithinCuts(labState.view, recipe.removeMember(removal), leaving);
-    return [...foreignVoterGuard(removal), ...steps];
+    const steps = checkRemovalAgainstCuts(labState.view, recipe.removeMember(removal), leaving);
+    return [...foreignVoterGuardSteps(removal), ...steps];
   }
 
   /**
@@ -162,7 +162,7 @@ export class Plans {
   async #preserveRecords(lab: string, steps: readonly Step[]): Promise<() => Promise<void>> {
     if (!steps.some(({ kind }) => kind === 'nodes')) return () => Promise.resolve();
     const { engine } = this.deps;
-    const writers = await Promise.all([preserveStates(engine, lab), preserveApplied(engine, lab)]);
+    const writers = await Promise.all([preserveFollowUpStates(engine, lab), preserveAppliedActions(engine, lab)]);
     return async () => void (await Promise.all(writers.map((write) => write())));
   }
 
@@ -183,7 +183,7 @@ export class Plans {
   }
 
   /** Plans removing a node from the cluster. @throws LabError 'input/invalid' if a database would lose its quorum */
-  async removeMember(lab: string, leaving: Leaving): Promise<RunPlan> {
+  async removeMember(lab: string, leaving: RemovalRequest): Promise<RunPlan> {
     const { node } = leaving;
     const steps = () => this.#removeSteps(lab, leaving);
     return {
@@ -202,13 +202,16 @@ export class Plans {
    */
   async action(lab: string, input: ActionInput): Promise<RunPlan> {
     const planNow = async (overrides: Pick<ActionRequest, 'again'>) => {
-      const planned = await this.actionSteps(lab, input, { ...overrides, ...(await resumed(this.deps, lab, input)) });
+      const planned = await this.actionSteps(lab, input, {
+        ...overrides,
+        ...(await findResumedRecovery(this.deps, lab, input)),
+      });
       return { ...planned, steps: withRecoveryRecord(this.deps, lab, input, planned) };
     };
     const { title, steps, gaveUp } = await planNow({});
     const replan = async () => {
       // If an upgrade failed after it had removed a container, the node is missing.
-      await recreateMissing(this.deps, lab);
+      await recreateMissingNodes(this.deps, lab);
       return (await planNow({ again: true })).steps;
     };
     const nodesMade = await this.#preserveRecords(lab, steps);
@@ -217,7 +220,7 @@ export class Plans {
     if (gaveUp === undefined) return plan;
     return {
       ...plan,
-      advice: () => recoveryAdvice(this.deps, lab),
+      advice: () => getRecoveryAdvice(this.deps, lab),
       ended: async () => this.deps.openChanges?.forget(lab),
     };
   }
@@ -228,7 +231,12 @@ export class Plans {
    */
   async caution(lab: string, input: ActionInput): Promise<string | null> {
     const { action, node, settings } = await this.readAction(lab, input);
-    const request = { ...(await this.actionRequest(lab)), ...(await resumed(this.deps, lab, input)), node, settings };
+    const request = {
+      ...(await this.actionRequest(lab)),
+      ...(await findResumedRecovery(this.deps, lab, input)),
+      node,
+      settings,
+    };
     planAction(action, request);
     return action.caution?.(request) ?? null;
   }
@@ -242,19 +250,21 @@ export class Plans {
     const { title, action, node, settings } = await this.readAction(lab, input);
     const labState = await this.actionRequest(lab);
     const role =
-      labState.view === null || node === null ? undefined : bringBack(labState.view, node, [action.info])?.backAs;
+      labState.view === null || node === null
+        ? undefined
+        : findRejoinRemedy(labState.view, node, [action.info])?.backAs;
     const request = { ...labState, ...overrides, node, settings };
     return {
       title: role === undefined || node === null ? title : bringBackTitle(node, role),
       steps: planAction(action, request),
-      ...(action.givesUp && { gaveUp: action.givesUp(request) }),
+      ...(action.listDeletedNodes && { gaveUp: action.listDeletedNodes(request) }),
     };
   }
 
   /** Reads everything that the plan of an action depends on, apart from the user's input. */
   async actionRequest(lab: string): Promise<LabWithRecipe & Omit<ActionRequest, 'node' | 'settings'>> {
     const labState = await readLab(this.deps, lab);
-    const { next, upgraded } = await imagesOf(this.deps, labState.recipe, labState);
+    const { next, upgraded } = await getLabImages(this.deps, labState.recipe, labState);
     return { ...labState, ...(next === null ? {} : { nextImage: next.tag, upgraded }) };
   }
 
@@ -262,7 +272,7 @@ export class Plans {
   async possibleActions(lab: string, node: string | null): Promise<readonly string[]> {
     const labState = await this.actionRequest(lab);
     return labState.recipe.actions
-      .filter((action) => isOffered(action, { ...labState, node }))
+      .filter((action) => isActionOffered(action, { ...labState, node }))
       .map(({ info }) => info.id);
   }
 
@@ -273,10 +283,10 @@ export class Plans {
   async readAction(
     lab: string,
     input: ActionInput,
-  ): Promise<ReturnType<typeof readAction> & { readonly title: string }> {
+  ): Promise<ReturnType<typeof resolveRecipeAction> & { readonly title: string }> {
     const found = await this.deps.labs.find(lab);
-    const request = requestOf(lab, found);
-    const read = readAction(recipeOf(this.deps.recipes, request, found), found, input);
+    const request = readLabRequest(lab, found);
+    const read = resolveRecipeAction(getLabRecipe(this.deps.recipes, request, found), found, input);
     const { action, node, settings } = read;
     action.check?.({ request, settings });
     return { ...read, title: actionTitle(action.info, node) };
@@ -296,8 +306,8 @@ export class Plans {
       kind: 'destroy',
       lab,
       title: `Destroy ${lab}`,
-      steps: destroySteps(engine, lab, before),
-      replan: async () => destroySteps(engine, lab, await readInventory()),
+      steps: buildDestroySteps(engine, lab, before),
+      replan: async () => buildDestroySteps(engine, lab, await readInventory()),
       found: before.found,
       before,
       ...(keepSnapshots ? { keepsSnapshots: true } : {}),

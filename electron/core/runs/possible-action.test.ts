@@ -5,7 +5,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
 import type { ActionRequest } from '../recipes/lab.ts';
 import type { RecipeAction } from '../recipes/recipe.ts';
-import { isPossible } from './possible-action.ts';
+import { isActionPossible } from './possible-action.ts';
 
 const asked = { node: 'node-1', view: null } as unknown as Omit<ActionRequest, 'settings'>;
 const database: Parameter = {
@@ -38,20 +38,20 @@ it.each([
   ['works with the switch on', ({ force }: Record<string, Setting>) => (force === true ? null : 'action'), true],
   ['only lacks a valid name, which the user enters', () => 'settings.name', true],
 ] as const)('an action that %s', (_what, refuses, possible) => {
-  expect(isPossible(action(refuses), asked)).toBe(possible);
+  expect(isActionPossible(action(refuses), asked)).toBe(possible);
 });
 
 it('an action that has nothing to do is not possible', () => {
   const start = { ...action(() => null), hasNothingToDo: ({ node }: ActionRequest) => node === 'node-1' };
-  expect(isPossible(start, asked)).toBe(false);
-  expect(isPossible(start, { ...asked, node: 'node-2' })).toBe(true);
+  expect(isActionPossible(start, asked)).toBe(false);
+  expect(isActionPossible(start, { ...asked, node: 'node-2' })).toBe(true);
 });
 
 it('does not mistake a defect in a plan for a refusal', () => {
   const broken = action(() => {
     throw new TypeError('defect');
   });
-  expect(() => isPossible(broken, asked)).toThrow('defect');
+  expect(() => isActionPossible(broken, asked)).toThrow('defect');
 });
 
 it.each([
@@ -61,9 +61,9 @@ it.each([
   ['has no active copy', activeBackup(['dead', 'backup']), false],
 ])('an action that needs a database which %s', (_what, needed, possible) => {
   const lab = { ...asked, view: { nodes: [], networks: [], databases: [needed] } as unknown as LabView };
-  expect(isPossible({ ...action(() => null), needs: needed.id }, lab)).toBe(possible);
+  expect(isActionPossible({ ...action(() => null), needs: needed.id }, lab)).toBe(possible);
   expect(
-    isPossible(
+    isActionPossible(
       action(() => null),
       lab,
     ),

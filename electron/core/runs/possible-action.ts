@@ -1,11 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
-import { hasNoCopies, stopsWrites } from '../../../shared/verdict/strip-cell.ts';
+import { hasNoReplicas, stopsWrites } from '../../../shared/verdict/strip-cell.ts';
 import type { ActionRequest } from '../recipes/lab.ts';
 import type { RecipeAction } from '../recipes/recipe.ts';
 import type { Step } from '../steps/step.ts';
-import { withinCuts } from './refuse-cuts.ts';
+import { checkStepsAgainstCuts } from './refuse-cuts.ts';
 import { canWrite } from '../../../shared/verdict/can-write.ts';
 
 type Settings = Readonly<Record<string, Setting>>;
@@ -16,7 +16,7 @@ type Settings = Readonly<Record<string, Setting>>;
  */
 export function planAction(action: RecipeAction, request: ActionRequest): readonly Step[] {
   const steps = action.plan(request);
-  return action.onlyReads === true ? steps : withinCuts(request.view, steps, request.node);
+  return action.onlyReads === true ? steps : checkStepsAgainstCuts(request.view, steps, request.node);
 }
 
 /**
@@ -25,7 +25,7 @@ export function planAction(action: RecipeAction, request: ActionRequest): readon
  * default settings, or with a single choice or switch changed. An error about a setting does not count as a failure,
  * because the user enters text and numbers later.
  */
-export function isPossible(action: RecipeAction, request: Omit<ActionRequest, 'settings'>): boolean {
+export function isActionPossible(action: RecipeAction, request: Omit<ActionRequest, 'settings'>): boolean {
   if (isNeededDatabaseUnavailable(action, request)) return false;
   return listSettingsToTry(action.info.parameters).some((settings) => {
     try {
@@ -43,11 +43,11 @@ export function isPossible(action: RecipeAction, request: Omit<ActionRequest, 's
  * Whether a menu should offer this action now. A node action that is offered for the whole lab (`forAll`) runs
  * alongside test clients, so it also requires the lab to accept writes.
  */
-export function isOffered(action: RecipeAction, request: Omit<ActionRequest, 'settings'>): boolean {
+export function isActionOffered(action: RecipeAction, request: Omit<ActionRequest, 'settings'>): boolean {
   const { node, view } = request;
-  if (action.info.on === (node === null ? 'lab' : 'node')) return isPossible(action, request);
+  if (action.info.on === (node === null ? 'lab' : 'node')) return isActionPossible(action, request);
   if (action.info.forAll === undefined || view === null || !canWrite(view, []).can) return false;
-  return view.nodes.some(({ name }) => isPossible(action, { ...request, node: name }));
+  return view.nodes.some(({ name }) => isActionPossible(action, { ...request, node: name }));
 }
 
 /**
@@ -57,9 +57,9 @@ export function isOffered(action: RecipeAction, request: Omit<ActionRequest, 'se
 function isNeededDatabaseUnavailable({ needs }: RecipeAction, { view }: Pick<ActionRequest, 'view'>): boolean {
   const database = view?.databases.find(({ id }) => id === needs);
   if (database === undefined) return needs !== undefined && view === null;
-  const quorum = quorumOf(database);
+  const quorum = getQuorum(database);
   // A voting database without a leader does not count as unavailable, since an election ends by itself within seconds.
-  return quorum.votes ? stopsWrites(database, quorum) || hasNoCopies(database) : quorum.leaders.length === 0;
+  return quorum.votes ? stopsWrites(database, quorum) || hasNoReplicas(database) : quorum.leaders.length === 0;
 }
 
 function listSettingsToTry(parameters: readonly Parameter[]): readonly Settings[] {

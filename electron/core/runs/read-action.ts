@@ -1,16 +1,16 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Setting } from '../../../shared/model/request.ts';
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import type { Recipe, RecipeAction } from '../recipes/recipe.ts';
-import { readRequestedAction, type ActionInput } from '../requests/read-next.ts';
+import { readRequestedAction, type ActionInput } from '../requests/read-actions.ts';
 
 /**
  * Finds the requested action in the recipe, and validates its node and settings. Missing settings get their defaults.
  * @throws LabError 'input/unknown' | 'input/invalid' with fields `actionField`, `node`, `settings.KEY`
  */
-export function readAction(
+export function resolveRecipeAction(
   recipe: Recipe,
-  found: Found,
+  found: FoundResources,
   input: ActionInput,
 ): {
   readonly action: RecipeAction;

@@ -4,15 +4,15 @@ import type { LabError } from '../../../shared/errors.ts';
 import type { ExperimentView } from '../../../shared/model/experiment.ts';
 import type { ProofView } from '../../../shared/model/proof.ts';
 import type { RunKind } from '../../../shared/model/run.ts';
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import type { Step } from '../steps/step.ts';
 import type { FollowUps } from './follow-ups.ts';
-import type { Inventory } from './lab-inventory.ts';
+import type { LabInventory } from './lab-inventory.ts';
 import type { Remedy } from '../../../shared/verdict/remedy.ts';
 import type { OpenChange } from './recovery/open-changes.ts';
 
 /** Lets a conducted run append steps to itself and execute them. The ids of the steps must be new within the run. */
-export interface Conductor {
+export interface StepConductor {
   /** Executes the steps, and stops if the run is cancelled. @throws LabError of the failed step, or 'cancelled' */
   run(steps: readonly Step[]): Promise<void>;
   /** Executes the steps to their end even if the run is cancelled. @throws LabError of the failed step */
@@ -23,12 +23,12 @@ export interface Conductor {
  * The logic of a run whose steps depend on the results of earlier ones, so that they cannot be planned in advance. Such
  * a run is never retried or undone: `conduct` restores the lab itself before it throws.
  */
-export interface Conducted {
-  conduct(conductor: Conductor): Promise<void>;
+export interface ConductedRun {
+  conduct(conductor: StepConductor): Promise<void>;
   /** Whether the lab is in its original state. False if restoring it has failed. */
-  isBack(): boolean;
+  isRestored(): boolean;
   /** The advice to give if restoring the lab has failed. By default the user is told to run `quorate finish`. */
-  readonly wayBack?: string;
+  readonly recoveryAdvice?: string;
 }
 
 /** Everything a run needs in order to start: its steps, and the hooks that `LiveRun` calls around them. */
@@ -60,7 +60,7 @@ export interface RunPlan {
    */
   readonly becomes?: () => Promise<RunPlan>;
   /** For a run that decides its steps as it goes. It is used instead of `steps`. */
-  readonly conducted?: Conducted;
+  readonly conducted?: ConductedRun;
   /** The follow-up actions of a lab file, which run after the deploy. Each is planned when the previous one is done. */
   readonly next?: FollowUps;
   /** Called as soon as the nodes of this plan are running, to store data on them. */
@@ -68,9 +68,9 @@ export interface RunPlan {
   /** Called when all steps are done. */
   readonly ended?: () => Promise<void>;
   /** The lab's nodes and networks at the time the plan was made, if known. */
-  readonly found?: Found;
+  readonly found?: FoundResources;
   /** For a destroy: the objects that it has to remove. */
-  readonly before?: Inventory;
+  readonly before?: LabInventory;
   /** For a destroy: set if the lab's snapshots are retained. */
   readonly keepsSnapshots?: true;
   /** For a drill: its measurements so far. */

@@ -24,7 +24,7 @@ describe('a run', () => {
     const run = await fake.runs.done(runId);
     expect(run.state).toBe('undone');
     expect(run.receipt?.removed).toHaveLength(5);
-    expect(await fake.everything()).toBe(0);
+    expect(await fake.countResources()).toBe(0);
   });
 
   it('waits for a network that the engine is creating when it is cancelled, to undo that, too', async () => {
@@ -44,7 +44,7 @@ describe('a run', () => {
     await fake.runs.cancel(runId);
     await made;
     expect((await fake.runs.done(runId)).receipt).toMatchObject({ removed: [{ kind: 'network', name: 'a-mgmt' }] });
-    expect(await fake.everything()).toBe(0);
+    expect(await fake.countResources()).toBe(0);
   });
 
   it('keeps other processes from changing its lab until it ends, but not from destroying it', async () => {
@@ -74,7 +74,7 @@ describe('a run', () => {
     const other = await fake.runs.deploy({ recipe: 'ovn-raft' });
     expect(other.lab).toBe('ovn-raft-1');
     await Promise.all([fake.runs.cancel(runId), fake.runs.cancel(other.runId)]);
-    expect(await fake.everything()).toBe(0);
+    expect(await fake.countResources()).toBe(0);
   });
 
   it('reports which snapshots a destroy has kept or removed', async () => {
@@ -130,6 +130,6 @@ describe('an exported script', () => {
 
   it('exists for every recipe, even if nothing was ever deployed', async () => {
     for (const recipe of recipes.keys()) expect(await fake.runs.script({ recipe })).toMatch(/^#!\/bin\/sh\n/);
-    expect(await fake.everything()).toBe(0);
+    expect(await fake.countResources()).toBe(0);
   });
 });

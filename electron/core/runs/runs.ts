@@ -1,37 +1,43 @@
 import type { FollowUp, LabRequest, RequestInput } from '../../../shared/model/request.ts';
 import type { RunPlan } from './run-plan.ts';
-import { takeTitle, type Snapshot } from '../../../shared/model/snapshot.ts';
+import { takeSnapshotTitle, type Snapshot } from '../../../shared/model/snapshot.ts';
 import type { Engine } from '../../engines/engine.ts';
-import { labelledRequest } from '../labs/lab-view.ts';
-import { membersWithoutContainer } from '../labs/left-behind.ts';
+import { readRequestOrGuess } from '../labs/lab-view.ts';
+import { listMembersWithoutContainer } from '../labs/members-without-container.ts';
 import { readRequest } from '../requests/request.ts';
-import { unknownNode } from '../../lib/unknown.ts';
-import { clearInterrupted, findSnapshot, forgetRestore, listSnapshots, nameOfNew } from './snapshots/snapshot-store.ts';
-import { refuseDuringProof } from './snapshots/of-proofs.ts';
+import { unknownNode } from '../../lib/unknown-errors.ts';
+import {
+  cleanUpInterruptedSnapshots,
+  findSnapshot,
+  clearRestoreMarker,
+  listLabSnapshots,
+  chooseSnapshotName,
+} from './snapshots/snapshot-store.ts';
+import { refuseDuringProof } from './snapshots/proof-snapshots.ts';
 import { planRestore } from './snapshots/restore.ts';
-import { planTake } from './snapshots/take.ts';
-import type { ActionInput } from '../requests/read-next.ts';
-import { engineFor } from './engine-for.ts';
-import { takenNames } from './engine-names.ts';
-import { freeNode } from './free-node.ts';
+import { planTakeSnapshot } from './snapshots/take.ts';
+import type { ActionInput } from '../requests/read-actions.ts';
+import { chooseEngine } from './choose-engine.ts';
+import { listTakenLabNames } from './lab-names.ts';
+import { chooseFreeNodeName } from './free-node.ts';
 import { guardLinks } from './guard-links.ts';
-import { guardReturn, guardStop } from './guard-nodes.ts';
+import { guardNodeReturn, guardStop } from './guard-nodes.ts';
 import type { LinkEdit } from '../../engines/links.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
-import { labScript, planDeploy } from './lab-script.ts';
-import { LiveRuns, type Prepare } from './live-runs.ts';
-import { Plans } from './plans.ts';
+import { buildLabScript, planDeploy } from './lab-script.ts';
+import { LiveRuns, type PreparePlan } from './live-runs.ts';
+import { RunPlanner } from './plans.ts';
 import { emptyLab, inspectLab } from './read-lab.ts';
 import { planWhenIdle } from './recovery/running-commands.ts';
-import { refuseUnapproved } from './approval.ts';
-import { knownRecipeOf, recipeOf } from '../recipes/catalogue.ts';
-import { planWayBack } from './recovery/way-back.ts';
+import { refuseUnapprovedSteps } from './approval.ts';
+import { findLabRecipe, getLabRecipe } from '../recipes/catalogue.ts';
+import { planSnapshotRollback } from './recovery/snapshot-rollback.ts';
 import { actionRemedy } from '../../../shared/verdict/remedy.ts';
-import { noteOpenChange, planRest } from './recovery/rest-of-change.ts';
-import { planReplace, replaceTitle } from './replace-member.ts';
-import { diskTitle } from '../../../shared/model/disk.ts';
-import { listed } from '../../../shared/text/sentences.ts';
-import { breakSteps, type DiskBreak } from './disks/break-disks.ts';
+import { recordOpenChange, planRestOfChange } from './recovery/rest-of-change.ts';
+import { planReplace, formatReplaceTitle } from './replace-member.ts';
+import { formatDiskFaultTitle } from '../../../shared/model/disk.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { buildDiskFaultSteps, type DiskFaultRequest } from './disks/break-disks.ts';
 
 /**
  * The entry point for every change that a user can request for a lab: deploy, finish, membership changes, actions,
@@ -44,16 +50,16 @@ export class Runs extends LiveRuns {
    * @throws LabError 'input/*' | 'engine/*'
    */
   async check(input: RequestInput): Promise<LabRequest> {
-    const request = this.#readRequest(input, await takenNames(this.deps.engine, input.name));
+    const request = this.#readRequest(input, await listTakenLabNames(this.deps.engine, input.name));
     await this.#chooseEngine(request);
     const steps = await planDeploy(this.deps, this.subnets, request);
-    await refuseUnapproved(this.deps.recipes, steps, () => Promise.resolve(emptyLab.found));
+    await refuseUnapprovedSteps(this.deps.recipes, steps, () => Promise.resolve(emptyLab.found));
     return request;
   }
 
   /** Starts the deploy of a new lab. @throws LabError 'input/*' | 'engine/*', before anything is created */
   async deploy(input: RequestInput): Promise<{ readonly runId: string; readonly lab: string }> {
-    const names = await takenNames(this.deps.engine, input.name);
+    const names = await listTakenLabNames(this.deps.engine, input.name);
     // There must be no await between here and `begin`, which reserves the name.
     const request = this.#readRequest(input, names);
     const lab = request.name;
@@ -78,7 +84,7 @@ export class Runs extends LiveRuns {
       await this.deps.trials?.announce(deps, lab, 'finish');
       const run = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
       const planFinishAfterRowRemoval = async (): Promise<RunPlan> => {
-        const step = (await this.deps.trials?.leftRows(deps, lab)) ?? null;
+        const step = (await this.deps.trials?.planLeftoverRowRemoval(deps, lab)) ?? null;
         const becomes = () => plans.finish(lab, from);
         if (step === null) return becomes();
         return { ...run, steps: [step], replan: () => Promise.resolve(null), becomes, closeTerminals: () => 0 };
@@ -86,8 +92,8 @@ export class Runs extends LiveRuns {
       // The first that applies: clean up after a trial, roll back, complete an interrupted change, complete the deploy.
       const plan = async () =>
         (await this.deps.trials?.planEnd(deps, plans, lab)) ??
-        (await planWayBack(deps, lab)) ??
-        (await planRest(deps, plans, lab)) ??
+        (await planSnapshotRollback(deps, lab)) ??
+        (await planRestOfChange(deps, plans, lab)) ??
         planFinishAfterRowRemoval();
       const planned = await planWhenIdle(deps, run, plan);
       return { ...planned, asRemedy: { do: 'finish' } };
@@ -107,8 +113,8 @@ export class Runs extends LiveRuns {
   async addMember(lab: string): Promise<{ readonly runId: string; readonly node: string }> {
     this.refuseBusy(lab);
     const { found, view } = await inspectLab(this.deps, lab);
-    const max = knownRecipeOf(this.deps.recipes, labelledRequest(lab, found), found)?.info.maxNodes;
-    const node = freeNode(found, membersWithoutContainer(found, view), max);
+    const max = findLabRecipe(this.deps.recipes, readRequestOrGuess(lab, found), found)?.info.maxNodes;
+    const node = chooseFreeNodeName(found, listMembersWithoutContainer(found, view), max);
     const runId = await this.change(
       { kind: 'add-node', lab, title: `Add ${node} to ${lab}`, asRemedy: { do: 'add-member' } },
       (plans) => plans.addMember(lab, node),
@@ -123,9 +129,9 @@ export class Runs extends LiveRuns {
   async removeMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
     const found = await this.deps.labs.find(lab);
     const hasContainer = found.nodes.some((one) => one.node === node);
-    if (!hasContainer && !membersWithoutContainer(found, (await inspectLab(this.deps, lab)).view).includes(node))
+    if (!hasContainer && !listMembersWithoutContainer(found, (await inspectLab(this.deps, lab)).view).includes(node))
       throw unknownNode(lab, node, found.nodes);
-    const plan = (plans: Plans) => plans.removeMember(lab, { node, force });
+    const plan = (plans: RunPlanner) => plans.removeMember(lab, { node, force });
     const asRemedy = { do: 'remove-member', node, ...(force ? { force } : {}) } as const;
     return {
       runId: await this.change({ kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, asRemedy }, plan),
@@ -135,7 +141,7 @@ export class Runs extends LiveRuns {
   /** Replaces a node with an empty one of the same name. @throws LabError as {@link removeMember} */
   async replaceMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
     const asRemedy = { do: 'replace-member', node, ...(force ? { force } : {}) } as const;
-    const run = { kind: 'remove-node', lab, title: replaceTitle(lab, node), asRemedy } as const;
+    const run = { kind: 'remove-node', lab, title: formatReplaceTitle(lab, node), asRemedy } as const;
     return { runId: await this.change(run, (plans, deps) => planReplace(deps, plans, lab, { node, force })) };
   }
 
@@ -166,7 +172,7 @@ export class Runs extends LiveRuns {
       await this.deps.openChanges?.forget(lab);
       await this.deps.onDestroyed?.(lab);
     };
-    const plan: Prepare = async (plans, deps) => {
+    const plan: PreparePlan = async (plans, deps) => {
       await this.deps.trials?.announce(deps, lab, 'destroy');
       return { ...(await plans.destroy(lab, keepSnapshots)), ended };
     };
@@ -175,7 +181,7 @@ export class Runs extends LiveRuns {
 
   /** Lists the snapshots of one lab or of all labs, newest first, including those of destroyed labs. */
   snapshots(lab?: string): Promise<readonly Snapshot[]> {
-    return listSnapshots(this.deps.engine, this.deps.recipes, lab);
+    return listLabSnapshots(this.deps.engine, this.deps.recipes, lab);
   }
 
   /** Saves all nodes of a lab at the same moment. @throws LabError 'input/*' before anything is saved */
@@ -185,13 +191,13 @@ export class Runs extends LiveRuns {
     force = false,
   ): Promise<{ readonly runId: string; readonly name: string }> {
     this.refuseBusy(lab);
-    const engine = await this.deps.engine.of(lab);
+    const engine = await this.deps.engine.getForLab(lab);
     await refuseDuringProof(engine, lab);
-    await clearInterrupted(engine, lab);
-    const name = await nameOfNew(engine, lab, requestedName);
+    await cleanUpInterruptedSnapshots(engine, lab);
+    const name = await chooseSnapshotName(engine, lab, requestedName);
     const runId = await this.change(
-      { kind: 'take-snapshot', lab, title: takeTitle(lab, name), snapshot: name },
-      (_plans, deps) => planTake(deps, lab, name, force),
+      { kind: 'take-snapshot', lab, title: takeSnapshotTitle(lab, name), snapshot: name },
+      (_plans, deps) => planTakeSnapshot(deps, lab, name, force),
     );
     return { runId, name };
   }
@@ -201,7 +207,7 @@ export class Runs extends LiveRuns {
    * @throws LabError 'input/*' | 'engine/*' before anything is changed
    */
   async restoreSnapshot(lab: string, name: string): Promise<{ readonly runId: string }> {
-    const plan: Prepare = async (_plans, deps) => {
+    const plan: PreparePlan = async (_plans, deps) => {
       const planned = await planRestore(deps, lab, name);
       await this.deps.trials?.announce(deps, lab, 'restore-snapshot');
       return planned;
@@ -212,7 +218,7 @@ export class Runs extends LiveRuns {
   /** Deletes a snapshot. @throws LabError 'input/unknown', 'lab/busy' */
   async removeSnapshot(lab: string, name: string): Promise<void> {
     this.refuseBusy(lab);
-    const engine = await this.deps.engine.of(lab);
+    const engine = await this.deps.engine.getForLab(lab);
     await engine.snapshots.remove(await findSnapshot(engine, lab, name));
   }
 
@@ -220,10 +226,10 @@ export class Runs extends LiveRuns {
    * Injects a disk fault into nodes, or simulates a power cut.
    * @throws LabError 'input/*' before anything is changed
    */
-  async breakDisks(lab: string, input: DiskBreak): Promise<{ readonly runId: string }> {
-    const run = { kind: 'action', lab, title: diskTitle(input.fault, listed(input.nodes)) } as const;
-    const plan: Prepare = async (_plans, deps) => {
-      const steps = () => breakSteps(deps, lab, input);
+  async breakDisks(lab: string, input: DiskFaultRequest): Promise<{ readonly runId: string }> {
+    const run = { kind: 'action', lab, title: formatDiskFaultTitle(input.fault, formatList(input.nodes)) } as const;
+    const plan: PreparePlan = async (_plans, deps) => {
+      const steps = () => buildDiskFaultSteps(deps, lab, input);
       return { ...run, steps: await steps(), replan: steps, closeTerminals: () => 0 };
     };
     return { runId: await this.change(run, plan) };
@@ -231,13 +237,13 @@ export class Runs extends LiveRuns {
 
   /** Checks a node action for data loss; see {@link guardStop} and {@link guardNodeReturn}. */
   async guardNodes(lab: string, action: NodeAction, nodes?: readonly string[]): Promise<void> {
-    const deps = await this.depsOf(lab);
-    await (action === 'stop' ? guardStop(deps, lab, nodes) : guardReturn(deps, lab, action, nodes));
+    const deps = await this.getLabDeps(lab);
+    await (action === 'stop' ? guardStop(deps, lab, nodes) : guardNodeReturn(deps, lab, action, nodes));
   }
 
   /** Checks a change of link faults for data loss; see {@link guardLinks}. */
   async guardLinks(lab: string, edit: LinkEdit, howToForce: string): Promise<boolean> {
-    return guardLinks(await this.depsOf(lab), lab, edit, howToForce);
+    return guardLinks(await this.getLabDeps(lab), lab, edit, howToForce);
   }
 
   /**
@@ -245,12 +251,12 @@ export class Runs extends LiveRuns {
    * @throws LabError 'lab/busy' while a trial of any process would mistake the change for an effect of its faults
    */
   async refuseDuringTrial(lab: string): Promise<void> {
-    await this.deps.trials?.refuseWhileRunning(await this.depsOf(lab), lab);
+    await this.deps.trials?.refuseWhileRunning(await this.getLabDeps(lab), lab);
   }
 
   /** Exports the deploy plan of a lab, or of a recipe's default lab, as a POSIX shell script. */
-  async script(target: Parameters<typeof labScript>[2]): Promise<string> {
-    return labScript(this.deps, this.subnets, target);
+  async script(target: Parameters<typeof buildLabScript>[2]): Promise<string> {
+    return buildLabScript(this.deps, this.subnets, target);
   }
 
   /**
@@ -258,16 +264,16 @@ export class Runs extends LiveRuns {
    * @param run describes the run until its plan exists
    * @returns the id of the run
    */
-  change(run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot' | 'asRemedy'>, plan: Prepare): Promise<string> {
+  change(run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot' | 'asRemedy'>, plan: PreparePlan): Promise<string> {
     const { lab, asRemedy } = run;
     return this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab);
       await this.deps.trials?.refuseWhileRunning(deps, lab);
       await this.deps.trials?.announce(deps, lab, run.kind);
       const planned = await planWhenIdle(deps, run, () => plan(plans, deps));
-      await forgetRestore(deps.engine, lab);
+      await clearRestoreMarker(deps.engine, lab);
       await this.deps.trials?.changed(deps, lab);
-      await noteOpenChange(deps, lab, planned);
+      await recordOpenChange(deps, lab, planned);
       return asRemedy === undefined ? planned : { ...planned, asRemedy };
     });
   }
@@ -277,19 +283,19 @@ export class Runs extends LiveRuns {
    * taken too.
    */
   #readRequest(input: RequestInput, names: readonly string[]): LabRequest {
-    return readRequest(input, { recipes: this.deps.recipes, taken: [...names, ...this.busyLabs()] });
+    return readRequest(input, { recipes: this.deps.recipes, taken: [...names, ...this.listBusyLabs()] });
   }
 
   #chooseEngine(request: LabRequest): Promise<Engine> {
-    const formsCluster = recipeOf(this.deps.recipes, request).formsCluster?.(request) ?? true;
-    return engineFor(this.deps.engine, {
+    const formsCluster = getLabRecipe(this.deps.recipes, request).formsCluster?.(request) ?? true;
+    return chooseEngine(this.deps.engine, {
       request,
-      forms: formsCluster,
+      formsCluster,
       plan: () => planDeploy(this.deps, this.subnets, request),
     });
   }
 
-  async #getPlans(lab: string): Promise<Plans> {
-    return new Plans(await this.depsOf(lab), this.subnets);
+  async #getPlans(lab: string): Promise<RunPlanner> {
+    return new RunPlanner(await this.getLabDeps(lab), this.subnets);
   }
 }

@@ -1,18 +1,18 @@
 import type { Engines } from '../../engines/engine.ts';
-import { chooseSubnets, chosenRange, hostSubnets, overlaps } from '../../engines/subnets.ts';
-import type { Subnets } from '../../engines/subnets.ts';
+import { chooseSubnets, getConfiguredRange, listHostSubnets, overlapsAnySubnet } from '../../engines/subnets.ts';
+import type { LabSubnets } from '../../engines/subnets.ts';
 
 /**
  * Chooses the subnets of new labs. It reserves them in memory until the engine has created the networks, so that two
  * labs that are deployed at the same time get different ones.
  */
 export class SubnetChoice {
-  readonly #chosen = new Map<string, Subnets>();
+  readonly #chosen = new Map<string, LabSubnets>();
 
   constructor(private readonly engine: Pick<Engines, 'networks'>) {}
 
   /** Returns the subnets reserved for a lab, as CIDRs. */
-  of(lab: string): readonly string[] {
+  getReserved(lab: string): readonly string[] {
     const subnets = this.#chosen.get(lab);
     return Object.values(subnets ?? {}).map((prefix) => `${prefix}.0/24`);
   }
@@ -21,9 +21,11 @@ export class SubnetChoice {
    * Chooses a free subnet for each network role, and reserves them for the lab.
    * @param avoid CIDRs that must not be chosen
    */
-  async choose(lab: string, roles: readonly string[], avoid: readonly string[]): Promise<Subnets> {
-    const others = [...this.#chosen.keys()].filter((other) => other !== lab).flatMap((other) => this.of(other));
-    const subnets = await this.free(roles, [...others, ...avoid]);
+  async choose(lab: string, roles: readonly string[], avoid: readonly string[]): Promise<LabSubnets> {
+    const others = [...this.#chosen.keys()]
+      .filter((other) => other !== lab)
+      .flatMap((other) => this.getReserved(other));
+    const subnets = await this.findFree(roles, [...others, ...avoid]);
     this.#chosen.set(lab, subnets);
     return subnets;
   }
@@ -32,9 +34,9 @@ export class SubnetChoice {
    * Finds a subnet for each network role that neither this machine nor the engine uses, without reserving it.
    * @param avoid CIDRs that must not be chosen
    */
-  async free(roles: readonly string[], avoid: readonly string[]): Promise<Subnets> {
-    const configuredRange = chosenRange();
-    const [host, engine] = await Promise.all([hostSubnets(), this.engine.networks.subnets()]);
+  async findFree(roles: readonly string[], avoid: readonly string[]): Promise<LabSubnets> {
+    const configuredRange = getConfiguredRange();
+    const [host, engine] = await Promise.all([listHostSubnets(), this.engine.networks.subnets()]);
     const others = avoid.map((subnet) => ({ subnet, name: 'another lab' }));
     if (configuredRange === null) return chooseSubnets([...host, ...engine, ...others], roles);
     // With `QUORATE_SUBNETS` set, skip the check against host routes.
@@ -45,14 +47,14 @@ export class SubnetChoice {
    * Waits for at most a second until the engine lists a network that uses one of these CIDRs. The engine starts
    * refusing a subnet a moment before it lists the network that took it.
    */
-  async whenListed(taken: readonly string[]): Promise<void> {
+  async waitUntilListed(taken: readonly string[]): Promise<void> {
     for (
       const deadlineAt = Date.now() + 1000;
       Date.now() < deadlineAt;
       await new Promise((resolve) => setTimeout(resolve, 50))
     ) {
       const subnets = (await this.engine.networks.subnets()).map(({ subnet }) => subnet);
-      if (taken.some((cidr) => overlaps(cidr, subnets))) return;
+      if (taken.some((cidr) => overlapsAnySubnet(cidr, subnets))) return;
     }
   }
 

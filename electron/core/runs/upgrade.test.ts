@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { UpgradeLab } from '../../../test/fakes/runs/upgrade-lab.ts';
-import { readApplied, writeApplied } from './recovery/applied-actions.ts';
+import { readAppliedActions, writeAppliedActions } from './recovery/applied-actions.ts';
 
 let lab: UpgradeLab;
 beforeEach(async () => {
@@ -40,10 +40,10 @@ describe('an upgrade', () => {
 
   it('keeps the actions that apply has run', async () => {
     const applied = { seq: 2, actions: [{ do: 'note', with: {} }] };
-    await writeApplied(lab.engine, 'a', applied);
+    await writeAppliedActions(lab.engine, 'a', applied);
     await lab.upgrade('node-1');
     await lab.upgrade('node-2');
-    expect(await readApplied(lab.engine, 'a')).toEqual(applied);
+    expect(await readAppliedActions(lab.engine, 'a')).toEqual(applied);
   });
 
   it('recreates the old container if it is undone because the new one could not be created', async () => {

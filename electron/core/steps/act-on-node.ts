@@ -1,35 +1,42 @@
 import { LabError } from '../../../shared/errors.ts';
 import { actOnNode } from '../../engines/node-actions.ts';
-import { begin, end, type StepRecord } from './execution-record.ts';
-import { idOf, type Execution } from './execution.ts';
+import { markStarted, markEnded, type StepRecord } from './execution-record.ts';
+import { getNodeId, type ExecutionContext } from './execution.ts';
 import type { StartFile, StepOf } from './step.ts';
 
 /**
  * Runs a step of the kind `node`, which applies an action such as start, kill or pause to one node.
  * @throws LabError
  */
-export async function runNodeStep(step: StepOf<'node'>, record: StepRecord, execution: Execution): Promise<void> {
+export async function runNodeStep(
+  step: StepOf<'node'>,
+  record: StepRecord,
+  execution: ExecutionContext,
+): Promise<void> {
   const { engine, lab } = execution;
   const { node, action, file } = step;
   if (file !== undefined) record.note = await writeFileBeforeAction(file, node, execution);
-  record.commands.forEach(begin);
+  record.commands.forEach(markStarted);
   execution.changed();
   try {
     await actOnNode({ engine, labs: { find: () => engine.list(lab) } }, lab, node, action);
   } catch (error) {
-    for (const command of record.commands) end(command, error);
+    for (const command of record.commands) markEnded(command, error);
     throw error;
   }
   for (const command of record.commands) {
     command.exitCode = 0;
-    end(command);
+    markEnded(command);
   }
   if (action === 'kill') execution.running.delete(node);
   if (action === 'start' || action === 'resume') execution.running.add(node);
 }
 
 /** Undoes a step of the kind `node`. @returns whether there was anything to undo @throws LabError */
-export async function undoNodeStep({ node, undo }: StepOf<'node'>, { engine, lab }: Execution): Promise<boolean> {
+export async function undoNodeStep(
+  { node, undo }: StepOf<'node'>,
+  { engine, lab }: ExecutionContext,
+): Promise<boolean> {
   if (undo === undefined) return false;
   const found = await engine.list(lab);
   // Do not reconnect a running node, since clients would reach it in its old role.
@@ -45,10 +52,10 @@ export async function undoNodeStep({ node, undo }: StepOf<'node'>, { engine, lab
 async function writeFileBeforeAction(
   { path, mode, edit }: StartFile,
   node: string,
-  execution: Execution,
+  execution: ExecutionContext,
 ): Promise<string> {
   const { engine } = execution;
-  const id = idOf(execution, node);
+  const id = getNodeId(execution, node);
   try {
     const oldContent = await engine.copyFrom(id, path);
     await engine.copyInto(id, [{ path, mode, content: edit(new TextDecoder().decode(oldContent ?? undefined)) }]);

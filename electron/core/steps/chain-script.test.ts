@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { ChainOutput, chainCommand } from './chain-script.ts';
+import { ChainOutputParser, buildChainArgv } from './chain-script.ts';
 
 /** Runs these commands in a real shell, and parses its output in pieces of this size. Command `reads` gets `input`. */
 function run(
@@ -8,7 +8,7 @@ function run(
   size: number,
   { reads, input = '' }: { readonly reads?: number; readonly input?: string } = {},
 ): readonly string[] {
-  const [program = '', ...args] = chainCommand(commands, reads);
+  const [program = '', ...args] = buildChainArgv(commands, reads);
   let printed: string;
   try {
     printed = execFileSync(program, args, { encoding: 'utf8', input });
@@ -16,7 +16,7 @@ function run(
     printed = (error as { stdout: string }).stdout;
   }
   const events: string[] = [];
-  const output = new ChainOutput({
+  const output = new ChainOutputParser({
     begin: (index) => events.push(`begin ${index}`),
     output: (index, text) => {
       const last = events.at(-1) ?? '';

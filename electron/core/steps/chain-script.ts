@@ -19,7 +19,7 @@ done`;
  * Builds the argv that runs these commands one after the other in a single exec.
  * @param stdinIndex the index of the command that reads the exec's stdin; the others read `/dev/null`
  */
-export function chainCommand(commands: readonly (readonly string[])[], stdinIndex?: number): readonly string[] {
+export function buildChainArgv(commands: readonly (readonly string[])[], stdinIndex?: number): readonly string[] {
   const counted = commands.flatMap((argv, index) => [`${argv.length}${index === stdinIndex ? '<' : ''}`, ...argv]);
   return ['sh', '-c', script, 'chain', ...counted];
 }
@@ -35,7 +35,7 @@ export interface ChainListener {
  * Splits the streamed output of {@link buildChainArgv} into the output of each command. A chunk can end anywhere, even
  * within a marker.
  */
-export class ChainOutput {
+export class ChainOutputParser {
   #buffer = '';
   #index = -1;
 

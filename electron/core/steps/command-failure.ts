@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import { killedCode, type ExecResult } from '../../engines/node-access.ts';
-import { outOfMemoryError } from '../../engines/nodes/out-of-memory.ts';
+import { sigkillExitCode, type ExecResult } from '../../engines/node-access.ts';
+import { createOutOfMemoryError } from '../../engines/nodes/out-of-memory.ts';
 import type { CommandRecord } from './execution-record.ts';
 import type { NodeCommand, StepOf } from './step.ts';
 
@@ -8,19 +8,19 @@ import type { NodeCommand, StepOf } from './step.ts';
  * Whether an exit code means that the program itself reported a failure. That is not so if it never ran (126 and 127)
  * or was killed together with its node (128 + SIGKILL).
  */
-export const isRefusal = (exitCode: number): boolean => ![0, 126, 127, killedCode].includes(exitCode);
+export const isProgramFailure = (exitCode: number): boolean => ![0, 126, 127, sigkillExitCode].includes(exitCode);
 
 /**
  * Describes how a command exited. A kill is named explicitly, because a killed command prints nothing, and its exit
  * code alone would look like an error of the command itself.
  */
 const describeExit = (exitCode: number) =>
-  exitCode === killedCode
-    ? `was killed (exit code ${killedCode}). Its node may have stopped`
+  exitCode === sigkillExitCode
+    ? `was killed (exit code ${sigkillExitCode}). Its node may have stopped`
     : `ended with exit code ${exitCode}`;
 
 /** Builds the error for a command that failed or timed out, with its output as the detail. */
-export function commandFailure(
+export function buildCommandError(
   step: Pick<StepOf<'commands'>, 'timeout' | 'explain' | 'isCheck'>,
   nodeCommand: NodeCommand,
   command: CommandRecord,
@@ -30,7 +30,8 @@ export function commandFailure(
   const explained = step.explain?.(detail, nodeCommand, result.timedOut) ?? null;
   const options = { detail, ...(explained?.fix === undefined ? {} : { fix: explained.fix }) };
   const displayLine = nodeCommand.stdin === undefined ? command.line : command.line.split(' <<')[0];
-  if (result.outOfMemory) return outOfMemoryError(`\`${displayLine}\``, { node: command.on }, result.exitCode, detail);
+  if (result.outOfMemory)
+    return createOutOfMemoryError(`\`${displayLine}\``, { node: command.on }, result.exitCode, detail);
   if (result.timedOut) {
     const seconds = Math.round(step.timeout / 1000);
     const defaultMessage = `\`${displayLine}\` on ${command.on} did not finish within ${seconds} s.`;

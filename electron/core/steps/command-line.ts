@@ -1,13 +1,13 @@
-import { shellLine } from '../../../shared/text/shell-line.ts';
-import { hereDocument } from './here-document.ts';
-import type { NodeCommand, Word } from './step.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
+import { buildHereDocument } from './here-document.ts';
+import type { NodeCommand, CommandArgument } from './step.ts';
 
 /**
  * Formats a command as a user would type it in the node, including its here-document. An argument that refers to
  * captured output appears as `$NAME` until its value is known.
  */
-export function commandLine(command: NodeCommand, captured?: ReadonlyMap<string, string>): string {
-  const { open, body } = commandParts(command, captured);
+export function formatCommandLine(command: NodeCommand, captured?: ReadonlyMap<string, string>): string {
+  const { open, body } = formatCommandParts(command, captured);
   return body === null ? open : `${open}\n${body}`;
 }
 
@@ -15,35 +15,37 @@ export function commandLine(command: NodeCommand, captured?: ReadonlyMap<string,
  * Formats a command in two parts: `open` is the command line, which ends in `<<EOF` if the command reads stdin, and
  * `body` is the here-document after it, or null.
  */
-export function commandParts(
+export function formatCommandParts(
   command: NodeCommand,
   captured?: ReadonlyMap<string, string>,
 ): { readonly open: string; readonly body: string | null } {
-  const formatArgument = (word: Word) =>
-    typeof word === 'string' ? shellLine([word]) : formatCapturedArgument(word, captured);
+  const formatArgument = (word: CommandArgument) =>
+    typeof word === 'string' ? formatShellLine([word]) : formatCapturedArgument(word, captured);
   const variables = Object.entries(command.environment ?? {}).map(([name, word]) => `${name}=${formatArgument(word)}`);
   // With `env`, the same line also works after `docker exec NODE`.
   const line = [...(variables.length === 0 ? [] : ['env']), ...variables, ...command.words.map(formatArgument)].join(
     ' ',
   );
-  if (command.input !== undefined) return { open: `${line} < ${shellLine([command.input.name])}`, body: null };
+  if (command.input !== undefined) return { open: `${line} < ${formatShellLine([command.input.name])}`, body: null };
   if (command.stdin === undefined) return { open: line, body: null };
   const pieces = command.stdin.map((word) =>
-    typeof word === 'string' ? word : (captured?.get(word.captured) ?? { variable: variableName(word.captured) }),
+    typeof word === 'string'
+      ? word
+      : (captured?.get(word.captured) ?? { variable: toShellVariableName(word.captured) }),
   );
-  const { open, body } = hereDocument(pieces);
+  const { open, body } = buildHereDocument(pieces);
   return { open: `${line} ${open}`, body };
 }
 
 function formatCapturedArgument(
-  word: Exclude<Word, string>,
+  word: Exclude<CommandArgument, string>,
   captured: ReadonlyMap<string, string> | undefined,
 ): string {
   const value = captured?.get(word.captured);
-  return value === undefined ? `"$${variableName(word.captured)}"` : shellLine([value]);
+  return value === undefined ? `"$${toShellVariableName(word.captured)}"` : formatShellLine([value]);
 }
 
 /** Returns the name of the shell variable for a captured value, e.g. `token_node_2` for `token:node-2`. */
-export function variableName(captured: string): string {
+export function toShellVariableName(captured: string): string {
   return captured.replaceAll(/[^A-Za-z0-9_]/g, '_').replace(/^(?=\d)/, '_');
 }

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { StepRecord } from './execution-record.ts';
-import type { Execution } from './execution.ts';
+import type { ExecutionContext } from './execution.ts';
 
 /** How long a cancelled run still waits for the engine's response. */
 const cancelGraceMs = 15_000;
@@ -13,7 +13,7 @@ const cancelGraceMs = 15_000;
 export async function createAndRecord<T>(
   record: StepRecord,
   name: string,
-  execution: Execution,
+  execution: ExecutionContext,
   create: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   if (!record.made.includes(name)) record.made.push(name);

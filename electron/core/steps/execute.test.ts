@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
-import { dockerLines } from '../../engines/docker/lines.ts';
+import { createDockerCommandLines } from '../../engines/docker/command-lines.ts';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../../lib/deferred.ts';
 import { ExecutionRecord } from './execution-record.ts';
-import { execute } from './execute.ts';
+import { executeSteps } from './execute.ts';
 import type { Step, StepOf } from './step.ts';
 
 const step = (id: string, beside?: true): StepOf<'commands'> => ({
@@ -39,9 +39,9 @@ async function engineWithNode(traits = {}): Promise<FakeEngine> {
 const { signal } = new AbortController();
 
 async function run(engine: FakeEngine, ...steps: readonly Step[]): Promise<void> {
-  const record = new ExecutionRecord(steps, dockerLines('docker'), 'a');
+  const record = new ExecutionRecord(steps, createDockerCommandLines('docker'), 'a');
   const deps = { engine, images: { ensure: async () => '' }, labs: { waitFor: async () => undefined } };
-  await execute(record, deps, { signal, changed: () => undefined });
+  await executeSteps(record, deps, { signal, changed: () => undefined });
 }
 
 it('runs a step in parallel with the previous one, and the next step after both', async () => {

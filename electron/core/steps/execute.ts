@@ -1,13 +1,13 @@
 import { setMaxListeners } from 'node:events';
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import { deferred } from '../../lib/deferred.ts';
-import { begin, end, type ExecutionRecord, type StepRecord } from './execution-record.ts';
-import { allEnded } from '../../lib/all-ended.ts';
-import { type Execution, type ExecutionDeps } from './execution.ts';
+import { markStarted, markEnded, type ExecutionRecord, type StepRecord } from './execution-record.ts';
+import { waitForAll } from '../../lib/wait-for-all.ts';
+import { type ExecutionContext, type ExecutionDeps } from './execution.ts';
 import { runStep } from './run-step.ts';
 import type { Step } from './step.ts';
-import { succeeds, undoStep } from './undo-step.ts';
+import { doesCommandSucceed, undoStep } from './undo-step.ts';
 
 /**
  * Executes all steps of a run's record that are not done yet, in order, unless a step asks to run in parallel with the
@@ -15,7 +15,7 @@ import { succeeds, undoStep } from './undo-step.ts';
  * from an earlier attempt are found by their labels, and are not created again.
  * @throws LabError of the failed step, or 'cancelled'
  */
-export async function execute(
+export async function executeSteps(
   record: ExecutionRecord,
   deps: ExecutionDeps,
   options: {
@@ -23,7 +23,7 @@ export async function execute(
     readonly changed: () => void;
     readonly onStep?: (step: StepRecord) => void;
     /** The lab's nodes and networks in the engine, if the caller has already listed them. */
-    readonly found?: Found;
+    readonly found?: FoundResources;
     /** The index of the first step to run. Earlier steps are left as they are, even if they have failed. */
     readonly from?: number;
   },
@@ -42,7 +42,7 @@ export async function execute(
       await runAsNodesStart(next, [following, ...takeParallelSteps(pending)], execution, options.onStep);
       continue;
     }
-    await allEnded(
+    await waitForAll(
       [next, ...takeParallelSteps(pending)].map((step) => runAndRecordStep(step, execution, options.onStep)),
     );
   }
@@ -61,7 +61,7 @@ function takeParallelSteps(pending: StepRecord[]): readonly StepRecord[] {
 async function runAsNodesStart(
   nodes: StepRecord,
   commands: readonly StepRecord[],
-  execution: Execution,
+  execution: ExecutionContext,
   onStep: ((step: StepRecord) => void) | undefined,
 ): Promise<void> {
   const names = nodes.step.kind === 'nodes' ? nodes.step.nodes.map(({ node }) => node) : [];
@@ -71,11 +71,11 @@ async function runAsNodesStart(
     starts.forEach((start) => start.resolve(false)),
   );
   const running = Promise.any(starts.map(({ promise }) => promise.then(throwUnlessStarted))).then(
-    () => allEnded(commands.map((step) => runAndRecordStep(step, execution, onStep))),
+    () => waitForAll(commands.map((step) => runAndRecordStep(step, execution, onStep))),
     () => undefined,
   );
   try {
-    await allEnded([starting, running]);
+    await waitForAll([starting, running]);
   } finally {
     execution.starting.clear();
   }
@@ -87,21 +87,21 @@ function throwUnlessStarted(isStarted: boolean): void {
 
 async function runAndRecordStep(
   step: StepRecord,
-  execution: Execution,
+  execution: ExecutionContext,
   onStep: ((step: StepRecord) => void) | undefined,
 ): Promise<void> {
-  begin(step);
+  markStarted(step);
   step.error = null;
   step.isUndone = false;
   execution.changed();
   try {
     if (execution.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     await runStep(step, execution);
-    end(step);
+    markEnded(step);
     if (step.commands.length > 0 && step.commands.every(({ state }) => state === 'skipped')) step.state = 'skipped';
   } catch (thrown) {
     const error = asCancelled(thrown, execution.signal);
-    end(step, error);
+    markEnded(step, error);
     step.error = toWireError(error);
     throw error;
   } finally {
@@ -145,7 +145,7 @@ export async function undoExecution(
       failures.push({ step: step.step.id, why: record.secrets.mask(toWireError(thrown).message) });
     }
     changed();
-    if (noWayBack !== undefined && !(await succeeds(noWayBack.hadNoEffect, execution))) break;
+    if (noWayBack !== undefined && !(await doesCommandSucceed(noWayBack.hadNoEffect, execution))) break;
   }
   return failures;
 }
@@ -156,8 +156,8 @@ const undoesAtOnce = (step: Step) =>
 async function openExecution(
   record: ExecutionRecord,
   deps: ExecutionDeps,
-  options: { readonly signal: AbortSignal; readonly changed: () => void; readonly found?: Found },
-): Promise<Execution> {
+  options: { readonly signal: AbortSignal; readonly changed: () => void; readonly found?: FoundResources },
+): Promise<ExecutionContext> {
   const found = options.found ?? (await deps.engine.list(record.lab));
   if (found.missing.length > 0) {
     throw new LabError('engine/unreachable', 'The engine of this lab does not respond.', {

@@ -1,9 +1,9 @@
 import { toWireError, type WireError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { CommandView, StepState, StepView } from '../../../shared/model/run.ts';
-import type { EngineLines } from '../../engines/traits.ts';
-import { abridged, ledger, type LedgerCommand } from './ledger.ts';
-import { Secrets } from './secrets.ts';
+import type { EngineCommandLines } from '../../engines/traits.ts';
+import { abridgeStep, listLedgerCommands, type LedgerCommand } from './ledger.ts';
+import { SecretMasker } from './secrets.ts';
 import type { Step } from './step.ts';
 
 /** How much of a command's output is retained, counted from its end. */
@@ -50,14 +50,14 @@ export interface StepRecord {
  * `views` presents it with secrets masked.
  */
 export class ExecutionRecord {
-  readonly secrets = new Secrets();
+  readonly secrets = new SecretMasker();
   /** Captured output, by the name of the capture. */
   readonly captured = new Map<string, string>();
   #steps: StepRecord[];
 
   constructor(
     steps: readonly Step[],
-    private readonly lines: EngineLines,
+    private readonly lines: EngineCommandLines,
     readonly lab: string,
   ) {
     this.#steps = steps.map((step) => this.#createStepRecord(step));
@@ -119,8 +119,8 @@ export class ExecutionRecord {
   #createStepRecord(step: Step): StepRecord {
     const printsSecret =
       step.kind === 'commands' ? step.chains.flat().map(({ capture }) => capture?.secret === true) : [];
-    const commands = ledger(abridged(step), this.lines, this.lab).map((command, index) =>
-      freshCommand(command, printsSecret[index] ?? false),
+    const commands = listLedgerCommands(abridgeStep(step), this.lines, this.lab).map((command, index) =>
+      createCommandRecord(command, printsSecret[index] ?? false),
     );
     return {
       step,
@@ -146,26 +146,26 @@ export class ExecutionRecord {
 }
 
 /** Creates the record of a command that has not started. */
-export function freshCommand({ on, line }: LedgerCommand, printsSecret: boolean): CommandRecord {
+export function createCommandRecord({ on, line }: LedgerCommand, printsSecret: boolean): CommandRecord {
   return { on, line, state: 'todo', startedAt: null, endedAt: null, exitCode: null, output: '', printsSecret };
 }
 
 /** Marks a step or command as started. */
-export function begin(record: { state: StepState; startedAt: Millis | null; endedAt: Millis | null }): void {
+export function markStarted(record: { state: StepState; startedAt: Millis | null; endedAt: Millis | null }): void {
   record.state = 'running';
   record.startedAt = Date.now();
   record.endedAt = null;
 }
 
 /** Marks a step or command as done, failed or cancelled. @param thrown the error that ended it, if any */
-export function end(record: { state: StepState; endedAt: Millis | null }, thrown?: unknown): void {
+export function markEnded(record: { state: StepState; endedAt: Millis | null }, thrown?: unknown): void {
   record.endedAt = Date.now();
   if (thrown === undefined) record.state = 'done';
   else record.state = toWireError(thrown).code === 'cancelled' ? 'cancelled' : 'failed';
 }
 
 /** Appends to a command's output, and drops the oldest text beyond `maxOutputChars`. */
-export function addOutput(command: CommandRecord, text: string): void {
+export function appendCommandOutput(command: CommandRecord, text: string): void {
   command.output = (command.output + text).slice(-maxOutputChars);
 }
 

@@ -23,7 +23,7 @@ export interface ExecutionDeps {
  * The context that is passed to every step while a run's steps are executed. It tracks the lab's nodes and networks as
  * the steps change them.
  */
-export interface Execution extends ExecutionDeps {
+export interface ExecutionContext extends ExecutionDeps {
   readonly lab: string;
   readonly record: ExecutionRecord;
   readonly signal: AbortSignal;
@@ -43,7 +43,7 @@ export interface Execution extends ExecutionDeps {
 }
 
 /** Returns the engine's id of a node. @throws LabError 'node/not-running' if there is no such container */
-export function idOf(execution: Execution, node: string): string {
+export function getNodeId(execution: ExecutionContext, node: string): string {
   const id = execution.ids.get(node);
   if (id === undefined) throw new LabError('node/not-running', `${node} does not exist.`);
   return id;

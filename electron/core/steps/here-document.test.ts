@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { hereDocument, type Piece } from './here-document.ts';
+import { buildHereDocument, type HereDocumentPiece } from './here-document.ts';
 
 /** Returns what `cat` reads from this here-document in a real shell. */
-function read(pieces: readonly Piece[], env: Readonly<Record<string, string>> = {}): string {
-  const { open, body } = hereDocument(pieces);
+function read(pieces: readonly HereDocumentPiece[], env: Readonly<Record<string, string>> = {}): string {
+  const { open, body } = buildHereDocument(pieces);
   return execFileSync('sh', ['-euc', `cat ${open}\n${body}\n`], { encoding: 'utf8', env: { ...process.env, ...env } });
 }
 
@@ -29,6 +29,6 @@ it('expands variables, but neither the text around them nor their values', () =>
 });
 
 it('quotes the delimiter only if necessary', () => {
-  expect(hereDocument(['a: 1\n'])).toEqual({ open: '<<EOF', body: 'a: 1\nEOF' });
-  expect(hereDocument(['a: $b\n']).open).toBe("<<'EOF'");
+  expect(buildHereDocument(['a: 1\n'])).toEqual({ open: '<<EOF', body: 'a: 1\nEOF' });
+  expect(buildHereDocument(['a: $b\n']).open).toBe("<<'EOF'");
 });

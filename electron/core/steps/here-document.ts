@@ -1,5 +1,5 @@
 /** A part of a command's stdin: literal text, or the name of the shell variable that contains it. */
-export type Piece = string | { readonly variable: string };
+export type HereDocumentPiece = string | { readonly variable: string };
 
 /**
  * Builds a POSIX here-document that passes exactly this text to a command. `open` (`<<EOF`) goes at the end of the
@@ -7,7 +7,10 @@ export type Piece = string | { readonly variable: string };
  * there are any, `$`, backquotes and backslashes in the text are escaped; if there are none, the delimiter is quoted
  * where necessary (POSIX.1-2017, XCU 2.7.4).
  */
-export function hereDocument(pieces: readonly Piece[]): { readonly open: string; readonly body: string } {
+export function buildHereDocument(pieces: readonly HereDocumentPiece[]): {
+  readonly open: string;
+  readonly body: string;
+} {
   const literalText = pieces.map((piece) => (typeof piece === 'string' ? piece : '')).join('');
   const expands = pieces.some((piece) => typeof piece !== 'string');
   let delimiter = 'EOF';
@@ -19,11 +22,11 @@ export function hereDocument(pieces: readonly Piece[]): { readonly open: string;
   const quoted = !expands && /[\\$`]/.test(literalText);
   return {
     open: quoted ? `<<'${delimiter}'` : `<<${delimiter}`,
-    body: `${ended(text.join(''))}${delimiter}`,
+    body: `${ensureTrailingNewline(text.join(''))}${delimiter}`,
   };
 }
 
 /** Appends a newline to non-empty text that lacks one, because a here-document always ends with a newline. */
-export function ended(text: string): string {
+export function ensureTrailingNewline(text: string): string {
   return text === '' || text.endsWith('\n') ? text : `${text}\n`;
 }

@@ -1,8 +1,8 @@
 import { assertNever } from '../../../shared/errors.ts';
-import { nodeLines } from '../../../shared/node-lines.ts';
+import { fillNodeCommandTemplates } from '../../../shared/node-lines.ts';
 import { label } from '../../engines/labels.ts';
-import type { EngineLines } from '../../engines/traits.ts';
-import { commandLine } from './command-line.ts';
+import type { EngineCommandLines } from '../../engines/traits.ts';
+import { formatCommandLine } from './command-line.ts';
 import type { Step } from './step.ts';
 
 /** One entry of the ledger: a command that a step will run, as it is shown to the user. */
@@ -17,7 +17,7 @@ export interface LedgerCommand {
  * Returns the step as it is shown in progress, errors and the history: the label that holds a whole recipe file is
  * replaced with a placeholder. Exported scripts use the unabridged step.
  */
-export function abridged(step: Step): Step {
+export function abridgeStep(step: Step): Step {
   if (step.kind !== 'networks') return step;
   const networks = step.networks.map((network) =>
     label.recipeFile in network.labels
@@ -28,7 +28,7 @@ export function abridged(step: Step): Step {
 }
 
 /** Lists the commands that a step will run, in plan order. */
-export function ledger(step: Step, lines: EngineLines, lab: string): readonly LedgerCommand[] {
+export function listLedgerCommands(step: Step, lines: EngineCommandLines, lab: string): readonly LedgerCommand[] {
   const onEngine = (commandLines: readonly string[]) => commandLines.map((line) => ({ on: 'engine', line }));
   switch (step.kind) {
     case 'image':
@@ -39,10 +39,10 @@ export function ledger(step: Step, lines: EngineLines, lab: string): readonly Le
       return onEngine([
         ...(step.replaces ?? []).map((node) => lines.removeNode(`${lab}-${node}`, false)),
         ...step.nodes.map((node) => lines.createNode(node).join(' && ')),
-        ...step.nodes.flatMap(({ name }) => nodeLines(lines.actions, 'start', name)),
+        ...step.nodes.flatMap(({ name }) => fillNodeCommandTemplates(lines.actions, 'start', name)),
       ]);
     case 'commands':
-      return step.chains.flat().map((command) => ({ on: command.node, line: commandLine(command) }));
+      return step.chains.flat().map((command) => ({ on: command.node, line: formatCommandLine(command) }));
     case 'copy':
       return step.to.flatMap((to) =>
         onEngine(step.paths.map((path) => lines.copyFile(`${lab}-${step.from}`, `${lab}-${to}`, path))),
@@ -53,9 +53,9 @@ export function ledger(step: Step, lines: EngineLines, lab: string): readonly Le
     case 'work':
       return step.lines;
     case 'node':
-      return onEngine(nodeLines(lines.actions, step.action, `${lab}-${step.node}`, step.addresses));
+      return onEngine(fillNodeCommandTemplates(lines.actions, step.action, `${lab}-${step.node}`, step.addresses));
     case 'power-cut':
-      return onEngine(step.nodes.flatMap((node) => nodeLines(lines.actions, 'kill', `${lab}-${node}`)));
+      return onEngine(step.nodes.flatMap((node) => fillNodeCommandTemplates(lines.actions, 'kill', `${lab}-${node}`)));
     case 'remove-nodes':
       return onEngine(step.nodes.map((node) => lines.removeNode(`${lab}-${node}`, step.keepVolumes === true)));
     case 'remove-networks':

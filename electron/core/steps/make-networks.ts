@@ -1,18 +1,22 @@
 import { LabError } from '../../../shared/errors.ts';
 import { label } from '../../engines/labels.ts';
-import { currentOwner } from '../../engines/owner.ts';
+import { getCurrentOwner } from '../../engines/owner.ts';
 import type { StepRecord } from './execution-record.ts';
-import type { Execution } from './execution.ts';
+import type { ExecutionContext } from './execution.ts';
 import { createAndRecord } from './create-and-record.ts';
 import type { StepOf } from './step.ts';
-import { skipCommand, track } from './track.ts';
+import { skipCommand, trackCommand } from './track.ts';
 
 /**
  * Runs a step of the kind `networks`: creates the missing networks one after the other. If two processes deploy a lab
  * of the same name at the same time, the one that creates the first network wins.
  */
-export async function makeNetworks(step: StepOf<'networks'>, record: StepRecord, execution: Execution): Promise<void> {
-  const owner = currentOwner();
+export async function runNetworksStep(
+  step: StepOf<'networks'>,
+  record: StepRecord,
+  execution: ExecutionContext,
+): Promise<void> {
+  const owner = getCurrentOwner();
   for (const [index, planned] of step.networks.entries()) {
     // The owner label is added here, not in the plan, because the plan can be exported as a script for other people.
     const network = { ...planned, labels: { ...planned.labels, [label.owner]: owner } };
@@ -20,7 +24,7 @@ export async function makeNetworks(step: StepOf<'networks'>, record: StepRecord,
     execution.signal.throwIfAborted();
     if (execution.networks.has(network.name)) await skipCommand(command);
     else {
-      await track(command, execution, () =>
+      await trackCommand(command, execution, () =>
         createAndRecord(record, network.name, execution, (signal) =>
           execution.engine.networks.create(network, signal),
         ).catch((error: unknown) => explainConflict(error, network.name, execution)),
@@ -33,7 +37,7 @@ export async function makeNetworks(step: StepOf<'networks'>, record: StepRecord,
  * Rethrows a name conflict as an error that says whether the existing network belongs to another lab or to something
  * else.
  */
-async function explainConflict(error: unknown, name: string, execution: Execution): Promise<never> {
+async function explainConflict(error: unknown, name: string, execution: ExecutionContext): Promise<never> {
   if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
   const { networks } = await execution.engine.list(execution.lab);
   const options = { cause: error, field: 'name', ...(error.detail === undefined ? {} : { detail: error.detail }) };

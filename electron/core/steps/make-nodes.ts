@@ -1,26 +1,30 @@
 import type { NodeSpec } from '../../engines/specs.ts';
 import { label } from '../../engines/labels.ts';
 import type { StepRecord } from './execution-record.ts';
-import { allEnded } from '../../lib/all-ended.ts';
-import { idOf, type Execution } from './execution.ts';
+import { waitForAll } from '../../lib/wait-for-all.ts';
+import { getNodeId, type ExecutionContext } from './execution.ts';
 import { createAndRecord } from './create-and-record.ts';
 import type { StepOf } from './step.ts';
-import { skipCommand, track } from './track.ts';
+import { skipCommand, trackCommand } from './track.ts';
 
 /**
  * Runs a step of the kind `nodes`: removes the nodes in `replaces`, creates all missing containers in parallel, then
  * starts those that are not running. The node `first` starts before the others. Nodes with the `idle` label are never
  * started.
  */
-export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execution: Execution): Promise<void> {
+export async function runNodesStep(
+  step: StepOf<'nodes'>,
+  record: StepRecord,
+  execution: ExecutionContext,
+): Promise<void> {
   const { nodes, replaces = [] } = step;
   const commands = record.commands.slice(replaces.length);
   const count = nodes.length;
   record.note = execution.engine.traits.note ?? record.note;
-  await allEnded(
+  await waitForAll(
     replaces.map((node, index) =>
-      track(record.commands[index], execution, async () => {
-        await execution.engine.nodes.remove(idOf(execution, node));
+      trackCommand(record.commands[index], execution, async () => {
+        await execution.engine.nodes.remove(getNodeId(execution, node));
         execution.ids.delete(node);
         execution.running.delete(node);
       }),
@@ -33,10 +37,10 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
     const networks = unconnected.get(spec.node) ?? [];
     if (id !== undefined && networks.length === 0) return skipCommand(command);
     if (id !== undefined)
-      return track(command, execution, async () => {
+      return trackCommand(command, execution, async () => {
         for (const { name, address } of networks) await execution.engine.nodes.connect(id, name, address);
       });
-    return track(command, execution, async () => {
+    return trackCommand(command, execution, async () => {
       const create = (signal: AbortSignal) => execution.engine.nodes.create(spec, signal);
       const creating = replaces.includes(spec.node)
         ? create(AbortSignal.timeout(step.timeout))
@@ -44,7 +48,7 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
       execution.ids.set(spec.node, await creating);
     });
   });
-  await allEnded(creations);
+  await waitForAll(creations);
   execution.signal.throwIfAborted();
   const starts = nodes.map(({ node, labels }, index) => ({
     node,
@@ -52,16 +56,16 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
       const isIdle = labels[label.idle] !== undefined;
       const command = commands[count + index];
       if (execution.running.has(node) || isIdle) await skipCommand(command);
-      else await track(command, execution, () => execution.engine.nodes.start(idOf(execution, node)));
+      else await trackCommand(command, execution, () => execution.engine.nodes.start(getNodeId(execution, node)));
       if (isIdle) return;
       execution.running.add(node);
       execution.starting.get(node)?.resolve(true);
     },
   }));
   const isFirst = ({ node }: { readonly node: string }) => node === step.first;
-  await allEnded(starts.filter(isFirst).map(({ start }) => start()));
+  await waitForAll(starts.filter(isFirst).map(({ start }) => start()));
   execution.signal.throwIfAborted();
-  await allEnded(starts.filter((one) => !isFirst(one)).map(({ start }) => start()));
+  await waitForAll(starts.filter((one) => !isFirst(one)).map(({ start }) => start()));
 }
 
 /**
@@ -71,7 +75,7 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
  */
 async function findUnconnectedNetworks(
   specs: readonly NodeSpec[],
-  execution: Execution,
+  execution: ExecutionContext,
 ): Promise<ReadonlyMap<string, NodeSpec['networks']>> {
   if (specs.every(({ node }) => !execution.ids.has(node) || execution.running.has(node))) return new Map();
   const { nodes } = await execution.engine.list(execution.lab);

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { dockerLines } from '../../engines/docker/lines.ts';
+import { createDockerCommandLines } from '../../engines/docker/command-lines.ts';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import type { ExecResult } from '../../engines/node-access.ts';
 import { ExecutionRecord } from './execution-record.ts';
-import { execute } from './execute.ts';
+import { executeSteps } from './execute.ts';
 import type { NodeCommand, Step } from './step.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
@@ -49,11 +49,11 @@ async function waitFor(_lab: string, unmet: (view: LabView) => string | null): P
 }
 
 async function run(...steps: readonly Step[]): Promise<ExecutionRecord> {
-  const record = new ExecutionRecord(steps, dockerLines('docker'), 'a');
+  const record = new ExecutionRecord(steps, createDockerCommandLines('docker'), 'a');
   const none = { ensure: async () => '' };
   const deps = { engine, images: none, labs: { waitFor } };
   const changed = () => void notes.push(record.views()[0]?.note ?? '');
-  await execute(record, deps, { signal: new AbortController().signal, changed }).catch(() => undefined);
+  await executeSteps(record, deps, { signal: new AbortController().signal, changed }).catch(() => undefined);
   return record;
 }
 
@@ -87,7 +87,7 @@ describe('the input of a command', () => {
   });
 
   it('shows a variable until the captured value is known', () => {
-    const [step] = new ExecutionRecord([commands(add, join)], dockerLines('docker'), 'a').views();
+    const [step] = new ExecutionRecord([commands(add, join)], createDockerCommandLines('docker'), 'a').views();
     expect(step?.commands[1]?.line).toBe(`lxd init --preseed <<EOF\ncluster:\n  token: \${token_n}\nEOF`);
   });
 });
@@ -297,14 +297,14 @@ it('starts the other nodes after `first`, or all at the same time if there is no
   });
   const nodes = ids.map((node) => ({ ...spec, lab: 'b', node, name: `b-${node}` }));
   const step = { title: '', timeout: 1000, kind: 'nodes', id: 'nodes', nodes } as const;
-  const record = new ExecutionRecord([{ ...step, first: 'node-1' }], dockerLines('docker'), 'b');
+  const record = new ExecutionRecord([{ ...step, first: 'node-1' }], createDockerCommandLines('docker'), 'b');
   const deps = { engine, images: { ensure: async () => '' }, labs: { waitFor: async () => undefined } };
   const options = { signal: new AbortController().signal, changed: () => undefined };
-  await execute(record, deps, options);
+  await executeSteps(record, deps, options);
   expect(states).toEqual([[], ['node-1'], ['node-1']]);
   for (const { id } of (await engine.list('b')).nodes) await engine.nodes.remove(id, { keepVolumes: false });
   states.length = 0;
-  await execute(new ExecutionRecord([step], dockerLines('docker'), 'b'), deps, options);
+  await executeSteps(new ExecutionRecord([step], createDockerCommandLines('docker'), 'b'), deps, options);
   expect(states).toEqual([[], [], []]);
 });
 

@@ -1,15 +1,22 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { LabError, toWireError } from '../../../shared/errors.ts';
-import { ChainOutput, chainCommand } from './chain-script.ts';
-import { addOutput, begin, end, freshCommand, type CommandRecord, type StepRecord } from './execution-record.ts';
-import { allEnded } from '../../lib/all-ended.ts';
+import { ChainOutputParser, buildChainArgv } from './chain-script.ts';
+import {
+  appendCommandOutput,
+  markStarted,
+  markEnded,
+  createCommandRecord,
+  type CommandRecord,
+  type StepRecord,
+} from './execution-record.ts';
+import { waitForAll } from '../../lib/wait-for-all.ts';
 import { isSecret } from '../../lib/secrets/is-secret.ts';
-import { idOf, type Execution } from './execution.ts';
-import { commandFailure, isRefusal } from './command-failure.ts';
-import { inputOf } from './command-input.ts';
-import { commandLine } from './command-line.ts';
-import { known, type NodeCommand, type RetryGuard, type StepOf } from './step.ts';
-import { undoCommands } from './undo-step.ts';
+import { getNodeId, type ExecutionContext } from './execution.ts';
+import { buildCommandError, isProgramFailure } from './command-failure.ts';
+import { resolveCommandInput } from './command-input.ts';
+import { formatCommandLine } from './command-line.ts';
+import { resolveArguments, type NodeCommand, type RetryGuard, type StepOf } from './step.ts';
+import { runUndoCommands } from './undo-step.ts';
 
 type CommandsStep = StepOf<'commands'>;
 
@@ -23,7 +30,7 @@ interface ChainEntry {
  * Runs a step of the kind `commands`. Its chains run in parallel, and the commands within each chain in order.
  * @throws LabError 'command/failed' | 'command/timeout' with the output as detail
  */
-export async function runChains(step: CommandsStep, record: StepRecord, execution: Execution): Promise<void> {
+export async function runChains(step: CommandsStep, record: StepRecord, execution: ExecutionContext): Promise<void> {
   let next = 0;
   const chains = step.chains.map((chain) => {
     const entries = chain.flatMap((nodeCommand) => {
@@ -35,14 +42,14 @@ export async function runChains(step: CommandsStep, record: StepRecord, executio
     });
     return runChain(step, record, entries, execution);
   });
-  await allEnded(chains);
+  await waitForAll(chains);
 }
 
 async function runChain(
   step: CommandsStep,
   record: StepRecord,
   entries: readonly ChainEntry[],
-  execution: Execution,
+  execution: ExecutionContext,
 ): Promise<void> {
   const node = entries[0]?.nodeCommand.node ?? '';
   // If the node failed to start, throw 'cancelled', because the step that starts it reports the actual error.
@@ -59,7 +66,7 @@ async function runEntries(
   step: CommandsStep,
   record: StepRecord,
   entries: readonly ChainEntry[],
-  execution: Execution,
+  execution: ExecutionContext,
   canRetry: boolean,
 ): Promise<void> {
   for (const group of groupIntoExecs(entries, step)) {
@@ -81,7 +88,7 @@ async function retry(
   step: CommandsStep,
   record: StepRecord,
   group: readonly ChainEntry[],
-  execution: Execution,
+  execution: ExecutionContext,
   { error, canRetry }: { readonly error: unknown; readonly canRetry: boolean },
 ): Promise<void> {
   const failedIndex = group.findIndex(({ command }) => command.state === 'failed');
@@ -108,7 +115,7 @@ async function retry(
   try {
     await runEntries(step, record, retryEntries.slice(0, -1), execution, false);
   } catch (thrown) {
-    if (retryGuard !== undefined) await undoCommands(retryGuard.rollback, () => false, record, execution);
+    if (retryGuard !== undefined) await runUndoCommands(retryGuard.rollback, () => false, record, execution);
     throw thrown;
   }
   await runEntries(step, record, [...retryEntries.slice(-1), ...remaining], execution, false);
@@ -122,7 +129,7 @@ async function waitForLateSuccess(
   guard: RetryGuard,
   timeoutMs: number,
   failure: LabError,
-  { labs, lab, signal }: Execution,
+  { labs, lab, signal }: ExecutionContext,
 ): Promise<boolean> {
   let hasSucceeded = false;
   const unmet: RetryGuard['unmet'] = (view) => {
@@ -149,7 +156,7 @@ async function retryWhileBusy(
   step: CommandsStep,
   record: StepRecord,
   { nodeCommand, command }: ChainEntry,
-  execution: Execution,
+  execution: ExecutionContext,
   refusal: LabError,
 ): Promise<void> {
   const deadlineAt = Date.now() + step.timeout;
@@ -172,10 +179,10 @@ async function retryWhileBusy(
   }
 }
 
-function createChainEntry(nodeCommand: NodeCommand, { record }: Execution): ChainEntry {
+function createChainEntry(nodeCommand: NodeCommand, { record }: ExecutionContext): ChainEntry {
   const { node: on, capture } = nodeCommand;
-  const line = commandLine(nodeCommand, record.captured);
-  return { nodeCommand, command: freshCommand({ on, line }, capture?.secret === true) };
+  const line = formatCommandLine(nodeCommand, record.captured);
+  return { nodeCommand, command: createCommandRecord({ on, line }, capture?.secret === true) };
 }
 
 /**
@@ -203,46 +210,46 @@ const isGroupable = ({ nodeCommand: { capture, refused, environment } }: ChainEn
 const readsStdin = ({ nodeCommand }: ChainEntry) => nodeCommand.stdin !== undefined;
 
 /** Runs a group of commands in one exec, and records the output, exit code and captured value of each. */
-async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execution: Execution): Promise<void> {
+async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execution: ExecutionContext): Promise<void> {
   const { captured, secrets } = execution.record;
   const argv = group.map(({ nodeCommand, command }) => {
-    command.line = commandLine(nodeCommand, captured);
-    return known(nodeCommand.words, captured);
+    command.line = formatCommandLine(nodeCommand, captured);
+    return resolveArguments(nodeCommand.words, captured);
   });
   const [only] = argv;
   const isSingleCommand = group.length === 1 && only !== undefined;
   let current = group[0];
   if (current === undefined) return;
-  const output = new ChainOutput({
+  const output = new ChainOutputParser({
     begin: (index) => {
       current = group[index] ?? current;
-      if (current !== undefined && current.command.state !== 'running') begin(current.command);
+      if (current !== undefined && current.command.state !== 'running') markStarted(current.command);
     },
     output: (index, text) => {
       const entry = group[index];
-      if (entry !== undefined) addOutput(entry.command, text);
+      if (entry !== undefined) appendCommandOutput(entry.command, text);
     },
     end: (index, exitCode) => {
       const entry = group[index];
       if (entry === undefined) return;
       entry.command.exitCode = exitCode;
-      if (exitCode === 0) end(entry.command);
+      if (exitCode === 0) markEnded(entry.command);
     },
   });
   const { nodeCommand, command } = current;
   const stdinIndex = group.findIndex(readsStdin);
-  begin(command);
+  markStarted(command);
   execution.changed();
   try {
     const result = await execution.engine.exec(
-      idOf(execution, nodeCommand.node),
-      isSingleCommand ? only : chainCommand(argv, stdinIndex),
+      getNodeId(execution, nodeCommand.node),
+      isSingleCommand ? only : buildChainArgv(argv, stdinIndex),
       {
         timeout: step.timeout,
         signal: execution.signal,
-        ...inputOf(group[stdinIndex]?.nodeCommand ?? nodeCommand, captured),
+        ...resolveCommandInput(group[stdinIndex]?.nodeCommand ?? nodeCommand, captured),
         onOutput: (text) => {
-          if (isSingleCommand) addOutput(command, text);
+          if (isSingleCommand) appendCommandOutput(command, text);
           else output.feed(text);
           execution.changed();
         },
@@ -257,16 +264,16 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
     // separately.
     if (capture?.secret === true && command.output.length < printed.length) secrets.add(command.output.trim(), true);
     if (isSingleCommand && !result.timedOut) command.exitCode = result.exitCode;
-    if (result.timedOut || (nodeCommand.refused === true ? !isRefusal(result.exitCode) : result.exitCode !== 0))
-      throw commandFailure(step, current.nodeCommand, current.command, result);
+    if (result.timedOut || (nodeCommand.refused === true ? !isProgramFailure(result.exitCode) : result.exitCode !== 0))
+      throw buildCommandError(step, current.nodeCommand, current.command, result);
     if (capture !== undefined) captured.set(capture.name, printed);
     // The exec succeeded, so all its commands did, even if a marker is missing.
     for (const entry of group) {
       entry.command.exitCode ??= 0;
-      if (entry.command.state !== 'done') end(entry.command);
+      if (entry.command.state !== 'done') markEnded(entry.command);
     }
   } catch (error) {
-    end(current.command, execution.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);
+    markEnded(current.command, execution.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);
     throw error;
   } finally {
     execution.changed();

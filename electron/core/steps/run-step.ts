@@ -1,32 +1,38 @@
 import type { LabLink } from '../../../shared/model/link.ts';
 import { assertNever, LabError } from '../../../shared/errors.ts';
 import { prepareImage } from '../../engines/images/prepare-image.ts';
-import { allEnded } from '../../lib/all-ended.ts';
+import { waitForAll } from '../../lib/wait-for-all.ts';
 import { runNodeStep } from './act-on-node.ts';
-import { idOf, type Execution } from './execution.ts';
-import { addOutput, begin, end, freshCommand, type StepRecord } from './execution-record.ts';
-import { makeNetworks } from './make-networks.ts';
-import { makeNodes } from './make-nodes.ts';
+import { getNodeId, type ExecutionContext } from './execution.ts';
+import {
+  appendCommandOutput,
+  markStarted,
+  markEnded,
+  createCommandRecord,
+  type StepRecord,
+} from './execution-record.ts';
+import { runNetworksStep } from './make-networks.ts';
+import { runNodesStep } from './make-nodes.ts';
 import { runChains } from './run-chains.ts';
 import { runProcedure } from './run-procedure.ts';
-import type { OnCommand, StepOf } from './step.ts';
-import { track } from './track.ts';
+import type { EngineCallRecorder, StepOf } from './step.ts';
+import { trackCommand } from './track.ts';
 
 /**
  * Runs one step by dispatching on its kind, with its timeout scaled by the engine's timeout factor. None of its work is
  * still running when this returns or throws.
  * @throws LabError
  */
-export async function runStep(record: StepRecord, execution: Execution): Promise<void> {
+export async function runStep(record: StepRecord, execution: ExecutionContext): Promise<void> {
   const timeoutFactor = execution.engine.traits.timeoutFactor ?? 1;
   const step = { ...record.step, timeout: record.step.timeout * timeoutFactor };
   switch (step.kind) {
     case 'image':
       return ensureImage(step, record, execution);
     case 'networks':
-      return makeNetworks(step, record, execution);
+      return runNetworksStep(step, record, execution);
     case 'nodes':
-      return makeNodes(step, record, execution);
+      return runNodesStep(step, record, execution);
     case 'commands':
       return runChains(step, record, execution);
     case 'procedure':
@@ -50,13 +56,13 @@ export async function runStep(record: StepRecord, execution: Execution): Promise
   }
 }
 
-async function ensureImage(step: StepOf<'image'>, record: StepRecord, execution: Execution): Promise<void> {
-  await track(record.commands[0], execution, async (command) => {
+async function ensureImage(step: StepOf<'image'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
+  await trackCommand(record.commands[0], execution, async (command) => {
     await prepareImage(
       execution,
       step,
       (line) => {
-        addOutput(command, `${line}\n`);
+        appendCommandOutput(command, `${line}\n`);
         record.note = line;
         execution.changed();
       },
@@ -66,23 +72,23 @@ async function ensureImage(step: StepOf<'image'>, record: StepRecord, execution:
   });
 }
 
-async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: Execution): Promise<void> {
+async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
   const files = await Promise.all(
     step.paths.map(async (path) => {
-      const content = await execution.engine.copyFrom(idOf(execution, step.from), path);
+      const content = await execution.engine.copyFrom(getNodeId(execution, step.from), path);
       if (content === null) throw new LabError('command/failed', `${step.from} has no file ${path}.`);
       return { path, content, mode: 0o600 };
     }),
   );
   execution.signal.throwIfAborted();
-  await allEnded(
+  await waitForAll(
     step.to.map((to, index) => {
       const commands = record.commands.slice(index * step.paths.length, (index + 1) * step.paths.length);
-      commands.forEach(begin);
-      return execution.engine.copyInto(idOf(execution, to), files).then(
-        () => commands.forEach((command) => end(command)),
+      commands.forEach(markStarted);
+      return execution.engine.copyInto(getNodeId(execution, to), files).then(
+        () => commands.forEach((command) => markEnded(command)),
         (error: unknown) => {
-          commands.forEach((command) => end(command, error));
+          commands.forEach((command) => markEnded(command, error));
           throw error;
         },
       );
@@ -90,7 +96,7 @@ async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: Ex
   );
 }
 
-async function runWaitStep(step: StepOf<'wait'>, record: StepRecord, execution: Execution): Promise<void> {
+async function runWaitStep(step: StepOf<'wait'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
   let result = '';
   const unmet: typeof step.unmet = (view) => {
     const reason = step.unmet(view);
@@ -110,39 +116,39 @@ async function runWaitStep(step: StepOf<'wait'>, record: StepRecord, execution: 
   record.note = result;
 }
 
-async function killNodes(step: StepOf<'power-cut'>, record: StepRecord, execution: Execution): Promise<void> {
-  await allEnded(
+async function killNodes(step: StepOf<'power-cut'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
+  await waitForAll(
     step.nodes.map((node, index) =>
-      track(record.commands[index], execution, async () => {
-        await execution.engine.nodes.kill(idOf(execution, node));
+      trackCommand(record.commands[index], execution, async () => {
+        await execution.engine.nodes.kill(getNodeId(execution, node));
         execution.running.delete(node);
       }),
     ),
   );
 }
 
-async function runWorkStep(step: StepOf<'work'>, record: StepRecord, execution: Execution): Promise<void> {
+async function runWorkStep(step: StepOf<'work'>, record: StepRecord, execution: ExecutionContext): Promise<void> {
   const { signal, changed } = execution;
   const note = (text: string) => {
     record.note = text;
     changed();
   };
-  const onCommand: OnCommand = (line, done) => {
-    const command = freshCommand({ on: 'engine', line }, false);
+  const onCommand: EngineCallRecorder = (line, done) => {
+    const command = createCommandRecord({ on: 'engine', line }, false);
     record.commands.push(command);
     // Ignore the rejection here: the step gets the failure from its own call.
-    track(command, execution, () => done).catch(() => undefined);
+    trackCommand(command, execution, () => done).catch(() => undefined);
   };
   const planned = [...record.commands];
-  planned.forEach(begin);
+  planned.forEach(markStarted);
   try {
     await step.run({ signal, note, changed }, onCommand);
     for (const command of planned) {
       command.exitCode = 0;
-      end(command);
+      markEnded(command);
     }
   } catch (error) {
-    planned.forEach((command) => end(command, error));
+    planned.forEach((command) => markEnded(command, error));
     throw error;
   }
 }
@@ -150,7 +156,7 @@ async function runWorkStep(step: StepOf<'work'>, record: StepRecord, execution: 
 async function removeAll(
   step: StepOf<'remove-nodes' | 'remove-networks' | 'remove-volumes'>,
   record: StepRecord,
-  execution: Execution,
+  execution: ExecutionContext,
 ): Promise<void> {
   const { engine } = execution;
   if (step.kind === 'remove-nodes' && step.keepVolumes !== true) await removeLinkFaults(step.nodes, execution);
@@ -165,14 +171,14 @@ async function removeAll(
       : step.kind === 'remove-networks'
         ? step.networks.map((name) => () => engine.networks.remove(name))
         : step.volumes.map((name) => () => engine.volumes.remove(name));
-  await allEnded(removals.map((remove, index) => track(record.commands[index], execution, remove)));
+  await waitForAll(removals.map((remove, index) => trackCommand(record.commands[index], execution, remove)));
 }
 
 /**
  * Removes the link faults of nodes that are being removed permanently. Otherwise a later node with the same name and
  * address would inherit them.
  */
-async function removeLinkFaults(nodes: readonly string[], { engine, lab, signal }: Execution): Promise<void> {
+async function removeLinkFaults(nodes: readonly string[], { engine, lab, signal }: ExecutionContext): Promise<void> {
   const stays = ({ from, to }: LabLink) => !nodes.includes(from) && !nodes.includes(to);
   await engine.links.change(lab, (links) => links.filter(stays), { signal });
 }

@@ -4,7 +4,7 @@ const dots = '••••••';
  * The secrets of one run, which must not appear on any screen or in any record, log or export. Commands add to the set
  * as they run.
  */
-export class Secrets {
+export class SecretMasker {
   readonly #masks = new Map<string, string>();
 
   /** Registers a secret. @param hideFully whether to hide even its first characters, because they may be secret too */

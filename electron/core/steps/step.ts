@@ -7,13 +7,16 @@ import type { NodeAddress } from '../../../shared/model/node.ts';
  * its `capture`. A captured secret is masked on every screen and in every record. An exported script uses a shell
  * variable for it.
  */
-export type Word = string | { readonly captured: string };
+export type CommandArgument = string | { readonly captured: string };
 
 /**
  * Resolves a command's arguments by substituting the captured values. A value that has not been captured becomes the
  * empty string.
  */
-export function known(args: readonly Word[], captured: ReadonlyMap<string, string>): readonly string[] {
+export function resolveArguments(
+  args: readonly CommandArgument[],
+  captured: ReadonlyMap<string, string>,
+): readonly string[] {
   return args.map((word) => (typeof word === 'string' ? word : (captured.get(word.captured) ?? '')));
 }
 
@@ -25,9 +28,9 @@ export interface NodeCommand {
    * `node` is shown.
    */
   readonly nodeFrom?: string;
-  readonly words: readonly Word[];
+  readonly words: readonly CommandArgument[];
   /** The command's environment variables, in addition to those of the node. */
-  readonly environment?: Readonly<Record<string, Word>>;
+  readonly environment?: Readonly<Record<string, CommandArgument>>;
   /** Stores the trimmed stdout under this name, for later commands. With `secret`, the value is masked everywhere. */
   readonly capture?: {
     readonly name: string;
@@ -43,7 +46,7 @@ export interface NodeCommand {
   /**
    * The command's stdin: these parts concatenated, with a newline at the end. An exported script uses a here-document.
    */
-  readonly stdin?: readonly Word[];
+  readonly stdin?: readonly CommandArgument[];
   /**
    * The command's stdin, if that is too long to be shown. The displayed line ends with `< NAME` instead. Not for plans
    * that are exported as a script.
@@ -57,7 +60,7 @@ export interface NodeCommand {
 }
 
 /** A recipe's explanation of why a command failed, and optionally how to fix it. */
-export interface Explanation {
+export interface FailureExplanation {
   readonly message: string;
   readonly fix?: string;
 }
@@ -75,7 +78,7 @@ export interface RetryGuard {
 }
 
 /** The context that is passed to the function of a `work` step. */
-export interface Task {
+export interface StepTaskContext {
   readonly signal: AbortSignal;
   /** Shows this text next to the step's title. */
   note(text: string): void;
@@ -84,17 +87,17 @@ export interface Task {
 }
 
 /** Adds an engine call to the record of a `work` step as it starts, together with the equivalent command line. */
-export type OnCommand = (line: string, done: Promise<unknown>) => void;
+export type EngineCallRecorder = (line: string, done: Promise<unknown>) => void;
 
 /** The exit code and output of a command in a node. */
-export interface Printed {
+export interface NodeCommandResult {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** The maximum number of characters of output that {@link Operator.read} retains. */
-export const largestOutput = 256 * 2 ** 20;
+export const maxReadOutputChars = 256 * 2 ** 20;
 
 /**
  * Runs commands and reads files in a lab's nodes. It is passed to the function of a `procedure` step, where users see
@@ -116,7 +119,7 @@ export interface Operator {
    * Runs a command whose failure is a valid result, and returns its exit code and output.
    * @throws LabError 'command/timeout'
    */
-  attempt(command: NodeCommand, onOutput?: (text: string) => void): Promise<Printed>;
+  attempt(command: NodeCommand, onOutput?: (text: string) => void): Promise<NodeCommandResult>;
   /**
    * Reads a text file, even from a node that is not running. Returns null if there is no such file.
    * @throws LabError 'engine/*'
@@ -241,7 +244,7 @@ export type Step =
        * Explains a failure or timeout, and how to fix it. Returns null if the command's own output is the best
        * explanation.
        */
-      readonly explain?: (output: string, command: NodeCommand, timedOut: boolean) => Explanation | null;
+      readonly explain?: (output: string, command: NodeCommand, timedOut: boolean) => FailureExplanation | null;
       /**
        * Returns the commands that prepare the nodes for a second attempt after a failure or timeout. After them, the
        * failed command runs again with a new timeout, followed by the rest of the chain. The step's record lists all of
@@ -263,7 +266,7 @@ export type Step =
    */
   | (StepBase & {
       readonly kind: 'procedure';
-      readonly run: (operator: Operator, task: Pick<Task, 'signal' | 'note'>) => Promise<string>;
+      readonly run: (operator: Operator, task: Pick<StepTaskContext, 'signal' | 'note'>) => Promise<string>;
     })
   /** Copies files from one node to others, under the same paths, e.g. certificates. */
   | (StepBase & {
@@ -312,7 +315,7 @@ export type Step =
   | (StepBase & {
       readonly kind: 'work';
       readonly lines: readonly { readonly on: string; readonly line: string }[];
-      readonly run: (task: Task, onCommand: OnCommand) => Promise<void>;
+      readonly run: (task: StepTaskContext, onCommand: EngineCallRecorder) => Promise<void>;
       /** Reverts the work. It must be idempotent. */
       readonly undo?: () => Promise<void>;
     })
@@ -335,10 +338,10 @@ export type Step =
 export type StepOf<K extends Step['kind']> = Extract<Step, { readonly kind: K }>;
 
 /** Whether a step only checks that the rest of its plan can work. */
-export const isCheck = (step: Step): boolean => step.kind === 'commands' && step.isCheck === true;
+export const isCheckStep = (step: Step): boolean => step.kind === 'commands' && step.isCheck === true;
 
 /** Lists the nodes in which a step runs commands or copies files. For a wait, these are the nodes of its `script`. */
-export function nodesOf(step: Step): readonly string[] {
+export function listStepNodes(step: Step): readonly string[] {
   if (step.kind === 'commands') return step.chains.flat().map(({ node }) => node);
   if (step.kind === 'wait') return step.script.map(({ node }) => node);
   return step.kind === 'copy' ? [step.from, ...step.to] : [];

@@ -1,14 +1,14 @@
-import { shellLine } from '../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { assertNever, LabError } from '../../../shared/errors.ts';
-import type { ScriptLines } from '../../engines/traits.ts';
-import { commandParts, variableName } from './command-line.ts';
-import { ledger } from './ledger.ts';
+import type { ScriptCommandLines } from '../../engines/traits.ts';
+import { formatCommandParts, toShellVariableName } from './command-line.ts';
+import { listLedgerCommands } from './ledger.ts';
 import type { NodeCommand, Step } from './step.ts';
 
 /** What an exported script needs besides the steps: the lab's name, and the engine's command lines. */
 export interface ScriptOptions {
   readonly lab: string;
-  readonly lines: ScriptLines;
+  readonly lines: ScriptCommandLines;
   /** What the script does, for the comment at its start. */
   readonly title: string;
 }
@@ -18,7 +18,7 @@ export interface ScriptOptions {
  * shell variables, and waits become commands that wait. Chains run one after the other, which is slower but easier to
  * follow.
  */
-export function toScript(steps: readonly Step[], options: ScriptOptions): string {
+export function formatPlanAsScript(steps: readonly Step[], options: ScriptOptions): string {
   const hasVolumes = steps.some(
     (step) => step.kind === 'nodes' && step.nodes.some(({ volumes = [] }) => volumes.length > 0),
   );
@@ -44,7 +44,7 @@ function formatStep(step: Step, options: ScriptOptions): readonly string[] {
     case 'image':
       return [
         `${lines.findImage(step.tag, step.vm)} >/dev/null 2>&1 || {`,
-        `  echo ${shellLine([`The image ${step.tag} is missing. Deploy this recipe once with Quorate, or load the image with \`${lines.loadImage}\`.`])} >&2`,
+        `  echo ${formatShellLine([`The image ${step.tag} is missing. Deploy this recipe once with Quorate, or load the image with \`${lines.loadImage}\`.`])} >&2`,
         '  exit 1',
         '}',
       ];
@@ -67,7 +67,7 @@ function formatStep(step: Step, options: ScriptOptions): readonly string[] {
     case 'remove-nodes':
     case 'remove-networks':
     case 'remove-volumes':
-      return ledger(step, lines, lab).map(({ line }) => line);
+      return listLedgerCommands(step, lines, lab).map(({ line }) => line);
     default:
       return assertNever(step);
   }
@@ -79,15 +79,15 @@ function formatStep(step: Step, options: ScriptOptions): readonly string[] {
  * would hide the exit code.
  */
 function formatExec(command: NodeCommand, { lines, lab }: ScriptOptions): string {
-  const { open, body } = commandParts(command);
+  const { open, body } = formatCommandParts(command);
   const line = `${lines.exec(`${lab}-${command.node}`, body !== null)} ${open}`;
   const document = body === null ? '' : `\n${body}`;
   if (command.refused === true) {
-    const message = shellLine([`Expected failure, but it succeeded: ${command.words.join(' ')}`]);
+    const message = formatShellLine([`Expected failure, but it succeeded: ${command.words.join(' ')}`]);
     return `# This command is expected to fail:\nif ${line}; then echo ${message} >&2; exit 1; fi${document}`;
   }
   if (command.capture === undefined) return `${line}${document}`;
-  const variable = variableName(command.capture.name);
+  const variable = toShellVariableName(command.capture.name);
   const assignment = `${variable}=$(${line}${document}${body === null ? '' : '\n'})`;
   if (command.capture.last !== true) return assignment;
   return `${assignment}\n${variable}=$(printf '%s\\n' "$${variable}" | tail -n 1)`;

@@ -1,24 +1,24 @@
 import { LabError } from '../../../shared/errors.ts';
-import { addOutput, begin, end, type CommandRecord } from './execution-record.ts';
-import type { Execution } from './execution.ts';
+import { appendCommandOutput, markStarted, markEnded, type CommandRecord } from './execution-record.ts';
+import type { ExecutionContext } from './execution.ts';
 
 /** Runs `work` as one command of a step, and records the command's times, result and error output. */
-export async function track(
+export async function trackCommand(
   command: CommandRecord | undefined,
-  execution: Execution,
+  execution: ExecutionContext,
   work: (command: CommandRecord) => Promise<unknown>,
 ): Promise<void> {
   if (command === undefined) throw new LabError('internal', 'A step has fewer commands than it runs.');
-  begin(command);
+  markStarted(command);
   execution.changed();
   try {
     await work(command);
     command.exitCode ??= 0;
-    end(command);
+    markEnded(command);
   } catch (error) {
     if (error instanceof LabError && command.output === '' && error.detail !== undefined)
-      addOutput(command, error.detail);
-    end(command, error);
+      appendCommandOutput(command, error.detail);
+    markEnded(command, error);
     throw error;
   } finally {
     execution.changed();

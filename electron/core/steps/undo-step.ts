@@ -1,10 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeSpec } from '../../engines/specs.ts';
 import { undoNodeStep } from './act-on-node.ts';
-import { inputOf } from './command-input.ts';
+import { resolveCommandInput } from './command-input.ts';
 import type { StepRecord } from './execution-record.ts';
-import { idOf, type Execution } from './execution.ts';
-import { known, type NodeCommand } from './step.ts';
+import { getNodeId, type ExecutionContext } from './execution.ts';
+import { resolveArguments, type NodeCommand } from './step.ts';
 
 /** The timeout of one undo command, before the engine's timeout factor is applied. */
 const commandTimeoutMs = 30_000;
@@ -17,11 +17,11 @@ const creationTimeoutMs = 60_000;
  * @returns whether there was anything to undo
  * @throws LabError
  */
-export async function undoStep(record: StepRecord, execution: Execution): Promise<boolean> {
+export async function undoStep(record: StepRecord, execution: ExecutionContext): Promise<boolean> {
   const { step } = record;
   if (step.kind === 'commands' && step.undo !== undefined) {
     await waitForUndoGuard(record, execution);
-    return undoCommands(step.undo, step.nothingToUndo, record, execution);
+    return runUndoCommands(step.undo, step.nothingToUndo, record, execution);
   }
   if (step.kind === 'power-cut') return startNodes(step.nodes, execution);
   if (step.kind === 'node') return undoNodeStep(step, execution);
@@ -41,7 +41,7 @@ export async function undoStep(record: StepRecord, execution: Execution): Promis
     await Promise.all(created.map(({ id }) => execution.engine.nodes.remove(id)));
     if (step.afterUndo !== undefined) {
       record.made = [];
-      await undoCommands(step.afterUndo, () => false, record, execution);
+      await runUndoCommands(step.afterUndo, () => false, record, execution);
     }
   }
   if (step.kind === 'networks') {
@@ -52,7 +52,7 @@ export async function undoStep(record: StepRecord, execution: Execution): Promis
   return true;
 }
 
-async function waitForUndoGuard({ step: { undoGuard } }: StepRecord, execution: Execution): Promise<void> {
+async function waitForUndoGuard({ step: { undoGuard } }: StepRecord, execution: ExecutionContext): Promise<void> {
   const { labs, lab, signal } = execution;
   if (undoGuard !== undefined) await labs.waitFor(lab, undoGuard, { timeout: getUndoTimeoutMs(execution), signal });
 }
@@ -61,12 +61,15 @@ async function waitForUndoGuard({ step: { undoGuard } }: StepRecord, execution: 
  * Runs a command, and returns whether it succeeded. Returns false if there is no command, or if its node cannot be
  * reached.
  */
-export async function succeeds(command: NodeCommand | undefined, execution: Execution): Promise<boolean> {
+export async function doesCommandSucceed(
+  command: NodeCommand | undefined,
+  execution: ExecutionContext,
+): Promise<boolean> {
   if (command === undefined) return false;
   try {
-    const argv = known(command.words, execution.record.captured);
+    const argv = resolveArguments(command.words, execution.record.captured);
     return (
-      (await execution.engine.exec(idOf(execution, command.node), argv, { timeout: getUndoTimeoutMs(execution) }))
+      (await execution.engine.exec(getNodeId(execution, command.node), argv, { timeout: getUndoTimeoutMs(execution) }))
         .exitCode === 0
     );
   } catch (error) {
@@ -75,15 +78,15 @@ export async function succeeds(command: NodeCommand | undefined, execution: Exec
   }
 }
 
-const getUndoTimeoutMs = ({ engine }: Execution) => commandTimeoutMs * (engine.traits.timeoutFactor ?? 1);
+const getUndoTimeoutMs = ({ engine }: ExecutionContext) => commandTimeoutMs * (engine.traits.timeoutFactor ?? 1);
 
-async function startNodes(nodes: readonly string[], execution: Execution): Promise<boolean> {
+async function startNodes(nodes: readonly string[], execution: ExecutionContext): Promise<boolean> {
   const ids = nodes.flatMap((node) => execution.ids.get(node) ?? []);
   await Promise.all(ids.map((id) => execution.engine.nodes.start(id)));
   return true;
 }
 
-async function recreateNodes(specs: readonly NodeSpec[], execution: Execution): Promise<boolean> {
+async function recreateNodes(specs: readonly NodeSpec[], execution: ExecutionContext): Promise<boolean> {
   const { nodes } = await execution.engine.list(execution.lab);
   const gone = specs.filter(({ node }) => !nodes.some((one) => one.node === node));
   for (const spec of gone) {
@@ -102,19 +105,22 @@ async function recreateNodes(specs: readonly NodeSpec[], execution: Execution): 
  * @param nothingToUndo whether an error only means that there was nothing to undo. The first other error is thrown at
  *   the end
  */
-export async function undoCommands(
+export async function runUndoCommands(
   commands: readonly NodeCommand[],
   nothingToUndo: ((output: string) => boolean) | undefined,
   record: StepRecord,
-  execution: Execution,
+  execution: ExecutionContext,
 ): Promise<boolean> {
   const failures: string[] = [];
   let firstRealFailure: string | undefined;
   for (const command of commands) {
     const id = execution.ids.get(command.node);
     if (id === undefined) continue;
-    const argv = known(command.words, execution.record.captured);
-    const options = { timeout: getUndoTimeoutMs(execution), ...inputOf(command, execution.record.captured) };
+    const argv = resolveArguments(command.words, execution.record.captured);
+    const options = {
+      timeout: getUndoTimeoutMs(execution),
+      ...resolveCommandInput(command, execution.record.captured),
+    };
     const result = await execution.engine.exec(id, argv, options).catch((error: unknown) => {
       if (!(error instanceof LabError) || error.code !== 'node/not-running') throw error;
       // This node is not running. Carry on, since the commands for the other nodes matter all the more.

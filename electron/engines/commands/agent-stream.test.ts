@@ -8,9 +8,9 @@ it('sends a large write in small frames, and no more than its window until the a
   const bytes = randomBytes(2.5 * 2 ** 20);
   const written = new Promise((resolve) => stream.write(bytes, resolve));
   expect(frames.map(({ length }) => length)).toEqual(Array(16).fill(65_536));
-  stream.taken(2 ** 20);
+  stream.acknowledge(2 ** 20);
   expect(frames).toHaveLength(32);
-  stream.taken(2 ** 20);
+  stream.acknowledge(2 ** 20);
   await written;
   expect(Buffer.concat(frames).equals(bytes)).toBe(true);
 });

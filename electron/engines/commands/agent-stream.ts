@@ -41,7 +41,7 @@ export class AgentStream extends Duplex {
   }
 
   /** Handles the agent's acknowledgement that it has consumed `bytes` of input. */
-  taken(bytes: number): void {
+  acknowledge(bytes: number): void {
     this.#unacknowledgedBytes -= bytes;
     if (this.#unacknowledgedBytes >= inputWindowBytes && !this.#hasEnded) return;
     const release = this.#resumeWrite;
@@ -52,7 +52,7 @@ export class AgentStream extends Duplex {
   /** Ends the output. */
   finish(): void {
     this.#hasEnded = true;
-    this.taken(0);
+    this.acknowledge(0);
     if (!this.destroyed) this.push(null);
   }
 

@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { startLocally, type LocalProgram } from '../../../test/fakes/engines/local-program.ts';
 import { Demux } from './demux.ts';
-import { nodeProgram } from './program.ts';
+import { buildNodeProgramCommand } from './program.ts';
 import { NodeAgent } from './agent.ts';
 
 let local: LocalProgram;
 let agent: NodeAgent;
 
 beforeEach(() => {
-  local = startLocally(nodeProgram('agent'));
+  local = startLocally(buildNodeProgramCommand('agent'));
   agent = new NodeAgent(local.stream, () => {});
 });
 
@@ -23,7 +23,7 @@ afterEach(async () => {
 
 /** Runs a shell command, and collects its output. */
 function shell(line: string, environment: Readonly<Record<string, string>> = {}, reads = false) {
-  const { stream, exitCode } = agent.start({ words: ['sh', '-c', line], environment, reads });
+  const { stream, exitCode } = agent.start({ argv: ['sh', '-c', line], environment, readsStdin: reads });
   const printed = { stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
   const demux = new Demux((name, bytes) => (printed[name] = Buffer.concat([printed[name], bytes])));
   stream.on('data', (chunk: Buffer) => demux.feed(chunk));
@@ -36,7 +36,7 @@ function shell(line: string, environment: Readonly<Record<string, string>> = {},
 }
 
 test('runs several commands at once, each with its own output, environment and exit code', async () => {
-  expect(await agent.works).toBe(true);
+  expect(await agent.started).toBe(true);
   const slow = shell('sleep 0.3; echo "$WHO"; exit 3', { WHO: 'slow = one' });
   const fast = shell('echo out; echo err >&2; kill -9 $$');
   expect(await fast.ended).toEqual({ stdout: 'out\n', stderr: 'err\n', code: 137 });
@@ -53,7 +53,7 @@ test('does not block a command that writes a lot while it still reads', async ()
 });
 
 test('ends a command at once, without an exit code, if the program has ended before', async () => {
-  await agent.works;
+  await agent.started;
   const closed = once(local.stream, 'close');
   agent.close();
   await closed;
@@ -66,9 +66,9 @@ test('closes the input of a command that does not need it', async () => {
 
 test('blocks a command while its output is not read', async () => {
   const { stream, exitCode } = agent.start({
-    words: ['sh', '-c', 'yes | head -c 3000000'],
+    argv: ['sh', '-c', 'yes | head -c 3000000'],
     environment: {},
-    reads: false,
+    readsStdin: false,
   });
   await shell('sleep 0.3').ended;
   expect(await exitCode()).toEqual({ running: true, code: null });
@@ -85,7 +85,7 @@ test('ends a command although a daemon that it started still writes', async () =
 });
 
 test('reports a missing program with the exit code of a shell', async () => {
-  const { stream, exitCode } = agent.start({ words: ['/no such program'], environment: {}, reads: false });
+  const { stream, exitCode } = agent.start({ argv: ['/no such program'], environment: {}, readsStdin: false });
   let text = '';
   const demux = new Demux((name, bytes) => (text += `${name}: ${bytes.toString()}`));
   stream.on('data', (chunk: Buffer) => demux.feed(chunk));
@@ -98,7 +98,7 @@ test('reports a missing program with the exit code of a shell', async () => {
 
 test('ends with its input, but not before its commands', async () => {
   const { ended } = shell('sleep 0.3; echo whole');
-  expect(await agent.works).toBe(true);
+  expect(await agent.started).toBe(true);
   agent.close();
   expect(await local.exited).toBe(0);
   // After the end of its input, the agent sends no more output.

@@ -2,13 +2,13 @@ import type { Duplex } from 'node:stream';
 import { AgentStream } from './agent-stream.ts';
 import { Demux } from './demux.ts';
 import type { NodeProcess } from '../node-sessions.ts';
-import { FrameReader, frameOf } from './frames.ts';
+import { FrameReader, encodeFrame } from './frames.ts';
 
 /** A command for the agent to run. */
 export interface AgentCommand {
-  readonly words: readonly string[];
+  readonly argv: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  readonly reads: boolean;
+  readonly readsStdin: boolean;
 }
 
 /**
@@ -64,7 +64,7 @@ export class NodeAgent {
   }
 
   /** Resolves to whether the agent started and sent its hello. */
-  get works(): Promise<boolean> {
+  get started(): Promise<boolean> {
     return this.#hello;
   }
 
@@ -78,14 +78,14 @@ export class NodeAgent {
   }
 
   /** Starts a command. If the agent has exited, the command ends at once without an exit code. */
-  start({ words, environment, reads }: AgentCommand): Omit<NodeProcess, 'mark'> {
+  start({ argv, environment, readsStdin }: AgentCommand): Omit<NodeProcess, 'mark'> {
     const id = this.#nextId++;
     const stream = new AgentStream((type, bytes) => this.#send(type, id, bytes));
     const running: RunningCommand = { stream, code: null };
     if (this.#ended) stream.finish();
     else this.#running.set(id, running);
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-    const fields = [reads ? '1' : '0', String(variables.length), ...variables, ...words];
+    const fields = [readsStdin ? '1' : '0', String(variables.length), ...variables, ...argv];
     this.#send('R', id, Buffer.from(fields.map((field) => `${field}\0`).join('')));
     return {
       stream,
@@ -105,7 +105,7 @@ export class NodeAgent {
     if (!carrier.writable) return;
     // Each write wakes the engine, its shim and the agent, so frames from the same tick are batched.
     carrier.cork();
-    carrier.write(frameOf(type, id, bytes));
+    carrier.write(encodeFrame(type, id, bytes));
     process.nextTick(() => carrier.uncork());
   }
 
@@ -117,7 +117,7 @@ export class NodeAgent {
     const running = this.#running.get(id);
     if (running === undefined) return;
     if (type === 'O' || type === 'X') return running.stream.deliver(type === 'O' ? 1 : 2, bytes);
-    if (type === 'A') return running.stream.taken(Number(bytes.toString()));
+    if (type === 'A') return running.stream.acknowledge(Number(bytes.toString()));
     if (type === 'M') return void (running.outOfMemory = true);
     running.code = Number(bytes.toString());
     this.#running.delete(id);

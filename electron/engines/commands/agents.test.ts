@@ -3,9 +3,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
 import { startLocally } from '../../../test/fakes/engines/local-program.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { FoundNode } from '../found.ts';
+import type { FoundNode } from '../found-resources.ts';
 import { NodeAgents } from './agents.ts';
-import type { NodeSessions, Session } from '../node-sessions.ts';
+import type { NodeSessions, ExecSession } from '../node-sessions.ts';
 
 /** How long the agents in these tests wait for the next command, in ms. */
 const linger = 40;
@@ -19,7 +19,7 @@ class LocalSessions implements NodeSessions {
   /** @param before a command that runs before each program */
   constructor(private readonly before = 'true') {}
 
-  start(_id: string, command: readonly string[]): Promise<Session> {
+  start(_id: string, command: readonly string[]): Promise<ExecSession> {
     if (this.isPaused) return Promise.reject(new LabError('node/not-running', 'It is paused.'));
     this.started.push(command[0] ?? '');
     const { stream } = startLocally(['sh', '-c', `${this.before}; exec "$@"`, 'sh', ...command]);
@@ -27,7 +27,7 @@ class LocalSessions implements NodeSessions {
     return Promise.resolve({ mark: 'mark', stream, exitCode, resize: () => Promise.resolve() });
   }
 
-  look(): Promise<FoundNode> {
+  inspectNode(): Promise<FoundNode> {
     return Promise.resolve({ state: this.isPaused ? 'paused' : 'running' } as FoundNode);
   }
 }

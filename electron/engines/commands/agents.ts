@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
-import { nodeProgram } from './program.ts';
+import { buildNodeProgramCommand } from './program.ts';
 import { NodeAgent } from './agent.ts';
 import type { ExecOptions } from '../node-access.ts';
-import { markName, type NodeProcess, type NodeSessions, type SessionOptions } from '../node-sessions.ts';
+import { execMarkerVariable, type NodeProcess, type NodeSessions, type SessionOptions } from '../node-sessions.ts';
 
 /** How long an idle agent waits for the next command before it is closed. */
 const defaultIdleTimeoutMs = 2000;
@@ -29,8 +29,8 @@ export class NodeAgents {
     if (options.signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
     if (agent === null) return this.sessions.start(id, argv, { ...options, tty: false });
     const mark = randomUUID();
-    const environment = { ...options.environment, [markName]: mark };
-    return { mark, ...agent.start({ words: argv, environment, reads: options.stdin }) };
+    const environment = { ...options.environment, [execMarkerVariable]: mark };
+    return { mark, ...agent.start({ argv, environment, readsStdin: options.stdin }) };
   }
 
   close(): void {
@@ -58,11 +58,11 @@ export class NodeAgents {
   }
 
   async #isRunning(id: string): Promise<boolean> {
-    return (await this.sessions.look(id))?.state === 'running';
+    return (await this.sessions.inspectNode(id))?.state === 'running';
   }
 
   async #open(id: string): Promise<NodeAgent | null> {
-    const process = await this.sessions.start(id, nodeProgram('agent'), { tty: false, stdin: true });
+    const process = await this.sessions.start(id, buildNodeProgramCommand('agent'), { tty: false, stdin: true });
     const getCached = () => this.#agents.get(id);
     const thisEntry = getCached();
     // Set if the image has no Perl. That is permanent, so the null result stays cached.
@@ -80,7 +80,7 @@ export class NodeAgents {
     };
     const agent = new NodeAgent(process.stream, startTimer);
     if (this.#isClosed) agent.close();
-    if (await agent.works) {
+    if (await agent.started) {
       // Start the idle timer, because the command that needed the agent may have been cancelled.
       startTimer();
       return agent;

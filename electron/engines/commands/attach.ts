@@ -1,8 +1,14 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Attached, AttachOptions } from '../node-access.ts';
+import type { AttachedProcess, AttachOptions } from '../node-access.ts';
 import { AttachedStream } from './attached-stream.ts';
 import type { NodeAgents } from './agents.ts';
-import { guardSession, killSession, type NodeProcess, type NodeSessions, type Session } from '../node-sessions.ts';
+import {
+  startSessionWatchdog,
+  killSession,
+  type NodeProcess,
+  type NodeSessions,
+  type ExecSession,
+} from '../node-sessions.ts';
 
 /**
  * Starts a command in a node and attaches to its streams. Output is buffered until the first listener is added. When 64
@@ -10,13 +16,13 @@ import { guardSession, killSession, type NodeProcess, type NodeSessions, type Se
  * when the signal aborts or this process exits, even by SIGKILL.
  * @throws LabError 'node/not-running'
  */
-export async function attach(
+export async function attachToCommand(
   { sessions, agents }: { readonly sessions: NodeSessions; readonly agents: NodeAgents },
   id: string,
   command: readonly string[],
   options: AttachOptions,
-): Promise<Attached> {
-  const process: NodeProcess & Partial<Session> =
+): Promise<AttachedProcess> {
+  const process: NodeProcess & Partial<ExecSession> =
     options.tty || options.direct === true
       ? await sessions.start(id, command, { ...options, stdin: true })
       : await agents.start(id, command, { ...options, stdin: true });
@@ -28,7 +34,7 @@ export async function attach(
   });
   if (options.cols !== undefined && options.rows !== undefined) await attached.resize(options.cols, options.rows);
   // Starting the watchdog fails if the node has stopped in the meantime, in which case there is no session to watch.
-  const watchdog = options.tty ? guardSession(sessions, id, process.mark).catch(() => null) : null;
+  const watchdog = options.tty ? startSessionWatchdog(sessions, id, process.mark).catch(() => null) : null;
   attached.onEnd(() => void watchdog?.then((release) => release?.()));
   const onAbort = () => void attached.kill();
   options.signal?.addEventListener('abort', onAbort, { once: true });
@@ -68,7 +74,7 @@ async function getFinalExitCode(sessions: NodeSessions, id: string, process: Nod
 async function hasNodeDied(sessions: NodeSessions, id: string): Promise<boolean> {
   const deadlineAt = Date.now() + 500;
   for (;;) {
-    const node = await sessions.look(id);
+    const node = await sessions.inspectNode(id);
     if (node === null || node.state === 'stopped') return true;
     if (Date.now() > deadlineAt) return false;
     await new Promise((resolve) => setTimeout(resolve, 25));

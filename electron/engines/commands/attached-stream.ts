@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
-import type { Attached } from '../node-access.ts';
+import type { AttachedProcess } from '../node-access.ts';
 import { Demux } from './demux.ts';
 
 /** How much output is buffered before the first listener is added. */
@@ -12,7 +12,7 @@ type Listener = (bytes: Uint8Array) => void;
 export interface StreamControl {
   /** Terminates the command. @param hasEnded returns whether its stream has closed */
   kill(hasEnded: () => boolean): Promise<void>;
-  /** Called once the stream has closed, to get the exit code for `Attached.onEnd`. */
+  /** Called once the stream has closed, to get the exit code for `AttachedProcess.onEnd`. */
   exitCode(): Promise<number | null>;
   resize?(cols: number, rows: number): Promise<void> | undefined;
 }
@@ -21,7 +21,7 @@ export interface StreamControl {
  * Exposes the stdin, stdout and stderr of a command that share one connection. Output is buffered until the first
  * listener is added. When 64 KiB are buffered, or while paused, nothing more is read.
  */
-export class AttachedStream implements Attached {
+export class AttachedStream implements AttachedProcess {
   private readonly listeners = { stdout: [] as Listener[], stderr: [] as Listener[] };
   private readonly endListeners: ((exitCode: number | null) => void)[] = [];
   /** The output received before the first listener was added; null afterwards. */

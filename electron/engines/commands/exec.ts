@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { Readable } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
-import { killedCode, type ExecOptions, type ExecResult } from '../node-access.ts';
+import { sigkillExitCode, type ExecOptions, type ExecResult } from '../node-access.ts';
 import { Demux } from './demux.ts';
 import type { NodeAgents } from './agents.ts';
 import { killSession, type NodeProcess, type NodeSessions } from '../node-sessions.ts';
@@ -19,7 +19,7 @@ const killGraceSeconds = 2;
  * is killed. When the signal aborts, the session gets TERM, then KILL after 1 s, and `cancelled` is thrown.
  * @throws LabError 'node/not-running' | 'cancelled' | 'engine/*'
  */
-export async function exec(
+export async function execInNode(
   { sessions, agents }: { readonly sessions: NodeSessions; readonly agents: NodeAgents },
   id: string,
   command: readonly string[],
@@ -49,7 +49,7 @@ export async function exec(
   }
   const end = await waitForExitCode(process, startedAt + options.timeout + (killGraceSeconds + 1) * 1000);
   const isPastDeadline = Date.now() - startedAt >= options.timeout;
-  return { ...end, ...collected.text(), timedOut: isPastDeadline && [124, killedCode].includes(end.exitCode) };
+  return { ...end, ...collected.text(), timedOut: isPastDeadline && [124, sigkillExitCode].includes(end.exitCode) };
 }
 
 interface CollectedOutput {
@@ -111,7 +111,7 @@ async function waitForExitCode(
   for (let delayMs = 2; ; delayMs = Math.min(delayMs * 2, 100)) {
     const { running, code, outOfMemory } = await process.exitCode();
     if (code !== null) return { exitCode: code, ...(outOfMemory && { outOfMemory }) };
-    if (!running || Date.now() > deadlineAt) return { exitCode: killedCode };
+    if (!running || Date.now() > deadlineAt) return { exitCode: sigkillExitCode };
     await new Promise((resolve) => setTimeout(resolve, delayMs));
   }
 }

@@ -7,7 +7,7 @@ const maxPayloadBytes = 16 * 1024 * 1024;
 /**
  * Encodes a frame of the protocol that the Perl programs in nodes speak: a line `TYPE ID LENGTH`, then that many bytes.
  */
-export function frameOf(type: string, id: number, bytes: Uint8Array = new Uint8Array(0)): Buffer {
+export function encodeFrame(type: string, id: number, bytes: Uint8Array = new Uint8Array(0)): Buffer {
   return Buffer.concat([Buffer.from(`${type} ${id} ${bytes.length}\n`), bytes]);
 }
 

@@ -11,7 +11,7 @@ const commands = new Map<NodeProgram, readonly string[]>();
  * Builds the command that runs one of Quorate's Perl programs in a node. The source is passed as an argument, so
  * nothing has to be installed there.
  */
-export function nodeProgram(name: NodeProgram): readonly string[] {
+export function buildNodeProgramCommand(name: NodeProgram): readonly string[] {
   const cached = commands.get(name);
   if (cached !== undefined) return cached;
   const source = (file: string) => {

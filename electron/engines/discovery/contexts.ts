@@ -17,7 +17,7 @@ export interface DockerContext {
  * Returns the name of Docker's current context: DOCKER_CONTEXT, else `currentContext` in config.json. Returns null for
  * `default`, which has no stored entry.
  */
-export async function currentContext(host: Host): Promise<string | null> {
+export async function getCurrentDockerContext(host: Host): Promise<string | null> {
   const config = await readJson(join(getConfigFolder(host), 'config.json'));
   const name = host.env['DOCKER_CONTEXT'] ?? getString(config, 'currentContext') ?? '';
   return name === '' || name === 'default' ? null : name;
@@ -26,7 +26,7 @@ export async function currentContext(host: Host): Promise<string | null> {
 /**
  * Reads all Docker contexts except `default`, sorted by name. Each is stored in `contexts/meta/<sha256 of its name>/`.
  */
-export async function readContexts(host: Host): Promise<readonly DockerContext[]> {
+export async function readDockerContexts(host: Host): Promise<readonly DockerContext[]> {
   const folder = join(getConfigFolder(host), 'contexts', 'meta');
   const ids = await readdir(folder).catch(() => []);
   const contexts = await Promise.all(ids.map((id) => readContext(getConfigFolder(host), id)));
@@ -53,7 +53,7 @@ async function readContext(folder: string, id: string): Promise<DockerContext | 
  * `http_proxy` for `httpProxy`, and so on.
  * @param address the address of the engine, which can have its own proxy settings
  */
-export async function proxyArguments(host: Host, address: string): Promise<Readonly<Record<string, string>>> {
+export async function readProxyBuildArguments(host: Host, address: string): Promise<Readonly<Record<string, string>>> {
   const proxiesByEngine = getField(await readJson(join(getConfigFolder(host), 'config.json')), 'proxies');
   const proxies =
     getField(proxiesByEngine, address.startsWith('/') ? `unix://${address}` : address) ??
@@ -78,9 +78,9 @@ const proxyNames = {
  * `docker` uses DOCKER_HOST or the current context.
  * @param address path of the engine's socket, or its URL
  */
-export async function dockerCommand(host: Host, address: string, targetName: string): Promise<string> {
-  const contexts = await readContexts(host);
-  const current = await currentContext(host);
+export async function getDockerCliCommand(host: Host, address: string, targetName: string): Promise<string> {
+  const contexts = await readDockerContexts(host);
+  const current = await getCurrentDockerContext(host);
   const defaultUrl = host.env['DOCKER_HOST'] || contexts.find(({ name }) => name === current)?.url;
   const url = address.startsWith('/') ? `unix://${address}` : address;
   if (url === (defaultUrl ?? 'unix:///var/run/docker.sock') || host.platform === 'win32') return 'docker';

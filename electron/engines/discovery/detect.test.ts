@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { containerTarget, detectEngine, notReady } from './detect.ts';
+import { createContainerTarget, detectEngine, createNotReadyError } from './detect.ts';
 import type { Host } from '../../lib/host.ts';
 
 describe('detectEngine', () => {
@@ -55,7 +55,7 @@ describe('detectEngine', () => {
   it.runIf(process.platform === 'linux')('only runs Podman for a look if its user has done so before', async () => {
     await writeFile(join(home, 'podman'), `#!/bin/sh\necho "it ran" >&2\n`, { mode: 0o755 });
     const env = { PATH: `${home}:/usr/bin:/bin`, XDG_RUNTIME_DIR: home, CONTAINER_HOST: `unix://${home}/none` };
-    const look = async () => JSON.stringify(await containerTarget(host(env), 'podman').look?.());
+    const look = async () => JSON.stringify(await createContainerTarget(host(env), 'podman').checkHealth?.());
     expect(await look()).toContain('you have not used it yet');
     expect(await look()).not.toContain('it ran');
     await mkdir(join(home, '.local', 'share', 'containers', 'storage'), { recursive: true });
@@ -80,12 +80,15 @@ describe('detectEngine', () => {
       message: `No container engine found. Tried ${home}/none.sock (no such file). DOCKER_HOST is set: unset it to look in the usual places.`,
     });
     expect(found.health.fix).not.toBe('');
-    expect(notReady(found.health)).toMatchObject({ code: 'engine/unreachable', fix: `\`${found.health.fix}\`` });
+    expect(createNotReadyError(found.health)).toMatchObject({
+      code: 'engine/unreachable',
+      fix: `\`${found.health.fix}\``,
+    });
   });
 
   it('says how to install Podman if that was chosen', async () => {
     const env = { CONTAINER_HOST: `unix://${home}/none.sock`, PATH: home };
-    const { health } = await containerTarget(host(env), 'podman').connect();
+    const { health } = await createContainerTarget(host(env), 'podman').connect();
     expect(health).toMatchObject({ state: 'missing', fix: 'sudo apt-get install podman' });
   });
 

@@ -1,32 +1,37 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { createDockerEngine } from '../docker/docker.ts';
-import { dockerCommand, proxyArguments } from './contexts.ts';
-import { explainFailure } from './explain-failure.ts';
+import { getDockerCliCommand, readProxyBuildArguments } from './contexts.ts';
+import { explainDiscoveryFailure } from './explain-failure.ts';
 import { hasProgram, thisHost, type Host } from '../../lib/host.ts';
-import type { Detected, EngineTarget } from '../target.ts';
+import type { DetectedEngine, EngineTarget } from '../target.ts';
 import { hasUsedPodman, startPodmanService } from './podman-service.ts';
-import { isLocal, probe, type Answer, type Failure } from './probe.ts';
-import { findSockets, socketsAt, type Candidate, type Candidates } from './sockets.ts';
+import { isLocalCandidate, probeEngine, type EngineProbeSuccess, type EngineProbeFailure } from './probe.ts';
+import {
+  findEngineCandidates,
+  findTargetCandidates,
+  type EngineCandidate,
+  type EngineCandidateList,
+} from './sockets.ts';
 
 /**
  * Discovers the default container engine. All sockets from `findEngineCandidates` are probed concurrently, and the
  * first in their order that responds within 6 s is used. If none responds and Podman is installed (Linux), its API
  * service is started as a child of this process. Does not throw if there is no engine.
  */
-export async function detectEngine(host: Host = thisHost()): Promise<Detected> {
-  const candidates = await findSockets(host);
-  return search(host, candidates, !candidates.named && host.env['QUORATE_ENGINE'] !== 'docker');
+export async function detectEngine(host: Host = thisHost()): Promise<DetectedEngine> {
+  const candidates = await findEngineCandidates(host);
+  return search(host, candidates, !candidates.isExplicit && host.env['QUORATE_ENGINE'] !== 'docker');
 }
 
 /** Creates the target for a container engine: `docker`, `podman`, or the name of a Docker context. */
-export function containerTarget(host: Host, name: string): EngineTarget & { connect(): Promise<Detected> } {
-  const connect = async () => search(host, await socketsAt(host, name), name === 'podman');
+export function createContainerTarget(host: Host, name: string): EngineTarget & { connect(): Promise<DetectedEngine> } {
+  const connect = async () => search(host, await findTargetCandidates(host, name), name === 'podman');
   return {
     name,
     title: getTargetTitle(name),
     connect,
-    ...(name === 'podman' ? { look: () => checkPodmanHealth(host) } : {}),
+    ...(name === 'podman' ? { checkHealth: () => checkPodmanHealth(host) } : {}),
   };
 }
 
@@ -35,7 +40,7 @@ export function containerTarget(host: Host, name: string): EngineTarget & { conn
  * service would initialise its storage.
  */
 async function checkPodmanHealth(host: Host): Promise<EngineHealth> {
-  const sockets = await socketsAt(host, 'podman');
+  const sockets = await findTargetCandidates(host, 'podman');
   const isUnused = host.platform === 'linux' && (await hasProgram(host, 'podman')) && !(await hasUsedPodman(host));
   const { health, close } = await search(host, sockets, !isUnused);
   await close();
@@ -51,12 +56,16 @@ function getTargetTitle(targetName: string): string {
 }
 
 /** Probes all candidates and returns the first engine that responds, with the other distinct engines in `others`. */
-async function search(host: Host, { candidates, refused }: Candidates, canStartPodman: boolean): Promise<Detected> {
-  const failures: Failure[] = [];
+async function search(
+  host: Host,
+  { candidates, refused }: EngineCandidateList,
+  canStartPodman: boolean,
+): Promise<DetectedEngine> {
+  const failures: EngineProbeFailure[] = [];
   const results = await Promise.all(
-    candidates.map(async (candidate) => ({ candidate, answer: await probe(candidate, host) })),
+    candidates.map(async (candidate) => ({ candidate, answer: await probeEngine(candidate, host) })),
   );
-  const engines = new Map<string, Detected>();
+  const engines = new Map<string, DetectedEngine>();
   for (const { candidate, answer: result } of results) {
     if ('outcome' in result) failures.push(result);
     else if (engines.has(result.identity)) await result.close();
@@ -73,11 +82,15 @@ async function search(host: Host, { candidates, refused }: Candidates, canStartP
     if (!('outcome' in started)) return started;
     failures.push(started);
   }
-  return { health: await explainFailure(host, failures, refused), engine: null, close: () => Promise.resolve() };
+  return {
+    health: await explainDiscoveryFailure(host, failures, refused),
+    engine: null,
+    close: () => Promise.resolve(),
+  };
 }
 
 /** Creates the error for a call that needs an engine while none is ready. */
-export function notReady(health: EngineHealth): LabError {
+export function createNotReadyError(health: EngineHealth): LabError {
   return new LabError(health.state === 'denied' ? 'engine/denied' : 'engine/unreachable', health.message, {
     ...(health.fix === '' ? {} : { fix: `\`${health.fix}\`` }),
     ...(health.tried.length === 0 ? {} : { detail: health.tried.join('\n') }),
@@ -87,54 +100,54 @@ export function notReady(health: EngineHealth): LabError {
 /** Creates the engine client for a candidate that responded. */
 async function createDetectedEngine(
   host: Host,
-  candidate: Candidate,
-  { health, lacks, identity, apiVersion, address, ...connection }: Answer,
+  candidate: EngineCandidate,
+  { health, lacks, identity, apiVersion, address, ...connection }: EngineProbeSuccess,
   tried: readonly string[],
-): Promise<Detected> {
+): Promise<DetectedEngine> {
   // Podman can be behind a Docker socket (package podman-docker), so the kind is taken from the engine's own response.
   const kind = health.engine === 'podman' ? 'podman' : 'docker';
-  const cli = kind === 'podman' ? kind : await dockerCommand(host, candidate.text, candidate.place);
+  const cli = kind === 'podman' ? kind : await getDockerCliCommand(host, candidate.text, candidate.targetName);
   const engine = createDockerEngine({
     address,
     text: candidate.text,
     kind,
     cli,
-    isLocal: isLocal(candidate),
+    isLocal: isLocalCandidate(candidate),
     service: { version: apiVersion },
     lacks,
-    buildArguments: () => proxyArguments(host, candidate.text),
+    buildArguments: () => readProxyBuildArguments(host, candidate.text),
   });
   const close = () => {
     engine.close();
     return connection.close();
   };
-  const name = candidate.place === 'docker' ? kind : candidate.place;
+  const name = candidate.targetName === 'docker' ? kind : candidate.targetName;
   return {
     engine,
     health: { ...health, tried: [...tried, ...health.tried] },
     close,
     target: { name, title: getTargetTitle(name) },
     identity,
-    again: () => search(host, { candidates: [candidate], refused: [], named: true }, false),
+    redetect: () => search(host, { candidates: [candidate], refused: [], isExplicit: true }, false),
   };
 }
 
 /** Starts Podman's API service as a child process and connects to it. */
-async function startPodman(host: Host, tried: readonly string[]): Promise<Detected | Failure> {
-  const ownService = { kind: 'podman', place: 'podman', text: 'podman system service' } as const;
+async function startPodman(host: Host, tried: readonly string[]): Promise<DetectedEngine | EngineProbeFailure> {
+  const ownService = { kind: 'podman', targetName: 'podman', text: 'podman system service' } as const;
   try {
     const service = await startPodmanService(host.env);
     const candidate = { ...ownService, endpoint: { socketPath: service.socketPath } };
-    let result = await probe(candidate, host);
+    let result = await probeEngine(candidate, host);
     // On a busy machine, a service that has just started can miss the first deadline.
-    if ('outcome' in result && result.outcome === 'silent') result = await probe(candidate, host);
+    if ('outcome' in result && result.outcome === 'silent') result = await probeEngine(candidate, host);
     if ('outcome' in result) {
       await service.close();
       return result;
     }
     const detected = await createDetectedEngine(host, candidate, result, tried);
-    const again = async () => search(host, await socketsAt(host, 'podman'), true);
-    return { ...detected, again, close: () => detected.close().then(() => service.close()) };
+    const again = async () => search(host, await findTargetCandidates(host, 'podman'), true);
+    return { ...detected, redetect: again, close: () => detected.close().then(() => service.close()) };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     const reason = [error.message, error.detail].filter(Boolean).join(' ');
@@ -142,6 +155,6 @@ async function startPodman(host: Host, tried: readonly string[]): Promise<Detect
   }
 }
 
-function describeFailures(failures: readonly Failure[]): readonly string[] {
+function describeFailures(failures: readonly EngineProbeFailure[]): readonly string[] {
   return failures.map(({ text, reason }) => `${text}: ${reason}`);
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { DockerAddress, DockerTls } from '../docker/address.ts';
 
 /** Where an engine listens: on a local socket, on a TCP port, or behind SSH. */
-export type Endpoint = DockerAddress | { readonly ssh: SshTarget };
+export type EngineEndpoint = DockerAddress | { readonly ssh: SshTarget };
 
 /**
  * An engine on a machine that is reached with the `ssh` program. The user's SSH configuration supplies any missing
@@ -31,7 +31,7 @@ export interface EndpointOptions {
  * Parses the value of DOCKER_HOST, CONTAINER_HOST or a Docker context, e.g. `unix:///var/run/docker.sock`,
  * `tcp://far:2376` or `ssh://me@far`, and loads its TLS certificates. Returns null for any other format.
  */
-export async function readEndpoint(url: string, options: EndpointOptions = {}): Promise<Endpoint | null> {
+export async function readEndpoint(url: string, options: EndpointOptions = {}): Promise<EngineEndpoint | null> {
   const socketPath = /^(?:unix|npipe):\/\/(.+)$/.exec(url)?.[1];
   if (socketPath !== undefined) return { socketPath };
   // With the scheme `http`, the URL parser would drop an explicit port 80.
@@ -58,7 +58,7 @@ export async function readEndpoint(url: string, options: EndpointOptions = {}): 
 }
 
 /** Removes the password from a URL, so that it can be shown in messages. */
-export const withoutPassword = (url: string): string => url.replace(/\/\/([^@/:]*):[^@/]*@/, '//$1@');
+export const stripUrlPassword = (url: string): string => url.replace(/\/\/([^@/:]*):[^@/]*@/, '//$1@');
 
 async function readTls({ certificates, skipVerify }: EndpointOptions): Promise<DockerTls> {
   const read = async (name: keyof DockerTls) => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { dockerPackages } from './explain-failure.ts';
+import { getDockerPackages } from './explain-failure.ts';
 
 it.each([
   ['ID=debian\nVERSION_ID="12"\n', 'docker.io'],
@@ -8,5 +8,5 @@ it.each([
   ['ID=debian\n', 'docker.io docker-cli'],
   ['ID=ubuntu\nVERSION_ID="24.04"\n', 'docker.io'],
 ])('knows the packages of Docker on %j', (system, packages) => {
-  expect(dockerPackages(system)).toBe(packages);
+  expect(getDockerPackages(system)).toBe(packages);
 });

@@ -2,12 +2,12 @@ import { readFile, stat } from 'node:fs/promises';
 import { delimiter } from 'node:path';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { hasProgram, type Host } from '../../lib/host.ts';
-import type { Failure } from './probe.ts';
+import type { EngineProbeFailure } from './probe.ts';
 
 const unknownFacts = { engine: null, version: null, apiVersion: null, cores: null, memoryMiB: null };
 
 /** The engine health that is reported until the first discovery has finished. */
-export const looking: EngineHealth = {
+export const discoveryPendingHealth: EngineHealth = {
   ...unknownFacts,
   state: 'looking',
   tried: [],
@@ -20,9 +20,9 @@ export const looking: EngineHealth = {
  * and the command that fixes it on this platform. A denied permission takes precedence over an unresponsive socket, and
  * that over a missing one.
  */
-export async function explainFailure(
+export async function explainDiscoveryFailure(
   host: Host,
-  failures: readonly Failure[],
+  failures: readonly EngineProbeFailure[],
   refused: readonly string[],
 ): Promise<EngineHealth> {
   const tried = [...refused, ...failures.map(({ text, reason }) => `${text}: ${reason}`)];
@@ -75,7 +75,7 @@ function describeHostVariable({ env }: Host): string {
   return name === undefined ? '' : ` ${name} is set: unset it to look in the usual places.`;
 }
 
-async function explainDenied({ kind, text }: Failure): Promise<{ message: string; fix: string }> {
+async function explainDenied({ kind, text }: EngineProbeFailure): Promise<{ message: string; fix: string }> {
   const group = await getSocketGroup(text);
   if (kind === 'podman') {
     const message =
@@ -106,19 +106,19 @@ async function getSocketGroup(socketPath: string): Promise<string> {
 export const hasDockerDaemon = (host: Host): Promise<boolean> =>
   hasProgram({ ...host, env: { PATH: [host.env['PATH'] ?? '', '/usr/sbin'].join(delimiter) } }, 'dockerd');
 
-async function getInstallCommand(host: Host, kind: Failure['kind']): Promise<string> {
+async function getInstallCommand(host: Host, kind: EngineProbeFailure['kind']): Promise<string> {
   if (host.platform !== 'linux' || (await (kind === 'docker' ? hasDockerDaemon(host) : hasProgram(host, kind))))
     return getStartCommand(host, kind);
   if (kind === 'podman') return `${getSudoPrefix(host)}apt-get install podman`;
   const system = await readFile('/etc/os-release', 'utf8').catch(() => '');
-  return `${getSudoPrefix(host)}apt-get install ${dockerPackages(system)}`;
+  return `${getSudoPrefix(host)}apt-get install ${getDockerPackages(system)}`;
 }
 
 /**
  * Returns the apt packages for Docker and its CLI, which is a separate package since Debian 13.
  * @param system the content of `/etc/os-release`
  */
-export function dockerPackages(system: string): string {
+export function getDockerPackages(system: string): string {
   const version = /^VERSION_ID="?(\d+)/m.exec(system)?.[1];
   const isSplit = /^ID=debian$/m.test(system) && (version === undefined || Number(version) >= 13);
   return isSplit ? 'docker.io docker-cli' : 'docker.io';

@@ -5,12 +5,12 @@ import type { Host } from '../../lib/host.ts';
 export interface KnownSocket {
   readonly kind: 'docker' | 'podman';
   /** The `EngineTarget.name`. For desktop programs, this is the name of the Docker context that they create. */
-  readonly place: string;
+  readonly targetName: string;
   /** Unix socket, or named pipe as `//./pipe/docker_engine`. */
   readonly path: string;
 }
 
-type Row = readonly [kind: KnownSocket['kind'], place: string, path: string];
+type Row = readonly [kind: KnownSocket['kind'], targetName: string, path: string];
 
 /** Colima uses either folder, depending on its version. */
 const colima: readonly Row[] = [
@@ -49,16 +49,16 @@ const win32: readonly Row[] = [
 ];
 
 /** Lists the default engine sockets of the host's platform, in order of preference. */
-export function knownSockets({ platform, env, home, uid }: Host): readonly KnownSocket[] {
+export function listKnownSockets({ platform, env, home, uid }: Host): readonly KnownSocket[] {
   const folders: Readonly<Record<string, string>> = {
     $HOME: home,
     $XDG_RUNTIME_DIR: env['XDG_RUNTIME_DIR'] ?? `/run/user/${uid}`,
     $TMPDIR: (env['TMPDIR'] ?? tmpdir()).replace(/\/$/, ''),
   };
   const rows = platform === 'win32' ? win32 : platform === 'darwin' ? darwin : linux;
-  return rows.map(([kind, place, path]) => ({
+  return rows.map(([kind, targetName, path]) => ({
     kind,
-    place,
+    targetName,
     path: path.replace(/^\$\w+/, (name) => folders[name] ?? name),
   }));
 }

@@ -2,13 +2,13 @@ import { statSync } from 'node:fs';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerAddress } from '../docker/address.ts';
 import { DockerApi } from '../docker/api.ts';
-import { readEngine, type EngineFacts } from '../docker/health.ts';
+import { readEngineFacts, type EngineFacts } from '../docker/health.ts';
 import type { Host } from '../../lib/host.ts';
-import type { Candidate } from './sockets.ts';
-import { askForSocket, openTunnel } from './ssh-tunnel.ts';
+import type { EngineCandidate } from './sockets.ts';
+import { findRemoteDockerSocket, openSshTunnel } from './ssh-tunnel.ts';
 
 /** The result of probing an engine that responded. */
-export interface Answer extends EngineFacts {
+export interface EngineProbeSuccess extends EngineFacts {
   /** The address of the engine, or of the local end of the SSH tunnel to it. */
   readonly address: DockerAddress;
   /** Closes the tunnel, if there is one. */
@@ -16,7 +16,7 @@ export interface Answer extends EngineFacts {
 }
 
 /** The result of probing a candidate at which no usable engine was found. */
-export interface Failure extends Pick<Candidate, 'text' | 'kind'> {
+export interface EngineProbeFailure extends Pick<EngineCandidate, 'text' | 'kind'> {
   /** `none`: no such file. `denied`: no permission. `silent`: the endpoint exists but is unresponsive. */
   readonly outcome: 'none' | 'denied' | 'silent';
   /** The reason as shown in messages, e.g. `no such file`. */
@@ -28,7 +28,10 @@ export interface Failure extends Pick<Candidate, 'text' | 'kind'> {
  * Queries the engine at a candidate address, and returns its facts or the reason why it cannot be used. Takes at most
  * 12 s, plus 10 s to log in when the engine is behind SSH.
  */
-export async function probe(candidate: Candidate, host: Host): Promise<Answer | Failure> {
+export async function probeEngine(
+  candidate: EngineCandidate,
+  host: Host,
+): Promise<EngineProbeSuccess | EngineProbeFailure> {
   const { endpoint } = candidate;
   if (host.platform !== 'win32' && 'socketPath' in endpoint && isMissing(endpoint.socketPath))
     return missingSocketFailure(candidate);
@@ -41,14 +44,14 @@ export async function probe(candidate: Candidate, host: Host): Promise<Answer | 
       reason: 'SSH to an engine is not supported on Windows. Use tcp:// with TLS',
     };
   try {
-    const tunnel = await openTunnel(ssh, host.env);
+    const tunnel = await openSshTunnel(ssh, host.env);
     const result = await queryEngine(candidate, { socketPath: tunnel.socketPath }, () => tunnel.close());
     if (!('outcome' in result) || ssh.socketPath !== undefined) return result;
     // Nothing responds on Docker's standard socket, so find out which one the remote CLI uses and try that.
-    const socketPath = await askForSocket(ssh, host.env);
+    const socketPath = await findRemoteDockerSocket(ssh, host.env);
     return socketPath === null
       ? result
-      : await probe({ ...candidate, endpoint: { ssh: { ...ssh, socketPath } } }, host);
+      : await probeEngine({ ...candidate, endpoint: { ssh: { ...ssh, socketPath } } }, host);
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     const reason = [error.message, error.detail].filter(Boolean).join(' ');
@@ -56,7 +59,7 @@ export async function probe(candidate: Candidate, host: Host): Promise<Answer | 
   }
 }
 
-const missingSocketFailure = (candidate: Candidate): Failure => ({
+const missingSocketFailure = (candidate: EngineCandidate): EngineProbeFailure => ({
   ...candidate,
   outcome: 'none',
   reason: 'no such file',
@@ -76,14 +79,14 @@ function isMissing(path: string): boolean {
 }
 
 async function queryEngine(
-  candidate: Candidate,
+  candidate: EngineCandidate,
   address: DockerAddress,
   close: () => Promise<void>,
-): Promise<Answer | Failure> {
+): Promise<EngineProbeSuccess | EngineProbeFailure> {
   const api = new DockerApi(address);
   try {
     return {
-      ...(await readEngine(api, { tried: [`${candidate.text}: responds`], isLocal: isLocal(candidate) })),
+      ...(await readEngineFacts(api, { tried: [`${candidate.text}: responds`], isLocal: isLocalCandidate(candidate) })),
       address,
       close,
     };
@@ -100,7 +103,7 @@ async function queryEngine(
 }
 
 /** Checks whether a candidate is on this machine, which is the case if it has a socket path. */
-export const isLocal = ({ endpoint }: Pick<Candidate, 'endpoint'>): boolean => 'socketPath' in endpoint;
+export const isLocalCandidate = ({ endpoint }: Pick<EngineCandidate, 'endpoint'>): boolean => 'socketPath' in endpoint;
 
 function describeFailure(code: string | undefined, error: LabError): string {
   if (code === 'ECONNREFUSED') return 'connection refused';

@@ -2,7 +2,7 @@ import { linkSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { accepts } from '../../lib/accepts.ts';
+import { isSocketListening } from '../../lib/socket-listening.ts';
 import { serveSocket } from './socket-service.ts';
 
 it.skipIf(process.platform === 'win32')(
@@ -21,8 +21,8 @@ it.skipIf(process.platform === 'win32')(
     // Closing removes the socket's first name.
     const kept = join(folder, 'kept');
     linkSync(service.socketPath, kept);
-    expect(await accepts(kept)).toBe(true);
+    expect(await isSocketListening(kept)).toBe(true);
     await service.close();
-    await expect.poll(() => accepts(kept), { timeout: 5000 }).toBe(false);
+    await expect.poll(() => isSocketListening(kept), { timeout: 5000 }).toBe(false);
   },
 );

@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
-import { accepts } from '../../lib/accepts.ts';
+import { isSocketListening } from '../../lib/socket-listening.ts';
 import { makeProcessFolder } from '../../lib/process-folder.ts';
 
 /** A socket that is served by a child of this process. */
@@ -85,7 +85,7 @@ async function waitUntilListening(socketPath: string, exited: Promise<void>, tim
   void exited.then(() => (hasExited = true));
   const deadlineAt = Date.now() + timeoutMs;
   while (!hasExited && Date.now() < deadlineAt) {
-    if (await accepts(socketPath)) return true;
+    if (await isSocketListening(socketPath)) return true;
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
   return false;

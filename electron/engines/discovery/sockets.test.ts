@@ -3,9 +3,9 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { dockerCommand, proxyArguments } from './contexts.ts';
+import { getDockerCliCommand, readProxyBuildArguments } from './contexts.ts';
 import type { Host } from '../../lib/host.ts';
-import { findSockets, socketsAt } from './sockets.ts';
+import { findEngineCandidates, findTargetCandidates } from './sockets.ts';
 
 describe('findSockets', () => {
   let home = '';
@@ -26,7 +26,9 @@ describe('findSockets', () => {
     for (const file of certificates) await writeFile(join(tls, 'docker', file), `content of ${file}`);
   };
   const places = async (change?: Partial<Host>) =>
-    (await findSockets(host(change))).candidates.map(({ place, text }) => `${place} ${text.replace(home, '~')}`);
+    (await findEngineCandidates(host(change))).candidates.map(
+      ({ targetName, text }) => `${targetName} ${text.replace(home, '~')}`,
+    );
 
   it('tries Docker before Podman, and engines of the system before those of the user', async () => {
     expect(await places()).toEqual([
@@ -58,12 +60,12 @@ describe('findSockets', () => {
     ['ssh://me@far:2222', { ssh: { host: 'far', port: 2222, user: 'me' } }],
     ['ssh://far/run/podman.sock', { ssh: { host: 'far', socketPath: '/run/podman.sock' } }],
   ])('tries only DOCKER_HOST=%s if it is set', async (DOCKER_HOST, endpoint) => {
-    const { candidates, named } = await findSockets(host({ env: { DOCKER_HOST } }));
-    expect([candidates.map((one) => one.endpoint), named]).toEqual([[endpoint], true]);
+    const { candidates, isExplicit } = await findEngineCandidates(host({ env: { DOCKER_HOST } }));
+    expect([candidates.map((one) => one.endpoint), isExplicit]).toEqual([[endpoint], true]);
   });
 
   it('refuses an address that it cannot read, without showing its password', async () => {
-    const { candidates, refused } = await findSockets(host({ env: { DOCKER_HOST: 'ftp://me:secret@far' } }));
+    const { candidates, refused } = await findEngineCandidates(host({ env: { DOCKER_HOST: 'ftp://me:secret@far' } }));
     expect(candidates).toEqual([]);
     expect(refused).toEqual([expect.stringMatching(/^DOCKER_HOST ftp:\/\/me@far: must be unix:/)]);
   });
@@ -71,7 +73,7 @@ describe('findSockets', () => {
   it('uses the certificates that the variables name', async () => {
     await writeFile(join(home, 'ca.pem'), 'the authority');
     const env = { DOCKER_HOST: 'tcp://far', DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: home };
-    const { candidates } = await findSockets(host({ env }));
+    const { candidates } = await findEngineCandidates(host({ env }));
     expect(candidates[0]?.endpoint).toEqual({ host: 'far', port: 2376, tls: { ca: 'the authority' } });
   });
 
@@ -80,24 +82,24 @@ describe('findSockets', () => {
     expect((await places())[0]).toBe('own /run/user/1000/own.sock');
     await context('far', 'tcp://far:2376', ['ca.pem', 'cert.pem', 'key.pem']);
     const tls = { ca: 'content of ca.pem', cert: 'content of cert.pem', key: 'content of key.pem' };
-    expect((await findSockets(host())).candidates[0]).toMatchObject({
+    expect((await findEngineCandidates(host())).candidates[0]).toMatchObject({
       place: 'far',
       endpoint: { host: 'far', port: 2376, tls },
     });
-    expect((await socketsAt(host(), 'own')).candidates[0]?.text).toBe('/run/user/1000/own.sock');
-    expect((await socketsAt(host(), 'none')).refused).toEqual(['Docker context none: has no endpoint']);
+    expect((await findTargetCandidates(host(), 'own')).candidates[0]?.text).toBe('/run/user/1000/own.sock');
+    expect((await findTargetCandidates(host(), 'none')).refused).toEqual(['Docker context none: has no endpoint']);
   });
 
   it('tries only the engine in QUORATE_ENGINE, and refuses unknown ones', async () => {
-    const podman = await findSockets(host({ env: { QUORATE_ENGINE: 'podman', DOCKER_HOST: 'tcp://far' } }));
+    const podman = await findEngineCandidates(host({ env: { QUORATE_ENGINE: 'podman', DOCKER_HOST: 'tcp://far' } }));
     expect(podman.candidates.map(({ kind }) => kind)).toEqual(['podman', 'podman']);
-    expect((await findSockets(host({ env: { QUORATE_ENGINE: 'lxc' } }))).refused).toEqual([
+    expect((await findEngineCandidates(host({ env: { QUORATE_ENGINE: 'lxc' } }))).refused).toEqual([
       'QUORATE_ENGINE=lxc: must be docker or podman',
     ]);
   });
 
   it('names the command that reaches an engine', async () => {
-    const command = (address: string, place: string, env = {}) => dockerCommand(host({ env }), address, place);
+    const command = (address: string, place: string, env = {}) => getDockerCliCommand(host({ env }), address, place);
     expect(await command('/var/run/docker.sock', 'docker')).toBe('docker');
     expect(await command('/run/own.sock', 'docker')).toBe('docker --host unix:///run/own.sock');
     expect(await command('/run/own.sock', 'docker', { DOCKER_HOST: 'unix:///run/own.sock' })).toBe('docker');
@@ -111,13 +113,16 @@ describe('findSockets', () => {
   it("reads the proxies for image builds as Docker's command line does", async () => {
     const file = join(home, 'config.json');
     const env = { DOCKER_CONFIG: home };
-    expect(await proxyArguments(host({ env }), '/var/run/docker.sock')).toEqual({});
+    expect(await readProxyBuildArguments(host({ env }), '/var/run/docker.sock')).toEqual({});
     const proxies = { default: { httpProxy: 'http://p:1', noProxy: '' }, 'tcp://far:2375': { httpsProxy: 'http://q' } };
     await writeFile(file, JSON.stringify({ proxies }));
-    expect(await proxyArguments(host({ env }), '/var/run/docker.sock')).toEqual({
+    expect(await readProxyBuildArguments(host({ env }), '/var/run/docker.sock')).toEqual({
       HTTP_PROXY: 'http://p:1',
       http_proxy: 'http://p:1',
     });
-    expect(Object.keys(await proxyArguments(host({ env }), 'tcp://far:2375'))).toEqual(['HTTPS_PROXY', 'https_proxy']);
+    expect(Object.keys(await readProxyBuildArguments(host({ env }), 'tcp://far:2375'))).toEqual([
+      'HTTPS_PROXY',
+      'https_proxy',
+    ]);
   });
 });

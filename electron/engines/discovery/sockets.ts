@@ -1,25 +1,25 @@
 import { join } from 'node:path';
-import { currentContext, readContexts } from './contexts.ts';
-import { readEndpoint, withoutPassword, type Endpoint, type EndpointOptions } from './endpoint.ts';
+import { getCurrentDockerContext, readDockerContexts } from './contexts.ts';
+import { readEndpoint, stripUrlPassword, type EngineEndpoint, type EndpointOptions } from './endpoint.ts';
 import type { Host } from '../../lib/host.ts';
-import { knownSockets } from './known-sockets.ts';
+import { listKnownSockets } from './known-sockets.ts';
 
 /** An address at which an engine might listen. */
-export interface Candidate {
-  readonly endpoint: Endpoint;
+export interface EngineCandidate {
+  readonly endpoint: EngineEndpoint;
   /** The endpoint for messages: the path of a socket, or e.g. `ssh://me@far`. */
   readonly text: string;
   readonly kind: 'docker' | 'podman';
   /** The `EngineTarget.name`. For desktop programs, this is the name of the Docker context that they create. */
-  readonly place: string;
+  readonly targetName: string;
 }
 
 /** The addresses to probe, in order, and in `refused` one message for each setting that cannot be used. */
-export interface Candidates {
-  readonly candidates: readonly Candidate[];
+export interface EngineCandidateList {
+  readonly candidates: readonly EngineCandidate[];
   readonly refused: readonly string[];
   /** Whether the user chose a specific engine, in which case no other may be used instead. */
-  readonly named: boolean;
+  readonly isExplicit: boolean;
 }
 
 const formatHint = 'must be unix://PATH, npipe://PATH, tcp://HOST:PORT or ssh://USER@HOST';
@@ -29,16 +29,16 @@ const formatHint = 'must be unix://PATH, npipe://PATH, tcp://HOST:PORT or ssh://
  * Docker's current context, then the default sockets. If DOCKER_HOST or CONTAINER_HOST is set, nothing else is tried.
  * QUORATE_ENGINE=docker|podman limits the search to one engine.
  */
-export async function findSockets(host: Host): Promise<Candidates> {
+export async function findEngineCandidates(host: Host): Promise<EngineCandidateList> {
   const requestedKind = host.env['QUORATE_ENGINE'] ?? '';
   if (requestedKind !== '' && requestedKind !== 'docker' && requestedKind !== 'podman') {
-    return { candidates: [], refused: [`QUORATE_ENGINE=${requestedKind}: must be docker or podman`], named: true };
+    return { candidates: [], refused: [`QUORATE_ENGINE=${requestedKind}: must be docker or podman`], isExplicit: true };
   }
   for (const kind of ['docker', 'podman'] as const) {
     const found = requestedKind === '' || kind === requestedKind ? await fromVariable(host, kind) : null;
     if (found !== null) return toSingleCandidate(found);
   }
-  const name = requestedKind === 'podman' ? null : await currentContext(host);
+  const name = requestedKind === 'podman' ? null : await getCurrentDockerContext(host);
   const context = name === null ? null : await fromContext(host, name);
   const refused = typeof context === 'string' ? [context] : [];
   const withDuplicates = [
@@ -50,37 +50,39 @@ export async function findSockets(host: Host): Promise<Candidates> {
       (requestedKind === '' || kind === requestedKind) &&
       withDuplicates.findIndex((one) => one.text === text) === index,
   );
-  return { candidates, refused, named: false };
+  return { candidates, refused, isExplicit: false };
 }
 
 /** Checks whether the user has selected an engine, with an environment variable or Docker's current context. */
 export async function hasChosenEngine(host: Host): Promise<boolean> {
   const isSet = (name: string) => (host.env[name] ?? '') !== '';
-  return ['DOCKER_HOST', 'CONTAINER_HOST', 'QUORATE_ENGINE'].some(isSet) || (await currentContext(host)) !== null;
+  return (
+    ['DOCKER_HOST', 'CONTAINER_HOST', 'QUORATE_ENGINE'].some(isSet) || (await getCurrentDockerContext(host)) !== null
+  );
 }
 
 /**
  * Lists the addresses of one engine target. For `docker` and `podman` these are the address in their environment
  * variable, or else the default sockets of that kind. Any other name is a Docker context.
  */
-export async function socketsAt(host: Host, targetName: string): Promise<Candidates> {
+export async function findTargetCandidates(host: Host, targetName: string): Promise<EngineCandidateList> {
   if (targetName !== 'docker' && targetName !== 'podman') return toSingleCandidate(await fromContext(host, targetName));
   const found = await fromVariable(host, targetName);
   if (found !== null) return toSingleCandidate(found);
-  return { candidates: defaultSockets(host).filter(({ kind }) => kind === targetName), refused: [], named: true };
+  return { candidates: defaultSockets(host).filter(({ kind }) => kind === targetName), refused: [], isExplicit: true };
 }
 
 /**
  * Wraps the one address that the user chose.
  * @param found a candidate, or the message that says why the setting is unusable
  */
-function toSingleCandidate(found: Candidate | string): Candidates {
-  if (typeof found === 'string') return { candidates: [], refused: [found], named: true };
-  return { candidates: [found], refused: [], named: true };
+function toSingleCandidate(found: EngineCandidate | string): EngineCandidateList {
+  if (typeof found === 'string') return { candidates: [], refused: [found], isExplicit: true };
+  return { candidates: [found], refused: [], isExplicit: true };
 }
 
 /** Reads DOCKER_HOST or CONTAINER_HOST. Returns null if it is unset, and a message if it is invalid. */
-async function fromVariable(host: Host, kind: Candidate['kind']): Promise<Candidate | string | null> {
+async function fromVariable(host: Host, kind: EngineCandidate['kind']): Promise<EngineCandidate | string | null> {
   const { env } = host;
   const name = kind === 'docker' ? 'DOCKER_HOST' : 'CONTAINER_HOST';
   const url = env[name] ?? '';
@@ -90,26 +92,31 @@ async function fromVariable(host: Host, kind: Candidate['kind']): Promise<Candid
   const certificates = usesTls ? (env['DOCKER_CERT_PATH'] ?? join(host.home, '.docker')) : undefined;
   const skipVerify = usesTls && (env['DOCKER_TLS_VERIFY'] ?? '') === '';
   const sshKey = kind === 'podman' ? env['CONTAINER_SSHKEY'] : undefined;
-  return fromUrl(url, name, { kind, place: kind }, { certificates, skipVerify, sshKey });
+  return fromUrl(url, name, { kind, targetName: kind }, { certificates, skipVerify, sshKey });
 }
 
-async function fromContext(host: Host, name: string): Promise<Candidate | string> {
-  const context = (await readContexts(host)).find((one) => one.name === name);
+async function fromContext(host: Host, name: string): Promise<EngineCandidate | string> {
+  const context = (await readDockerContexts(host)).find((one) => one.name === name);
   if (context?.url === undefined) return `Docker context ${name}: has no endpoint`;
-  return fromUrl(context.url, `Docker context ${name}`, { kind: 'docker', place: name }, context);
+  return fromUrl(context.url, `Docker context ${name}`, { kind: 'docker', targetName: name }, context);
 }
 
 async function fromUrl(
   url: string,
   source: string,
-  target: Pick<Candidate, 'kind' | 'place'>,
+  target: Pick<EngineCandidate, 'kind' | 'targetName'>,
   options: EndpointOptions,
-): Promise<Candidate | string> {
+): Promise<EngineCandidate | string> {
   const endpoint = await readEndpoint(url, options);
-  if (endpoint === null) return `${source} ${withoutPassword(url)}: ${formatHint}`;
-  const text = 'socketPath' in endpoint ? endpoint.socketPath : withoutPassword(url);
+  if (endpoint === null) return `${source} ${stripUrlPassword(url)}: ${formatHint}`;
+  const text = 'socketPath' in endpoint ? endpoint.socketPath : stripUrlPassword(url);
   return { endpoint, text, ...target };
 }
 
-const defaultSockets = (host: Host): readonly Candidate[] =>
-  knownSockets(host).map(({ kind, place, path }) => ({ endpoint: { socketPath: path }, text: path, kind, place }));
+const defaultSockets = (host: Host): readonly EngineCandidate[] =>
+  listKnownSockets(host).map(({ kind, targetName, path }) => ({
+    endpoint: { socketPath: path },
+    text: path,
+    kind,
+    targetName,
+  }));

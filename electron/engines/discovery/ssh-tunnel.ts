@@ -16,7 +16,7 @@ const dockerSocket = '/var/run/docker.sock';
  * so the user's configuration, keys and known hosts apply. It cannot prompt for a password.
  * @throws LabError 'engine/unreachable' with the output of `ssh`
  */
-export function openTunnel(target: SshTarget, env: Environment): Promise<SocketService> {
+export function openSshTunnel(target: SshTarget, env: Environment): Promise<SocketService> {
   const { host, socketPath = dockerSocket } = target;
   return serveSocket({
     name: 'ssh',
@@ -35,7 +35,7 @@ export function openTunnel(target: SshTarget, env: Environment): Promise<SocketS
  * Queries which socket the Docker CLI uses on the remote machine, e.g. that of a rootless engine. Returns null if that
  * fails, e.g. because the CLI is not installed.
  */
-export async function askForSocket(target: SshTarget, env: Environment): Promise<string | null> {
+export async function findRemoteDockerSocket(target: SshTarget, env: Environment): Promise<string | null> {
   const command = `docker context inspect --format '{{.Endpoints.docker.Host}}'`;
   const request = promisify(execFile)('ssh', [...buildSshOptions(target), '--', target.host, command], {
     env: { ...env },

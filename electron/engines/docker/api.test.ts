@@ -58,16 +58,16 @@ it("sends the options of dockerode's calls once, and gives a deadline to those t
       (error: Error) => response.destroy(error),
     );
   };
-  await api.ask(call, (docker) => docker.createContainer({ name: 'a', Image: 'i' }));
-  await api.ask(call, (docker) => docker.getContainer('c').stop({ t: 3 }));
-  await api.ask(call, (docker) => docker.getNetwork('n').disconnect({ Container: 'c' }));
+  await api.withClient(call, (docker) => docker.createContainer({ name: 'a', Image: 'i' }));
+  await api.withClient(call, (docker) => docker.getContainer('c').stop({ t: 3 }));
+  await api.withClient(call, (docker) => docker.getNetwork('n').disconnect({ Container: 'c' }));
   expect(requests).toEqual([
     'POST /containers/create?name=a {"Image":"i"}',
     'POST /containers/c/stop?t=3 ',
     'POST /networks/n/disconnect {"Container":"c"}',
   ]);
   answer = () => undefined;
-  const history = api.ask({ what: 'do it', timeout: 50 }, (docker) => docker.getImage('i').history());
+  const history = api.withClient({ what: 'do it', timeout: 50 }, (docker) => docker.getImage('i').history());
   await expect(history).rejects.toMatchObject({ code: 'engine/unreachable' });
 });
 

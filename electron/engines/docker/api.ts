@@ -5,13 +5,13 @@ import { inspect } from 'node:util';
 import type Docker from 'dockerode';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerAddress } from './address.ts';
-import { EngineFailure, EngineTimeout, toEngineError } from './errors.ts';
+import { EngineHttpError, EngineTimeoutError, toEngineError } from './errors.ts';
 
 type Modem = Docker['modem'];
 type DialOptions = Parameters<Modem['dial']>[0];
 
 /** The options that Quorate adds to a request to the Docker API. */
-export interface CallOptions {
+export interface DockerCallOptions {
   /** What the call does, for error messages, e.g. `start the node`. */
   readonly what: string;
   /** Further HTTP statuses that count as success, beside 200, 201 and 204. */
@@ -24,7 +24,7 @@ export interface CallOptions {
 }
 
 /** One request to the engine's HTTP API. */
-export interface EngineCall extends CallOptions {
+export interface DockerRequest extends DockerCallOptions {
   readonly method: string;
   /** Without version and query, e.g. `/containers/json`. */
   readonly path: string;
@@ -36,7 +36,7 @@ export interface EngineCall extends CallOptions {
 }
 
 /** Engine-specific settings of a `DockerApi` client. */
-export interface EngineService {
+export interface DockerServiceSettings {
   /** The API version, e.g. `1.41`. If absent, the engine uses its newest. */
   readonly version?: string | undefined;
   /** Restarts an engine that Quorate itself runs, when nothing listens on its socket any more. */
@@ -66,7 +66,7 @@ export class DockerApi {
 
   constructor(
     private readonly address: DockerAddress,
-    private readonly service: EngineService = {},
+    private readonly service: DockerServiceSettings = {},
   ) {
     const tls = 'tls' in address ? address.tls : undefined;
     const { skipVerify, ...certificates } = tls ?? {};
@@ -82,7 +82,7 @@ export class DockerApi {
    * dockerode's types describe a recent Docker: an empty list or map can also be null, and a response with a status in
    * `accept` has none of the fields.
    */
-  async ask<T>(options: CallOptions, use: (docker: Docker) => Promise<T>): Promise<T> {
+  async withClient<T>(options: DockerCallOptions, use: (docker: Docker) => Promise<T>): Promise<T> {
     const dial: Modem['dial'] = (request, done) => {
       const call = { ...options, ...toDockerRequest(request) };
       const response = request.isStream === true ? this.stream(call) : this.json<object>(call);
@@ -99,18 +99,18 @@ export class DockerApi {
    * Sends a request that dockerode has no method for, and returns its JSON. Returns an empty object if the response is
    * not JSON: for some calls Docker sends no body, and Podman sends `OK`.
    */
-  async json<T>(call: EngineCall): Promise<T> {
+  async json<T>(call: DockerRequest): Promise<T> {
     const response = await this.#call(call, {});
     return (Buffer.isBuffer(response) ? {} : response) as T;
   }
 
   /** Sends a request and returns the response as a stream. To stop it, use `signal` or destroy it. */
-  async stream(call: EngineCall): Promise<IncomingMessage> {
+  async stream(call: DockerRequest): Promise<IncomingMessage> {
     return (await this.#call(call, { isStream: true })) as IncomingMessage;
   }
 
   /** Sends a request and returns its connection, upgraded to a raw bidirectional stream. */
-  async hijack(call: EngineCall): Promise<Socket> {
+  async hijack(call: DockerRequest): Promise<Socket> {
     const response = await this.#call(call, { hijack: true });
     if (response instanceof Socket) return response;
     throw toEngineError(new Error('the engine did not upgrade the connection'), call.what);
@@ -128,7 +128,7 @@ export class DockerApi {
     this.#agent.destroy();
   }
 
-  async #call(call: EngineCall, kind: CallKind): Promise<unknown> {
+  async #call(call: DockerRequest, kind: CallKind): Promise<unknown> {
     const { revive } = this.service;
     // The engine would redirect such a path, and dockerode then throws outside the call, which crashes the process.
     if (call.path.includes('//')) throw new LabError('engine/not-found', `Cannot ${call.what}: its id is empty.`);
@@ -143,7 +143,7 @@ export class DockerApi {
     }
   }
 
-  async #attempt(call: EngineCall, kind: CallKind): Promise<unknown> {
+  async #attempt(call: DockerRequest, kind: CallKind): Promise<unknown> {
     const { signal } = call;
     const timeoutMs = (call.timeout ?? 30_000) * (this.service.timeoutFactor ?? 1);
     // Loading dockerode can be slow on a busy machine, so it happens before the timer starts.
@@ -158,7 +158,7 @@ export class DockerApi {
       abort.abort();
     };
     const cancel = () => stop(cancelled());
-    const timer = setTimeout(() => stop(new EngineTimeout(call.what, timeoutMs)), timeoutMs);
+    const timer = setTimeout(() => stop(new EngineTimeoutError(call.what, timeoutMs)), timeoutMs);
     signal?.addEventListener('abort', cancel, { once: true });
     try {
       return await new Promise((resolve, reject) => {
@@ -173,7 +173,7 @@ export class DockerApi {
     }
   }
 
-  #request({ method, path, query, body, file, accept = [] }: EngineCall): DialOptions {
+  #request({ method, path, query, body, file, accept = [] }: DockerRequest): DialOptions {
     // Some calls have a version in their path, e.g. those of Podman's own API.
     const { version } = this.service;
     const versioned = version === undefined || /^\/v\d/.test(path) ? path : `/v${version}${path}`;
@@ -191,7 +191,7 @@ export class DockerApi {
 }
 
 /** Checks whether a failed call is safe to retry: it never reached the engine, or it is read-only. */
-function canRetry({ method }: EngineCall, error: unknown): boolean {
+function canRetry({ method }: DockerRequest, error: unknown): boolean {
   const code = error instanceof LabError ? (error.cause as NodeJS.ErrnoException | undefined)?.code : undefined;
   return code === 'ECONNREFUSED' || code === 'ENOENT' || (code === 'ECONNRESET' && method === 'GET');
 }
@@ -200,7 +200,7 @@ function canRetry({ method }: EngineCall, error: unknown): boolean {
  * Converts a dockerode request so that its options go either in the query or in the body. dockerode would send those of
  * a POST in both, and a URL is limited in length.
  */
-function toDockerRequest({ method = 'GET', path, options = {}, file }: DialOptions): Omit<EngineCall, 'what'> {
+function toDockerRequest({ method = 'GET', path, options = {}, file }: DialOptions): Omit<DockerRequest, 'what'> {
   const call = { method, path: path.replace(/\?$/, ''), ...(typeof file === 'object' ? { file } : {}) };
   if (Object.keys(options).length === 0) return call;
   if (path.endsWith('?') && !/^\/(containers|networks|volumes)\/create/.test(path)) return { ...call, query: options };
@@ -244,7 +244,7 @@ function hideFromInspect(value: object): void {
  */
 function toHttpError(error: unknown): unknown {
   if (!(error instanceof Error && 'statusCode' in error && typeof error.statusCode === 'number')) return error;
-  return new EngineFailure(error.statusCode, error.message.replace(/^\(HTTP code \d+\) unexpected - /, ''));
+  return new EngineHttpError(error.statusCode, error.message.replace(/^\(HTTP code \d+\) unexpected - /, ''));
 }
 
 function cancelled(): LabError {

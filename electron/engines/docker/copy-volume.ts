@@ -1,8 +1,8 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 import { Demux } from '../commands/demux.ts';
-import { limit } from './needs.ts';
-import type { SnapshotId } from '../found.ts';
+import { buildUlimit } from './needs.ts';
+import type { SnapshotId } from '../found-resources.ts';
 import { label } from '../labels.ts';
 
 /** How long copying the data of one node may take. LXD has about 25 MB without instances. */
@@ -30,7 +30,7 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
     Target: path,
     ReadOnly: isReadOnly,
   });
-  const { id } = await api.ask({ what, signal }, (docker) =>
+  const { id } = await api.withClient({ what, signal }, (docker) =>
     docker.createContainer({
       Image: copy.image,
       Entrypoint: ['cp', '--archive', '--reflink=auto', '/from/.', '/to/'],
@@ -41,14 +41,14 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
         CapDrop: ['ALL'],
         CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'MKNOD', 'SETFCAP'],
         SecurityOpt: ['no-new-privileges'],
-        Ulimits: [limit('nofile'), limit('nproc')],
+        Ulimits: [buildUlimit('nofile'), buildUlimit('nproc')],
         Mounts: [mount(copy.from, '/from', true), mount(copy.to, '/to', false)],
       },
     }),
   );
   try {
-    await api.ask({ what, signal }, (docker) => docker.getContainer(id).start());
-    const { StatusCode: code } = await api.ask({ what, timeout: copyTimeoutMs, signal }, (docker) =>
+    await api.withClient({ what, signal }, (docker) => docker.getContainer(id).start());
+    const { StatusCode: code } = await api.withClient({ what, timeout: copyTimeoutMs, signal }, (docker) =>
       docker.getContainer(id).wait(),
     );
     if (code !== 0)
@@ -56,7 +56,7 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
         detail: await readLogTail(api, id),
       });
   } finally {
-    await api.ask({ what, accept: [404] }, (docker) => docker.getContainer(id).remove({ force: true }));
+    await api.withClient({ what, accept: [404] }, (docker) => docker.getContainer(id).remove({ force: true }));
   }
 }
 

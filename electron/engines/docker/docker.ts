@@ -1,33 +1,48 @@
 import pLimit from 'p-limit';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
-import type { Ability, Lack } from '../specs.ts';
+import type { EngineAbility, UnsupportedFeature } from '../specs.ts';
 import type { EngineTraits } from '../traits.ts';
 import type { DockerAddress } from './address.ts';
-import { DockerApi, type EngineService } from './api.ts';
+import { DockerApi, type DockerServiceSettings } from './api.ts';
 import { DockerEvents } from './events.ts';
-import { imageFiles } from './export.ts';
-import { wholeFile, wholeFileLimit } from '../../lib/file-end.ts';
-import { copyEndFrom, copyFolderFrom, copyInto, namesIn } from './files.ts';
+import { openImageFiles } from './export.ts';
+import { requireWholeFile, maxWholeFileBytes } from '../../lib/file-end.ts';
+import { copyEndFrom, copyFolderFrom, copyInto, listContainerFolder } from './files.ts';
 import { copyLargeInto } from './large-file.ts';
-import { readEngine, type EngineFacts } from './health.ts';
+import { readEngineFacts, type EngineFacts } from './health.ts';
 import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './images.ts';
-import { dockerLines } from './lines.ts';
-import { inspectNode, list } from './list.ts';
-import { connect, createNetwork, disconnect, listNetworks, removeNetwork, subnets } from './networks.ts';
-import { createNode, kill, pause, removeNode, start, stop, unpause } from './nodes.ts';
-import { Pauses } from './pauses.ts';
-import { dockerSessions } from './sessions.ts';
+import { createDockerCommandLines } from './command-lines.ts';
+import { inspectNode, listDockerResources } from './list.ts';
+import {
+  connectContainer,
+  createNetwork,
+  disconnectContainer,
+  listNetworks,
+  removeNetwork,
+  listDockerSubnets,
+} from './networks.ts';
+import {
+  createNode,
+  killDockerNode,
+  pauseDockerNode,
+  removeNode,
+  startDockerNode,
+  stopDockerNode,
+  unpauseDockerNode,
+} from './nodes.ts';
+import { PauseCoordinator } from './pause-coordinator.ts';
+import { createDockerSessions } from './sessions.ts';
 import { SidecarLinks } from './sidecars/links.ts';
-import { dockerSidecars } from './sidecars/sidecars.ts';
-import { lackOf, refuseLacking } from '../lacks.ts';
+import { createDockerSidecars } from './sidecars/sidecars.ts';
+import { findUnsupportedFeature, assertEngineSupports } from '../unsupported-features.ts';
 import { NodeAgents } from '../commands/agents.ts';
-import { attach } from '../commands/attach.ts';
-import { exec } from '../commands/exec.ts';
-import { staggered } from './staggered.ts';
-import { Stats } from './stats.ts';
-import { beginSnapshot, listSnapshots, noteSnapshot, removeSnapshot, saveNode } from './snapshots.ts';
-import { removeVolume, volumes } from './volumes.ts';
+import { attachToCommand } from '../commands/attach.ts';
+import { execInNode } from '../commands/exec.ts';
+import { createStaggeredScheduler } from './staggered.ts';
+import { ContainerStatsReader } from './stats.ts';
+import { beginSnapshot, listSnapshots, markSnapshotOperation, removeSnapshot, saveNode } from './snapshots.ts';
+import { removeVolume, listLabVolumes } from './volumes.ts';
 
 export interface DockerEngineOptions {
   readonly address: DockerAddress;
@@ -38,9 +53,9 @@ export interface DockerEngineOptions {
   readonly cli?: string;
   /** False for an engine on another machine. */
   readonly isLocal?: boolean;
-  readonly service?: EngineService;
+  readonly service?: DockerServiceSettings;
   /** The unsupported features that discovery found. Each health check refreshes them. */
-  readonly lacks?: readonly Lack[];
+  readonly lacks?: readonly UnsupportedFeature[];
   /** Reads the arguments for image builds, e.g. the proxies. */
   readonly buildArguments?: () => Promise<Readonly<Record<string, string>>>;
 }
@@ -64,17 +79,17 @@ const startGapMs = 50;
 export function createDockerEngine(options: DockerEngineOptions): Engine {
   const { kind, buildArguments = () => Promise.resolve({}) } = options;
   const api = new DockerApi(options.address, options.service);
-  const pauses = new Pauses(api);
-  const sessions = dockerSessions(api, pauses);
+  const pauses = new PauseCoordinator(api);
+  const sessions = createDockerSessions(api, pauses);
   const agents = new NodeAgents(sessions);
   const events = new DockerEvents(api);
-  const stats = new Stats(api);
+  const stats = new ContainerStatsReader(api);
   const limitRemovals = pLimit(maxConcurrentRemovals);
-  const staggerStart = staggered(startGapMs);
+  const staggerStart = createStaggeredScheduler(startGapMs);
   let traits = buildTraits(options, options.lacks);
   const links = new SidecarLinks(api, kind, () => traits);
-  const assertSupported = (...required: readonly Ability[]) => refuseLacking({ traits }, required);
-  const isSupported = (ability: Ability) => lackOf({ traits }, [ability]) === undefined;
+  const assertSupported = (...required: readonly EngineAbility[]) => assertEngineSupports({ traits }, required);
+  const isSupported = (ability: EngineAbility) => findUnsupportedFeature({ traits }, [ability]) === undefined;
   return {
     get traits() {
       return traits;
@@ -92,7 +107,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       build: async (source, onLine, signal) => buildImage(api, await buildArguments(), source, onLine, signal),
       remove: (tag) => removeImage(api, tag),
       list: () => listImages(api),
-      files: (tag) => imageFiles(api, tag),
+      files: (tag) => openImageFiles(api, tag),
     },
     networks: {
       create: async (spec, signal) => {
@@ -100,7 +115,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
         return createNetwork(api, kind, spec, signal);
       },
       remove: (name) => removeNetwork(api, name),
-      subnets: () => subnets(api),
+      subnets: () => listDockerSubnets(api),
       list: () => listNetworks(api),
     },
     nodes: {
@@ -113,44 +128,44 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
         };
         return createNode(api, kind, { ...spec, ...supportedSettings }, signal);
       },
-      start: (id, onCommand) => staggerStart(() => links.startNode(id, () => start(api, id), onCommand)),
-      stop: (id, graceSeconds) => stop(api, id, graceSeconds),
-      kill: (id) => kill(api, id),
+      start: (id, onCommand) => staggerStart(() => links.startNode(id, () => startDockerNode(api, id), onCommand)),
+      stop: (id, graceSeconds) => stopDockerNode(api, id, graceSeconds),
+      kill: (id) => killDockerNode(api, id),
       pause: async (id) => {
         assertSupported('pause');
-        return pauses.pause(id, () => pause(api, id));
+        return pauses.pause(id, () => pauseDockerNode(api, id));
       },
-      unpause: (id) => unpause(api, id),
+      unpause: (id) => unpauseDockerNode(api, id),
       remove: async (id, removal) => {
         await links.releaseNode(id, removal?.keepVolumes === true);
         await limitRemovals(() => removeNode(api, id, removal));
       },
-      connect: (id, network, address) => connect(api, id, network, address),
-      disconnect: (id, network) => disconnect(api, id, network),
+      connect: (id, network, address) => connectContainer(api, id, network, address),
+      disconnect: (id, network) => disconnectContainer(api, id, network),
     },
     links,
-    sidecars: dockerSidecars(api, kind),
-    volumes: { list: (lab) => volumes(api, lab), remove: (name) => removeVolume(api, name) },
+    sidecars: createDockerSidecars(api, kind),
+    volumes: { list: (lab) => listLabVolumes(api, lab), remove: (name) => removeVolume(api, name) },
     snapshots: {
       begin: (snapshot, record) => beginSnapshot(api, snapshot, record),
       save: (id, snapshot, signal) => saveNode(api, id, snapshot, signal),
       list: (lab, listOptions) => listSnapshots(api, lab, listOptions),
       remove: (snapshot) => removeSnapshot(api, kind, snapshot),
-      note: (snapshot, work) => noteSnapshot(api, snapshot, work),
+      markOperation: (snapshot, work) => markSnapshotOperation(api, snapshot, work),
     },
 
-    exec: (id, command, execOptions) => exec({ sessions, agents }, id, command, execOptions),
-    attach: (id, command, attachOptions) => attach({ sessions, agents }, id, command, attachOptions),
+    exec: (id, command, execOptions) => execInNode({ sessions, agents }, id, command, execOptions),
+    attach: (id, command, attachOptions) => attachToCommand({ sessions, agents }, id, command, attachOptions),
     copyInto: (id, files) => copyInto(api, id, files),
     // For a remote engine the network is the bottleneck, so this method would be no faster.
     copyLargeInto: async (id, file, signal) => options.isLocal !== false && copyLargeInto(api, id, file, signal),
-    copyFrom: async (id, path) => wholeFile(await copyEndFrom(api, id, path, wholeFileLimit), path),
+    copyFrom: async (id, path) => requireWholeFile(await copyEndFrom(api, id, path, maxWholeFileBytes), path),
     copyEndFrom: (id, path, maxBytes) => copyEndFrom(api, id, path, maxBytes),
-    namesIn: (id, path) => namesIn(api, id, path),
+    listFolder: (id, path) => listContainerFolder(api, id, path),
     copyFolderFrom: (id, path) => copyFolderFrom(api, id, path),
 
-    list: (lab) => list(api, kind, lab),
-    look: (id) => inspectNode(api, id),
+    list: (lab) => listDockerResources(api, kind, lab),
+    inspectNode: (id) => inspectNode(api, id),
     events: (onEvent, onEnd, signal) => events.follow(onEvent, onEnd, signal),
     stats: async (id) => {
       // The cgroup memory controller both limits and measures memory. Without it, the engine would report 0.
@@ -164,8 +179,11 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
   };
 }
 
-function buildTraits({ kind, cli = kind }: DockerEngineOptions, lacks: readonly Lack[] = []): EngineTraits {
-  const lines = dockerLines(cli, lacks);
+function buildTraits(
+  { kind, cli = kind }: DockerEngineOptions,
+  lacks: readonly UnsupportedFeature[] = [],
+): EngineTraits {
+  const lines = createDockerCommandLines(cli, lacks);
   const traits = { kind, cli, lines, script: lines, hasSidecars: true as const };
   if (lacks.length === 0) return traits;
   const isUnlimited = lacks.some(({ abilities }) => abilities.includes('memory-limit'));
@@ -177,7 +195,7 @@ async function checkHealth(
   { kind, text = kind, isLocal = true }: DockerEngineOptions,
 ): Promise<Pick<EngineFacts, 'health' | 'lacks'>> {
   try {
-    return await readEngine(api, { tried: [`${text}: responds`], isLocal });
+    return await readEngineFacts(api, { tried: [`${text}: responds`], isLocal });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     const health: EngineFacts['health'] = {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
-import { EngineFailure, toEngineError } from './errors.ts';
+import { EngineHttpError, toEngineError } from './errors.ts';
 
-const answer = (status: number, message: string) => new EngineFailure(status, JSON.stringify({ message }));
+const answer = (status: number, message: string) => new EngineHttpError(status, JSON.stringify({ message }));
 
 /** Recorded messages of Docker 20.10.24 and Podman 4.3.1. */
 const recorded: readonly (readonly [string, number, string])[] = [

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 
 /** A response whose HTTP status is not a success. */
-export class EngineFailure extends Error {
+export class EngineHttpError extends Error {
   /** @param body e.g. `{"message":"Conflict. …"}` */
   constructor(
     readonly status: number,
@@ -12,7 +12,7 @@ export class EngineFailure extends Error {
 }
 
 /** The error for a request that timed out. */
-export class EngineTimeout extends LabError {
+export class EngineTimeoutError extends LabError {
   /** @param what what the request does, e.g. `start the node` */
   constructor(what: string, timeoutMs: number) {
     super('engine/unreachable', `The container engine did not respond within ${timeoutMs / 1000} s (${what}).`);
@@ -33,7 +33,7 @@ export function toEngineError(thrown: unknown, what: string, subnet?: string): L
   const error: NodeJS.ErrnoException = thrown instanceof Error ? thrown : new Error(String(thrown));
   const detail = error.message;
   const options = { cause: thrown, detail };
-  if (!(error instanceof EngineFailure)) {
+  if (!(error instanceof EngineHttpError)) {
     const { code } = error;
     if (code === 'EACCES' || code === 'EPERM') {
       return new LabError('engine/denied', 'You do not have permission to use the container engine.', options);

@@ -1,4 +1,4 @@
-import type { EngineEvent } from '../found.ts';
+import type { EngineEvent } from '../found-resources.ts';
 import type { DockerApi } from './api.ts';
 import { inspectNode } from './list.ts';
 import { listNetworks } from './networks.ts';

@@ -10,12 +10,12 @@ const staleAfterMs = 15 * 60_000;
  * Implements `EngineImages.files`: inspects an image and offers its root file system as a tar stream.
  * @throws LabError 'image/unavailable'
  */
-export async function imageFiles(api: DockerApi, tag: string): Promise<ImageFiles> {
+export async function openImageFiles(api: DockerApi, tag: string): Promise<ImageFiles> {
   const {
     Id: id,
     Architecture: architecture,
     Config: config,
-  } = await api.ask({ what: `inspect the image ${tag}` }, (docker) => docker.getImage(tag).inspect());
+  } = await api.withClient({ what: `inspect the image ${tag}` }, (docker) => docker.getImage(tag).inspect());
   return { id, architecture, config, writeTo: (target, signal) => exportTo(api, tag, target, signal) };
 }
 
@@ -31,7 +31,7 @@ async function exportTo(
 ): Promise<void> {
   const what = `export the image ${tag}`;
   await removeLeftovers(api);
-  const { id } = await api.ask({ what, signal }, (docker) =>
+  const { id } = await api.withClient({ what, signal }, (docker) =>
     docker.createContainer({
       Image: tag,
       Cmd: ['true'],
@@ -40,18 +40,18 @@ async function exportTo(
     }),
   );
   try {
-    await pipeline(await api.ask({ what, signal }, (docker) => docker.getContainer(id).export()), target);
+    await pipeline(await api.withClient({ what, signal }, (docker) => docker.getContainer(id).export()), target);
   } finally {
-    await api.ask({ what, accept: [404] }, (docker) => docker.getContainer(id).remove());
+    await api.withClient({ what, accept: [404] }, (docker) => docker.getContainer(id).remove());
   }
 }
 
 async function removeLeftovers(api: DockerApi): Promise<void> {
   const what = 'remove a container that was left behind';
-  const containers = await api.ask({ what }, (docker) =>
+  const containers = await api.withClient({ what }, (docker) =>
     docker.listContainers({ all: true, filters: { label: [label.exported] } }),
   );
   for (const { Id: id, Created: created } of containers)
     if (Date.now() - created * 1000 > staleAfterMs)
-      await api.ask({ what, accept: [404, 409] }, (docker) => docker.getContainer(id).remove());
+      await api.withClient({ what, accept: [404, 409] }, (docker) => docker.getContainer(id).remove());
 }

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 import type { FileEnd } from '../../lib/file-end.ts';
-import { firstTarFile, packTar, tarFolder, tarNames } from '../../lib/tar.ts';
+import { readFirstTarFile, packTar, readTarFolder, listTarFolder } from '../../lib/tar.ts';
 
 /**
  * Writes files owned by root into a container, and creates missing folders. Works even while the node is stopped.
@@ -25,7 +25,7 @@ export async function copyInto(
       mode,
     })),
   );
-  await api.ask({ what: 'write files into the node' }, (docker) =>
+  await api.withClient({ what: 'write files into the node' }, (docker) =>
     docker.getContainer(id).putArchive(archive, { path: '/' }),
   );
 }
@@ -36,7 +36,7 @@ export async function copyInto(
  */
 export async function copyEndFrom(api: DockerApi, id: string, path: string, maxBytes: number): Promise<FileEnd | null> {
   const archive = await downloadArchive(api, id, path);
-  return archive === null ? null : firstTarFile(archive, maxBytes);
+  return archive === null ? null : readFirstTarFile(archive, maxBytes);
 }
 
 /** Reads the regular files directly in a container's folder, keyed by name. Returns null if the path does not exist. */
@@ -44,14 +44,14 @@ export const copyFolderFrom = (
   api: DockerApi,
   id: string,
   path: string,
-): Promise<ReadonlyMap<string, Uint8Array> | null> => readFolder(api, id, path, tarFolder);
+): Promise<ReadonlyMap<string, Uint8Array> | null> => readFolder(api, id, path, readTarFolder);
 
 /**
  * Lists the entries of a container's folder, or returns null if the path does not exist. The engine transfers
  * everything below the folder.
  */
-export const namesIn = (api: DockerApi, id: string, path: string): Promise<readonly string[] | null> =>
-  readFolder(api, id, path, tarNames);
+export const listContainerFolder = (api: DockerApi, id: string, path: string): Promise<readonly string[] | null> =>
+  readFolder(api, id, path, listTarFolder);
 
 async function readFolder<T>(
   api: DockerApi,
@@ -69,7 +69,9 @@ async function readFolder<T>(
 /** Downloads a file or folder as a tar stream. Returns null if the path does not exist. */
 async function downloadArchive(api: DockerApi, id: string, path: string): Promise<NodeJS.ReadableStream | null> {
   try {
-    return await api.ask({ what: 'read a file of the node' }, (docker) => docker.getContainer(id).getArchive({ path }));
+    return await api.withClient({ what: 'read a file of the node' }, (docker) =>
+      docker.getContainer(id).getArchive({ path }),
+    );
   } catch (error) {
     if (
       error instanceof LabError &&

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { forwardingLacks } from './forwarding.ts';
+import { detectForwardingProblems } from './forwarding.ts';
 
 const notes = (bridged: string | null, chain: string | null, nftables = false) =>
-  forwardingLacks({
+  detectForwardingProblems({
     bridged: () => Promise.resolve(bridged),
     rules: () => Promise.resolve(chain),
     usesNftables: () => Promise.resolve(nftables),

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { promisify } from 'node:util';
-import type { Lack } from '../specs.ts';
+import type { UnsupportedFeature } from '../specs.ts';
 
 /** Reads the packet filter of this machine. Tests pass their own. */
 export interface PacketFilter {
@@ -62,7 +62,9 @@ function collectChainRules(allRules: string, chain: string): string {
  *   FORWARD, so nodes cannot reach external networks either (github.com/containers/netavark issue 977).
  * @returns at most one entry, which has no abilities and no fix if the rules could not be read
  */
-export async function forwardingLacks(filter: PacketFilter = thisMachine): Promise<readonly Lack[]> {
+export async function detectForwardingProblems(
+  filter: PacketFilter = thisMachine,
+): Promise<readonly UnsupportedFeature[]> {
   const [bridged, usesNftables] = await Promise.all([filter.bridged(), filter.usesNftables()]);
   const filtersBridges = bridged?.trim() === '1';
   if (!filtersBridges && !usesNftables) return [];

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { DockerApi } from './api.ts';
-import { readEngine, selinuxLacks } from './health.ts';
+import { readEngineFacts, detectSelinuxProblems } from './health.ts';
 
 /** Security options as reported by Docker 26.1 on Debian 13 and by Docker 20.10 without AppArmor. */
 const answers = (options: readonly string[] | null): DockerApi =>
@@ -18,7 +18,7 @@ it.each([
   [['name=seccomp,profile=default'], undefined],
   [null, undefined],
 ])('reports whether the engine uses AppArmor, given the options %o', async (options, appArmor) => {
-  const { health } = await readEngine(answers(options), { tried: [], isLocal: false });
+  const { health } = await readEngineFacts(answers(options), { tried: [], isLocal: false });
   expect(health).toMatchObject({ state: 'ready', engine: 'docker', cores: 2, memoryMiB: 2978 });
   expect(health.appArmor).toBe(appArmor);
 });
@@ -33,12 +33,12 @@ it.each([
     asked.push(path);
     return Promise.resolve((path === '/version' ? { Version: '1', ...version } : { NCPU: 1, MemTotal: 0 }) as T);
   };
-  expect((await readEngine({ json }, { tried: [], isLocal: false })).apiVersion).toBe(expected);
+  expect((await readEngineFacts({ json }, { tried: [], isLocal: false })).apiVersion).toBe(expected);
   expect(asked).toEqual(['/version', `/v${expected}/info`]);
 });
 
 const lacks = (value: string | null, enforce = '1') =>
-  selinuxLacks((file) => Promise.resolve(file === 'enforce' ? enforce : value));
+  detectSelinuxProblems((file) => Promise.resolve(file === 'enforce' ? enforce : value));
 
 it('reports that SELinux keeps devices from containers, with the command that allows them', async () => {
   expect(await lacks('0 0')).toMatchObject([

@@ -2,10 +2,15 @@ import { hostname } from 'node:os';
 import { readFile } from 'node:fs/promises';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import type { DockerApi } from './api.ts';
-import { ipv6Lacks, lacksOf, tunProblem, type EngineSetUp } from './lacks.ts';
-import { forwardingLacks } from './forwarding.ts';
-import { notesOf } from '../lacks.ts';
-import type { Lack } from '../specs.ts';
+import {
+  detectIpv6Problems,
+  listUnsupportedFeatures,
+  findTunProblem,
+  type ContainerEngineSetup,
+} from './unsupported-features.ts';
+import { detectForwardingProblems } from './forwarding.ts';
+import { buildHealthNotes } from '../unsupported-features.ts';
+import type { UnsupportedFeature } from '../specs.ts';
 
 interface VersionResponse {
   readonly Version: string;
@@ -46,7 +51,7 @@ interface PodmanInfoResponse {
 export interface EngineFacts {
   readonly health: EngineHealth;
   /** The unsupported features, each of which is also a note in `health`. */
-  readonly lacks: readonly Lack[];
+  readonly lacks: readonly UnsupportedFeature[];
   /** Identifies the engine, whichever socket it is reached through. */
   readonly identity: string;
   /** The API version to use, e.g. `1.41`. */
@@ -63,7 +68,7 @@ const selinuxSetting = 'container_use_devices';
  * @param options `isLocal`: whether it runs on this machine, so that problems of this machine affect its nodes
  * @throws LabError 'engine/unreachable' | 'engine/denied', within 12 s
  */
-export async function readEngine(
+export async function readEngineFacts(
   api: Pick<DockerApi, 'json'>,
   { tried, isLocal }: { readonly tried: readonly string[]; readonly isLocal: boolean },
 ): Promise<EngineFacts> {
@@ -87,15 +92,15 @@ export async function readEngine(
   const rootless = hasSecurityOption('rootless') || info.Rootless === true;
   const affectsNodes = isLocal && process.platform === 'linux';
   const title = podman ? 'Podman' : 'Docker';
-  const tun = affectsNodes && rootless ? await tunProblem() : null;
+  const tun = affectsNodes && rootless ? await findTunProblem() : null;
   // A local socket can also lead into a virtual machine or a container, which has its own firewall and SELinux policy.
   // Matching host names rule that out.
   const sharesRules = affectsNodes && info.Name === hostname();
   const lacks = [
-    ...(sharesRules && podman && !rootless ? await forwardingLacks() : []),
-    ...(sharesRules && hasSecurityOption('selinux') ? await selinuxLacks() : []),
-    ...(sharesRules ? await ipv6Lacks() : []),
-    ...lacksOf({
+    ...(sharesRules && podman && !rootless ? await detectForwardingProblems() : []),
+    ...(sharesRules && hasSecurityOption('selinux') ? await detectSelinuxProblems() : []),
+    ...(sharesRules ? await detectIpv6Problems() : []),
+    ...listUnsupportedFeatures({
       title,
       rootless,
       tun,
@@ -114,12 +119,12 @@ export async function readEngine(
     tried,
     message: `${title} ${version.Version} is ready.`,
     fix: '',
-    ...notesOf(lacks),
+    ...buildHealthNotes(lacks),
   };
   return { health, lacks, identity, apiVersion };
 }
 
-type EngineSpecificSetup = Omit<EngineSetUp, 'title' | 'rootless' | 'tun'>;
+type EngineSpecificSetup = Omit<ContainerEngineSetup, 'title' | 'rootless' | 'tun'>;
 
 const readDockerSetup = (info: InfoResponse): EngineSpecificSetup => ({
   hasCgroups: info.CgroupDriver !== 'none',
@@ -152,10 +157,10 @@ function chooseVersion({ ApiVersion: newest, MinAPIVersion: oldest }: VersionRes
  * @param read reads a file in `/sys/fs/selinux`, or returns null if it is missing. `enforce` is `0` if denials are only
  *   logged, and a boolean has the format `CURRENT PENDING`
  */
-export async function selinuxLacks(
+export async function detectSelinuxProblems(
   read: (file: string) => Promise<string | null> = (file) =>
     readFile(`/sys/fs/selinux/${file}`, 'utf8').catch(() => null),
-): Promise<readonly Lack[]> {
+): Promise<readonly UnsupportedFeature[]> {
   const [enforce, allowed] = await Promise.all([read('enforce'), read(`booleans/${selinuxSetting}`)]);
   if (enforce?.startsWith('0') === true || allowed?.startsWith('0') !== true) return [];
   return [

@@ -7,7 +7,7 @@ import { Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
 import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { allImages } from './images.ts';
+import { listImagesWithRetry } from './images.ts';
 import { createDockerEngine } from './docker.ts';
 
 /** An engine that fails to list images so many times. */
@@ -19,9 +19,11 @@ function engine(failures: number, code: LabError['code'] = 'image/unavailable') 
 }
 
 test('lists images again if one was removed meanwhile, and gives up in the end', async () => {
-  expect(await allImages(engine(2))).toEqual(['ovn']);
-  await expect(allImages(engine(99))).rejects.toMatchObject({ code: 'image/unavailable' });
-  await expect(allImages(engine(1, 'engine/unreachable'))).rejects.toMatchObject({ code: 'engine/unreachable' });
+  expect(await listImagesWithRetry(engine(2))).toEqual(['ovn']);
+  await expect(listImagesWithRetry(engine(99))).rejects.toMatchObject({ code: 'image/unavailable' });
+  await expect(listImagesWithRetry(engine(1, 'engine/unreachable'))).rejects.toMatchObject({
+    code: 'engine/unreachable',
+  });
 });
 
 const { signal } = new AbortController();

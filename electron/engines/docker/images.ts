@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { ImageInfo } from 'dockerode';
 import { LabError } from '../../../shared/errors.ts';
 import type { ImageSource } from '../engine.ts';
-import type { FoundImage } from '../found.ts';
+import type { FoundImage } from '../found-resources.ts';
 import type { DockerApi } from './api.ts';
 import { label } from '../labels.ts';
 
@@ -22,7 +22,7 @@ const logLines = 40;
 
 /** Checks whether the Docker or Podman engine has an image with this tag. */
 export async function hasImage(api: DockerApi, tag: string): Promise<boolean> {
-  const response = await api.ask({ what: `inspect the image ${tag}`, accept: [404] }, (docker) =>
+  const response = await api.withClient({ what: `inspect the image ${tag}`, accept: [404] }, (docker) =>
     docker.getImage(tag).inspect(),
   );
   return response.Id !== undefined;
@@ -40,7 +40,7 @@ export async function pullImage(
 ): Promise<void> {
   const [fromImage, version] = splitTag(tag);
   try {
-    const stream = await api.ask({ what: `pull the image ${tag}`, signal }, (docker) =>
+    const stream = await api.withClient({ what: `pull the image ${tag}`, signal }, (docker) =>
       docker.createImage({ fromImage, tag: version }),
     );
     await readProgress(stream, signal, (line) => {
@@ -61,7 +61,7 @@ export async function pullImage(
 /** Creates an image with one layer from the tar of a root file system. */
 export async function importImage(api: DockerApi, source: ImageSource, signal: AbortSignal): Promise<void> {
   // Podman 4.3 ignores the parameter `tag` and uses `latest`. Both engines accept the tag as part of the name.
-  const stream = await api.ask({ what: `import the image ${source.tag}`, timeout: 600_000, signal }, (docker) =>
+  const stream = await api.withClient({ what: `import the image ${source.tag}`, timeout: 600_000, signal }, (docker) =>
     docker.importImage(source.tar, { repo: source.tag }),
   );
   await readProgress(stream, signal, () => undefined);
@@ -86,7 +86,7 @@ export async function buildImage(
     onLine(line);
   };
   try {
-    const stream = await api.ask({ what: `build the image ${source.tag}`, timeout: 120_000, signal }, (docker) =>
+    const stream = await api.withClient({ what: `build the image ${source.tag}`, timeout: 120_000, signal }, (docker) =>
       docker.buildImage(source.tar, {
         t: source.tag,
         rm: true,
@@ -110,20 +110,20 @@ export async function buildImage(
 
 /** Removes an image. Succeeds if there is no such image. @throws LabError 'engine/conflict' while a node uses it */
 export async function removeImage(api: DockerApi, tag: string): Promise<void> {
-  await api.ask({ what: `remove the image ${tag}`, accept: [404] }, (docker) => docker.getImage(tag).remove());
+  await api.withClient({ what: `remove the image ${tag}`, accept: [404] }, (docker) => docker.getImage(tag).remove());
 }
 
 /** How often listing images is attempted. */
 const maxListAttempts = 5;
 
 /** Lists images, with retries: Docker 20.10 fails with `No such image` if one is removed during the listing. */
-export async function allImages(
-  api: Pick<DockerApi, 'ask'>,
+export async function listImagesWithRetry(
+  api: Pick<DockerApi, 'withClient'>,
   filters?: Record<string, string[]>,
 ): Promise<readonly ImageInfo[]> {
   for (let retriesLeft = maxListAttempts - 1; ; retriesLeft--) {
     try {
-      return await api.ask({ what: 'list images' }, (docker) =>
+      return await api.withClient({ what: 'list images' }, (docker) =>
         docker.listImages(filters === undefined ? {} : { filters }),
       );
     } catch (error) {
@@ -138,8 +138,8 @@ export async function allImages(
  */
 export async function listImages(api: DockerApi): Promise<readonly FoundImage[]> {
   const [images, containers] = await Promise.all([
-    allImages(api),
-    api.ask({ what: 'list containers' }, (docker) => docker.listContainers({ all: true })),
+    listImagesWithRetry(api),
+    api.withClient({ what: 'list containers' }, (docker) => docker.listContainers({ all: true })),
   ]);
   const stripDigestPrefix = (id: string) => id.replace(/^sha256:/, '');
   const toQuorateTag = (tag: string | undefined) =>

@@ -1,18 +1,18 @@
 import { expect, it } from 'vitest';
 import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
-import type { EngineCall } from './api.ts';
-import { EngineTimeout } from './errors.ts';
-import { list } from './list.ts';
+import type { DockerRequest } from './api.ts';
+import { EngineTimeoutError } from './errors.ts';
+import { listDockerResources } from './list.ts';
 import { label } from '../labels.ts';
 
 it('lists a node as unreachable if Docker hangs for its container', async () => {
   const Labels = { [label.lab]: 'a', [label.node]: 'node-1' };
-  const json = async ({ path, what }: EngineCall) => {
-    if (path === '/containers/hung/json') throw new EngineTimeout(what, 30_000);
+  const json = async ({ path, what }: DockerRequest) => {
+    if (path === '/containers/hung/json') throw new EngineTimeoutError(what, 30_000);
     const listed = { Id: 'hung', Names: ['/a-node-1'], Created: 5, Labels, NetworkSettings: { Networks: {} } };
     return path === '/containers/json' ? [listed] : [];
   };
-  expect(await list(scriptedDocker(json), 'docker')).toMatchObject({
+  expect(await listDockerResources(scriptedDocker(json), 'docker')).toMatchObject({
     nodes: [{ name: 'a-node-1', lab: 'a', node: 'node-1', state: 'unreachable', createdAt: 5000 }],
     missing: [],
   });

@@ -2,14 +2,14 @@ import type { ContainerInfo, ContainerInspectInfo, NetworkInfo } from 'dockerode
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeState } from '../../../shared/model/node.ts';
-import type { Found, FoundNode } from '../found.ts';
+import type { FoundResources, FoundNode } from '../found-resources.ts';
 import type { DockerApi } from './api.ts';
-import { EngineTimeout } from './errors.ts';
+import { EngineTimeoutError } from './errors.ts';
 import { listNetworks } from './networks.ts';
-import { label, addressesIn } from '../labels.ts';
+import { label, parseAddressLabel } from '../labels.ts';
 import { listSidecars } from './sidecars/containers.ts';
-import { withHeldLinks } from '../link-program.ts';
-import { readHeld } from './sidecars/held-links.ts';
+import { addLinksToNetworks } from '../link-program.ts';
+import { readSidecarFaults } from './sidecars/sidecar-faults.ts';
 
 /** The fields that Quorate reads from the inspection of a container. */
 interface InspectedContainer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 'Created'> {
@@ -26,15 +26,18 @@ interface InspectedContainer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 
  * Lists the nodes, in any state, and the networks of one lab or all labs. If the engine fails, that is reported in
  * `missing`.
  */
-export async function list(api: DockerApi, engine: string, lab?: string): Promise<Found> {
+export async function listDockerResources(api: DockerApi, engine: string, lab?: string): Promise<FoundResources> {
   try {
     const [nodes, networks, sidecars] = await Promise.all([
       listNodes(api, lab),
       listNetworks(api, lab),
       listSidecars(api, lab),
     ]);
-    const held = (await readHeld(api, sidecars, nodes)).map(({ sidecar, links }) => ({ lab: sidecar.lab, links }));
-    return { nodes, networks: withHeldLinks({ networks, nodes }, held), missing: [] };
+    const held = (await readSidecarFaults(api, sidecars, nodes)).map(({ sidecar, links }) => ({
+      lab: sidecar.lab,
+      links,
+    }));
+    return { nodes, networks: addLinksToNetworks({ networks, nodes }, held), missing: [] };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return { nodes: [], networks: [], missing: [`${engine}: ${error.message}`] };
@@ -44,7 +47,9 @@ export async function list(api: DockerApi, engine: string, lab?: string): Promis
 /** Lists the nodes of one lab or all labs, in any state, sorted by name. */
 export async function listNodes(api: DockerApi, lab?: string): Promise<readonly FoundNode[]> {
   const filters = { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] };
-  const listed = await api.ask({ what: 'list nodes' }, (docker) => docker.listContainers({ all: true, filters }));
+  const listed = await api.withClient({ what: 'list nodes' }, (docker) =>
+    docker.listContainers({ all: true, filters }),
+  );
   const nodes = await Promise.all(listed.map((one) => inspectListed(api, one)));
   return nodes.filter((node) => node !== null).sort((a, b) => compareNames(a.name, b.name));
 }
@@ -57,7 +62,7 @@ async function inspectListed(api: DockerApi, listed: ContainerInfo): Promise<Fou
   try {
     return await inspectNode(api, listed.Id);
   } catch (error) {
-    if (!(error instanceof EngineTimeout)) throw error;
+    if (!(error instanceof EngineTimeoutError)) throw error;
     return readNode({
       ...listed,
       Name: listed.Names[0] ?? '',
@@ -72,7 +77,7 @@ async function inspectListed(api: DockerApi, listed: ContainerInfo): Promise<Fou
 /** Inspects one node. Returns null if it is gone or was not created by Quorate. */
 export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode | null> {
   try {
-    return readNode(await api.ask({ what: 'inspect the node' }, (docker) => docker.getContainer(id).inspect()));
+    return readNode(await api.withClient({ what: 'inspect the node' }, (docker) => docker.getContainer(id).inspect()));
   } catch (error) {
     if (error instanceof LabError && error.code === 'engine/not-found') return null;
     throw error;
@@ -92,7 +97,7 @@ function readNode(container: InspectedContainer): FoundNode | null {
   // container has never run.
   const state = containerState === 'created' && labels[label.idle] !== undefined ? 'stopped' : containerState;
   const name = container.Name.replace(/^\//, '');
-  const addresses = addressesIn(labels);
+  const addresses = parseAddressLabel(labels);
   const networks = Object.entries(container.NetworkSettings.Networks ?? {});
   const macs = networks.flatMap(([network, endpoint]) =>
     endpoint?.MacAddress ? [[network, endpoint.MacAddress] as const] : [],

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { Need } from '../specs.ts';
-import { needsConfig, needsWords } from './needs.ts';
+import type { NodeCapability } from '../specs.ts';
+import { buildCapabilityConfig, buildCapabilityArgs } from './needs.ts';
 
-const clustering: readonly Need[] = ['net-admin', 'net-settings', 'all-files', 'other-users'];
+const clustering: readonly NodeCapability[] = ['net-admin', 'net-settings', 'all-files', 'other-users'];
 const tables = (path: string) => /^\/proc\/sys\/(?!net)/.test(path);
 
 interface Config {
@@ -14,18 +14,18 @@ interface Config {
 
 it('grants nothing to a node without needs', () => {
   for (const kind of ['docker', 'podman'] as const) {
-    expect(needsConfig([], kind)).toEqual({
+    expect(buildCapabilityConfig([], kind)).toEqual({
       CapDrop: ['ALL'],
       CapAdd: [],
       Devices: [],
       SecurityOpt: ['no-new-privileges'],
     });
-    expect(needsWords([], kind).join(' ')).toBe('--cap-drop ALL --security-opt no-new-privileges');
+    expect(buildCapabilityArgs([], kind).join(' ')).toBe('--cap-drop ALL --security-opt no-new-privileges');
   }
 });
 
 it("makes the node's network settings writable, but no settings of the host", () => {
-  const docker = needsConfig(clustering, 'docker') as Config;
+  const docker = buildCapabilityConfig(clustering, 'docker') as Config;
   expect(docker.CapAdd).toEqual(['NET_ADMIN', 'CHOWN', 'DAC_OVERRIDE', 'SETUID', 'SETGID', 'KILL']);
   // With the engine's default profile, writing fails on a host with AppArmor: `…/disable_ipv6: permission denied`.
   expect(docker.SecurityOpt).toEqual(['no-new-privileges', 'apparmor=unconfined']);
@@ -33,7 +33,7 @@ it("makes the node's network settings writable, but no settings of the host", ()
   expect(docker.ReadonlyPaths).toEqual(expect.arrayContaining(['/proc/sysrq-trigger', '/proc/sys/kernel']));
   expect(docker.ReadonlyPaths?.filter((path) => '/proc/sys/net'.startsWith(path))).toEqual([]);
 
-  const podman = needsConfig(clustering, 'podman') as Config;
+  const podman = buildCapabilityConfig(clustering, 'podman') as Config;
   const [, profile, unmask, mask] = podman.SecurityOpt;
   expect(profile).toBe('apparmor=unconfined');
   expect([unmask, podman.ReadonlyPaths]).toEqual(['unmask=/proc/sys', undefined]);
@@ -54,8 +54,8 @@ it.each([
     ['seccomp=unconfined', 'apparmor=unconfined', 'unmask=ALL'],
   ],
 ] as const)('allows containers inside a node only if it needs them (%s)', (kind, config, options) => {
-  expect(needsConfig(['net-settings', 'containers'], kind)).toMatchObject(config);
-  const words = needsWords(['net-settings', 'containers'], kind).join(' ');
+  expect(buildCapabilityConfig(['net-settings', 'containers'], kind)).toMatchObject(config);
+  const words = buildCapabilityArgs(['net-settings', 'containers'], kind).join(' ');
   expect(words).toBe(
     [
       '--cap-drop ALL --cap-add SYS_ADMIN --cap-add FOWNER --cap-add SYS_CHROOT',
@@ -65,23 +65,24 @@ it.each([
       '--cgroupns private',
     ].join(' '),
   );
-  const without = JSON.stringify(needsConfig(clustering, kind)) + needsWords(clustering, kind).join(' ');
+  const without =
+    JSON.stringify(buildCapabilityConfig(clustering, kind)) + buildCapabilityArgs(clustering, kind).join(' ');
   expect(without).not.toMatch(/SYS_ADMIN|seccomp|unmask=ALL|cgroup/i);
-  expect(needsWords(['net-admin', 'tun', 'all-files'], kind).join(' ')).not.toContain('unconfined');
+  expect(buildCapabilityArgs(['net-admin', 'tun', 'all-files'], kind).join(' ')).not.toContain('unconfined');
 });
 
 it('passes the tun device to the API and to the command line', () => {
-  expect(needsConfig(['tun'], 'docker')).toMatchObject({
+  expect(buildCapabilityConfig(['tun'], 'docker')).toMatchObject({
     Devices: [{ PathOnHost: '/dev/net/tun', PathInContainer: '/dev/net/tun', CgroupPermissions: 'rwm' }],
   });
-  expect(needsWords(['tun', 'net-raw'], 'docker')).toEqual(
+  expect(buildCapabilityArgs(['tun', 'net-raw'], 'docker')).toEqual(
     expect.arrayContaining(['--device', '/dev/net/tun', '--cap-add', 'NET_RAW']),
   );
 });
 
 it('passes a larger /dev/shm to the API and to the command line', () => {
-  expect(needsConfig(['shared-memory'], 'docker')).toMatchObject({ CapAdd: [], ShmSize: 256 * 1024 * 1024 });
-  expect(needsWords(['file-modes', 'shared-memory'], 'docker').join(' ')).toBe(
+  expect(buildCapabilityConfig(['shared-memory'], 'docker')).toMatchObject({ CapAdd: [], ShmSize: 256 * 1024 * 1024 });
+  expect(buildCapabilityArgs(['file-modes', 'shared-memory'], 'docker').join(' ')).toBe(
     '--cap-drop ALL --cap-add FOWNER --security-opt no-new-privileges --shm-size 256m --ulimit memlock=65536',
   );
 });

@@ -1,5 +1,5 @@
 import type { HostConfig } from 'dockerode';
-import type { Need, NodeSpec } from '../specs.ts';
+import type { NodeCapability, NodeSpec } from '../specs.ts';
 
 /** The container settings that grant one `NodeCapability`. */
 interface Grant {
@@ -14,36 +14,36 @@ interface Grant {
    * `proc`, and `deny mount` (github.com/moby/profiles apparmor/template.go; Podman's is the same). Has no effect if
    * the kernel does not use AppArmor.
    */
-  readonly withoutProfile?: true;
+  readonly disablesAppArmor?: true;
   /** Runs without a seccomp filter. */
   readonly withoutFilter?: true;
   /** The size of /dev/shm. The engines' default is 64 MiB. */
-  readonly sharedMemory?: number;
+  readonly sharedMemoryMiB?: number;
 }
 
 /**
  * Maps each capability of a node to Linux capabilities, devices and security options. `resources/images/lxd/README.md`
  * lists what fails without each of them, and with which error.
  */
-const grants: Readonly<Record<Need, Grant>> = {
+const grants: Readonly<Record<NodeCapability, Grant>> = {
   'net-admin': { capabilities: ['NET_ADMIN'] },
   'net-raw': { capabilities: ['NET_RAW'] },
   tun: { capabilities: [], device: '/dev/net/tun' },
-  'net-settings': { capabilities: [], proc: 'network', withoutProfile: true },
+  'net-settings': { capabilities: [], proc: 'network', disablesAppArmor: true },
   'low-ports': { capabilities: ['NET_BIND_SERVICE'] },
   'all-files': { capabilities: ['CHOWN', 'DAC_OVERRIDE'] },
   'become-users': { capabilities: ['SETUID', 'SETGID'] },
   'other-users': { capabilities: ['SETUID', 'SETGID', 'KILL'] },
   'file-modes': { capabilities: ['FOWNER'] },
-  'shared-memory': { capabilities: [], sharedMemory: 256 },
+  'shared-memory': { capabilities: [], sharedMemoryMiB: 256 },
   // `ip netns` mounts each namespace on a file, which the AppArmor profile forbids.
-  namespaces: { capabilities: ['SYS_ADMIN'], withoutProfile: true },
+  namespaces: { capabilities: ['SYS_ADMIN'], disablesAppArmor: true },
   containers: {
     capabilities: ['SYS_ADMIN', 'FOWNER', 'SYS_CHROOT'],
     // Loop devices, for storage pools with a file system of their own (linux/Documentation/admin-guide/devices.txt).
     rules: ['b 7:* rw', 'c 10:237 rw'],
     proc: 'all',
-    withoutProfile: true,
+    disablesAppArmor: true,
     withoutFilter: true,
   },
   // Required since Linux 5.12 (user_namespaces(7), CAP_SETFCAP).
@@ -67,8 +67,8 @@ const hostFolders = ['abi', 'crypto', 'debug', 'dev', 'fs', 'kernel', 'sunrpc', 
  * `ReadonlyPaths` and has its own options. It cannot make /proc/sys writable and a part of it read-only, so on Podman
  * the host's folders are masked instead.
  */
-export function needsConfig(needs: readonly Need[], kind: 'docker' | 'podman'): HostConfig {
-  const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemory } = mergeGrants(needs);
+export function buildCapabilityConfig(needs: readonly NodeCapability[], kind: 'docker' | 'podman'): HostConfig {
+  const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemoryMiB } = mergeGrants(needs);
   const security = ['no-new-privileges', ...unconfined];
   return {
     CapDrop: ['ALL'],
@@ -81,7 +81,7 @@ export function needsConfig(needs: readonly Need[], kind: 'docker' | 'podman'): 
     // A private cgroup namespace nests the cgroups of containers in the node below the node's own. Without it, LXD
     // finds no cgroup v1 controllers.
     ...(withoutFilter ? { CgroupnsMode: 'private' } : {}),
-    ...(sharedMemory === 0 ? {} : { ShmSize: sharedMemory * 1024 * 1024 }),
+    ...(sharedMemoryMiB === 0 ? {} : { ShmSize: sharedMemoryMiB * 1024 * 1024 }),
   };
 }
 
@@ -90,8 +90,8 @@ export function needsConfig(needs: readonly Need[], kind: 'docker' | 'podman'): 
  * has no option for single paths, so it makes all of /proc writable where the API call does so only for the network
  * settings.
  */
-export function needsWords(needs: readonly Need[], cli: string): readonly string[] {
-  const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemory } = mergeGrants(needs);
+export function buildCapabilityArgs(needs: readonly NodeCapability[], cli: string): readonly string[] {
+  const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemoryMiB } = mergeGrants(needs);
   const paths = cli === 'podman' ? buildPodmanMaskOptions(proc) : proc === undefined ? [] : ['systempaths=unconfined'];
   const security = [...unconfined, ...paths];
   return [
@@ -101,9 +101,9 @@ export function needsWords(needs: readonly Need[], cli: string): readonly string
     ...rules.flatMap((rule) => ['--device-cgroup-rule', rule]),
     ...['no-new-privileges', ...security].flatMap((option) => ['--security-opt', option]),
     ...(withoutFilter ? ['--cgroupns', 'private'] : []),
-    ...(sharedMemory === 0 ? [] : ['--shm-size', `${sharedMemory}m`]),
-    ...(namesRoot(needs, cli) ? ['--user', 'root'] : []),
-    ...lockLimits(needs).flatMap(({ Name: name, Hard: bytes }) => ['--ulimit', `${name}=${bytes}`]),
+    ...(sharedMemoryMiB === 0 ? [] : ['--shm-size', `${sharedMemoryMiB}m`]),
+    ...(needsExplicitRootUser(needs, cli) ? ['--user', 'root'] : []),
+    ...buildMemlockUlimits(needs).flatMap(({ Name: name, Hard: bytes }) => ['--ulimit', `${name}=${bytes}`]),
   ];
 }
 
@@ -112,7 +112,7 @@ export function needsWords(needs: readonly Need[], cli: string): readonly string
  * commands their user's supplementary groups only if the container names a user, and root needs these groups to access
  * the files of the users that it switches to.
  */
-export const namesRoot = (needs: readonly Need[], cli: string): boolean =>
+export const needsExplicitRootUser = (needs: readonly NodeCapability[], cli: string): boolean =>
   cli === 'podman' && mergeGrants(needs).capabilities.includes('SETGID');
 
 /**
@@ -120,14 +120,14 @@ export const namesRoot = (needs: readonly Need[], cli: string): boolean =>
  * locks everything that it maps, including its shared memory. 64 KiB is the kernel's oldest default, so setting it
  * always works.
  */
-export const lockLimits = (needs: readonly Need[]) =>
+export const buildMemlockUlimits = (needs: readonly NodeCapability[]) =>
   needs.includes('shared-memory') ? [{ Name: 'memlock', Soft: 65_536, Hard: 65_536 }] : [];
 
 /**
  * Returns the sysctls for a node's network. Docker disables IPv6 in a container whose networks have none; Podman leaves
  * it enabled.
  */
-export const networkSettings = ({ ipv6 }: Pick<NodeSpec, 'ipv6'>, cli: string): Record<string, string> =>
+export const buildNetworkSysctls = ({ ipv6 }: Pick<NodeSpec, 'ipv6'>, cli: string): Record<string, string> =>
   ipv6 === true && cli !== 'podman'
     ? { 'net.ipv6.conf.default.disable_ipv6': '0', 'net.ipv6.conf.lo.disable_ipv6': '0' }
     : {};
@@ -137,7 +137,7 @@ function buildPodmanMaskOptions(proc: Grant['proc']): readonly string[] {
   return proc === 'all' ? ['unmask=ALL'] : ['unmask=/proc/sys', `mask=${hostFolders.join(':')}`];
 }
 
-function mergeGrants(needs: readonly Need[]) {
+function mergeGrants(needs: readonly NodeCapability[]) {
   const selected = needs.map((need) => grants[need]);
   const withoutFilter = selected.some((grant) => grant.withoutFilter);
   return {
@@ -148,9 +148,9 @@ function mergeGrants(needs: readonly Need[]) {
     withoutFilter,
     unconfined: [
       ...(withoutFilter ? ['seccomp=unconfined'] : []),
-      ...(selected.some(({ withoutProfile }) => withoutProfile) ? ['apparmor=unconfined'] : []),
+      ...(selected.some(({ disablesAppArmor }) => disablesAppArmor) ? ['apparmor=unconfined'] : []),
     ],
-    sharedMemory: Math.max(0, ...selected.map(({ sharedMemory: mebibytes }) => mebibytes ?? 0)),
+    sharedMemoryMiB: Math.max(0, ...selected.map(({ sharedMemoryMiB }) => sharedMemoryMiB ?? 0)),
   };
 }
 
@@ -159,6 +159,6 @@ function mergeGrants(needs: readonly Need[]) {
  * so setting it always works. Podman also needs an explicit process limit, because its default is higher than a service
  * without CAP_SYS_RESOURCE can set.
  */
-export function limit(name: 'nofile' | 'nproc'): object {
+export function buildUlimit(name: 'nofile' | 'nproc'): object {
   return { Name: name, Soft: 4096, Hard: 4096 };
 }

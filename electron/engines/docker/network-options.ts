@@ -9,7 +9,7 @@ import type { NetworkSpec } from '../specs.ts';
  *   interface, but Docker 28 announces each address with the interface's MAC, so peers would send their tunnel traffic
  *   to the interface instead of the switch. Older Docker versions ignore this option, and Podman rejects it.
  */
-export function networkOptions(
+export function buildBridgeOptions(
   { role }: Pick<NetworkSpec, 'role'>,
   kind: 'docker' | 'podman',
 ): Readonly<Record<string, string>> {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { connect } from './networks.ts';
+import { connectContainer } from './networks.ts';
 
 /** A message of Docker 20.10. */
 const route =
@@ -18,9 +18,11 @@ function refusing(detail: string, count: number) {
 
 it('retries to attach a node while it still has a route to the network, and fails at any other error', async () => {
   const soon = refusing(route, 2);
-  await connect(soon.api, 'x', 'a-underlay', '172.28.1.13');
+  await connectContainer(soon.api, 'x', 'a-underlay', '172.28.1.13');
   expect(soon.asked()).toBe(3);
   const other = refusing('no such container', 1);
-  await expect(connect(other.api, 'x', 'a-underlay', '172.28.1.13')).rejects.toMatchObject({ code: 'engine/refused' });
+  await expect(connectContainer(other.api, 'x', 'a-underlay', '172.28.1.13')).rejects.toMatchObject({
+    code: 'engine/refused',
+  });
   expect(other.asked()).toBe(1);
 });

@@ -1,12 +1,12 @@
 import { setTimeout } from 'node:timers/promises';
 import type { NetworkInspectInfo } from 'dockerode';
 import type { LinkState } from '../../../shared/model/link.ts';
-import type { FoundNetwork } from '../found.ts';
+import type { FoundNetwork } from '../found-resources.ts';
 import type { NetworkSpec } from '../specs.ts';
 import type { DockerApi } from './api.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
-import { networkOptions } from './network-options.ts';
+import { buildBridgeOptions } from './network-options.ts';
 import { label } from '../labels.ts';
 
 /**
@@ -32,17 +32,19 @@ export async function createNetwork(
   signal: AbortSignal,
 ): Promise<FoundNetwork> {
   const labels = { [label.lab]: spec.lab, [label.role]: spec.role, ...spec.labels };
-  const response = await api.ask({ what: `create the network ${spec.name}`, subnet: spec.subnet, signal }, (docker) =>
-    docker.createNetwork({
-      Name: spec.name,
-      // Without this, Docker 20.10 creates a second network with the same name.
-      CheckDuplicate: true,
-      Driver: 'bridge',
-      Internal: spec.internal,
-      IPAM: { Driver: 'default', Config: [{ Subnet: spec.subnet }] },
-      Options: networkOptions(spec, kind),
-      Labels: labels,
-    }),
+  const response = await api.withClient(
+    { what: `create the network ${spec.name}`, subnet: spec.subnet, signal },
+    (docker) =>
+      docker.createNetwork({
+        Name: spec.name,
+        // Without this, Docker 20.10 creates a second network with the same name.
+        CheckDuplicate: true,
+        Driver: 'bridge',
+        Internal: spec.internal,
+        IPAM: { Driver: 'default', Config: [{ Subnet: spec.subnet }] },
+        Options: buildBridgeOptions(spec, kind),
+        Labels: labels,
+      }),
   );
   const created = { id: response.id, name: spec.name, lab: spec.lab, subnet: spec.subnet, labels };
   await removeIfDuplicate(api, created);
@@ -69,10 +71,14 @@ async function removeIfDuplicate(api: DockerApi, { id, lab, name }: FoundNetwork
 
 /** Retries while Docker refuses because two networks have the same name: one of them is about to be removed. */
 export const retryWhileAmbiguous = <T>(request: () => Promise<T>): Promise<T> =>
-  retryWhile(/ambiguous/i, ambiguityTimeoutMs, request);
+  retryWhileErrorMatches(/ambiguous/i, ambiguityTimeoutMs, request);
 
 /** Retries a request for up to `timeoutMs` while the engine's error message matches `pattern`. */
-export async function retryWhile<T>(pattern: RegExp, timeoutMs: number, request: () => Promise<T>): Promise<T> {
+export async function retryWhileErrorMatches<T>(
+  pattern: RegExp,
+  timeoutMs: number,
+  request: () => Promise<T>,
+): Promise<T> {
   const deadlineAt = Date.now() + timeoutMs;
   for (;;) {
     try {
@@ -99,7 +105,7 @@ export async function removeNetwork(api: DockerApi, name: string): Promise<void>
 
 async function remove(api: DockerApi, name: string): Promise<void> {
   try {
-    await api.ask({ what: `remove the network ${name}`, accept: [404] }, (docker) =>
+    await api.withClient({ what: `remove the network ${name}`, accept: [404] }, (docker) =>
       docker.getNetwork(encodeURIComponent(name)).remove(),
     );
   } catch (error) {
@@ -116,8 +122,10 @@ async function remove(api: DockerApi, name: string): Promise<void> {
 }
 
 /** Lists the IPv4 and IPv6 subnets of all the engine's networks. */
-export async function subnets(api: DockerApi): Promise<readonly { readonly subnet: string; readonly name: string }[]> {
-  const networks = await api.ask({ what: 'list networks' }, (docker) => docker.listNetworks());
+export async function listDockerSubnets(
+  api: DockerApi,
+): Promise<readonly { readonly subnet: string; readonly name: string }[]> {
+  const networks = await api.withClient({ what: 'list networks' }, (docker) => docker.listNetworks());
   return networks.flatMap((network) =>
     (network.IPAM?.Config ?? []).flatMap(({ Subnet: subnet }) =>
       subnet === undefined || subnet === '' ? [] : [{ subnet, name: network.Name }],
@@ -128,7 +136,7 @@ export async function subnets(api: DockerApi): Promise<readonly { readonly subne
 /** Lists the networks of one lab or all labs, sorted by name. */
 export async function listNetworks(api: DockerApi, lab?: string): Promise<readonly FoundNetwork[]> {
   const filters = { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] };
-  const networks: readonly NetworkResponse[] = await api.ask({ what: 'list networks' }, (docker) =>
+  const networks: readonly NetworkResponse[] = await api.withClient({ what: 'list networks' }, (docker) =>
     docker.listNetworks({ filters }),
   );
   // Docker returns them in random order.
@@ -148,24 +156,24 @@ export async function listNetworks(api: DockerApi, lab?: string): Promise<readon
  * Attaches a node to a network with a static address. Succeeds if it is already attached. Retries while the node still
  * has a route to this network from before it was detached.
  */
-export async function connect(api: DockerApi, id: string, network: string, address: string): Promise<void> {
+export async function connectContainer(api: DockerApi, id: string, network: string, address: string): Promise<void> {
   try {
     const attach = () =>
-      api.ask({ what: `attach the node to ${network}` }, (docker) =>
+      api.withClient({ what: `attach the node to ${network}` }, (docker) =>
         docker
           .getNetwork(encodeURIComponent(network))
           .connect({ Container: id, EndpointConfig: { IPAMConfig: { IPv4Address: address } } }),
       );
-    await retryWhile(/conflicts with existing route/i, routeTimeoutMs, () => retryWhileAmbiguous(attach));
+    await retryWhileErrorMatches(/conflicts with existing route/i, routeTimeoutMs, () => retryWhileAmbiguous(attach));
   } catch (error) {
     if (!hasDetail(error, /already exists in network|already (connected|attached)|is already/i)) throw error;
   }
 }
 
 /** Detaches a node. Succeeds if it is not attached. */
-export async function disconnect(api: DockerApi, id: string, network: string): Promise<void> {
+export async function disconnectContainer(api: DockerApi, id: string, network: string): Promise<void> {
   try {
-    await api.ask({ what: `detach the node from ${network}` }, (docker) =>
+    await api.withClient({ what: `detach the node from ${network}` }, (docker) =>
       docker.getNetwork(encodeURIComponent(network)).disconnect({ Container: id, Force: false }),
     );
   } catch (error) {

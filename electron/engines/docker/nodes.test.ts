@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import type { NodeSpec } from '../specs.ts';
-import { nodeBody, pause } from './nodes.ts';
+import { buildContainerBody, pauseDockerNode } from './nodes.ts';
 import { LabError } from '../../../shared/errors.ts';
 
 const spec: NodeSpec = {
@@ -18,7 +18,7 @@ const spec: NodeSpec = {
 };
 
 it('gives a node only the capabilities and devices it needs, and never privileged mode or host mounts', () => {
-  const body = nodeBody(spec, 'docker');
+  const body = buildContainerBody(spec, 'docker');
   expect(body).toMatchObject({
     HostConfig: {
       CapDrop: ['ALL'],
@@ -34,19 +34,19 @@ it('gives a node only the capabilities and devices it needs, and never privilege
 });
 
 it('names root for Podman only if the node becomes other users, so that the user of an image stays', () => {
-  expect(nodeBody({ ...spec, needs: ['become-users'] }, 'podman')).toHaveProperty('User', 'root');
-  expect(nodeBody(spec, 'podman')).not.toHaveProperty('User');
+  expect(buildContainerBody({ ...spec, needs: ['become-users'] }, 'podman')).toHaveProperty('User', 'root');
+  expect(buildContainerBody(spec, 'podman')).not.toHaveProperty('User');
 });
 
 it('limits the memory that Corosync can lock', () => {
-  expect(nodeBody({ ...spec, needs: ['shared-memory'] }, 'docker')).toMatchObject({
+  expect(buildContainerBody({ ...spec, needs: ['shared-memory'] }, 'docker')).toMatchObject({
     HostConfig: { Ulimits: expect.arrayContaining([{ Name: 'memlock', Soft: 65_536, Hard: 65_536 }]) },
   });
 });
 
 it('mounts volumes by name and lists them in a label', () => {
   const volumes = [{ name: 'a-node-1-data', path: '/var/lib/lxd' }];
-  expect(nodeBody({ ...spec, volumes }, 'docker')).toMatchObject({
+  expect(buildContainerBody({ ...spec, volumes }, 'docker')).toMatchObject({
     Labels: { 'io.quorate.volumes': '["a-node-1-data"]' },
     HostConfig: { Mounts: [{ Type: 'volume', Source: 'a-node-1-data', Target: '/var/lib/lxd' }] },
   });
@@ -67,12 +67,12 @@ it.each([
     return { api: scriptedDocker(json), asked: () => asked };
   };
   const twice = refusals(busy, 2);
-  await pause(twice.api, 'x');
+  await pauseDockerNode(twice.api, 'x');
   expect(twice.asked()).toBe(3);
   const always = refusals(busy, 99);
-  await expect(pause(always.api, 'x')).rejects.toMatchObject({ detail: busy });
+  await expect(pauseDockerNode(always.api, 'x')).rejects.toMatchObject({ detail: busy });
   expect(always.asked()).toBe(10);
   const other = refusals('no space left', 1);
-  await expect(pause(other.api, 'x')).rejects.toMatchObject({ detail: 'no space left' });
+  await expect(pauseDockerNode(other.api, 'x')).rejects.toMatchObject({ detail: 'no space left' });
   expect(other.asked()).toBe(1);
 });

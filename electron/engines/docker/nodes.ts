@@ -1,12 +1,18 @@
 import type { ContainerCreateOptions } from 'dockerode';
 import type { NodeSpec } from '../specs.ts';
 import type { DockerApi } from './api.ts';
-import { limit, lockLimits, namesRoot, needsConfig, networkSettings } from './needs.ts';
-import { connect, retryWhileAmbiguous } from './networks.ts';
+import {
+  buildUlimit,
+  buildMemlockUlimits,
+  needsExplicitRootUser,
+  buildCapabilityConfig,
+  buildNetworkSysctls,
+} from './needs.ts';
+import { connectContainer, retryWhileAmbiguous } from './networks.ts';
 import { fillVolumes, removeUnusedDisk } from './snapshots.ts';
-import { makeVolumes, removeVolume, volumesOf } from './volumes.ts';
+import { createNodeVolumes, removeVolume, listNodeVolumes } from './volumes.ts';
 import { label } from '../labels.ts';
-import { savedImage } from '../snapshot-names.ts';
+import { getSavedImageTag } from '../snapshot-names.ts';
 import { LabError } from '../../../shared/errors.ts';
 
 /**
@@ -14,13 +20,14 @@ import { LabError } from '../../../shared/errors.ts';
  * process that reaps zombies, and limits on memory (without swap), processes, open files and log size. A limit of 0
  * means unlimited. `/run` is a tmpfs, and so empty at each start, because start scripts trust stale pid files.
  */
-export function nodeBody(spec: NodeSpec, kind: 'docker' | 'podman'): ContainerCreateOptions {
+export function buildContainerBody(spec: NodeSpec, kind: 'docker' | 'podman'): ContainerCreateOptions {
   const first = spec.networks[0];
   const memoryBytes = spec.memoryMiB * 1024 * 1024;
   const addresses = Object.fromEntries(spec.networks.map(({ name, address }) => [name, address]));
   return {
-    Image: spec.snapshot === undefined ? spec.image : savedImage({ lab: spec.lab, name: spec.snapshot }, spec.node),
-    ...(namesRoot(spec.needs, kind) ? { User: 'root' } : {}),
+    Image:
+      spec.snapshot === undefined ? spec.image : getSavedImageTag({ lab: spec.lab, name: spec.snapshot }, spec.node),
+    ...(needsExplicitRootUser(spec.needs, kind) ? { User: 'root' } : {}),
     Hostname: spec.hostname ?? spec.node,
     Env: Object.entries(spec.environment).map(([name, value]) => `${name}=${value}`),
     Labels: {
@@ -32,8 +39,8 @@ export function nodeBody(spec: NodeSpec, kind: 'docker' | 'podman'): ContainerCr
     },
     HostConfig: {
       NetworkMode: first?.name ?? 'none',
-      ...needsConfig(spec.needs, kind),
-      Sysctls: networkSettings(spec, kind),
+      ...buildCapabilityConfig(spec.needs, kind),
+      Sysctls: buildNetworkSysctls(spec, kind),
       Init: true,
       ...(spec.hosts === undefined
         ? {}
@@ -41,7 +48,11 @@ export function nodeBody(spec: NodeSpec, kind: 'docker' | 'podman'): ContainerCr
       PidsLimit: spec.pids,
       Memory: memoryBytes,
       MemorySwap: memoryBytes,
-      Ulimits: [limit('nofile'), ...(kind === 'podman' ? [limit('nproc')] : []), ...lockLimits(spec.needs)],
+      Ulimits: [
+        buildUlimit('nofile'),
+        ...(kind === 'podman' ? [buildUlimit('nproc')] : []),
+        ...buildMemlockUlimits(spec.needs),
+      ],
       ...(spec.volumes === undefined
         ? {}
         : { Mounts: spec.volumes.map(({ name, path }) => ({ Type: 'volume', Source: name, Target: path })) }),
@@ -67,17 +78,17 @@ export async function createNode(
   spec: NodeSpec,
   signal: AbortSignal,
 ): Promise<string> {
-  const { made, labels } = await makeVolumes(api, spec);
+  const { made, labels } = await createNodeVolumes(api, spec);
   let id: string | undefined;
   try {
     if (spec.snapshot !== undefined) await fillVolumes(api, spec, signal);
-    const body = nodeBody({ ...spec, labels: { ...spec.labels, ...labels } }, kind);
-    ({ id } = await api.ask({ what: `create the node ${spec.name}`, timeout: 60_000, signal }, (docker) =>
+    const body = buildContainerBody({ ...spec, labels: { ...spec.labels, ...labels } }, kind);
+    ({ id } = await api.withClient({ what: `create the node ${spec.name}`, timeout: 60_000, signal }, (docker) =>
       docker.createContainer({ ...body, name: spec.name }),
     ));
     // Connect the networks one at a time: API 1.41 accepts one network at creation, and Podman would name several
     // interfaces in random order.
-    for (const network of spec.networks.slice(1)) await connect(api, id, network.name, network.address);
+    for (const network of spec.networks.slice(1)) await connectContainer(api, id, network.name, network.address);
     return id;
   } catch (error) {
     if (id !== undefined) await removeNode(api, id, { keepVolumes: true });
@@ -88,26 +99,26 @@ export async function createNode(
 }
 
 /** Starts a node's container. Succeeds if it is already running. */
-export async function start(api: DockerApi, id: string): Promise<void> {
+export async function startDockerNode(api: DockerApi, id: string): Promise<void> {
   await retryWhileAmbiguous(() =>
-    api.ask({ what: 'start the node', accept: [304] }, (docker) => docker.getContainer(id).start()),
+    api.withClient({ what: 'start the node', accept: [304] }, (docker) => docker.getContainer(id).start()),
   );
 }
 
 /** Stops a node with SIGTERM, then SIGKILL after the grace period. Succeeds if it is not running. */
-export async function stop(api: DockerApi, id: string, graceSeconds: number): Promise<void> {
+export async function stopDockerNode(api: DockerApi, id: string, graceSeconds: number): Promise<void> {
   await evenIfPaused(api, id, () =>
-    api.ask({ what: 'stop the node', accept: [304], timeout: graceSeconds * 1000 + 30_000 }, (docker) =>
+    api.withClient({ what: 'stop the node', accept: [304], timeout: graceSeconds * 1000 + 30_000 }, (docker) =>
       docker.getContainer(id).stop({ t: graceSeconds }),
     ),
   );
 }
 
 /** Kills a node with SIGKILL. Succeeds if it is not running. */
-export async function kill(api: DockerApi, id: string): Promise<void> {
+export async function killDockerNode(api: DockerApi, id: string): Promise<void> {
   try {
     await evenIfPaused(api, id, () =>
-      api.ask({ what: 'kill the node' }, (docker) => docker.getContainer(id).kill({ signal: 'SIGKILL' })),
+      api.withClient({ what: 'kill the node' }, (docker) => docker.getContainer(id).kill({ signal: 'SIGKILL' })),
     );
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'node/not-running')) throw error;
@@ -126,8 +137,8 @@ const cannotFreeze = /unable to freeze|waiting for the cgroup to freeze/i;
  * can need more than three.
  * @throws LabError 'node/not-running'
  */
-export async function pause(api: DockerApi, id: string): Promise<void> {
-  const request = () => api.ask({ what: 'pause the node' }, (docker) => docker.getContainer(id).pause());
+export async function pauseDockerNode(api: DockerApi, id: string): Promise<void> {
+  const request = () => api.withClient({ what: 'pause the node' }, (docker) => docker.getContainer(id).pause());
   const attempt = async (retriesLeft: number): Promise<unknown> => {
     try {
       return await request();
@@ -141,9 +152,9 @@ export async function pause(api: DockerApi, id: string): Promise<void> {
 }
 
 /** Resumes a paused node. Succeeds if it is already running. @throws LabError 'node/not-running' */
-export async function unpause(api: DockerApi, id: string): Promise<void> {
+export async function unpauseDockerNode(api: DockerApi, id: string): Promise<void> {
   await ensureState(api, id, 'running', () =>
-    api.ask({ what: 'resume the node' }, (docker) => docker.getContainer(id).unpause()),
+    api.withClient({ what: 'resume the node' }, (docker) => docker.getContainer(id).unpause()),
   );
 }
 
@@ -153,7 +164,7 @@ export async function removeNode(
   id: string,
   { keepVolumes = false }: { readonly keepVolumes?: boolean } = {},
 ): Promise<void> {
-  const names = keepVolumes ? [] : await volumesOf(api, id);
+  const names = keepVolumes ? [] : await listNodeVolumes(api, id);
   const restored = await findRestoredImage(api, id);
   await removeContainer(api, id);
   await removeVolumes(api, names);
@@ -162,7 +173,7 @@ export async function removeNode(
 
 /** Returns the id of the snapshot image that a restored node runs on, or null for any other node. */
 async function findRestoredImage(api: DockerApi, id: string): Promise<string | null> {
-  const container = await api.ask({ what: 'inspect the node', accept: [404] }, (docker) =>
+  const container = await api.withClient({ what: 'inspect the node', accept: [404] }, (docker) =>
     docker.getContainer(id).inspect(),
   );
   return container.Config?.Labels?.[label.snapshot] === undefined ? null : (container.Image ?? null);
@@ -175,21 +186,21 @@ async function removeVolumes(api: DockerApi, names: readonly string[]): Promise<
 async function removeContainer(api: DockerApi, id: string): Promise<void> {
   try {
     await evenIfPaused(api, id, () =>
-      api.ask({ what: 'remove the node', accept: [404], timeout: 60_000 }, (docker) =>
+      api.withClient({ what: 'remove the node', accept: [404], timeout: 60_000 }, (docker) =>
         docker.getContainer(id).remove({ force: true, v: true }),
       ),
     );
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'engine/conflict')) throw error;
     // Another process is removing it: wait until that is done.
-    await api.ask({ what: 'wait for the removal of the node', accept: [404], timeout: 60_000 }, (docker) =>
+    await api.withClient({ what: 'wait for the removal of the node', accept: [404], timeout: 60_000 }, (docker) =>
       docker.getContainer(id).wait({ condition: 'removed' }),
     );
   }
 }
 
 async function getContainerStatus(api: DockerApi, id: string): Promise<string> {
-  const container = await api.ask({ what: 'inspect the node' }, (docker) => docker.getContainer(id).inspect());
+  const container = await api.withClient({ what: 'inspect the node' }, (docker) => docker.getContainer(id).inspect());
   return container.State.Status;
 }
 
@@ -220,7 +231,7 @@ async function evenIfPaused(api: DockerApi, id: string, act: () => Promise<unkno
   } catch (error) {
     if (!(error instanceof LabError) || error.code === 'cancelled') throw error;
     if (!/paused/i.test(error.detail ?? '')) throw error;
-    await unpause(api, id);
+    await unpauseDockerNode(api, id);
     await act();
   }
 }

@@ -20,7 +20,12 @@ it('ends the output of a command on a named pipe of Windows, where the engine ne
   const accepted = once(server, 'connection') as Promise<[Socket]>;
   const hijack = () => Promise.resolve(connect((server.address() as AddressInfo).port, '127.0.0.1'));
   const options = { tty: true, stdin: false };
-  const { stream } = await startSession({ ask: api.ask.bind(api), hijack, isPipe: true }, 'x', ['ls'], options);
+  const { stream } = await startSession(
+    { withClient: api.withClient.bind(api), hijack, isPipe: true },
+    'x',
+    ['ls'],
+    options,
+  );
   const [engine] = await accepted;
   let printed = '';
   stream.on('data', (bytes: Buffer) => {

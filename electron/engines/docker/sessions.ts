@@ -3,13 +3,13 @@ import type { Socket } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import type { DockerApi } from './api.ts';
 import { inspectNode } from './list.ts';
-import type { Pauses } from './pauses.ts';
-import { markName, type NodeSessions, type Session, type SessionOptions } from '../node-sessions.ts';
+import type { PauseCoordinator } from './pause-coordinator.ts';
+import { execMarkerVariable, type NodeSessions, type ExecSession, type SessionOptions } from '../node-sessions.ts';
 
 /** Creates the `NodeSessions` of a Docker-compatible engine, which starts commands with the exec API. */
-export const dockerSessions = (api: DockerApi, pauses: Pauses): NodeSessions => ({
+export const createDockerSessions = (api: DockerApi, pauses: PauseCoordinator): NodeSessions => ({
   start: (id, command, options) => pauses.start(id, () => startSession(api, id, command, options)),
-  look: (id) => inspectNode(api, id),
+  inspectNode: (id) => inspectNode(api, id),
 });
 
 /**
@@ -20,7 +20,7 @@ export const dockerSessions = (api: DockerApi, pauses: Pauses): NodeSessions => 
 const detachKeys = 'ctrl-^,ctrl-],ctrl-_,ctrl-@,ctrl-^,ctrl-_,ctrl-],ctrl-@';
 
 /** The part of the API that sessions need. */
-type SessionApi = Pick<DockerApi, 'ask' | 'hijack'> & Partial<Pick<DockerApi, 'isPipe'>>;
+type SessionApi = Pick<DockerApi, 'withClient' | 'hijack'> & Partial<Pick<DockerApi, 'isPipe'>>;
 
 /** Starts a command through the engine. @throws LabError 'node/not-running' when the node is stopped or paused */
 export async function startSession(
@@ -28,12 +28,12 @@ export async function startSession(
   id: string,
   command: readonly string[],
   options: SessionOptions,
-): Promise<Session> {
+): Promise<ExecSession> {
   const { tty, stdin, environment, signal } = options;
   const mark = randomUUID();
   const what = 'run a command in the node';
   const signalOption = signal === undefined ? {} : { signal };
-  const { id: execId } = await api.ask({ what, ...signalOption }, (docker) =>
+  const { id: execId } = await api.withClient({ what, ...signalOption }, (docker) =>
     docker.getContainer(id).exec({
       Cmd: [...command],
       Tty: tty,
@@ -41,7 +41,7 @@ export async function startSession(
       AttachStdin: stdin,
       AttachStdout: true,
       AttachStderr: true,
-      Env: Object.entries({ ...environment, [markName]: mark }).map(([name, value]) => `${name}=${value}`),
+      Env: Object.entries({ ...environment, [execMarkerVariable]: mark }).map(([name, value]) => `${name}=${value}`),
     }),
   );
   // dockerode's `start` would send its own option `hijack` to the engine.
@@ -52,13 +52,13 @@ export async function startSession(
     what,
     ...signalOption,
   });
-  if (api.isPipe === true) void endWithCommand(stream, () => exitCode(api, execId));
+  if (api.isPipe === true) void closeStreamOnExit(stream, () => exitCode(api, execId));
   return {
     mark,
     stream,
     exitCode: () => exitCode(api, execId),
     resize: async (w, h) => {
-      await api.ask({ what: 'resize a terminal' }, (docker) => docker.getExec(execId).resize({ w, h }));
+      await api.withClient({ what: 'resize a terminal' }, (docker) => docker.getExec(execId).resize({ w, h }));
     },
   };
 }
@@ -70,7 +70,7 @@ const pipePollMs = { first: 20, most: 500 };
  * Closes a stream once its command has exited and all output has been read. This is needed on Windows named pipes,
  * where Node does not notice that the engine has ended the stream.
  */
-export async function endWithCommand(stream: Socket, getStatus: Session['exitCode']): Promise<void> {
+export async function closeStreamOnExit(stream: Socket, getStatus: ExecSession['exitCode']): Promise<void> {
   let previousBytesRead = -1;
   for (let delayMs = pipePollMs.first; !stream.destroyed; delayMs = Math.min(delayMs * 2, pipePollMs.most)) {
     await setTimeout(delayMs);
@@ -82,10 +82,10 @@ export async function endWithCommand(stream: Socket, getStatus: Session['exitCod
 }
 
 async function exitCode(
-  api: Pick<SessionApi, 'ask'>,
+  api: Pick<SessionApi, 'withClient'>,
   execId: string,
 ): Promise<{ running: boolean; code: number | null }> {
-  const response = await api.ask({ what: 'read the exit code of a command' }, (docker) =>
+  const response = await api.withClient({ what: 'read the exit code of a command' }, (docker) =>
     docker.getExec(execId).inspect(),
   );
   return { running: response.Running, code: response.Running ? null : response.ExitCode };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
-import type { DockerApi, EngineCall } from './api.ts';
-import { EngineTimeout } from './errors.ts';
+import type { DockerApi, DockerRequest } from './api.ts';
+import { EngineTimeoutError } from './errors.ts';
 import { listSnapshots } from './snapshots.ts';
 import { label } from '../labels.ts';
 
@@ -9,8 +9,8 @@ const labels = { [label.snapshotOf]: 'a', [label.snapshot]: 'first' };
 const copy = { Name: 'copy', Labels: { ...labels, [label.node]: 'node-1', [label.copyOf]: 'data' } };
 
 /** An engine with a saved node of 10 bytes, and a copy of its volume. */
-function engineThat(measures: (call: EngineCall) => object): DockerApi {
-  const json = async (call: EngineCall) => {
+function engineThat(measures: (call: DockerRequest) => object): DockerApi {
+  const json = async (call: DockerRequest) => {
     if (call.path === '/system/df') return measures(call);
     if (call.path === '/volumes') return { Volumes: [copy] };
     if (call.path.endsWith('/history')) return [{ Size: 10 }];
@@ -34,7 +34,7 @@ it('measures volumes, and nothing else, only if it is asked to', async () => {
 
 it('lists a snapshot that cannot be measured', async () => {
   const api = engineThat(({ what }) => {
-    throw new EngineTimeout(what, 10_000);
+    throw new EngineTimeoutError(what, 10_000);
   });
   expect(await listSnapshots(api, 'a', { measure: true })).toMatchObject(unmeasured);
 });

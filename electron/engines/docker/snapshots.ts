@@ -2,13 +2,13 @@ import type { ImageInfo, VolumeInspectInfo } from 'dockerode';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 import { copyVolume } from './copy-volume.ts';
-import { allImages } from './images.ts';
-import { volumeSizes } from './volume-sizes.ts';
-import { createVolume, removeVolume, volumes, volumesOf } from './volumes.ts';
-import type { FoundSnapshot, SnapshotId, SnapshotWork } from '../found.ts';
+import { listImagesWithRetry } from './images.ts';
+import { measureVolumeSizes } from './volume-sizes.ts';
+import { createVolume, removeVolume, listLabVolumes, listNodeVolumes } from './volumes.ts';
+import type { FoundSnapshot, SnapshotId, SnapshotOperation } from '../found-resources.ts';
 import type { NodeSpec } from '../specs.ts';
 import { label } from '../labels.ts';
-import { recordVolume, savedImage, savedVolume, snapshotNote } from '../snapshot-names.ts';
+import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName, getSnapshotMarkerName } from '../snapshot-names.ts';
 
 /**
  * Snapshots on Docker and Podman. A snapshot consists of an empty volume whose label holds the record and, for each
@@ -29,14 +29,14 @@ export async function beginSnapshot(api: DockerApi, snapshot: SnapshotId, record
   const existing = await listSnapshots(api, snapshot.lab);
   if (existing.some(({ name }) => name === snapshot.name))
     throw new LabError('engine/conflict', `${snapshot.lab} already has a snapshot named ${snapshot.name}.`);
-  await createVolume(api, recordVolume(snapshot), { ...buildSnapshotLabels(snapshot), [label.record]: record });
+  await createVolume(api, getRecordVolumeName(snapshot), { ...buildSnapshotLabels(snapshot), [label.record]: record });
 }
 
 /** Saves the volumes of a node, then its disk. */
 export async function saveNode(api: DockerApi, id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
   const { node, image } = await inspectNodeImage(api, id, signal);
-  for (const volume of await volumesOf(api, id)) {
-    const copy = savedVolume(volume, snapshot);
+  for (const volume of await listNodeVolumes(api, id)) {
+    const copy = getSavedVolumeName(volume, snapshot);
     await createVolume(api, copy, { ...buildSnapshotLabels(snapshot), [label.node]: node, [label.copyOf]: volume });
     await copyVolume(api, { image, from: volume, to: copy, snapshot }, signal);
   }
@@ -50,7 +50,7 @@ async function inspectNodeImage(
   id: string,
   signal: AbortSignal,
 ): Promise<{ readonly node: string; readonly image: string }> {
-  const { Config: config } = await api.ask({ what: 'inspect the node', signal }, (docker) =>
+  const { Config: config } = await api.withClient({ what: 'inspect the node', signal }, (docker) =>
     docker.getContainer(id).inspect(),
   );
   return { node: config.Labels?.[label.node] ?? '', image: config.Labels?.[label.image] ?? config.Image };
@@ -62,7 +62,7 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
   // The image inherits the labels of the container. The `lab` label is cleared so that a container started from it by
   // hand is not taken for a node of that lab.
   const labels = { ...buildSnapshotLabels(snapshot), [label.image]: image, [label.lab]: '' };
-  const tag = savedImage(snapshot, node);
+  const tag = getSavedImageTag(snapshot, node);
   const at = tag.lastIndexOf(':');
   // This call takes no signal: the engine would finish a cancelled commit and leave its image behind.
   await api.json({
@@ -97,7 +97,7 @@ export async function listSnapshots(
 ): Promise<readonly FoundSnapshot[]> {
   const { volumes: allVolumes, images } = await listSnapshotParts(api, lab, !onlyRecords);
   const isCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[label.copyOf] !== undefined;
-  const sizes = measure && allVolumes.some(isCopy) ? await volumeSizes(api) : new Map<string, number>();
+  const sizes = measure && allVolumes.some(isCopy) ? await measureVolumeSizes(api) : new Map<string, number>();
   const snapshots = new Map(
     [...allVolumes, ...images].map((part) => [JSON.stringify(readSnapshotId(part)), readSnapshotId(part)]),
   );
@@ -113,7 +113,9 @@ export async function listSnapshots(
         return { node, bytes: bytes + (await getTopLayerBytes(api, image.Id)), ...(unmeasured ? { unmeasured } : {}) };
       });
     const record = partVolumes.map(({ Labels: labels }) => labels?.[label.record]).find((one) => one !== undefined);
-    const marker = partVolumes.find(({ Name: name }) => name === snapshotNote(snapshot.lab))?.Labels?.[label.underWay];
+    const marker = partVolumes.find(({ Name: name }) => name === getSnapshotMarkerName(snapshot.lab))?.Labels?.[
+      label.underWay
+    ];
     const underWay = marker === 'take' || marker === 'restore' ? marker : null;
     return { ...snapshot, record: record ?? null, saved: await Promise.all(saved), underWay };
   });
@@ -127,13 +129,13 @@ export async function listSnapshots(
 export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', snapshot: SnapshotId): Promise<void> {
   const { volumes: allVolumes, images } = await listSnapshotParts(api, snapshot.lab);
   for (const image of images.filter((one) => isPart(one, snapshot))) {
-    await untagImage(api, kind, savedImage(snapshot, getSavedNodeName(image) ?? ''), image.Id);
+    await untagImage(api, kind, getSavedImageTag(snapshot, getSavedNodeName(image) ?? ''), image.Id);
     await removeUnusedDisk(api, image.Id);
     // The parent may be the disk of an already removed snapshot, which existed only because this image depended on it.
     if (image.ParentId) await removeUnusedDisk(api, image.ParentId);
   }
   const names = allVolumes.filter((volume) => isPart(volume, snapshot)).map(({ Name: name }) => name);
-  const record = recordVolume(snapshot);
+  const record = getRecordVolumeName(snapshot);
   for (const name of [...names.filter((one) => one !== record), record]) await removeVolume(api, name);
 }
 
@@ -148,8 +150,8 @@ async function listSnapshotParts(
 ): Promise<{ readonly volumes: readonly VolumeInspectInfo[]; readonly images: readonly ImageInfo[] }> {
   const filters = { label: [lab === undefined ? label.snapshotOf : `${label.snapshotOf}=${lab}`] };
   const [{ Volumes: snapshotVolumes }, images] = await Promise.all([
-    api.ask({ what: 'list snapshots' }, (docker) => docker.listVolumes({ filters })),
-    withImages ? allImages(api, filters) : [],
+    api.withClient({ what: 'list snapshots' }, (docker) => docker.listVolumes({ filters })),
+    withImages ? listImagesWithRetry(api, filters) : [],
   ]);
   return { volumes: snapshotVolumes ?? [], images: images.filter((image) => getSavedNodeName(image) !== null) };
 }
@@ -165,9 +167,13 @@ function isPart(part: Pick<VolumeInspectInfo, 'Labels'>, { lab, name }: Snapshot
 }
 
 /** Creates the volume that marks a lab as being saved or restored or, if `work` is null, removes it. */
-export async function noteSnapshot(api: DockerApi, snapshot: SnapshotId, work: SnapshotWork | null): Promise<void> {
-  const markerName = snapshotNote(snapshot.lab);
-  if ((await volumes(api, snapshot.lab)).includes(markerName)) await removeVolume(api, markerName);
+export async function markSnapshotOperation(
+  api: DockerApi,
+  snapshot: SnapshotId,
+  work: SnapshotOperation | null,
+): Promise<void> {
+  const markerName = getSnapshotMarkerName(snapshot.lab);
+  if ((await listLabVolumes(api, snapshot.lab)).includes(markerName)) await removeVolume(api, markerName);
   if (work === null) return;
   await createVolume(api, markerName, {
     ...buildSnapshotLabels(snapshot),
@@ -187,14 +193,14 @@ export async function fillVolumes(
 ): Promise<void> {
   if (nodeVolumes.length === 0) return;
   const snapshot = { lab, name };
-  const { Config: config } = await api.ask({ what: 'inspect a saved disk', signal }, (docker) =>
-    docker.getImage(savedImage(snapshot, node)).inspect(),
+  const { Config: config } = await api.withClient({ what: 'inspect a saved disk', signal }, (docker) =>
+    docker.getImage(getSavedImageTag(snapshot, node)).inspect(),
   );
   // Use the original node image, since a container of the saved disk would inherit the labels of a node.
   const image = config.Labels?.[label.image] ?? '';
   const copies = nodeVolumes.map((volume) => ({
     image,
-    from: savedVolume(volume.name, snapshot),
+    from: getSavedVolumeName(volume.name, snapshot),
     to: volume.name,
     snapshot,
   }));
@@ -206,14 +212,14 @@ const inUseRepository = 'quorate-snapshot/in-use';
 
 /** Removes the image of a saved disk if it belongs to no snapshot and no node uses it. */
 export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise<void> {
-  const image = await api.ask({ what: 'inspect a saved disk', accept: [404] }, (docker) =>
+  const image = await api.withClient({ what: 'inspect a saved disk', accept: [404] }, (docker) =>
     docker.getImage(imageId).inspect(),
   );
   const tags = image.RepoTags ?? [];
   if (image.Id === undefined || tags.some((tag) => !tag.startsWith(`${inUseRepository}:`))) return;
   const [name = imageId] = tags;
   // 409: another node runs on it, or a later snapshot is based on it.
-  await api.ask({ what: 'remove a saved disk', accept: [404, 409] }, (docker) => docker.getImage(name).remove());
+  await api.withClient({ what: 'remove a saved disk', accept: [404, 409] }, (docker) => docker.getImage(name).remove());
 }
 
 /**
@@ -231,12 +237,12 @@ async function untagImage(api: DockerApi, kind: 'docker' | 'podman', tag: string
     });
     return;
   }
-  const remove = () => api.ask({ what, accept: [404] }, (docker) => docker.getImage(tag).remove());
+  const remove = () => api.withClient({ what, accept: [404] }, (docker) => docker.getImage(tag).remove());
   try {
     await remove();
   } catch (error) {
     if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
-    await api.ask({ what }, (docker) => docker.getImage(id).tag({ repo: inUseRepository, tag: id.slice(-12) }));
+    await api.withClient({ what }, (docker) => docker.getImage(id).tag({ repo: inUseRepository, tag: id.slice(-12) }));
     await remove();
   }
 }
@@ -252,8 +258,9 @@ function getSavedNodeName({ RepoTags: tags }: ImageInfo): string | null {
 
 /** Returns the size of an image's top layer, which holds what the node changed on its disk. */
 async function getTopLayerBytes(api: DockerApi, id: string): Promise<number> {
-  const layers: readonly { readonly Size: number }[] = await api.ask({ what: 'measure a saved disk' }, (docker) =>
-    docker.getImage(id).history(),
+  const layers: readonly { readonly Size: number }[] = await api.withClient(
+    { what: 'measure a saved disk' },
+    (docker) => docker.getImage(id).history(),
   );
   return layers[0]?.Size ?? 0;
 }

@@ -2,7 +2,7 @@
  * Creates a scheduler that spaces out tasks: each starts `gapMs` after the previous one started, or as soon as that one
  * has finished, whichever comes first.
  */
-export function staggered(gapMs: number): (work: () => Promise<void>) => Promise<void> {
+export function createStaggeredScheduler(gapMs: number): (work: () => Promise<void>) => Promise<void> {
   let nextSlot = Promise.resolve();
   return (work) => {
     const slot = nextSlot;

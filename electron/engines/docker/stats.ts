@@ -24,7 +24,7 @@ interface Sample {
  * Reads the CPU and memory usage of containers. CPU usage is averaged since the previous call for the same node or, on
  * the first call, over one second.
  */
-export class Stats {
+export class ContainerStatsReader {
   private readonly lastSamples = new Map<string, Sample>();
 
   constructor(private readonly api: DockerApi) {}
@@ -49,7 +49,7 @@ export class Stats {
   }
 
   private fetchStats(id: string): Promise<StatsResponse> {
-    return this.api.ask({ what: 'read the usage of the node' }, (docker) =>
+    return this.api.withClient({ what: 'read the usage of the node' }, (docker) =>
       docker.getContainer(id).stats({ stream: false, 'one-shot': true }),
     );
   }

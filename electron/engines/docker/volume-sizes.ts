@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
-import { retryWhile } from './networks.ts';
+import { retryWhileErrorMatches } from './networks.ts';
 
 /**
  * How long to wait for the sizes. The engine scans all of the user's volumes, and before API 1.42 also all containers,
@@ -17,7 +17,7 @@ interface DiskUsageResponse {
  * Returns the size in bytes of each volume, by name. Volumes that the engine did not measure in time are omitted, since
  * sizes are only informational.
  */
-export async function volumeSizes(api: Pick<DockerApi, 'json'>): Promise<ReadonlyMap<string, number>> {
+export async function measureVolumeSizes(api: Pick<DockerApi, 'json'>): Promise<ReadonlyMap<string, number>> {
   // dockerode's `df` cannot request volumes alone.
   const query = { type: 'volume' };
   const request = () =>
@@ -30,7 +30,7 @@ export async function volumeSizes(api: Pick<DockerApi, 'json'>): Promise<Readonl
     });
   try {
     // Docker 20.10 measures for one client at a time, and refuses the others.
-    const { Volumes: volumes } = await retryWhile(/already running/, timeoutMs, request);
+    const { Volumes: volumes } = await retryWhileErrorMatches(/already running/, timeoutMs, request);
     const sizes = (volumes ?? []).map(({ Name: name, UsageData: usage }) => [name, usage?.Size ?? -1] as const);
     return new Map(sizes.filter(([, size]) => size >= 0));
   } catch (error) {

@@ -6,9 +6,9 @@ import { label } from '../labels.ts';
 import { LabError } from '../../../shared/errors.ts';
 
 /** Lists the names of a lab's volumes. */
-export async function volumes(api: DockerApi, lab: string): Promise<readonly string[]> {
+export async function listLabVolumes(api: DockerApi, lab: string): Promise<readonly string[]> {
   const filters = { label: [`${label.lab}=${lab}`] };
-  const response = await api.ask({ what: 'list volumes' }, (docker) => docker.listVolumes({ filters }));
+  const response = await api.withClient({ what: 'list volumes' }, (docker) => docker.listVolumes({ filters }));
   return (response.Volumes ?? []).map(({ Name: name }) => name).toSorted(compareNames);
 }
 
@@ -17,14 +17,16 @@ export async function createVolume(
   name: string,
   labels: Readonly<Record<string, string>>,
 ): Promise<void> {
-  await api.ask({ what: `create the volume ${name}` }, (docker) => docker.createVolume({ Name: name, Labels: labels }));
+  await api.withClient({ what: `create the volume ${name}` }, (docker) =>
+    docker.createVolume({ Name: name, Labels: labels }),
+  );
 }
 
 /** Removes a volume. Succeeds if there is no such volume. */
 export async function removeVolume(api: DockerApi, name: string): Promise<void> {
   // The data of a node can have hundreds of thousands of files.
   const options = { what: `remove the volume ${name}`, timeout: 300_000, accept: [404] };
-  const remove = () => api.ask(options, (docker) => docker.getVolume(encodeURIComponent(name)).remove());
+  const remove = () => api.withClient(options, (docker) => docker.getVolume(encodeURIComponent(name)).remove());
   try {
     await remove();
   } catch (error) {
@@ -40,14 +42,14 @@ export async function removeVolume(api: DockerApi, name: string): Promise<void> 
  * @returns how many there were
  */
 async function removeLeftovers(api: DockerApi, volume: string): Promise<number> {
-  const users = await api.ask({ what: `list users of the volume ${volume}` }, (docker) =>
+  const users = await api.withClient({ what: `list users of the volume ${volume}` }, (docker) =>
     docker.listContainers({ all: true, filters: { volume: [volume] } }),
   );
   const leftovers = users.filter(
     ({ Labels: labels }) => labels?.[label.snapshotOf] !== undefined && !labels[label.lab],
   );
   const removals = leftovers.map(({ Id: id }) =>
-    api.ask({ what: 'remove a container that copied a volume', accept: [404, 409] }, (docker) =>
+    api.withClient({ what: 'remove a container that copied a volume', accept: [404, 409] }, (docker) =>
       docker.getContainer(id).remove({ force: true }),
     ),
   );
@@ -60,7 +62,7 @@ async function removeLeftovers(api: DockerApi, volume: string): Promise<number> 
  * @returns the names of the created volumes, and the labels that the new container inherits from reused ones
  * @throws LabError 'engine/conflict' if a volume with that name belongs to another node
  */
-export async function makeVolumes(
+export async function createNodeVolumes(
   api: DockerApi,
   spec: NodeSpec,
 ): Promise<{ readonly made: readonly string[]; readonly labels: Readonly<Record<string, string>> }> {
@@ -89,18 +91,18 @@ export async function makeVolumes(
 }
 
 /** Lists the names of a node's volumes. */
-export async function volumesOf(api: DockerApi, id: string): Promise<readonly string[]> {
+export async function listNodeVolumes(api: DockerApi, id: string): Promise<readonly string[]> {
   const node = await inspectNode(api, id);
   const volumesLabel = node?.labels[label.volumes];
   if (node === null || volumesLabel === undefined) return [];
-  const labVolumes = await volumes(api, node.lab);
+  const labVolumes = await listLabVolumes(api, node.lab);
   return labVolumes.filter((name) => volumesLabel.includes(JSON.stringify(name)));
 }
 
 async function findVolumeLabels(api: DockerApi, name: string): Promise<Readonly<Record<string, string>> | null> {
   try {
     const what = `inspect the volume ${name}`;
-    const response = await api.ask({ what }, (docker) => docker.getVolume(encodeURIComponent(name)).inspect());
+    const response = await api.withClient({ what }, (docker) => docker.getVolume(encodeURIComponent(name)).inspect());
     return response.Labels ?? {};
   } catch (error) {
     if (error instanceof LabError && error.code === 'engine/not-found') return null;

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
-import type { Suite } from '../../lib/debian-suites.ts';
+import type { DebianSuite } from '../../lib/debian-suites.ts';
 import { hasProgram, thisHost } from '../../lib/host.ts';
 import { debootstrap } from './debootstrap.ts';
 import { mmdebstrap } from './mmdebstrap.ts';
@@ -12,11 +12,11 @@ export interface BaseImageOptions {
   readonly canBootstrap: boolean;
   /** Whether the user is root. Defaults to whether this process runs as root. */
   readonly isRoot?: boolean | undefined;
-  readonly suite: Suite;
+  readonly suite: DebianSuite;
 }
 
 /** Returns the tag of a base image of this Debian suite if the engine has one, or else null. */
-export async function findBaseImage(engine: Engine, suite: Suite): Promise<string | null> {
+export async function findBaseImage(engine: Engine, suite: DebianSuite): Promise<string | null> {
   for (const tag of [`quorate/base:${suite}`, `debian:${suite}-slim`]) if (await engine.images.has(tag)) return tag;
   return null;
 }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
-import { hashContext, packContext, readContext } from '../../lib/build-context.ts';
+import { hashBuildContext, packBuildContext, readBuildContext } from '../../lib/build-context.ts';
 
 /** The files and the parent image from which a node image is built. */
 export interface BuildSource {
@@ -13,20 +13,20 @@ export interface BuildSource {
 }
 
 /** Provides the images that have no folder in `resources/images`, such as those of recipe folders. */
-export interface OtherImages {
+export interface ExternalImageSources {
   /** Returns the source of an image, or undefined if it is not one of these. */
   find(name: string): BuildSource | undefined;
   /** Lists the names of the images that are still current, and so must not be cleaned up. */
-  wanted(): readonly string[];
+  listCurrentNames(): readonly string[];
 }
 
 /** Reads the build source of an image from its folder in `resources`. @throws LabError 'input/unknown' */
 export async function readImageFolder(resources: string, name: string): Promise<BuildSource> {
   if (!/^[a-z0-9][a-z0-9-]*$/.test(name)) throw new LabError('input/unknown', `There is no image "${name}".`);
-  const context = await readContext(join(resources, name), name);
+  const context = await readBuildContext(join(resources, name), name);
   return {
     parent: context.parent,
-    tag: (parentTag) => `quorate/${name}:${hashContext(context, parentTag)}`,
-    pack: (parentTag) => packContext(context, parentTag),
+    tag: (parentTag) => `quorate/${name}:${hashBuildContext(context, parentTag)}`,
+    pack: (parentTag) => packBuildContext(context, parentTag),
   };
 }

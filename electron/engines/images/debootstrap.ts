@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { makeProcessFolder } from '../../lib/process-folder.ts';
-import { parentFolder, slimFiles, waitFor } from './bootstrap-parts.ts';
+import { bootstrapFolder, slimConfigFiles, waitForBootstrapProcess } from './bootstrap-common.ts';
 
 const folderPrefix = 'quorate-base-';
 
@@ -38,21 +38,21 @@ export async function debootstrap(
   onLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const tree = await makeProcessFolder(parentFolder, folderPrefix, removeTree);
+  const tree = await makeProcessFolder(bootstrapFolder, folderPrefix, removeTree);
   const atExit = () => rmSync(tree, { recursive: true, force: true });
   process.once('exit', atExit);
   try {
     // With `--pdeathsig`, debootstrap gets SIGTERM if this process is killed, and unmounts what it has mounted.
     const args = ['--pdeathsig', 'TERM', 'debootstrap', '--variant=minbase', suite, tree];
     const child = spawn('setpriv', args, { stdio: ['ignore', 'pipe', 'pipe'] });
-    await waitFor(child, { name: 'debootstrap', output: [child.stdout, child.stderr], onLine, signal });
-    for (const [path, { text, mode }] of Object.entries(slimFiles)) {
+    await waitForBootstrapProcess(child, { name: 'debootstrap', output: [child.stdout, child.stderr], onLine, signal });
+    for (const [path, { text, mode }] of Object.entries(slimConfigFiles)) {
       await mkdir(join(tree, path, '..'), { recursive: true });
       await writeFile(join(tree, path), text, { mode });
     }
     const tarArgs = ['-C', tree, '--numeric-owner', ...excluded.map((pattern) => `--exclude=${pattern}`), '-c', '.'];
     const tar = spawn('tar', tarArgs, { stdio: ['ignore', 'pipe', 'pipe'] });
-    await Promise.all([use(tar.stdout), waitFor(tar, { name: 'tar', output: [tar.stderr], signal })]);
+    await Promise.all([use(tar.stdout), waitForBootstrapProcess(tar, { name: 'tar', output: [tar.stderr], signal })]);
   } finally {
     await removeTree(tree);
     process.removeListener('exit', atExit);

@@ -180,7 +180,7 @@ describe('Images', () => {
     engine.imageTags.add('quorate/base:trixie');
     const before = [await images.tag('ovn'), await images.tag('microovn')];
     await images.ensure('microovn', quiet, signal);
-    expect(await images.old()).toEqual([]);
+    expect(await images.listOutdated()).toEqual([]);
     await writeFile(join(resources, 'ovn', 'more'), 'x');
     const now = await images.ensure('ovn', quiet, signal);
     engine.imageTags.add('quorate/contract:test').add('other/ovn:3f2a9c81');
@@ -189,17 +189,17 @@ describe('Images', () => {
       { ...limits, name: 'a-node-1', lab: 'a', node: 'node-1', image: before[0] ?? '' },
       signal,
     );
-    expect(await images.old()).toEqual([
+    expect(await images.listOutdated()).toEqual([
       { tag: before[1], usedBy: [] },
       { tag: before[0], usedBy: ['a-node-1'] },
     ]);
-    expect(await images.removeOld()).toEqual([{ tag: before[1], why: '' }]);
+    expect(await images.removeOutdated()).toEqual([{ tag: before[1], why: '' }]);
     expect([...engine.imageTags].toSorted()).toEqual(
       [before[0], now, 'quorate/base:trixie', 'quorate/contract:test', 'other/ovn:3f2a9c81'].toSorted(),
     );
     await engine.nodes.remove((await engine.list('a')).nodes[0]?.id ?? '');
     engine.fail('removeImage', 1, new LabError('engine/conflict', 'In use.'));
-    expect(await images.removeOld()).toEqual([{ tag: before[0], why: 'In use.' }]);
+    expect(await images.removeOutdated()).toEqual([{ tag: before[0], why: 'In use.' }]);
   });
 
   it('reports an unknown state while the engine is unreachable, and refuses names outside its folder', async () => {

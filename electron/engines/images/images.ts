@@ -3,12 +3,12 @@ import { Readable } from 'node:stream';
 import { fromWireError, LabError, toWireError, type WireError } from '../../../shared/errors.ts';
 import type { ImageState, RemovedImage } from '../../../shared/model/recipe.ts';
 import type { Engine } from '../engine.ts';
-import type { FoundImage } from '../found.ts';
+import type { FoundImage } from '../found-resources.ts';
 import { ensureBaseImage, findBaseImage, type BaseImageOptions } from './base-image.ts';
-import { suiteOf, type Suite } from '../../lib/debian-suites.ts';
-import { withBuildFix } from './build-fix.ts';
-import { BuildOrder } from './build-order.ts';
-import { readImageFolder, type BuildSource, type OtherImages } from './build-source.ts';
+import { findDebianSuite, type DebianSuite } from '../../lib/debian-suites.ts';
+import { addBuildFix } from './build-fix.ts';
+import { BuildScheduler } from './build-scheduler.ts';
+import { readImageFolder, type BuildSource, type ExternalImageSources } from './build-source.ts';
 import { SharedWork } from '../../lib/shared-work.ts';
 
 /** Matches the tags of images that this class builds. */
@@ -21,7 +21,7 @@ export interface ImagesOptions {
   readonly engine: Engine;
   /** The folder with one build context per image: `resources/images`. */
   readonly resources: string;
-  readonly others?: OtherImages;
+  readonly others?: ExternalImageSources;
   readonly platform?: NodeJS.Platform;
   readonly isRoot?: boolean;
 }
@@ -34,9 +34,9 @@ export interface ImagesOptions {
 export class Images {
   private readonly engine: Engine;
   private readonly resources: string;
-  private readonly others: OtherImages | undefined;
+  private readonly others: ExternalImageSources | undefined;
   private readonly host: Pick<BaseImageOptions, 'canBootstrap' | 'isRoot'>;
-  private readonly order = new BuildOrder();
+  private readonly order = new BuildScheduler();
   private readonly work = new Map<Engine, SharedWork<string>>();
   /** The images being built. A name appears once for each caller that builds it. */
   private readonly building: string[] = [];
@@ -130,7 +130,9 @@ export class Images {
     };
     try {
       this.showLine(name, `Build ${tag}`);
-      return await this.order.first(await this.lineage(name), () => this.joinBuild(name, engine, show, signal));
+      return await this.order.runInForeground(await this.lineage(name), () =>
+        this.joinBuild(name, engine, show, signal),
+      );
     } finally {
       this.showLine(name, null);
     }
@@ -164,7 +166,7 @@ export class Images {
       if (failure !== null) throw fromWireError(failure);
       const build = (abort: AbortSignal) =>
         this.whileBuilding(name, () => this.joinBuild(ancestor, this.engine, onLine, abort));
-      await this.order.later(ancestor, build, signal);
+      await this.order.runInBackground(ancestor, build, signal);
     }
   }
 
@@ -173,10 +175,10 @@ export class Images {
    * another installation of Quorate.
    * @throws LabError 'engine/*'
    */
-  async old(): Promise<readonly FoundImage[]> {
+  async listOutdated(): Promise<readonly FoundImage[]> {
     const folders = await readdir(this.resources, { withFileTypes: true });
     const names = folders.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
-    const currentNames = [...names, ...(this.others?.wanted() ?? [])];
+    const currentNames = [...names, ...(this.others?.listCurrentNames() ?? [])];
     const currentTags = new Set(await Promise.all(currentNames.map((name) => this.tag(name))));
     return (await this.engine.images.list()).filter(({ tag }) => builtTagPattern.test(tag) && !currentTags.has(tag));
   }
@@ -185,8 +187,8 @@ export class Images {
    * Removes the outdated images that no container uses.
    * @throws LabError 'engine/*'
    */
-  async removeOld(): Promise<readonly RemovedImage[]> {
-    const unused = (await this.old()).filter(({ usedBy }) => usedBy.length === 0);
+  async removeOutdated(): Promise<readonly RemovedImage[]> {
+    const unused = (await this.listOutdated()).filter(({ usedBy }) => usedBy.length === 0);
     const results: RemovedImage[] = [];
     // One at a time: the engine refuses to remove an image while it is removing another one with the same layers.
     for (const { tag } of unused) results.push({ tag, why: await this.remove(tag) });
@@ -267,7 +269,7 @@ export class Images {
     try {
       return await build();
     } catch (thrown) {
-      const error = withBuildFix(thrown);
+      const error = addBuildFix(thrown);
       if (isDefaultEngine && !signal.aborted) this.failures.set(name, toWireError(error));
       throw error;
     }
@@ -300,6 +302,6 @@ export class Images {
 }
 
 /** Returns the Debian suite of `base:<suite>`, or null for any other image name. */
-function parseBaseSuite(name: string): Suite | null {
-  return name.startsWith('base:') ? suiteOf(name.slice('base:'.length)) : null;
+function parseBaseSuite(name: string): DebianSuite | null {
+  return name.startsWith('base:') ? findDebianSuite(name.slice('base:'.length)) : null;
 }

@@ -3,13 +3,13 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { extract, pack } from 'tar-stream';
 import { expect, it } from 'vitest';
-import { mmdebstrapArguments, slimBase } from './mmdebstrap.ts';
+import { buildMmdebstrapArgs, slimBaseTar } from './mmdebstrap.ts';
 
 it('has the same arguments as the set-up', async () => {
   const early = (await import(join(import.meta.dirname, '..', '..', 'setup', 'early-base.mjs'))) as {
     mmdebstrapArguments(): string[];
   };
-  expect(early.mmdebstrapArguments()).toEqual(mmdebstrapArguments('trixie'));
+  expect(early.mmdebstrapArguments()).toEqual(buildMmdebstrapArgs('trixie'));
 });
 
 it("leaves out devices, manuals and this machine's files, and adds its settings once", async () => {
@@ -26,7 +26,7 @@ it("leaves out devices, manuals and this machine's files, and adds its settings 
   for (const name of [...files, 'usr/sbin/policy-rc.d']) tar.entry({ name: `./${name}` }, 'x');
   tar.finalize();
   const kept: string[] = [];
-  for await (const entry of (await slimBase(Readable.from(tar))).pipe(extract()))
+  for await (const entry of (await slimBaseTar(Readable.from(tar))).pipe(extract()))
     kept.push(`${entry.header.name}${(await text(entry)).includes('exit 101') ? ' exits' : ''}`);
   expect(kept).toEqual([
     './dev/',

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { extract, pack } from 'tar-stream';
 import { LabError } from '../../../shared/errors.ts';
-import { parentFolder, slimFiles, waitFor } from './bootstrap-parts.ts';
+import { bootstrapFolder, slimConfigFiles, waitForBootstrapProcess } from './bootstrap-common.ts';
 
 /**
  * Debian's archive keyring, which Ubuntu's apt does not trust by default. Passing it saves mmdebstrap from searching
@@ -22,7 +22,7 @@ const excludedPattern = /^\.\/(dev\/.|etc\/(hostname|resolv\.conf)$|usr\/share\/
  * Builds the arguments for mmdebstrap. `setup/early-base.mjs` duplicates them, since it runs before this code is
  * compiled.
  */
-export const mmdebstrapArguments = (suite: string): readonly string[] => [
+export const buildMmdebstrapArgs = (suite: string): readonly string[] => [
   ...['--variant=minbase', '--format=tar', '--dpkgopt=force-unsafe-io'],
   `--mode=${process.getuid?.() === 0 ? 'root' : 'unshare'}`,
   ...(existsSync(keyring) ? [`--keyring=${keyring}`, '--skip=check/signed-by'] : []),
@@ -41,8 +41,8 @@ export async function mmdebstrap(
   onLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const env = { ...process.env, TMPDIR: parentFolder };
-  const child = spawn('mmdebstrap', mmdebstrapArguments(suite), {
+  const env = { ...process.env, TMPDIR: bootstrapFolder };
+  const child = spawn('mmdebstrap', buildMmdebstrapArgs(suite), {
     env,
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -55,14 +55,14 @@ export async function mmdebstrap(
   // exited.
   const stop = () => void (child.pid !== undefined && child.exitCode === null && process.kill(-child.pid, 'SIGTERM'));
   try {
-    await waitFor(child, { name: 'mmdebstrap', output: [child.stderr], onLine, signal, stop });
+    await waitForBootstrapProcess(child, { name: 'mmdebstrap', output: [child.stderr], onLine, signal, stop });
   } catch (error) {
     if (!(error instanceof LabError) || !/unshare|newuidmap|sub[ug]id/.test(extractErrorLines(error))) throw error;
     const fix =
       'It needs user namespaces: `sudo apt-get install uidmap`, and a range for your user in /etc/subuid and /etc/subgid';
     throw new LabError(error.code, error.message, { cause: error, detail: error.detail ?? '', fix });
   }
-  await use(await slimBase(Readable.from(tar)));
+  await use(await slimBaseTar(Readable.from(tar)));
 }
 
 const extractErrorLines = ({ detail = '' }: LabError) => (detail.match(/^[EW]: .*/gm) ?? []).join('\n');
@@ -71,18 +71,18 @@ const extractErrorLines = ({ detail = '' }: LabError) => (detail.match(/^[EW]: .
  * Filters mmdebstrap's tar into a slim base image, and adds the slim configuration files. mmdebstrap's own options and
  * hooks for this differ between its versions.
  */
-export async function slimBase(tar: Readable): Promise<Readable> {
+export async function slimBaseTar(tar: Readable): Promise<Readable> {
   const image = pack();
   const result = buffer(image);
   for await (const entry of tar.pipe(extract())) {
     const { name, type } = entry.header;
     const content = await buffer(entry);
-    const isReplaced = name.slice('./'.length) in slimFiles;
+    const isReplaced = name.slice('./'.length) in slimConfigFiles;
     const isDocumentation =
       /^\.\/usr\/share\/doc\/(?!.*\/copyright$)/.test(name) && (type === 'file' || type === 'link');
     if (!isReplaced && !isDocumentation && !excludedPattern.test(name)) image.entry(entry.header, content);
   }
-  for (const [path, { text, mode }] of Object.entries(slimFiles)) image.entry({ name: `./${path}`, mode }, text);
+  for (const [path, { text, mode }] of Object.entries(slimConfigFiles)) image.entry({ name: `./${path}`, mode }, text);
   image.finalize();
   return Readable.from([await result]);
 }

@@ -4,13 +4,13 @@ import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
 import { LabError } from '../../../shared/errors.ts';
-import { keepEnd, type FileEnd } from '../../lib/file-end.ts';
-import { lost, refusal } from './errors.ts';
+import { readStreamTail, type FileEnd } from '../../lib/file-end.ts';
+import { toIncusConnectionError, toIncusError } from './errors.ts';
 import { PinnedAgent } from './pinned-agent.ts';
-import type { Remote } from './remotes.ts';
+import type { IncusRemote } from './remotes.ts';
 
 /** One request to the Incus REST API. */
-export interface IncusCall {
+export interface IncusApiRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** The path after `/1.0`, e.g. `/instances`. */
   readonly path: string;
@@ -35,7 +35,7 @@ interface IncusResponse {
 }
 
 /** `Operation` of Incus (shared/api/operation.go). */
-export interface Operation {
+export interface IncusOperation {
   readonly id: string;
   /** 103 while the operation runs, 200 when it has succeeded. */
   readonly status_code: number;
@@ -62,7 +62,7 @@ export class IncusApi {
   /** The members' addresses in the order in which they are tried. Unresponsive ones are moved to the end. */
   #addresses: readonly string[];
 
-  constructor(remote: Remote) {
+  constructor(remote: IncusRemote) {
     this.project = remote.project;
     this.#addresses = remote.addresses;
     this.#agent = new PinnedAgent(remote.fingerprint, remote, true);
@@ -74,20 +74,20 @@ export class IncusApi {
   }
 
   /** Adds fallback addresses, which are tried if no other one responds. */
-  learn(addresses: readonly string[]): void {
+  addAddresses(addresses: readonly string[]): void {
     this.#addresses = [...new Set([...this.#addresses, ...addresses])];
   }
 
   /** Sends a request and returns the `metadata` of its response. */
-  async json<T>(call: IncusCall): Promise<T> {
+  async json<T>(call: IncusApiRequest): Promise<T> {
     return this.#request(call, async (response) => (await readResponse(response, call, this.project)).metadata as T);
   }
 
   /** Starts an asynchronous operation and waits until it has finished. */
-  async operation(call: IncusCall): Promise<Operation> {
+  async operation(call: IncusApiRequest): Promise<IncusOperation> {
     const startedAt = Date.now();
     const { timeout = defaultTimeoutMs } = call;
-    const started = await this.json<Operation | null>(call);
+    const started = await this.json<IncusOperation | null>(call);
     // Some calls return an operation only if they take long.
     if (started?.id === undefined) return { id: '', status_code: 200, metadata: null, err: '' };
     return this.wait(started.id, {
@@ -99,9 +99,9 @@ export class IncusApi {
   /** Waits until an operation has finished, and throws if it failed or timed out. */
   async wait(
     id: string,
-    { what, signal, timeout = defaultTimeoutMs }: Omit<IncusCall, 'method' | 'path'>,
-  ): Promise<Operation> {
-    const result = await this.json<Operation>({
+    { what, signal, timeout = defaultTimeoutMs }: Omit<IncusApiRequest, 'method' | 'path'>,
+  ): Promise<IncusOperation> {
+    const result = await this.json<IncusOperation>({
       method: 'GET',
       path: `/operations/${id}/wait`,
       query: { timeout: Math.ceil((timeout * this.timeoutFactor) / 1000) },
@@ -111,20 +111,20 @@ export class IncusApi {
     });
     if (result.status_code === 200) return result;
     if (result.status_code === 103) throw createTimeoutError(timeout * this.timeoutFactor, what);
-    throw refusal(result.status_code, result.err, what, this.project);
+    throw toIncusError(result.status_code, result.err, what, this.project);
   }
 
   /** Downloads the last `maxBytes` of a file. Returns null if the path is not a regular file. */
-  file(call: IncusCall, maxBytes: number): Promise<FileEnd | null> {
+  file(call: IncusApiRequest, maxBytes: number): Promise<FileEnd | null> {
     return this.#request(call, async (response) => {
       if (response.statusCode !== 200) await readResponse(response, call, this.project);
-      const content = await keepEnd(response, maxBytes);
+      const content = await readStreamTail(response, maxBytes);
       return response.headers['x-incus-type'] === 'file' ? content : null;
     });
   }
 
   /** Lists the names in a folder of an instance. Returns null if the path is not a folder. */
-  folder(call: IncusCall): Promise<readonly string[] | null> {
+  folder(call: IncusApiRequest): Promise<readonly string[] | null> {
     return this.#request(call, async (response) => {
       if (response.statusCode !== 200) await readResponse(response, call, this.project);
       const content = await buffer(response);
@@ -152,7 +152,7 @@ export class IncusApi {
       // Errors can be ignored here, because a `close` event follows each.
       return socket.on('error', () => undefined);
     }).catch((error: unknown) => {
-      throw lost(error, what);
+      throw toIncusConnectionError(error, what);
     });
   }
 
@@ -162,18 +162,18 @@ export class IncusApi {
     for (const socket of this.#sockets) socket.terminate();
   }
 
-  #query(query: IncusCall['query'] = {}): string {
+  #query(query: IncusApiRequest['query'] = {}): string {
     const entries = Object.entries({ project: this.project, ...query });
     return new URLSearchParams(entries.map(([key, value]) => [key, String(value)])).toString();
   }
 
-  async #request<T>(call: IncusCall, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
+  async #request<T>(call: IncusApiRequest, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
     const { signal, what } = call;
     try {
       return await this.#withFailover(call.method, signal, (address) => this.#send(address, call, read));
     } catch (error) {
       if (signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
-      throw lost(error, what);
+      throw toIncusConnectionError(error, what);
     }
   }
 
@@ -182,7 +182,7 @@ export class IncusApi {
    * that server is down and the request is read-only.
    */
   async #withFailover<T>(
-    method: IncusCall['method'],
+    method: IncusApiRequest['method'],
     signal: AbortSignal | undefined,
     attempt: (address: string) => Promise<T>,
   ): Promise<T> {
@@ -211,7 +211,7 @@ export class IncusApi {
     );
   }
 
-  async #send<T>(address: string, call: IncusCall, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
+  async #send<T>(address: string, call: IncusApiRequest, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
     const { signal, upload } = call;
     const timeoutMs = (call.timeout ?? defaultTimeoutMs) * this.timeoutFactor;
     const json = call.body === undefined ? null : Buffer.from(JSON.stringify(call.body));
@@ -253,7 +253,7 @@ export class IncusApi {
 /** Reads and parses a JSON response. @throws LabError if it reports an error */
 async function readResponse(
   response: IncomingMessage,
-  { what }: Pick<IncusCall, 'what'>,
+  { what }: Pick<IncusApiRequest, 'what'>,
   project: string,
 ): Promise<IncusResponse> {
   const text = (await buffer(response)).toString();
@@ -262,9 +262,9 @@ async function readResponse(
   try {
     parsed = JSON.parse(text) as IncusResponse;
   } catch {
-    throw refusal(status, text.trim() || `HTTP status ${status}`, what, project);
+    throw toIncusError(status, text.trim() || `HTTP status ${status}`, what, project);
   }
-  if (parsed.type === 'error') throw refusal(parsed.error_code ?? status, parsed.error ?? '', what, project);
+  if (parsed.type === 'error') throw toIncusError(parsed.error_code ?? status, parsed.error ?? '', what, project);
   return parsed;
 }
 

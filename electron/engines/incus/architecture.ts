@@ -8,16 +8,20 @@ import type { IncusApi } from './api.ts';
 const kernelNames: Readonly<Record<string, string>> = { amd64: 'x86_64', arm64: 'aarch64', arm: 'armv7l', 386: 'i686' };
 
 /** Returns the Incus name of an image's architecture, e.g. `x86_64` for `amd64`. */
-export const incusArchitecture = (architecture: string): string => kernelNames[architecture] ?? architecture;
+export const toIncusArchitecture = (architecture: string): string => kernelNames[architecture] ?? architecture;
 
 /** Asserts that the cluster can run programs of an image's CPU architecture. @throws LabError 'image/unavailable' */
-export async function refuseForeign(api: Pick<IncusApi, 'json'>, tag: string, architecture: string): Promise<void> {
+export async function assertArchitectureSupported(
+  api: Pick<IncusApi, 'json'>,
+  tag: string,
+  architecture: string,
+): Promise<void> {
   const { environment } = await api.json<{ readonly environment?: { readonly architectures?: readonly string[] } }>({
     method: 'GET',
     path: '',
     what: 'read the architecture of the cluster',
   });
-  const imageArchitecture = incusArchitecture(architecture);
+  const imageArchitecture = toIncusArchitecture(architecture);
   const supported = environment?.architectures ?? [imageArchitecture];
   if (supported.includes(imageArchitecture)) return;
   throw new LabError(

@@ -1,9 +1,9 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { makeCertificate } from './certificate.ts';
+import { createClientCertificate } from './certificate.ts';
 
 it('makes a valid self-signed certificate for its key, for ten years', () => {
-  const { certificate, key } = makeCertificate('quorate', new Date('2026-01-01T00:00:00Z'));
+  const { certificate, key } = createClientCertificate('quorate', new Date('2026-01-01T00:00:00Z'));
   const read = new X509Certificate(certificate);
   expect([read.subject, read.issuer]).toEqual(['CN=quorate', 'CN=quorate']);
   expect([read.validFrom, read.validTo]).toEqual(['Dec 31 00:00:00 2025 GMT', 'Dec 30 00:00:00 2035 GMT']);
@@ -13,6 +13,6 @@ it('makes a valid self-signed certificate for its key, for ten years', () => {
 });
 
 it('writes years from 2050 on', () => {
-  const { certificate } = makeCertificate('quorate', new Date('2045-06-01T00:00:00Z'));
+  const { certificate } = createClientCertificate('quorate', new Date('2045-06-01T00:00:00Z'));
   expect(new X509Certificate(certificate).validTo).toContain('2055');
 });

@@ -1,5 +1,5 @@
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
-import { bitString, der, oid, sequence, tag, time, unsigned } from '../../../shared/der.ts';
+import { derBitString, der, derOid, derSequence, derTag, derTime, derUnsigned } from '../../../shared/der.ts';
 
 /** A private key and its certificate, both in PEM format. */
 export interface ClientCertificate {
@@ -15,24 +15,24 @@ const validityYears = 10;
  * knows its clients by the hash of their certificate.
  * @param name the common name of the subject, e.g. `quorate`
  */
-export function makeCertificate(name: string, now = new Date()): ClientCertificate {
+export function createClientCertificate(name: string, now = new Date()): ClientCertificate {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const algorithm = sequence(oid('1.2.840.10045.4.3.2')); // ecdsa-with-SHA256
-  const subject = sequence(der(tag.set, sequence(oid('2.5.4.3'), der(tag.utf8, Buffer.from(name))))); // commonName
-  const inDays = (days: number) => time(new Date(now.getTime() + days * dayMs));
-  const forClients = der(tag.octetString, sequence(oid('1.3.6.1.5.5.7.3.2'))); // clientAuth
-  const body = sequence(
-    der(tag.explicit(0), unsigned(Buffer.from([2]))), // version 3
-    unsigned(randomBytes(16)), // serial number
+  const algorithm = derSequence(derOid('1.2.840.10045.4.3.2')); // ecdsa-with-SHA256
+  const subject = derSequence(der(derTag.set, derSequence(derOid('2.5.4.3'), der(derTag.utf8, Buffer.from(name))))); // commonName
+  const inDays = (days: number) => derTime(new Date(now.getTime() + days * dayMs));
+  const forClients = der(derTag.octetString, derSequence(derOid('1.3.6.1.5.5.7.3.2'))); // clientAuth
+  const body = derSequence(
+    der(derTag.explicit(0), derUnsigned(Buffer.from([2]))), // version 3
+    derUnsigned(randomBytes(16)), // serial number
     algorithm,
     subject,
     // Validity starts a day early, since the server's clock may be behind.
-    sequence(inDays(-1), inDays(validityYears * 365)),
+    derSequence(inDays(-1), inDays(validityYears * 365)),
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
-    der(tag.explicit(3), sequence(sequence(oid('2.5.29.37'), forClients))), // extKeyUsage
+    der(derTag.explicit(3), derSequence(derSequence(derOid('2.5.29.37'), forClients))), // extKeyUsage
   );
-  const lines = Buffer.from(sequence(body, algorithm, bitString(sign('sha256', body, privateKey))))
+  const lines = Buffer.from(derSequence(body, algorithm, derBitString(sign('sha256', body, privateKey))))
     .toString('base64')
     .replaceAll(/(.{64})(?=.)/g, '$1\n');
   return {

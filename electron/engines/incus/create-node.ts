@@ -1,24 +1,24 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeSpec } from '../specs.ts';
 import { label } from '../labels.ts';
-import { savedVolume } from '../snapshot-names.ts';
+import { getSavedVolumeName } from '../snapshot-names.ts';
 import { listHosts } from './hosts.ts';
-import { aliasOf, type ClusterImages } from './images.ts';
+import { getImageAlias, type ClusterImages } from './images.ts';
 import type { IncusApi } from './api.ts';
-import { instanceBody, type Attachment } from './instance-body.ts';
-import { newId } from './instance.ts';
-import { hostsForMachines } from './machines.ts';
+import { buildInstanceBody, type NetworkAttachment } from './instance-body.ts';
+import { generateNodeId } from './instance.ts';
+import { listMachineCapableHosts } from './machines.ts';
 import {
   createRecord,
   findRecord,
   ignoreMissing,
-  isCode,
+  isErrorWithCode,
   listRecords,
   removeRecord,
-  type ObjectRecord,
+  type IncusRecord,
 } from './records.ts';
-import { savedInstance } from './saved-instance.ts';
-import { chooseHost, type Placed } from './spread.ts';
+import { getSavedInstanceName } from './saved-instance.ts';
+import { chooseHost, type NodePlacement } from './spread.ts';
 import type { ClusterVolumes } from './volumes.ts';
 
 /** How long creating an instance may take. For the first node on a host, this includes copying the image there. */
@@ -28,9 +28,9 @@ const createTimeoutMs = 300_000;
  * Creates nodes as Incus instances, spread across the cluster's hosts. Each node also gets a record (an Incus profile,
  * see `records.ts`) that holds its labels.
  */
-export class NodeMaker {
+export class IncusNodeCreator {
   /** The placements of nodes that are being created and may not have a record yet. */
-  readonly #placing = new Set<Placed>();
+  readonly #placing = new Set<NodePlacement>();
 
   constructor(
     private readonly api: IncusApi,
@@ -47,7 +47,7 @@ export class NodeMaker {
     const [image, hosts, records, pool] = await Promise.all([
       this.images.find(spec.image, spec.vm).catch((error: unknown) => {
         // A restored node needs only its saved disk, so the image may be missing.
-        if (spec.snapshot !== undefined && isCode(error, 'image/unavailable')) return null;
+        if (spec.snapshot !== undefined && isErrorWithCode(error, 'image/unavailable')) return null;
         throw error;
       }),
       listHosts(api),
@@ -60,7 +60,7 @@ export class NodeMaker {
     const pinnedHost = saved?.facts['host'] ?? (await this.#findVolumeHost(spec));
     const role = spec.labels[label.role] ?? 'node';
     const eligibleHosts = spec.vm
-      ? await hostsForMachines(api, hosts)
+      ? await listMachineCapableHosts(api, hosts)
       : hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
     // There must be no await between choosing the host and reserving it, so that concurrent calls see each other's
     // choices.
@@ -75,7 +75,7 @@ export class NodeMaker {
       const prepared = await volumes.prepare(spec, host);
       createdVolumes = prepared.made;
       if (spec.snapshot !== undefined) await this.#restoreVolumes(spec, spec.snapshot, host, signal);
-      const id = newId(spec);
+      const id = generateNodeId(spec);
       await this.#createNodeRecord(spec, { id, host }, prepared.labels, records);
       hasRecord = true;
       await api.operation({
@@ -84,11 +84,11 @@ export class NodeMaker {
         query: { target: host },
         what: `create the node ${spec.name}`,
         body: {
-          ...instanceBody(spec, networks, pool, image?.environment ?? {}),
+          ...buildInstanceBody(spec, networks, pool, image?.environment ?? {}),
           source:
             saved === null
-              ? { type: 'image', alias: aliasOf(spec.image, spec.vm) }
-              : { type: 'copy', source: savedInstance(saved.name), instance_only: true },
+              ? { type: 'image', alias: getImageAlias(spec.image, spec.vm) }
+              : { type: 'copy', source: getSavedInstanceName(saved.name), instance_only: true },
         },
         timeout: createTimeoutMs,
         signal,
@@ -103,9 +103,12 @@ export class NodeMaker {
     }
   }
 
-  #buildAttachments({ networks, vm }: NodeSpec, records: readonly ObjectRecord[]): Promise<readonly Attachment[]> {
+  #buildAttachments(
+    { networks, vm }: NodeSpec,
+    records: readonly IncusRecord[],
+  ): Promise<readonly NetworkAttachment[]> {
     const attachments = networks.map(async ({ name, address }) => {
-      const network = { ...networkOf(records, name), address };
+      const network = { ...getNetworkFromRecords(records, name), address };
       if (vm !== true) return network;
       const path = `/networks/${encodeURIComponent(network.bridge)}/state`;
       const { mtu } = await this.api.json<{ readonly mtu: number }>({
@@ -128,7 +131,7 @@ export class NodeMaker {
   async #restoreVolumes(spec: NodeSpec, name: string, host: string, signal: AbortSignal): Promise<void> {
     const labels = { ...spec.labels, [label.lab]: spec.lab, [label.node]: spec.node };
     for (const volume of spec.volumes ?? []) {
-      const from = savedVolume(volume.name, { lab: spec.lab, name });
+      const from = getSavedVolumeName(volume.name, { lab: spec.lab, name });
       await this.volumes.copy({ from, to: volume.name, host, isDisk: spec.vm === true }, labels, signal);
     }
   }
@@ -137,7 +140,7 @@ export class NodeMaker {
     spec: NodeSpec,
     { id, host }: { readonly id: string; readonly host: string },
     inherited: Readonly<Record<string, string>>,
-    records: readonly ObjectRecord[],
+    records: readonly IncusRecord[],
   ): Promise<void> {
     const addresses = Object.fromEntries(spec.networks.map(({ name, address }) => [name, address]));
     const { volumes, image, memoryMiB } = spec;
@@ -173,8 +176,8 @@ export class NodeMaker {
 }
 
 /** Returns the bridge and prefix length of a lab network, from its record. @throws LabError 'engine/not-found' */
-export function networkOf(
-  records: readonly ObjectRecord[],
+export function getNetworkFromRecords(
+  records: readonly IncusRecord[],
   name: string,
 ): { readonly name: string; readonly bridge: string; readonly prefix: string } {
   const facts = records.find((record) => record.kind === 'network' && record.name === name)?.facts;
@@ -186,7 +189,7 @@ export function networkOf(
  * Returns the record of a node's saved copy in a snapshot.
  * @throws LabError 'engine/not-found' if the snapshot does not have this node
  */
-function getSavedNodeRecord(records: readonly ObjectRecord[], { lab, node }: NodeSpec, name: string): ObjectRecord {
+function getSavedNodeRecord(records: readonly IncusRecord[], { lab, node }: NodeSpec, name: string): IncusRecord {
   const saved = records.find(
     ({ kind, labels }) =>
       kind === 'saved' &&
@@ -198,7 +201,7 @@ function getSavedNodeRecord(records: readonly ObjectRecord[], { lab, node }: Nod
   throw new LabError('engine/not-found', `The snapshot ${name} of ${lab} does not have ${node}.`);
 }
 
-function listPlacements(records: readonly ObjectRecord[]): readonly Placed[] {
+function listPlacements(records: readonly IncusRecord[]): readonly NodePlacement[] {
   return records
     .filter(({ kind, isUsed }) => kind === 'node' && isUsed)
     .map(({ labels, facts }) => ({

@@ -30,7 +30,7 @@ const fixes: readonly (readonly [RegExp, string])[] = [
  * Converts an error response of Incus into a LabError.
  * @param what what the request does, e.g. `start the node`
  */
-export function refusal(status: number, message: string, what: string, project: string): LabError {
+export function toIncusError(status: number, message: string, what: string, project: string): LabError {
   const byStatus: Readonly<Record<number, ErrorCode>> = { 404: 'engine/not-found', 409: 'engine/conflict' };
   const code = byStatus[status] ?? codes.find(([pattern]) => pattern.test(message))?.[1] ?? 'engine/refused';
   const fix = fixes.find(([pattern]) => pattern.test(message))?.[1].replace('PROJECT', project);
@@ -41,7 +41,7 @@ export function refusal(status: number, message: string, what: string, project: 
 }
 
 /** Converts a connection failure into a LabError. */
-export function lost(thrown: unknown, what: string): LabError {
+export function toIncusConnectionError(thrown: unknown, what: string): LabError {
   if (thrown instanceof LabError) return thrown;
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
   const reason = (error as NodeJS.ErrnoException).code ?? error.message;

@@ -1,10 +1,10 @@
 import { beforeEach, expect, it } from 'vitest';
-import type { FoundNode } from '../found.ts';
-import { EventReader } from './events.ts';
+import type { FoundNode } from '../found-resources.ts';
+import { IncusEventTranslator } from './events.ts';
 import type { IncusApi } from './api.ts';
-import type { ObjectRecord } from './records.ts';
+import type { IncusRecord } from './records.ts';
 
-const node: ObjectRecord = {
+const node: IncusRecord = {
   name: 'a-node-1',
   kind: 'node',
   facts: { id: 'a-node-1.f00d', host: 'm1' },
@@ -12,13 +12,13 @@ const node: ObjectRecord = {
   isUsed: true,
 };
 let attached: readonly string[];
-let reader: EventReader;
+let reader: IncusEventTranslator;
 beforeEach(() => {
   attached = ['a-mgmt'];
   const profile = { name: 'a-node-1', config: { 'user.quorate.kind': 'node' } };
   const api = { json: () => Promise.resolve(profile) } as unknown as IncusApi;
   const look = () => Promise.resolve({ attached: attached.map((network) => ({ network })) } as unknown as FoundNode);
-  reader = new EventReader(api, new Map([[node.name, node]]), look);
+  reader = new IncusEventTranslator(api, new Map([[node.name, node]]), look);
 });
 
 async function actions(action: string, requestor?: object): Promise<readonly string[]> {

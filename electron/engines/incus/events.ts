@@ -1,11 +1,11 @@
 import type { WebSocket } from 'ws';
 import { LabError } from '../../../shared/errors.ts';
-import type { EngineEvent, FoundNode } from '../found.ts';
+import type { EngineEvent, FoundNode } from '../found-resources.ts';
 import { label } from '../labels.ts';
 import type { HostWatch } from './host-watch.ts';
 import type { IncusApi } from './api.ts';
 import { readAddresses } from './instance.ts';
-import { findRecord, listRecords, type ObjectRecord } from './records.ts';
+import { findRecord, listRecords, type IncusRecord } from './records.ts';
 
 /** Part of `Event` of Incus with its `EventLifecycle` (shared/api/event.go). */
 interface LifecycleEvent {
@@ -37,28 +37,28 @@ const actions: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The sources from which engine events are derived. */
-export interface EventSources {
+export interface IncusEventSources {
   readonly api: IncusApi;
   readonly hosts: HostWatch;
   /** Returns the current state of a node; see `Engine.inspectNode`. */
-  readonly look: (id: string) => Promise<FoundNode | null>;
+  readonly inspectNode: (id: string) => Promise<FoundNode | null>;
 }
 
 /**
  * Follows the lifecycle events of the whole Incus cluster through one member, together with host outages, until the
  * signal aborts or the connection closes. Resolves when the cluster has accepted the request.
  */
-export async function followEvents(
-  { api, hosts, look }: EventSources,
+export async function followIncusEvents(
+  { api, hosts, inspectNode }: IncusEventSources,
   onEvent: (event: EngineEvent) => void,
   onEnd: () => void,
   signal: AbortSignal,
 ): Promise<void> {
   if (signal.aborted) return;
   const socket = await api.socket('/events', { type: 'lifecycle' }, 'follow events');
-  const records = new Map<string, ObjectRecord>();
+  const records = new Map<string, IncusRecord>();
   for (const record of await listRecords(api)) records.set(record.name, record);
-  const reader = new EventReader(api, records, look);
+  const reader = new IncusEventTranslator(api, records, inspectNode);
   // Events are processed sequentially, so that they stay in order although some need a request.
   let queue = Promise.resolve();
   const send = (read: () => Promise<readonly EngineEvent[]>) => {
@@ -93,14 +93,14 @@ function whenClosed(socket: WebSocket, then: () => void): void {
 }
 
 /** Translates Incus lifecycle events into `EngineEvent`s. */
-export class EventReader {
+export class IncusEventTranslator {
   /** The networks that each node was last seen attached to, by node name. */
   readonly #attached = new Map<string, readonly string[]>();
 
   /** @param records the known records of lab objects (see `records.ts`), by name */
   constructor(
     private readonly api: IncusApi,
-    private readonly records: Map<string, ObjectRecord>,
+    private readonly records: Map<string, IncusRecord>,
     private readonly look: (id: string) => Promise<FoundNode | null>,
   ) {}
 
@@ -136,7 +136,7 @@ export class EventReader {
    * Derives `connect` and `disconnect` events from an instance update by comparing its networks, since Incus does not
    * say what changed.
    */
-  async #readUpdate(record: ObjectRecord, at: number): Promise<readonly EngineEvent[]> {
+  async #readUpdate(record: IncusRecord, at: number): Promise<readonly EngineEvent[]> {
     const current = (await this.look(record.facts['id'] ?? ''))?.attached.map(({ network }) => network);
     if (current === undefined) return [];
     const before = this.#attached.get(record.name) ?? Object.keys(readAddresses(record.labels));
@@ -158,14 +158,14 @@ export class EventReader {
     return [{ at, kind: 'network', action: isGone ? 'destroy' : 'create', lab, name, id: name, exitCode: null }];
   }
 
-  async #find(name: string): Promise<ObjectRecord | null> {
+  async #find(name: string): Promise<IncusRecord | null> {
     const record = await findRecord(this.api, name);
     if (record !== null) this.records.set(name, record);
     return record;
   }
 }
 
-function nodeEvent({ facts, labels, name }: ObjectRecord, action: string, at: number): EngineEvent {
+function nodeEvent({ facts, labels, name }: IncusRecord, action: string, at: number): EngineEvent {
   const lab = labels[label.lab] ?? '';
   return { at, kind: 'node', action, lab, name: labels[label.node] ?? name, id: facts['id'] ?? '', exitCode: null };
 }

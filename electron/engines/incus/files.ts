@@ -1,15 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path/posix';
 import { LabError } from '../../../shared/errors.ts';
-import { wholeFile, wholeFileLimit, type FileEnd } from '../../lib/file-end.ts';
+import { requireWholeFile, maxWholeFileBytes, type FileEnd } from '../../lib/file-end.ts';
 import type { ClusterImages } from './images.ts';
-import { aliasOf } from './images.ts';
-import type { IncusApi, IncusCall } from './api.ts';
-import { instanceType } from './instance-body.ts';
-import { findInstance, instancePath, isMachine, type InstanceAnswer } from './instance.ts';
-import { machineConfig, volumePaths, whenBooted } from './machines.ts';
-import { recordOf } from './nodes.ts';
-import { ignoreMissing, isCode } from './records.ts';
+import { getImageAlias } from './images.ts';
+import type { IncusApi, IncusApiRequest } from './api.ts';
+import { getInstanceType } from './instance-body.ts';
+import { findInstance, getInstancePath, isMachineId, type InstanceResponse } from './instance.ts';
+import { buildMachineConfig, getMachineVolumePaths, retryWhileBooting } from './machines.ts';
+import { readInstanceRecord } from './nodes.ts';
+import { ignoreMissing, isErrorWithCode } from './records.ts';
 
 interface NewFile {
   readonly path: string;
@@ -26,7 +26,7 @@ const createNoAgentError = () =>
  * Writes and reads files in Incus nodes, even stopped ones. For a virtual machine that is not running, only files in
  * its volumes can be read.
  */
-export class NodeFiles {
+export class IncusNodeFiles {
   constructor(
     private readonly api: IncusApi,
     private readonly images: ClusterImages,
@@ -40,8 +40,8 @@ export class NodeFiles {
     for (const { path } of files)
       if (!path.startsWith('/') || /^\/(var\/)?run\//.test(path))
         throw new LabError('input/invalid', `Files cannot be copied to ${path}.`, { field: 'path' });
-    if (isMachine(id) && (await findInstance(this.api, id))?.status !== 'Running') throw createNoAgentError();
-    for (const file of files) await whenBooted(this.api, () => this.#write(id, file));
+    if (isMachineId(id) && (await findInstance(this.api, id))?.status !== 'Running') throw createNoAgentError();
+    for (const file of files) await retryWhileBooting(this.api, () => this.#write(id, file));
   }
 
   /** Reads one file. Returns null if there is no regular file at that path. */
@@ -69,7 +69,7 @@ export class NodeFiles {
   }
 
   /** Lists the names in a folder. Returns null if the path does not exist. */
-  namesIn(id: string, path: string): Promise<readonly string[] | null> {
+  listFolder(id: string, path: string): Promise<readonly string[] | null> {
     return this.#withReadableInstance(id, path, (instance) => this.#listNames(instance, path));
   }
 
@@ -87,10 +87,12 @@ export class NodeFiles {
     const instance = await findInstance(this.api, id);
     if (instance === null) throw new LabError('engine/not-found', 'There is no such node.');
     const mounts = Object.values(instance.expanded_devices ?? {}).flatMap((device) => device['path'] ?? []);
-    const isInVolume = [...mounts, ...volumePaths(instance)].some((mountPoint) => path.startsWith(`${mountPoint}/`));
-    if (isInVolume && instance.status === 'Stopped') return this.#readInVolume(instance, isMachine(id), read);
-    if (isMachine(id) && instance.status !== 'Running') throw createNoAgentError();
-    return read(instancePath(id));
+    const isInVolume = [...mounts, ...getMachineVolumePaths(instance)].some((mountPoint) =>
+      path.startsWith(`${mountPoint}/`),
+    );
+    if (isInVolume && instance.status === 'Stopped') return this.#readInVolume(instance, isMachineId(id), read);
+    if (isMachineId(id) && instance.status !== 'Running') throw createNoAgentError();
+    return read(getInstancePath(id));
   }
 
   async #write(id: string, { path, content, mode }: NewFile): Promise<void> {
@@ -102,7 +104,7 @@ export class NodeFiles {
     try {
       await send();
     } catch (error) {
-      if (!(error instanceof LabError) || isCode(error, 'engine/unreachable')) throw error;
+      if (!(error instanceof LabError) || isErrorWithCode(error, 'engine/unreachable')) throw error;
       await this.#makeFolder(id, dirname(path));
       await send();
     }
@@ -131,7 +133,7 @@ export class NodeFiles {
     };
     await this.api.json({
       method: 'POST',
-      path: `${instancePath(id)}/files`,
+      path: `${getInstancePath(id)}/files`,
       query: { path },
       what: 'write files into the node',
       upload: { content, headers },
@@ -141,14 +143,14 @@ export class NodeFiles {
   async #remove(id: string, path: string): Promise<void> {
     const what = 'write files into the node';
     await ignoreMissing(
-      this.api.json({ method: 'DELETE', path: `${instancePath(id)}/files`, query: { path }, what }),
+      this.api.json({ method: 'DELETE', path: `${getInstancePath(id)}/files`, query: { path }, what }),
     ).catch((error: unknown) => {
       if (!/no such file|not exist/i.test(String(error))) throw error;
     });
   }
 
   async #read(instance: string, path: string): Promise<Uint8Array | null> {
-    return wholeFile(await this.#readEnd(instance, path, wholeFileLimit), path);
+    return requireWholeFile(await this.#readEnd(instance, path, maxWholeFileBytes), path);
   }
 
   async #readEnd(instance: string, path: string, maxBytes: number): Promise<FileEnd | null> {
@@ -156,7 +158,7 @@ export class NodeFiles {
   }
 
   /** Requests a path from the file API. Returns undefined if the path does not exist. */
-  async #get<T>(instance: string, path: string, send: (call: IncusCall) => Promise<T>): Promise<T | undefined> {
+  async #get<T>(instance: string, path: string, send: (call: IncusApiRequest) => Promise<T>): Promise<T | undefined> {
     const call = {
       method: 'GET',
       path: `${instance}/files`,
@@ -164,9 +166,9 @@ export class NodeFiles {
       what: 'read a file of the node',
     } as const;
     try {
-      return await whenBooted(this.api, () => send(call));
+      return await retryWhileBooting(this.api, () => send(call));
     } catch (error) {
-      if (isCode(error, 'engine/not-found') || /no such file|not exist/i.test(String(error))) return undefined;
+      if (isErrorWithCode(error, 'engine/not-found') || /no such file|not exist/i.test(String(error))) return undefined;
       throw error;
     }
   }
@@ -176,12 +178,12 @@ export class NodeFiles {
    * idle temporary instance with the same volumes, and removes it afterwards.
    */
   async #readInVolume<T>(
-    instance: InstanceAnswer,
+    instance: InstanceResponse,
     isVirtual: boolean,
     read: (instance: string) => Promise<T>,
   ): Promise<T> {
     const { api } = this;
-    const tag = recordOf(instance)?.facts['image'] ?? '';
+    const tag = readInstanceRecord(instance)?.facts['image'] ?? '';
     await this.images.find(tag, isVirtual);
     const name = `reader-${randomBytes(6).toString('hex')}`;
     const readerPath = `/instances/${name}`;
@@ -195,14 +197,14 @@ export class NodeFiles {
       timeout: 120_000,
       body: {
         name,
-        type: instanceType(isVirtual),
+        type: getInstanceType(isVirtual),
         profiles: [],
         ephemeral: true,
         devices: Object.fromEntries(disks),
         config: isVirtual
-          ? machineConfig(128, { QUORATE_IDLE: 'yes' }, volumePaths(instance))
+          ? buildMachineConfig(128, { QUORATE_IDLE: 'yes' }, getMachineVolumePaths(instance))
           : { 'environment.QUORATE_IDLE': 'yes', 'limits.memory': '64MiB', 'limits.processes': '20' },
-        source: { type: 'image', alias: aliasOf(tag, isVirtual) },
+        source: { type: 'image', alias: getImageAlias(tag, isVirtual) },
       },
     });
     try {

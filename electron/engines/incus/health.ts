@@ -1,8 +1,8 @@
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { listed, plural } from '../../../shared/text/sentences.ts';
-import { notesOf } from '../lacks.ts';
-import type { Lack } from '../specs.ts';
+import { formatList, plural } from '../../../shared/text/sentences.ts';
+import { buildHealthNotes } from '../unsupported-features.ts';
+import type { UnsupportedFeature } from '../specs.ts';
 import { listHosts, type ClusterHost } from './hosts.ts';
 import type { IncusApi } from './api.ts';
 
@@ -22,7 +22,7 @@ const timeoutMs = 6000;
  */
 export interface ClusterFacts {
   readonly health: EngineHealth;
-  readonly lacks: readonly Lack[];
+  readonly lacks: readonly UnsupportedFeature[];
 }
 
 /**
@@ -30,7 +30,7 @@ export interface ClusterFacts {
  * `api.timeoutFactor` from the project's `user.time-factor`.
  * @throws LabError 'engine/*'
  */
-export async function readHealth(api: IncusApi): Promise<ClusterFacts> {
+export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
   const what = 'read the version of Incus';
   const server = await api.json<ServerResponse>({ method: 'GET', path: '', timeout: timeoutMs, what });
   if (server.auth !== 'trusted')
@@ -60,22 +60,22 @@ export async function readHealth(api: IncusApi): Promise<ClusterFacts> {
     tried: [`${api.addresses[0]}: responds`],
     message: `Incus ${version} is ready: ${online.length} of ${hosts.length} ${plural(hosts.length, 'host', 'hosts')}, project ${api.project}.`,
     fix: '',
-    ...notesOf(lacks),
+    ...buildHealthNotes(lacks),
   };
   return { health, lacks };
 }
 
 /** Reports offline hosts. New nodes go to the other hosts, so creating nodes is only unsupported if all are offline. */
-function checkHosts(hosts: readonly ClusterHost[]): readonly Lack[] {
+function checkHosts(hosts: readonly ClusterHost[]): readonly UnsupportedFeature[] {
   const offline = hosts.filter(({ isOnline }) => !isOnline);
   if (offline.length === 0) return [];
-  const message = `${listed(offline.map(({ name }) => name))} ${plural(offline.length, 'does', 'do')} not respond.`;
+  const message = `${formatList(offline.map(({ name }) => name))} ${plural(offline.length, 'does', 'do')} not respond.`;
   const abilities = offline.length === hosts.length ? (['nodes'] as const) : [];
   return [{ abilities, message, why: offline.map((host) => `${host.name}: ${host.message}`).join('\n'), fix: '' }];
 }
 
 /** Reports settings that the project's configuration lacks. */
-function checkProject(project: string, config: Readonly<Record<string, string>>): readonly Lack[] {
+function checkProject(project: string, config: Readonly<Record<string, string>>): readonly UnsupportedFeature[] {
   const bridges = (config['restricted.networks.access'] ?? '').split(',').filter((name) => name.trim() !== '');
   const isRestricted = config['restricted'] === 'true';
   const formatSetCommand = (key: string, value: string) => `incus project set ${project} ${key}=${value}`;

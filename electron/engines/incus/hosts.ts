@@ -34,12 +34,12 @@ export async function listHosts(api: IncusApi): Promise<readonly ClusterHost[]> 
     isOnline: status.toLowerCase() === 'online',
     address: new URL(url).host,
   }));
-  api.learn(hosts.map(({ address }) => address));
+  api.addAddresses(hosts.map(({ address }) => address));
   return hosts.toSorted((a, b) => compareNames(a.name, b.name));
 }
 
 /** Creates the error for a call about a node whose host is unresponsive. */
-export const hostAway = (host: string, node: string): LabError =>
+export const createHostOfflineError = (host: string, node: string): LabError =>
   new LabError('engine/unreachable', `${host}, the host of ${node}, does not respond.`, {
     fix: `Repeat this when ${host} is back.`,
   });

@@ -5,7 +5,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { packageRoot } from '../../lib/package-root.ts';
 import type { EngineImages, ImageFiles } from '../engine.ts';
 import { packTar } from '../../lib/tar.ts';
-import { incusArchitecture } from './architecture.ts';
+import { toIncusArchitecture } from './architecture.ts';
 
 /** The part of an OCI image configuration that says how to start its program. */
 interface ImageConfig {
@@ -29,19 +29,19 @@ function getImageEnvironment({ Env: variables }: ImageConfig): Readonly<Record<s
 const tarTrailerBytes = 1024;
 
 /** The path of the Perl program that runs as `/sbin/init` in Incus nodes. */
-export const initProgram = join(packageRoot, 'resources', 'node-programs', 'init.pl');
+export const initProgramPath = join(packageRoot, 'resources', 'node-programs', 'init.pl');
 
 /**
  * Packs the files that an Incus node needs in addition to the container image: the init program, and the command that
  * it is to run. In Debian, `/sbin` is a link to `/usr/sbin`.
  */
-export async function initFiles(config: ImageConfig): Promise<Buffer> {
+export async function packInitFiles(config: ImageConfig): Promise<Buffer> {
   const program = [...(config.Entrypoint ?? []), ...(config.Cmd ?? [])];
   const fields = [config.User ?? '', config.WorkingDir || '/', ...program];
   return packTar([
     {
       path: 'usr/sbin/init',
-      content: await readFile(initProgram),
+      content: await readFile(initProgramPath),
       mode: 0o755,
     },
     {
@@ -60,14 +60,14 @@ export interface ImageProperties {
 }
 
 /** Opens an image in the local container engine for export. @throws LabError 'image/unavailable' */
-export async function filesOf(containers: EngineImages, tag: string): Promise<ImageFiles> {
+export async function getContainerImageFiles(containers: EngineImages, tag: string): Promise<ImageFiles> {
   const files = await containers.files?.(tag);
   if (files === undefined) throw new LabError('image/unavailable', `There is no container engine with ${tag}.`);
   return files;
 }
 
 /** The multipart body of a request that creates an image in Incus. */
-export interface Upload {
+export interface ImageUpload {
   readonly content: Readable;
   readonly headers: Readonly<Record<string, string>>;
   /** Stops the export from the container engine, which would otherwise block forever after a failed request. */
@@ -78,9 +78,9 @@ export interface Upload {
  * Converts a container image into the upload of an Incus container image, by prepending the init files to its root file
  * system.
  */
-export function packImage(tag: string, files: ImageFiles, signal: AbortSignal): Promise<Upload> {
+export function packImage(tag: string, files: ImageFiles, signal: AbortSignal): Promise<ImageUpload> {
   const write = async (target: NodeJS.WritableStream) => {
-    target.write((await initFiles(files.config)).subarray(0, -tarTrailerBytes));
+    target.write((await packInitFiles(files.config)).subarray(0, -tarTrailerBytes));
     await files.writeTo(target, signal);
   };
   return packUpload({ tag, architecture: files.architecture, config: files.config, field: 'rootfs', write });
@@ -103,11 +103,11 @@ interface UploadedImage {
  * Builds an image upload: a tar of metadata, followed by the root file system or disk (doc/reference/image_format.md,
  * "Split tarballs").
  */
-export async function packUpload(image: UploadedImage): Promise<Upload> {
+export async function packUpload(image: UploadedImage): Promise<ImageUpload> {
   const { tag, architecture, config, field, write, properties, template } = image;
   // Incus expects YAML, of which JSON is a subset.
   const metadata = JSON.stringify({
-    architecture: incusArchitecture(architecture),
+    architecture: toIncusArchitecture(architecture),
     creation_date: Math.floor(Date.now() / 1000),
     properties: {
       description: `Node image ${tag}`,

@@ -1,11 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
 import { SharedWork } from '../../lib/shared-work.ts';
 import type { EngineImages, ImageSource } from '../engine.ts';
-import type { FoundImage } from '../found.ts';
-import { refuseForeign } from './architecture.ts';
+import type { FoundImage } from '../found-resources.ts';
+import { assertArchitectureSupported } from './architecture.ts';
 import type { IncusApi } from './api.ts';
-import { filesOf, packImage, type ImageProperties, type Upload } from './image-files.ts';
-import { diskVersion, withMachineImage } from './machine-image.ts';
+import { getContainerImageFiles, packImage, type ImageProperties, type ImageUpload } from './image-files.ts';
+import { getDiskVersion, withMachineImage } from './machine-image.ts';
 import { ignoreMissing, listRecords } from './records.ts';
 
 /** How long uploading an image to the cluster may take. Most images have 200 to 400 MB. */
@@ -32,7 +32,7 @@ export interface ClusterImage extends ImageProperties {
  * Returns the Incus alias of an image tag. Aliases contain no colons, because `incus` would take the part before one
  * for the name of a remote.
  */
-export const aliasOf = (tag: string, isMachine = false): string =>
+export const getImageAlias = (tag: string, isMachine = false): string =>
   tag.replaceAll(/[/:]/g, '-') + (isMachine ? '-vm' : '');
 
 /**
@@ -57,12 +57,12 @@ export class ClusterImages {
   ) {}
 
   async has(tag: string): Promise<boolean> {
-    return isLocalOnly(tag) ? this.containers.has(tag) : (await this.#fetchByAlias(aliasOf(tag))) !== null;
+    return isLocalOnly(tag) ? this.containers.has(tag) : (await this.#fetchByAlias(getImageAlias(tag))) !== null;
   }
 
   /** Returns an image that the cluster has. @throws LabError 'image/unavailable' */
   async find(tag: string, isMachine = false): Promise<ClusterImage> {
-    const alias = aliasOf(tag, isMachine);
+    const alias = getImageAlias(tag, isMachine);
     const image = this.#cache.get(alias) ?? (await this.#fetchByAlias(alias));
     if (image !== null) return image;
     throw new LabError('image/unavailable', `The cluster does not have the image ${tag}.`);
@@ -79,23 +79,27 @@ export class ClusterImages {
   async build(source: ImageSource, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
     const { tag } = source;
     if (!(await this.containers.has(tag))) await this.containers.build(source, onLine, signal);
-    const files = await filesOf(this.containers, tag);
-    await refuseForeign(this.api, tag, files.architecture);
+    const files = await getContainerImageFiles(this.containers, tag);
+    await assertArchitectureSupported(this.api, tag, files.architecture);
     if (isLocalOnly(tag)) return;
     onLine(`Copy ${tag} to the cluster`);
-    await this.#upload(aliasOf(tag), await packImage(tag, files, signal), signal);
+    await this.#upload(getImageAlias(tag), await packImage(tag, files, signal), signal);
   }
 
   /**
    * Builds a virtual machine image from a local container image and uploads it, unless the cluster has a current one.
    */
   prepareDisk(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
-    const alias = aliasOf(tag, true);
+    const alias = getImageAlias(tag, true);
     const make = async (report: (line: string) => void, abort: AbortSignal) => {
-      if ((await this.#fetchByAlias(alias))?.disk === (await diskVersion())) return;
-      await refuseForeign(this.api, tag, (await filesOf(this.containers, tag)).architecture);
+      if ((await this.#fetchByAlias(alias))?.disk === (await getDiskVersion())) return;
+      await assertArchitectureSupported(
+        this.api,
+        tag,
+        (await getContainerImageFiles(this.containers, tag)).architecture,
+      );
       await this.#remove(alias);
-      const upload = (image: Upload) => {
+      const upload = (image: ImageUpload) => {
         report(`Copy the disk of ${tag} to the cluster`);
         return this.#upload(alias, image, abort);
       };
@@ -125,10 +129,10 @@ export class ClusterImages {
   async remove(tag: string): Promise<void> {
     const users = (await this.list()).find((one) => one.tag === tag)?.usedBy ?? [];
     if (users.length > 0) throw new LabError('engine/conflict', `The image ${tag} is used by ${users.join(', ')}.`);
-    for (const isMachine of [false, true]) await this.#remove(aliasOf(tag, isMachine));
+    for (const isMachine of [false, true]) await this.#remove(getImageAlias(tag, isMachine));
   }
 
-  async #upload(name: string, upload: Upload, signal: AbortSignal): Promise<void> {
+  async #upload(name: string, upload: ImageUpload, signal: AbortSignal): Promise<void> {
     const what = `copy the image ${name}`;
     try {
       // An upload stream cannot be replayed on failover, so first make a request that finds a responsive server.

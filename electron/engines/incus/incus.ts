@@ -3,32 +3,32 @@ import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine, EngineImages } from '../engine.ts';
 import { NodeAgents } from '../commands/agents.ts';
-import { attach } from '../commands/attach.ts';
-import { exec } from '../commands/exec.ts';
-import { dockerLines } from '../docker/lines.ts';
-import { NodeMaker } from './create-node.ts';
-import { followEvents } from './events.ts';
-import { NodeFiles } from './files.ts';
-import { readHealth, type ClusterFacts } from './health.ts';
+import { attachToCommand } from '../commands/attach.ts';
+import { execInNode } from '../commands/exec.ts';
+import { createDockerCommandLines } from '../docker/command-lines.ts';
+import { IncusNodeCreator } from './create-node.ts';
+import { followIncusEvents } from './events.ts';
+import { IncusNodeFiles } from './files.ts';
+import { readClusterHealth, type ClusterFacts } from './health.ts';
 import { HostWatch } from './host-watch.ts';
 import { listHosts } from './hosts.ts';
 import { ClusterImages } from './images.ts';
 import { IncusApi } from './api.ts';
 import { IncusSessions } from './sessions.ts';
-import { incusLines } from './lines.ts';
+import { incusCommandLines } from './command-lines.ts';
 import { ClusterLinks } from './links.ts';
 import { NodeTools } from './node-tools.ts';
 import type { NodeAccess } from '../node-access.ts';
-import { list } from './list.ts';
-import { hostsForMachines } from './machines.ts';
-import { createNetwork, listNetworks, removeNetwork } from './networks.ts';
+import { listIncusResources } from './list.ts';
+import { listMachineCapableHosts } from './machines.ts';
+import { createIncusNetwork, listIncusNetworks, removeIncusNetwork } from './networks.ts';
 import { ClusterNodes } from './nodes.ts';
 import { listRecords } from './records.ts';
-import type { Remote } from './remotes.ts';
+import type { IncusRemote } from './remotes.ts';
 import { ClusterSnapshots } from './snapshots.ts';
 import { ClusterUsage } from './usage.ts';
 import { ClusterVolumes } from './volumes.ts';
-import type { Lack } from '../specs.ts';
+import type { UnsupportedFeature } from '../specs.ts';
 import { label } from '../labels.ts';
 
 /** The timeout of the commands that the engine itself runs in a node. */
@@ -38,30 +38,30 @@ const commandTimeoutMs = 10_000;
  * Exported scripts use Docker, and so deploy the lab on this computer: a script has to create networks, which only an
  * administrator can do in Incus.
  */
-const script = dockerLines('docker');
+const script = createDockerCommandLines('docker');
 
 /**
  * Creates the `Engine` whose nodes are instances in one project of an Incus cluster.
  * @param containers the images of the local container engine. Its calls can fail while that engine is unresponsive
  */
-export function createIncusEngine(remote: Remote, containers: EngineImages): Engine {
+export function createIncusEngine(remote: IncusRemote, containers: EngineImages): Engine {
   const api = new IncusApi(remote);
   const targetName = `incus:${remote.name}`;
   const images = new ClusterImages(api, containers);
   const volumes = new ClusterVolumes(api);
   const nodes: ClusterNodes = new ClusterNodes(api, volumes, (id, command) =>
-    exec({ sessions, agents }, id, command, { timeout: commandTimeoutMs * api.timeoutFactor }),
+    execInNode({ sessions, agents }, id, command, { timeout: commandTimeoutMs * api.timeoutFactor }),
   );
-  const creator = new NodeMaker(api, images, volumes);
-  const files = new NodeFiles(api, images);
+  const creator = new IncusNodeCreator(api, images, volumes);
+  const files = new IncusNodeFiles(api, images);
   const usage = new ClusterUsage(api);
-  const sessions: IncusSessions = new IncusSessions(api, (id) => nodes.look(id));
+  const sessions: IncusSessions = new IncusSessions(api, (id) => nodes.inspectNode(id));
   const agents = new NodeAgents(sessions);
-  const inspectNode = (id: string) => sessions.look(id);
-  const hosts = new HostWatch(api, (host) => sessions.drop(host));
+  const inspectNode = (id: string) => sessions.inspectNode(id);
+  const hosts = new HostWatch(api, (host) => sessions.dropHostStreams(host));
   const listLab = async (lab?: string) => {
-    const resources = await list(api, targetName, lab);
-    for (const node of resources.nodes) sessions.remember(node);
+    const resources = await listIncusResources(api, targetName, lab);
+    for (const node of resources.nodes) sessions.rememberHost(node);
     return resources;
   };
 
@@ -72,19 +72,25 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
       .flatMap(({ node, attached }) => attached.map(({ network }) => ({ node, network })));
 
   const access: Pick<NodeAccess, 'exec' | 'attach'> = {
-    exec: (id, command, options) => exec({ sessions, agents }, id, command, options),
-    attach: (id, command, options) => attach({ sessions, agents }, id, command, options),
+    exec: (id, command, options) => execInNode({ sessions, agents }, id, command, options),
+    attach: (id, command, options) => attachToCommand({ sessions, agents }, id, command, options),
   };
   const tools = new NodeTools(access, containers);
-  const links = new ClusterLinks({ api, tools, nodes: access, list: listLab, look: (id) => nodes.look(id) });
+  const links = new ClusterLinks({
+    api,
+    tools,
+    nodes: access,
+    list: listLab,
+    inspectNode: (id) => nodes.inspectNode(id),
+  });
 
-  let lacks: readonly Lack[] = [];
+  let lacks: readonly UnsupportedFeature[] = [];
   return {
     get traits() {
       return {
         kind: 'incus',
         cli: 'incus',
-        lines: incusLines,
+        lines: incusCommandLines,
         script,
         hasSidecars: true,
         lacks,
@@ -99,24 +105,25 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
 
     images,
     networks: {
-      create: (spec, signal) => createNetwork(api, spec, signal),
-      remove: (name) => removeNetwork(api, name, attachedNodes),
-      subnets: async () => listNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
-      list: async () => listNetworks(await listRecords(api)),
+      create: (spec, signal) => createIncusNetwork(api, spec, signal),
+      remove: (name) => removeIncusNetwork(api, name, attachedNodes),
+      subnets: async () => listIncusNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
+      list: async () => listIncusNetworks(await listRecords(api)),
     },
     links,
     sidecars: tools,
     nodes: {
       create: (spec, signal) => creator.create(spec, signal),
-      start: (id, onCommand) => links.wake(id, () => nodes.start(id).then(() => sessions.booted(id)), onCommand),
+      start: (id, onCommand) =>
+        links.wakeNode(id, () => nodes.start(id).then(() => sessions.waitForBoot(id)), onCommand),
       stop: (id, graceSeconds) => nodes.stop(id, graceSeconds),
       kill: (id) => nodes.kill(id),
       pause: (id) => nodes.pause(id),
-      unpause: (id) => links.wake(id, () => nodes.unpause(id)),
+      unpause: (id) => links.wakeNode(id, () => nodes.unpause(id)),
       remove: (id, options) => nodes.remove(id, options),
       connect: (id, network, address) => nodes.connect(id, network, address),
       disconnect: (id, network) => nodes.disconnect(id, network),
-      checkMachines: async () => void (await hostsForMachines(api, await listHosts(api))),
+      checkMachines: async () => void (await listMachineCapableHosts(api, await listHosts(api))),
     },
     volumes: {
       list: async (lab) => {
@@ -132,12 +139,12 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
     copyLargeInto: () => Promise.resolve(false),
     copyFrom: (id, path) => files.read(id, path),
     copyEndFrom: (id, path, maxBytes) => files.readEnd(id, path, maxBytes),
-    namesIn: (id, path) => files.namesIn(id, path),
+    listFolder: (id, path) => files.listFolder(id, path),
     copyFolderFrom: (id, path) => files.readFolder(id, path),
 
     list: listLab,
-    look: inspectNode,
-    events: (onEvent, onEnd, signal) => followEvents({ api, hosts, look: inspectNode }, onEvent, onEnd, signal),
+    inspectNode,
+    events: (onEvent, onEnd, signal) => followIncusEvents({ api, hosts, inspectNode }, onEvent, onEnd, signal),
     stats: (id) => usage.read(id),
     close: () => {
       agents.close();
@@ -147,7 +154,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
 }
 
 /** Checks the health of a remote through a temporary connection, without creating an engine. */
-export function remoteHealth(remote: Remote): Promise<EngineHealth> {
+export function checkRemoteHealth(remote: IncusRemote): Promise<EngineHealth> {
   const api = new IncusApi(remote);
   return checkHealth(api, `incus:${remote.name}`)
     .then(({ health }) => health)
@@ -156,7 +163,7 @@ export function remoteHealth(remote: Remote): Promise<EngineHealth> {
 
 async function checkHealth(api: IncusApi, targetName: string): Promise<ClusterFacts> {
   try {
-    return await readHealth(api);
+    return await readClusterHealth(api);
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     const unknown = { engine: 'incus', version: null, apiVersion: null, cores: null, memoryMiB: null };

@@ -1,12 +1,12 @@
-import { macOf } from '../../../shared/network/mac-address.ts';
+import { deriveMacAddress } from '../../../shared/network/mac-address.ts';
 import type { NodeSpec } from '../specs.ts';
-import { hostsWithoutDns } from '../node-names.ts';
-import { agentDrive, machineConfig, volumeDevice } from './machines.ts';
+import { buildStaticHosts } from '../node-names.ts';
+import { agentDrive, buildMachineConfig, getVolumeDeviceName } from './machines.ts';
 
 type StringMap = Readonly<Record<string, string>>;
 
 /** A node's attachment to a lab network. */
-export interface Attachment {
+export interface NetworkAttachment {
   readonly name: string;
   readonly address: string;
   readonly bridge: string;
@@ -17,14 +17,17 @@ export interface Attachment {
 }
 
 /** Returns the Incus instance type of a node. */
-export const instanceType = (isMachine: boolean): string => (isMachine ? 'virtual-machine' : 'container');
+export const getInstanceType = (isMachine: boolean): string => (isMachine ? 'virtual-machine' : 'container');
 
 /**
  * Builds the NIC device for an attachment. A virtual machine ignores `name`, and finds its interfaces by their MAC
  * addresses.
  */
-export function nic({ bridge, address }: Pick<Attachment, 'bridge' | 'address'>, index: number): StringMap {
-  return { type: 'nic', network: bridge, name: `eth${index}`, hwaddr: macOf(address) };
+export function buildNicDevice(
+  { bridge, address }: Pick<NetworkAttachment, 'bridge' | 'address'>,
+  index: number,
+): StringMap {
+  return { type: 'nic', network: bridge, name: `eth${index}`, hwaddr: deriveMacAddress(address) };
 }
 
 /**
@@ -32,31 +35,33 @@ export function nic({ bridge, address }: Pick<Attachment, 'bridge' | 'address'>,
  * `source`. The node's labels are not in it: they are in its record, which is the instance's only profile.
  * @param variables the environment variables of the node's image
  */
-export function instanceBody(
+export function buildInstanceBody(
   spec: NodeSpec,
-  networks: readonly Attachment[],
+  networks: readonly NetworkAttachment[],
   pool: string,
   variables: StringMap,
 ): object {
   const { name, volumes = [], vm: isMachine = false } = spec;
   const environment = { ...variables, ...spec.environment, ...buildInitVariables(spec, networks) };
   const disks = volumes.map(({ name: source, path }, index) =>
-    isMachine ? [volumeDevice(index), { type: 'disk', pool, source }] : [source, { type: 'disk', pool, source, path }],
+    isMachine
+      ? [getVolumeDeviceName(index), { type: 'disk', pool, source }]
+      : [source, { type: 'disk', pool, source, path }],
   );
   const paths = volumes.map(({ path }) => path);
   return {
     name,
-    type: instanceType(isMachine),
+    type: getInstanceType(isMachine),
     profiles: [name],
     devices: {
       root: { type: 'disk', path: '/', pool },
-      ...Object.fromEntries(networks.map((network, index) => [network.name, nic(network, index)])),
+      ...Object.fromEntries(networks.map((network, index) => [network.name, buildNicDevice(network, index)])),
       ...(Object.fromEntries(disks) as object),
       ...(isMachine ? agentDrive : {}),
     },
     config: {
       ...Object.fromEntries(Object.entries(environment).map(([key, value]) => [`environment.${key}`, value])),
-      ...(isMachine ? machineConfig(spec.memoryMiB, environment, paths) : buildContainerConfig(spec)),
+      ...(isMachine ? buildMachineConfig(spec.memoryMiB, environment, paths) : buildContainerConfig(spec)),
     },
   };
 }
@@ -79,12 +84,12 @@ function buildContainerConfig({ memoryMiB, pids, needs }: NodeSpec): StringMap {
  * Builds the environment variables from which `resources/node-programs/init.pl` and `resources/incus-vm/interfaces` set
  * up the node's host name and network.
  */
-function buildInitVariables(spec: NodeSpec, networks: readonly Attachment[]): StringMap {
-  const cards = networks.map(({ address, mtu }, index) => `eth${index},${macOf(address)},${mtu}`);
+function buildInitVariables(spec: NodeSpec, networks: readonly NetworkAttachment[]): StringMap {
+  const cards = networks.map(({ address, mtu }, index) => `eth${index},${deriveMacAddress(address)},${mtu}`);
   return {
     QUORATE_NODE: spec.hostname ?? spec.node,
     QUORATE_ADDRESSES: networks.map(({ address, prefix }, index) => `eth${index}=${address}/${prefix}`).join(' '),
-    QUORATE_HOSTS: Object.entries(hostsWithoutDns(spec))
+    QUORATE_HOSTS: Object.entries(buildStaticHosts(spec))
       .map(([name, address]) => `${name}=${address}`)
       .join(' '),
     ...(spec.vm === true ? { QUORATE_CARDS: cards.join(' ') } : {}),

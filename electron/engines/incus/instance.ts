@@ -1,17 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import type { NodeState } from '../../../shared/model/node.ts';
-import { macOf } from '../../../shared/network/mac-address.ts';
-import type { FoundNode } from '../found.ts';
+import { deriveMacAddress } from '../../../shared/network/mac-address.ts';
+import type { FoundNode } from '../found-resources.ts';
 import type { NodeSpec } from '../specs.ts';
 import { label } from '../labels.ts';
 import type { IncusApi } from './api.ts';
-import { ignoreMissing, type ObjectRecord } from './records.ts';
+import { ignoreMissing, type IncusRecord } from './records.ts';
 
 /**
  * Part of `Instance` of Incus (shared/api/instance.go). The configuration is absent while the instance's host is
  * unresponsive.
  */
-export interface InstanceAnswer {
+export interface InstanceResponse {
   readonly name: string;
   /** `Running`, `Frozen`, `Stopped`, `Error`. */
   readonly status: string;
@@ -33,31 +33,37 @@ const inspectTimeoutMs = 4000;
  * Generates a node id, `<instance name>.<random part>`, so that a node recreated under the same name gets a different
  * id. The ids of virtual machines end with `.vm`.
  */
-export const newId = ({ name, vm }: NodeSpec): string => `${name}.${randomBytes(4).toString('hex')}${vm ? '.vm' : ''}`;
+export const generateNodeId = ({ name, vm }: NodeSpec): string =>
+  `${name}.${randomBytes(4).toString('hex')}${vm ? '.vm' : ''}`;
 
 /** Checks whether a node id belongs to a virtual machine. */
-export const isMachine = (id: string): boolean => id.endsWith('.vm');
+export const isMachineId = (id: string): boolean => id.endsWith('.vm');
 
 /** Returns the instance name in a node id. */
-export const nameOf = (id: string): string => id.replace(/\..*$/, '');
+export const getInstanceName = (id: string): string => id.replace(/\..*$/, '');
 
 /** Returns the API path of a node's instance. */
-export const instancePath = (id: string): string => `/instances/${encodeURIComponent(nameOf(id))}`;
+export const getInstancePath = (id: string): string => `/instances/${encodeURIComponent(getInstanceName(id))}`;
 
 /**
  * Fetches a node's instance, or returns null if there is none.
  * @throws LabError 'engine/unreachable' if its host is unresponsive
  */
-export function findInstance(api: IncusApi, id: string): Promise<InstanceAnswer | null> {
-  const call = { method: 'GET', path: instancePath(id), timeout: inspectTimeoutMs, what: 'look at the node' } as const;
-  return ignoreMissing(api.json<InstanceAnswer>(call));
+export function findInstance(api: IncusApi, id: string): Promise<InstanceResponse | null> {
+  const call = {
+    method: 'GET',
+    path: getInstancePath(id),
+    timeout: inspectTimeoutMs,
+    what: 'look at the node',
+  } as const;
+  return ignoreMissing(api.json<InstanceResponse>(call));
 }
 
 /**
  * Combines a node's record and its Incus instance into a `FoundNode`.
  * @param instance null while its host is unresponsive
  */
-export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null, timeoutFactor: number): FoundNode {
+export function toFoundNode(record: IncusRecord, instance: InstanceResponse | null, timeoutFactor: number): FoundNode {
   const { name, facts, labels } = record;
   const isKnown = instance !== null && instance.status !== 'Error';
   const startedAt = Date.parse(instance?.last_used_at ?? '');
@@ -82,7 +88,9 @@ export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null,
     labels,
     timeoutFactor,
     host: instance?.location ?? facts['host'] ?? '',
-    macs: Object.fromEntries(Object.entries(addresses).map(([network, address]) => [network, macOf(address)])),
+    macs: Object.fromEntries(
+      Object.entries(addresses).map(([network, address]) => [network, deriveMacAddress(address)]),
+    ),
     attached: Object.entries(addresses)
       .filter(([network]) => devices === undefined || devices?.[network]?.['type'] === 'nic')
       .map(([network, address]) => ({ network, address }))

@@ -1,16 +1,16 @@
 import { LabError } from '../../../shared/errors.ts';
-import { sortedLinks } from '../../../shared/links/change.ts';
+import { normaliseLinks } from '../../../shared/links/change.ts';
 import type { LabLink } from '../../../shared/model/link.ts';
-import { shellLine } from '../../../shared/text/shell-line.ts';
-import { allEnded } from '../../lib/all-ended.ts';
-import type { Found, FoundNode } from '../found.ts';
-import { holderOf, lasting, linkProgram, untilReady } from '../link-program.ts';
-import { linksFound, linksInTurn, type EngineLinks, type LinkEdit, type LinkWork } from '../links.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
+import { waitForAll } from '../../lib/wait-for-all.ts';
+import type { FoundResources, FoundNode } from '../found-resources.ts';
+import { getFaultHolder, filterUnexpiredLinks, buildLinkProgram, waitForLinkProgram } from '../link-program.ts';
+import { listFoundLinks, withLinksLock, type EngineLinks, type LinkEdit, type LinkChangeOptions } from '../links.ts';
 import type { NodeAccess } from '../node-access.ts';
 import type { IncusApi } from './api.ts';
-import { heldBy, keepHeld, type Held } from './held-links.ts';
-import { hostAway } from './hosts.ts';
-import { withTools, type NodeTools } from './node-tools.ts';
+import { readRecordedFaults, storeRecordedFaults, type RecordedFaults } from './recorded-faults.ts';
+import { createHostOfflineError } from './hosts.ts';
+import { wrapWithNodeTools, type NodeTools } from './node-tools.ts';
 import { listRecords } from './records.ts';
 
 /** How long `quorate-links --end` may take. */
@@ -31,18 +31,18 @@ case $said in *ready) read -r now && echo "$now" >&3 ;; *) exit 1 ;; esac
 `;
 
 /** The dependencies of `ClusterLinks`. */
-export interface LinkParts {
+export interface ClusterLinksDependencies {
   readonly api: IncusApi;
   readonly tools: NodeTools;
   readonly nodes: Pick<NodeAccess, 'exec' | 'attach'>;
-  readonly list: (lab: string) => Promise<Found>;
-  readonly look: (id: string) => Promise<FoundNode | null>;
+  readonly list: (lab: string) => Promise<FoundResources>;
+  readonly inspectNode: (id: string) => Promise<FoundNode | null>;
 }
 
 /** A node whose faults change. */
 interface NodeChange {
   readonly node: FoundNode;
-  readonly before: Held | null;
+  readonly before: RecordedFaults | null;
   readonly links: readonly LabLink[];
 }
 
@@ -53,10 +53,10 @@ const neverAborted = new AbortController().signal;
  * `quorate-links` itself, and its faults are stored in a record (an Incus profile).
  */
 export class ClusterLinks implements EngineLinks {
-  constructor(private readonly parts: LinkParts) {}
+  constructor(private readonly parts: ClusterLinksDependencies) {}
 
-  change(lab: string, edit: LinkEdit, work: LinkWork): Promise<readonly LabLink[]> {
-    return linksInTurn(lab, work.signal, async () => {
+  change(lab: string, edit: LinkEdit, work: LinkChangeOptions): Promise<readonly LabLink[]> {
+    return withLinksLock(lab, work.signal, async () => {
       // Plan twice: copying the tools into the nodes takes seconds, which must not be deducted from a fault that has a
       // duration.
       const preliminary = await this.#plan(lab, edit);
@@ -64,24 +64,24 @@ export class ClusterLinks implements EngineLinks {
       const newImage = (isNew ? await work.image?.() : undefined) ?? preliminary.image;
       const getImage = ({ before }: NodeChange) => before?.image ?? newImage;
       const running = preliminary.changes.filter(({ node }) => node.state === 'running');
-      await allEnded(running.map((one) => this.parts.tools.ensure(one.node, getImage(one), work.signal)));
+      await waitForAll(running.map((one) => this.parts.tools.ensure(one.node, getImage(one), work.signal)));
       const { found, wanted, changes } = await this.#plan(lab, edit);
       const applyAll = (getLinks: (change: NodeChange) => readonly LabLink[]) =>
-        allEnded(
+        waitForAll(
           changes.map((one) => this.#setFaults(found, one.node, { links: getLinks(one), image: getImage(one) }, work)),
         );
       try {
         await applyAll(({ links }) => links);
       } catch (error) {
         // Roll back, but report the original error even if the rollback fails too.
-        await Promise.allSettled([applyAll(({ before }) => lasting(before?.links ?? []))]);
+        await Promise.allSettled([applyAll(({ before }) => filterUnexpiredLinks(before?.links ?? []))]);
         throw error;
       }
       return wanted;
     });
   }
 
-  async lines(lab: string, edit: LinkEdit, image: string): Promise<readonly string[]> {
+  async previewCommands(lab: string, edit: LinkEdit, image: string): Promise<readonly string[]> {
     const { found, changes } = await this.#plan(lab, edit);
     return changes.flatMap(({ node, before, links }) =>
       node.state === 'running' ? [formatCommand(found, node, { links, image: before?.image ?? image })] : [],
@@ -89,17 +89,17 @@ export class ClusterLinks implements EngineLinks {
   }
 
   /** Starts or resumes a node by calling `wake`, then reapplies the faults in its record. */
-  async wake(id: string, wake: () => Promise<void>, onCommand?: LinkWork['onCommand']): Promise<void> {
-    const { api, look, list } = this.parts;
-    const [node, records] = await Promise.all([look(id), listRecords(api)]);
-    if (node === null || node.state === 'running' || heldBy(node, records) === null) return wake();
-    await linksInTurn(node.lab, null, async () => {
-      const faults = heldBy(node, await listRecords(api));
+  async wakeNode(id: string, wake: () => Promise<void>, onCommand?: LinkChangeOptions['onCommand']): Promise<void> {
+    const { api, inspectNode, list } = this.parts;
+    const [node, records] = await Promise.all([inspectNode(id), listRecords(api)]);
+    if (node === null || node.state === 'running' || readRecordedFaults(node, records) === null) return wake();
+    await withLinksLock(node.lab, null, async () => {
+      const faults = readRecordedFaults(node, await listRecords(api));
       await wake();
       const found = await list(node.lab);
       const wokenNode = found.nodes.find((one) => one.id === id);
       if (faults === null || wokenNode?.state !== 'running') return;
-      const links = lasting(faults.links).filter((link) => hasBothEnds(found, link));
+      const links = filterUnexpiredLinks(faults.links).filter((link) => hasBothEnds(found, link));
       await this.parts.tools.ensure(wokenNode, faults.image, neverAborted);
       await this.#setFaults(found, wokenNode, { ...faults, links }, onCommand === undefined ? {} : { onCommand });
     });
@@ -112,17 +112,20 @@ export class ClusterLinks implements EngineLinks {
   async #plan(lab: string, edit: LinkEdit) {
     const [found, records] = await Promise.all([this.parts.list(lab), listRecords(this.parts.api)]);
     if (found.missing.length > 0) throw new LabError('engine/unreachable', found.missing.join(' '));
-    const wanted = sortedLinks(edit(sortedLinks(linksFound(found)))).filter((link) => hasBothEnds(found, link));
+    const wanted = normaliseLinks(edit(normaliseLinks(listFoundLinks(found)))).filter((link) =>
+      hasBothEnds(found, link),
+    );
     const perNode = found.nodes.map((node) => ({
       node,
-      before: heldBy(node, records),
-      links: wanted.filter((link) => holderOf(link) === node.node),
+      before: readRecordedFaults(node, records),
+      links: wanted.filter((link) => getFaultHolder(link) === node.node),
     }));
     const changes: readonly NodeChange[] = perNode.filter(
-      ({ before, links }) => JSON.stringify(sortedLinks(lasting(before?.links ?? []))) !== JSON.stringify(links),
+      ({ before, links }) =>
+        JSON.stringify(normaliseLinks(filterUnexpiredLinks(before?.links ?? []))) !== JSON.stringify(links),
     );
     const unreachableNode = changes.find(({ node }) => node.state === 'unreachable')?.node;
-    if (unreachableNode !== undefined) throw hostAway(unreachableNode.host ?? '', unreachableNode.node);
+    if (unreachableNode !== undefined) throw createHostOfflineError(unreachableNode.host ?? '', unreachableNode.node);
     return { found, wanted, changes, image: perNode.find(({ before }) => before !== null)?.before?.image ?? '' };
   }
 
@@ -131,33 +134,39 @@ export class ClusterLinks implements EngineLinks {
    * `heal` finds it even if Quorate is killed in between.
    */
   async #setFaults(
-    found: Found,
+    found: FoundResources,
     node: FoundNode,
-    faults: Held,
-    { onCommand }: Pick<LinkWork, 'onCommand'>,
+    faults: RecordedFaults,
+    { onCommand }: Pick<LinkChangeOptions, 'onCommand'>,
   ): Promise<void> {
     const { api } = this.parts;
-    if (node.state !== 'running') return keepHeld(api, node, faults);
+    if (node.state !== 'running') return storeRecordedFaults(api, node, faults);
     const done =
       faults.links.length === 0
-        ? this.#stopProgram(node, faults).then(() => keepHeld(api, node, faults))
-        : keepHeld(api, node, faults).then(() => this.#startProgram(found, node, faults));
+        ? this.#stopProgram(node, faults).then(() => storeRecordedFaults(api, node, faults))
+        : storeRecordedFaults(api, node, faults).then(() => this.#startProgram(found, node, faults));
     onCommand?.(formatCommand(found, node, faults), done);
     await done;
   }
 
-  async #startProgram(found: Found, node: FoundNode, { links, image }: Held): Promise<void> {
-    const command = ['sh', '-c', detachScript, 'sh', ...withTools(image, linkProgram(links, found).command)];
+  async #startProgram(found: FoundResources, node: FoundNode, { links, image }: RecordedFaults): Promise<void> {
+    const command = [
+      'sh',
+      '-c',
+      detachScript,
+      'sh',
+      ...wrapWithNodeTools(image, buildLinkProgram(links, found).command),
+    ];
     const starter = await this.parts.nodes.attach(node.id, command, { tty: false, direct: true });
     try {
-      await untilReady(starter, node.node, links);
+      await waitForLinkProgram(starter, node.node, links);
     } finally {
       starter.endInput();
     }
   }
 
-  async #stopProgram(node: FoundNode, { image }: Held): Promise<void> {
-    const command = withTools(image, ['quorate-links', '--end']);
+  async #stopProgram(node: FoundNode, { image }: RecordedFaults): Promise<void> {
+    const command = wrapWithNodeTools(image, ['quorate-links', '--end']);
     const { exitCode, stderr } = await this.parts.nodes.exec(node.id, command, { timeout: endTimeoutMs });
     if (exitCode !== 0)
       throw new LabError('engine/refused', `The faults of ${node.node} could not be ended.`, { detail: stderr });
@@ -165,11 +174,11 @@ export class ClusterLinks implements EngineLinks {
 }
 
 /** Checks whether both ends of a link are existing nodes. */
-const hasBothEnds = ({ nodes }: Found, { from, to }: LabLink): boolean =>
+const hasBothEnds = ({ nodes }: FoundResources, { from, to }: LabLink): boolean =>
   [from, to].every((name) => nodes.some(({ node }) => node === name));
 
-function formatCommand(found: Found, node: FoundNode, { links, image }: Held): string {
-  const program = links.length === 0 ? ['quorate-links', '--end'] : linkProgram(links, found).command;
+function formatCommand(found: FoundResources, node: FoundNode, { links, image }: RecordedFaults): string {
+  const program = links.length === 0 ? ['quorate-links', '--end'] : buildLinkProgram(links, found).command;
   const detach = links.length === 0 ? [] : ['setsid', '-f'];
-  return shellLine(['incus', 'exec', node.name, '--', ...detach, ...withTools(image, program)]);
+  return formatShellLine(['incus', 'exec', node.name, '--', ...detach, ...wrapWithNodeTools(image, program)]);
 }

@@ -1,13 +1,13 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { Found, FoundNode } from '../found.ts';
+import type { FoundResources, FoundNode } from '../found-resources.ts';
 import { label } from '../labels.ts';
 import type { IncusApi } from './api.ts';
-import { withHeldLinks } from '../link-program.ts';
-import { heldBy } from './held-links.ts';
-import { findInstance, foundNode, type InstanceAnswer } from './instance.ts';
-import { listNetworks } from './networks.ts';
-import { isCode, listRecords, type ObjectRecord } from './records.ts';
+import { addLinksToNetworks } from '../link-program.ts';
+import { readRecordedFaults } from './recorded-faults.ts';
+import { findInstance, toFoundNode, type InstanceResponse } from './instance.ts';
+import { listIncusNetworks } from './networks.ts';
+import { isErrorWithCode, listRecords, type IncusRecord } from './records.ts';
 
 /** The timeout for listing all instances. It is short because Incus waits up to 30 s for a host that was just lost. */
 const listTimeoutMs = 4000;
@@ -16,12 +16,16 @@ const listTimeoutMs = 4000;
  * Lists the nodes, in any state, and the networks of one lab or all labs in an Incus cluster. An unresponsive cluster
  * is reported in `missing`.
  */
-export async function list(api: IncusApi, targetName: string, lab?: string): Promise<Found> {
+export async function listIncusResources(api: IncusApi, targetName: string, lab?: string): Promise<FoundResources> {
   try {
     const records = (await listRecords(api)).filter(({ labels }) => lab === undefined || labels[label.lab] === lab);
     const nodes = await listNodes(api, records);
-    const faults = nodes.map((node) => ({ lab: node.lab, links: heldBy(node, records)?.links ?? [] }));
-    return { nodes, networks: withHeldLinks({ networks: listNetworks(records), nodes }, faults), missing: [] };
+    const faults = nodes.map((node) => ({ lab: node.lab, links: readRecordedFaults(node, records)?.links ?? [] }));
+    return {
+      nodes,
+      networks: addLinksToNetworks({ networks: listIncusNetworks(records), nodes }, faults),
+      missing: [],
+    };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return { nodes: [], networks: [], missing: [`${targetName}: ${error.message}`] };
@@ -32,13 +36,13 @@ export async function list(api: IncusApi, targetName: string, lab?: string): Pro
  * Lists the nodes in `records`. Those on an unresponsive host are reported as unreachable: they exist, and may be
  * running.
  */
-async function listNodes(api: IncusApi, records: readonly ObjectRecord[]): Promise<readonly FoundNode[]> {
+async function listNodes(api: IncusApi, records: readonly IncusRecord[]): Promise<readonly FoundNode[]> {
   const nodeRecords = records.filter(({ kind, isUsed }) => kind === 'node' && isUsed);
   if (nodeRecords.length === 0) return [];
   const instances = await fetchInstances(api, nodeRecords);
   return nodeRecords
     .filter(({ name }) => instances.has(name))
-    .map((record) => foundNode(record, instances.get(record.name) ?? null, api.timeoutFactor))
+    .map((record) => toFoundNode(record, instances.get(record.name) ?? null, api.timeoutFactor))
     .toSorted((a, b) => compareNames(a.name, b.name));
 }
 
@@ -48,21 +52,21 @@ async function listNodes(api: IncusApi, records: readonly ObjectRecord[]): Promi
  */
 async function fetchInstances(
   api: IncusApi,
-  records: readonly ObjectRecord[],
-): Promise<ReadonlyMap<string, InstanceAnswer | null>> {
+  records: readonly IncusRecord[],
+): Promise<ReadonlyMap<string, InstanceResponse | null>> {
   const call = { method: 'GET', path: '/instances', query: { recursion: 1 }, what: 'list nodes' } as const;
   try {
     // No filter is used, because with one Incus omits the instances of offline hosts.
-    const responses = await api.json<readonly InstanceAnswer[]>({ ...call, timeout: listTimeoutMs });
+    const responses = await api.json<readonly InstanceResponse[]>({ ...call, timeout: listTimeoutMs });
     return new Map(responses.map((one) => [one.name, one]));
   } catch (error) {
-    if (!isCode(error, 'engine/unreachable')) throw error;
+    if (!isErrorWithCode(error, 'engine/unreachable')) throw error;
     // Incus may be waiting for one lost host. Fetch each instance separately, so that those on the other hosts are
     // still found.
-    const instances = new Map<string, InstanceAnswer | null>();
-    const fetchOne = async ({ name }: ObjectRecord) => {
+    const instances = new Map<string, InstanceResponse | null>();
+    const fetchOne = async ({ name }: IncusRecord) => {
       const instance = await findInstance(api, name).catch((error: unknown) => {
-        if (isCode(error, 'engine/unreachable')) return 'away' as const;
+        if (isErrorWithCode(error, 'engine/unreachable')) return 'away' as const;
         throw error;
       });
       if (instance !== null) instances.set(name, instance === 'away' ? null : instance);

@@ -5,19 +5,19 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { extract } from 'tar-stream';
 import { LabError } from '../../../shared/errors.ts';
-import { allEnded } from '../../lib/all-ended.ts';
-import { hashContext, packContext, readContext } from '../../lib/build-context.ts';
+import { waitForAll } from '../../lib/wait-for-all.ts';
+import { hashBuildContext, packBuildContext, readBuildContext } from '../../lib/build-context.ts';
 import { packageRoot } from '../../lib/package-root.ts';
 import type { EngineImages, ImageFiles } from '../engine.ts';
-import { filesOf, initFiles, initProgram, packUpload, type Upload } from './image-files.ts';
+import { getContainerImageFiles, packInitFiles, initProgramPath, packUpload, type ImageUpload } from './image-files.ts';
 
-const readDiskContext = () => readContext(join(packageRoot, 'resources', 'incus-vm'), 'incus-vm');
+const readDiskContext = () => readBuildContext(join(packageRoot, 'resources', 'incus-vm'), 'incus-vm');
 
 /**
  * Returns a hash of everything that a virtual machine's disk contains in addition to the files of its container image.
  */
-export async function diskVersion(): Promise<string> {
-  return hashContext(await readDiskContext(), await readFile(initProgram, 'utf8'));
+export async function getDiskVersion(): Promise<string> {
+  return hashBuildContext(await readDiskContext(), await readFile(initProgramPath, 'utf8'));
 }
 
 /**
@@ -27,19 +27,19 @@ export async function diskVersion(): Promise<string> {
  */
 export async function withMachineImage<T>(
   { containers, tag }: { readonly containers: EngineImages; readonly tag: string },
-  upload: (image: Upload) => Promise<T>,
+  upload: (image: ImageUpload) => Promise<T>,
   onLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<T> {
-  const { architecture, config } = await filesOf(containers, tag);
+  const { architecture, config } = await getContainerImageFiles(containers, tag);
   const context = await readDiskContext();
-  const files = [...context.files, { path: 'init-files.tar', content: await initFiles(config), mode: 0o644 }];
+  const files = [...context.files, { path: 'init-files.tar', content: await packInitFiles(config), mode: 0o644 }];
   // With a tag in this format, `doctor` reports the temporary image as outdated if this process is killed.
   const temporaryTag = `quorate/disk:${randomBytes(4).toString('hex')}`;
   try {
-    const tar = Readable.from([await packContext({ ...context, files }, tag)]);
+    const tar = Readable.from([await packBuildContext({ ...context, files }, tag)]);
     await containers.build({ tag: temporaryTag, tar }, onLine, signal);
-    const disk = await filesOf(containers, temporaryTag);
+    const disk = await getContainerImageFiles(containers, temporaryTag);
     return await upload(
       await packUpload({
         tag,
@@ -47,7 +47,7 @@ export async function withMachineImage<T>(
         config,
         field: 'rootfs.img',
         write: (target) => writeDisk(disk, target, signal),
-        properties: { 'quorate.disk': await diskVersion() },
+        properties: { 'quorate.disk': await getDiskVersion() },
         // Incus passes no environment variables to a virtual machine, but it puts rendered templates on the drive of
         // its agent.
         template: { path: '/usr/lib/quorate/node', name: 'node.tpl', text: '{{ config_get("user.node", "") }}' },
@@ -69,9 +69,9 @@ async function writeDisk(files: ImageFiles, target: NodeJS.WritableStream, signa
       else entry.resume();
       isFound ||= isDisk;
     }
-    if (!isFound) throw new LabError('image/build-failed', 'The build of a disk for virtual machines has made none.');
+    if (!isFound) throw new LabError('image/build-failed', 'The build for virtual machines produced no disk.');
   };
   // Wait for both, because the image cannot be removed before its export has finished.
-  await allEnded([files.writeTo(entries, signal), copy()]);
+  await waitForAll([files.writeTo(entries, signal), copy()]);
   target.end();
 }

@@ -1,13 +1,13 @@
 import { setTimeout } from 'node:timers/promises';
-import { shellLine } from '../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { listed } from '../../../shared/text/sentences.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
 import type { ClusterHost } from './hosts.ts';
 import type { IncusApi } from './api.ts';
-import type { InstanceAnswer } from './instance.ts';
+import type { InstanceResponse } from './instance.ts';
 
 /** The memory that a virtual machine gets in addition to its node's limit, for its kernel and the Incus agent. */
-export const machineMemoryMiB = 192;
+export const machineOverheadMiB = 192;
 
 /** How long a virtual machine may take to boot, and the delay between attempts to reach its agent. */
 const bootMs = { timeout: 120_000, pause: 250 };
@@ -22,39 +22,42 @@ export const agentDrive = { agent: { type: 'disk', source: 'agent:config' } } as
  * Returns the device name of a volume. The virtual machine finds the volume by this name in the disk's serial number,
  * which is too short for the volume's own name.
  */
-export const volumeDevice = (index: number): string => `volume${index}`;
+export const getVolumeDeviceName = (index: number): string => `volume${index}`;
 
 /**
  * Builds the Incus settings of a virtual machine. `resources/incus-vm/init` reads `user.node` in the guest.
  * @param paths the mount points of its volumes
  */
-export function machineConfig(
+export function buildMachineConfig(
   memoryMiB: number,
   environment: Readonly<Record<string, string>>,
   paths: readonly string[],
 ): Readonly<Record<string, string>> {
-  const volumes = paths.map((path, index) => `${volumeDevice(index)} ${path}`).join('\n');
-  const variables = Object.entries(environment).map(([name, value]) => `export ${name}=${shellLine([value])}`);
+  const volumes = paths.map((path, index) => `${getVolumeDeviceName(index)} ${path}`).join('\n');
+  const variables = Object.entries(environment).map(([name, value]) => `export ${name}=${formatShellLine([value])}`);
   return {
-    'limits.memory': `${memoryMiB + machineMemoryMiB}MiB`,
+    'limits.memory': `${memoryMiB + machineOverheadMiB}MiB`,
     'limits.cpu': '1',
     // The disk boots through BIOS rather than UEFI.
     'security.csm': 'true',
     'security.secureboot': 'false',
     'user.volumes': JSON.stringify(paths),
-    'user.node': [...variables, `volumes=${shellLine([volumes])}`].join('\n'),
+    'user.node': [...variables, `volumes=${formatShellLine([volumes])}`].join('\n'),
   };
 }
 
 /** Returns the mount points of a virtual machine's volumes; empty for a container. */
-export const volumePaths = ({ expanded_config: config }: InstanceAnswer): readonly string[] =>
+export const getMachineVolumePaths = ({ expanded_config: config }: InstanceResponse): readonly string[] =>
   JSON.parse(config?.['user.volumes'] ?? '[]') as readonly string[];
 
 /**
  * Lists the online hosts that can run virtual machines.
  * @throws LabError 'input/invalid' with the field `vm` if there is none
  */
-export async function hostsForMachines(api: IncusApi, hosts: readonly ClusterHost[]): Promise<readonly string[]> {
+export async function listMachineCapableHosts(
+  api: IncusApi,
+  hosts: readonly ClusterHost[],
+): Promise<readonly string[]> {
   const online = hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
   const servers = await Promise.all(
     online.map((target) =>
@@ -69,17 +72,21 @@ export async function hostsForMachines(api: IncusApi, hosts: readonly ClusterHos
   );
   const capable = online.filter((_name, index) => servers[index]?.environment.driver.includes('qemu'));
   if (capable.length > 0) return capable;
-  throw new LabError('input/invalid', `No host of the cluster can run virtual machines (asked: ${listed(online)}).`, {
-    field: 'vm',
-    fix: 'Use containers, or ask an administrator of the cluster: `incus warning list` says what is missing.',
-  });
+  throw new LabError(
+    'input/invalid',
+    `No host of the cluster can run virtual machines (asked: ${formatList(online)}).`,
+    {
+      field: 'vm',
+      fix: 'Use containers, or ask an administrator of the cluster: `incus warning list` says what is missing.',
+    },
+  );
 }
 
 /**
  * Retries a request while its virtual machine boots: Incus reports a machine as running before its agent is.
  * @throws LabError 'engine/refused' if the boot times out
  */
-export async function whenBooted<T>(
+export async function retryWhileBooting<T>(
   { timeoutFactor }: Pick<IncusApi, 'timeoutFactor'>,
   request: () => Promise<T>,
   signal?: AbortSignal,

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
-import type { IncusApi, IncusCall } from './api.ts';
-import { createNetwork, listNetworks, removeNetwork } from './networks.ts';
+import type { IncusApi, IncusApiRequest } from './api.ts';
+import { createIncusNetwork, listIncusNetworks, removeIncusNetwork } from './networks.ts';
 import { listRecords } from './records.ts';
 
 /** The profiles of a project with two networks for labs. */
@@ -9,7 +9,7 @@ class Profiles {
   readonly project = 'anna';
   readonly all = new Map<string, { readonly name: string; readonly config: Record<string, string> }>();
 
-  json({ method, path, body }: IncusCall): Promise<unknown> {
+  json({ method, path, body }: IncusApiRequest): Promise<unknown> {
     const name = path.replace('/profiles/', '');
     if (path.startsWith('/projects')) return Promise.resolve({ config: { 'restricted.networks.access': 'n1, n2' } });
     if (method === 'GET') return Promise.resolve([...this.all.values()]);
@@ -37,7 +37,7 @@ const spec = (name: string, third: number) => ({
   internal: true,
   labels: {},
 });
-const create = (name: string, third: number) => createNetwork(api, spec(name, third), signal);
+const create = (name: string, third: number) => createIncusNetwork(api, spec(name, third), signal);
 const bridges = async () =>
   (await listRecords(api)).flatMap(({ kind, facts }) => (kind === 'network' ? facts['bridge'] : []));
 
@@ -47,9 +47,9 @@ it('takes a bridge of the project for each network, until all are in use', async
   await expect(create('b-mgmt', 3)).rejects.toMatchObject({
     message: 'All 2 networks of the project anna are in use.',
   });
-  await removeNetwork(api, 'a-mgmt', () => Promise.resolve([]));
+  await removeIncusNetwork(api, 'a-mgmt', () => Promise.resolve([]));
   expect(await create('b-mgmt', 3)).toMatchObject({ name: 'b-mgmt', lab: 'a', subnet: '10.0.3.0/24' });
-  expect(listNetworks(await listRecords(api)).map(({ name }) => name)).toEqual(['a-api', 'b-mgmt']);
+  expect(listIncusNetworks(await listRecords(api)).map(({ name }) => name)).toEqual(['a-api', 'b-mgmt']);
 });
 
 it('gives the bridge back if another process has made the network', async () => {

@@ -1,11 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
-import { overlaps } from '../subnets.ts';
-import type { FoundNetwork } from '../found.ts';
+import { overlapsAnySubnet } from '../subnets.ts';
+import type { FoundNetwork } from '../found-resources.ts';
 import type { NetworkSpec } from '../specs.ts';
 import { label } from '../labels.ts';
 import type { IncusApi } from './api.ts';
 import { readAddresses } from './instance.ts';
-import { createRecord, isCode, listRecords, removeRecord, type ObjectRecord } from './records.ts';
+import { createRecord, isErrorWithCode, listRecords, removeRecord, type IncusRecord } from './records.ts';
 
 /** The age at which a bridge claim without a network is assumed to have been left by a killed process. */
 const staleClaimMs = 60_000;
@@ -32,11 +32,11 @@ async function listProjectBridges(api: IncusApi): Promise<readonly string[]> {
  * name.
  * @throws LabError 'engine/subnet-taken' | 'engine/conflict' | 'engine/refused' if no bridge is free
  */
-export async function createNetwork(api: IncusApi, spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork> {
+export async function createIncusNetwork(api: IncusApi, spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork> {
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
   const [records, bridges] = await Promise.all([listRecords(api), listProjectBridges(api)]);
   const overlapping = records.find(
-    ({ facts, kind }) => kind === 'network' && overlaps(spec.subnet, [facts['subnet'] ?? '']),
+    ({ facts, kind }) => kind === 'network' && overlapsAnySubnet(spec.subnet, [facts['subnet'] ?? '']),
   );
   if (overlapping !== undefined && overlapping.name !== spec.name)
     throw new LabError(
@@ -60,7 +60,7 @@ async function claimBridge(
   api: IncusApi,
   network: string,
   bridges: readonly string[],
-  records: readonly ObjectRecord[],
+  records: readonly IncusRecord[],
   signal: AbortSignal,
 ): Promise<string> {
   for (const bridge of bridges) {
@@ -75,7 +75,7 @@ async function claimBridge(
       await createRecord(api, { name: getClaimName(bridge), kind: 'claim', facts, labels: {} }, signal);
       return bridge;
     } catch (error) {
-      if (!isCode(error, 'engine/conflict')) throw error;
+      if (!isErrorWithCode(error, 'engine/conflict')) throw error;
     }
   }
   throw new LabError(
@@ -91,7 +91,7 @@ async function claimBridge(
  * Removes a lab network and releases its bridge.
  * @throws LabError 'engine/conflict' while a node that runs, or may be running, is attached
  */
-export async function removeNetwork(
+export async function removeIncusNetwork(
   api: IncusApi,
   name: string,
   runningNodes: (lab: string) => Promise<readonly { readonly network: string; readonly node: string }[]>,
@@ -115,7 +115,7 @@ export async function removeNetwork(
 }
 
 /** Returns the lab networks among the records, sorted by name. */
-export function listNetworks(records: readonly ObjectRecord[]): readonly FoundNetwork[] {
+export function listIncusNetworks(records: readonly IncusRecord[]): readonly FoundNetwork[] {
   return records
     .filter(({ kind }) => kind === 'network')
     .map(({ name, facts, labels }) => ({

@@ -3,9 +3,9 @@ import { LabError } from '../../../shared/errors.ts';
 import { SharedWork } from '../../lib/shared-work.ts';
 import type { EngineImages } from '../engine.ts';
 import type { EngineSidecars } from '../links.ts';
-import type { Attached, NodeAccess } from '../node-access.ts';
+import type { AttachedProcess, NodeAccess } from '../node-access.ts';
 import type { SidecarSpec } from '../specs.ts';
-import { filesOf } from './image-files.ts';
+import { getContainerImageFiles } from './image-files.ts';
 
 /** The timeouts for checking whether a node has the tools, and for copying them there. */
 const checkTimeoutMs = 60_000;
@@ -35,7 +35,7 @@ const chrootScript = 'mount --rbind /dev "$0/dev" && mount --rbind /proc "$0/pro
  * Wraps a command so that it runs with the programs of the image `net`. They run in a chroot with their own libraries,
  * since the node can be based on another Debian release.
  */
-export const withTools = (image: string, command: readonly string[]): readonly string[] => [
+export const wrapWithNodeTools = (image: string, command: readonly string[]): readonly string[] => [
   ...['unshare', '--mount', 'sh', '-c', chrootScript, getToolsFolder(image)],
   ...command,
 ];
@@ -53,9 +53,9 @@ export class NodeTools implements EngineSidecars {
     private readonly containers: EngineImages,
   ) {}
 
-  async run({ node, image, command }: SidecarSpec, signal: AbortSignal): Promise<Attached> {
+  async run({ node, image, command }: SidecarSpec, signal: AbortSignal): Promise<AttachedProcess> {
     await this.ensure(node, image, signal);
-    return this.nodes.attach(node.id, withTools(image, command), { tty: false, direct: true, signal });
+    return this.nodes.attach(node.id, wrapWithNodeTools(image, command), { tty: false, direct: true, signal });
   }
 
   list = (): Promise<readonly string[]> => Promise.resolve([]);
@@ -75,7 +75,7 @@ export class NodeTools implements EngineSidecars {
   }
 
   async #copy({ id, node }: SidecarSpec['node'], image: string, signal: AbortSignal): Promise<void> {
-    const files = await filesOf(this.containers, image);
+    const files = await getContainerImageFiles(this.containers, image);
     const tar = await this.nodes.attach(id, ['sh', '-fc', unpackScript, 'sh', getToolsFolder(image)], {
       tty: false,
       direct: true,

@@ -1,31 +1,31 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeState } from '../../../shared/model/node.ts';
-import { macOf } from '../../../shared/network/mac-address.ts';
-import type { FoundNode } from '../found.ts';
+import { deriveMacAddress } from '../../../shared/network/mac-address.ts';
+import type { FoundNode } from '../found-resources.ts';
 import type { ExecResult } from '../node-access.ts';
 import { label } from '../labels.ts';
-import { networkOf } from './create-node.ts';
-import { forgetHeld } from './held-links.ts';
-import { hostAway, listHosts } from './hosts.ts';
-import type { IncusApi, IncusCall } from './api.ts';
-import { nic } from './instance-body.ts';
+import { getNetworkFromRecords } from './create-node.ts';
+import { removeRecordedFaults } from './recorded-faults.ts';
+import { createHostOfflineError, listHosts } from './hosts.ts';
+import type { IncusApi, IncusApiRequest } from './api.ts';
+import { buildNicDevice } from './instance-body.ts';
 import {
   findInstance,
-  foundNode,
-  instancePath,
-  isMachine,
-  nameOf,
+  toFoundNode,
+  getInstancePath,
+  isMachineId,
+  getInstanceName,
   readAddresses,
-  type InstanceAnswer,
+  type InstanceResponse,
 } from './instance.ts';
 import {
   findRecord,
   ignoreMissing,
-  isCode,
+  isErrorWithCode,
   listRecords,
   readRecord,
   removeRecord,
-  type ObjectRecord,
+  type IncusRecord,
 } from './records.ts';
 import type { ClusterVolumes } from './volumes.ts';
 
@@ -39,28 +39,28 @@ const stopTimeoutMs = 30_000;
 const configureHotplugScript = 'until grep -qsx "$1" /sys/class/net/*/address; do sleep 0.1; done; init address';
 
 /** Runs a command in a node. */
-export type Run = (id: string, command: readonly string[]) => Promise<ExecResult>;
+export type NodeCommandRunner = (id: string, command: readonly string[]) => Promise<ExecResult>;
 
 /** Lifecycle operations on existing Incus nodes: inspect, start, stop, pause, connect and remove. */
 export class ClusterNodes {
   constructor(
     private readonly api: IncusApi,
     private readonly volumes: ClusterVolumes,
-    private readonly run: Run,
+    private readonly run: NodeCommandRunner,
   ) {}
 
   /**
    * Returns the current state of a node, or null if it is gone. The node is reported as unreachable while its host is
    * unresponsive.
    */
-  async look(id: string): Promise<FoundNode | null> {
+  async inspectNode(id: string): Promise<FoundNode | null> {
     const instance = await this.#fetchInstance(id);
-    const embeddedRecord = instance === null || instance === 'away' ? null : recordOf(instance);
-    const record = embeddedRecord ?? (instance === null ? null : await findRecord(this.api, nameOf(id)));
+    const embeddedRecord = instance === null || instance === 'away' ? null : readInstanceRecord(instance);
+    const record = embeddedRecord ?? (instance === null ? null : await findRecord(this.api, getInstanceName(id)));
     if (record === null || instance === null || record.kind !== 'node') return null;
     // The id belongs to an earlier node whose name has been reused.
     if (record.facts['id'] !== id) return null;
-    return foundNode(record, instance === 'away' ? null : instance, this.api.timeoutFactor);
+    return toFoundNode(record, instance === 'away' ? null : instance, this.api.timeoutFactor);
   }
 
   /** Starts a node. Succeeds if it is already running. */
@@ -98,7 +98,7 @@ export class ClusterNodes {
   /** Resumes a paused node. Succeeds if it is already running. @throws LabError 'node/not-running' */
   async unpause(id: string): Promise<void> {
     await this.#changeState(id, 'unfreeze', 'resume the node', ['running']);
-    if (!isMachine(id)) return;
+    if (!isMachineId(id)) return;
     // The clock of a virtual machine does not advance while it is paused, so reset it from the hardware clock.
     const { exitCode, stderr } = await this.run(id, ['busybox', 'hwclock', '--hctosys', '--utc']);
     if (exitCode !== 0)
@@ -110,20 +110,20 @@ export class ClusterNodes {
    * @throws LabError 'engine/unreachable' if its host does not respond
    */
   async remove(id: string, { keepVolumes = false }: { readonly keepVolumes?: boolean } = {}): Promise<void> {
-    const record = await findRecord(this.api, nameOf(id));
+    const record = await findRecord(this.api, getInstanceName(id));
     if (record === null || record.facts['id'] !== id) return;
     if (record.isUsed) {
       const { host = '' } = record.facts;
       // Fail early if the host is offline, because Incus would wait for it.
       if ((await listHosts(this.api)).some(({ name, isOnline }) => name === host && !isOnline))
-        throw hostAway(host, record.labels[label.node] ?? '');
+        throw createHostOfflineError(host, record.labels[label.node] ?? '');
       await this.kill(id).catch((error: unknown) => {
-        if (!isCode(error, 'engine/not-found')) throw error;
+        if (!isErrorWithCode(error, 'engine/not-found')) throw error;
       });
-      const call = { method: 'DELETE', path: instancePath(id), what: 'remove the node', timeout: 60_000 } as const;
+      const call = { method: 'DELETE', path: getInstancePath(id), what: 'remove the node', timeout: 60_000 } as const;
       await ignoreMissing(this.#withHostInError(id, this.api.operation(call)));
     }
-    await forgetHeld(this.api, record);
+    await removeRecordedFaults(this.api, record);
     await removeRecord(this.api, record.name);
     const volumes = keepVolumes ? [] : (JSON.parse(record.labels[label.volumes] ?? '[]') as readonly string[]);
     for (const name of volumes) await this.volumes.remove(name);
@@ -134,19 +134,19 @@ export class ClusterNodes {
    * inside the node.
    */
   async connect(id: string, network: string, address: string): Promise<void> {
-    const node = await this.look(id);
+    const node = await this.inspectNode(id);
     if (node === null) throw new LabError('engine/not-found', 'There is no such node.');
     if (node.attached.some((one) => one.network === network)) return;
-    const { bridge } = networkOf(await listRecords(this.api), network);
+    const { bridge } = getNetworkFromRecords(await listRecords(this.api), network);
     const index = Object.keys(readAddresses(node.labels)).indexOf(network);
     // A node configures its own addresses, which are fixed at creation.
     if (index === -1 || readAddresses(node.labels)[network] !== address)
       throw new LabError('engine/refused', `${node.node} was not created with the address ${address} in ${network}.`);
-    await this.#setDevice(id, network, nic({ bridge, address }, index), `attach the node to ${network}`);
+    await this.#setDevice(id, network, buildNicDevice({ bridge, address }, index), `attach the node to ${network}`);
     if (node.state !== 'running') return;
     const result = await this.run(
       id,
-      isMachine(id) ? ['sh', '-c', configureHotplugScript, 'sh', macOf(address)] : ['init', 'address'],
+      isMachineId(id) ? ['sh', '-c', configureHotplugScript, 'sh', deriveMacAddress(address)] : ['init', 'address'],
     );
     if (result.exitCode !== 0)
       throw new LabError('engine/refused', `${node.node} did not get its address in ${network} back.`, {
@@ -160,15 +160,15 @@ export class ClusterNodes {
   }
 
   async #setDevice(id: string, name: string, device: object, what: string): Promise<void> {
-    const call = { method: 'PATCH', path: instancePath(id), body: { devices: { [name]: device } }, what } as const;
+    const call = { method: 'PATCH', path: getInstancePath(id), body: { devices: { [name]: device } }, what } as const;
     await this.#withHostInError(id, this.api.json(call));
   }
 
-  async #fetchInstance(id: string): Promise<InstanceAnswer | 'away' | null> {
+  async #fetchInstance(id: string): Promise<InstanceResponse | 'away' | null> {
     try {
       return await findInstance(this.api, id);
     } catch (error) {
-      if (isCode(error, 'engine/unreachable')) {
+      if (isErrorWithCode(error, 'engine/unreachable')) {
         // Tell a lost host from a lost cluster: this throws if no other host responds either.
         await listHosts(this.api);
         return 'away';
@@ -190,7 +190,7 @@ export class ClusterNodes {
     } catch (error) {
       if (!(error instanceof LabError) || error.code === 'engine/unreachable' || error.code === 'engine/not-found')
         throw error;
-      const state = (await this.look(id))?.state;
+      const state = (await this.inspectNode(id))?.state;
       if (state !== undefined && desiredStates.includes(state)) return;
       const isStopped = state === 'stopped' || state === 'created';
       if (isStopped && action !== 'start')
@@ -199,8 +199,11 @@ export class ClusterNodes {
     }
   }
 
-  async #putState(id: string, call: Omit<IncusCall, 'method' | 'path'>): Promise<void> {
-    await this.#withHostInError(id, this.api.operation({ ...call, method: 'PUT', path: `${instancePath(id)}/state` }));
+  async #putState(id: string, call: Omit<IncusApiRequest, 'method' | 'path'>): Promise<void> {
+    await this.#withHostInError(
+      id,
+      this.api.operation({ ...call, method: 'PUT', path: `${getInstancePath(id)}/state` }),
+    );
   }
 
   /**
@@ -210,11 +213,11 @@ export class ClusterNodes {
     try {
       return await request;
     } catch (error) {
-      if (!isCode(error, 'engine/unreachable')) throw error;
-      const record = await findRecord(this.api, nameOf(id));
+      if (!isErrorWithCode(error, 'engine/unreachable')) throw error;
+      const record = await findRecord(this.api, getInstanceName(id));
       const host = record?.facts['host'] ?? '';
       const isHostOffline = (await listHosts(this.api)).some(({ name, isOnline }) => name === host && !isOnline);
-      throw isHostOffline ? hostAway(host, record?.labels[label.node] ?? '') : error;
+      throw isHostOffline ? createHostOfflineError(host, record?.labels[label.node] ?? '') : error;
     }
   }
 }
@@ -223,6 +226,6 @@ export class ClusterNodes {
  * Reads a node's record from its instance, whose expanded configuration includes the record's profile. Returns null if
  * the configuration is unavailable.
  */
-export function recordOf({ name, expanded_config: config }: InstanceAnswer): ObjectRecord | null {
+export function readInstanceRecord({ name, expanded_config: config }: InstanceResponse): IncusRecord | null {
   return config == null ? null : readRecord({ name, config, used_by: [name] });
 }

@@ -50,7 +50,11 @@ function createTimeoutError(host: string | null | undefined): Error {
 }
 
 function createWrongCertificateError(host: string | null | undefined): LabError {
-  return new LabError('engine/denied', `${host} has another certificate than the cluster. Nothing was sent to it.`, {
-    fix: 'If the certificate of the cluster was replaced, remove the remote and add it again with a new token.',
-  });
+  return new LabError(
+    'engine/denied',
+    `${host} presented a certificate that is not the cluster's. Nothing was sent to it.`,
+    {
+      fix: 'If the certificate of the cluster was replaced, remove the remote and add it again with a new token.',
+    },
+  );
 }

@@ -6,7 +6,7 @@ import type { IncusApi } from './api.ts';
  * Profiles are used because they are stored cluster-wide. The configuration of an instance is unavailable while its
  * host is offline, and users of a restricted project cannot label networks.
  */
-export interface ObjectRecord {
+export interface IncusRecord {
   /** The name of the profile, which is also that of the object. */
   readonly name: string;
   readonly kind: 'node' | 'network' | 'claim' | 'snapshot' | 'saved' | 'note' | 'links';
@@ -27,10 +27,10 @@ interface ProfileResponse {
 const factPrefix = 'user.quorate.';
 const labelPrefix = 'user.quorate-label.';
 
-const kinds: readonly ObjectRecord['kind'][] = ['node', 'network', 'claim', 'snapshot', 'saved', 'note', 'links'];
+const kinds: readonly IncusRecord['kind'][] = ['node', 'network', 'claim', 'snapshot', 'saved', 'note', 'links'];
 
 /** Lists all records of the project. */
-export async function listRecords(api: IncusApi): Promise<readonly ObjectRecord[]> {
+export async function listRecords(api: IncusApi): Promise<readonly IncusRecord[]> {
   const profiles = await api.json<readonly ProfileResponse[]>({
     method: 'GET',
     path: '/profiles',
@@ -42,7 +42,7 @@ export async function listRecords(api: IncusApi): Promise<readonly ObjectRecord[
 }
 
 /** Parses a profile into a record. Returns null for a profile that Quorate did not create. */
-export function readRecord({ name, config, used_by: usedBy }: ProfileResponse): ObjectRecord | null {
+export function readRecord({ name, config, used_by: usedBy }: ProfileResponse): IncusRecord | null {
   const { kind: storedKind, ...facts } = pickPrefixed(factPrefix, config);
   const kind = kinds.find((one) => one === storedKind);
   if (kind === undefined) return null;
@@ -58,7 +58,7 @@ function pickPrefixed(prefix: string, config: ProfileResponse['config']): Readon
 /** Stores a new record. @throws LabError 'engine/conflict' if a profile of that name exists */
 export async function createRecord(
   api: IncusApi,
-  { name, kind, facts, labels }: Omit<ObjectRecord, 'isUsed'>,
+  { name, kind, facts, labels }: Omit<IncusRecord, 'isUsed'>,
   signal?: AbortSignal,
 ): Promise<void> {
   const withPrefix = (prefix: string, values: Readonly<Record<string, string>>) =>
@@ -77,7 +77,7 @@ export async function createRecord(
 }
 
 /** Updates the given facts of a record, and leaves the others unchanged. */
-export async function setFacts(api: IncusApi, name: string, facts: ObjectRecord['facts']): Promise<void> {
+export async function updateRecordFacts(api: IncusApi, name: string, facts: IncusRecord['facts']): Promise<void> {
   const config = Object.fromEntries(Object.entries(facts).map(([key, value]) => [factPrefix + key, value]));
   const path = `/profiles/${encodeURIComponent(name)}`;
   await api.json({ method: 'PATCH', path, body: { config }, what: `change the record of ${name}` });
@@ -90,7 +90,7 @@ export async function removeRecord(api: IncusApi, name: string): Promise<void> {
 }
 
 /** Fetches a record by name, or returns null if there is none. */
-export async function findRecord(api: IncusApi, name: string): Promise<ObjectRecord | null> {
+export async function findRecord(api: IncusApi, name: string): Promise<IncusRecord | null> {
   const path = `/profiles/${encodeURIComponent(name)}`;
   const profile = await ignoreMissing(
     api.json<ProfileResponse>({ method: 'GET', path, timeout: 10_000, what: `look for ${name}` }),
@@ -103,11 +103,11 @@ export async function ignoreMissing<T>(request: Promise<T>): Promise<T | null> {
   try {
     return await request;
   } catch (error) {
-    if (isCode(error, 'engine/not-found')) return null;
+    if (isErrorWithCode(error, 'engine/not-found')) return null;
     throw error;
   }
 }
 
 /** Checks whether an error has the given code. */
-export const isCode = (error: unknown, code: string): boolean =>
+export const isErrorWithCode = (error: unknown, code: string): boolean =>
   error instanceof Error && 'code' in error && error.code === code;

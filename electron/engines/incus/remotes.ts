@@ -2,11 +2,11 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { StateFile } from '../../lib/state/state-file.ts';
-import { stateFolder } from '../../lib/user-folders.ts';
+import { getStateFolder } from '../../lib/user-folders.ts';
 import type { Host } from '../../lib/host.ts';
 
 /** An Incus cluster that this user can run labs on. */
-export interface Remote {
+export interface IncusRemote {
   /** The name by which users select it: `--on incus:NAME`. */
   readonly name: string;
   /** The project that the certificate is restricted to. */
@@ -35,17 +35,17 @@ export class Remotes {
   readonly #folder: string;
 
   constructor(host: Pick<Host, 'platform' | 'env' | 'home'>) {
-    this.#folder = join(stateFolder(host), 'remotes');
+    this.#folder = join(getStateFolder(host), 'remotes');
   }
 
   /** Lists the remotes, sorted by name. Unreadable files are skipped. */
-  async list(): Promise<readonly Remote[]> {
+  async list(): Promise<readonly IncusRemote[]> {
     const names = await readdir(this.#folder).catch(() => []);
     const files = names.filter((name) => name.endsWith('.json')).toSorted();
     return (await Promise.all(files.map((name) => this.#read(name)))).filter((remote) => remote !== null);
   }
 
-  async write(remote: Remote): Promise<void> {
+  async write(remote: IncusRemote): Promise<void> {
     await new StateFile(this.#path(remote.name)).write(JSON.stringify({ version: 1, ...remote }));
   }
 
@@ -57,7 +57,7 @@ export class Remotes {
     return join(this.#folder, `${name}.json`);
   }
 
-  async #read(file: string): Promise<Remote | null> {
+  async #read(file: string): Promise<IncusRemote | null> {
     try {
       const stored = await new StateFile(join(this.#folder, file)).readJson();
       const { name, project, addresses, fingerprint, certificate, key } = v.parse(schema, stored);

@@ -5,5 +5,5 @@ import { createHash } from 'node:crypto';
  * must be valid host names and the record's name contains other characters.
  * @param record the name of the saved node's record
  */
-export const savedInstance = (record: string): string =>
+export const getSavedInstanceName = (record: string): string =>
   `saved-${createHash('sha256').update(record).digest('hex').slice(0, 24)}`;

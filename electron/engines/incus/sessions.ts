@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import type { WebSocket } from 'ws';
 import { LabError } from '../../../shared/errors.ts';
-import type { FoundNode } from '../found.ts';
-import { markName, type NodeSessions, type Session, type SessionOptions } from '../node-sessions.ts';
+import type { FoundNode } from '../found-resources.ts';
+import { execMarkerVariable, type NodeSessions, type ExecSession, type SessionOptions } from '../node-sessions.ts';
 import { ExecStream, type ExecSockets } from './exec-stream.ts';
-import type { IncusApi, Operation } from './api.ts';
-import { instancePath, isMachine } from './instance.ts';
-import { whenBooted } from './machines.ts';
+import type { IncusApi, IncusOperation } from './api.ts';
+import { getInstancePath, isMachineId } from './instance.ts';
+import { retryWhileBooting } from './machines.ts';
 
 /**
  * A shell wrapper that runs a command in its own process session and returns its exit code. When the client
@@ -36,14 +36,14 @@ export class IncusSessions implements NodeSessions {
     private readonly ask: (id: string) => Promise<FoundNode | null>,
   ) {}
 
-  async look(id: string): Promise<FoundNode | null> {
+  async inspectNode(id: string): Promise<FoundNode | null> {
     const node = await this.ask(id);
-    if (node !== null) this.remember(node);
+    if (node !== null) this.rememberHost(node);
     return node;
   }
 
   /** Records which host a node is on. */
-  remember({ id, host }: FoundNode): void {
+  rememberHost({ id, host }: FoundNode): void {
     if (host !== undefined) this.#hosts.set(id, host);
   }
 
@@ -51,16 +51,16 @@ export class IncusSessions implements NodeSessions {
    * Waits until the agent of a booting virtual machine responds. It probes by reading a file, because a command would
    * be accepted first and only fail afterwards.
    */
-  async booted(id: string, signal?: AbortSignal): Promise<void> {
-    const node = isMachine(id) ? await this.look(id) : null;
+  async waitForBoot(id: string, signal?: AbortSignal): Promise<void> {
+    const node = isMachineId(id) ? await this.inspectNode(id) : null;
     if (node?.state !== 'running' || this.#booted.get(id) === node.since) return;
-    const call = { method: 'GET', path: `${instancePath(id)}/files`, query: { path: '/etc/hostname' } } as const;
-    await whenBooted(this.api, () => this.api.file({ ...call, what: `reach ${node.node}` }, 0), signal);
+    const call = { method: 'GET', path: `${getInstancePath(id)}/files`, query: { path: '/etc/hostname' } } as const;
+    await retryWhileBooting(this.api, () => this.api.file({ ...call, what: `reach ${node.node}` }, 0), signal);
     this.#booted.set(id, node.since);
   }
 
-  async start(id: string, command: readonly string[], options: SessionOptions): Promise<Session> {
-    await this.booted(id, options.signal);
+  async start(id: string, command: readonly string[], options: SessionOptions): Promise<ExecSession> {
+    await this.waitForBoot(id, options.signal);
     const session = await start(this.api, id, command, options);
     this.#running.set(session.stream, id);
     session.stream.once('close', () => this.#running.delete(session.stream));
@@ -68,7 +68,7 @@ export class IncusSessions implements NodeSessions {
   }
 
   /** Closes the command streams of all nodes on a lost host, which would otherwise hang. */
-  drop(host: string): void {
+  dropHostStreams(host: string): void {
     for (const [stream, id] of this.#running) if (this.#hosts.get(id) === host) stream.destroy();
   }
 }
@@ -78,16 +78,16 @@ async function start(
   id: string,
   command: readonly string[],
   { tty, stdin, environment, signal }: SessionOptions,
-): Promise<Session & { readonly stream: ExecStream }> {
+): Promise<ExecSession & { readonly stream: ExecStream }> {
   const mark = randomUUID();
   const what = 'run a command in the node';
-  const operation = await api.json<Operation>({
+  const operation = await api.json<IncusOperation>({
     method: 'POST',
-    path: `${instancePath(id)}/exec`,
+    path: `${getInstancePath(id)}/exec`,
     what,
     body: {
-      command: tty ? command : ['sh', '-c', newSessionScript, 'sh', `${markName}=${mark}`, ...command],
-      environment: { ...environment, ...(tty ? { [markName]: mark } : {}) },
+      command: tty ? command : ['sh', '-c', newSessionScript, 'sh', `${execMarkerVariable}=${mark}`, ...command],
+      environment: { ...environment, ...(tty ? { [execMarkerVariable]: mark } : {}) },
       interactive: tty,
       'wait-for-websocket': true,
     },

@@ -1,15 +1,15 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { FoundSnapshot, SnapshotId, SnapshotWork } from '../found.ts';
+import type { FoundSnapshot, SnapshotId, SnapshotOperation } from '../found-resources.ts';
 import { label } from '../labels.ts';
-import { recordVolume, savedVolume, snapshotNote } from '../snapshot-names.ts';
-import { hostAway } from './hosts.ts';
+import { getRecordVolumeName, getSavedVolumeName, getSnapshotMarkerName } from '../snapshot-names.ts';
+import { createHostOfflineError } from './hosts.ts';
 import type { ClusterImages } from './images.ts';
 import type { IncusApi } from './api.ts';
-import { instanceType } from './instance-body.ts';
-import { findInstance, isMachine, nameOf, readAddresses } from './instance.ts';
-import { volumeDevice } from './machines.ts';
-import { createRecord, findRecord, ignoreMissing, listRecords, removeRecord, type ObjectRecord } from './records.ts';
-import { savedInstance } from './saved-instance.ts';
+import { getInstanceType } from './instance-body.ts';
+import { findInstance, isMachineId, getInstanceName, readAddresses } from './instance.ts';
+import { getVolumeDeviceName } from './machines.ts';
+import { createRecord, findRecord, ignoreMissing, listRecords, removeRecord, type IncusRecord } from './records.ts';
+import { getSavedInstanceName } from './saved-instance.ts';
 import type { ClusterVolumes } from './volumes.ts';
 
 /**
@@ -38,7 +38,7 @@ export class ClusterSnapshots {
   async begin(snapshot: SnapshotId, text: string): Promise<void> {
     const facts = { text, createdAt: String(Date.now()) };
     await createRecord(this.api, {
-      name: recordVolume(snapshot),
+      name: getRecordVolumeName(snapshot),
       kind: 'snapshot',
       facts,
       labels: buildSnapshotLabels(snapshot),
@@ -47,7 +47,7 @@ export class ClusterSnapshots {
 
   /** Saves the volumes of a node, then its disk. */
   async save(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
-    const node = await findRecord(this.api, nameOf(id));
+    const node = await findRecord(this.api, getInstanceName(id));
     if (node === null) throw new LabError('engine/not-found', 'There is no such node.');
     const { host = '', image = '' } = node.facts;
     const nodeName = node.labels[label.node] ?? '';
@@ -55,15 +55,15 @@ export class ClusterSnapshots {
     for (const volume of volumes) {
       const labels = { ...buildSnapshotLabels(snapshot), [label.node]: nodeName, [label.copyOf]: volume };
       await this.volumes.copy(
-        { from: volume, to: savedVolume(volume, snapshot), host, isDisk: isMachine(id) },
+        { from: volume, to: getSavedVolumeName(volume, snapshot), host, isDisk: isMachineId(id) },
         labels,
         signal,
       );
     }
-    const name = savedVolume(node.name, snapshot);
+    const name = getSavedVolumeName(node.name, snapshot);
     const labels = { ...buildSnapshotLabels(snapshot), [label.node]: nodeName };
     await createRecord(this.api, { name, kind: 'saved', facts: { host, image, of: id }, labels });
-    const disks = isMachine(id) ? volumes.map((_name, index) => volumeDevice(index)) : volumes;
+    const disks = isMachineId(id) ? volumes.map((_name, index) => getVolumeDeviceName(index)) : volumes;
     const disabledDevices = [...Object.keys(readAddresses(node.labels)), ...disks].map((device) => [
       device,
       { type: 'none' },
@@ -74,12 +74,12 @@ export class ClusterSnapshots {
       query: { target: host },
       what: `save the disk of ${nodeName}`,
       body: {
-        name: savedInstance(name),
-        type: instanceType(isMachine(id)),
+        name: getSavedInstanceName(name),
+        type: getInstanceType(isMachineId(id)),
         profiles: [name],
         devices: Object.fromEntries(disabledDevices),
         // Use minimal limits, because project quotas also count instances that never run.
-        config: { 'limits.memory': '1MiB', ...(isMachine(id) ? {} : { 'limits.processes': '1' }) },
+        config: { 'limits.memory': '1MiB', ...(isMachineId(id) ? {} : { 'limits.processes': '1' }) },
         source: { type: 'copy', source: node.name, instance_only: true, allow_inconsistent: true },
       },
       timeout: copyTimeoutMs,
@@ -125,20 +125,21 @@ export class ClusterSnapshots {
     for (const { name } of parts.filter(({ kind }) => kind !== 'saved')) await removeRecord(this.api, name);
   }
 
-  async note(snapshot: SnapshotId, work: SnapshotWork | null): Promise<void> {
-    const name = snapshotNote(snapshot.lab);
+  async markOperation(snapshot: SnapshotId, work: SnapshotOperation | null): Promise<void> {
+    const name = getSnapshotMarkerName(snapshot.lab);
     await removeRecord(this.api, name);
     if (work === null) return;
     const labels = { ...buildSnapshotLabels(snapshot), [label.lab]: snapshot.lab };
     await createRecord(this.api, { name, kind: 'note', facts: { work }, labels });
   }
 
-  async #removeSaved({ name, facts, labels, isUsed }: ObjectRecord): Promise<void> {
-    const instanceName = savedInstance(name);
+  async #removeSaved({ name, facts, labels, isUsed }: IncusRecord): Promise<void> {
+    const instanceName = getSavedInstanceName(name);
     const what = `remove the saved disk of ${labels[label.node]}`;
     if (isUsed) {
       const instance = await findInstance(this.api, instanceName);
-      if (instance?.status === 'Error') throw hostAway(facts['host'] ?? '', `the saved disk of ${labels[label.node]}`);
+      if (instance?.status === 'Error')
+        throw createHostOfflineError(facts['host'] ?? '', `the saved disk of ${labels[label.node]}`);
       await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/instances/${instanceName}`, what }));
     }
     await removeRecord(this.api, name);
@@ -148,8 +149,8 @@ export class ClusterSnapshots {
    * Returns the disk usage of a saved node in bytes. Some storage pools do not report it. They hold a full copy, so the
    * image's size is returned as a lower bound.
    */
-  async #measureBytes({ name, facts }: ObjectRecord): Promise<number> {
-    const path = `/instances/${savedInstance(name)}/state`;
+  async #measureBytes({ name, facts }: IncusRecord): Promise<number> {
+    const path = `/instances/${getSavedInstanceName(name)}/state`;
     const what = 'measure a saved disk';
     const state = await this.api
       .json<{ readonly disk: Readonly<Record<string, { readonly usage: number }>> | null }>({
@@ -160,16 +161,16 @@ export class ClusterSnapshots {
       .catch(() => null);
     const usage = state?.disk?.['root']?.usage ?? 0;
     if (usage > 0) return usage;
-    return (await this.images.find(facts['image'] ?? '', isMachine(facts['of'] ?? '')).catch(() => null))?.size ?? 0;
+    return (await this.images.find(facts['image'] ?? '', isMachineId(facts['of'] ?? '')).catch(() => null))?.size ?? 0;
   }
 }
 
-const readSnapshotId = ({ labels }: ObjectRecord): SnapshotId => ({
+const readSnapshotId = ({ labels }: IncusRecord): SnapshotId => ({
   lab: labels[label.snapshotOf] ?? '',
   name: labels[label.snapshot] ?? '',
 });
 
-function isPart(record: ObjectRecord, { lab, name }: SnapshotId): boolean {
+function isPart(record: IncusRecord, { lab, name }: SnapshotId): boolean {
   const owner = readSnapshotId(record);
   return owner.lab === lab && owner.name === name;
 }

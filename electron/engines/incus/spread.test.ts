@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { chooseHost, type Placed } from './spread.ts';
+import { chooseHost, type NodePlacement } from './spread.ts';
 
 /** Hosts of `count` nodes that are created one after the other. */
-function spread(count: number, hosts: readonly string[], others: readonly Placed[] = []): readonly string[] {
+function spread(count: number, hosts: readonly string[], others: readonly NodePlacement[] = []): readonly string[] {
   const placed = [...others];
   for (let made = 0; made < count; made++)
     placed.push({ lab: 'a', role: 'node', host: chooseHost(hosts, placed, { lab: 'a', role: 'node' }) ?? 'none' });

@@ -1,5 +1,5 @@
 /** The placement of a node on a host of an Incus cluster. */
-export interface Placed {
+export interface NodePlacement {
   readonly lab: string;
   /** The node's role. Nodes are spread per role, since only nodes with the same role can stand in for each other. */
   readonly role: string;
@@ -14,10 +14,10 @@ export interface Placed {
  */
 export function chooseHost(
   hosts: readonly string[],
-  others: readonly Placed[],
-  { lab, role }: Omit<Placed, 'host'>,
+  others: readonly NodePlacement[],
+  { lab, role }: Omit<NodePlacement, 'host'>,
 ): string | null {
-  const count = (host: string, isCounted: (one: Placed) => boolean) =>
+  const count = (host: string, isCounted: (one: NodePlacement) => boolean) =>
     others.filter((one) => one.host === host && isCounted(one)).length;
   const load = (host: string): readonly [number, number] => [
     count(host, (one) => one.lab === lab && one.role === role),

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readTrustToken } from './trust-token.ts';
+import { parseTrustToken } from './trust-token.ts';
 
 const fingerprint = '57bb0ff4340b5bb28517e062023101adf788c37846dc8b619eb2c3cb4ef29436';
 const content = {
@@ -14,14 +14,14 @@ const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('b
 it('reads a token, also with the line that Incus prints before it', () => {
   const text = encode(content);
   const read = { text, fingerprint, addresses: ['10.98.30.229:8443'] };
-  expect(readTrustToken(text)).toEqual(read);
-  expect(readTrustToken(`Client anna certificate add token:\n${text}\n`)).toEqual(read);
+  expect(parseTrustToken(text)).toEqual(read);
+  expect(parseTrustToken(`Client anna certificate add token:\n${text}\n`)).toEqual(read);
 });
 
 it('refuses an expired token, a token for a server, and anything else, and says how to get one', () => {
   const refused = (text: string) => {
     try {
-      return readTrustToken(text, Date.parse('2026-01-02T00:00:00Z'));
+      return parseTrustToken(text, Date.parse('2026-01-02T00:00:00Z'));
     } catch (error) {
       return error;
     }

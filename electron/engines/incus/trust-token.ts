@@ -24,7 +24,7 @@ const newTokenHint =
   'An administrator of the cluster creates one: `incus config trust add NAME --restricted --projects PROJECT`';
 
 /** Parses and validates a trust token as the user pasted it. @throws LabError 'input/invalid' with the field `token` */
-export function readTrustToken(input: string, now = Date.now()): TrustToken {
+export function parseTrustToken(input: string, now = Date.now()): TrustToken {
   // Take the last word, since the user may also have copied the line that Incus prints before the token.
   const text = input.trim().split(/\s+/).at(-1) ?? '';
   const content = decode(text);

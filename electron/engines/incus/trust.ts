@@ -1,13 +1,13 @@
 import { X509Certificate } from 'node:crypto';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { invalidNameReason } from '../../lib/names.ts';
-import { makeCertificate } from './certificate.ts';
-import { readHealth } from './health.ts';
+import { describeInvalidName } from '../../lib/names.ts';
+import { createClientCertificate } from './certificate.ts';
+import { readClusterHealth } from './health.ts';
 import { listHosts } from './hosts.ts';
 import { IncusApi } from './api.ts';
-import type { Remote, Remotes } from './remotes.ts';
-import { readTrustToken } from './trust-token.ts';
+import type { IncusRemote, Remotes } from './remotes.ts';
+import { parseTrustToken } from './trust-token.ts';
 
 /** Part of `Certificate` of Incus (shared/api/certificate.go). */
 interface CertificateResponse {
@@ -28,9 +28,9 @@ const newTokenHint =
 export async function addRemote(
   remotes: Remotes,
   request: { readonly name: string; readonly token: string; readonly project?: string },
-): Promise<{ readonly remote: Remote; readonly health: EngineHealth }> {
+): Promise<{ readonly remote: IncusRemote; readonly health: EngineHealth }> {
   const { name } = request;
-  const why = invalidNameReason(name);
+  const why = describeInvalidName(name);
   if (why !== null)
     throw new LabError('input/invalid', `"${name}" is not a valid name for a remote: ${why}.`, { field: 'name' });
   if ((await remotes.list()).some((one) => one.name === name))
@@ -38,8 +38,8 @@ export async function addRemote(
       field: 'name',
       fix: `Choose another name, or remove it first: \`quorate remote remove ${name}\``,
     });
-  const { text, addresses, fingerprint } = readTrustToken(request.token);
-  const draft = { name, project: 'default', addresses, fingerprint, ...makeCertificate('quorate') };
+  const { text, addresses, fingerprint } = parseTrustToken(request.token);
+  const draft = { name, project: 'default', addresses, fingerprint, ...createClientCertificate('quorate') };
   const api = new IncusApi(draft);
   try {
     await sendToken(api, text);
@@ -48,7 +48,7 @@ export async function addRemote(
     const hosts = await listHosts(api);
     const allAddresses = [...addresses, ...hosts.map(({ address }) => address)];
     const remote = { ...draft, project, addresses: [...new Set(allAddresses)] };
-    const { health } = await withApi(remote, readHealth);
+    const { health } = await withApi(remote, readClusterHealth);
     await remotes.write(remote);
     return { remote, health };
   } catch (error) {
@@ -64,7 +64,7 @@ export async function addRemote(
  * Deletes a remote's stored key, and revokes its certificate in the cluster. Labs there are not changed.
  * @returns the reason why the certificate could not be revoked, or null on success
  */
-export async function removeRemote(remotes: Remotes, remote: Remote): Promise<string | null> {
+export async function removeRemote(remotes: Remotes, remote: IncusRemote): Promise<string | null> {
   const failure = await withApi(remote, (api) => revokeCertificate(api, remote)).then(
     () => null,
     (error: unknown) => {
@@ -76,7 +76,7 @@ export async function removeRemote(remotes: Remotes, remote: Remote): Promise<st
   return failure;
 }
 
-async function withApi<T>(remote: Remote, use: (api: IncusApi) => Promise<T>): Promise<T> {
+async function withApi<T>(remote: IncusRemote, use: (api: IncusApi) => Promise<T>): Promise<T> {
   const api = new IncusApi(remote);
   try {
     return await use(api);
@@ -86,7 +86,7 @@ async function withApi<T>(remote: Remote, use: (api: IncusApi) => Promise<T>): P
 }
 
 /** Returns the SHA-256 fingerprint of a certificate in the format of Incus. */
-export const fingerprintOf = ({ certificate }: Pick<Remote, 'certificate'>): string =>
+export const getCertificateFingerprint = ({ certificate }: Pick<IncusRemote, 'certificate'>): string =>
   new X509Certificate(certificate).fingerprint256.replaceAll(':', '').toLowerCase();
 
 async function sendToken(api: IncusApi, token: string): Promise<void> {
@@ -105,13 +105,13 @@ async function sendToken(api: IncusApi, token: string): Promise<void> {
   }
 }
 
-function fetchOwnCertificate(api: IncusApi, remote: Pick<Remote, 'certificate'>): Promise<CertificateResponse> {
-  const path = `/certificates/${fingerprintOf(remote)}`;
+function fetchOwnCertificate(api: IncusApi, remote: Pick<IncusRemote, 'certificate'>): Promise<CertificateResponse> {
+  const path = `/certificates/${getCertificateFingerprint(remote)}`;
   return api.json({ method: 'GET', path, what: 'read the rights of this computer' });
 }
 
-async function revokeCertificate(api: IncusApi, remote: Pick<Remote, 'certificate'>): Promise<void> {
-  const path = `/certificates/${fingerprintOf(remote)}`;
+async function revokeCertificate(api: IncusApi, remote: Pick<IncusRemote, 'certificate'>): Promise<void> {
+  const path = `/certificates/${getCertificateFingerprint(remote)}`;
   await api.json({ method: 'DELETE', path, timeout: 10_000, what: 'remove the certificate of this computer' });
 }
 

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { IncusApi } from './api.ts';
-import { instancePath } from './instance.ts';
+import { getInstancePath } from './instance.ts';
 
 /** Part of `InstanceState` of Incus (shared/api/instance_state.go). */
 interface StateResponse {
@@ -41,7 +41,7 @@ export class ClusterUsage {
   }
 
   async #fetchState(id: string): Promise<StateResponse> {
-    const path = `${instancePath(id)}/state`;
+    const path = `${getInstancePath(id)}/state`;
     const state = await this.api.json<StateResponse>({ method: 'GET', path, what: 'read the usage of the node' });
     if (state.status === 'Running' || state.status === 'Frozen') return state;
     throw new LabError('node/not-running', 'The node is not running.');

@@ -8,7 +8,7 @@ import { ignoreMissing } from './records.ts';
 const copyTimeoutMs = 600_000;
 
 /** Part of `StorageVolume` of Incus (shared/api/storage_pool_volume.go). */
-export interface VolumeAnswer {
+export interface VolumeResponse {
   readonly name: string;
   readonly config: Readonly<Record<string, string>>;
   /** The host that stores the volume. */
@@ -48,9 +48,9 @@ export class ClusterVolumes {
   }
 
   /** Lists the volumes that Quorate created, with their labels. */
-  async list(): Promise<readonly (VolumeAnswer & { readonly labels: Readonly<Record<string, string>> })[]> {
+  async list(): Promise<readonly (VolumeResponse & { readonly labels: Readonly<Record<string, string>> })[]> {
     const path = `${await this.#path()}`;
-    const volumes = await this.api.json<readonly VolumeAnswer[]>({
+    const volumes = await this.api.json<readonly VolumeResponse[]>({
       method: 'GET',
       path,
       query: { recursion: 1 },

@@ -1,5 +1,5 @@
-import type { FoundNode } from '../found.ts';
-import { addressesIn } from '../labels.ts';
+import type { FoundNode } from '../found-resources.ts';
+import { parseAddressLabel } from '../labels.ts';
 
 /** Caches the parsed address label, since observers need the addresses for every response of a node. */
 const addressCache = new WeakMap<FoundNode['labels'], ReadonlyMap<string, string>>();
@@ -8,31 +8,31 @@ const addressCache = new WeakMap<FoundNode['labels'], ReadonlyMap<string, string
  * Returns a node's addresses by network name, including networks from which it is currently disconnected. Empty if the
  * label is missing or malformed.
  */
-export function labelledAddresses({ labels }: FoundNode): ReadonlyMap<string, string> {
+export function getLabelledAddresses({ labels }: FoundNode): ReadonlyMap<string, string> {
   const addresses =
     addressCache.get(labels) ??
-    new Map(Object.entries(addressesIn(labels)).map(([network, one]) => [network, String(one)]));
+    new Map(Object.entries(parseAddressLabel(labels)).map(([network, one]) => [network, String(one)]));
   addressCache.set(labels, addresses);
   return addresses;
 }
 
 /** Returns a node's address on the network with this role, e.g. `mgmt`, or null if it has none. */
-export function addressOn(node: FoundNode | undefined, role: string): string | null {
-  const addresses = node === undefined ? [] : [...labelledAddresses(node)];
+export function findNodeAddress(node: FoundNode | undefined, role: string): string | null {
+  const addresses = node === undefined ? [] : [...getLabelledAddresses(node)];
   return addresses.find(([network]) => network.endsWith(`-${role}`))?.[1] ?? null;
 }
 
 /** Lists a node's addresses on the networks from which it is currently disconnected. */
-export function detachedAddresses(node: FoundNode): readonly string[] {
+export function listDetachedAddresses(node: FoundNode): readonly string[] {
   const attached = new Set(node.attached.map(({ network }) => network));
-  return [...labelledAddresses(node)].flatMap(([network, address]) => (attached.has(network) ? [] : [address]));
+  return [...getLabelledAddresses(node)].flatMap(([network, address]) => (attached.has(network) ? [] : [address]));
 }
 
 /**
  * Extracts the host from a Raft address, e.g. `172.28.31.12` from OVSDB's `ssl:172.28.31.12:6643` or dqlite's
  * `172.28.31.12:8443`. An address without a port is returned unchanged.
  */
-export function hostOf(address: string): string {
+export function parseRaftHost(address: string): string {
   const match = /^(?:(?:tcp|ssl):\[?([^\]]+?)\]?|([0-9.]+)):\d+$/.exec(address);
   return match?.[1] ?? match?.[2] ?? address;
 }

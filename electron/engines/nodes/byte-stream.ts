@@ -40,7 +40,7 @@ class SocketError extends LabError {
  * Strips the relay's path from a socket error, so that it reads as a client would print it. Returns any other error
  * unchanged.
  */
-export const withoutPath = (error: LabError): LabError =>
+export const stripSocketPath = (error: LabError): LabError =>
   error instanceof SocketError ? new LabError(error.code, error.why, { cause: error, reason: error.reason }) : error;
 
 /**
@@ -49,7 +49,7 @@ export const withoutPath = (error: LabError): LabError =>
  * @returns a stream that fails with LabError 'source/silent' if nothing listens (reason `no-listener`) or the
  *   connection breaks
  */
-export function byteStream(path: string, open: (listener: SocketListener) => SocketInput): Duplex {
+export function createSocketStream(path: string, open: (listener: SocketListener) => SocketInput): Duplex {
   const stream: Duplex = new Duplex({
     read: () => {},
     write: (chunk: Uint8Array, _encoding, done) => {

@@ -1,4 +1,4 @@
-import { frameOf } from '../commands/frames.ts';
+import { encodeFrame } from '../commands/frames.ts';
 
 /**
  * The frame types of the protocol that copies files to and from nodes. Tar is not used, because it needs the size of a
@@ -17,5 +17,5 @@ import { frameOf } from '../commands/frames.ts';
 export type CopyFrameType = 'D' | 'F' | 'P' | 'L' | 'B' | 'Z' | 'W' | 'A' | 'N' | 'S' | 'E';
 
 /** Encodes a frame of the copy protocol. */
-export const copyFrame = (type: CopyFrameType, number = 0, content?: Uint8Array): Buffer =>
-  frameOf(type, number, content);
+export const encodeCopyFrame = (type: CopyFrameType, number = 0, content?: Uint8Array): Buffer =>
+  encodeFrame(type, number, content);

@@ -1,13 +1,13 @@
 import { LabError } from '../../../shared/errors.ts';
-import { nodeProgram } from '../commands/program.ts';
+import { buildNodeProgramCommand } from '../commands/program.ts';
 import type { LabListing } from '../engine.ts';
-import type { FoundNode } from '../found.ts';
-import type { Attached, NodeAccess } from '../node-access.ts';
+import type { FoundNode } from '../found-resources.ts';
+import type { AttachedProcess, NodeAccess } from '../node-access.ts';
 import { withFallback } from '../../lib/with-timeout.ts';
-import { lostCommand } from './running-node.ts';
+import { explainLostCommand } from './running-node.ts';
 
 /** The node that files are copied to or from, and the engine through which it is reached. */
-export interface CopyPlace {
+export interface CopyEndpoint {
   readonly engine: LabListing & Pick<NodeAccess, 'attach' | 'copyLargeInto'>;
   readonly node: FoundNode;
   /** The user who reads or writes the files in the node; root by default. */
@@ -16,7 +16,7 @@ export interface CopyPlace {
 
 /** The running Perl program that forms the node's side of a copy. */
 export interface CopyProgram {
-  readonly attached: Attached;
+  readonly attached: AttachedProcess;
   /** Resolves when the program exits successfully. Otherwise rejects with a LabError that contains its stderr. */
   readonly ended: Promise<void>;
   /** Stops the program, and waits a few seconds for it to clean up. Never fails. */
@@ -32,20 +32,20 @@ const stopTimeoutMs = 2000;
  * @throws LabError 'node/not-running' | 'engine/*'
  */
 export async function startCopyProgram(
-  { engine, node, user }: CopyPlace,
+  { engine, node, user }: CopyEndpoint,
   name: 'receive-files' | 'send-files',
   args: readonly string[],
-  listen: (attached: Attached) => void,
+  listen: (attached: AttachedProcess) => void,
 ): Promise<CopyProgram> {
   const asUser = user === undefined ? [] : ['runuser', '-u', user, '--'];
-  const command = [...asUser, ...nodeProgram(name), '--', ...args];
+  const command = [...asUser, ...buildNodeProgramCommand(name), '--', ...args];
   const attached = await engine.attach(node.id, command, { tty: false, direct: true });
   let stderr = '';
   listen(attached);
   attached.onError((bytes) => (stderr = (stderr + Buffer.from(bytes).toString()).slice(-4000)));
   const exited = new Promise<number | null>((done) => attached.onEnd(done));
   const ended = exited.then(async (code) => {
-    if (code === null) throw await lostCommand(engine, node, 'during the copy');
+    if (code === null) throw await explainLostCommand(engine, node, 'during the copy');
     if (code !== 0) throw createCopyError(node, code, stderr);
   });
   // Avoid an unhandled rejection if the program fails before anybody awaits it.

@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
-import { shellLine } from '../../../shared/text/shell-line.ts';
-import type { Attached } from '../node-access.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
+import type { AttachedProcess } from '../node-access.ts';
 import { packTar } from '../../lib/tar.ts';
 import { withTimeout } from '../../lib/with-timeout.ts';
 import { packageRoot } from '../../lib/package-root.ts';
-import type { CopyPlace } from './copy-program.ts';
+import type { CopyEndpoint } from './copy-program.ts';
 import { streamIntoNode, streamOutput, type ByteChunks } from './stream-file.ts';
 
 /** What a recipe needs in the temporary folders in which its data is saved and loaded. */
@@ -31,7 +31,7 @@ const bootstrapScript =
   'umask 022; mkdir -p "$0/bin" && head -c "$1" | tar -xm -C "$0/bin" && exec "$0/bin/data-workspace" hold; rm -rf "$0"; exit 1';
 
 /** Reads the programs in a folder below `resources/`. */
-export function programsIn(...path: readonly string[]): ReadonlyMap<string, string> {
+export function readResourcePrograms(...path: readonly string[]): ReadonlyMap<string, string> {
   const folder = join(packageRoot, 'resources', ...path);
   return new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
 }
@@ -44,14 +44,14 @@ export class DataWorkspace {
   readonly folder = `/var/tmp/quorate-data.${randomUUID().slice(0, 8)}`;
   /** The free space on the workspace's disk when it was opened. */
   freeBytes = 0;
-  #holder!: Attached;
+  #holder!: AttachedProcess;
   #exited!: Promise<number | null>;
   #stderr = '';
 
-  private constructor(readonly place: CopyPlace) {}
+  private constructor(readonly place: CopyEndpoint) {}
 
   /** Creates a workspace in a node. @throws LabError 'node/not-running' | 'command/*' | 'engine/*' */
-  static async open(place: CopyPlace, setup: WorkspaceSetup): Promise<DataWorkspace> {
+  static async open(place: CopyEndpoint, setup: WorkspaceSetup): Promise<DataWorkspace> {
     const workspace = new DataWorkspace(place);
     await workspace.#start(await packPrograms(setup));
     return workspace;
@@ -92,7 +92,7 @@ export class DataWorkspace {
   async close(): Promise<void> {
     const { engine, node } = this.place;
     this.#holder.endInput();
-    if ((await engine.look(node.id))?.state !== 'running') return;
+    if ((await engine.inspectNode(node.id))?.state !== 'running') return;
     const exitCode = await withTimeout(this.#exited, timeoutMs, () => this.#failure('command/timeout', 'removed'));
     if (exitCode !== 0 && exitCode !== null) throw this.#failure('command/failed', 'removed');
   }
@@ -124,8 +124,8 @@ export class DataWorkspace {
 function packPrograms({ asUser = [], programs, discard }: WorkspaceSetup): Promise<Buffer> {
   const files = new Map([
     ...(programs?.() ?? []),
-    ...programsIn('node-programs', 'data'),
-    ['as-owner', `#!/bin/sh\nexec ${shellLine(asUser)} "$@"\n`],
+    ...readResourcePrograms('node-programs', 'data'),
+    ['as-owner', `#!/bin/sh\nexec ${formatShellLine(asUser)} "$@"\n`],
     ['discard-data', discard ?? ''],
   ]);
   return packTar([...files].map(([path, text]) => ({ path, content: Buffer.from(text), mode: 0o755 })));

@@ -4,17 +4,17 @@ import type { DiskFaults } from '../../../shared/model/disk.ts';
  * The control files of `with-faults` (`resources/images/ovn/shell/usr/local/bin/with-faults`), the wrapper that injects
  * disk faults in a node.
  */
-export const diskFiles = { faults: '/var/lib/disk-faults/faults', power: '/var/lib/disk-faults/power' } as const;
+export const diskFaultFiles = { faults: '/var/lib/disk-faults/faults', power: '/var/lib/disk-faults/power' } as const;
 
 /** Formats disk faults as arguments of `with-faults --add`, which are also the lines of its faults file. */
-export const faultWords = ({ slowMs, full, errors }: DiskFaults): readonly string[] => [
+export const formatDiskFaultArgs = ({ slowMs, full, errors }: DiskFaults): readonly string[] => [
   ...(slowMs === undefined ? [] : [`slow=${slowMs}`]),
   ...(full ? ['full'] : []),
   ...(errors ? ['errors'] : []),
 ];
 
 /** Parses the faults file of `with-faults`. Returns null if it lists no fault. */
-export function readFaults(text: string): DiskFaults | null {
+export function parseDiskFaults(text: string): DiskFaults | null {
   const slow = /^slow=(\d+)$/m.exec(text)?.[1];
   const faults: DiskFaults = {
     ...(slow === undefined ? {} : { slowMs: Number(slow) }),

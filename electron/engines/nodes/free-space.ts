@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeSockets } from './node-sockets.ts';
-import { readFile } from './read-file.ts';
+import { readNodeFile } from './read-file.ts';
 
 /** How long the node has to respond. */
 const timeoutMs = 3000;
@@ -10,10 +10,10 @@ const timeoutMs = 3000;
  * @param user the user to check as, if root may not enter the folder
  * @returns null if the path does not exist, or the node does not respond
  */
-export async function freeBytes(sockets: NodeSockets, path: string, user?: string): Promise<number | null> {
+export async function readFreeBytes(sockets: NodeSockets, path: string, user?: string): Promise<number | null> {
   try {
     const kind = user === undefined ? 'space' : `space-as:${user}`;
-    const response = await readFile(sockets, `${kind}:${path}`, timeoutMs * sockets.timeoutFactor);
+    const response = await readNodeFile(sockets, `${kind}:${path}`, timeoutMs * sockets.timeoutFactor);
     return response === null ? null : Number(response.toString());
   } catch (error) {
     if (!(error instanceof LabError)) throw error;

@@ -1,4 +1,4 @@
-import type { FoundNode } from '../found.ts';
+import type { FoundNode } from '../found-resources.ts';
 import type { NodeAccess } from '../node-access.ts';
 import { NodeSockets } from './node-sockets.ts';
 
@@ -12,7 +12,7 @@ export class LabSockets {
   constructor(private readonly engine: Pick<NodeAccess, 'attach'>) {}
 
   /** Returns the sockets of a node, creating them on first use. @param id the engine's id of the node */
-  of(id: string): NodeSockets {
+  getForNode(id: string): NodeSockets {
     const sockets = this.#byId.get(id) ?? new NodeSockets(this.engine, id);
     this.#byId.set(id, sockets);
     return sockets;
@@ -24,11 +24,11 @@ export class LabSockets {
    */
   setTimeoutFactors(nodes: readonly Pick<FoundNode, 'id' | 'timeoutFactor'>[]): void {
     for (const { id, timeoutFactor } of nodes)
-      if (timeoutFactor !== undefined || this.#byId.has(id)) this.of(id).timeoutFactor = timeoutFactor ?? 1;
+      if (timeoutFactor !== undefined || this.#byId.has(id)) this.getForNode(id).timeoutFactor = timeoutFactor ?? 1;
   }
 
   /** Closes the sockets of every node that is not in `nodes`, or whose state is `gone`. */
-  keep(nodes: readonly Pick<FoundNode, 'id' | 'state'>[]): void {
+  retainOnly(nodes: readonly Pick<FoundNode, 'id' | 'state'>[]): void {
     for (const [id, sockets] of this.#byId) {
       const node = nodes.find((one) => one.id === id && one.state !== 'gone');
       if (node !== undefined) continue;

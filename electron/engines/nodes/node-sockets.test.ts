@@ -5,7 +5,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { localNode, type LocalNode } from '../../../test/fakes/engines/local-node.ts';
+import { startLocalNode, type LocalNode } from '../../../test/fakes/engines/local-node.ts';
 import { NodeSockets, type NodeSocket } from './node-sockets.ts';
 
 let node: LocalNode;
@@ -13,7 +13,7 @@ let sockets: NodeSockets;
 const servers: Server[] = [];
 
 beforeEach(async () => {
-  node = await localNode();
+  node = await startLocalNode();
   sockets = new NodeSockets(node.engine, node.id);
 });
 

@@ -2,11 +2,11 @@ import type { Duplex } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { TextStream } from '../../../shared/ovsdb/session.ts';
-import type { Attached, NodeAccess } from '../node-access.ts';
-import { FrameReader, frameOf } from '../commands/frames.ts';
-import { nodeProgram } from '../commands/program.ts';
+import type { AttachedProcess, NodeAccess } from '../node-access.ts';
+import { FrameReader, encodeFrame } from '../commands/frames.ts';
+import { buildNodeProgramCommand } from '../commands/program.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
-import { byteStream, type SocketInput, type SocketListener } from './byte-stream.ts';
+import { createSocketStream, type SocketInput, type SocketListener } from './byte-stream.ts';
 
 /** A connection to a Unix socket in a node. */
 export interface NodeSocket extends TextStream {
@@ -24,7 +24,7 @@ export interface NodeSocket extends TextStream {
 /**
  * A request that the relay in a node sends by itself if this process dies. None of its strings may contain a newline.
  */
-export interface LastRequest {
+export interface RequestOnDisconnect {
   readonly text: string;
   /** The `peer:` paths to which the request is sent in turn, until a response contains `done` and not `refused`. */
   readonly paths: readonly string[];
@@ -45,7 +45,7 @@ const helloTimeoutMs = 15_000;
 export class NodeSockets {
   readonly #connections = new Map<number, SocketListener>();
   #nextId = 1;
-  #attached: Attached | null = null;
+  #attached: AttachedProcess | null = null;
   #attaching = false;
   #closed = false;
   #requestOnDisconnect = '';
@@ -102,7 +102,7 @@ export class NodeSockets {
    * @returns a stream that fails with LabError 'source/silent' if nothing listens or the connection breaks
    */
   stream(path: string, onArrival: (at: Millis | null) => void = () => {}): Duplex {
-    return byteStream(path, (listener) =>
+    return createSocketStream(path, (listener) =>
       this.#connect(path, {
         ...listener,
         data: (bytes, at) => {
@@ -114,7 +114,7 @@ export class NodeSockets {
   }
 
   /** Sets the request that the relay sends if this process exits without calling {@link close}. Null clears it. */
-  leave(request: LastRequest | null): void {
+  setRequestOnDisconnect(request: RequestOnDisconnect | null): void {
     this.#requestOnDisconnect =
       request === null ? '' : [request.text, request.done, request.refused, ...request.paths].join('\n');
     this.#send('W', 0, new TextEncoder().encode(this.#requestOnDisconnect));
@@ -133,7 +133,7 @@ export class NodeSockets {
   close(): void {
     this.#closed = true;
     this.#stopWaitingForHello();
-    if (this.#requestOnDisconnect !== '') this.leave(null);
+    if (this.#requestOnDisconnect !== '') this.setRequestOnDisconnect(null);
     this.#attached?.endInput();
     for (const connection of [...this.#connections.values()]) connection.close('closed');
   }
@@ -183,7 +183,7 @@ export class NodeSockets {
   async #attach(): Promise<void> {
     this.#attaching = true;
     try {
-      const attached = await this.engine.attach(this.nodeId, nodeProgram('relay'), { tty: false });
+      const attached = await this.engine.attach(this.nodeId, buildNodeProgramCommand('relay'), { tty: false });
       if (this.#closed) {
         attached.endInput();
         return;
@@ -213,7 +213,7 @@ export class NodeSockets {
     }
   }
 
-  #handleRelayExit(attached: Attached, reason: string): void {
+  #handleRelayExit(attached: AttachedProcess, reason: string): void {
     if (this.#attached !== attached) return;
     this.#attached = null;
     this.#stopWaitingForHello();
@@ -221,7 +221,7 @@ export class NodeSockets {
   }
 
   #send(type: 'O' | 'D' | 'C' | 'H' | 'W', id: number, bytes: Uint8Array): void {
-    this.#attached?.write(frameOf(type, id, bytes));
+    this.#attached?.write(encodeFrame(type, id, bytes));
   }
 
   #receiveTimed(connection: SocketListener, bytes: Uint8Array): void {

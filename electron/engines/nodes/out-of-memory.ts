@@ -1,29 +1,29 @@
 import { LabError } from '../../../shared/errors.ts';
 import { memoryLimits } from '../../../shared/model/request.ts';
-import { killedCode } from '../node-access.ts';
+import { sigkillExitCode } from '../node-access.ts';
 
 /** Returns the advice for a node with too little memory. @param memoryMiB the node's memory; 0 if unknown */
-export const moreMemory = (memoryMiB = 0): string =>
+export const suggestMoreMemory = (memoryMiB = 0): string =>
   `Deploy a lab with more memory per node, on Home or with \`--memory${memoryMiB === 0 ? '' : ` ${Math.min(4 * memoryMiB, memoryLimits.max)}`}\`.`;
 
 /**
  * Creates the error for a command that failed with `ExecResult.outOfMemory`. The kernel may have killed another
  * process, such as its server, rather than the command itself.
  */
-export function outOfMemoryError(
+export function createOutOfMemoryError(
   command: string,
   { node, memoryMiB }: { readonly node: string; readonly memoryMiB?: number },
   exitCode: number,
   detail: string,
 ): LabError {
-  const outcome = exitCode === killedCode ? 'was killed' : 'failed, and a program was killed meanwhile';
+  const outcome = exitCode === sigkillExitCode ? 'was killed' : 'failed, and a program was killed meanwhile';
   const limitSuffix = memoryMiB ? ` (${memoryMiB} MiB)` : '';
   return new LabError(
     'command/failed',
     `${command} on ${node} ${outcome}, because the node ran out of memory${limitSuffix}.`,
     {
       detail,
-      fix: moreMemory(memoryMiB),
+      fix: suggestMoreMemory(memoryMiB),
     },
   );
 }

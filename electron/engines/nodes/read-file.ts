@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { LabError } from '../../../shared/errors.ts';
-import { tooLarge, wholeFileLimit } from '../../lib/file-end.ts';
+import { createFileTooLargeError, maxWholeFileBytes } from '../../lib/file-end.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import type { NodeSockets } from './node-sockets.ts';
 import { endOfFile } from './byte-stream.ts';
@@ -11,7 +11,7 @@ import { endOfFile } from './byte-stream.ts';
  * @returns null if it does not exist
  * @throws LabError 'source/silent' if it cannot be read before the timeout; 'source/unreadable' above 64 MiB
  */
-export async function readFile(sockets: NodeSockets, path: string, timeoutMs: number): Promise<Buffer | null> {
+export async function readNodeFile(sockets: NodeSockets, path: string, timeoutMs: number): Promise<Buffer | null> {
   const stream = sockets.stream(path);
   const onTimeout = () =>
     stream.destroy(new LabError('source/silent', `${path} was not read within ${timeoutMs / 1000} s`));
@@ -22,7 +22,7 @@ export async function readFile(sockets: NodeSockets, path: string, timeoutMs: nu
     // Events are used because `for await` would create an error with a stack trace at the end of each file.
     stream.on('data', (chunk: Uint8Array) => {
       totalBytes += chunk.length;
-      if (totalBytes > wholeFileLimit) stream.destroy(tooLarge(path.slice(path.indexOf('/'))));
+      if (totalBytes > maxWholeFileBytes) stream.destroy(createFileTooLargeError(path.slice(path.indexOf('/'))));
       else chunks.push(chunk);
     });
     await once(stream, 'end');
@@ -42,7 +42,7 @@ export async function readFile(sockets: NodeSockets, path: string, timeoutMs: nu
  * Reads the last 16 KiB of a file in a node, or returns null if it does not exist.
  * @param user the user to read as, if root may not
  */
-export function readEnd(sockets: NodeSockets, path: string, user?: string): Promise<string | null> {
+export function readNodeFileTail(sockets: NodeSockets, path: string, user?: string): Promise<string | null> {
   return new Promise((resolve) => {
     const file = sockets.open(user === undefined ? `tail:${path}` : `tail-as:${user}:${path}`);
     let text = '';

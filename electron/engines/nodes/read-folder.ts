@@ -1,8 +1,8 @@
 import type { NodeSockets } from './node-sockets.ts';
-import { readFile } from './read-file.ts';
+import { readNodeFile } from './read-file.ts';
 
 /** The entries of a folder in a node, and whether files can be added to it. */
-export interface Folder {
+export interface NodeFolder {
   readonly names: readonly string[];
   /** The free space, as `df` shows it. */
   readonly freeBytes: number;
@@ -17,8 +17,12 @@ export interface Folder {
  * @returns null if it does not exist
  * @throws LabError 'source/silent' if it cannot be read before the timeout
  */
-export async function readFolder(sockets: NodeSockets, path: string, timeoutMs: number): Promise<Folder | null> {
-  const response = await readFile(sockets, `folder:${path}`, timeoutMs);
+export async function readNodeFolder(
+  sockets: NodeSockets,
+  path: string,
+  timeoutMs: number,
+): Promise<NodeFolder | null> {
+  const response = await readNodeFile(sockets, `folder:${path}`, timeoutMs);
   if (response === null) return null;
   const [bytes = '', inodes = '', refusal = '', ...names] = response.toString().split('\n');
   return {

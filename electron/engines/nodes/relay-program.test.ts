@@ -4,16 +4,16 @@ import { createServer, connect, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { localNode, type LocalNode } from '../../../test/fakes/engines/local-node.ts';
-import { nodeProgram } from '../commands/program.ts';
-import { freeBytes } from './free-space.ts';
+import { startLocalNode, type LocalNode } from '../../../test/fakes/engines/local-node.ts';
+import { buildNodeProgramCommand } from '../commands/program.ts';
+import { readFreeBytes } from './free-space.ts';
 import { NodeSockets } from './node-sockets.ts';
 
 let node: LocalNode;
 let sockets: NodeSockets;
 
 beforeEach(async () => {
-  node = await localNode();
+  node = await startLocalNode();
   sockets = new NodeSockets(node.engine, node.id);
 });
 
@@ -48,9 +48,9 @@ test('knocks at a port without a connection that its server could count', async 
 test('reports the free space under a path', async () => {
   const { bavail, bsize } = statfsSync(node.folder);
   // Other programs write meanwhile.
-  expect(((await freeBytes(sockets, node.folder)) ?? 0) / (bavail * bsize)).toBeCloseTo(1, 1);
-  expect(await freeBytes(sockets, '/proc')).toBe(0);
-  expect(await freeBytes(sockets, path('none'))).toBeNull();
+  expect(((await readFreeBytes(sockets, node.folder)) ?? 0) / (bavail * bsize)).toBeCloseTo(1, 1);
+  expect(await readFreeBytes(sockets, '/proc')).toBe(0);
+  expect(await readFreeBytes(sockets, path('none'))).toBeNull();
 });
 
 test.skipIf(process.getuid?.() !== 0)('reads a file as another user, and is root again afterwards', async () => {
@@ -105,7 +105,7 @@ if (my $pid = fork) { while (sysread $s, my $b, 4096) { syswrite STDOUT, $b } ki
   chmodSync(path('socat'), 0o755);
   vi.stubEnv('PATH', `${node.folder}:${process.env['PATH'] ?? ''}`);
 
-  const [program = '', ...args] = nodeProgram('relay');
+  const [program = '', ...args] = buildNodeProgramCommand('relay');
   const relay = spawn(program, args, { stdio: ['pipe', 'ignore', 'inherit'] });
   const request = ['delete rows', 'deleted', 'failed', ...servers.map((server) => server.path)].join('\n');
   relay.stdin.end(`H 0 0\nW 0 ${request.length}\n${request}`);
@@ -118,7 +118,7 @@ if (my $pid = fork) { while (sysread $s, my $b, 4096) { syswrite STDOUT, $b } ki
 
 test('the program ends by itself if its input stays open but its first frame is not answered', async () => {
   const ends = async (answer: string) => {
-    const [program = '', ...args] = nodeProgram('relay');
+    const [program = '', ...args] = buildNodeProgramCommand('relay');
     const child = spawn(program, [...args, '1'], { stdio: ['pipe', 'pipe', 'ignore'] });
     const first = new Promise<string>((resolve) =>
       child.stdout.once('data', (bytes: Buffer) => resolve(String(bytes))),

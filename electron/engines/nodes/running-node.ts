@@ -1,15 +1,19 @@
 import { LabError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/verdict/remedy.ts';
+import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
 import type { LabListing } from '../engine.ts';
-import type { FoundNode } from '../found.ts';
-import { unknownLab, unknownNode } from '../../lib/unknown.ts';
+import type { FoundNode } from '../found-resources.ts';
+import { createUnknownLabError, unknownNode } from '../../lib/unknown-errors.ts';
 
 /**
  * Works out why a command ended without an exit code, and returns the matching error. Its node may still be running,
  * since Quorate's agent or the connection can fail on their own.
  * @param during e.g. `during the copy`
  */
-export async function lostCommand(engine: LabListing, { lab, node, id }: FoundNode, during: string): Promise<LabError> {
+export async function explainLostCommand(
+  engine: LabListing,
+  { lab, node, id }: FoundNode,
+  during: string,
+): Promise<LabError> {
   const { nodes, missing } = await engine.list(lab).catch(() => ({ nodes: [], missing: ['no response'] }));
   const state = nodes.find((one) => one.id === id)?.state;
   if (state === undefined && missing.length > 0)
@@ -21,10 +25,10 @@ export async function lostCommand(engine: LabListing, { lab, node, id }: FoundNo
 }
 
 /** Lists the nodes of a lab in any state. The result is never empty. @throws LabError 'input/unknown' | 'engine/*' */
-export async function nodesOfLab(engine: LabListing, lab: string): Promise<readonly FoundNode[]> {
+export async function requireLabNodes(engine: LabListing, lab: string): Promise<readonly FoundNode[]> {
   const { nodes, missing } = await engine.list(lab);
   if (nodes.length === 0 && missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
-  if (nodes.length === 0) throw unknownLab(lab);
+  if (nodes.length === 0) throw createUnknownLabError(lab);
   return nodes;
 }
 
@@ -32,11 +36,11 @@ export async function nodesOfLab(engine: LabListing, lab: string): Promise<reado
  * Returns the named node of a lab, which must be running.
  * @throws LabError 'input/unknown' | 'node/not-running' | 'engine/*'
  */
-export async function runningNodeOf(engine: LabListing, lab: string, name: string): Promise<FoundNode> {
-  const nodes = await nodesOfLab(engine, lab);
+export async function requireRunningNode(engine: LabListing, lab: string, name: string): Promise<FoundNode> {
+  const nodes = await requireLabNodes(engine, lab);
   const node = nodes.find((candidate) => candidate.node === name);
   if (!node) throw unknownNode(lab, name, nodes);
   if (node.state === 'running') return node;
-  const fix = quoted(lab, { do: node.state === 'paused' ? 'resume' : 'start', nodes: [name] });
+  const fix = quoteRemedy(lab, { do: node.state === 'paused' ? 'resume' : 'start', nodes: [name] });
   throw new LabError('node/not-running', `${name} is ${node.state}.`, { fix });
 }

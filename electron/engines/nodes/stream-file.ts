@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
-import { copyFrame } from './copy-frames.ts';
-import { CopyIn } from './copy-in.ts';
-import type { CopyPlace } from './copy-program.ts';
-import { lostCommand } from './running-node.ts';
+import { encodeCopyFrame } from './copy-frames.ts';
+import { InboundCopy } from './inbound-copy.ts';
+import type { CopyEndpoint } from './copy-program.ts';
+import { explainLostCommand } from './running-node.ts';
 
 /** The bytes of a file, produced only as fast as they are consumed. */
 export type ByteChunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
@@ -16,7 +16,7 @@ const stallTimeoutMs = 120_000;
  * @throws LabError 'command/failed' | 'command/timeout' | 'node/not-running' | 'cancelled'
  */
 export async function* streamOutput(
-  { engine, node }: CopyPlace,
+  { engine, node }: CopyEndpoint,
   command: readonly string[],
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
@@ -50,17 +50,17 @@ export async function* streamOutput(
     if (exitCode === undefined) await attached.kill();
   }
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-  if (exitCode === null) throw await lostCommand(engine, node, 'during the copy');
+  if (exitCode === null) throw await explainLostCommand(engine, node, 'during the copy');
   if (exitCode !== 0)
     throw new LabError('command/failed', `The file could not be read on ${node.node}.`, { detail: stderr });
 }
 
 /** Writes a world-readable file in a node. The file appears only once it is complete. @throws LabError */
-export async function streamIntoNode(endpoint: CopyPlace, path: string, content: ByteChunks): Promise<void> {
-  const copy = await CopyIn.start(endpoint, { path, name: '.' });
+export async function streamIntoNode(endpoint: CopyEndpoint, path: string, content: ByteChunks): Promise<void> {
+  const copy = await InboundCopy.start(endpoint, { path, name: '.' });
   try {
-    await copy.send(copyFrame('F', 0o644));
-    for await (const bytes of content) await copy.send(copyFrame('B', 0, bytes));
+    await copy.send(encodeCopyFrame('F', 0o644));
+    for await (const bytes of content) await copy.send(encodeCopyFrame('B', 0, bytes));
     await copy.end();
   } catch (error) {
     await copy.cancel();

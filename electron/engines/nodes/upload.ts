@@ -1,18 +1,18 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { UploadPart } from '../../../shared/model/upload.ts';
-import { copyFrame } from './copy-frames.ts';
-import type { CopyIn } from './copy-in.ts';
+import { encodeCopyFrame } from './copy-frames.ts';
+import type { InboundCopy } from './inbound-copy.ts';
 
 /**
  * One upload from the user interface into a folder of a node. It converts the parts that the page sends into copy
  * frames, and holds only one part in memory at a time.
  */
-export class Upload {
+export class FolderUpload {
   readonly #folders = new Set<string>();
   /** The bytes still expected for the current file. */
   #remainingBytes = 0;
 
-  constructor(private readonly copy: CopyIn) {}
+  constructor(private readonly copy: InboundCopy) {}
 
   /** Forwards one part, and resolves when the node can accept more. @throws LabError */
   async write({ entry, base64 }: Omit<UploadPart, 'id'>): Promise<void> {
@@ -25,7 +25,7 @@ export class Upload {
     }
     this.#remainingBytes -= bytes.length;
     if (this.#remainingBytes < 0) throw new LabError('input/invalid', 'A file has more bytes than were announced.');
-    if (bytes.length > 0) frames.push(copyFrame('B', 0, bytes));
+    if (bytes.length > 0) frames.push(encodeCopyFrame('B', 0, bytes));
     await this.copy.send(Buffer.concat(frames));
   }
 
@@ -52,9 +52,9 @@ export class Upload {
     const names = path.split('/');
     for (let depth = 0; depth <= names.length - (size === null ? 0 : 1); depth++) {
       const folder = names.slice(0, depth).join('/');
-      if (!this.#folders.has(folder)) yield copyFrame('D', 0o755, Buffer.from(folder));
+      if (!this.#folders.has(folder)) yield encodeCopyFrame('D', 0o755, Buffer.from(folder));
       this.#folders.add(folder);
     }
-    if (size !== null) yield copyFrame('F', 0o644, Buffer.from(path));
+    if (size !== null) yield encodeCopyFrame('F', 0o644, Buffer.from(path));
   }
 }

@@ -14,8 +14,8 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { uploadPart } from '../../../shared/model/upload.ts';
-import { localNode, type LocalNode } from '../../../test/fakes/engines/local-node.ts';
-import { nodeProgram } from '../commands/program.ts';
+import { startLocalNode, type LocalNode } from '../../../test/fakes/engines/local-node.ts';
+import { buildNodeProgramCommand } from '../commands/program.ts';
 import { Uploads } from './uploads.ts';
 
 // The program in the node needs Linux.
@@ -29,7 +29,7 @@ describe.runIf(process.platform === 'linux')('an upload', () => {
     uploads.write({ id, entry: { path, size }, base64: btoa(text) });
 
   beforeEach(async () => {
-    node = await localNode();
+    node = await startLocalNode();
     uploads = new Uploads(node.engine);
   });
   afterEach(() => {
@@ -84,7 +84,7 @@ describe.runIf(process.platform === 'linux')('an upload', () => {
     node.killProgram();
     await vi.waitUntil(() => node.programs.running === 0, { timeout: 9000 });
     await expect(uploads.write({ id, base64: btoa('!') })).rejects.toThrow('The node is still running');
-    const [perl = '', ...words] = nodeProgram('agent');
+    const [perl = '', ...words] = buildNodeProgramCommand('agent');
     execFileSync(perl, words, { input: '' });
     await vi.waitUntil(() => readdirSync(node.folder).length === 1, { timeout: 9000 });
     expect(readFileSync(at('a'), 'utf8')).toBe('old');
@@ -99,7 +99,7 @@ describe.runIf(process.platform === 'linux')('an upload', () => {
     // The agent of another test must not find it empty.
     writeFileSync(journal.replace('journal', 'next'), records.join('\0'));
     renameSync(journal.replace('journal', 'next'), journal);
-    const [perl = '', ...words] = nodeProgram('agent');
+    const [perl = '', ...words] = buildNodeProgramCommand('agent');
     execFileSync(perl, words, { input: '' });
     await vi.waitUntil(() => !existsSync(journal), { timeout: 9000 });
     expect([readFileSync(at('a'), 'utf8'), readdirSync(node.folder)]).toEqual(['new', ['a']]);

@@ -3,9 +3,9 @@ import { LabError } from '../../../shared/errors.ts';
 import type { UploadPart, UploadStart, UploadTarget } from '../../../shared/model/upload.ts';
 import type { LabListing } from '../engine.ts';
 import type { NodeAccess } from '../node-access.ts';
-import { CopyIn } from './copy-in.ts';
-import { runningNodeOf } from './running-node.ts';
-import { Upload } from './upload.ts';
+import { InboundCopy } from './inbound-copy.ts';
+import { requireRunningNode } from './running-node.ts';
+import { FolderUpload } from './upload.ts';
 
 /**
  * Timeouts. `look`: checking which names exist. `part`: the page sending the next part, and the node reading it. `end`:
@@ -27,7 +27,7 @@ done`;
  * nothing.
  */
 export class Uploads {
-  readonly #open = new Map<string, { readonly upload: Upload; readonly node: string; timer?: NodeJS.Timeout }>();
+  readonly #open = new Map<string, { readonly upload: FolderUpload; readonly node: string; timer?: NodeJS.Timeout }>();
 
   constructor(private readonly engine: LabListing & Pick<NodeAccess, 'exec' | 'attach' | 'copyLargeInto'>) {}
 
@@ -35,8 +35,8 @@ export class Uploads {
    * Returns those of `names` that already exist in the node's folder.
    * @throws LabError 'input/*' | 'node/not-running' | 'command/failed'
    */
-  async existing({ lab, node, folder, names }: UploadTarget, signal: AbortSignal): Promise<readonly string[]> {
-    const { id } = await runningNodeOf(this.engine, lab, node);
+  async findExistingNames({ lab, node, folder, names }: UploadTarget, signal: AbortSignal): Promise<readonly string[]> {
+    const { id } = await requireRunningNode(this.engine, lab, node);
     const argv = ['sh', '-c', findExistingScript, 'sh', folder, ...names];
     const { exitCode, stdout, stderr } = await this.engine.exec(id, argv, { timeout: timeoutsMs.look, signal });
     if (exitCode === 3) throw new LabError('input/invalid', `${node} has no folder ${folder}.`, { field: 'folder' });
@@ -48,15 +48,15 @@ export class Uploads {
 
   /** Starts an upload. @returns the id for the other calls @throws LabError 'input/unknown' | 'node/not-running' */
   async start({ lab, node, folder, names, replace }: UploadStart): Promise<string> {
-    const runningNode = await runningNodeOf(this.engine, lab, node);
+    const runningNode = await requireRunningNode(this.engine, lab, node);
     const fresh = names.filter((name) => !replace.includes(name));
     // The trailing dot makes the copy fail if the folder is gone, instead of creating it.
-    const copy = await CopyIn.start(
+    const copy = await InboundCopy.start(
       { engine: this.engine, node: runningNode },
       { path: `${folder}/.`, name: '.', fresh },
     );
     const id = randomUUID();
-    this.#open.set(id, { upload: new Upload(copy), node });
+    this.#open.set(id, { upload: new FolderUpload(copy), node });
     this.#resetTimeout(id, timeoutsMs.part);
     return id;
   }
@@ -92,7 +92,7 @@ export class Uploads {
     }, timeoutMs).unref();
   }
 
-  async #runWithTimeout(id: string, timeoutMs: number, work: (upload: Upload) => Promise<void>): Promise<void> {
+  async #runWithTimeout(id: string, timeoutMs: number, work: (upload: FolderUpload) => Promise<void>): Promise<void> {
     const entry = this.#open.get(id);
     if (entry === undefined) throw new LabError('input/unknown', 'The copy was interrupted. Nothing was changed.');
     try {

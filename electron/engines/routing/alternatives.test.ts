@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
-import { found, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
+import { detectFakeEngine, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
 import type { Host } from '../../lib/host.ts';
 import { EngineTargets } from './engine-targets.ts';
 import { EngineWatch } from './engine-watch.ts';
@@ -15,12 +15,20 @@ async function besideDocker(env: Host['env'] = {}) {
   await writeFile(join(home, 'dockerd'), '', { mode: 0o755 });
   const [podman, docker] = [new FakeEngine({ kind: 'podman' }), runningEngine('docker')];
   docker.goAway();
-  const target = (name: string, engine: FakeEngine) => ({ name, title: name, connect: () => found(engine, name) });
+  const target = (name: string, engine: FakeEngine) => ({
+    name,
+    title: name,
+    connect: () => detectFakeEngine(engine, name),
+  });
   const all = () => Promise.resolve([target('docker', docker), target('far', runningEngine('far'))]);
   const host: Host = { platform: 'linux', env: { PATH: home, ...env }, home, uid: 0 };
-  const targets = new EngineTargets({ main: new EngineWatch(() => found(podman, 'podman')), host, targets: all });
+  const targets = new EngineTargets({
+    main: new EngineWatch(() => detectFakeEngine(podman, 'podman')),
+    host,
+    targets: all,
+  });
   onTestFinished(() => targets.close());
-  await targets.look();
+  await targets.checkAll();
   const alternatives = async () => {
     const { others, dockerFix } = await targets.alternatives();
     return [others.map(({ traits }) => traits.cli), dockerFix];
@@ -37,7 +45,7 @@ it('says how to start Docker, and finds it when it has been started', async () =
 
 it('offers no engine of another machine', async () => {
   const { targets, alternatives } = await besideDocker();
-  await targets.at('far');
+  await targets.getByTarget('far');
   expect((await alternatives())[0]).toEqual([]);
 });
 

@@ -1,12 +1,12 @@
 import pLimit from 'p-limit';
 import type { Engine } from '../engine.ts';
-import type { Found } from '../found.ts';
+import type { FoundResources } from '../found-resources.ts';
 import type { EngineWatch } from './engine-watch.ts';
-import { accessThrough, forward } from './forward.ts';
+import { createRoutedNodeAccess, createForwardingProxy } from './forward.ts';
 import type { LabStore } from './lab-store.ts';
 import type { EngineTarget } from '../target.ts';
 
-const emptyListing: Found = { nodes: [], networks: [], missing: [] };
+const emptyListing: FoundResources = { nodes: [], networks: [], missing: [] };
 
 /**
  * How many nodes are created, started, stopped or removed concurrently. With fifty at once, every call would time out.
@@ -24,7 +24,7 @@ export class ConnectedEngine {
    * waits.
    */
   readonly engine: Engine;
-  #last: Found;
+  #last: FoundResources;
   /**
    * Whether `last` covers all of the engine's labs. A partial listing is not stored, because that would drop the other
    * labs.
@@ -55,7 +55,7 @@ export class ConnectedEngine {
   }
 
   /** The nodes and networks that the engine had when it last responded. */
-  get last(): Found {
+  get last(): FoundResources {
     return this.#last;
   }
 
@@ -64,7 +64,7 @@ export class ConnectedEngine {
    * @param requestedAt when the engine was queried
    * @param isListing whether all of its labs were listed. Otherwise `found` is `last` with a partial update
    */
-  keep(found: Found, requestedAt: number, isListing = false): void {
+  updateListing(found: FoundResources, requestedAt: number, isListing = false): void {
     this.#last = found;
     this.#isComplete ||= isListing;
     // Snapshots of destroyed labs are also a reason for the next process to query this engine.
@@ -92,14 +92,14 @@ export class ConnectedEngine {
       get traits() {
         return currentEngine().traits;
       },
-      health: () => watch.look(),
+      health: () => watch.check(),
       list: async (lab) =>
         this.isReady ? currentEngine().list(lab) : { ...emptyListing, missing: [watch.current().message] },
-      look: async (id) => currentEngine().look(id),
+      inspectNode: async (id) => currentEngine().inspectNode(id),
       events: async (onEvent, onEnd, signal) => (await watch.whenReady(signal)).events(onEvent, onEnd, signal),
-      ...accessThrough(currentEngine),
-      images: forward(() => currentEngine().images),
-      networks: forward(() => currentEngine().networks, {
+      ...createRoutedNodeAccess(currentEngine),
+      images: createForwardingProxy(() => currentEngine().images),
+      networks: createForwardingProxy(() => currentEngine().networks, {
         // A network is the first object of every lab, so this is where the store learns that the engine is about to
         // have one.
         create: async (spec, signal) => {
@@ -107,16 +107,16 @@ export class ConnectedEngine {
           return currentEngine().networks.create(spec, signal);
         },
       }),
-      nodes: forward(() => currentEngine().nodes, {
+      nodes: createForwardingProxy(() => currentEngine().nodes, {
         create: (spec, signal) => limit(() => currentEngine().nodes.create(spec, signal)),
         start: (id, onCommand) => limit(() => currentEngine().nodes.start(id, onCommand)),
         stop: (id, graceSeconds) => limit(() => currentEngine().nodes.stop(id, graceSeconds)),
         remove: (id, options) => limit(() => currentEngine().nodes.remove(id, options)),
       }),
-      links: forward(() => currentEngine().links),
-      sidecars: forward(() => currentEngine().sidecars),
-      volumes: forward(() => currentEngine().volumes),
-      snapshots: forward(() => currentEngine().snapshots),
+      links: createForwardingProxy(() => currentEngine().links),
+      sidecars: createForwardingProxy(() => currentEngine().sidecars),
+      volumes: createForwardingProxy(() => currentEngine().volumes),
+      snapshots: createForwardingProxy(() => currentEngine().snapshots),
       close: () => void watch.close(),
     };
   }

@@ -1,20 +1,20 @@
-import type { EngineHealth, EngineNote, PlaceInfo } from '../../../shared/model/engine.ts';
+import type { EngineHealth, EngineNote, EngineTargetInfo } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { withFallback } from '../../lib/with-timeout.ts';
-import { notReady } from '../discovery/detect.ts';
+import { createNotReadyError } from '../discovery/detect.ts';
 import { hasChosenEngine } from '../discovery/sockets.ts';
-import type { Alternatives, Engine } from '../engine.ts';
-import type { Found } from '../found.ts';
-import { runsContainers } from '../traits.ts';
+import type { AlternativeEngines, Engine } from '../engine.ts';
+import type { FoundResources } from '../found-resources.ts';
+import { isContainerEngine } from '../traits.ts';
 import { EngineWatch } from './engine-watch.ts';
-import { knownSockets } from '../discovery/known-sockets.ts';
-import { hasDockerDaemon, looking } from '../discovery/explain-failure.ts';
+import { listKnownSockets } from '../discovery/known-sockets.ts';
+import { hasDockerDaemon, discoveryPendingHealth } from '../discovery/explain-failure.ts';
 import { thisHost, type Host } from '../../lib/host.ts';
 import type { LabStore } from './lab-store.ts';
 import { ConnectedEngine } from './connected-engine.ts';
-import type { Detected, EngineTarget, TargetSource } from '../target.ts';
-import { allTargets } from '../discovery/targets.ts';
+import type { DetectedEngine, EngineTarget, TargetSource } from '../target.ts';
+import { listEngineTargets } from '../discovery/targets.ts';
 
 /**
  * How long discovery waits for engines that had labs before. After that, their labs are shown as unreachable until they
@@ -51,12 +51,12 @@ export class EngineTargets {
       readonly targets?: TargetSource;
     } = {},
   ) {
-    const { main = new EngineWatch(), kept = null, host = thisHost(), targets = allTargets } = options;
+    const { main = new EngineWatch(), kept = null, host = thisHost(), targets = listEngineTargets } = options;
     this.#host = host;
     this.#allTargets = () => targets(host);
     this.#labStore = kept;
     this.#main = new ConnectedEngine(main, kept);
-    let before: Detected | null = null;
+    let before: DetectedEngine | null = null;
     main.onChange(() => {
       const { found } = main;
       if (found !== before) for (const other of found?.others ?? []) this.#add(other);
@@ -81,19 +81,20 @@ export class EngineTargets {
   }
 
   get #containerEngines(): readonly ConnectedEngine[] {
-    return this.inUse.filter(({ isReady, engine }) => isReady && runsContainers(engine.traits));
+    return this.inUse.filter(({ isReady, engine }) => isReady && isContainerEngine(engine.traits));
   }
 
   /**
    * Finds other local container engines that could run a lab; see `Engines.alternatives`. Docker is probed again, since
    * it may have been started after discovery.
    */
-  async alternatives(): Promise<Alternatives> {
+  async alternatives(): Promise<AlternativeEngines> {
     if (await hasChosenEngine(this.#host)) return { others: [], dockerFix: null };
     const { preferred } = this;
     const dockerFix = preferred.engine.traits.kind === 'podman' ? await this.#useDocker() : null;
     // Exclude remote engines, which can be in use only because they have labs.
-    const isLocal = ({ target }: ConnectedEngine) => knownSockets(this.#host).some((one) => one.place === target?.name);
+    const isLocal = ({ target }: ConnectedEngine) =>
+      listKnownSockets(this.#host).some((one) => one.targetName === target?.name);
     const others = this.#containerEngines.filter((connected) => connected !== preferred && isLocal(connected));
     return { others: others.map(({ engine }) => engine), dockerFix };
   }
@@ -101,7 +102,7 @@ export class EngineTargets {
   /** Tries to connect to Docker. @returns the fix if Docker is installed but unusable, or else null */
   async #useDocker(): Promise<string | null> {
     try {
-      await this.at('docker');
+      await this.getByTarget('docker');
       return null;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -117,25 +118,25 @@ export class EngineTargets {
   }
 
   /** Checks the health of all engines, running discovery if necessary. Returns the health of the preferred one. */
-  look(): Promise<EngineHealth> {
+  checkAll(): Promise<EngineHealth> {
     return this.#checkEngines(this.inUse);
   }
 
   /**
    * Like {@link checkAll}, but skips engines that are ready, i.e. that responded and whose event stream is still open.
    */
-  find(): Promise<EngineHealth> {
+  checkUnready(): Promise<EngineHealth> {
     return this.#checkEngines(this.inUse.filter(({ isReady }) => !isReady));
   }
 
   async #checkEngines(engines: readonly ConnectedEngine[]): Promise<EngineHealth> {
-    await Promise.all(engines.map(({ watch }) => watch.look()));
+    await Promise.all(engines.map(({ watch }) => watch.check()));
     await (this.#opening ??= this.#connectStoredEngines());
     return this.current();
   }
 
   /** Resolves once the engines that had labs before have been queried, or immediately if discovery has not begun. */
-  async opened(): Promise<void> {
+  async waitForStoredEngines(): Promise<void> {
     await this.#opening;
   }
 
@@ -149,7 +150,7 @@ export class EngineTargets {
   }
 
   /** Calls the listener when an engine is added, or one responds again. Returns a function that unsubscribes. */
-  onMore(listener: () => void): () => void {
+  onEngineAvailable(listener: () => void): () => void {
     this.#availabilityListeners.add(listener);
     return () => this.#availabilityListeners.delete(listener);
   }
@@ -159,7 +160,7 @@ export class EngineTargets {
     const isReady = () => this.inUse.some((connected) => connected.isReady);
     if (isReady()) return;
     await new Promise<void>((resolve, reject) => {
-      const unsubscribe = this.onMore(() => {
+      const unsubscribe = this.onEngineAvailable(() => {
         if (!isReady()) return;
         unsubscribe();
         signal.removeEventListener('abort', stop);
@@ -178,11 +179,11 @@ export class EngineTargets {
    * Returns the engine of a target, connecting to it if it is not in use yet.
    * @throws LabError 'input/unknown' | 'engine/*' with the field `on`
    */
-  async at(name: string): Promise<ConnectedEngine> {
+  async getByTarget(name: string): Promise<ConnectedEngine> {
     await this.#waitForMainEngine();
     const existing = this.inUse.find(({ target }) => target?.name === name);
     if (existing !== undefined) {
-      if (!existing.isReady) throwUnlessReady(await existing.watch.look());
+      if (!existing.isReady) throwUnlessReady(await existing.watch.check());
       return existing;
     }
     const connecting = this.#connecting.get(name) ?? this.#connect(name).finally(() => this.#connecting.delete(name));
@@ -194,7 +195,7 @@ export class EngineTargets {
    * Lists the targets that users can choose, with those in use first.
    * @param check whether to connect to each and report its health
    */
-  async list(check: boolean): Promise<readonly PlaceInfo[]> {
+  async list(check: boolean): Promise<readonly EngineTargetInfo[]> {
     await this.#waitForMainEngine();
     const used = this.inUse.flatMap(({ target }) => target ?? []);
     const unused = (await this.#allTargets()).filter(({ name }) => used.every((one) => one.name !== name));
@@ -232,27 +233,33 @@ export class EngineTargets {
 
   async close(): Promise<void> {
     this.#availabilityListeners.clear();
-    await this.#labStore?.written();
+    await this.#labStore?.flush();
     await Promise.all(this.inUse.map(({ watch }) => watch.close()));
   }
 
   /** Waits for the first discovery, before which the target of the main engine is unknown. */
   async #waitForMainEngine(): Promise<void> {
-    if (this.#main.watch.current().state === 'looking') await this.#main.watch.look();
+    if (this.#main.watch.current().state === 'looking') await this.#main.watch.check();
   }
 
   /** Connects to the engines that had labs when another process last used them. */
   async #connectStoredEngines(): Promise<void> {
-    const storedListings = (await this.#labStore?.read()) ?? new Map<string, Found>();
+    const storedListings = (await this.#labStore?.read()) ?? new Map<string, FoundResources>();
     const unused = [...storedListings].filter(([name]) => this.inUse.every(({ target }) => target?.name !== name));
     if (unused.length === 0) return;
     const targets = await this.#allTargets();
     const searches = unused.map(async ([name, last]) => {
       const target = targets.find((one) => one.name === name) ?? createRemovedTarget(name);
       const connect = () => this.#connectTo(target);
-      const unknown = { health: looking, engine: null, target, again: connect, close: () => Promise.resolve() };
+      const unknown = {
+        health: discoveryPendingHealth,
+        engine: null,
+        target,
+        redetect: connect,
+        close: () => Promise.resolve(),
+      };
       const connected = new ConnectedEngine(new EngineWatch(connect, unknown), this.#labStore, last);
-      await withFallback(connected.watch.keepLooking(), storedEngineTimeoutMs, undefined, { ref: false });
+      await withFallback(connected.watch.checkWithRetries(), storedEngineTimeoutMs, undefined, { ref: false });
       this.#use(connected);
     });
     await Promise.all(searches);
@@ -267,24 +274,24 @@ export class EngineTargets {
     return this.#add(detected);
   }
 
-  async #connectTo(target: EngineTarget): Promise<Detected> {
+  async #connectTo(target: EngineTarget): Promise<DetectedEngine> {
     const detected = await target.connect(this.#main.engine.images);
-    return { ...detected, target, again: detected.again ?? (() => this.#connectTo(target)) };
+    return { ...detected, target, redetect: detected.redetect ?? (() => this.#connectTo(target)) };
   }
 
   /** Checks the health of a target. The connection to an engine that is not in use is closed again. */
   async #checkTargetHealth(name: string): Promise<EngineHealth> {
     const connected = this.inUse.find(({ target }) => target?.name === name);
-    if (connected !== undefined) return connected.watch.look();
+    if (connected !== undefined) return connected.watch.check();
     const target = (await this.#allTargets()).find((one) => one.name === name) ?? createRemovedTarget(name);
-    if (target.look !== undefined) return target.look();
+    if (target.checkHealth !== undefined) return target.checkHealth();
     const { health, close } = await target.connect(this.#main.engine.images);
     await close();
     return health;
   }
 
   /** Adds a discovered engine. If it is another route to an engine already in use, returns that one instead. */
-  #add(detected: Detected): ConnectedEngine {
+  #add(detected: DetectedEngine): ConnectedEngine {
     const connected = new ConnectedEngine(new EngineWatch(() => Promise.resolve(detected), detected), this.#labStore);
     const same = this.inUse.find((one) => one.isSame(connected));
     if (same === undefined) this.#use(connected);
@@ -325,7 +332,7 @@ function describeHiddenLabs({ hidden, target }: ConnectedEngine): readonly Engin
 /** Creates a placeholder for a target that had labs but no longer exists, e.g. a deleted Docker context. */
 function createRemovedTarget(name: string): EngineTarget {
   const message = `There is no engine named ${name} any more.`;
-  const health: EngineHealth = { ...looking, state: 'missing', message };
+  const health: EngineHealth = { ...discoveryPendingHealth, state: 'missing', message };
   return {
     name,
     title: name,
@@ -335,7 +342,7 @@ function createRemovedTarget(name: string): EngineTarget {
 
 function throwUnlessReady(health: EngineHealth): void {
   if (health.state === 'ready') return;
-  const { code, message, fix, detail } = notReady(health);
+  const { code, message, fix, detail } = createNotReadyError(health);
   throw new LabError(code, message, {
     field: 'on',
     ...(fix === undefined ? {} : { fix }),

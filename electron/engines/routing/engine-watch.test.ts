@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { ConnectedEngine } from './connected-engine.ts';
-import type { Detected } from '../target.ts';
+import type { DetectedEngine } from '../target.ts';
 import { EngineWatch } from './engine-watch.ts';
 
 const missing: EngineHealth = {
@@ -20,7 +20,7 @@ const missing: EngineHealth = {
 /** A machine whose engine can appear and disappear. */
 function machine() {
   const state = { engine: null as FakeEngine | null, looks: 0, closed: 0 };
-  const detect = async (): Promise<Detected> => {
+  const detect = async (): Promise<DetectedEngine> => {
     state.looks += 1;
     const { engine } = state;
     const close = () => Promise.resolve(void (state.closed += 1));
@@ -43,7 +43,7 @@ describe('EngineWatch', () => {
   it('does not search before the first look, and shares one search between calls', async () => {
     const { state, watch } = machine();
     expect([watch.current().state, state.looks]).toEqual(['looking', 0]);
-    await Promise.all([watch.look(), watch.look()]);
+    await Promise.all([watch.check(), watch.check()]);
     expect([watch.current(), state.looks]).toEqual([missing, 1]);
     expect(() => watch.engine()).toThrowError(
       expect.objectContaining({ code: 'engine/unreachable', fix: '`sudo systemctl start docker`' }) as Error,
@@ -52,11 +52,11 @@ describe('EngineWatch', () => {
 
   it('finds an engine that was started later when it looks again', async () => {
     const { state, watch } = machine();
-    await watch.look();
+    await watch.check();
     state.engine = new FakeEngine();
     const seen: string[] = [];
     const undo = watch.onChange((health) => seen.push(health.state));
-    await watch.look();
+    await watch.check();
     undo();
     expect([seen, watch.engine()]).toEqual([['ready'], state.engine]);
     await watch.close();
@@ -66,7 +66,7 @@ describe('EngineWatch', () => {
   it('notices that the engine is gone, and uses it again when it is back', async () => {
     const { state, watch } = machine();
     state.engine = new FakeEngine();
-    await watch.look();
+    await watch.check();
     const gone = changeTo(watch, 'missing');
     state.engine.goAway();
     await gone;
@@ -81,7 +81,7 @@ describe('EngineWatch', () => {
 describe('a connected engine', () => {
   it('without an engine, reports it as missing in list and throws from other calls', async () => {
     const { watch } = machine();
-    await watch.look();
+    await watch.check();
     const engine = new ConnectedEngine(watch).engine;
     expect(await engine.list()).toEqual({ nodes: [], networks: [], missing: ['No container engine found.'] });
     await expect(engine.nodes.start('x')).rejects.toMatchObject({ code: 'engine/unreachable' });
@@ -99,7 +99,7 @@ describe('a connected engine', () => {
       stop.signal,
     );
     state.engine = new FakeEngine();
-    await watch.look();
+    await watch.check();
     await following;
     const { signal } = new AbortController();
     const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: false, labels: {} };
@@ -112,7 +112,7 @@ describe('a connected engine', () => {
   it('reports the engine as missing in list after it was closed', async () => {
     const { state, watch } = machine();
     state.engine = new FakeEngine();
-    await watch.look();
+    await watch.check();
     const engine = new ConnectedEngine(watch).engine;
     expect((await engine.list()).missing).toEqual([]);
     await watch.close();
@@ -142,7 +142,7 @@ it('starts at most ten nodes at the same time', async () => {
     await new Promise(setImmediate);
     starting--;
   };
-  await watch.look();
+  await watch.check();
   const engine = new ConnectedEngine(watch).engine;
   await Promise.all(Array.from({ length: 50 }, (_, index) => engine.nodes.start(String(index))));
   expect([counts.length, Math.max(...counts)]).toEqual([50, 10]);

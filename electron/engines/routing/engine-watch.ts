@@ -1,9 +1,9 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
-import { detectEngine, notReady } from '../discovery/detect.ts';
+import { detectEngine, createNotReadyError } from '../discovery/detect.ts';
 import type { Engine } from '../engine.ts';
-import { looking } from '../discovery/explain-failure.ts';
-import type { Detected } from '../target.ts';
+import { discoveryPendingHealth } from '../discovery/explain-failure.ts';
+import type { DetectedEngine } from '../target.ts';
 
 /**
  * The delays between discovery attempts after the connection to an engine was lost. After the last one, the user has to
@@ -17,9 +17,9 @@ const retryDelaysMs = [500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000, 60_0
  * closes, discovery of the same engine is retried for some minutes.
  */
 export class EngineWatch {
-  private health: EngineHealth = looking;
-  private detected: Detected | null = null;
-  private last: Detected | null = null;
+  private health: EngineHealth = discoveryPendingHealth;
+  private detected: DetectedEngine | null = null;
+  private last: DetectedEngine | null = null;
   private searching: Promise<EngineHealth> | null = null;
   private retry: NodeJS.Timeout | null = null;
   private closed = false;
@@ -30,8 +30,8 @@ export class EngineWatch {
    * @param found the result of a discovery that has already run
    */
   constructor(
-    private readonly detect: () => Promise<Detected> = () => detectEngine(),
-    found?: Detected,
+    private readonly detect: () => Promise<DetectedEngine> = () => detectEngine(),
+    found?: DetectedEngine,
   ) {
     if (found !== undefined) this.adopt(found);
   }
@@ -41,7 +41,7 @@ export class EngineWatch {
   }
 
   /** The last discovery result that had a target, even after the engine was lost. Null if it was never found. */
-  get found(): Detected | null {
+  get found(): DetectedEngine | null {
     return this.last;
   }
 
@@ -51,11 +51,11 @@ export class EngineWatch {
    */
   engine(): Engine {
     if (this.detected?.engine) return this.detected.engine;
-    throw notReady(this.health);
+    throw createNotReadyError(this.health);
   }
 
   /** Checks the health of the current engine, or runs discovery if there is none. Concurrent calls share one check. */
-  look(): Promise<EngineHealth> {
+  check(): Promise<EngineHealth> {
     this.searching ??= this.search().finally(() => {
       this.searching = null;
     });
@@ -63,11 +63,11 @@ export class EngineWatch {
   }
 
   /** Like {@link check}, but if no engine is ready, keeps retrying in the background for some minutes. */
-  async keepLooking(attempt = 0): Promise<EngineHealth> {
-    const health = await this.look();
+  async checkWithRetries(attempt = 0): Promise<EngineHealth> {
+    const health = await this.check();
     const delayMs = retryDelaysMs[attempt];
     if (health.state !== 'ready' && delayMs !== undefined && !this.closed)
-      this.retry = setTimeout(() => void this.keepLooking(attempt + 1), delayMs).unref();
+      this.retry = setTimeout(() => void this.checkWithRetries(attempt + 1), delayMs).unref();
     return health;
   }
 
@@ -105,7 +105,7 @@ export class EngineWatch {
     if (this.retry !== null) clearTimeout(this.retry);
     await this.searching?.catch(() => undefined);
     // Reset the health first, because callers such as `list` expect an engine while it is `ready`.
-    this.health = looking;
+    this.health = discoveryPendingHealth;
     await this.closeEngine();
   }
 
@@ -114,11 +114,11 @@ export class EngineWatch {
       const health = await this.detected.engine.health();
       if (health.state === 'ready') return this.setHealth({ ...health, tried: this.health.tried });
       // There is no engine during discovery, so the health must not stay `ready`.
-      this.setHealth(looking);
+      this.setHealth(discoveryPendingHealth);
       await this.closeEngine();
     }
     // Search for the same engine again, since a different one would not have its labs.
-    const detected = await (this.last?.again ?? this.detect)();
+    const detected = await (this.last?.redetect ?? this.detect)();
     if (this.closed) {
       await detected.close();
       return this.health;
@@ -127,7 +127,7 @@ export class EngineWatch {
     return this.setHealth(detected.health);
   }
 
-  private adopt(detected: Detected): void {
+  private adopt(detected: DetectedEngine): void {
     this.detected = detected;
     this.health = detected.health;
     if (detected.target !== undefined) this.last = detected;
@@ -140,7 +140,7 @@ export class EngineWatch {
   }
 
   private async handleLoss(engine: Engine): Promise<void> {
-    if (!this.closed && this.detected?.engine === engine) await this.keepLooking();
+    if (!this.closed && this.detected?.engine === engine) await this.checkWithRetries();
   }
 
   private async closeEngine(): Promise<void> {

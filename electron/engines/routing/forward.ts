@@ -5,7 +5,10 @@ import type { NodeAccess } from '../node-access.ts';
  * methods in `overrides`. All methods must be asynchronous, so that an error thrown by `target` becomes a rejection.
  * Calling an optional method that the target lacks does nothing.
  */
-export function forward<Service extends object>(target: () => Service, overrides: Partial<Service> = {}): Service {
+export function createForwardingProxy<Service extends object>(
+  target: () => Service,
+  overrides: Partial<Service> = {},
+): Service {
   const call = async (name: string, args: readonly unknown[]): Promise<unknown> => {
     const service = target();
     const method: unknown = Reflect.get(service, name);
@@ -21,14 +24,14 @@ export function forward<Service extends object>(target: () => Service, overrides
 }
 
 /** Creates a `NodeAccess` that routes each call to the engine that `getEngine` returns for the node's id. */
-export const accessThrough = (getEngine: (id: string) => NodeAccess | Promise<NodeAccess>): NodeAccess => ({
+export const createRoutedNodeAccess = (getEngine: (id: string) => NodeAccess | Promise<NodeAccess>): NodeAccess => ({
   exec: async (id, command, options) => (await getEngine(id)).exec(id, command, options),
   attach: async (id, command, options) => (await getEngine(id)).attach(id, command, options),
   copyInto: async (id, files) => (await getEngine(id)).copyInto(id, files),
   copyLargeInto: async (id, file, signal) => (await getEngine(id)).copyLargeInto(id, file, signal),
   copyFrom: async (id, path) => (await getEngine(id)).copyFrom(id, path),
   copyEndFrom: async (id, path, maxBytes) => (await getEngine(id)).copyEndFrom(id, path, maxBytes),
-  namesIn: async (id, path) => (await getEngine(id)).namesIn(id, path),
+  listFolder: async (id, path) => (await getEngine(id)).listFolder(id, path),
   copyFolderFrom: async (id, path) => (await getEngine(id)).copyFolderFrom(id, path),
   stats: async (id) => (await getEngine(id)).stats(id),
 });

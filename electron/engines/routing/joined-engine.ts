@@ -1,8 +1,8 @@
 import type { Engine, Engines } from '../engine.ts';
-import type { EngineEvent, Found } from '../found.ts';
+import type { EngineEvent, FoundResources } from '../found-resources.ts';
 import type { EngineTargets } from './engine-targets.ts';
-import { accessThrough } from './forward.ts';
-import { LabTargets } from './lab-targets.ts';
+import { createRoutedNodeAccess } from './forward.ts';
+import { LabEngineIndex } from './lab-engine-index.ts';
 import type { ConnectedEngine } from './connected-engine.ts';
 
 /** The delay before events are subscribed to again after that failed for one of several engines. */
@@ -16,10 +16,10 @@ const resubscribeDelayMs = 1000;
  * `events` again and then list everything.
  */
 export function joinEngines(targets: EngineTargets): Engines {
-  const labIndex = new LabTargets(() => targets.inUse.length > 1);
-  const emptyListing: Found = { nodes: [], networks: [], missing: [] };
+  const labIndex = new LabEngineIndex(() => targets.inUse.length > 1);
+  const emptyListing: FoundResources = { nodes: [], networks: [], missing: [] };
 
-  const listAll = async (): Promise<Found> => {
+  const listAll = async (): Promise<FoundResources> => {
     const requestedAt = Date.now();
     const responses = await Promise.all(
       targets.inUse.map(async (connected) => ({ connected, found: await connected.engine.list() })),
@@ -27,7 +27,7 @@ export function joinEngines(targets: EngineTargets): Engines {
     if (responses.every(({ found }) => found.missing.length > 0))
       return { ...emptyListing, missing: responses.flatMap(({ found }) => found.missing) };
     // Order matters: if two engines have a lab of the same name, the first one wins.
-    const listings = responses.map(({ connected, found }) => labIndex.keepAll(connected, found, requestedAt));
+    const listings = responses.map(({ connected, found }) => labIndex.recordAll(connected, found, requestedAt));
     return {
       ...emptyListing,
       nodes: listings.flatMap(({ nodes }) => nodes),
@@ -37,13 +37,13 @@ export function joinEngines(targets: EngineTargets): Engines {
 
   /** Finds the engine that has a lab, or returns null if none has. */
   const findLab = async (lab: string): Promise<ConnectedEngine | null> => {
-    if (labIndex.ofLab(lab) === undefined) await targets.opened();
+    if (labIndex.findByLab(lab) === undefined) await targets.waitForStoredEngines();
     const { inUse, preferred } = targets;
     if (inUse.length === 1) return preferred;
-    if (labIndex.ofLab(lab) === undefined) await listAll();
-    const connected = labIndex.ofLab(lab) ?? null;
+    if (labIndex.findByLab(lab) === undefined) await listAll();
+    const connected = labIndex.findByLab(lab) ?? null;
     // The lab's engine may still be starting, e.g. Podman's service.
-    if (connected?.watch.current().state === 'looking') await connected.watch.look();
+    if (connected?.watch.current().state === 'looking') await connected.watch.check();
     return connected;
   };
 
@@ -59,8 +59,8 @@ export function joinEngines(targets: EngineTargets): Engines {
   const findNode = async (id: string): Promise<ConnectedEngine> => {
     const { inUse, preferred } = targets;
     if (inUse.length === 1) return preferred;
-    if (labIndex.ofNode(id) === undefined) await listAll();
-    return labIndex.ofNode(id) ?? preferred;
+    if (labIndex.findByNode(id) === undefined) await listAll();
+    return labIndex.findByNode(id) ?? preferred;
   };
 
   const events = async (
@@ -75,7 +75,7 @@ export function joinEngines(targets: EngineTargets): Engines {
       stop();
       onEnd();
     };
-    const unsubscribe = targets.onMore(end);
+    const unsubscribe = targets.onEngineAvailable(end);
     let retry: NodeJS.Timeout | undefined;
     const stop = () => {
       clearTimeout(retry);
@@ -88,7 +88,7 @@ export function joinEngines(targets: EngineTargets): Engines {
       .filter(({ isReady }) => isReady)
       .map((connected) => {
         const send = (event: EngineEvent) => {
-          if (labIndex.keepEvent(connected, event)) onEvent(event);
+          if (labIndex.recordEvent(connected, event)) onEvent(event);
         };
         return connected.engine.events(send, end, following.signal);
       });
@@ -109,26 +109,27 @@ export function joinEngines(targets: EngineTargets): Engines {
   };
 
   return {
-    at: async (target) => (target === undefined ? targets.preferred : await targets.at(target)).engine,
+    getByTarget: async (target) =>
+      (target === undefined ? targets.preferred : await targets.getByTarget(target)).engine,
     alternatives: () => targets.alternatives(),
-    of: getForLab,
-    health: () => targets.look(),
+    getForLab,
+    health: () => targets.checkAll(),
     list: async (lab) => {
       if (lab === undefined) return listAll();
       const connected = await findLab(lab);
       const requestedAt = Date.now();
       return connected === null
         ? emptyListing
-        : labIndex.keepLab(connected, lab, await connected.engine.list(lab), requestedAt);
+        : labIndex.recordLab(connected, lab, await connected.engine.list(lab), requestedAt);
     },
-    look: async (id) => {
+    inspectNode: async (id) => {
       const connected = await findNode(id);
       const requestedAt = Date.now();
-      const node = await connected.engine.look(id);
-      return node === null ? null : labIndex.keepNode(connected, node, requestedAt);
+      const node = await connected.engine.inspectNode(id);
+      return node === null ? null : labIndex.recordNode(connected, node, requestedAt);
     },
     events,
-    ...accessThrough(async (id) => (await findNode(id)).engine),
+    ...createRoutedNodeAccess(async (id) => (await findNode(id)).engine),
     networks: {
       subnets: () => queryAllEngines(({ networks }) => networks.subnets()),
       list: () => queryAllEngines(({ networks }) => networks.list()),

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { addNode, found, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
+import { createSingleNodeLab, detectFakeEngine, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
 import { EngineTargets } from './engine-targets.ts';
 import { EngineWatch } from './engine-watch.ts';
 import { joinEngines } from './joined-engine.ts';
@@ -16,18 +16,18 @@ afterEach(() => rm(folder, { recursive: true }));
 
 it('shows the labs of an engine that no longer responds in the next process, too', async () => {
   const [docker, far] = [runningEngine('d'), runningEngine('f')];
-  await addNode(far, 'b');
-  const main = () => new EngineWatch(() => found(docker, 'docker'));
+  await createSingleNodeLab(far, 'b');
+  const main = () => new EngineWatch(() => detectFakeEngine(docker, 'docker'));
   const first = new EngineTargets({
-    main: new EngineWatch(async () => found(docker, 'docker', [await found(far, 'far')])),
+    main: new EngineWatch(async () => detectFakeEngine(docker, 'docker', [await detectFakeEngine(far, 'far')])),
     kept: new LabStore(folder),
   });
-  await first.look();
+  await first.checkAll();
   await joinEngines(first).list();
   await first.close();
 
   const next = new EngineTargets({ main: main(), kept: new LabStore(folder) });
-  await next.look();
+  await next.checkAll();
   const engine = joinEngines(next);
   expect((await engine.list()).nodes).toMatchObject([
     { name: 'b-node-1', state: 'unreachable', place: { name: 'far', cli: null } },
@@ -42,35 +42,35 @@ it('shows the labs of an engine that no longer responds in the next process, too
 it('forgets an engine without labs, and ignores files that it cannot read', async () => {
   const kept = new LabStore(folder);
   const engine = runningEngine('d');
-  await addNode(engine, 'a');
+  await createSingleNodeLab(engine, 'a');
   kept.write('docker', await engine.list(), Date.now());
-  await kept.written();
+  await kept.flush();
   await writeFile(join(folder, 'odd.json'), '{"version": 2}');
   expect([...(await kept.read()).keys()]).toEqual(['docker']);
   kept.write('docker', { nodes: [], networks: [], missing: [] }, Date.now());
-  await kept.written();
+  await kept.flush();
   expect([...(await kept.read()).keys()]).toEqual([]);
 });
 
 it('keeps what another process has written since the engine was asked', async () => {
   const engine = runningEngine('d');
-  await addNode(engine, 'a');
+  await createSingleNodeLab(engine, 'a');
   const found = await engine.list();
   const askedAt = Date.now() - 1000;
   const [one, other] = [new LabStore(folder), new LabStore(folder)];
   other.write('docker', found, Date.now());
-  await other.written();
+  await other.flush();
   one.write('docker', { ...found, nodes: [], networks: [] }, askedAt);
-  await one.written();
+  await one.flush();
   expect((await one.read()).get('docker')?.nodes).toHaveLength(1);
 });
 
 it('records an engine before its first lab, in case this process is killed', async () => {
   const targets = new EngineTargets({
-    main: new EngineWatch(() => found(runningEngine('f'), 'far')),
+    main: new EngineWatch(() => detectFakeEngine(runningEngine('f'), 'far')),
     kept: new LabStore(folder),
   });
-  await targets.look();
+  await targets.checkAll();
   const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
   await targets.main.networks.create(network, new AbortController().signal);
   expect([...(await new LabStore(folder).read()).keys()]).toEqual(['far']);
@@ -79,13 +79,13 @@ it('records an engine before its first lab, in case this process is killed', asy
 
 it.each(['a', 'misspelt'])('keeps the other labs of an engine if a process only asks for the lab %s', async (lab) => {
   const docker = runningEngine('d');
-  for (const name of ['a', 'b']) await addNode(docker, name);
+  for (const name of ['a', 'b']) await createSingleNodeLab(docker, name);
   for (const asked of [undefined, lab]) {
     const targets = new EngineTargets({
-      main: new EngineWatch(() => found(docker, 'docker')),
+      main: new EngineWatch(() => detectFakeEngine(docker, 'docker')),
       kept: new LabStore(folder),
     });
-    await targets.look();
+    await targets.checkAll();
     // Otherwise the file counts as newer than the answer.
     const later = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 1000);
     await joinEngines(targets).list(asked);

@@ -2,7 +2,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { StateFile } from '../../lib/state/state-file.ts';
-import type { Found, FoundNetwork, FoundNode } from '../found.ts';
+import type { FoundResources, FoundNetwork, FoundNode } from '../found-resources.ts';
 
 const fields = { id: v.string(), name: v.string(), lab: v.string(), labels: v.record(v.string(), v.string()) };
 const fileSchema = v.object({
@@ -33,7 +33,7 @@ export class LabStore {
   constructor(private readonly folder: string) {}
 
   /** Reads the cached labs, keyed by `EngineTarget.name`. Unreadable files are skipped. */
-  async read(): Promise<ReadonlyMap<string, Found>> {
+  async read(): Promise<ReadonlyMap<string, FoundResources>> {
     const names = await readdir(this.folder).catch(() => []);
     const files = await Promise.all(names.filter((name) => name.endsWith('.json')).map((name) => this.#readFile(name)));
     return new Map(files.filter((file) => file !== null));
@@ -47,7 +47,7 @@ export class LabStore {
    */
   write(
     targetName: string,
-    { nodes, networks }: Found,
+    { nodes, networks }: FoundResources,
     requestedAt: number,
     isNeeded: () => Promise<boolean> = () => Promise.resolve(false),
   ): void {
@@ -94,7 +94,7 @@ export class LabStore {
   }
 
   /** Resolves when all pending writes have finished. */
-  written(): Promise<void> {
+  flush(): Promise<void> {
     return this.#writing;
   }
 
@@ -102,7 +102,7 @@ export class LabStore {
     return join(this.folder, `${encodeURIComponent(targetName)}.json`);
   }
 
-  async #readFile(name: string): Promise<readonly [string, Found] | null> {
+  async #readFile(name: string): Promise<readonly [string, FoundResources] | null> {
     try {
       const {
         place: targetName,

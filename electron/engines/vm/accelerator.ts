@@ -1,10 +1,10 @@
 import { constants } from 'node:fs';
 import { access, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runKernel, type AcceleratorWords } from './run-kernel.ts';
+import { runKernel, type AcceleratorOptions } from './run-kernel.ts';
 
 /** How QEMU runs virtual machines on this computer: with KVM, or by emulating the processor. */
-export interface Accelerator extends AcceleratorWords {
+export interface Accelerator extends AcceleratorOptions {
   readonly kind: 'kvm' | 'emulated';
   /** The memory that QEMU itself uses for each machine. */
   readonly memoryMiB: number;
@@ -20,8 +20,8 @@ export interface Accelerator extends AcceleratorWords {
 
 const kvm: Accelerator = {
   kind: 'kvm',
-  words: ['-accel', 'kvm'],
-  kernelWords: '',
+  qemuArgs: ['-accel', 'kvm'],
+  kernelArgs: '',
   cpu: 'host',
   memoryMiB: 40,
   timeoutFactor: 1.5,
@@ -34,10 +34,10 @@ const kvm: Accelerator = {
  */
 const emulated = {
   kind: 'emulated',
-  words: ['-accel', 'tcg,tb-size=192'],
+  qemuArgs: ['-accel', 'tcg,tb-size=192'],
   // With address space randomisation, QEMU translates a program again each time it starts, which more than doubles its
   // startup time.
-  kernelWords: 'norandmaps cryptomgr.notests init_on_alloc=0 i8042.noaux i8042.nokbd',
+  kernelArgs: 'norandmaps cryptomgr.notests init_on_alloc=0 i8042.noaux i8042.nokbd',
   // On newer CPU models, programs copy memory with `rep movsb`, which QEMU emulates byte by byte.
   cpu: 'Westmere',
   memoryMiB: 240,
@@ -49,12 +49,12 @@ const emulated = {
  * inside the guest do not expire early on a busy host. The guest kernel must then skip its clock calibration, whose
  * loops would take two thirds of the boot time.
  */
-export function withWaitingClock(accelerator: Accelerator): Accelerator {
+export function addInstructionClock(accelerator: Accelerator): Accelerator {
   if (accelerator.kind !== 'emulated') return accelerator;
   return {
     ...accelerator,
-    words: [...accelerator.words, '-icount', 'shift=0,sleep=on'],
-    kernelWords: `${accelerator.kernelWords} quorate.emulated nolapic_timer tsc_early_khz=1000000`,
+    qemuArgs: [...accelerator.qemuArgs, '-icount', 'shift=0,sleep=on'],
+    kernelArgs: `${accelerator.kernelArgs} quorate.emulated nolapic_timer tsc_early_khz=1000000`,
   };
 }
 
@@ -88,6 +88,6 @@ export async function findAccelerator(kit: string, device = '/dev/kvm'): Promise
 
 /** Boots a kernel without a disk, and checks that its init program prints its first line. */
 async function bootsKernel(kit: string, accelerator: Accelerator): Promise<boolean> {
-  const run = { kit, accelerator, task: 'quorate.probe', words: [], timeout: probeTimeoutMs };
+  const run = { kit, accelerator, task: 'quorate.probe', extraArgs: [], timeout: probeTimeoutMs };
   return (await runKernel(run)).includes('quorate: boots');
 }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cacheFolder, stateFolder } from '../../lib/user-folders.ts';
+import { getCacheFolder, getStateFolder } from '../../lib/user-folders.ts';
 import type { Host } from '../../lib/host.ts';
 import { packageRoot } from '../../lib/package-root.ts';
 
@@ -15,19 +15,19 @@ export interface VmFolders {
 }
 
 /** Returns this user's folders for virtual machines. */
-export const vmFolders = (host: Host): VmFolders => ({
-  state: join(stateFolder(host), 'machines'),
-  cache: join(cacheFolder(host), 'machines'),
+export const getVmFolders = (host: Host): VmFolders => ({
+  state: join(getStateFolder(host), 'machines'),
+  cache: join(getCacheFolder(host), 'machines'),
 });
 
 /** The file name, in the state folder, of the API socket of the owner process, which runs all virtual machines. */
-export const socketName = 'docker.sock';
+export const ownerSocketName = 'docker.sock';
 
 /** Returns the folder with the disk and the configuration of a container image. */
-export const imageFolder = ({ cache }: VmFolders, tag: string) => join(cache, 'images', encodeURIComponent(tag));
+export const getImageDiskFolder = ({ cache }: VmFolders, tag: string) => join(cache, 'images', encodeURIComponent(tag));
 
 /** Lists the tags of the images that have a disk. */
-export async function imagesWithDisks({ cache }: VmFolders): Promise<readonly string[]> {
+export async function listImagesWithDisks({ cache }: VmFolders): Promise<readonly string[]> {
   const names = await readdir(join(cache, 'images')).catch(() => []);
   // Skip disks that are still being built.
   return names.filter((name) => !name.includes('.next-')).map(decodeURIComponent);
@@ -39,7 +39,7 @@ export const kitSources = join(packageRoot, 'resources', 'vm');
 let kitVersion: string | null = null;
 
 /** Returns the folder of the boot kit. Its name contains a hash of the kit's sources. */
-export function kitFolder({ cache }: VmFolders): string {
+export function getKitFolder({ cache }: VmFolders): string {
   if (kitVersion === null) {
     const hash = createHash('sha256');
     for (const name of readdirSync(kitSources).toSorted())

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { findAccelerator } from './accelerator.ts';
-import { lookForQemu } from './health.ts';
+import { checkQemuHealth } from './health.ts';
 
 let home = '';
 beforeEach(async () => void (home = await mkdtemp(join(tmpdir(), 'quorate-test-'))));
@@ -12,7 +12,7 @@ afterEach(() => rm(home, { recursive: true }));
 async function healthWith(version: string) {
   for (const name of ['qemu-system-x86_64', 'qemu-img', 'flock', 'apt-get'])
     await writeFile(join(home, name), `#!/bin/sh\necho 'QEMU emulator version ${version}'\n`, { mode: 0o755 });
-  return (await lookForQemu({ platform: 'linux', env: { PATH: home }, home, uid: 1000 })).health;
+  return (await checkQemuHealth({ platform: 'linux', env: { PATH: home }, home, uid: 1000 })).health;
 }
 
 describe.runIf(process.platform === 'linux' && process.arch === 'x64')('QEMU', () => {

@@ -2,13 +2,13 @@ import { execFile } from 'node:child_process';
 import { cpus, totalmem } from 'node:os';
 import { basename, dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { shellLine } from '../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { hasProgram, type Host } from '../../lib/host.ts';
-import { notesOf } from '../lacks.ts';
-import type { Lack } from '../specs.ts';
+import { buildHealthNotes } from '../unsupported-features.ts';
+import type { UnsupportedFeature } from '../specs.ts';
 import { findAccelerator, type Accelerator } from './accelerator.ts';
-import { kitFolder, vmFolders } from './folders.ts';
+import { getKitFolder, getVmFolders } from './folders.ts';
 import { exists } from './owner/json-file.ts';
 
 /** The programs that have to be installed. `flock` belongs to util-linux, which every distribution has. */
@@ -24,7 +24,7 @@ const installCommands = {
  * Checks whether virtual machines can run on this computer, and whether with KVM or emulated. `accelerator` is null if
  * they cannot run.
  */
-export async function lookForQemu(
+export async function checkQemuHealth(
   host: Host,
 ): Promise<{ readonly health: EngineHealth; readonly accelerator: Accelerator | null }> {
   const unknown = { engine: 'vm', version: null, apiVersion: null, cores: null, memoryMiB: null, tried: [] };
@@ -52,11 +52,11 @@ export async function lookForQemu(
     const message = `Virtual machines need QEMU ${minQemuVersion} or later, as in Debian 12 and Ubuntu 24.04. This is ${version}.`;
     return { health: { ...unknown, state: 'missing', version, message, fix: '' }, accelerator: null };
   }
-  const kit = kitFolder(vmFolders(host));
+  const kit = getKitFolder(getVmFolders(host));
   if (!(await exists(kit)) && !(await hasProgram(host, 'apt-get'))) {
     const archive = `quorate-${basename(kit)}.tar.gz`;
     const message = `Virtual machines need a kernel. Download ${archive} from the release of this version of Quorate.`;
-    const fix = `${shellLine(['mkdir', '-p', dirname(kit)])} && ${shellLine(['tar', '-xzf', archive, '-C', dirname(kit)])}`;
+    const fix = `${formatShellLine(['mkdir', '-p', dirname(kit)])} && ${formatShellLine(['tar', '-xzf', archive, '-C', dirname(kit)])}`;
     return { health: { ...unknown, state: 'missing', message, fix }, accelerator: null };
   }
   const accelerator = await findAccelerator(kit);
@@ -68,7 +68,7 @@ export async function lookForQemu(
     memoryMiB: Math.round(totalmem() / (1024 * 1024)),
     message: `QEMU ${version} is ready${describeSpeed(accelerator)}.`,
     fix: '',
-    ...notesOf(accelerator.kind === 'kvm' ? [] : [describeEmulation(accelerator)]),
+    ...buildHealthNotes(accelerator.kind === 'kvm' ? [] : [describeEmulation(accelerator)]),
   };
   return { health, accelerator };
 }
@@ -78,7 +78,7 @@ function describeSpeed({ kind, isUntried }: Accelerator): string {
   return kind === 'kvm' ? ', with KVM' : ', but slow: it emulates the processor';
 }
 
-function describeEmulation({ why, isDenied }: Accelerator): Lack {
+function describeEmulation({ why, isDenied }: Accelerator): UnsupportedFeature {
   return {
     abilities: [],
     message: 'Virtual machines are emulated: slow.',

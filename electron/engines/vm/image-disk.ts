@@ -5,9 +5,9 @@ import { LabError } from '../../../shared/errors.ts';
 import type { EngineImages } from '../engine.ts';
 import { makeProcessFolder } from '../../lib/process-folder.ts';
 import { findAccelerator } from './accelerator.ts';
-import { imageFolder, imagesWithDisks, type VmFolders } from './folders.ts';
+import { getImageDiskFolder, listImagesWithDisks, type VmFolders } from './folders.ts';
 import { ensureKit } from './kit.ts';
-import { readJson, writeJson } from './owner/json-file.ts';
+import { readMachineJson, writeMachineJson } from './owner/json-file.ts';
 import { runKernel } from './run-kernel.ts';
 
 /** The timeout for the machine that unpacks the files of an image. It takes 5 to 12 s when emulated. */
@@ -25,7 +25,7 @@ export async function ensureImageDisk(
   tag: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const folder = imageFolder(folders, tag);
+  const folder = getImageDiskFolder(folders, tag);
   const image = await containers.files?.(tag);
   if (image === undefined)
     throw new LabError('image/unavailable', `There is no container engine with the image ${tag}.`);
@@ -34,7 +34,7 @@ export async function ensureImageDisk(
       'image/unavailable',
       `The image ${tag} is for ${image.architecture}, but virtual machines run amd64.`,
     );
-  const existingConfig = await readJson<{ readonly imageId: string }>(`${folder}/config.json`);
+  const existingConfig = await readMachineJson<{ readonly imageId: string }>(`${folder}/config.json`);
   // Ensure the boot kit even if the disk exists, because an update of Quorate can need a new kit.
   const kit = await ensureKit(folders, signal);
   if (existingConfig?.imageId === image.id) return;
@@ -51,7 +51,7 @@ export async function ensureImageDisk(
       task: 'quorate.unpack',
       timeout: unpackTimeoutMs,
       signal,
-      words: [
+      extraArgs: [
         ...driveArgs(`${buildFolder}/disk.qcow2`, 'format=qcow2,cache=unsafe'),
         ...driveArgs(`${kit}/kit.img`, 'format=raw,readonly=on'),
         ...driveArgs(`${buildFolder}/files.tar`, 'format=raw,readonly=on'),
@@ -62,7 +62,7 @@ export async function ensureImageDisk(
         detail: output.trim(),
       });
     await rm(`${buildFolder}/files.tar`);
-    await writeJson(`${buildFolder}/config.json`, { ...image.config, imageId: image.id });
+    await writeMachineJson(`${buildFolder}/config.json`, { ...image.config, imageId: image.id });
     await rm(folder, { recursive: true, force: true });
     await rename(buildFolder, folder);
     await removeUnused(containers, folders);
@@ -73,8 +73,8 @@ export async function ensureImageDisk(
 
 /** Removes the disks of images that no longer exist. Nodes keep their own disks. */
 async function removeUnused(containers: EngineImages, folders: VmFolders): Promise<void> {
-  for (const tag of await imagesWithDisks(folders))
-    if (!(await containers.has(tag))) await rm(imageFolder(folders, tag), { recursive: true, force: true });
+  for (const tag of await listImagesWithDisks(folders))
+    if (!(await containers.has(tag))) await rm(getImageDiskFolder(folders, tag), { recursive: true, force: true });
 }
 
 /** Builds the QEMU arguments for a disk. QEMU requires commas in paths to be doubled. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
 import { makeProcessFolder } from '../../lib/process-folder.ts';
-import { kitFolder, kitSources, type VmFolders } from './folders.ts';
+import { getKitFolder, kitSources, type VmFolders } from './folders.ts';
 import { exists } from './owner/json-file.ts';
 
 /** The timeout for downloading 28 MB of packages and building the kit, which takes 15 s without the download. */
@@ -17,7 +17,7 @@ const timeoutMs = 600_000;
  * @throws LabError 'engine/refused' with the output of the build script
  */
 export async function ensureKit(folders: VmFolders, signal: AbortSignal): Promise<string> {
-  const kit = kitFolder(folders);
+  const kit = getKitFolder(folders);
   if (await exists(kit)) return kit;
   await mkdir(folders.cache, { recursive: true });
   // Copy the sources out first: they can be inside the packaged app's archive, which only this process can read.

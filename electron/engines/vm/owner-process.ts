@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { LabError } from '../../../shared/errors.ts';
 import { packageRoot } from '../../lib/package-root.ts';
-import { accepts } from '../../lib/accepts.ts';
-import { lastingCommand } from '../../lib/lasting-command.ts';
+import { isSocketListening } from '../../lib/socket-listening.ts';
+import { buildDetachedCommand } from '../../lib/detached-command.ts';
 import { DockerApi } from '../docker/api.ts';
-import { kitFolder, socketName, type VmFolders } from './folders.ts';
-import { isOutdated, readVersion, type OwnerVersion } from './owner-program.ts';
+import { getKitFolder, ownerSocketName, type VmFolders } from './folders.ts';
+import { isOwnerOutdated, readOwnerVersion, type OwnerVersion } from './owner-program.ts';
 
 /** How long the owner process has to accept connections. It first reconnects to running machines. */
 const startTimeoutMs = 30_000;
@@ -25,14 +25,14 @@ const program = join(packageRoot, 'dist', 'vm-owner.js');
  * @throws LabError 'engine/unreachable' with its output
  */
 export async function ensureOwner(folders: VmFolders): Promise<string> {
-  const socketPath = join(folders.state, socketName);
-  const version = await readVersion(program, kitFolder(folders));
-  if ((await accepts(socketPath)) && !(await stopIfOutdated(socketPath, version))) return socketPath;
+  const socketPath = join(folders.state, ownerSocketName);
+  const version = await readOwnerVersion(program, getKitFolder(folders));
+  if ((await isSocketListening(socketPath)) && !(await stopIfOutdated(socketPath, version))) return socketPath;
   await mkdir(folders.state, { recursive: true, mode: 0o700 });
   const statePath = (name: string) => join(folders.state, name);
   const log = await open(statePath('owner.log'), 'w', 0o600);
   const command = [
-    ...lastingCommand(program, process.env),
+    ...buildDetachedCommand(program, process.env),
     folders.state,
     folders.cache,
     String(version.builtAt),
@@ -49,7 +49,7 @@ export async function ensureOwner(folders: VmFolders): Promise<string> {
   child.once('error', () => (hasExited = true)).once('exit', () => (hasExited = true));
   child.unref();
   const deadlineAt = Date.now() + startTimeoutMs;
-  while (!(await accepts(socketPath))) {
+  while (!(await isSocketListening(socketPath))) {
     if (hasExited || Date.now() > deadlineAt) {
       const detail = (await readFile(statePath('owner.log'), 'utf8')).trim();
       throw new LabError('engine/unreachable', 'The process for virtual machines does not start.', { detail });
@@ -72,7 +72,7 @@ async function stopIfOutdated(socketPath: string, ownVersion: OwnerVersion): Pro
       path: '/info',
       what: 'read its version',
     });
-    if (!isOutdated({ build: info.Build ?? '', builtAt: info.BuiltAt }, ownVersion)) return false;
+    if (!isOwnerOutdated({ build: info.Build ?? '', builtAt: info.BuiltAt }, ownVersion)) return false;
     await api.json({ method: 'POST', path: '/quit', what: 'end the old process for virtual machines' });
     return true;
   } finally {

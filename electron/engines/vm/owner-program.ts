@@ -17,7 +17,7 @@ export interface OwnerVersion {
  * Computes the version of an owner program.
  * @param kit the folder of the boot kit. It is part of the version, because an owner uses one kit for all new nodes
  */
-export async function readVersion(program: string, kit: string): Promise<OwnerVersion> {
+export async function readOwnerVersion(program: string, kit: string): Promise<OwnerVersion> {
   // `mtimeMs` would not work, because npm gives the files of all packages the same modification time.
   const [{ ctimeMs: builtAt }, content] = await Promise.all([stat(program), readFile(program)]);
   return { build: createHash('sha256').update(basename(kit)).update(content).digest('hex'), builtAt };
@@ -27,5 +27,5 @@ export async function readVersion(program: string, kit: string): Promise<OwnerVe
  * Checks whether the running owner should be replaced. Only a different and older build is, so that two versions of
  * Quorate do not keep replacing each other's owner.
  */
-export const isOutdated = (running: OwnerVersion, installed: OwnerVersion): boolean =>
+export const isOwnerOutdated = (running: OwnerVersion, installed: OwnerVersion): boolean =>
   running.build !== installed.build && running.builtAt < installed.builtAt;

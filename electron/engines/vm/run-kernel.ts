@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
 /** The QEMU and kernel options that select KVM or emulation. */
-export interface AcceleratorWords {
+export interface AcceleratorOptions {
   /** The QEMU arguments that select the accelerator. */
-  readonly words: readonly string[];
+  readonly qemuArgs: readonly string[];
   /** Parameters for the kernel's command line. */
-  readonly kernelWords: string;
+  readonly kernelArgs: string;
   /** Argument of QEMU's `-cpu`. */
   readonly cpu: string;
 }
@@ -16,11 +16,11 @@ export interface AcceleratorWords {
 export interface KernelRun {
   /** Folder with the kernel. */
   readonly kit: string;
-  readonly accelerator: AcceleratorWords;
+  readonly accelerator: AcceleratorOptions;
   /** A kernel parameter that tells `resources/vm/boot` which task to perform. */
   readonly task: string;
   /** Further arguments for QEMU. */
-  readonly words: readonly string[];
+  readonly extraArgs: readonly string[];
   /** Milliseconds after which the machine is killed. */
   readonly timeout: number;
   readonly signal?: AbortSignal;
@@ -31,17 +31,17 @@ export interface KernelRun {
  * @returns its serial console output, followed by QEMU's stderr
  */
 export async function runKernel(run: KernelRun): Promise<string> {
-  const { kit, accelerator, task, words, timeout, signal } = run;
+  const { kit, accelerator, task, extraArgs, timeout, signal } = run;
   const child = spawn(
     'qemu-system-x86_64',
     [
       ...['-nodefaults', '-no-user-config', '-display', 'none', '-no-reboot', '-serial', 'stdio', '-m', '512'],
-      ...['-machine', 'q35', '-bios', 'qboot.rom', ...accelerator.words, '-cpu', accelerator.cpu],
+      ...['-machine', 'q35', '-bios', 'qboot.rom', ...accelerator.qemuArgs, '-cpu', accelerator.cpu],
       ...['-kernel', join(kit, 'vmlinuz'), '-initrd', join(kit, 'boot.cpio')],
       ...[
         '-append',
-        `console=ttyS0 quiet panic=-1 mitigations=off no_timer_check ${accelerator.kernelWords} ${task}`,
-        ...words,
+        `console=ttyS0 quiet panic=-1 mitigations=off no_timer_check ${accelerator.kernelArgs} ${task}`,
+        ...extraArgs,
       ],
     ],
     { stdio: ['ignore', 'pipe', 'pipe'], timeout, killSignal: 'SIGKILL', ...(signal === undefined ? {} : { signal }) },

@@ -1,19 +1,19 @@
 import type { Host } from '../../lib/host.ts';
 import type { EngineTarget } from '../target.ts';
-import { lookForQemu } from './health.ts';
+import { checkQemuHealth } from './health.ts';
 import { openVmEngine } from './vm.ts';
 
 /**
  * Creates the engine target for labs whose nodes are QEMU virtual machines on this computer. It is always offered,
  * since its health says what is missing.
  */
-export function vmTarget(host: Host): EngineTarget {
+export function createVmTarget(host: Host): EngineTarget {
   const target = { name: 'vm', title: 'Virtual machines' };
   return {
     ...target,
-    look: async () => (await lookForQemu(host)).health,
+    checkHealth: async () => (await checkQemuHealth(host)).health,
     connect: async (containers) => {
-      const { health, accelerator } = await lookForQemu(host);
+      const { health, accelerator } = await checkQemuHealth(host);
       if (accelerator === null) return { health, engine: null, close: () => Promise.resolve() };
       const engine = await openVmEngine({ host, accelerator, containers });
       const close = () => {

@@ -5,22 +5,22 @@ import { SharedWork } from '../../lib/shared-work.ts';
 import { StateFile } from '../../lib/state/state-file.ts';
 import { DockerApi } from '../docker/api.ts';
 import { listImages } from '../docker/images.ts';
-import { dockerLines } from '../docker/lines.ts';
+import { createDockerCommandLines } from '../docker/command-lines.ts';
 import { saveDisk } from '../docker/snapshots.ts';
 import { createDockerEngine } from '../docker/docker.ts';
 import type { Engine, EngineImages } from '../engine.ts';
-import type { FoundImage } from '../found.ts';
+import type { FoundImage } from '../found-resources.ts';
 import type { Host } from '../../lib/host.ts';
-import { noSidecars } from '../links.ts';
-import { hostsWithoutDns } from '../node-names.ts';
-import { savedImage } from '../snapshot-names.ts';
+import { createUnsupportedSidecars } from '../links.ts';
+import { buildStaticHosts } from '../node-names.ts';
+import { getSavedImageTag } from '../snapshot-names.ts';
 import { findAccelerator, type Accelerator } from './accelerator.ts';
-import { imageFolder, socketName, vmFolders, type VmFolders } from './folders.ts';
+import { getImageDiskFolder, ownerSocketName, getVmFolders, type VmFolders } from './folders.ts';
 import { ensureImageDisk } from './image-disk.ts';
 import { ensureKit } from './kit.ts';
-import { switchLinks } from './links.ts';
+import { createSwitchLinks } from './links.ts';
 import { ensureOwner } from './owner-process.ts';
-import { lookForQemu } from './health.ts';
+import { checkQemuHealth } from './health.ts';
 
 export interface VmEngineOptions {
   readonly host: Host;
@@ -36,7 +36,7 @@ export interface VmEngineOptions {
  */
 export async function openVmEngine({ host, containers, ...options }: VmEngineOptions): Promise<Engine> {
   let { accelerator } = options;
-  const folders = vmFolders(host);
+  const folders = getVmFolders(host);
   const socketPath = await ensureOwner(folders);
   const service = {
     revive: () => ensureOwner(folders),
@@ -47,7 +47,7 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
   const machines = createDockerEngine({ address: { socketPath }, kind: 'docker', service });
   const api = new DockerApi({ socketPath }, service);
   const cli = await writeCliWrapper(folders);
-  const lines = dockerLines(cli);
+  const lines = createDockerCommandLines(cli);
   const disks = new SharedWork<void>();
   /**
    * Tests KVM if that has not been done, first building the boot kit whose kernel the test needs. The result determines
@@ -72,7 +72,7 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
       };
     },
     health: async () => {
-      const { health } = await lookForQemu(host);
+      const { health } = await checkQemuHealth(host);
       if (health.state === 'ready') await ensureOwner(folders);
       return health;
     },
@@ -88,7 +88,7 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
         if (users.length > 0)
           throw new LabError('engine/conflict', `The image ${tag} is used by virtual machines: ${users.join(', ')}.`);
         await containers.remove(tag);
-        await rm(imageFolder(folders, tag), { recursive: true, force: true });
+        await rm(getImageDiskFolder(folders, tag), { recursive: true, force: true });
       },
     },
     networks: {
@@ -104,15 +104,15 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
         return machines.networks.create(spec, signal);
       },
     },
-    links: switchLinks(api, socketPath),
-    sidecars: noSidecars('Virtual machines'),
+    links: createSwitchLinks(api, socketPath),
+    sidecars: createUnsupportedSidecars('Virtual machines'),
     nodes: {
       ...machines.nodes,
       create: async ({ snapshot, ...requestedSpec }, signal) => {
-        const spec = { ...requestedSpec, hosts: hostsWithoutDns(requestedSpec) };
+        const spec = { ...requestedSpec, hosts: buildStaticHosts(requestedSpec) };
         // The owner process restores a node's volumes together with its disk.
         if (snapshot !== undefined) {
-          const image = savedImage({ lab: spec.lab, name: snapshot }, spec.node);
+          const image = getSavedImageTag({ lab: spec.lab, name: snapshot }, spec.node);
           return machines.nodes.create({ ...spec, image }, signal);
         }
         const buildDisk = (_onLine: unknown, abort: AbortSignal) =>
@@ -131,8 +131,8 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
         nodes: resources.nodes.map((node) => ({ ...node, timeoutFactor: service.timeoutFactor })),
       };
     },
-    look: async (id) => {
-      const node = await machines.look(id);
+    inspectNode: async (id) => {
+      const node = await machines.inspectNode(id);
       return node === null ? null : { ...node, timeoutFactor: service.timeoutFactor };
     },
     close: () => {
@@ -149,7 +149,7 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
  */
 async function writeCliWrapper({ state }: VmFolders): Promise<string> {
   const path = join(state, 'docker');
-  const script = `#!/bin/sh\nexec docker --host "unix://$(dirname "$0")/${socketName}" "$@"\n`;
+  const script = `#!/bin/sh\nexec docker --host "unix://$(dirname "$0")/${ownerSocketName}" "$@"\n`;
   const file = new StateFile(path, { mode: 0o700 });
   if ((await file.read()) !== script) await file.write(script);
   return path;

@@ -1,9 +1,9 @@
 import { LabError } from '../../../shared/errors.ts';
 import { captureLimits, type CaptureRequest } from '../../../shared/model/capture.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
-import type { Found, FoundNode } from '../../engines/found.ts';
+import type { FoundResources, FoundNode } from '../../engines/found-resources.ts';
 import { label } from '../../engines/labels.ts';
-import { unknownNode } from '../../lib/unknown.ts';
+import { unknownNode } from '../../lib/unknown-errors.ts';
 import type { TapPoint } from './taps/tap.ts';
 
 /** A node's network interface on which a packet capture listens, as it was when the capture began. */
@@ -16,7 +16,7 @@ export interface CapturePoint extends TapPoint {
 const maxFilterLength = 4000;
 
 /** Whether a node's interfaces are up. A paused node still receives packets. */
-export const hasNetwork = ({ state }: FoundNode): boolean => state === 'running' || state === 'paused';
+export const canReceivePackets = ({ state }: FoundNode): boolean => state === 'running' || state === 'paused';
 
 /**
  * Selects the interfaces that a capture request listens on. They are all in the lab's own networks, whatever else its
@@ -24,9 +24,9 @@ export const hasNetwork = ({ state }: FoundNode): boolean => state === 'running'
  * @returns the interfaces, and a sentence for each node that is left out
  * @throws LabError 'input/*' | 'node/not-running'
  */
-export function capturePointsOf(
+export function selectCapturePoints(
   lab: string,
-  found: Found,
+  found: FoundResources,
   request: CaptureRequest,
 ): { readonly points: readonly CapturePoint[]; readonly notes: readonly string[] } {
   checkRequest(request);
@@ -38,7 +38,7 @@ export function capturePointsOf(
   });
   const nodes =
     requestedNodes.length > 0 ? requestedNodes : found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
-  const points = nodes.filter(hasNetwork).flatMap((node) =>
+  const points = nodes.filter(canReceivePackets).flatMap((node) =>
     node.attached.flatMap(({ network: fullName }) => {
       const network = networks.get(fullName);
       return network === undefined ? [] : [{ node: node.node, network, found: node, fullName }];
@@ -46,11 +46,11 @@ export function capturePointsOf(
   );
   const absent = nodes.filter((node) => !points.some((point) => point.found === node));
   const describeAbsence = (node: FoundNode) =>
-    hasNetwork(node) ? `is not connected to ${request.network ?? 'a network of the lab'}` : `is ${node.state}`;
+    canReceivePackets(node) ? `is not connected to ${request.network ?? 'a network of the lab'}` : `is ${node.state}`;
   if (points.length === 0) {
     const [first] = absent;
     if (first === undefined) throw new LabError('node/not-running', `${lab} has no nodes.`);
-    const fix = hasNetwork(first)
+    const fix = canReceivePackets(first)
       ? `\`quorate reconnect ${lab} ${first.node}\``
       : `\`quorate start ${lab} ${first.node}\``;
     throw new LabError('node/not-running', absent.map((node) => `${node.node} ${describeAbsence(node)}.`).join(' '), {
@@ -79,7 +79,7 @@ function checkRequest({ nodes, link, filter = '' }: CaptureRequest): void {
 }
 
 /** Returns the requested network, or all of the lab's, as a map from the name in the engine to the role. */
-function selectNetworks(lab: string, found: Found, role: string | undefined): ReadonlyMap<string, string> {
+function selectNetworks(lab: string, found: FoundResources, role: string | undefined): ReadonlyMap<string, string> {
   const allNetworks = found.networks.map(({ name, labels }) => [name, labels[label.role] ?? name] as const);
   const chosen = allNetworks.filter((names) => role === undefined || names.includes(role));
   if (chosen.length > 0 || role === undefined) return new Map(chosen);
@@ -90,13 +90,13 @@ function selectNetworks(lab: string, found: Found, role: string | undefined): Re
 }
 
 /** Returns why nothing can be captured at a point any more, e.g. `node-1 has stopped`. Null if no reason is known. */
-export function lossOf(point: CapturePoint, current: Found): string | null {
+export function describeLostCapturePoint(point: CapturePoint, current: FoundResources): string | null {
   const { found: original, node: name } = point;
   const node = current.nodes.find((one) => one.node === name);
   if (node === undefined) return `${name} was removed`;
   if (node.id !== original.id) return `${name} was replaced`;
   if (node.state === 'unreachable') return null;
-  if (!hasNetwork(node)) return `${name} has stopped`;
+  if (!canReceivePackets(node)) return `${name} has stopped`;
   if (node.state === 'running' && original.state === 'running' && node.since !== original.since)
     return `${name} was restarted`;
   const isAttached = node.attached.some(({ network }) => network === point.fullName);

@@ -4,15 +4,15 @@ import type {
   CaptureEnd,
   CaptureRequest,
   CaptureView,
-  FilePart,
+  PcapChunk,
   PacketRow,
-  Sequence,
+  SequenceDiagram,
 } from '../../../shared/model/capture.ts';
-import { pcapHeader, pcapRecords } from '../../lib/pcap.ts';
+import { buildPcapHeader, buildPcapRecords } from '../../lib/pcap.ts';
 import type { Capture } from './capture.ts';
-import { Decoder } from './decode/decoder.ts';
-import type { SeenMessage } from './decode/tcp-flow.ts';
-import { sequenceOf } from './sequence.ts';
+import { PacketDecoder } from './decode/decoder.ts';
+import type { CapturedMessage } from './decode/tcp-flow.ts';
+import { buildSequenceDiagram } from './sequence.ts';
 
 /** The approximate number of bytes of the pcap file in one response. */
 const chunkBytes = 2 ** 20;
@@ -28,10 +28,10 @@ export class CaptureStore {
   readonly startedAt = Date.now();
   /** Resolves when the capture has ended and all its packets have been read. */
   readonly ended: Promise<void>;
-  readonly #fileChunks: Buffer[] = [pcapHeader()];
+  readonly #fileChunks: Buffer[] = [buildPcapHeader()];
   readonly #rows: PacketRow[] = [];
-  readonly #messages = new Map<string, SeenMessage[]>();
-  readonly #decoder: Decoder;
+  readonly #messages = new Map<string, CapturedMessage[]>();
+  readonly #decoder: PacketDecoder;
   #end: CaptureEnd | null = null;
   #revision = 0;
 
@@ -41,7 +41,7 @@ export class CaptureStore {
     private readonly about: { readonly request: CaptureRequest; readonly notes: readonly string[] },
     private readonly onChange: () => void,
   ) {
-    this.#decoder = new Decoder(capture.facts);
+    this.#decoder = new PacketDecoder(capture.facts);
     this.ended = this.#read()
       .catch((thrown: unknown): CaptureEnd => ({ reason: 'failed', text: toWireError(thrown).message, dropped: null }))
       .then((end) => {
@@ -52,7 +52,7 @@ export class CaptureStore {
 
   async #read(): Promise<CaptureEnd> {
     for await (const batch of this.capture.batches()) {
-      this.#fileChunks.push(pcapRecords(batch));
+      this.#fileChunks.push(buildPcapRecords(batch));
       for (const packet of batch) {
         const { row, messages } = this.#decoder.push(packet);
         this.#rows.push(row);
@@ -63,7 +63,7 @@ export class CaptureStore {
     return this.capture.stop();
   }
 
-  #addMessage(message: SeenMessage): void {
+  #addMessage(message: CapturedMessage): void {
     const { service, micros } = message.origin;
     const serviceMessages = this.#messages.get(service) ?? [];
     this.#messages.set(service, serviceMessages);
@@ -97,15 +97,15 @@ export class CaptureStore {
     return this.#rows.slice(from, from + count);
   }
 
-  sequence(service: string, shown: Parameters<typeof sequenceOf>[2]): Sequence {
-    return sequenceOf(this.#messages.get(service) ?? [], this.capture.cuts, shown);
+  sequence(service: string, shown: Parameters<typeof buildSequenceDiagram>[2]): SequenceDiagram {
+    return buildSequenceDiagram(this.#messages.get(service) ?? [], this.capture.cuts, shown);
   }
 
   /**
    * Returns the next part of the pcap file, which ends at a packet boundary.
    * @param from 0, or `next` of the previous part
    */
-  file(from: number): FilePart {
+  file(from: number): PcapChunk {
     let [to, sizeBytes] = [from, 0];
     while (to < this.#fileChunks.length && sizeBytes < chunkBytes) sizeBytes += this.#fileChunks[to++]?.length ?? 0;
     const base64 = Buffer.concat(this.#fileChunks.slice(from, to)).toString('base64');

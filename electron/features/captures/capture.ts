@@ -1,22 +1,22 @@
 import { setImmediate } from 'node:timers/promises';
 import { toWireError } from '../../../shared/errors.ts';
 import { captureLimits, type CaptureEnd, type CaptureRequest } from '../../../shared/model/capture.ts';
-import { byteSize } from '../../../shared/text/capture-words.ts';
+import { formatByteSize } from '../../../shared/text/capture-text.ts';
 import { pcapSizes } from '../../lib/pcap.ts';
-import type { Cuts } from './cuts.ts';
-import { endsOf, type LabFacts } from './decode/decoder.ts';
-import { readHeaders } from './decode/headers.ts';
-import type { LabLooks } from './lab-looks.ts';
-import { takeOldest } from './taps/merge.ts';
-import { Sightings } from './taps/sightings.ts';
+import type { CutHistory } from './cut-history.ts';
+import { resolveFrameEndpoints, type CaptureLabFacts } from './decode/decoder.ts';
+import { parseFrameHeaders } from './decode/headers.ts';
+import type { CaptureLabPoller } from './capture-lab-poller.ts';
+import { takeOldestPackets } from './taps/merge.ts';
+import { FrameDeduplicator } from './taps/frame-deduplicator.ts';
 import type { Packet, Tap } from './taps/tap.ts';
 
-export interface CaptureParts {
+export interface RunningCaptureDependencies {
   readonly request: CaptureRequest;
-  readonly facts: LabFacts;
+  readonly facts: CaptureLabFacts;
   /** One tap for each interface, already listening. */
   readonly taps: readonly Tap[];
-  readonly looks: LabLooks;
+  readonly looks: CaptureLabPoller;
   /** Resolves when a tap has new packets or has ended, or after the timeout. */
   readonly changed: (timeoutMs: number) => Promise<void>;
   readonly onNote: (text: string) => void;
@@ -29,21 +29,21 @@ type EndCause = Omit<CaptureEnd, 'dropped'>;
  * duplicates that two nodes saw, and ends at the limit of time, size or packets.
  */
 export class Capture {
-  readonly facts: LabFacts;
-  readonly cuts: Cuts;
+  readonly facts: CaptureLabFacts;
+  readonly cuts: CutHistory;
   #packets = 0;
   #bytes: number = pcapSizes.header;
   #isFull = false;
   #cause: EndCause | null = null;
   #ending: Promise<CaptureEnd> | null = null;
   readonly #timer: NodeJS.Timeout;
-  readonly #sightings: Sightings | null;
+  readonly #sightings: FrameDeduplicator | null;
 
-  constructor(private readonly parts: CaptureParts) {
+  constructor(private readonly parts: RunningCaptureDependencies) {
     const { request, taps, looks, onNote } = parts;
     this.facts = parts.facts;
     this.cuts = looks.cuts;
-    this.#sightings = new Set(taps.map(({ point }) => point.node)).size > 1 ? new Sightings() : null;
+    this.#sightings = new Set(taps.map(({ point }) => point.node)).size > 1 ? new FrameDeduplicator() : null;
     const { seconds = captureLimits.seconds.usual } = request;
     const atLimit = () => this.#end({ reason: 'limit', text: `The time limit of ${seconds} s was reached.` });
     this.#timer = setTimeout(atLimit, seconds * 1000);
@@ -98,7 +98,7 @@ export class Capture {
     try {
       while (!this.#isFull) {
         const isLast = this.#cause !== null && taps.every(({ hasEnded }) => hasEnded);
-        const { packets, dueIn } = takeOldest(taps, performance.now());
+        const { packets, dueIn } = takeOldestPackets(taps, performance.now());
         const batch = packets.filter((packet) => this.#isWanted(packet) && this.#countIfFits(packet));
         if (batch.length > 0) yield batch;
         if (dueIn === null && isLast) return;
@@ -115,7 +115,7 @@ export class Capture {
   #isWanted(packet: Packet): boolean {
     const { request, facts, looks } = this.parts;
     if (request.link === true) {
-      const { from, to } = endsOf(readHeaders(packet.bytes), facts.nodeAt);
+      const { from, to } = resolveFrameEndpoints(parseFrameHeaders(packet.bytes), facts.nodeAt);
       const nodes = request.nodes.length > 0 ? request.nodes : looks.nodes;
       if (from === to || !nodes.includes(from) || !nodes.includes(to)) return false;
     }
@@ -131,7 +131,7 @@ export class Capture {
     this.#isFull = !fits || this.#packets === packets;
     const limitText = fits
       ? `limit of ${packets} ${packets === 1 ? 'packet' : 'packets'}`
-      : `size limit of ${byteSize(bytes)}`;
+      : `size limit of ${formatByteSize(bytes)}`;
     if (this.#isFull) this.#end({ reason: 'limit', text: `The ${limitText} was reached.` });
     return fits;
   }

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { CaptureState } from '../../../shared/model/capture.ts';
-import { capturedLab } from '../../../test/fakes/captures/captured-lab.ts';
+import { createCaptureFixture } from '../../../test/fakes/captures/captured-lab.ts';
 import { udpFrame } from '../../../test/fakes/captures/frames.ts';
 import { PcapReader } from '../../lib/pcap.ts';
 import { Captures } from './captures.ts';
@@ -8,7 +8,7 @@ import { Captures } from './captures.ts';
 const { signal } = new AbortController();
 
 async function started(keep?: () => Promise<void>) {
-  const lab = await capturedLab();
+  const lab = await createCaptureFixture();
   const captures = new Captures(lab.open, keep);
   const states: CaptureState[] = [];
   captures.watch('a', (state) => states.push(state));
@@ -24,9 +24,9 @@ it('gives rows by their index, and the file in parts', async () => {
   }
   await captures.stop('a');
   expect(now()).toMatchObject({ end: { reason: 'stopped' }, conversations: [{ from: 'node-1', packets: 40 }] });
-  expect(captures.need(id).rows(38, 5)).toMatchObject([{ number: 39 }, { number: 40 }]);
-  const first = captures.need(id).file(0);
-  const second = captures.need(id).file(first.next ?? 0);
+  expect(captures.require(id).rows(38, 5)).toMatchObject([{ number: 39 }, { number: 40 }]);
+  const first = captures.require(id).file(0);
+  const second = captures.require(id).file(first.next ?? 0);
   const file = Buffer.concat([first, second].map(({ base64 }) => Buffer.from(base64, 'base64')));
   expect([new PcapReader().push(file).length, file.length, second.next]).toEqual([40, now()?.bytes, null]);
 });
@@ -38,7 +38,7 @@ it('keeps the last capture if a new one fails, and replaces it once if the butto
   const twice = await Promise.allSettled([1, 2].map(() => captures.start('a', { nodes: ['node-2'] }, signal)));
   expect(twice).toMatchObject([{ status: 'fulfilled' }, { reason: { code: 'lab/busy' } }]);
   expect(await lab.engine.sidecars.list('a')).toEqual([expect.stringContaining('node-2')]);
-  expect(() => captures.need(id)).toThrow('replaced');
+  expect(() => captures.require(id)).toThrow('replaced');
   await captures.close();
   expect([now(), await lab.engine.sidecars.list('a')]).toEqual([null, []]);
 });

@@ -109,7 +109,7 @@ export class Captures {
   }
 
   /** Returns the capture with this id. @throws LabError 'input/unknown' if it was replaced or discarded */
-  need(id: string): CaptureStore {
+  require(id: string): CaptureStore {
     const store = [...this.#byLab.values()].find((one) => one.id === id);
     if (store === undefined)
       throw new LabError('input/unknown', 'This capture was replaced or closed.', { field: 'id' });

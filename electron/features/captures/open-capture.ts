@@ -3,28 +3,28 @@ import { captureLimits, type CaptureRequest } from '../../../shared/model/captur
 import type { Engine, Engines } from '../../engines/engine.ts';
 import { netImage, type Images } from '../../engines/images/images.ts';
 import type { Labs } from '../../core/labs/labs.ts';
-import { requestOf } from '../../core/labs/request-of.ts';
+import { readLabRequest } from '../../core/labs/read-lab-request.ts';
 import { deferred } from '../../lib/deferred.ts';
 import { withFallback, withTimeout } from '../../lib/with-timeout.ts';
 import type { Recipe } from '../../core/recipes/recipe.ts';
 import { Capture } from './capture.ts';
-import { LabLooks } from './lab-looks.ts';
-import { capturePointsOf, type CapturePoint } from './capture-points.ts';
-import { switchSource } from './taps/switch-source.ts';
+import { CaptureLabPoller } from './capture-lab-poller.ts';
+import { selectCapturePoints, type CapturePoint } from './capture-points.ts';
+import { createSwitchTapSource } from './taps/switch-source.ts';
 import { Tap, type TapSource } from './taps/tap.ts';
-import { tcpdumpCommand } from './taps/tcpdump.ts';
-import { knownRecipeOf, type Catalogue } from '../../core/recipes/catalogue.ts';
+import { buildTcpdumpCommand } from './taps/tcpdump.ts';
+import { findLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 
-export interface CaptureDeps {
-  readonly engine: Pick<Engines, 'of'>;
+export interface CaptureDependencies {
+  readonly engine: Pick<Engines, 'getForLab'>;
   readonly labs: Pick<Labs, 'find'>;
   readonly images: Pick<Images, 'ensure'>;
   readonly recipes: Catalogue<Pick<Recipe, 'ports' | 'version'>>;
   /** The interval between two polls of the lab. Default: 1000. */
-  readonly lookPause?: number;
+  readonly pollIntervalMs?: number;
 }
 
-export interface CaptureWork {
+export interface CaptureStartOptions {
   /** Cancels only the start, not the running capture. */
   readonly signal: AbortSignal;
   /** Receives the output of the capture image's build, if it has to be built. */
@@ -37,7 +37,7 @@ export interface CaptureWork {
  * Starts a packet capture in a lab, and resolves when it listens on all interfaces. If that fails, nothing is left
  * running.
  */
-export type OpenCapture = (lab: string, request: CaptureRequest, work: CaptureWork) => Promise<Capture>;
+export type OpenCapture = (lab: string, request: CaptureRequest, work: CaptureStartOptions) => Promise<Capture>;
 
 /** The time for tcpdump to start listening. Its own timeout is this much longer than the requested duration. */
 const startTimeoutSeconds = 120;
@@ -47,15 +47,15 @@ const startTimeoutSeconds = 120;
  * @throws LabError 'input/*' | 'node/not-running' | 'command/*' | 'image/*' | 'engine/*' | 'cancelled'
  */
 export async function openCapture(
-  deps: CaptureDeps,
+  deps: CaptureDependencies,
   ...[lab, request, work]: Parameters<OpenCapture>
 ): Promise<Capture> {
   const find = () => deps.labs.find(lab);
   const found = await find();
-  const { points, notes } = capturePointsOf(lab, found, request);
-  const deployed = requestOf(lab, found);
-  const ports = knownRecipeOf(deps.recipes, deployed, found)?.ports?.(deployed) ?? [];
-  const openSource = await createSourceOpener(await deps.engine.of(lab), deps, request, work);
+  const { points, notes } = selectCapturePoints(lab, found, request);
+  const deployed = readLabRequest(lab, found);
+  const ports = findLabRecipe(deps.recipes, deployed, found)?.ports?.(deployed) ?? [];
+  const openSource = await createSourceOpener(await deps.engine.getForLab(lab), deps, request, work);
   let wake = () => {};
   const started = await Promise.allSettled(
     points.map(
@@ -71,13 +71,20 @@ export async function openCapture(
     throw error;
   }
   for (const note of notes) work.onNote(note);
-  const looks = new LabLooks({ lab, find, points, pause: deps.lookPause ?? 1000 }, found);
+  const looks = new CaptureLabPoller({ lab, find, points, intervalMs: deps.pollIntervalMs ?? 1000 }, found);
   const changed = async (timeoutMs: number) => {
     const woken = deferred();
     wake = () => woken.resolve();
     await withFallback(woken.promise, timeoutMs, undefined);
   };
-  return new Capture({ request, facts: { nodeAt: looks.nodeAt, ports }, taps, looks, changed, onNote: work.onNote });
+  return new Capture({
+    request,
+    facts: { nodeAt: looks.findNodeByAddress, ports },
+    taps,
+    looks,
+    changed,
+    onNote: work.onNote,
+  });
 }
 
 /**
@@ -86,20 +93,20 @@ export async function openCapture(
  */
 async function createSourceOpener(
   engine: Engine,
-  { images }: CaptureDeps,
+  { images }: CaptureDependencies,
   { filter = '', seconds = captureLimits.seconds.usual }: CaptureRequest,
-  { onProgress = () => {}, signal }: CaptureWork,
+  { onProgress = () => {}, signal }: CaptureStartOptions,
 ): Promise<(point: CapturePoint) => Promise<TapSource>> {
   if (engine.traits.hasSidecars !== true)
     return async ({ node, fullName }) => {
       const stream = await engine.networks.tap?.(fullName, node);
-      if (stream !== undefined && filter.trim() === '') return switchSource(stream);
+      if (stream !== undefined && filter.trim() === '') return createSwitchTapSource(stream);
       stream?.destroy();
       throw stream === undefined ? noCaptures() : noFilters();
     };
   const image = await images.ensure(netImage, onProgress, signal, engine);
   return ({ found: node, fullName }) => {
-    const command = tcpdumpCommand(
+    const command = buildTcpdumpCommand(
       node.macs?.[fullName] ?? 'unknown',
       Math.ceil(seconds) + startTimeoutSeconds,
       filter,
@@ -136,9 +143,9 @@ async function waitUntilListening(taps: readonly Tap[], signal: AbortSignal): Pr
  * Turns the output of a tcpdump that failed to start into an error. tcpdump opens the interface first, and names it in
  * errors about that. All its later errors before it listens are about the filter.
  */
-function createStartError({ complaint, point }: Tap): LabError {
-  const isFilter = complaint.startsWith('tcpdump: ') && !/^tcpdump: (\S+: |Couldn't )/.test(complaint);
-  if (!isFilter) return new LabError('command/failed', `Cannot capture on ${point.node}.`, { detail: complaint });
+function createStartError({ errorOutput, point }: Tap): LabError {
+  const isFilter = errorOutput.startsWith('tcpdump: ') && !/^tcpdump: (\S+: |Couldn't )/.test(errorOutput);
+  if (!isFilter) return new LabError('command/failed', `Cannot capture on ${point.node}.`, { detail: errorOutput });
   const fix = 'Filters are those of `man pcap-filter`, e.g. `tcp port 22` or `not arp`.';
-  return new LabError('input/invalid', complaint, { field: 'filter', fix });
+  return new LabError('input/invalid', errorOutput, { field: 'filter', fix });
 }

@@ -1,7 +1,7 @@
-import type { FoldRow, MessageRow, Sequence } from '../../../shared/model/capture.ts';
+import type { FoldRow, MessageRow, SequenceDiagram } from '../../../shared/model/capture.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
-import type { Cuts } from './cuts.ts';
-import type { SeenMessage } from './decode/tcp-flow.ts';
+import type { CutHistory } from './cut-history.ts';
+import type { CapturedMessage } from './decode/tcp-flow.ts';
 
 /** TCP recovers from a single lost segment sooner than this. */
 const stuckMicros = 500_000;
@@ -12,8 +12,8 @@ const stuckMicros = 500_000;
  * retransmission has arrived, even during a cut.
  */
 function classifyDelivery(
-  { origin, resentMicros, ackedMicros }: SeenMessage,
-  cuts: Pick<Cuts, 'covers'>,
+  { origin, resentMicros, ackedMicros }: CapturedMessage,
+  cuts: Pick<CutHistory, 'covers'>,
 ): MessageRow['fate'] {
   if (resentMicros === null && ackedMicros !== null) return null;
   const covered = cuts.covers(origin);
@@ -28,11 +28,11 @@ function classifyDelivery(
  * @param options `folds`: consecutive routine messages share a row, unless they were lost or announce a new role.
  *   `from`: the index of the first row, by default that of the last `count` rows
  */
-export function sequenceOf(
-  messages: readonly SeenMessage[],
-  cuts: Pick<Cuts, 'covers'>,
+export function buildSequenceDiagram(
+  messages: readonly CapturedMessage[],
+  cuts: Pick<CutHistory, 'covers'>,
   options: { readonly folds: boolean; readonly count: number; readonly from?: number | undefined },
-): Sequence {
+): SequenceDiagram {
   const rows: (MessageRow | FoldRow)[] = [];
   const roles = new Map<string, MessageRow['role']>();
   for (const seen of messages) {

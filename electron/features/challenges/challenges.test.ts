@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
-import type { Handlers } from '../../lib/rpc/door.ts';
-import { Challenges, type ChallengeParts } from './challenges.ts';
-import { concealing } from './conceal.ts';
+import type { RpcHandlers } from '../../lib/rpc/handlers.ts';
+import { Challenges, type ChallengeDependencies } from './challenges.ts';
+import { withChallengeConcealment } from './conceal.ts';
 
 it('destroys a lab although its commands cannot be read, and its result cannot be stored', async () => {
   const [unreachable, full] = [new Error('no response'), new Error('disk full')];
@@ -11,9 +11,12 @@ it('destroys a lab although its commands cannot be read, and its result cannot b
     engine: { list: () => Promise.reject(unreachable) },
     history: { read: () => Promise.resolve({ entries: [] }) },
     results: { keep: () => Promise.reject(full), notStored },
-  } as unknown as ChallengeParts);
-  const open = { calls: { 'lab.destroy': () => Promise.resolve({ runId: 'a' }) }, topics: {} } as unknown as Handlers;
-  const { calls } = concealing(open, challenges);
+  } as unknown as ChallengeDependencies);
+  const open = {
+    calls: { 'lab.destroy': () => Promise.resolve({ runId: 'a' }) },
+    topics: {},
+  } as unknown as RpcHandlers;
+  const { calls } = withChallengeConcealment(open, challenges);
   expect(await calls['lab.destroy']({ lab: 'quiz' }, new AbortController().signal)).toEqual({ runId: 'a' });
   expect(notStored.mock.calls).toEqual([[unreachable], [full]]);
 });

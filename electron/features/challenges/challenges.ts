@@ -6,34 +6,34 @@ import {
   type ChallengeView,
 } from '../../../shared/model/challenge.ts';
 import type { Engines } from '../../engines/engine.ts';
-import { thisProcess } from '../../lib/is-alive.ts';
+import { thisProcess } from '../../lib/process-liveness.ts';
 import type { RecipeStore } from '../../core/recipe-folders/recipe-store.ts';
-import { recipeOf } from '../../core/recipes/catalogue.ts';
+import { getLabRecipe } from '../../core/recipes/catalogue.ts';
 import { readRequest } from '../../core/requests/request.ts';
-import type { History } from '../../core/runs/history/history.ts';
+import type { CommandHistory } from '../../core/runs/history/history.ts';
 import type { ResultLines } from '../../lib/state/result-lines.ts';
-import { keptCommand } from '../terminals/command-event.ts';
-import { typedSince } from '../terminals/shell-history.ts';
-import { backendOf } from '../trials/scripted/backend-of.ts';
-import { finished, type Backend } from '../trials/scripted/backend.ts';
-import { shapeOf } from '../trials/scripted/shape.ts';
+import { redactCommand } from '../terminals/command-event.ts';
+import { readCommandsTypedSince } from '../terminals/shell-history.ts';
+import { createRecipeTestBackend } from '../trials/scripted/create-backend.ts';
+import { waitForRunSteps, type RecipeTestBackend } from '../trials/scripted/backend.ts';
+import { getLabShape } from '../trials/scripted/lab-shape.ts';
 import { TestedLab } from '../trials/scripted/tested-lab.ts';
 import type { Results } from '../trials/results.ts';
-import { check, goalsOf } from './check.ts';
-import { choose, taskKey, tasksOf, type Task } from './choose.ts';
-import { withRepairsNow, withWarning } from './later-hints.ts';
-import { withTyped, type ChallengeRecord } from './record.ts';
-import { stage, withoutEffect } from './stage.ts';
-import { ChallengeStore, notReady } from './store.ts';
-import { subjectOf, type Subject } from './subject.ts';
-import { conceals, isStarting, resultOf, viewOf } from './view.ts';
+import { checkChallengeGoals, buildChallengeGoals } from './check.ts';
+import { chooseChallenge, getTaskKey, listChallengeTasks, type ChallengeTask } from './choose.ts';
+import { refreshRepairHints, awaitWarningHints } from './later-hints.ts';
+import { addTypedCommands, type ChallengeRecord } from './record.ts';
+import { stageChallenge, createNoEffectError } from './stage.ts';
+import { ChallengeStore, createChallengeNotReadyError } from './store.ts';
+import { findChallengeRecipe, type ChallengeRecipe } from './challenge-recipe.ts';
+import { needsConcealment, isChallengeStarting, buildChallengeResult, buildChallengeView } from './view.ts';
 
-export interface ChallengeParts extends Pick<Backend, 'client' | 'openTrials'> {
+export interface ChallengeDependencies extends Pick<RecipeTestBackend, 'client' | 'openTrials'> {
   readonly engine: Engines;
   readonly recipes: RecipeStore;
   readonly records: ResultLines<ChallengeRecord>;
   readonly results: Results;
-  readonly history: Pick<History, 'read'>;
+  readonly history: Pick<CommandHistory, 'read'>;
   /** Calls {@link Challenges.waitUntilNoticed} in a process that outlives this one. */
   readonly noticeLater: (lab: string) => Promise<void>;
 }
@@ -50,29 +50,29 @@ export class Challenges {
   readonly #starting = new Set<Promise<void>>();
   readonly #store: ChallengeStore;
 
-  constructor(private readonly parts: ChallengeParts) {
+  constructor(private readonly parts: ChallengeDependencies) {
     this.#store = new ChallengeStore(parts.records);
   }
 
   list(): readonly ChallengeOffer[] {
     const { recipes } = this.parts;
     return recipes.values().flatMap((recipe) => {
-      const { easy, medium, hard } = tasksOf(subjectOf(recipes, recipe)?.troubles ?? []);
+      const { easy, medium, hard } = listChallengeTasks(findChallengeRecipe(recipes, recipe)?.troubles ?? []);
       const counts = { easy: easy.length, medium: medium.length, hard: hard.length };
       return easy.length + medium.length === 0 ? [] : { recipe: recipe.info.kind, title: recipe.info.title, counts };
     });
   }
 
   /** Returns a lab's challenge, or null if it has none. */
-  of(lab: string): ChallengeView | null {
+  find(lab: string): ChallengeView | null {
     const record = this.#store.find(lab);
-    return record === undefined ? null : viewOf(record);
+    return record === undefined ? null : buildChallengeView(record);
   }
 
   /** Whether a lab's status is currently hidden from the learner. */
-  conceals(lab: string): boolean {
+  isConcealed(lab: string): boolean {
     const record = this.#store.find(lab);
-    return record !== undefined && conceals(record);
+    return record !== undefined && needsConcealment(record);
   }
 
   /** See {@link ChallengeStore.onChange}. */
@@ -91,19 +91,19 @@ export class Challenges {
   }: ChallengeInput): Promise<StartedChallenge> {
     const { client, recipes, records, results } = this.parts;
     const { recipe, recipeVersion } = readRequest(deployInput, { recipes, taken: [] });
-    const subject = subjectOf(recipes, recipeOf(recipes, { recipe, recipeVersion }));
+    const subject = findChallengeRecipe(recipes, getLabRecipe(recipes, { recipe, recipeVersion }));
     const solved = results.lines.challenge.list().filter((one) => one.recipe === recipe && one.outcome === 'solved');
-    const { level, seed, tasks } = choose(
+    const { level, seed, tasks } = chooseChallenge(
       recipe,
       subject?.troubles ?? [],
       { level: requestedLevel, seed: requestedSeed },
-      new Set(solved.map(({ causes }) => taskKey(causes))),
+      new Set(solved.map(({ causes }) => getTaskKey(causes))),
     );
     if (subject === null) throw new LabError('internal', `${recipe} has challenges, but no client.`);
     const [[{ nodes, settings }]] = tasks;
     const { lab, runId } = await client.call('lab.deploy', {
       ...deployInput,
-      ...shapeOf(subject.tested, nodes, settings),
+      ...getLabShape(subject.tested, nodes, settings),
     });
     await records.add({
       lab,
@@ -125,7 +125,7 @@ export class Challenges {
       typed: [],
     });
     const starting = this.#setUp(subject, { lab, runId }, tasks)
-      .catch((error: unknown) => results.notStored(error))
+      .catch((error: unknown) => results.reportStoreFailure(error))
       .finally(() => this.#starting.delete(starting));
     this.#starting.add(starting);
     return { lab, runId };
@@ -135,10 +135,10 @@ export class Challenges {
    * Replaces the lab with a new one that has the same challenge.
    * @throws LabError 'input/*' | 'engine/*' | 'lab/busy'
    */
-  async again(lab: string, signal: AbortSignal): Promise<StartedChallenge> {
+  async restart(lab: string, signal: AbortSignal): Promise<StartedChallenge> {
     const { client, engine } = this.parts;
-    const record = this.#store.need(lab);
-    if (isStarting(record)) throw notReady(record);
+    const record = this.#store.require(lab);
+    if (isChallengeStarting(record)) throw createChallengeNotReadyError(record);
     const { recipe, recipeVersion, on, level, seed } = record;
     const request = { recipe, ...(recipeVersion && { recipeVersion }), ...(on && { on }) };
     await client.call('lab.check', request);
@@ -150,9 +150,9 @@ export class Challenges {
       });
     const found = await engine.list(lab);
     if (found.nodes.length + found.networks.length > 0) {
-      await this.keepTyped(lab);
+      await this.storeTypedCommands(lab);
       const { runId } = await client.call('lab.destroy', { lab });
-      await finished(backendOf(null, this.parts), runId, signal);
+      await waitForRunSteps(createRecipeTestBackend(null, this.parts), runId, signal);
     }
     await this.leave(lab);
     return this.start({ ...request, name: lab, level, seed }).catch((cause: unknown) => {
@@ -167,22 +167,23 @@ export class Challenges {
   /**
    * Waits until Quorate has detected the staged trouble, if it has not yet. Otherwise a check could pass only because
    * nothing has been noticed so far.
-   * @throws LabError as {@link check}
+   * @throws LabError as {@link checkChallengeGoals}
    */
-  async notice(lab: string, signal: AbortSignal): Promise<void> {
-    const record = this.#store.needSetUp(lab);
+  async waitUntilNoticed(lab: string, signal: AbortSignal): Promise<void> {
+    const record = this.#store.requireSetUp(lab);
     const { setUp } = record;
     if (setUp.noticeBy === undefined) return;
     const isSameStaging = (stored = this.#store.find(lab)) => stored?.setUp?.noticeBy === setUp.noticeBy;
     const noticedSetUp = await this.#withTestedLab(record, signal, (subject, tested) =>
-      withWarning(subject, tested, setUp, isSameStaging),
+      awaitWarningHints(subject, tested, setUp, isSameStaging),
     );
-    if (noticedSetUp === null) await this.keepTyped(lab);
+    if (noticedSetUp === null) await this.storeTypedCommands(lab);
     await this.#store.update(record, (stored) => {
       if (!isSameStaging(stored)) return stored;
       // No warning appeared. That only means the trouble had no effect if the learner has done nothing, since they can
       // repair it before the warning comes.
-      if (noticedSetUp === null && stored.typed.length === 0) return { ...stored, ...toFailedState(withoutEffect()) };
+      if (noticedSetUp === null && stored.typed.length === 0)
+        return { ...stored, ...toFailedState(createNoEffectError()) };
       return { ...stored, setUp: { ...(noticedSetUp ?? setUp), noticeBy: undefined } };
     });
   }
@@ -192,9 +193,11 @@ export class Challenges {
    * @throws LabError 'input/*' if the lab has no challenge that is set up; 'engine/*'
    */
   async check(lab: string, signal: AbortSignal): Promise<ChallengeView> {
-    await this.notice(lab, signal);
-    const record = this.#store.needSetUp(lab);
-    const goals = await this.#withTestedLab(record, signal, (subject, tested) => check(subject, tested, record.setUp));
+    await this.waitUntilNoticed(lab, signal);
+    const record = this.#store.requireSetUp(lab);
+    const goals = await this.#withTestedLab(record, signal, (subject, tested) =>
+      checkChallengeGoals(subject, tested, record.setUp),
+    );
     await this.#store.update(record, (stored) => ({
       ...stored,
       goals,
@@ -202,31 +205,33 @@ export class Challenges {
       checkedAt: Date.now(),
     }));
     if (goals.every(({ isMet }) => isMet === true)) await this.#end(lab, 'solved');
-    return viewOf(this.#store.need(lab));
+    return buildChallengeView(this.#store.require(lab));
   }
 
   /**
    * Reveals the next hint. The last one has the repairs for the lab's current state.
-   * @throws LabError as {@link check}
+   * @throws LabError as {@link checkChallengeGoals}
    */
   async hint(lab: string, signal: AbortSignal): Promise<ChallengeView> {
-    if (this.#store.need(lab).hints > 0) await this.notice(lab, signal);
-    const record = this.#store.needSetUp(lab);
+    if (this.#store.require(lab).hints > 0) await this.waitUntilNoticed(lab, signal);
+    const record = this.#store.requireSetUp(lab);
     const hints = Math.min(record.hints + 1, hintKinds.length);
     const isLast = hints === hintKinds.length && record.state === 'running';
     const setUp = isLast
-      ? await this.#withTestedLab(record, signal, (subject, tested) => withRepairsNow(subject, tested, record.setUp))
+      ? await this.#withTestedLab(record, signal, (subject, tested) =>
+          refreshRepairHints(subject, tested, record.setUp),
+        )
       : null;
     await this.#store.update(record, (stored) => ({ ...stored, hints, setUp: setUp ?? stored.setUp }));
-    return viewOf(this.#store.need(lab));
+    return buildChallengeView(this.#store.require(lab));
   }
 
-  /** Ends the challenge unsolved. @throws LabError as {@link check} */
+  /** Ends the challenge unsolved. @throws LabError as {@link checkChallengeGoals} */
   async giveUp(lab: string, signal: AbortSignal): Promise<ChallengeView> {
-    await this.notice(lab, signal);
-    this.#store.needSetUp(lab);
+    await this.waitUntilNoticed(lab, signal);
+    this.#store.requireSetUp(lab);
     await this.#end(lab, 'given-up');
-    return viewOf(this.#store.need(lab));
+    return buildChallengeView(this.#store.require(lab));
   }
 
   /**
@@ -236,34 +241,35 @@ export class Challenges {
     const { records, results } = this.parts;
     const record = this.#store.find(lab);
     if (record === undefined) return;
-    if (record.state === 'running') await results.keep('challenge', resultOf(record, 'left'), { typed: record.typed });
+    if (record.state === 'running')
+      await results.store('challenge', buildChallengeResult(record, 'left'), { typed: record.typed });
     await records.remove(lab);
   }
 
   /** Like {@link leave}, but reports a failure instead of throwing, so that it cannot stop a destroy or a deploy. */
   leaveOrReport(lab: string): Promise<void> {
-    return this.leave(lab).catch((error: unknown) => this.parts.results.notStored(error));
+    return this.leave(lab).catch((error: unknown) => this.parts.results.reportStoreFailure(error));
   }
 
   /**
    * Stores the learner's shell commands and actions so far, since a shell's history is removed with its node. A failure
    * is reported, not thrown.
    */
-  keepTyped(lab: string): Promise<void> {
-    return this.#storeTypedCommands(lab).catch((error: unknown) => this.parts.results.notStored(error));
+  storeTypedCommands(lab: string): Promise<void> {
+    return this.#storeTypedCommands(lab).catch((error: unknown) => this.parts.results.reportStoreFailure(error));
   }
 
   async #storeTypedCommands(lab: string): Promise<void> {
     const { engine, history } = this.parts;
     const record = this.#store.find(lab);
     if (record?.state !== 'running') return;
-    const [typed, { entries }] = await Promise.all([typedSince(engine, lab, record.at), history.read(lab)]);
+    const [typed, { entries }] = await Promise.all([readCommandsTypedSince(engine, lab, record.at), history.read(lab)]);
     const changes = entries.filter(({ startedAt }) => startedAt >= record.at);
     const newEntries = [
-      ...typed.map((one) => ({ ...one, text: keptCommand(one.text) })),
+      ...typed.map((one) => ({ ...one, text: redactCommand(one.text) })),
       ...changes.map(({ startedAt, title }) => ({ at: startedAt, node: null, text: title })),
     ];
-    await this.#store.update(record, (stored) => withTyped(stored, newEntries));
+    await this.#store.update(record, (stored) => addTypedCommands(stored, newEntries));
   }
 
   /** Cancels the challenges that are still being set up, and waits for them. */
@@ -272,21 +278,27 @@ export class Challenges {
     await Promise.all(this.#starting);
   }
 
-  async #setUp(subject: Subject, { lab, runId }: StartedChallenge, tasks: readonly Task[]): Promise<void> {
+  async #setUp(
+    subject: ChallengeRecipe,
+    { lab, runId }: StartedChallenge,
+    tasks: readonly ChallengeTask[],
+  ): Promise<void> {
     const { signal } = this.#closing;
-    const record = this.#store.need(lab);
+    const record = this.#store.require(lab);
     const change = (to: Partial<ChallengeRecord>) => this.#store.update(record, (stored) => ({ ...stored, ...to }));
-    const backend = backendOf(subject.file, this.parts);
+    const backend = createRecipeTestBackend(subject.file, this.parts);
     // Ignore the error of a failed deploy: its run shows the cause, and what can be done.
-    const isDeployed = await finished(backend, runId, signal).then(
+    const isDeployed = await waitForRunSteps(backend, runId, signal).then(
       () => true,
       () => false,
     );
     if (!isDeployed) return this.leave(lab);
     try {
       await change({ state: 'staging' });
-      const setUp = await this.#withTestedLab(record, signal, (_, tested) => stage(subject.tested, tested, tasks));
-      await change({ state: 'running', at: Date.now(), setUp, goals: goalsOf(setUp.before) });
+      const setUp = await this.#withTestedLab(record, signal, (_, tested) =>
+        stageChallenge(subject.tested, tested, tasks),
+      );
+      await change({ state: 'running', at: Date.now(), setUp, goals: buildChallengeGoals(setUp.before) });
       if (setUp.noticeBy !== undefined) await this.parts.noticeLater(lab);
     } catch (error) {
       await change(toFailedState(error));
@@ -294,24 +306,24 @@ export class Challenges {
   }
 
   async #end(lab: string, state: 'solved' | 'given-up'): Promise<void> {
-    await this.keepTyped(lab);
-    const record = this.#store.need(lab);
+    await this.storeTypedCommands(lab);
+    const record = this.#store.require(lab);
     if (record.state !== 'running') return;
     const ended = { ...record, state, endedAt: Date.now() };
     // Store the result first: if the process is killed in between, the challenge is still running and can end again.
-    await this.parts.results.keep('challenge', resultOf(ended, state), { typed: ended.typed });
+    await this.parts.results.store('challenge', buildChallengeResult(ended, state), { typed: ended.typed });
     await this.#store.update(record, () => ended);
   }
 
   async #withTestedLab<T>(
     record: ChallengeRecord,
     signal: AbortSignal,
-    work: (subject: Subject, lab: TestedLab) => Promise<T>,
+    work: (subject: ChallengeRecipe, lab: TestedLab) => Promise<T>,
   ): Promise<T> {
     const { engine, recipes } = this.parts;
-    const subject = subjectOf(recipes, recipeOf(recipes, record, await engine.list(record.lab)));
+    const subject = findChallengeRecipe(recipes, getLabRecipe(recipes, record, await engine.list(record.lab)));
     if (subject === null) throw new LabError('internal', `${record.recipe} has no client.`);
-    const lab = await TestedLab.open(backendOf(subject.file, this.parts), record.lab, signal);
+    const lab = await TestedLab.open(createRecipeTestBackend(subject.file, this.parts), record.lab, signal);
     try {
       return await work(subject, lab);
     } finally {

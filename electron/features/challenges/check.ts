@@ -1,16 +1,16 @@
-import type { Goal } from '../../../shared/model/challenge.ts';
+import type { ChallengeGoalView } from '../../../shared/model/challenge.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { canWrite } from '../../../shared/verdict/can-write.ts';
-import { whyUnhealthy } from '../../../shared/verdict/health.ts';
-import { readList } from '../../core/recipe-folders/client/script-client.ts';
+import { explainUnhealthy } from '../../../shared/verdict/health.ts';
+import { parseCanaryList } from '../../core/recipe-folders/client/script-client.ts';
 import type { TestedLab } from '../trials/scripted/tested-lab.ts';
-import { whyNoWork, writesWorkAgain } from '../trials/scripted/client-works.ts';
-import { runScripted } from '../trials/scripted/run-scripted.ts';
+import { describeClientFailure, waitUntilWritesWork } from '../trials/scripted/client-works.ts';
+import { runScriptedTrial } from '../trials/scripted/run-scripted.ts';
 import { CanaryClient } from '../trials/scripted/canary-client.ts';
-import { warningsAbout } from './diagnose.ts';
-import type { SetUp, Standing } from './record.ts';
-import { whyWeaker } from './standing.ts';
-import type { Subject } from './subject.ts';
+import { findTroubleWarnings } from './diagnose.ts';
+import type { ChallengeSetUp, LabRedundancy } from './record.ts';
+import { describeLostRedundancy } from './redundancy.ts';
+import type { ChallengeRecipe } from './challenge-recipe.ts';
 
 /**
  * The time for a repair that was just made to take effect. It is longer than the time for which a headline has to be
@@ -18,7 +18,7 @@ import type { Subject } from './subject.ts';
  */
 const repairGraceMs = 5000;
 
-type Finding = Pick<Goal, 'isMet' | 'seen'>;
+type Finding = Pick<ChallengeGoalView, 'isMet' | 'seen'>;
 
 const unchecked: Finding = { isMet: null, seen: '' };
 const toFinding = (problem: string | null): Finding => ({ isMet: problem === null, seen: problem ?? '' });
@@ -27,7 +27,10 @@ const toFinding = (problem: string | null): Finding => ({ isMet: problem === nul
  * Returns the three goals that solve a challenge: clients work, the fault tolerance is back, and no data is lost. A
  * goal without a finding is unchecked.
  */
-export function goalsOf({ margin }: Standing, findings: Partial<Record<Goal['id'], Finding>> = {}): readonly Goal[] {
+export function buildChallengeGoals(
+  { margin }: LabRedundancy,
+  findings: Partial<Record<ChallengeGoalView['id'], Finding>> = {},
+): readonly ChallengeGoalView[] {
   const texts = {
     client: 'A client on each node gets its work done',
     margin:
@@ -43,9 +46,13 @@ export function goalsOf({ margin }: Standing, findings: Partial<Record<Goal['id'
  * Tests a challenge's goals against the lab's current state, however the learner has repaired it.
  * @throws LabError 'cancelled' | 'engine/*'
  */
-export async function check(subject: Subject, lab: TestedLab, setUp: SetUp): Promise<readonly Goal[]> {
+export async function checkChallengeGoals(
+  subject: ChallengeRecipe,
+  lab: TestedLab,
+  setUp: ChallengeSetUp,
+): Promise<readonly ChallengeGoalView[]> {
   const client = new CanaryClient(subject.tested, lab);
-  const { goals } = await runScripted(client, {
+  const { goals } = await runScriptedTrial(client, {
     schedule: () => tryGoals(subject, client, setUp),
     // There is nothing to undo, since the learner ends the faults. The test rows are only removed if clients work.
     undo: ({ clientsWork }) => Promise.resolve(clientsWork),
@@ -53,19 +60,20 @@ export async function check(subject: Subject, lab: TestedLab, setUp: SetUp): Pro
   return goals;
 }
 
-async function tryGoals(subject: Subject, client: CanaryClient, setUp: SetUp) {
+async function tryGoals(subject: ChallengeRecipe, client: CanaryClient, setUp: ChallengeSetUp) {
   const { lab } = client;
-  const describeProblem = () => whyWeaker(lab.view, setUp.before) ?? describeRemainingTrouble(subject, lab, setUp);
+  const describeProblem = () =>
+    describeLostRedundancy(lab.view, setUp.before) ?? describeRemainingTrouble(subject, lab, setUp);
   const [works] = await Promise.all([
     doClientsWorkImmediately(client),
-    lab.until(repairGraceMs * lab.factor, () => lab.isSteady && describeProblem() === null),
+    lab.waitUntil(repairGraceMs * lab.factor, () => lab.isSteady && describeProblem() === null),
   ]);
   // Retry after a first failure, because a client can need a moment to find a server that has just returned.
-  const doClientsWork = works || (describeProblem() === null && (await whyNoWork(client)) === null);
+  const doClientsWork = works || (describeProblem() === null && (await describeClientFailure(client)) === null);
   const writes = canWrite(lab.view, []);
   const isSplit = !writes.can && writes.cause === 'split';
   const data = await checkEarlierData(client, setUp, doClientsWork);
-  const goals = goalsOf(setUp.before, {
+  const goals = buildChallengeGoals(setUp.before, {
     client: toFinding(
       isSplit ? 'Clients do not all write to the same copy.' : doClientsWork ? null : 'At least one fails.',
     ),
@@ -80,13 +88,17 @@ async function tryGoals(subject: Subject, client: CanaryClient, setUp: SetUp) {
  * members is not enough: some troubles remove a spare that no count shows, e.g. a second northd, and an added node can
  * hide a broken one.
  */
-function describeRemainingTrouble({ troubles }: Subject, { view }: TestedLab, setUp: SetUp): string | null {
+function describeRemainingTrouble(
+  { troubles }: ChallengeRecipe,
+  { view }: TestedLab,
+  setUp: ChallengeSetUp,
+): string | null {
   const hasTroubleWarning = setUp.troubles.some(({ cause, about }) =>
-    troubles.some((trouble) => trouble.name === cause.name && warningsAbout(view, trouble, about).length > 0),
+    troubles.some((trouble) => trouble.name === cause.name && findTroubleWarnings(view, trouble, about).length > 0),
   );
   // Also check the general health, because a warning can briefly lack its quote, and is then not recognised. The lab
   // was healthy in this sense before its trouble.
-  const isSound = whyUnhealthy({ ...view, warnings: [] }) === null;
+  const isSound = explainUnhealthy({ ...view, warnings: [] }) === null;
   return hasTroubleWarning || !isSound ? 'Something is still wrong.' : null;
 }
 
@@ -99,18 +111,22 @@ async function doClientsWorkImmediately(client: CanaryClient): Promise<boolean> 
   const worksOn = async (node: string) =>
     (await client.run('write', node, { n: client.next() })).exitCode === 0 &&
     (await client.run('works', node)).exitCode === 0;
-  return (await Promise.all(members.map(worksOn))).every(Boolean) && writesWorkAgain(client);
+  return (await Promise.all(members.map(worksOn))).every(Boolean) && waitUntilWritesWork(client);
 }
 
 /**
  * Checks that the rows written before the trouble still exist.
  * @param clientsWork if false, a listing may come from a node outside the cluster, and proves no loss
  */
-async function checkEarlierData(client: CanaryClient, { series, rows }: SetUp, clientsWork: boolean): Promise<Finding> {
+async function checkEarlierData(
+  client: CanaryClient,
+  { series, rows }: ChallengeSetUp,
+  clientsWork: boolean,
+): Promise<Finding> {
   const results = await Promise.all(client.lab.members.map((node) => client.run('list', node)));
   const missingCounts = results
     .filter(({ exitCode }) => exitCode === 0)
-    .map(({ stdout }) => readList(stdout).get(series))
+    .map(({ stdout }) => parseCanaryList(stdout).get(series))
     .map((storedRows) => rows.filter((n) => storedRows?.has(n) !== true).length);
   const fewestMissing = Math.min(...missingCounts);
   if (missingCounts.length > 0 && missingCounts.every((count) => count === 0)) return toFinding(null);

@@ -1,17 +1,18 @@
 import { randomInt } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
-import { levels, type Level } from '../../../shared/model/challenge.ts';
-import { listed } from '../../../shared/text/sentences.ts';
+import { challengeLevels, type ChallengeLevel } from '../../../shared/model/challenge.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
 import type { Trouble } from '../../core/recipes/troubles/trouble.ts';
 
 /** The troubles of one challenge, in the order in which they are staged. */
-export type Task = readonly [Trouble, ...Trouble[]];
+export type ChallengeTask = readonly [Trouble, ...Trouble[]];
 
 /** Returns a key that is equal for tasks that need the same lab: the same node count and settings. */
-export const labKeyOf = ([{ nodes = null, settings = {} }]: Task): string => JSON.stringify([nodes, settings]);
+export const getTaskLabKey = ([{ nodes = null, settings = {} }]: ChallengeTask): string =>
+  JSON.stringify([nodes, settings]);
 
 /** Returns a key that identifies a task by its troubles, in any order. */
-export const taskKey = (troubles: readonly { readonly name: string }[]): string =>
+export const getTaskKey = (troubles: readonly { readonly name: string }[]): string =>
   troubles
     .map(({ name }) => name)
     .toSorted()
@@ -21,9 +22,11 @@ export const taskKey = (troubles: readonly { readonly name: string }[]): string 
  * Returns the challenges that a recipe's troubles make, by level. A hard one combines two troubles. A seed is an index
  * into these lists, so they keep the order of the troubles.
  */
-export function tasksOf(troubles: readonly Trouble[]): Readonly<Record<Level, readonly Task[]>> {
+export function listChallengeTasks(
+  troubles: readonly Trouble[],
+): Readonly<Record<ChallengeLevel, readonly ChallengeTask[]>> {
   const offered = troubles.filter(({ challenge, says }) => challenge !== undefined && says !== null);
-  const withLevel = (level: Level) => offered.filter(({ challenge }) => challenge?.level === level);
+  const withLevel = (level: ChallengeLevel) => offered.filter(({ challenge }) => challenge?.level === level);
   // A hard challenge pairs a trouble that leaves writes working with an outage. The outage is staged second, while the
   // lab still accepts writes, and is repaired first.
   const pairable = offered.filter(({ challenge }) => challenge?.alone !== true);
@@ -32,11 +35,11 @@ export function tasksOf(troubles: readonly Trouble[]): Readonly<Record<Level, re
   );
   const pairs = pairable
     .filter(({ expect }) => expect === 'no-writes')
-    .flatMap((outage, index): readonly Task[] => {
+    .flatMap((outage, index): readonly ChallengeTask[] => {
       // An outage whose script runs on the followers may need the server that the first trouble makes crash.
       const needsFollowers = outage.stage.some(({ on }) => on !== 'leader');
       const compatible = nonOutages
-        .filter((one) => labKeyOf([one]) === labKeyOf([outage]))
+        .filter((one) => getTaskLabKey([one]) === getTaskLabKey([outage]))
         .filter(({ says }) => !needsFollowers || says?.code !== 'replica/crashing');
       const first = compatible[index % compatible.length];
       return first === undefined ? [] : [[first, outage]];
@@ -45,10 +48,10 @@ export function tasksOf(troubles: readonly Trouble[]): Readonly<Record<Level, re
 }
 
 /** The chosen challenge (the first of `tasks`), followed by the fallbacks that take its place if it does no harm. */
-export interface Chosen {
-  readonly level: Level;
+export interface ChosenChallenge {
+  readonly level: ChallengeLevel;
   readonly seed: number;
-  readonly tasks: readonly [Task, ...Task[]];
+  readonly tasks: readonly [ChallengeTask, ...ChallengeTask[]];
 }
 
 /**
@@ -56,14 +59,14 @@ export interface Chosen {
  * @param solved the {@link getTaskKey} keys of solved challenges, which a random choice avoids
  * @throws LabError 'input/invalid' if the recipe has none of that level
  */
-export function choose(
+export function chooseChallenge(
   recipe: string,
   troubles: readonly Trouble[],
-  requested: { readonly level?: Level | undefined; readonly seed?: number | undefined },
+  requested: { readonly level?: ChallengeLevel | undefined; readonly seed?: number | undefined },
   solved: ReadonlySet<string>,
-): Chosen {
-  const byLevel = tasksOf(troubles);
-  const offered = levels.filter((one) => byLevel[one].length > 0);
+): ChosenChallenge {
+  const byLevel = listChallengeTasks(troubles);
+  const offered = challengeLevels.filter((one) => byLevel[one].length > 0);
   const level = requested.level ?? offered[0] ?? 'easy';
   const levelTasks = byLevel[level];
   const seed = requested.seed ?? randomSeed(levelTasks, solved);
@@ -72,7 +75,7 @@ export function choose(
     ...levelTasks.slice(0, seed % levelTasks.length),
   ];
   if (first !== undefined)
-    return { level, seed, tasks: [first, ...later.filter((task) => labKeyOf(task) === labKeyOf(first))] };
+    return { level, seed, tasks: [first, ...later.filter((task) => getTaskLabKey(task) === getTaskLabKey(first))] };
   if (offered.length === 0)
     throw new LabError('input/invalid', `${recipe} has no challenges.`, {
       field: 'recipe',
@@ -80,12 +83,12 @@ export function choose(
     });
   throw new LabError('input/invalid', `${recipe} has no ${level} challenge.`, {
     field: 'level',
-    fix: `Choose ${listed(offered, 'or')}.`,
+    fix: `Choose ${formatList(offered, 'or')}.`,
   });
 }
 
-function randomSeed(tasks: readonly Task[], solved: ReadonlySet<string>): number {
-  const unsolved = [...tasks.entries()].flatMap(([index, task]) => (solved.has(taskKey(task)) ? [] : index));
+function randomSeed(tasks: readonly ChallengeTask[], solved: ReadonlySet<string>): number {
+  const unsolved = [...tasks.entries()].flatMap(([index, task]) => (solved.has(getTaskKey(task)) ? [] : index));
   const candidates = unsolved.length > 0 ? unsolved : [...tasks.keys()];
   // Add a random multiple of the list's length, so that the seed does not tell a returning learner which challenge it
   // is.

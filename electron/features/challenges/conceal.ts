@@ -1,10 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabSummary, LabView } from '../../../shared/model/lab.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import type { Handlers } from '../../lib/rpc/door.ts';
+import type { RpcHandlers } from '../../lib/rpc/handlers.ts';
 import type { Challenges } from './challenges.ts';
-import { concealedSummary, concealedView } from './concealed-lab.ts';
-import { isNumbered } from '../../../shared/model/role-words.ts';
+import { concealLabSummary, concealLabView } from './concealed-lab.ts';
+import { isNumberedNodeName } from '../../../shared/model/role-words.ts';
 import { resolveNode } from '../../../shared/verdict/roles.ts';
 
 /**
@@ -12,7 +12,7 @@ import { resolveNode } from '../../../shared/verdict/roles.ts';
  * challenge: views are stripped, and calls that would show the headline are refused. The wrappers also keep the
  * challenge's record in step with its lab.
  */
-export function concealing(handlers: Handlers, challenges: Challenges): Handlers {
+export function withChallengeConcealment(handlers: RpcHandlers, challenges: Challenges): RpcHandlers {
   return {
     ...handlers,
     calls: { ...handlers.calls, ...concealingCalls(handlers.calls, challenges) },
@@ -20,19 +20,19 @@ export function concealing(handlers: Handlers, challenges: Challenges): Handlers
   };
 }
 
-const getChallengeReport = (challenges: Challenges, lab: string): string => challenges.of(lab)?.report ?? '';
+const getChallengeReport = (challenges: Challenges, lab: string): string => challenges.find(lab)?.report ?? '';
 
 const concealIfNeeded = (challenges: Challenges, view: LabView): LabView =>
-  challenges.conceals(view.name) ? concealedView(view, getChallengeReport(challenges, view.name)) : view;
+  challenges.isConcealed(view.name) ? concealLabView(view, getChallengeReport(challenges, view.name)) : view;
 
-function concealingCalls(calls: Handlers['calls'], challenges: Challenges): Partial<Handlers['calls']> {
+function concealingCalls(calls: RpcHandlers['calls'], challenges: Challenges): Partial<RpcHandlers['calls']> {
   type Call<I, O> = (input: I, signal: AbortSignal) => Promise<O>;
   /** Wraps a call that would show the headline, or mistake the challenge's data for its own test rows. */
   const refuseWhileConcealed =
     <I extends { readonly lab?: string | undefined }, O>(call: Call<I, O>): Call<I, O> =>
     async (input, signal) => {
       const { lab } = input;
-      if (lab === undefined || !challenges.conceals(lab)) return call(input, signal);
+      if (lab === undefined || !challenges.isConcealed(lab)) return call(input, signal);
       throw new LabError('input/invalid', `That would give away the challenge in ${lab}.`, {
         field: 'lab',
         fix: `Solve it first, or give up in its pane or with \`quorate challenge give-up ${lab}\`.`,
@@ -42,7 +42,7 @@ function concealingCalls(calls: Handlers['calls'], challenges: Challenges): Part
   const afterStoringCommands =
     <I extends { readonly lab: string }, O>(call: Call<I, O>): Call<I, O> =>
     async (input, signal) => {
-      await challenges.keepTyped(input.lab);
+      await challenges.storeTypedCommands(input.lab);
       return call(input, signal);
     };
   return {
@@ -52,17 +52,20 @@ function concealingCalls(calls: Handlers['calls'], challenges: Challenges): Part
       return { ...past, view: past.view && concealIfNeeded(challenges, past.view) };
     },
     'lab.possibleActions': async (input, signal) => {
-      if (!challenges.conceals(input.lab)) return calls['lab.possibleActions'](input, signal);
+      if (!challenges.isConcealed(input.lab)) return calls['lab.possibleActions'](input, signal);
       const { card } = await calls['lab.recipe']({ lab: input.lab }, signal);
       return card?.actions.filter(({ on }) => (on === 'node') === (input.node !== undefined)).map(({ id }) => id) ?? [];
     },
     'node.resolve': async (input, signal) => {
-      if (!challenges.conceals(input.lab) || input.words.every(isNumbered)) return calls['node.resolve'](input, signal);
+      if (!challenges.isConcealed(input.lab) || input.words.every(isNumberedNodeName))
+        return calls['node.resolve'](input, signal);
       const view = concealIfNeeded(
         challenges,
         await calls['lab.inspect']({ lab: input.lab, usage: false, warnings: false }, signal),
       );
-      return input.words.map((word) => (isNumbered(word) ? { node: word, says: null } : resolveNode(view, word)));
+      return input.words.map((word) =>
+        isNumberedNodeName(word) ? { node: word, says: null } : resolveNode(view, word),
+      );
     },
     'lab.drill': refuseWhileConcealed(calls['lab.drill']),
     'lab.prove': refuseWhileConcealed(calls['lab.prove']),
@@ -89,13 +92,13 @@ function concealingCalls(calls: Handlers['calls'], challenges: Challenges): Part
   };
 }
 
-function concealingTopics(topics: Handlers['topics'], challenges: Challenges): Partial<Handlers['topics']> {
+function concealingTopics(topics: RpcHandlers['topics'], challenges: Challenges): Partial<RpcHandlers['topics']> {
   /** Subscribes again whenever the lab becomes concealed or is revealed. */
   const resubscribeOnChange = (lab: string, subscribe: (isConcealed: boolean) => () => void) => {
-    let isConcealed = challenges.conceals(lab);
+    let isConcealed = challenges.isConcealed(lab);
     let stop = subscribe(isConcealed);
     const unwatch = challenges.onChange(() => {
-      if (challenges.conceals(lab) === isConcealed) return;
+      if (challenges.isConcealed(lab) === isConcealed) return;
       isConcealed = !isConcealed;
       stop();
       stop = subscribe(isConcealed);
@@ -110,8 +113,8 @@ function concealingTopics(topics: Handlers['topics'], challenges: Challenges): P
     return () => undefined;
   };
   const concealSummaryIfNeeded = (lab: LabSummary) =>
-    challenges.conceals(lab.name) ? concealedSummary(lab, getChallengeReport(challenges, lab.name)) : lab;
-  const isStagingRun = ({ lab, kind }: RunView) => kind === 'action' && challenges.of(lab)?.state === 'starting';
+    challenges.isConcealed(lab.name) ? concealLabSummary(lab, getChallengeReport(challenges, lab.name)) : lab;
+  const isStagingRun = ({ lab, kind }: RunView) => kind === 'action' && challenges.find(lab)?.state === 'starting';
   return {
     lab: (input, push, end) =>
       resubscribeOnChange(input.lab, () => topics.lab(input, (view) => push(concealIfNeeded(challenges, view)), end)),

@@ -14,7 +14,7 @@ const buildChallengeWarning = (lab: string, report: string): Warning => ({
  * Strips a lab's view down to what the engine knows, so that it does not reveal a challenge's trouble: no databases,
  * roles or warnings. The keys that stay are listed explicitly, so that a new key is hidden by default.
  */
-export function concealedView(view: LabView, report: string): LabView {
+export function concealLabView(view: LabView, report: string): LabView {
   const { name, request, recipeTitle, createdAt, runId, observed, networks, at, place, cli } = view;
   return {
     name,
@@ -70,7 +70,7 @@ export function concealedView(view: LabView, report: string): LabView {
 }
 
 /** Strips a lab's summary in the list of labs, like {@link concealLabView}. */
-export function concealedSummary(lab: LabSummary, report: string): LabSummary {
+export function concealLabSummary(lab: LabSummary, report: string): LabSummary {
   const { name, recipe, recipeTitle, createdAt, runId, owner, place } = lab;
   return {
     name,

@@ -1,17 +1,17 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
-import { quoteSource } from '../../../shared/text/quote-words.ts';
-import { listed } from '../../../shared/text/sentences.ts';
-import { shellLine } from '../../../shared/text/shell-line.ts';
+import { describeQuoteSource } from '../../../shared/text/quote-source.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { canWrite } from '../../../shared/verdict/can-write.ts';
-import { commandOf, type Remedy } from '../../../shared/verdict/remedy.ts';
-import { repairsOf } from '../../../shared/verdict/repairs.ts';
-import type { Move, Trouble } from '../../core/recipes/troubles/trouble.ts';
-import type { Cast } from '../trials/scripted/cast.ts';
-import { isSaid, warningsSaying } from '../trials/scripted/judge-warnings.ts';
-import type { StagedTrouble, Standing } from './record.ts';
-import { whyWeaker } from './standing.ts';
+import { formatRemedyCommand, type Remedy } from '../../../shared/verdict/remedy.ts';
+import { listRepairs } from '../../../shared/verdict/repairs.ts';
+import type { FaultStep, Trouble } from '../../core/recipes/troubles/trouble.ts';
+import type { RoleAssignment } from '../trials/scripted/role-assignment.ts';
+import { hasExpectedWarning, findMatchingWarnings } from '../trials/scripted/judge-warnings.ts';
+import type { StagedTrouble, LabRedundancy } from './record.ts';
+import { describeLostRedundancy } from './redundancy.ts';
 
 type Actions = RecipeInfo['actions'];
 
@@ -19,10 +19,14 @@ type Actions = RecipeInfo['actions'];
  * Returns the lab's warnings that are about a challenge's trouble. Two codes are left out, because a learner's own
  * changes, such as a fourth voter, cause them for the same nodes.
  */
-export const warningsAbout = (view: LabView, { says }: Trouble, affectedNodes: readonly string[]): readonly Warning[] =>
+export const findTroubleWarnings = (
+  view: LabView,
+  { says }: Trouble,
+  affectedNodes: readonly string[],
+): readonly Warning[] =>
   says === null
     ? []
-    : warningsSaying(view, says, affectedNodes).filter(
+    : findMatchingWarnings(view, says, affectedNodes).filter(
         ({ code }) => code !== 'database/even-voters' && code !== 'database/one-domain',
       );
 
@@ -30,12 +34,19 @@ export const warningsAbout = (view: LabView, { says }: Trouble, affectedNodes: r
  * Builds a challenge's hints for a trouble that was just staged, from its definition alone, before any warning has
  * appeared.
  */
-export function unnoticed(view: LabView, trouble: Trouble, cast: Cast, actions: Actions): StagedTrouble {
+export function buildInitialHints(
+  view: LabView,
+  trouble: Trouble,
+  cast: RoleAssignment,
+  actions: Actions,
+): StagedTrouble {
   const { name, title, challenge } = trouble;
   const affectedNodes = listAffectedNodes(trouble, cast);
   const manualRepair = (trouble.mend ?? []).flatMap((step) => toUserCommands(view, step, cast, actions));
   const defaultHint =
-    affectedNodes.length === 0 ? 'Write as a client does, and read the error.' : `Look at ${listed(affectedNodes)}.`;
+    affectedNodes.length === 0
+      ? 'Write as a client does, and read the error.'
+      : `Look at ${formatList(affectedNodes)}.`;
   return {
     cause: { name, title, warning: '', repair: manualRepair },
     about: affectedNodes,
@@ -50,15 +61,15 @@ export function unnoticed(view: LabView, trouble: Trouble, cast: Cast, actions: 
  * Adds the hints that come from the trouble's warning: the log line, and the repair. Returns null while the lab shows
  * no such warning, or no repair.
  */
-export function diagnose(
+export function addHintsFromWarning(
   view: LabView,
   trouble: Trouble,
   staged: StagedTrouble,
   actions: Actions,
 ): StagedTrouble | null {
-  if (trouble.says === null || !isSaid(view, trouble.says, staged.about)) return null;
-  const warnings = warningsAbout(view, trouble, staged.about);
-  const repair = repairOf(view, warnings, staged.mend, actions);
+  if (trouble.says === null || !hasExpectedWarning(view, trouble.says, staged.about)) return null;
+  const warnings = findTroubleWarnings(view, trouble, staged.about);
+  const repair = listRepairCommands(view, warnings, staged.mend, actions);
   if (repair.length === 0) return null;
   const { message = '', quote } = pickClearestWarning(warnings) ?? {};
   const log = quote?.log === undefined ? '' : ` Read the log ${quote.log.file} of ${quote.node}.`;
@@ -81,15 +92,17 @@ const pickClearestWarning = (warnings: readonly Warning[]): Warning | undefined 
 function buildEvidenceLine(warnings: readonly Warning[]): string {
   const { message = '', quote } = pickClearestWarning(warnings) ?? {};
   if (quote === undefined) return [...new Set(warnings.map((one) => one.message))].slice(0, 3).join(' ');
-  return quote.log === undefined ? `${message} The error: ${quote.text}` : `${quoteSource(quote)}: ${quote.text}`;
+  return quote.log === undefined
+    ? `${message} The error: ${quote.text}`
+    : `${describeQuoteSource(quote)}: ${quote.text}`;
 }
 
 /** Returns the nodes that the trouble's warning is expected to name. */
-const listAffectedNodes = ({ says }: Trouble, cast: Cast): readonly string[] =>
+const listAffectedNodes = ({ says }: Trouble, cast: RoleAssignment): readonly string[] =>
   says?.about === undefined ? [] : cast.nodes(says.about);
 
 /** Returns the commands that repair what these warnings are about. @param manualRepair see `StagedTrouble.mend` */
-export function repairOf(
+export function listRepairCommands(
   view: LabView,
   warnings: readonly Warning[],
   manualRepair: readonly string[],
@@ -97,7 +110,7 @@ export function repairOf(
 ): readonly string[] {
   const warningRemedies = warnings.flatMap(({ remedies = [] }) => remedies.slice(0, 1));
   const remedies =
-    warningRemedies.length > 0 || manualRepair.length > 0 ? warningRemedies : repairsOf(view, actions).slice(0, 1);
+    warningRemedies.length > 0 || manualRepair.length > 0 ? warningRemedies : listRepairs(view, actions).slice(0, 1);
   const anyNode = view.nodes.find(({ state, auxiliary }) => state === 'running' && auxiliary === undefined)?.name;
   const completeRemedies = remedies.flatMap((remedy): readonly Remedy[] => {
     if (remedy.do === 'type' && anyNode !== undefined) return [{ node: anyNode, ...remedy }];
@@ -105,29 +118,40 @@ export function repairOf(
       ? [remedy, { do: 'add-member' }]
       : [remedy];
   });
-  return [...new Set([...manualRepair, ...completeRemedies.map((remedy) => commandOf(view.name, remedy))])];
+  return [...new Set([...manualRepair, ...completeRemedies.map((remedy) => formatRemedyCommand(view.name, remedy))])];
 }
 
 /**
  * Returns the symptom that a user of the lab would report, with which a challenge opens. Of several troubles, pass the
  * one staged last.
  */
-export function reportOf(view: LabView, { challenge }: Trouble, cast: Cast, before: Standing): string {
+export function buildSymptomReport(
+  view: LabView,
+  { challenge }: Trouble,
+  cast: RoleAssignment,
+  before: LabRedundancy,
+): string {
   if (challenge?.report != null) return substituteVariables(challenge.report, cast.values);
   const writes = canWrite(view, []);
   if (!writes.can) return writes.cause === 'split' ? 'Clients see different data.' : 'Writes fail.';
-  return whyWeaker(view, before) === null
+  return describeLostRedundancy(view, before) === null
     ? 'Writes work, but one of the nodes does not do its job.'
     : 'Writes work, but the cluster has lost some of its redundancy.';
 }
 
 /** Translates a fault step of a trouble's manual repair into the commands that a user would type. */
-function toUserCommands({ name: lab, nodes }: LabView, step: Move, cast: Cast, actions: Actions): readonly string[] {
+function toUserCommands(
+  { name: lab, nodes }: LabView,
+  step: FaultStep,
+  cast: RoleAssignment,
+  actions: Actions,
+): readonly string[] {
   const toRemedies = (node: string): readonly Remedy[] => {
     if ('run' in step) {
       const address = nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '';
       const script = substituteVariables(step.run.trim(), { ...cast.values, node, address });
-      const command = step.user == null ? script : shellLine(['runuser', '-u', step.user, '--', 'bash', '-c', script]);
+      const command =
+        step.user == null ? script : formatShellLine(['runuser', '-u', step.user, '--', 'bash', '-c', script]);
       return [{ do: 'type', node, command }];
     }
     if (!('do' in step))
@@ -140,7 +164,7 @@ function toUserCommands({ name: lab, nodes }: LabView, step: Move, cast: Cast, a
   return cast
     .nodes(step.on)
     .flatMap(toRemedies)
-    .map((remedy) => commandOf(lab, remedy));
+    .map((remedy) => formatRemedyCommand(lab, remedy));
 }
 
 /** Replaces `$name` and `${name}` with these values. Other variables stay as they are. */

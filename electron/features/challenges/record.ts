@@ -1,6 +1,13 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { cause, goal, hintKinds, levels, typedCommand, type TypedCommand } from '../../../shared/model/challenge.ts';
+import {
+  challengeCause,
+  challengeGoal,
+  hintKinds,
+  challengeLevels,
+  typedCommand,
+  type TypedCommand,
+} from '../../../shared/model/challenge.ts';
 import { ResultLines } from '../../lib/state/result-lines.ts';
 
 const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
@@ -16,10 +23,10 @@ const standing = v.object({
   /** The number of working replicas, by database. */
   copies: v.record(v.string(), v.number()),
 });
-export type Standing = v.InferOutput<typeof standing>;
+export type LabRedundancy = v.InferOutput<typeof standing>;
 
 const staged = v.object({
-  cause,
+  cause: challengeCause,
   /** The nodes that the trouble's warning names. */
   about: texts,
   /** The commands for a repair that the lab's advice only describes in text. */
@@ -46,7 +53,7 @@ const setUp = v.object({
   noticeBy: v.optional(v.number()),
 });
 /** What was staged for a challenge, and the state before it against which a repair is checked. */
-export type SetUp = v.InferOutput<typeof setUp>;
+export type ChallengeSetUp = v.InferOutput<typeof setUp>;
 
 const record = v.object({
   lab: v.string(),
@@ -54,14 +61,14 @@ const record = v.object({
   recipe: v.string(),
   recipeVersion: v.optional(v.string()),
   on: v.optional(v.string()),
-  level: v.picklist(levels),
+  level: v.picklist(challengeLevels),
   seed: v.number(),
   state: v.picklist(['deploying', 'staging', 'failed', 'running', 'solved', 'given-up']),
   /** The process that sets up the challenge. */
   process: v.object({ host: v.string(), pid: v.number(), at: v.number() }),
   error: v.nullable(v.string()),
   setUp: v.nullable(setUp),
-  goals: list(goal),
+  goals: list(challengeGoal),
   checks: v.number(),
   checkedAt: v.nullable(v.number()),
   hints: v.pipe(v.number(), v.maxValue(hintKinds.length)),
@@ -73,7 +80,7 @@ const record = v.object({
 export type ChallengeRecord = v.InferOutput<typeof record>;
 
 /** Opens the records of all challenges, in a file that all of the user's processes share. */
-export const recordsIn = (stateFolder: string): ResultLines<ChallengeRecord> =>
+export const openChallengeRecords = (stateFolder: string): ResultLines<ChallengeRecord> =>
   new ResultLines(join(stateFolder, 'challenges.jsonl'), { schema: record, most: 200, keyOf: ({ lab }) => lab });
 
 /** A limit, so that a script that calls `quorate exec` in a loop cannot fill the file. */
@@ -83,7 +90,7 @@ const maxTypedCommands = 500;
  * Returns the record with these commands added. Duplicates are dropped, since a shell's history can be read more than
  * once.
  */
-export function withTyped(stored: ChallengeRecord, commands: readonly TypedCommand[]): ChallengeRecord {
+export function addTypedCommands(stored: ChallengeRecord, commands: readonly TypedCommand[]): ChallengeRecord {
   const distinct = new Map(
     [...stored.typed, ...commands].map((one) => [JSON.stringify([one.at, one.node, one.text]), one]),
   );
@@ -95,8 +102,8 @@ export function withTyped(stored: ChallengeRecord, commands: readonly TypedComma
  * running in the lab.
  * @throws Error of the file system
  */
-export async function noteCommand(stateFolder: string, lab: string, command: TypedCommand): Promise<void> {
-  const records = recordsIn(stateFolder);
+export async function recordChallengeCommand(stateFolder: string, lab: string, command: TypedCommand): Promise<void> {
+  const records = openChallengeRecords(stateFolder);
   if (records.list().some((one) => one.lab === lab && one.state === 'running'))
-    await records.update(lab, (stored) => withTyped(stored, [command]));
+    await records.update(lab, (stored) => addTypedCommands(stored, [command]));
 }

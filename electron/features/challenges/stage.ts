@@ -1,17 +1,17 @@
 import { LabError } from '../../../shared/errors.ts';
-import { whyUnhealthy } from '../../../shared/verdict/health.ts';
-import { allEnded } from '../../lib/all-ended.ts';
+import { explainUnhealthy } from '../../../shared/verdict/health.ts';
+import { waitForAll } from '../../lib/wait-for-all.ts';
 import type { Trouble } from '../../core/recipes/troubles/trouble.ts';
 import type { TestedLab } from '../trials/scripted/tested-lab.ts';
-import type { Tested } from '../trials/scripted/tested.ts';
-import { Cast } from '../trials/scripted/cast.ts';
-import { Moves } from '../trials/scripted/moves.ts';
-import { User } from '../trials/scripted/user.ts';
+import type { RecipeUnderTest } from '../trials/scripted/recipe-under-test.ts';
+import { RoleAssignment } from '../trials/scripted/role-assignment.ts';
+import { FaultStepRunner } from '../trials/scripted/fault-step-runner.ts';
+import { SimulatedUser } from '../trials/scripted/simulated-user.ts';
 import { CanaryClient } from '../trials/scripted/canary-client.ts';
-import type { Task } from './choose.ts';
-import { diagnose, reportOf, unnoticed } from './diagnose.ts';
-import type { SetUp, StagedTrouble } from './record.ts';
-import { standingOf } from './standing.ts';
+import type { ChallengeTask } from './choose.ts';
+import { addHintsFromWarning, buildSymptomReport, buildInitialHints } from './diagnose.ts';
+import type { ChallengeSetUp, StagedTrouble } from './record.ts';
+import { measureRedundancy } from './redundancy.ts';
 
 /** These are multiplied by the lab's timeout factor. */
 const timeoutsMs = {
@@ -30,15 +30,19 @@ const timeoutsMs = {
  * `noticeBy`, and the warning is awaited later.
  * @throws LabError 'step/timeout' | 'command/*' | 'cancelled'
  */
-export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task[]): Promise<SetUp> {
-  const describeProblem = () => whyUnhealthy({ ...lab.view, warnings: [] });
-  if (!(await lab.until(timeoutsMs.notice * lab.factor, () => describeProblem() === null)))
+export async function stageChallenge(
+  tested: RecipeUnderTest,
+  lab: TestedLab,
+  tasks: readonly ChallengeTask[],
+): Promise<ChallengeSetUp> {
+  const describeProblem = () => explainUnhealthy({ ...lab.view, warnings: [] });
+  if (!(await lab.waitUntil(timeoutsMs.notice * lab.factor, () => describeProblem() === null)))
     throw new LabError('step/timeout', `The new lab does not work: ${describeProblem()}.`);
-  const before = standingOf(lab.view);
+  const before = measureRedundancy(lab.view);
   const client = new CanaryClient(tested, lab);
-  const [user, rows] = await Promise.all([User.of(lab), writeData(client)]);
+  const [user, rows] = await Promise.all([SimulatedUser.create(lab), writeData(client)]);
   for (const task of tasks) {
-    const cast = new Cast(lab.view, client.roles);
+    const cast = new RoleAssignment(lab.view, client.roles);
     const troubles: StagedTrouble[] = [];
     for (const trouble of task) {
       const staged = await stageOne(client, user, cast, trouble, trouble !== task.at(-1) || !hasFixedReport(trouble));
@@ -49,7 +53,7 @@ export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task
     if (lastTrouble !== undefined && troubles.length === task.length) {
       const secondTroubleNote = task.length > 1 ? ' Something else is wrong, too.' : '';
       return {
-        report: `${reportOf(lab.view, lastTrouble, cast, before)}${secondTroubleNote}`,
+        report: `${buildSymptomReport(lab.view, lastTrouble, cast, before)}${secondTroubleNote}`,
         series: client.drill,
         rows,
         before,
@@ -57,13 +61,13 @@ export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task
         ...(hasFixedReport(lastTrouble) && { noticeBy: Date.now() + getNoticeTimeoutMs(client) }),
       };
     }
-    if (whyUnhealthy(lab.view) !== null) break;
+    if (explainUnhealthy(lab.view) !== null) break;
   }
-  throw withoutEffect();
+  throw createNoEffectError();
 }
 
 /** Creates the error for a trouble whose warning does not appear. */
-export const withoutEffect = (): LabError =>
+export const createNoEffectError = (): LabError =>
   new LabError('step/timeout', 'The trouble has not had the effect that its recipe describes.', {
     fix: 'Try another seed. The test of the recipe says what is wrong with a trouble.',
   });
@@ -74,15 +78,15 @@ async function writeData(client: CanaryClient): Promise<readonly number[]> {
     new LabError('command/failed', 'The data of the challenge could not be written.', {
       detail: client.lastFailure.join('\n'),
     });
-  if ((await client.succeed('prepare')) === null) throw createFailure();
+  if ((await client.runUntilSuccess('prepare')) === null) throw createFailure();
   const rows: number[] = [];
   const writeOn = async (node: string) => {
     const n = await client.write([node]);
     if (n === null) throw createFailure();
     rows.push(n);
   };
-  await allEnded(client.lab.members.map(writeOn));
-  if ((await client.lacking(rows.at(-1) ?? 0)).length > 0) throw createFailure();
+  await waitForAll(client.lab.members.map(writeOn));
+  if ((await client.findNodesMissingWrite(rows.at(-1) ?? 0)).length > 0) throw createFailure();
   return rows;
 }
 
@@ -91,25 +95,25 @@ async function writeData(client: CanaryClient): Promise<readonly number[]> {
  */
 const hasFixedReport = ({ challenge, mayHeal }: Trouble): boolean => challenge?.report != null && mayHeal !== true;
 
-const getNoticeTimeoutMs = ({ lab, failover }: CanaryClient): number => failover + timeoutsMs.notice * lab.factor;
+const getNoticeTimeoutMs = ({ lab, failoverMs }: CanaryClient): number => failoverMs + timeoutsMs.notice * lab.factor;
 
 /** Stages one trouble, and returns its hints. Null if it has no effect in this lab, or no repair is known. */
 async function stageOne(
   client: CanaryClient,
-  user: User,
-  cast: Cast,
+  user: SimulatedUser,
+  cast: RoleAssignment,
   trouble: Trouble,
   waitsForWarning: boolean,
 ): Promise<StagedTrouble | null> {
   const { lab } = client;
   const { says, mayHeal, stage: faultSteps } = trouble;
-  if (says === null || !(await new Moves(user, cast, () => undefined).make(faultSteps))) return null;
-  const initialHints = unnoticed(lab.view, trouble, cast, user.recipe.actions);
+  if (says === null || !(await new FaultStepRunner(user, cast, () => undefined).run(faultSteps))) return null;
+  const initialHints = buildInitialHints(lab.view, trouble, cast, user.recipe.actions);
   if (!waitsForWarning) return initialHints;
   const startedAt = Date.now();
-  const tryDiagnose = () => diagnose(lab.view, trouble, initialHints, user.recipe.actions);
+  const tryDiagnose = () => addHintsFromWarning(lab.view, trouble, initialHints, user.recipe.actions);
   const hasHealed = () =>
     mayHeal === true && lab.verdict.healthy && Date.now() - startedAt > timeoutsMs.harmless * lab.factor;
-  await lab.until(getNoticeTimeoutMs(client), () => tryDiagnose() !== null || hasHealed());
+  await lab.waitUntil(getNoticeTimeoutMs(client), () => tryDiagnose() !== null || hasHealed());
   return tryDiagnose();
 }

@@ -1,9 +1,9 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { ResultLines } from '../../lib/state/result-lines.ts';
-import type { ChallengeRecord, SetUp } from './record.ts';
-import { isStarting } from './view.ts';
+import type { ChallengeRecord, ChallengeSetUp } from './record.ts';
+import { isChallengeStarting } from './view.ts';
 
-type Playable = ChallengeRecord & { readonly setUp: SetUp };
+type Playable = ChallengeRecord & { readonly setUp: ChallengeSetUp };
 
 /** The interval for checking whether the process that sets up a challenge still exists. */
 const livenessPollIntervalMs = 2000;
@@ -22,7 +22,7 @@ export class ChallengeStore {
     let pollTimer: NodeJS.Timeout | undefined;
     const schedulePoll = () => {
       clearTimeout(pollTimer);
-      if (records.list().some(isStarting)) pollTimer = setTimeout(poll, livenessPollIntervalMs).unref();
+      if (records.list().some(isChallengeStarting)) pollTimer = setTimeout(poll, livenessPollIntervalMs).unref();
     };
     const poll = () => {
       schedulePoll();
@@ -46,7 +46,7 @@ export class ChallengeStore {
   }
 
   /** Returns the record of a lab's challenge. @throws LabError 'input/unknown' */
-  need(lab: string): ChallengeRecord {
+  require(lab: string): ChallengeRecord {
     const record = this.find(lab);
     if (record !== undefined) return record;
     const labsWithChallenge = this.records.list().map((one) => one.lab);
@@ -58,16 +58,16 @@ export class ChallengeStore {
   }
 
   /** Returns the record of a challenge whose trouble has been staged. @throws LabError 'input/*' | 'lab/busy' */
-  needSetUp(lab: string): Playable {
-    const record = this.need(lab);
-    if (record.setUp === null) throw notReady(record);
+  requireSetUp(lab: string): Playable {
+    const record = this.require(lab);
+    if (record.setUp === null) throw createChallengeNotReadyError(record);
     return { ...record, setUp: record.setUp };
   }
 }
 
 /** Creates the error for a challenge that is still being set up, or whose set-up has failed. */
-export const notReady = (record: ChallengeRecord): LabError =>
-  isStarting(record)
+export const createChallengeNotReadyError = (record: ChallengeRecord): LabError =>
+  isChallengeStarting(record)
     ? new LabError('lab/busy', `The challenge in ${record.lab} is still being set up.`, { fix: 'Wait for its report.' })
     : new LabError('input/invalid', `The challenge in ${record.lab} could not be set up.`, {
         field: 'lab',

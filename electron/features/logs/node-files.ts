@@ -1,11 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { Engine } from '../../engines/engine.ts';
-import type { FoundNode } from '../../engines/found.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
 import type { LogFile } from '../../core/recipes/log-file.ts';
 
 /** The current state of one log file in a node. */
-export interface NodeFile {
+export interface NodeLogFile {
   readonly log: LogFile;
   /** The inode, which changes when the log is rotated. Null if the engine does not report it. */
   readonly inode: string | null;
@@ -24,12 +24,12 @@ const readTimeoutMs = 10_000;
  * Lists the log files that exist in a running node, with a single `stat` process.
  * @throws LabError 'node/not-running' | 'command/failed' | 'engine/*'
  */
-export async function filesOfRunning(
+export async function listLogsOfRunningNode(
   engine: Reader,
   { id, timeoutFactor = 1 }: FoundNode,
   logs: readonly LogFile[],
   signal: AbortSignal,
-): Promise<readonly NodeFile[]> {
+): Promise<readonly NodeLogFile[]> {
   const run = async (...command: readonly string[]) => {
     const result = await engine.exec(id, command, { timeout: readTimeoutMs * timeoutFactor, signal });
     if (result.timedOut)
@@ -62,13 +62,13 @@ export async function filesOfRunning(
  * Copies the last `maxBytes` of each log out of a node that is stopped or paused.
  * @throws LabError 'engine/*' if its engine does not support that
  */
-export async function filesOfStopped(
+export async function copyLogsOfStoppedNode(
   engine: Reader,
   { id, since }: FoundNode,
   logs: readonly LogFile[],
   maxBytes: number,
-): Promise<readonly NodeFile[]> {
-  const files: NodeFile[] = [];
+): Promise<readonly NodeLogFile[]> {
+  const files: NodeLogFile[] = [];
   for (const log of logs) {
     const tail = await engine.copyEndFrom(id, log.path, maxBytes);
     if (tail === null) continue;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LabError, type WireError } from '../../../shared/errors.ts';
 import type { LogBatch } from '../../../shared/model/logs.ts';
-import type { Found } from '../../engines/found.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import { label } from '../../engines/labels.ts';
 import { recipes } from '../../products/index.ts';
 import { watchLogs } from './watch-logs.ts';
@@ -12,7 +12,7 @@ async function watched(looks: readonly ('well' | 'silent')[], node?: string) {
   const nodes = [{ id: '1', node: 'node-1', state: 'running', labels: { [label.spec]: '{"recipe":"postgres"}' } }];
   const find = () => {
     const next = left.shift();
-    if (next === 'well') return Promise.resolve({ nodes, networks: [], missing: [] } as unknown as Found);
+    if (next === 'well') return Promise.resolve({ nodes, networks: [], missing: [] } as unknown as FoundResources);
     return Promise.reject(new LabError(next === 'silent' ? 'engine/unreachable' : 'input/unknown', next ?? 'gone'));
   };
   const exec = () => Promise.resolve({ exitCode: 1, stdout: '', stderr: '', timedOut: false });

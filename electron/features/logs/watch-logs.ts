@@ -1,17 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { toWireError, type WireError } from '../../../shared/errors.ts';
-import { byTime, laterOf, type LogBatch, type LogNote } from '../../../shared/model/logs.ts';
+import { sortLogLines, getLaterTime, type LogBatch, type LogNote } from '../../../shared/model/logs.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import type { TopicInput } from '../../../shared/rpc/topics.ts';
 import type { Engine } from '../../engines/engine.ts';
-import type { FoundNode } from '../../engines/found.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
 import type { Labs } from '../../core/labs/labs.ts';
-import { requestOf } from '../../core/labs/request-of.ts';
-import { unknownNode } from '../../lib/unknown.ts';
-import { NodeLogs, type NewLines } from './node-logs.ts';
-import { recipeOf, type Catalogue } from '../../core/recipes/catalogue.ts';
+import { readLabRequest } from '../../core/labs/read-lab-request.ts';
+import { unknownNode } from '../../lib/unknown-errors.ts';
+import { NodeLogReader, type NewLogLines } from './node-log-reader.ts';
+import { getLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 
-export interface LogDeps {
+export interface LogDependencies {
   readonly engine: Pick<Engine, 'exec' | 'copyEndFrom'>;
   readonly labs: Pick<Labs, 'find'>;
   readonly recipes: Catalogue;
@@ -38,20 +38,20 @@ const budgetBytes = { all: 8 * 2 ** 20, file: 256 * 2 ** 10 };
  * @returns a function that stops the stream
  */
 export function watchLogs(
-  deps: LogDeps,
+  deps: LogDependencies,
   input: TopicInput<'logs'>,
   push: (batch: LogBatch) => void,
   end: (error: WireError | null) => void,
 ): () => void {
   const stopping = new AbortController();
   const { signal } = stopping;
-  const logs = new LabLogs(deps, input);
+  const logs = new LabLogReader(deps, input);
   let previousBatch: Omit<LogBatch, 'first'> | null = null;
   let pushedNotes: readonly LogNote[] | null = null;
   const follow = async () => {
     while (!signal.aborted) {
       const startedAt = Date.now();
-      const batch = await logs.look(signal).catch((thrown: unknown) => {
+      const batch = await logs.poll(signal).catch((thrown: unknown) => {
         const { code, message } = toWireError(thrown);
         if (previousBatch === null || code === 'input/unknown') throw thrown;
         return { ...previousBatch, notes: [{ node: null, text: message, failed: true }] };
@@ -72,37 +72,38 @@ export function watchLogs(
 }
 
 /** Polls the logs of all nodes of a lab, or of one node, and merges their lines by time. */
-export class LabLogs {
-  readonly #nodes = new Map<string, NodeLogs>();
+export class LabLogReader {
+  readonly #nodes = new Map<string, NodeLogReader>();
 
   constructor(
-    private readonly deps: LogDeps,
+    private readonly deps: LogDependencies,
     private readonly input: TopicInput<'logs'>,
   ) {}
 
   /** Returns the lines that were added since the last poll. @throws LabError 'input/unknown' | 'engine/unreachable' */
-  async look(signal: AbortSignal): Promise<Omit<LogBatch, 'first'>> {
+  async poll(signal: AbortSignal): Promise<Omit<LogBatch, 'first'>> {
     const { lab, node: only, long } = this.input;
     const found = await this.deps.labs.find(lab);
-    const { logs = [] } = recipeOf(this.deps.recipes, requestOf(lab, found), found);
+    const { logs = [] } = getLabRecipe(this.deps.recipes, readLabRequest(lab, found), found);
     const allNodes = found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
     const nodes = allNodes.filter(({ node }) => node === (only ?? node));
     // A node that was seen before is no error, because it can be missing briefly while it is restored.
     if (only !== undefined && nodes.length === 0 && !this.#nodes.has(only)) throw unknownNode(lab, only, allNodes);
     const bytesPerFile = Math.floor(Math.min(budgetBytes.file, budgetBytes.all / (nodes.length * logs.length)));
     const pollNode = (node: FoundNode) => {
-      const reader = this.#nodes.get(node.node) ?? new NodeLogs(this.deps.engine, logs, bytesPerFile * (long ? 16 : 1));
+      const reader =
+        this.#nodes.get(node.node) ?? new NodeLogReader(this.deps.engine, logs, bytesPerFile * (long ? 16 : 1));
       this.#nodes.set(node.node, reader);
-      return reader.look(node, signal);
+      return reader.poll(node, signal);
     };
-    const results: NewLines[] = [];
+    const results: NewLogLines[] = [];
     for (let index = 0; index < nodes.length; index += concurrentNodes)
       results.push(...(await Promise.all(nodes.slice(index, index + concurrentNodes).map(pollNode))));
     return {
-      lines: byTime(results.flatMap(({ lines }) => lines)),
+      lines: sortLogLines(results.flatMap(({ lines }) => lines)),
       files: logs.map(({ name }) => name),
       notes: results.flatMap(({ notes }) => notes),
-      completeFrom: results.map(({ completeFrom }) => completeFrom).reduce(laterOf, null),
+      completeFrom: results.map(({ completeFrom }) => completeFrom).reduce(getLaterTime, null),
     };
   }
 }

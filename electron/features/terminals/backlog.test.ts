@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { Backlog } from './backlog.ts';
+import { OutputBacklog } from './backlog.ts';
 
-function backlog(...pieces: readonly string[]): Backlog {
-  const made = new Backlog();
+function backlog(...pieces: readonly string[]): OutputBacklog {
+  const made = new OutputBacklog();
   for (const piece of pieces) made.push(Buffer.from(piece));
   return made;
 }
-function rest(of: Backlog): readonly string[] {
+function rest(of: OutputBacklog): readonly string[] {
   const pieces: string[] = [];
   for (let piece = of.take(); piece; piece = of.take()) pieces.push(Buffer.from(piece).toString());
   return pieces;

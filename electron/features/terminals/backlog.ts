@@ -24,7 +24,7 @@ interface Piece {
  * A queue of a shell's output that has not been written to the terminal's screen yet. During a flood, it can drop old
  * plain text that would scroll out of the scrollback anyway.
  */
-export class Backlog {
+export class OutputBacklog {
   #pieces: Piece[] = [];
   #bytes = 0;
   #lines = 0;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { commandEvent } from './command-event.ts';
+import { buildCommandEvent } from './command-event.ts';
 
 it.each([
   ['ovn-nbctl ls-add a\n', 'ovn-nbctl ls-add a'],
@@ -7,5 +7,5 @@ it.each([
   [`psql -c "ALTER ROLE app PASSWORD 'swordfish'"`, `psql -c "ALTER ROLE app PASSWORD '$PASSWORD'"`],
   ['true; '.repeat(50), `${'true; '.repeat(50).slice(0, 200)}…`],
 ])('records a command without its secrets: %#', (typed, command) => {
-  expect(commandEvent('node-2', typed)).toMatchObject({ actor_name: 'node-2', attributes: { command } });
+  expect(buildCommandEvent('node-2', typed)).toMatchObject({ actor_name: 'node-2', attributes: { command } });
 });

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { terminalCredit } from '../../../shared/rpc/terminal-stream.ts';
-import { Feed } from './feed.ts';
+import { TerminalFeed } from './feed.ts';
 
 function feed() {
   const got: string[] = [];
-  const made = new Feed({
+  const made = new TerminalFeed({
     data: (bytes) => got.push(Buffer.from(bytes).toString()),
     end: (error) => got.push(`end ${error?.code ?? 'well'}`),
   });
@@ -17,7 +17,7 @@ const bytes = (text: string) => Buffer.from(text);
 it('sends the snapshot first, then what was pushed before it was ready, then later output', () => {
   const { feed: one, got } = feed();
   one.push(bytes('b'));
-  expect([got, one.lags]).toEqual([[], false]);
+  expect([got, one.isLagging]).toEqual([[], false]);
   one.begin(bytes('a'));
   one.push(bytes('c'));
   expect(got).toEqual(['a', 'b', 'c']);
@@ -28,11 +28,11 @@ it('sends no more than its credit, splits output there, and continues when credi
   one.begin(bytes(''));
   one.push(bytes('x'.repeat(windowBytes - 1)));
   one.push(bytes('abc'));
-  expect([got.at(-1), one.lags]).toEqual(['a', true]);
+  expect([got.at(-1), one.isLagging]).toEqual(['a', true]);
   one.ack(1);
-  expect([got.at(-1), one.lags]).toEqual(['b', true]);
+  expect([got.at(-1), one.isLagging]).toEqual(['b', true]);
   one.ack(1_000_000_000);
-  expect([got.at(-1), one.lags]).toEqual(['c', false]);
+  expect([got.at(-1), one.isLagging]).toEqual(['c', false]);
 });
 
 it('ends once, after everything was sent', () => {

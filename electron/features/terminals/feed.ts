@@ -1,12 +1,12 @@
 import type { WireError } from '../../../shared/errors.ts';
 import { terminalCredit } from '../../../shared/rpc/terminal-stream.ts';
-import type { TerminalSink } from '../../lib/rpc/door.ts';
+import type { TerminalSink } from '../../lib/rpc/handlers.ts';
 
 /**
  * Sends a terminal's output to one attached page, with credit-based flow control: at most one window of bytes is
  * unacknowledged, and the rest is queued.
  */
-export class Feed {
+export class TerminalFeed {
   readonly #sink: TerminalSink;
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
@@ -22,7 +22,7 @@ export class Feed {
    * Whether bytes are waiting for credit, so that the program should be paused. False while the feed waits for its
    * snapshot.
    */
-  get lags(): boolean {
+  get isLagging(): boolean {
     return !this.#isWaiting && this.#queuedBytes > 0;
   }
 

@@ -6,7 +6,7 @@ const bell = 0x07;
  * is none. A terminal's parser still holds these bytes, so a snapshot of its screen is missing them. Escape sequences:
  * ECMA-48 section 5.4 (CSI) and 5.6 (strings: OSC, DCS, APC, PM and SOS, which end with ST or BEL).
  */
-export function incompleteTail(bytes: Uint8Array): number {
+export function findIncompleteTail(bytes: Uint8Array): number {
   // A control string can contain any byte, and an ESC in it begins its terminator, so the last ESC may belong to an
   // earlier string.
   const lastEscape = bytes.lastIndexOf(escape);

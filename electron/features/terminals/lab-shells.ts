@@ -1,6 +1,6 @@
 import { toWireError } from '../../../shared/errors.ts';
 import type { Engine } from '../../engines/engine.ts';
-import { SharedValues } from './shared-values.ts';
+import { SharedShellVariables } from './shared-shell-variables.ts';
 import type { OnCommand } from './shell-commands.ts';
 import type { Terminal } from './terminal.ts';
 import type { Typist } from './typist.ts';
@@ -31,7 +31,7 @@ const idleTimeoutMs = 8000;
  * an idle shell to type in, and share variables with all shells.
  */
 export class LabShells {
-  readonly #values: SharedValues;
+  readonly #values: SharedShellVariables;
   readonly #listeners = new Set<{ readonly lab: string; readonly onTyped: OnTyped }>();
   readonly #idleWaiters = new Set<() => void>();
   readonly #nodeIds = new WeakMap<Terminal, string>();
@@ -42,7 +42,7 @@ export class LabShells {
     engine: Pick<Engine, 'exec'>,
     private readonly listTerminals: (lab: string) => readonly Terminal[],
   ) {
-    this.#values = new SharedValues(engine);
+    this.#values = new SharedShellVariables(engine);
   }
 
   /** Calls back with each command that the user starts in a lab. Returns a function that unsubscribes. */
@@ -65,7 +65,7 @@ export class LabShells {
    * Waits for a terminal on a node whose shell is at its prompt. Null if there is none within 8 s, or if the wait is
    * cancelled.
    */
-  async idleOn(lab: string, node: string, signal: AbortSignal): Promise<IdleShell | null> {
+  async waitForIdleShell(lab: string, node: string, signal: AbortSignal): Promise<IdleShell | null> {
     const idleTerminal = await new Promise<Terminal | null>((resolve) => {
       const finish = (terminal: Terminal | null) => {
         clearTimeout(timer);
@@ -91,7 +91,7 @@ export class LabShells {
    * Returns the keys of a node's terminals in which the user is running a program, such as an editor. A walkthrough's
    * own command does not count, since the next one can be typed ahead.
    */
-  busyOn(lab: string, node: string): readonly string[] {
+  listBusyTerminalKeys(lab: string, node: string): readonly string[] {
     const busy = this.listTerminals(lab).filter((one) => one.node === node && one.typist.commands.isOccupied);
     return busy.map(({ key }) => key);
   }

@@ -10,7 +10,7 @@ const erasePattern = /\x1b\[[23]?J|\x1bc/;
  * Extracts the text that a command printed from a terminal's raw output, starting after the screen was last erased. The
  * result has no control characters but tabs and line feeds, and no echo of what was typed meanwhile.
  */
-export function printedText(output: string, typedMeanwhile: string): string {
+export function extractPrintedText(output: string, typedMeanwhile: string): string {
   const text = toPlainText(output.split(erasePattern).at(-1) ?? '')
     .split('\n')
     .map((line) => line.replace(/\r+$/, '').split('\r').at(-1))

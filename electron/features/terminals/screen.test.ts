@@ -1,14 +1,14 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { Screen } from './screen.ts';
+import { HeadlessScreen } from './screen.ts';
 
-function screen(): Screen {
-  const made = new Screen({ cols: 40, rows: 5 });
+function screen(): HeadlessScreen {
+  const made = new HeadlessScreen({ cols: 40, rows: 5 });
   onTestFinished(() => made.close());
   return made;
 }
 
-const bytesOf = (of: Screen) => new Promise<Uint8Array>((resolve) => of.snapshot(resolve));
-const snapshot = async (of: Screen) => Buffer.from(await bytesOf(of)).toString();
+const bytesOf = (of: HeadlessScreen) => new Promise<Uint8Array>((resolve) => of.snapshot(resolve));
+const snapshot = async (of: HeadlessScreen) => Buffer.from(await bytesOf(of)).toString();
 
 /** Snapshots of a page that attached after `before` and then got `after`, and of the screen in the backend. */
 async function reloaded(before: Buffer, after: Buffer): Promise<{ page: string; expected: string }> {

@@ -1,7 +1,7 @@
 import { SerializeAddon } from '@xterm/addon-serialize';
 import { Unicode11Addon } from '@xterm/addon-unicode11';
 import { Terminal } from '@xterm/headless';
-import { incompleteTail } from './incomplete-tail.ts';
+import { findIncompleteTail } from './incomplete-tail.ts';
 
 /** Lines of scrollback that survive a reload of the page. */
 const scrollbackLines = 10_000;
@@ -33,7 +33,7 @@ export interface ScreenSize {
  * The backend's copy of a terminal's screen, a headless xterm. A page that is reloaded or attaches late is redrawn from
  * it.
  */
-export class Screen {
+export class HeadlessScreen {
   readonly #terminal: Terminal;
   readonly #serializer = new SerializeAddon();
   readonly #modes = new Map(extraModes);
@@ -73,7 +73,7 @@ export class Screen {
    * screen scrolls (scroll region, DECSTBM).
    */
   get keptLines(): number {
-    const isIncomplete = incompleteTail(this.#tail) < this.#tail.length;
+    const isIncomplete = findIncompleteTail(this.#tail) < this.#tail.length;
     return this.#pendingBytes === 0 && !isIncomplete && this.scrolls ? scrollbackLines + this.#terminal.rows : Infinity;
   }
 
@@ -119,7 +119,7 @@ export class Screen {
       const modes = [...this.#modes].filter(([mode, isSet]) => extraModes.get(mode) !== isSet);
       const extra = modes.map(([mode, isSet]) => `\x1b[?${mode}${isSet ? 'h' : 'l'}`).join('');
       const drawn = Buffer.from(this.#serializer.serialize({ scrollback: scrollbackLines }) + extra);
-      onSnapshot(Buffer.concat([drawn, this.#tail.subarray(incompleteTail(this.#tail))]));
+      onSnapshot(Buffer.concat([drawn, this.#tail.subarray(findIncompleteTail(this.#tail))]));
     });
   }
 

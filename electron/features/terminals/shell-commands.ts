@@ -1,4 +1,4 @@
-import { printedText } from './printed-text.ts';
+import { extractPrintedText } from './printed-text.ts';
 import { markEnd, markStart } from './shell-hooks.ts';
 
 /** How a command in a terminal ended. */
@@ -23,7 +23,7 @@ const maxCaptureBytes = 64 * 1024;
 /**
  * 128 + SIGPIPE: the exit code of a program when the next one in its pipeline has read enough, e.g. `yes | lxd init`.
  */
-export const brokenPipe = 141;
+export const brokenPipeExitCode = 141;
 
 const markPrefix = Buffer.from(markStart);
 
@@ -142,7 +142,7 @@ export class ShellCommands {
     this.#running = null;
     onEnd({
       exitCode: exitCode === null || failure === 0 ? exitCode : failure,
-      output: bytes > maxCaptureBytes ? null : printedText(Buffer.concat(output).toString(), this.#typed),
+      output: bytes > maxCaptureBytes ? null : extractPrintedText(Buffer.concat(output).toString(), this.#typed),
     });
   }
 }
@@ -153,7 +153,7 @@ export class ShellCommands {
  */
 function getPipelineExitCode(status: number, pipe: readonly number[]): number {
   if (status !== 0 || pipe.at(-1) !== 0) return status;
-  return pipe.find((one) => one !== 0 && one !== brokenPipe) ?? 0;
+  return pipe.find((one) => one !== 0 && one !== brokenPipeExitCode) ?? 0;
 }
 
 /** Returns the index of a mark whose end has not arrived yet; the length if there is none. */

@@ -1,7 +1,7 @@
 import type { Engine } from '../../engines/engine.ts';
 
 /** A command that was run in a lab. */
-export interface Deed {
+export interface ShellHistoryEntry {
   /** Milliseconds since 1970. Shell commands are only known to the second. */
   readonly at: number;
   /** The node in whose shell it was typed. Null for Quorate's own commands. */
@@ -19,7 +19,7 @@ const ignoredCommands = /^(?:exit|logout|clear|history)?$/;
  * Parses a bash history file, in which each command follows a timestamp line, e.g. `#1766277600`, then
  * `microovn status`. Lines before the first timestamp are skipped.
  */
-export function readHistory(text: string, node: string): readonly Deed[] {
+export function parseBashHistory(text: string, node: string): readonly ShellHistoryEntry[] {
   const entries: { at: number; node: string; text: string }[] = [];
   for (const line of text.split('\n')) {
     const seconds = /^#(\d{9,11})$/.exec(line)?.[1];
@@ -37,15 +37,15 @@ export function readHistory(text: string, node: string): readonly Deed[] {
  * Reads the commands typed on all nodes of a lab, including stopped ones, from their history files.
  * @param since in milliseconds since 1970
  */
-export async function typedSince(
+export async function readCommandsTypedSince(
   engine: Pick<Engine, 'list' | 'copyEndFrom'>,
   lab: string,
   since: number,
-): Promise<readonly Deed[]> {
+): Promise<readonly ShellHistoryEntry[]> {
   const { nodes } = await engine.list(lab);
   const reads = nodes.map(async ({ id, node }) => {
     const tail = await engine.copyEndFrom(id, historyFile, 4 * 2 ** 20);
-    return tail === null ? [] : readHistory(Buffer.from(tail.bytes).toString(), node);
+    return tail === null ? [] : parseBashHistory(Buffer.from(tail.bytes).toString(), node);
   });
   // Round down, because times in the history have no fraction of a second.
   const sinceWholeSecondAt = Math.floor(since / 1000) * 1000;

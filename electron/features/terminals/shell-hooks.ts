@@ -1,4 +1,4 @@
-import { shellLine } from '../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
 
 /**
  * Environment variables that make bash write each command to its history file at once, with its time. Without them,
@@ -48,7 +48,7 @@ export const hookEnvironment = {
 } as const;
 
 /** The command that atomically replaces the file of shared variables with its standard input. */
-export const writeValues = [
+export const writeValuesCommand = [
   'sh',
   '-c',
   'umask 077; mkdir -p "${1%/*}" && cat >"$1.$$" && mv "$1.$$" "$1"',
@@ -60,9 +60,9 @@ export const writeValues = [
  * Formats assignments to shell variables, one after another. Values are always quoted, so they cannot inject code. Null
  * unsets a variable.
  */
-export function assignments(values: ReadonlyMap<string, string | null>): string {
+export function formatShellAssignments(values: ReadonlyMap<string, string | null>): string {
   return [...values]
-    .map(([name, value]) => (value === null ? `unset ${name}\n` : `${name}=${shellLine([value])}\n`))
+    .map(([name, value]) => (value === null ? `unset ${name}\n` : `${name}=${formatShellLine([value])}\n`))
     .join('');
 }
 
@@ -70,6 +70,6 @@ export function assignments(values: ReadonlyMap<string, string | null>): string 
  * Builds the content of the file of shared variables. A shell applies each version only once, so that the user can
  * assign something else to a name.
  */
-export function valuesScript(values: ReadonlyMap<string, string | null>, version: string): string {
-  return `[ "\${__quorate_version-}" != ${version} ] || return 0\n__quorate_version=${version}\n${assignments(values)}`;
+export function buildValuesScript(values: ReadonlyMap<string, string | null>, version: string): string {
+  return `[ "\${__quorate_version-}" != ${version} ] || return 0\n__quorate_version=${version}\n${formatShellAssignments(values)}`;
 }

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { terminalCredit } from '../../../shared/rpc/terminal-stream.ts';
-import { Screen } from './screen.ts';
+import { HeadlessScreen } from './screen.ts';
 import { Terminal } from './terminal.ts';
 
 const size = { cols: 80, rows: 24 };
@@ -31,7 +31,7 @@ function terminal() {
 
 /** A page attached to it, which draws what it gets. */
 function page(of: Terminal, options: { readonly acks: boolean } = { acks: true }) {
-  const screen = new Screen(size);
+  const screen = new HeadlessScreen(size);
   onTestFinished(() => screen.close());
   let bytes = 0;
   let tail = '';
@@ -52,7 +52,7 @@ function page(of: Terminal, options: { readonly acks: boolean } = { acks: true }
     snapshot: () => drawn(screen),
   };
 }
-const drawn = (screen: Screen) =>
+const drawn = (screen: HeadlessScreen) =>
   new Promise<string>((resolve) => screen.snapshot((bytes) => resolve(Buffer.from(bytes).toString())));
 
 it.each([
@@ -61,7 +61,7 @@ it.each([
 ])('drops most of a flood of %s, and the screen is the same as with all of it', async (_what, lineOf) => {
   const { terminal: one, print } = terminal();
   const watching = page(one);
-  const whole = new Screen(size);
+  const whole = new HeadlessScreen(size);
   onTestFinished(() => whole.close());
   let line = 0;
   let printed = 0;

@@ -1,11 +1,11 @@
 import type { WireError } from '../../../shared/errors.ts';
 import type { TerminalInfo } from '../../../shared/model/terminal.ts';
-import type { Attached } from '../../engines/node-access.ts';
-import type { TerminalSink, TerminalSource } from '../../lib/rpc/door.ts';
-import { Backlog } from './backlog.ts';
-import { Feed } from './feed.ts';
-import { Pace } from './pace.ts';
-import { Screen, type ScreenSize } from './screen.ts';
+import type { AttachedProcess } from '../../engines/node-access.ts';
+import type { TerminalSink, TerminalSource } from '../../lib/rpc/handlers.ts';
+import { OutputBacklog } from './backlog.ts';
+import { TerminalFeed } from './feed.ts';
+import { OutputThrottle } from './output-throttle.ts';
+import { HeadlessScreen, type ScreenSize } from './screen.ts';
 import type { OnCommand } from './shell-commands.ts';
 import { Typist } from './typist.ts';
 
@@ -54,15 +54,15 @@ export class Terminal {
   readonly lab: string;
   readonly node: string;
   readonly typist: Typist;
-  readonly #screen: Screen;
-  readonly #backlog = new Backlog();
-  readonly #throttle = new Pace(() => this.#flush());
-  readonly #feeds = new Set<Feed>();
+  readonly #screen: HeadlessScreen;
+  readonly #backlog = new OutputBacklog();
+  readonly #throttle = new OutputThrottle(() => this.#flush());
+  readonly #feeds = new Set<TerminalFeed>();
   readonly #watchers = new Set<(info: TerminalInfo) => void>();
   #size: ScreenSize;
   #title: string;
   #state: TerminalInfo['state'] = 'waiting';
-  #shell: Attached | null = null;
+  #shell: AttachedProcess | null = null;
   #isPaused = false;
   #isFlushing = false;
 
@@ -75,7 +75,7 @@ export class Terminal {
     this.typist = new Typist((keys) => this.#write(keys), onCommand, onIdle);
     this.#title = options.node;
     this.#size = options.size;
-    this.#screen = new Screen(options.size);
+    this.#screen = new HeadlessScreen(options.size);
     this.#screen.onTitle((title) => {
       this.#title = title === '' ? this.node : title;
       this.#notify();
@@ -110,7 +110,7 @@ export class Terminal {
    * Connects a shell to the screen. `onEnd` is called when the shell exits by itself, with null if the connection
    * broke.
    */
-  run(shell: Attached, onEnd: (exitCode: number | null) => void): void {
+  run(shell: AttachedProcess, onEnd: (exitCode: number | null) => void): void {
     this.#shell = shell;
     this.#isPaused = false;
     this.#state = 'open';
@@ -144,7 +144,7 @@ export class Terminal {
 
   /** Attaches a page. It gets the current screen, then all further output, without gaps or repetitions. */
   attach(sink: TerminalSink): TerminalSource {
-    const feed = new Feed(sink);
+    const feed = new TerminalFeed(sink);
     this.#feeds.add(feed);
     this.#screen.snapshot((snapshot) => {
       feed.begin(snapshot);
@@ -196,7 +196,7 @@ export class Terminal {
   #print(bytes: Uint8Array): void {
     if (this.#state === 'closed') return;
     this.#backlog.push(bytes);
-    this.#throttle.arrived();
+    this.#throttle.recordArrival();
     this.#flush();
   }
 
@@ -218,7 +218,7 @@ export class Terminal {
   #flushPiece(): boolean {
     const piece = this.#backlog.take();
     if (!piece) return false;
-    this.#throttle.shown(piece.length);
+    this.#throttle.recordShown(piece.length);
     this.#screen.write(piece, () => this.#flush());
     for (const feed of this.#feeds) feed.push(piece);
     return true;
@@ -230,7 +230,7 @@ export class Terminal {
 
   /** Whether the next piece should be held back, because output is flooding and it may be dropped soon. */
   get #isFlooded(): boolean {
-    return this.#throttle.holds && !this.#isPaused && this.#canDrop;
+    return this.#throttle.isThrottling && !this.#isPaused && this.#canDrop;
   }
 
   get #canDrop(): boolean {
@@ -238,7 +238,7 @@ export class Terminal {
   }
 
   get #isAnyFeedLagging(): boolean {
-    return [...this.#feeds].some((feed) => feed.lags);
+    return [...this.#feeds].some((feed) => feed.isLagging);
   }
 
   /** Pauses the program while too much output waits. */

@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import type { TerminalInfo } from '../../../shared/model/terminal.ts';
 import type { Engine } from '../../engines/engine.ts';
-import type { EngineEvent, FoundNode } from '../../engines/found.ts';
-import type { Attached } from '../../engines/node-access.ts';
-import type { TerminalSink, TerminalSource } from '../../lib/rpc/door.ts';
-import { unknownLab, unknownNode } from '../../lib/unknown.ts';
-import { foregroundCommand, terminalVariable } from './busy.ts';
+import type { EngineEvent, FoundNode } from '../../engines/found-resources.ts';
+import type { AttachedProcess } from '../../engines/node-access.ts';
+import type { TerminalSink, TerminalSource } from '../../lib/rpc/handlers.ts';
+import { createUnknownLabError, unknownNode } from '../../lib/unknown-errors.ts';
+import { getForegroundCommand, terminalVariable } from './foreground-command.ts';
 import { LabShells } from './lab-shells.ts';
 import type { ScreenSize } from './screen.ts';
 import { hookEnvironment } from './shell-hooks.ts';
@@ -23,7 +23,7 @@ const deadNodeExitCodes: readonly (number | null)[] = [null, 129, 137, 143];
 
 const environment = { TERM: 'xterm-256color', COLORTERM: 'truecolor', LANG: 'C.UTF-8', ...hookEnvironment };
 
-export interface OpenTerminal extends ScreenSize {
+export interface OpenTerminalRequest extends ScreenSize {
   readonly lab: string;
   readonly node: string;
   /** An identifier chosen by the page. The same lab, node and key lead to the same shell again. */
@@ -59,7 +59,7 @@ export class Terminals {
    * Opens a terminal, or returns the existing one with the same lab, node and key.
    * @throws LabError 'input/unknown' if there is no such node, 'engine/unreachable'
    */
-  async open(request: OpenTerminal): Promise<TerminalInfo> {
+  async open(request: OpenTerminalRequest): Promise<TerminalInfo> {
     const key = JSON.stringify([request.lab, request.node, request.key]);
     let opening = this.#opening.get(key);
     if (!opening) {
@@ -96,7 +96,7 @@ export class Terminals {
     const terminal = this.#find(terminalId);
     if (terminal.state !== 'open') return { busy: false, command: '' };
     const node = await this.#requireNode(terminal.lab, terminal.node);
-    const command = await foregroundCommand(this.#engine, node.id, terminalId);
+    const command = await getForegroundCommand(this.#engine, node.id, terminalId);
     return { busy: command !== '', command };
   }
 
@@ -144,7 +144,7 @@ export class Terminals {
     await Promise.allSettled([...this.#byId.values()].map((terminal) => terminal.close(null)));
   }
 
-  async #create({ lab, node, key, cols, rows }: OpenTerminal): Promise<Terminal> {
+  async #create({ lab, node, key, cols, rows }: OpenTerminalRequest): Promise<Terminal> {
     await this.#requireNode(lab, node);
     const terminal: Terminal = new Terminal({
       terminalId: randomUUID(),
@@ -179,7 +179,7 @@ export class Terminals {
     const node = await this.#requireNode(terminal.lab, terminal.node);
     if (node.state !== 'running' || terminal.state !== 'waiting') return;
     const size = terminal.size;
-    let attached: Attached;
+    let attached: AttachedProcess;
     try {
       attached = await this.#engine.attach(node.id, shellArgv, {
         tty: true,
@@ -277,7 +277,7 @@ export class Terminals {
     const found = nodes.find((candidate) => candidate.node === node);
     if (found) return found;
     if (missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
-    throw nodes.length === 0 ? unknownLab(lab) : unknownNode(lab, node, nodes);
+    throw nodes.length === 0 ? createUnknownLabError(lab) : unknownNode(lab, node, nodes);
   }
 }
 

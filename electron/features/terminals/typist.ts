@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import { keysFor } from '../../../shared/walkthrough/terminal-keys.ts';
+import { buildKeystrokes } from '../../../shared/walkthrough/terminal-keys.ts';
 import { ShellCommands, type CommandEnd, type OnCommand } from './shell-commands.ts';
 
 export interface TypeOptions {
@@ -61,16 +61,16 @@ export class Typist {
         stop();
         this.write(Buffer.from('\x03'));
         if (signal.aborted) reject(cancelled);
-        else resolve({ ...joined(ends, null), timedOut: true });
+        else resolve({ ...combineCommandEnds(ends, null), timedOut: true });
       };
       const timer = setTimeout(interrupt, timeoutMs);
       signal.addEventListener('abort', interrupt);
       const finish = (status: number | null) => {
         stop();
-        resolve({ ...joined(ends, status), timedOut: false });
+        resolve({ ...combineCommandEnds(ends, status), timedOut: false });
       };
       this.#typing = { ends, finish };
-      this.write(Buffer.from(keysFor(text, true)));
+      this.write(Buffer.from(buildKeystrokes(text, true)));
     });
   }
 
@@ -85,7 +85,7 @@ export class Typist {
  * Combines the results of several commands into one, with the first failure's exit code.
  * @param status the shell's exit status afterwards, which is the only trace of a syntax error
  */
-export function joined(ends: readonly CommandEnd[], status: number | null): CommandEnd {
+export function combineCommandEnds(ends: readonly CommandEnd[], status: number | null): CommandEnd {
   const outputs = ends.map(({ output }) => output);
   const failed = ends.find(({ exitCode }) => exitCode !== 0);
   return {

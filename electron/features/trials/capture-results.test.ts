@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { captureLimits } from '../../../shared/model/capture.ts';
-import { capturedLab } from '../../../test/fakes/captures/captured-lab.ts';
+import { createCaptureFixture } from '../../../test/fakes/captures/captured-lab.ts';
 import { udpFrame } from '../../../test/fakes/captures/frames.ts';
 import { PcapReader } from '../../lib/pcap.ts';
 import { Results } from './results.ts';
@@ -14,10 +14,10 @@ import { CaptureResults } from './capture-results.ts';
 it('keeps a capture that still ran when the app ended, and the packets of the newest only', async () => {
   const state = await mkdtemp(join(tmpdir(), 'quorate-captures-'));
   onTestFinished(() => rm(state, { recursive: true }));
-  const [lab, results] = [await capturedLab(), new Results(state)];
+  const [lab, results] = [await createCaptureFixture(), new Results(state)];
   const kept = new CaptureResults(state, results);
   const ended: CaptureStore[] = [];
-  const captures = new Captures(lab.open, (name, capture) => (ended.push(capture), kept.keep(name, capture)));
+  const captures = new Captures(lab.open, (name, capture) => (ended.push(capture), kept.store(name, capture)));
   let packets = 0;
   captures.watch('a', ({ capture }) => (packets = capture?.packets ?? 0));
   await captures.start('a', { nodes: ['node-1'] }, new AbortController().signal);
@@ -28,8 +28,8 @@ it('keeps a capture that still ran when the app ended, and the packets of the ne
   const [{ id = '', figures = null } = {}] = results.list();
   expect(figures).toMatchObject({ place: 'on node-1', packets: 20 });
   expect(await results.report('capture', id)).toMatchObject({ traffic: [{ from: 'node-1', packets: 20 }] });
-  const first = await kept.file(id, 0);
-  const parts = [first, await kept.file(id, first.next ?? 0)];
+  const first = await kept.readChunk(id, 0);
+  const parts = [first, await kept.readChunk(id, first.next ?? 0)];
   expect(parts[1]?.next).toBeNull();
   expect(new PcapReader().push(Buffer.concat(parts.map(({ base64 }) => Buffer.from(base64, 'base64'))))).toHaveLength(
     20,
@@ -37,7 +37,7 @@ it('keeps a capture that still ran when the app ended, and the packets of the ne
 
   for (const { view, startedAt } of ended)
     for (let later = 1; later <= captureLimits.files; later++)
-      await kept.keep('a', { view, startedAt: startedAt + later, wholeFile: Buffer.alloc(1) });
-  await expect(kept.file(id, 0)).rejects.toThrow('The packets of this capture are gone.');
+      await kept.store('a', { view, startedAt: startedAt + later, wholeFile: Buffer.alloc(1) });
+  await expect(kept.readChunk(id, 0)).rejects.toThrow('The packets of this capture are gone.');
   expect(results.list()).toHaveLength(captureLimits.files + 1);
 });

@@ -1,11 +1,11 @@
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
-import { captureLimits, type FilePart } from '../../../shared/model/capture.ts';
+import { captureLimits, type PcapChunk } from '../../../shared/model/capture.ts';
 import { resultKinds } from '../../../shared/model/result.ts';
-import { captureNotes, placeAndFilter } from '../../../shared/text/capture-words.ts';
+import { formatCaptureNotes, describeCaptureRequest } from '../../../shared/text/capture-text.ts';
 import { StateFile } from '../../lib/state/state-file.ts';
-import { fileName, removeOthers, type Results } from './results.ts';
+import { toSafeFileName, removeUnlistedFiles, type Results } from './results.ts';
 import type { CaptureStore } from '../captures/capture-store.ts';
 
 /** The maximum number of bytes of a pcap file in one response. */
@@ -30,23 +30,23 @@ export class CaptureResults {
    * Stores a capture's summary and pcap file, and deletes the pcap files of the oldest captures.
    * @throws Error of the file system
    */
-  async keep(lab: string, capture: Pick<CaptureStore, 'view' | 'startedAt' | 'wholeFile'>): Promise<void> {
+  async store(lab: string, capture: Pick<CaptureStore, 'view' | 'startedAt' | 'wholeFile'>): Promise<void> {
     const { view, startedAt: at } = capture;
     const { packets, bytes, request, end, conversations } = view;
-    const texts = { place: placeAndFilter(request), notes: captureNotes(view) };
+    const texts = { place: describeCaptureRequest(request), notes: formatCaptureNotes(view) };
     const figures = { lab, at, packets, bytes, hasFailed: end?.reason === 'failed', ...texts };
     const { idOf } = resultKinds.capture;
-    await this.results.keep('capture', figures, { traffic: conversations.slice(0, maxConversations) });
+    await this.results.store('capture', figures, { traffic: conversations.slice(0, maxConversations) });
     await new StateFile(this.#getPcapPath(idOf(figures))).write(capture.wholeFile);
     const newest = () => this.results.lines.capture.list().slice(0, captureLimits.files);
-    await removeOthers(this.#folder, () => newest().map((one) => fileName(idOf(one))), '.pcap');
+    await removeUnlistedFiles(this.#folder, () => newest().map((one) => toSafeFileName(idOf(one))), '.pcap');
   }
 
   /**
    * Reads one chunk of a stored pcap file. `next` is the offset of the following chunk, or null at the end.
    * @throws LabError 'input/unknown' if the pcap file was deleted, Error of the file system
    */
-  async file(id: string, offsetBytes: number): Promise<FilePart> {
+  async readChunk(id: string, offsetBytes: number): Promise<PcapChunk> {
     const file = await open(this.#getPcapPath(id)).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw error;
       const fix = `Only the last ${captureLimits.files} captures keep theirs.`;
@@ -64,6 +64,6 @@ export class CaptureResults {
   }
 
   #getPcapPath(id: string): string {
-    return join(this.#folder, `${fileName(id)}.pcap`);
+    return join(this.#folder, `${toSafeFileName(id)}.pcap`);
   }
 }

@@ -2,26 +2,26 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Found } from '../../engines/found.ts';
-import { newRecord, OpenTrials, recordFiles } from './open-trials.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import { createTrialRecord, OpenTrials, createTrialRecordFiles } from './open-trials.ts';
 
 let folder: string;
 let open: OpenTrials;
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'quorate-trials-'));
-  open = new OpenTrials(recordFiles(folder));
+  open = new OpenTrials(createTrialRecordFiles(folder));
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-const labWith = (id: string) => ({ nodes: [{ id }] }) as unknown as Found;
-const trialIn = (id: string) => open.of('a', async () => labWith(id));
+const labWith = (id: string) => ({ nodes: [{ id }] }) as unknown as FoundResources;
+const trialIn = (id: string) => open.find('a', async () => labWith(id));
 const files = async () => (await readdir(folder, { recursive: true })).filter((path) => path.endsWith('.json'));
 
 test('tells a running trial from an interrupted one, and ignores that of an earlier lab with the name', async () => {
   const process = { host: hostname(), pid: globalThis.process.ppid, at: Date.now() };
-  const running = { ...newRecord('experiment', labWith('c1')), process };
+  const running = { ...createTrialRecord('experiment', labWith('c1')), process };
   await open.begin('a', labWith('c1'), running);
-  const drill = newRecord('drill', labWith('c1'));
+  const drill = createTrialRecord('drill', labWith('c1'));
   await expect(open.begin('a', labWith('c1'), drill)).rejects.toThrow('An experiment is running in a.');
   await open.write('a', { ...running, process: { ...process, at: 0 } });
   expect(await trialIn('c1')).toMatchObject({ runs: false });
@@ -29,7 +29,7 @@ test('tells a running trial from an interrupted one, and ignores that of an earl
 });
 
 test('does not forget the trial that has replaced one', async () => {
-  await open.write('a', newRecord('drill', labWith('c1')));
+  await open.write('a', createTrialRecord('drill', labWith('c1')));
   await open.forget('a', 'another');
   expect(await trialIn('c1')).toMatchObject({ runs: true });
   await open.forget('a');
@@ -37,7 +37,7 @@ test('does not forget the trial that has replaced one', async () => {
 });
 
 test('takes over the record of an experiment from a released version', async () => {
-  const released = { ...newRecord('experiment', labWith('c1')), kind: undefined, process: null };
+  const released = { ...createTrialRecord('experiment', labWith('c1')), kind: undefined, process: null };
   await mkdir(join(folder, 'experiments', 'open'), { recursive: true });
   await writeFile(join(folder, 'experiments', 'open', 'a.json'), JSON.stringify(released));
   const { record } = (await trialIn('c1')) ?? expect.fail('not read');

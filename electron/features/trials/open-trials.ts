@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
-import type { Found } from '../../engines/found.ts';
-import { isRunning, thisProcess } from '../../lib/is-alive.ts';
-import { newSeries } from '../../core/recipes/series.ts';
-import { labRecordFiles, type LabRecords } from '../../lib/state/lab-records.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import { isOwnerRunning, thisProcess } from '../../lib/process-liveness.ts';
+import { createSeriesName } from '../../core/recipes/series.ts';
+import { createLabRecordFiles, type LabRecords } from '../../lib/state/lab-records.ts';
 
 const stringList = v.pipe(v.array(v.string()), v.readonly());
 const optionalNumber = v.exactOptional(v.number());
@@ -63,20 +63,20 @@ export type TrialRecord = v.InferOutput<typeof recordSchema>;
 export interface OpenTrial {
   readonly record: TrialRecord;
   /** False if the trial was interrupted. */
-  readonly runs: boolean;
+  readonly isRunning: boolean;
 }
 
 /**
  * Creates the record of a trial that this process is about to begin.
  * @param found the lab's containers, or null if the trial will deploy its own lab
  */
-export const newRecord = (
+export const createTrialRecord = (
   kind: TrialRecord['kind'],
-  found: Pick<Found, 'nodes'> | null,
+  found: Pick<FoundResources, 'nodes'> | null,
   { clients = [], leaders = [] }: Partial<Pick<TrialRecord, 'clients' | 'leaders'>> = {},
 ): TrialRecord => ({
   kind,
-  id: newSeries(),
+  id: createSeriesName(),
   process: thisProcess(),
   containers: found?.nodes.map(({ id }) => id) ?? null,
   clients,
@@ -88,21 +88,21 @@ export const newRecord = (
 });
 
 /** The storage of trial records: at most one for each lab. */
-export type RecordFiles = LabRecords<TrialRecord>;
+export type TrialRecordFiles = LabRecords<TrialRecord>;
 
 /**
  * Stores the records of trials whose labs have not been rolled back yet, so that `quorate finish` can clean up after a
  * crash. The lab's lock keeps two processes from writing a record at the same time.
  */
 export class OpenTrials {
-  constructor(private readonly files: RecordFiles) {}
+  constructor(private readonly files: TrialRecordFiles) {}
 
   /**
    * Returns the lab's running or interrupted trial. Returns null if there is none, or if the record belongs to an
    * earlier lab with the same name.
    * @param find lists the lab's containers; only called if there is a record
    */
-  async of(
+  async find(
     lab: string,
     find: () => Promise<{ readonly nodes: readonly { readonly id: string }[] }>,
   ): Promise<OpenTrial | null> {
@@ -110,7 +110,7 @@ export class OpenTrials {
     if (!parsed.success) return null;
     const { containers, process: owner } = parsed.output;
     if (containers !== null && !(await find()).nodes.some(({ id }) => containers.includes(id))) return null;
-    return { record: parsed.output, runs: owner !== null && isRunning(owner) };
+    return { record: parsed.output, isRunning: owner !== null && isOwnerRunning(owner) };
   }
 
   /**
@@ -122,17 +122,18 @@ export class OpenTrials {
   }
 
   /** Checks that no trial except the one with `id` blocks the lab. @throws LabError 'lab/busy' */
-  async refuseOthers(lab: string, found: Pick<Found, 'nodes'>, id?: string): Promise<void> {
-    const other = await this.of(lab, () => Promise.resolve(found));
-    if (other !== null && other.record.id !== id && (other.runs || !givesWay(other))) throw busyError(lab, other);
+  async assertNoOtherTrial(lab: string, found: Pick<FoundResources, 'nodes'>, id?: string): Promise<void> {
+    const other = await this.find(lab, () => Promise.resolve(found));
+    if (other !== null && other.record.id !== id && (other.isRunning || !isDiscardable(other)))
+      throw createTrialBusyError(lab, other);
   }
 
   /**
    * Stores the record of a trial that begins, or that this process takes over.
    * @throws LabError 'lab/busy'; Error of the file system
    */
-  async begin(lab: string, found: Pick<Found, 'nodes'>, open: TrialRecord): Promise<void> {
-    await this.refuseOthers(lab, found, open.id);
+  async begin(lab: string, found: Pick<FoundResources, 'nodes'>, open: TrialRecord): Promise<void> {
+    await this.assertNoOtherTrial(lab, found, open.id);
     await this.write(lab, open);
   }
 
@@ -154,16 +155,16 @@ export class OpenTrials {
  * lab. Drills and proofs break a single node, which users can repair by hand, and Keep writing breaks nothing. A
  * proof's snapshot still blocks changes until it is removed.
  */
-export const givesWay = ({ record: { kind }, runs }: OpenTrial): boolean =>
-  (kind === 'drill' || kind === 'proof' || kind === 'writing') && !runs;
+export const isDiscardable = ({ record: { kind }, isRunning }: OpenTrial): boolean =>
+  (kind === 'drill' || kind === 'proof' || kind === 'writing') && !isRunning;
 
 /**
  * Stores the records as files in the state folder. Also reads `experiments/open/`, where released versions stored
  * theirs.
  */
-export function recordFiles(stateFolder: string): RecordFiles {
-  const current = labRecordFiles<TrialRecord>(join(stateFolder, 'trials', 'open'));
-  const legacy = labRecordFiles<never>(join(stateFolder, 'experiments', 'open'));
+export function createTrialRecordFiles(stateFolder: string): TrialRecordFiles {
+  const current = createLabRecordFiles<TrialRecord>(join(stateFolder, 'trials', 'open'));
+  const legacy = createLabRecordFiles<never>(join(stateFolder, 'experiments', 'open'));
   return {
     read: async (lab) => (await current.read(lab)) ?? legacy.read(lab),
     write: async (lab, open) => {
@@ -186,12 +187,12 @@ const titles: Readonly<Record<TrialRecord['kind'], string>> = {
 };
 
 /** Returns the message and the suggested fix that users see for a lab with a running or interrupted trial. */
-export function openWords(
+export function describeOpenTrial(
   lab: string,
-  { record: { kind, isUpgrade }, runs }: OpenTrial,
+  { record: { kind, isUpgrade }, isRunning }: OpenTrial,
 ): { message: string; fix: string } {
   const title = isUpgrade === true ? 'An upgrade' : titles[kind];
-  if (runs) return { message: `${title} is running in ${lab}.`, fix: 'Wait until it has ended.' };
+  if (isRunning) return { message: `${title} is running in ${lab}.`, fix: 'Wait until it has ended.' };
   if (isUpgrade === true)
     return {
       message: `${title} in ${lab} was interrupted. Some nodes may still have the older version.`,
@@ -202,7 +203,7 @@ export function openWords(
 }
 
 /** Creates the 'lab/busy' error for a lab that a running or interrupted trial blocks. */
-export function busyError(lab: string, open: OpenTrial): LabError {
-  const { message, fix } = openWords(lab, open);
+export function createTrialBusyError(lab: string, open: OpenTrial): LabError {
+  const { message, fix } = describeOpenTrial(lab, open);
   return new LabError('lab/busy', message, { fix });
 }

@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type DrillView, type StoredDrill } from '../../../shared/model/drill.ts';
-import { damagedFiles } from '../../lib/state/damaged-files.ts';
+import { listDamagedFiles } from '../../lib/state/damaged-files.ts';
 import { Results } from './results.ts';
-import { stateFolder } from '../../lib/user-folders.ts';
-import { resultsFile } from '../../lib/state/result-lines.ts';
-import { experimentFigures } from '../../../shared/model/experiment.ts';
+import { getStateFolder } from '../../lib/user-folders.ts';
+import { getResultsFilePath } from '../../lib/state/result-lines.ts';
+import { toStoredExperiment } from '../../../shared/model/experiment.ts';
 import type { ProofView } from '../../../shared/model/proof.ts';
 import { maxResults } from '../../../shared/model/result.ts';
-import { report } from '../../../test/fakes/experiments/report.ts';
+import { sampleExperimentReport } from '../../../test/fakes/experiments/report.ts';
 import { spawnSync } from 'node:child_process';
-import { thisProcess } from '../../lib/is-alive.ts';
+import { thisProcess } from '../../lib/process-liveness.ts';
 
 let folder = '';
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'quorate-kept-'))));
@@ -39,8 +39,8 @@ test('shows a drill that another process saved', async () => {
   let received: readonly StoredDrill[] | null = null;
   const undo = app.lines.drill.watch((drills) => (received = drills));
   await vi.waitFor(() => expect(received).toEqual([]));
-  await commandLine.keepDrill(drill('pair', 1));
-  await commandLine.keepDrill(drill('raft', 2));
+  await commandLine.storeDrill(drill('pair', 1));
+  await commandLine.storeDrill(drill('raft', 2));
   const kept = { recipe: 'ovn-raft', fault: 'kill', node: 'node-1', led: true, outcome: 'recovered', lost: 0 };
   const both = ['raft', 'pair'].map((lab, index) => ({ ...kept, lab, at: 2 - index, leader: 1300, write: 1340 }));
   await vi.waitFor(() => expect(received).toEqual(both));
@@ -51,14 +51,14 @@ test('shows a drill that another process saved', async () => {
 test('does not save unfinished drills, skips unreadable lines, and limits the size of the file', async () => {
   const file = join(folder, 'drills.jsonl');
   const kept = new Results(dirname(file));
-  await kept.keepDrill({ ...drill('a', 1), outcome: null });
+  await kept.storeDrill({ ...drill('a', 1), outcome: null });
   expect(kept.lines.drill.list()).toEqual([]);
-  await kept.keepDrill({ ...drill('a', 1), way: 'vip' });
+  await kept.storeDrill({ ...drill('a', 1), way: 'vip' });
   expect(kept.lines.drill.list()).toMatchObject([{ lab: 'a', way: 'vip' }]);
   const known = JSON.stringify({ ...(await one()), at: 5 });
   writeFileSync(file, ['{"lab":', '{}', known, known].map((line) => `${line}\n`).join(''));
   expect(kept.lines.drill.list().map(({ at }) => at)).toEqual([5]);
-  for (let at = 10; at < 20 + maxResults; at++) await kept.keepDrill(drill('a', at));
+  for (let at = 10; at < 20 + maxResults; at++) await kept.storeDrill(drill('a', at));
   const list = kept.lines.drill.list();
   expect(list).toHaveLength(maxResults);
   expect(list[0]?.at).toBe(19 + maxResults);
@@ -70,17 +70,17 @@ test('keeps the next result after a torn line, and never deletes lines of a late
   const later = [JSON.stringify({ ...(await one()), sides: 2 }), '{"experiment":"partition"}'];
   writeFileSync(file, `${later.join('\n')}\n{"lab":"torn`);
   const kept = new Results(dirname(file));
-  await kept.keepDrill(drill('next', 2));
+  await kept.storeDrill(drill('next', 2));
   expect(kept.lines.drill.list()[0]?.lab).toBe('next');
-  expect(readFileSync((await damagedFiles(folder))[0] ?? '', 'utf8')).toContain('torn');
-  for (let at = 10; at < 10 + maxResults; at++) await kept.keepDrill(drill('a', at));
+  expect(readFileSync((await listDamagedFiles(folder))[0] ?? '', 'utf8')).toContain('torn');
+  for (let at = 10; at < 10 + maxResults; at++) await kept.storeDrill(drill('a', at));
   expect(readFileSync(file, 'utf8').split('\n').slice(0, 2)).toEqual(later);
 });
 
 /** A saved drill. */
 async function one(): Promise<StoredDrill> {
   const other = new Results(join(folder, 'one'));
-  await other.keepDrill(drill('a', 1));
+  await other.storeDrill(drill('a', 1));
   return other.lines.drill.list()[0] ?? expect.fail('nothing kept');
 }
 
@@ -90,17 +90,19 @@ test('uses the state folder of each operating system', () => {
     env,
     home: '/u',
   });
-  expect(resultsFile(stateFolder(host('linux')))).toBe('/u/.local/state/quorate/drills.jsonl');
-  expect(resultsFile(stateFolder(host('linux', { XDG_STATE_HOME: '/s' })))).toBe('/s/quorate/drills.jsonl');
-  expect(resultsFile(stateFolder(host('darwin')))).toBe('/u/Library/Application Support/Quorate/drills.jsonl');
-  expect(resultsFile(stateFolder(host('win32', { LOCALAPPDATA: '/l' })))).toBe('/l/Quorate/drills.jsonl');
+  expect(getResultsFilePath(getStateFolder(host('linux')))).toBe('/u/.local/state/quorate/drills.jsonl');
+  expect(getResultsFilePath(getStateFolder(host('linux', { XDG_STATE_HOME: '/s' })))).toBe('/s/quorate/drills.jsonl');
+  expect(getResultsFilePath(getStateFolder(host('darwin')))).toBe(
+    '/u/Library/Application Support/Quorate/drills.jsonl',
+  );
+  expect(getResultsFilePath(getStateFolder(host('win32', { LOCALAPPDATA: '/l' })))).toBe('/l/Quorate/drills.jsonl');
 });
 
 test('has one line for a drill that is saved twice, with the later result', async () => {
   const file = join(folder, 'drills.jsonl');
   const history = new Results(dirname(file));
-  await history.keepDrill(drill('a', 1));
-  await history.keepDrill({ ...drill('a', 1), outcome: 'limit' });
+  await history.storeDrill(drill('a', 1));
+  await history.storeDrill({ ...drill('a', 1), outcome: 'limit' });
   expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ lab: 'a', outcome: 'limit' });
 });
 
@@ -113,33 +115,35 @@ test('has the results of all kinds in one file, and each kind only lists its own
     judgement: 'right',
     trials: [trial],
   } as unknown as ProofView;
-  await results.keepDrill(drill('a', 1));
-  await results.keepExperiment(report());
-  await results.keepProof(proof, { recipe: 'ovn-raft', at: 1 });
-  expect(readFileSync(resultsFile(folder), 'utf8').trim().split('\n')).toHaveLength(3);
+  await results.storeDrill(drill('a', 1));
+  await results.storeExperiment(sampleExperimentReport());
+  await results.storeProof(proof, { recipe: 'ovn-raft', at: 1 });
+  expect(readFileSync(getResultsFilePath(folder), 'utf8').trim().split('\n')).toHaveLength(3);
   expect(results.lines.drill.list()).toMatchObject([{ fault: 'kill' }]);
   expect(results.lines.proof.list()).toMatchObject([{ judgement: 'right', trials: [{ node: 'node-2' }] }]);
   expect(results.lines.experiment.list()).toMatchObject([{ id: 'e1', lost: 1, withoutWrites: 9999, maxAge: 2500 }]);
-  expect(await results.experiment('e1')).toEqual(report());
+  expect(await results.experiment('e1')).toEqual(sampleExperimentReport());
   await expect(results.experiment('../drills')).rejects.toMatchObject({ code: 'input/unknown' });
 });
 
 test('removes the report of an experiment together with its line', async () => {
   const results = new Results(folder);
-  await results.keepExperiment(report({ id: 'old', at: 0 }));
-  const others = Array.from({ length: maxResults - 1 }, (_, at) => report({ id: `n${at}`, at: at + 1 }));
-  const lines = others.map((one) => `${JSON.stringify(experimentFigures(one))}\n`);
-  writeFileSync(resultsFile(folder), lines.join(''), { flag: 'a' });
-  await results.keepExperiment(report());
+  await results.storeExperiment(sampleExperimentReport({ id: 'old', at: 0 }));
+  const others = Array.from({ length: maxResults - 1 }, (_, at) =>
+    sampleExperimentReport({ id: `n${at}`, at: at + 1 }),
+  );
+  const lines = others.map((one) => `${JSON.stringify(toStoredExperiment(one))}\n`);
+  writeFileSync(getResultsFilePath(folder), lines.join(''), { flag: 'a' });
+  await results.storeExperiment(sampleExperimentReport());
   expect(readdirSync(join(folder, 'experiments'))).toEqual(['e1.json']);
 });
 
 test('a damaged report hides no result, and a new lab does not inherit those of its name', async () => {
   const results = new Results(folder);
-  await results.keepDrill(drill('a', 1));
-  await results.keepDrill(drill('b', 2));
+  await results.storeDrill(drill('a', 1));
+  await results.storeDrill(drill('b', 2));
   writeFileSync(join(folder, 'results', 'drill', 'drill-a-1.json'), '{"drill":');
-  await results.deployed('a', 5);
+  await results.recordDeploy('a', 5);
   expect(await results.report('drill', 'drill-a-1')).toBeNull();
   expect(results.list().map(({ id, ofEarlierLab }) => [id, ofEarlierLab])).toEqual([
     ['drill-b-2', undefined],
@@ -165,8 +169,8 @@ test('Keep writing is interrupted if the process that has stored its counts is g
   const counts = { acknowledged: 9, failed: 0, atRisk: 0, lost: 0, unchecked: 0, longestPause: null, problem: null };
   const running = { lab: 'a', at: 3, until: 4, hasEnded: false, ...counts };
   const gone = { ...thisProcess(), pid: spawnSync('true').pid };
-  await results.keepWriting(running);
+  await results.storeWriting(running);
   await results.lines.writing.add({ ...running, at: 2, process: gone });
-  await results.keepWriting({ ...running, at: 1, hasEnded: true });
+  await results.storeWriting({ ...running, at: 1, hasEnded: true });
   expect(results.list().map(({ stop }) => stop?.how)).toEqual([undefined, 'interrupted', undefined]);
 });

@@ -2,9 +2,9 @@ import { readdir } from 'node:fs/promises';
 import { join, parse } from 'node:path';
 import * as v from 'valibot';
 import { LabError, toWireError } from '../../../shared/errors.ts';
-import { storedResult, type DrillView } from '../../../shared/model/drill.ts';
+import { toStoredDrill, type DrillView } from '../../../shared/model/drill.ts';
 import {
-  experimentFigures,
+  toStoredExperiment,
   experimentReport,
   storedExperiment,
   type ExperimentReport,
@@ -16,16 +16,16 @@ import {
   resultKind,
   resultKinds,
   trialKinds,
-  type Answered,
-  type Figures,
-  type Result,
+  type ResultWithFigures,
+  type ResultFigures,
+  type ResultEntry,
   type ResultKind,
-  type Stop,
+  type RunStop,
 } from '../../../shared/model/result.ts';
 import type { StoredWriting } from '../../../shared/model/writing.ts';
-import { isRunning, thisProcess } from '../../lib/is-alive.ts';
-import { shorten } from '../../core/requests/read-settings.ts';
-import { ResultLines, resultsFile } from '../../lib/state/result-lines.ts';
+import { isOwnerRunning, thisProcess } from '../../lib/process-liveness.ts';
+import { truncateUserInput } from '../../core/requests/read-settings.ts';
+import { ResultLines, getResultsFilePath } from '../../lib/state/result-lines.ts';
 import { StateFile } from '../../lib/state/state-file.ts';
 
 /** A trial's run that has not completed. It is stored when the run begins, since its process can be killed. */
@@ -58,17 +58,17 @@ const livenessPollIntervalMs = 2000;
  * the lines of recipe tests, since a recipe's card shows them.
  */
 export class Results {
-  readonly lines: { readonly [K in ResultKind]: ResultLines<Figures<K>> };
+  readonly lines: { readonly [K in ResultKind]: ResultLines<ResultFigures<K>> };
   readonly unfinished: ResultLines<UnfinishedRun>;
   readonly #deploys: ResultLines<v.InferOutput<typeof deploySchema>>;
   readonly #failureListeners = new Set<(cause: string) => void>();
 
   /** @param state the absolute path of the state folder */
   constructor(private readonly state: string) {
-    const file = resultsFile(state);
+    const file = getResultsFilePath(state);
     const createLinesEntry = <K extends ResultKind>(kind: K) => {
       const { schema, idOf } = resultKinds[kind];
-      return [kind, new ResultLines<Figures<K>>(file, { schema, most: maxResults, keyOf: idOf })] as const;
+      return [kind, new ResultLines<ResultFigures<K>>(file, { schema, most: maxResults, keyOf: idOf })] as const;
     };
     this.lines = Object.fromEntries(kinds.map(createLinesEntry)) as Results['lines'];
     this.unfinished = new ResultLines(file, { schema: unfinishedRun, most: maxResults, keyOf: ({ run }) => run });
@@ -77,10 +77,10 @@ export class Results {
   }
 
   /** Returns the results of all kinds, newest first. A run in progress is only listed once it has figures. */
-  list(): readonly Result[] {
+  list(): readonly ResultEntry[] {
     const runs = new Map(this.unfinished.list().map((run) => [run.result, run]));
     const withFigures = kinds
-      .flatMap((kind) => this.#listWithFigures(kind) as readonly Answered[])
+      .flatMap((kind) => this.#listWithFigures(kind) as readonly ResultWithFigures[])
       .map((result) => {
         const stop =
           result.kind === 'writing' ? findWritingInterruption(result.figures) : findEarlyStop(runs.get(result.id));
@@ -93,7 +93,7 @@ export class Results {
     });
     const deploys = new Map(this.#deploys.list().map(({ deployed, at }) => [deployed, at]));
     return [...withFigures, ...withoutFigures]
-      .map((result): Result =>
+      .map((result): ResultEntry =>
         result.at < (deploys.get(result.lab) ?? 0) ? { ...result, ofEarlierLab: true } : result,
       )
       .toSorted((a, b) => b.at - a.at);
@@ -103,7 +103,7 @@ export class Results {
    * Calls `onList` with the current list, and again after each change by any process.
    * @returns a function that stops watching
    */
-  watch(onList: (results: readonly Result[]) => void): () => void {
+  watch(onList: (results: readonly ResultEntry[]) => void): () => void {
     let lastJson = '';
     let pollTimer: NodeJS.Timeout | undefined;
     const poll = () => {
@@ -130,7 +130,7 @@ export class Results {
    * Reports that a result could not be written, for callers that must not fail because of it. The cause goes to the
    * open windows, or to stderr if there are none.
    */
-  notStored(error: unknown): void {
+  reportStoreFailure(error: unknown): void {
     const cause = toWireError(error).message;
     if (this.#failureListeners.size === 0) process.stderr.write(`A result was not stored: ${cause}\n`);
     for (const listener of this.#failureListeners) listener(cause);
@@ -147,48 +147,48 @@ export class Results {
   }
 
   /** Adds a result or replaces the one with its id, and removes the oldest ones. @throws Error of the file system */
-  async keep<K extends ResultKind>(kind: K, figures: Figures<K>, report: ResultReport): Promise<void> {
+  async store<K extends ResultKind>(kind: K, figures: ResultFigures<K>, report: ResultReport): Promise<void> {
     // Write the line before the report. Otherwise another process that prunes reports would delete this one as an
     // orphan.
     await this.lines[kind].add(figures);
-    await this.keepReport(kind, resultKinds[kind].idOf(figures), report);
+    await this.storeReport(kind, resultKinds[kind].idOf(figures), report);
   }
 
   /**
    * Replaces the report of a result that already has a line, and deletes reports without a line.
    * @throws Error of the file system
    */
-  async keepReport(kind: ResultKind, id: string, report: ResultReport): Promise<void> {
+  async storeReport(kind: ResultKind, id: string, report: ResultReport): Promise<void> {
     await this.#getReportFile(kind, id).write(JSON.stringify(report));
-    await removeOthers(this.#getReportFolder(kind), () => [
-      ...this.#listWithFigures(kind).map((result) => fileName(result.id)),
-      ...this.unfinished.list().map(({ result }) => fileName(result)),
+    await removeUnlistedFiles(this.#getReportFolder(kind), () => [
+      ...this.#listWithFigures(kind).map((result) => toSafeFileName(result.id)),
+      ...this.unfinished.list().map(({ result }) => toSafeFileName(result)),
     ]);
   }
 
   /** Stores a drill, unless it has no outcome. @throws Error of the file system */
-  async keepDrill(drill: DrillView): Promise<void> {
-    const figures = storedResult(drill);
-    if (figures !== null) await this.keep('drill', figures, { drill });
+  async storeDrill(drill: DrillView): Promise<void> {
+    const figures = toStoredDrill(drill);
+    if (figures !== null) await this.store('drill', figures, { drill });
   }
 
   /** Stores a proof, unless it has no judgement. @throws Error of the file system */
-  async keepProof(proof: ProofView, { recipe, at }: Pick<StoredProof, 'recipe' | 'at'>): Promise<void> {
-    if (proof.judgement !== null) await this.keep('proof', v.parse(storedProof, { ...proof, recipe, at }), { proof });
+  async storeProof(proof: ProofView, { recipe, at }: Pick<StoredProof, 'recipe' | 'at'>): Promise<void> {
+    if (proof.judgement !== null) await this.store('proof', v.parse(storedProof, { ...proof, recipe, at }), { proof });
   }
 
   /** Stores an experiment, unless it has no verdict. @throws Error of the file system */
-  async keepExperiment(report: ExperimentReport): Promise<void> {
-    const figures = experimentFigures(report);
+  async storeExperiment(report: ExperimentReport): Promise<void> {
+    const figures = toStoredExperiment(report);
     if (figures === null) return;
     await this.lines.experiment.add(figures);
     await this.#getExperimentFile(report.id).write(JSON.stringify(report));
     const listIds = () => this.lines.experiment.list().map(({ id }) => id);
-    if (listIds().length === maxResults) await removeOthers(join(this.state, 'experiments'), listIds);
+    if (listIds().length === maxResults) await removeUnlistedFiles(join(this.state, 'experiments'), listIds);
   }
 
   /** Stores the interim or final counts of Keep writing. @throws Error of the file system */
-  keepWriting(counts: StoredWriting): Promise<void> {
+  storeWriting(counts: StoredWriting): Promise<void> {
     return this.lines.writing.add(counts.hasEnded ? counts : { ...counts, process: thisProcess() });
   }
 
@@ -196,7 +196,7 @@ export class Results {
    * Records that a lab was deployed, so that older results with its name are marked as those of an earlier lab.
    * @throws Error of the file system
    */
-  async deployed(lab: string, at: number): Promise<void> {
+  async recordDeploy(lab: string, at: number): Promise<void> {
     if (this.list().some((result) => result.lab === lab)) await this.#deploys.add({ deployed: lab, at });
   }
 
@@ -214,7 +214,7 @@ export class Results {
     const stored = v.is(storedExperiment.entries.id, id) ? await this.#getExperimentFile(id).readJson() : undefined;
     const parsed = v.safeParse(experimentReport, stored);
     if (parsed.success) return parsed.output;
-    throw new LabError('input/unknown', `There is no report of an experiment "${shorten(id)}".`, {
+    throw new LabError('input/unknown', `There is no report of an experiment "${truncateUserInput(id)}".`, {
       field: 'id',
       fix: `Only the last ${maxResults} are kept.`,
     });
@@ -232,7 +232,7 @@ export class Results {
   }
 
   #getReportFile(kind: ResultKind, id: string): StateFile {
-    return new StateFile(join(this.#getReportFolder(kind), `${fileName(id)}.json`));
+    return new StateFile(join(this.#getReportFolder(kind), `${toSafeFileName(id)}.json`));
   }
 
   /** Returns the file of an experiment's report, in the folder that released versions use. */
@@ -242,17 +242,17 @@ export class Results {
 }
 
 /** Turns an id into a file name that cannot escape its folder. */
-export const fileName = (id: string): string => id.replaceAll(/[^\w-]/g, '_');
+export const toSafeFileName = (id: string): string => id.replaceAll(/[^\w-]/g, '_');
 
 /** Returns how a run stopped early, or null if it is still running or has completed. */
-function findEarlyStop(run: UnfinishedRun | undefined): Stop | null {
-  if (run === undefined || (run.state === 'running' && isRunning(run.process))) return null;
+function findEarlyStop(run: UnfinishedRun | undefined): RunStop | null {
+  if (run === undefined || (run.state === 'running' && isOwnerRunning(run.process))) return null;
   return { how: run.state === 'running' ? 'interrupted' : run.state, title: run.title, cause: run.cause };
 }
 
-const isWriting = ({ process }: StoredWriting): boolean => process !== undefined && isRunning(process);
+const isWriting = ({ process }: StoredWriting): boolean => process !== undefined && isOwnerRunning(process);
 
-const findWritingInterruption = (counts: StoredWriting): Stop | null =>
+const findWritingInterruption = (counts: StoredWriting): RunStop | null =>
   counts.hasEnded || isWriting(counts) ? null : { how: 'interrupted', title: 'Keep writing', cause: null };
 
 /**
@@ -260,7 +260,7 @@ const findWritingInterruption = (counts: StoredWriting): Stop | null =>
  * @param listNamesToKeep returns names without their extension. It is called after the folder was read: a line is
  *   written before its file, so a concurrently added file is always listed
  */
-export async function removeOthers(
+export async function removeUnlistedFiles(
   folder: string,
   listNamesToKeep: () => readonly string[],
   extension = '.json',

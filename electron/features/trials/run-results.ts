@@ -1,7 +1,7 @@
 import type { ReportedStep } from '../../../shared/model/result-report.ts';
-import { resultOfRun, type TrialKind } from '../../../shared/model/result.ts';
+import { getRunResultRef, type TrialKind } from '../../../shared/model/result.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import { thisProcess } from '../../lib/is-alive.ts';
+import { thisProcess } from '../../lib/process-liveness.ts';
 import type { LiveRun } from '../../core/runs/live-run.ts';
 import type { Results, UnfinishedRun } from './results.ts';
 
@@ -22,14 +22,15 @@ export class RunResults {
   /** Starts watching a run. Call it for every run before the run starts. */
   follow(run: Pick<LiveRun, 'view' | 'watch'>): void {
     const initialView = run.view();
-    if (initialView.kind === 'deploy') this.#queue(() => this.results.deployed(initialView.lab, initialView.startedAt));
-    if (resultOfRun(initialView) === null) return;
+    if (initialView.kind === 'deploy')
+      this.#queue(() => this.results.recordDeploy(initialView.lab, initialView.startedAt));
+    if (getRunResultRef(initialView) === null) return;
     // A run whose drill already has a time is the repair of the node that this drill left broken.
     const isRepair = initialView.drill?.at != null;
     const process = thisProcess();
     let recordedResultId: string | null = null;
     const onView = (view: RunView) => {
-      const result = resultOfRun(view);
+      const result = getRunResultRef(view);
       if (result === null || !this.#followed.has(run)) return;
       const { id, lab, startedAt: at, title, error, endedAt } = view;
       const line = {
@@ -55,7 +56,7 @@ export class RunResults {
   }
 
   /** Resolves when all runs that have ended are stored. */
-  written(): Promise<void> {
+  flush(): Promise<void> {
     for (const [run, onView] of this.#followed) onView(run.view());
     return this.#pendingWrites;
   }
@@ -65,7 +66,7 @@ export class RunResults {
     const { of, result } = line;
     const hasFigures = results.list().some(({ id, figures }) => id === result && figures !== null);
     // Store the report first, so that a window that sees the run end can read the whole report.
-    await results.keepReport(of, result, { ...pickTrialViews(view), steps: listExecutedSteps(view) });
+    await results.storeReport(of, result, { ...pickTrialViews(view), steps: listExecutedSteps(view) });
     if (view.state === 'done' && hasFigures) return results.unfinished.remove(line.run);
     const isCancelled = view.state !== 'done' && view.error === undefined;
     const cause = view.state === 'done' ? describeMissingFigures(view) : line.cause;
@@ -74,7 +75,7 @@ export class RunResults {
 
   async #addRepair(view: RunView, { kind, id }: { readonly kind: TrialKind; readonly id: string }): Promise<void> {
     const earlier = (await this.results.report(kind, id))?.steps ?? [];
-    await this.results.keepReport(kind, id, {
+    await this.results.storeReport(kind, id, {
       ...pickTrialViews(view),
       steps: [...earlier, ...listExecutedSteps(view)],
     });
@@ -82,7 +83,9 @@ export class RunResults {
 
   /** Queues a write behind the earlier ones. A failure is reported, but does not fail the run. */
   #queue(work: () => Promise<void>): void {
-    this.#pendingWrites = this.#pendingWrites.then(work).catch((error: unknown) => this.results.notStored(error));
+    this.#pendingWrites = this.#pendingWrites
+      .then(work)
+      .catch((error: unknown) => this.results.reportStoreFailure(error));
   }
 }
 

@@ -2,16 +2,16 @@ import { toWireError } from '../../../shared/errors.ts';
 import type { RunKind } from '../../../shared/model/run.ts';
 import type { RunsDeps } from '../../core/runs/deps.ts';
 import type { RunPlan } from '../../core/runs/run-plan.ts';
-import { Stage } from './stage.ts';
-import type { Left } from './trial.ts';
-import type { Waiting } from './changes.ts';
+import { TrialStage } from './trial-stage.ts';
+import type { RollbackFailure } from './trial.ts';
+import type { Cancellable } from './condition-waiter.ts';
 
 /**
  * Runs one part of a lab's rollback. A failure is added to `Trial.left` under the heading `what`, and does not stop the
  * later parts.
  * @returns whether the part succeeded
  */
-export type Attempt = (what: string, part: () => Promise<unknown>) => Promise<boolean>;
+export type RollbackAttempt = (what: string, part: () => Promise<unknown>) => Promise<boolean>;
 
 /**
  * The lab and the test clients that {@link runTrial} works on: a `Trial` in a user's lab, or the equivalent in
@@ -19,7 +19,7 @@ export type Attempt = (what: string, part: () => Promise<unknown>) => Promise<bo
  */
 export interface TrialSubject {
   /** The failures of the rollback. */
-  readonly left: Left[];
+  readonly left: RollbackFailure[];
   /**
    * Stores the record from which `quorate finish` can roll back. Absent for a lab that only exists for its trials,
    * which has one record for its whole life.
@@ -31,15 +31,15 @@ export interface TrialSubject {
    */
   stopClients(): Promise<boolean>;
   /** Deletes the rows that the clients wrote. @throws LabError if some may remain */
-  removeRows(task: Waiting): Promise<void>;
+  removeRows(task: Cancellable): Promise<void>;
   /** Removes the record after a complete rollback, and otherwise leaves it for `quorate finish`. */
   end?(isRolledBack: boolean): Promise<void>;
   close?(): void;
 }
 
 /** Runs parts of a trial as steps that the user sees. */
-export interface TrialSteps extends Pick<Stage, 'toItsEnd'> {
-  work(id: string, title: string, run: (task: Waiting) => Promise<void>): Promise<void>;
+export interface TrialSteps extends Pick<TrialStage, 'runUncancellable'> {
+  work(id: string, title: string, run: (task: Cancellable) => Promise<void>): Promise<void>;
 }
 
 /** The parts that differ between kinds of trial, in the order in which {@link runTrial} calls them. */
@@ -51,7 +51,7 @@ export interface TrialPlan {
    * @param isComplete whether the schedule has run to its end
    * @returns false if faults remain for `quorate finish` to end
    */
-  undo(attempt: Attempt, isComplete: boolean): Promise<boolean>;
+  undo(attempt: RollbackAttempt, isComplete: boolean): Promise<boolean>;
   /** Compares the rows with the write history, before the rows are removed. */
   check?(): Promise<void>;
   /**
@@ -81,7 +81,7 @@ export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: Tri
       await plan.schedule();
       isComplete = true;
     } finally {
-      await stage.toItsEnd(() => rollBack(stage, trial, plan, isComplete));
+      await stage.runUncancellable(() => rollBack(stage, trial, plan, isComplete));
     }
   } finally {
     trial.close?.();
@@ -89,7 +89,7 @@ export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: Tri
 }
 
 async function rollBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan, isComplete: boolean): Promise<void> {
-  const attempt = (what: string, part: () => Promise<unknown>, more: Pick<Left, 'isRows'> = {}) =>
+  const attempt = (what: string, part: () => Promise<unknown>, more: Pick<RollbackFailure, 'isRows'> = {}) =>
     part().then(
       () => true,
       (error: unknown) => {
@@ -109,26 +109,26 @@ async function rollBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan,
 }
 
 /** The body of a run that consists of trials. */
-export interface Conducting {
+export interface TrialConductor {
   /** Runs the trials, adding their steps to the stage. @throws LabError */
-  conduct(stage: Stage): Promise<void>;
+  conduct(stage: TrialStage): Promise<void>;
   /** Returns false if the rollback of the lab has failed. */
-  isBack(): boolean;
+  isRolledBack(): boolean;
 }
 
 /** Builds the plan of a run that consists of trials. It has no steps in advance: the trials add them as they go. */
-export function trialRun(
+export function buildTrialRunPlan(
   deps: RunsDeps,
   run: { readonly kind: RunKind; readonly lab: string; readonly title: string },
-  trials: Conducting,
+  trials: TrialConductor,
 ): RunPlan {
   return {
     ...run,
     steps: [],
     replan: () => Promise.resolve(null),
     conducted: {
-      conduct: (conductor) => trials.conduct(new Stage(deps, run.lab, conductor)),
-      isBack: () => trials.isBack(),
+      conduct: (conductor) => trials.conduct(new TrialStage(deps, run.lab, conductor)),
+      isRestored: () => trials.isRolledBack(),
     },
     // Terminals stay open, because the nodes come back.
     closeTerminals: () => 0,

@@ -1,18 +1,18 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { FoundNode } from '../../engines/found.ts';
-import type { LabNow } from '../../core/recipes/lab.ts';
-import type { ClientSpec } from '../../core/recipes/recipe.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import type { CurrentLabState } from '../../core/recipes/lab.ts';
+import type { CanarySpec } from '../../core/recipes/recipe.ts';
 import type { RunsDeps } from '../../core/runs/deps.ts';
 import { readLab, type LabWithRecipe } from '../../core/runs/read-lab.ts';
-import { listed } from '../../../shared/text/sentences.ts';
-import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { getTally } from '../../../shared/verdict/quorum.ts';
 
 /** A lab in which test clients can be started: it has a view, and its recipe has a test client (`canary`). */
 export interface TrialLab extends LabWithRecipe {
   readonly view: LabView;
-  readonly canary: ClientSpec;
+  readonly canary: CanarySpec;
 }
 
 /**
@@ -31,27 +31,29 @@ export async function readTrialLab(deps: RunsDeps, name: string): Promise<TrialL
 }
 
 /** Returns the database that the test clients write to, if the view has it. */
-export const writtenIn = (
+export const findWrittenDatabase = (
   { canary }: Pick<TrialLab, 'canary'>,
   { databases }: Pick<LabView, 'databases'>,
 ): DatabaseView | undefined => databases.find(({ id }) => id === canary.database);
 
 /** Returns the nodes with a replica of the database that the test clients write to, sorted by name. */
-export const holdersIn = (lab: Pick<TrialLab, 'canary' | 'view'>): readonly string[] =>
-  (writtenIn(lab, lab.view)?.replicas ?? []).flatMap(({ node, kind }) => (kind === 'none' ? [] : [node])).toSorted();
+export const listReplicaNodes = (lab: Pick<TrialLab, 'canary' | 'view'>): readonly string[] =>
+  (findWrittenDatabase(lab, lab.view)?.replicas ?? [])
+    .flatMap(({ node, kind }) => (kind === 'none' ? [] : [node]))
+    .toSorted();
 
 /**
  * Returns the nodes that are running and connected. A node that is down or disconnected at the start of a trial stays
  * so.
  */
-export const usableNodes = ({ nodes }: Pick<LabView, 'nodes'>): readonly string[] =>
+export const listUsableNodes = ({ nodes }: Pick<LabView, 'nodes'>): readonly string[] =>
   nodes.filter(({ state, cut }) => state === 'running' && cut !== true).map(({ name }) => name);
 
 /** Returns the running, connected nodes whose database server responds. */
-export function servingIn(lab: Pick<TrialLab, 'canary' | 'view'>): readonly string[] {
-  const replicas = writtenIn(lab, lab.view)?.replicas ?? [];
+export function listServingNodes(lab: Pick<TrialLab, 'canary' | 'view'>): readonly string[] {
+  const replicas = findWrittenDatabase(lab, lab.view)?.replicas ?? [];
   const serves = (node: string) => replicas.some((one) => one.node === node && one.kind !== 'none' && one.answers);
-  return usableNodes(lab.view).filter(serves);
+  return listUsableNodes(lab.view).filter(serves);
 }
 
 /**
@@ -60,22 +62,22 @@ export function servingIn(lab: Pick<TrialLab, 'canary' | 'view'>): readonly stri
  * of one side.
  * @throws LabError 'input/invalid'
  */
-export function wholeDatabase(lab: Pick<TrialLab, 'canary' | 'view'>): DatabaseView {
+export function requireUnsplitDatabase(lab: Pick<TrialLab, 'canary' | 'view'>): DatabaseView {
   const { view } = lab;
   const refusal = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'lab', fix });
-  const database = writtenIn(lab, view);
+  const database = findWrittenDatabase(lab, view);
   if (view.state === 'incomplete' || database === undefined)
     throw refusal(`${view.name} is only partly deployed.`, `\`quorate finish ${view.name}\``);
-  const { state, leaders } = tallyOf(database);
+  const { state, leaders } = getTally(database);
   if (state !== 'split') return database;
   throw refusal(
-    `${database.title} is split: ${listed(leaders)} take writes.`,
+    `${database.title} is split: ${formatList(leaders)} take writes.`,
     "End the split first. The lab's warning says how.",
   );
 }
 
 /** Returns a node's container. @throws LabError 'engine/not-found' */
-export function foundNode(lab: Pick<LabNow, 'found'>, node: string): FoundNode {
+export function requireNodeContainer(lab: Pick<CurrentLabState, 'found'>, node: string): FoundNode {
   const container = lab.found.nodes.find((one) => one.node === node);
   if (container === undefined) throw new LabError('engine/not-found', `${node} does not exist.`);
   return container;
@@ -84,7 +86,7 @@ export function foundNode(lab: Pick<LabNow, 'found'>, node: string): FoundNode {
 /**
  * Calls `onView` with each view of a lab, and `onGone` if the lab is destroyed. Returns a function that unsubscribes.
  */
-export function passOnViews(
+export function subscribeToLabViews(
   { labs }: Pick<RunsDeps, 'labs'>,
   lab: string,
   onView: (view: LabView) => void,

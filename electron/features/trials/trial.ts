@@ -1,19 +1,19 @@
 import { LabError, type WireError } from '../../../shared/errors.ts';
 import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import { openClients, TrialSockets, type Clients } from './clients/clients.ts';
-import { Rows } from './clients/rows.ts';
-import { engineLab } from './faults/engine-lab.ts';
-import { Faults } from './faults/faults.ts';
-import { Timeline } from './faults/timeline.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
+import { createTrialClients, TrialSockets, type TrialClients } from './clients/trial-clients.ts';
+import { TrialRows } from './clients/trial-rows.ts';
+import { createEngineFaultTarget } from './faults/engine-fault-target.ts';
+import { TrialFaults } from './faults/trial-faults.ts';
+import { FaultTimeline } from './faults/fault-timeline.ts';
 import type { OpenTrials, TrialRecord } from './open-trials.ts';
 import type { RunsDeps } from '../../core/runs/deps.ts';
-import { writtenIn, type TrialLab } from './trial-lab.ts';
-import { toTheEnd, whyNot, type Waiting } from './changes.ts';
+import { findWrittenDatabase, type TrialLab } from './trial-lab.ts';
+import { neverCancelled, catchFailureMessage, type Cancellable } from './condition-waiter.ts';
 
 /** A part of the rollback after a trial that failed, so the lab is not as it was before. */
-export interface Left {
+export interface RollbackFailure {
   /** A summary for users, e.g. `Not all faults were ended`. */
   readonly what: string;
   readonly error: WireError;
@@ -28,12 +28,12 @@ export interface Left {
 export class Trial {
   readonly name: string;
   readonly sockets: TrialSockets;
-  readonly clients: Clients;
-  readonly rows: Rows;
-  readonly timeline = new Timeline();
-  readonly faults: Faults;
+  readonly clients: TrialClients;
+  readonly rows: TrialRows;
+  readonly timeline = new FaultTimeline();
+  readonly faults: TrialFaults;
   /** The failures of the rollback. */
-  readonly left: Left[] = [];
+  readonly left: RollbackFailure[] = [];
   /** Whether the lab is rolled back. False while `quorate finish` would have something to clean up. */
   isBack = true;
 
@@ -45,9 +45,9 @@ export class Trial {
   ) {
     this.name = lab.request.name;
     this.sockets = new TrialSockets(deps.engine, lab);
-    this.clients = openClients(deps.engine, lab, { id: record.id, nodes: record.clients }, this.sockets);
-    this.rows = new Rows(this.clients);
-    this.faults = new Faults(engineLab(deps, this.name, this.timeline), this);
+    this.clients = createTrialClients(deps.engine, lab, { id: record.id, nodes: record.clients }, this.sockets);
+    this.rows = new TrialRows(this.clients);
+    this.faults = new TrialFaults(createEngineFaultTarget(deps, this.name, this.timeline), this);
   }
 
   /**
@@ -62,18 +62,18 @@ export class Trial {
   async stopClients(): Promise<boolean> {
     this.clients.stop();
     if (await this.#isGone()) return false;
-    await whyNot(this.clients.finish(toTheEnd));
+    await catchFailureMessage(this.clients.finish(neverCancelled));
     return true;
   }
 
-  async removeRows(task: Waiting): Promise<void> {
+  async removeRows(task: Cancellable): Promise<void> {
     const failure = await this.rows.remove(task);
     if (failure !== null) throw new LabError('source/silent', failure);
   }
 
   end(isBack: boolean): Promise<void> {
     this.isBack = isBack;
-    return isBack ? this.open.forget(this.name, this.record.id) : this.note({ process: null });
+    return isBack ? this.open.forget(this.name, this.record.id) : this.updateRecord({ process: null });
   }
 
   close(): void {
@@ -81,7 +81,7 @@ export class Trial {
   }
 
   /** Updates the stored record. Call it before making the change that it describes. @throws Error of the file system */
-  async note(change: Partial<TrialRecord>): Promise<void> {
+  async updateRecord(change: Partial<TrialRecord>): Promise<void> {
     this.record = { ...this.record, ...change };
     await this.open.write(this.name, this.record);
   }
@@ -90,34 +90,34 @@ export class Trial {
    * Adds new containers to the record and redirects the sockets to them. Call it after an action that may have
    * recreated nodes.
    */
-  async followContainers(): Promise<void> {
+  async trackReplacedContainers(): Promise<void> {
     const known = this.record.containers ?? [];
     const added = (await this.deps.labs.find(this.name)).nodes.filter(({ id }) => !known.includes(id));
     for (const { node, id } of added) this.sockets.replaced.set(node, id);
-    if (added.length > 0) await this.note({ containers: [...known, ...added.map(({ id }) => id)] });
+    if (added.length > 0) await this.updateRecord({ containers: [...known, ...added.map(({ id }) => id)] });
   }
 
   /**
    * Whether a node has a client that only connects to the server on that node. A client that discovers its server can
    * reach either side of a split brain.
    */
-  isTied(node: string): boolean {
-    return this.record.clients.includes(node) && this.clients.parts.on(node).local?.node !== null;
+  isClientPinned(node: string): boolean {
+    return this.record.clients.includes(node) && this.clients.parts.createClient(node).local?.node !== null;
   }
 
   /** Returns the nodes that lead: more than one only in a split brain, and none in a leaderless database. */
-  leadersIn(view: LabView): readonly string[] {
-    const database = writtenIn(this.lab, view);
+  listLeaders(view: LabView): readonly string[] {
+    const database = findWrittenDatabase(this.lab, view);
     if (database === undefined) return [];
-    const { leader, leaders } = quorumOf(database);
+    const { leader, leaders } = getQuorum(database);
     return hasVotes(database) ? (leader === null ? [] : [leader]) : leaders;
   }
 
   /**
    * Returns the leader whose data is authoritative, or null. In a split brain, that is the node that was promoted last.
    */
-  leaderIn(view: LabView): string | null {
-    const leaders = this.leadersIn(view);
+  findLeader(view: LabView): string | null {
+    const leaders = this.listLeaders(view);
     const promoted = this.record.leaders.findLast((node) => leaders.includes(node));
     return (leaders.length === 1 ? leaders[0] : promoted) ?? null;
   }
@@ -134,5 +134,5 @@ export class Trial {
 }
 
 /** In a sentence or two. */
-export const leftWords = ({ what, error: { message, fix } }: Left): string =>
+export const describeRollbackFailure = ({ what, error: { message, fix } }: RollbackFailure): string =>
   `${what}: ${message}${fix === undefined ? '' : ` ${fix}`}`;

@@ -1,34 +1,39 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { DrillAsked } from '../../../shared/model/drill.ts';
+import type { DrillParameters } from '../../../shared/model/drill.ts';
 import type {
-  ExperimentAsked,
+  ExperimentRequest,
   ExperimentCard,
   ExperimentPreview,
   ExperimentSource,
 } from '../../../shared/model/experiment.ts';
-import { proofTitle, type ProofAsked, type ProofPreview } from '../../../shared/model/proof.ts';
+import { proofTitle, type ProofParameters, type ProofPreview } from '../../../shared/model/proof.ts';
 import type { Runs } from '../../core/runs/runs.ts';
 import { planDrill } from './drill/plan-drill.ts';
-import { cardOf, readShipped, readSource, type NamedExperiment } from './experiment/file/sources.ts';
+import {
+  toExperimentCard,
+  readBuiltInExperiments,
+  readExperimentSource,
+  type NamedExperiment,
+} from './experiment/file/sources.ts';
 import { planExperiment } from './experiment/plan-experiment.ts';
-import { fittingExperiments, previewExperiment } from './experiment/preview.ts';
+import { listRunnableExperiments, previewExperiment } from './experiment/preview.ts';
 import type { OpenTrials } from './open-trials.ts';
 import { previewProof } from './proof/preview.ts';
 import { planProof } from './proof/proof.ts';
 import type { Results } from './results.ts';
 import { upgradeId } from '../../../shared/model/recipe.ts';
-import { requestOf } from '../../core/labs/request-of.ts';
-import { recipeOf } from '../../core/recipes/catalogue.ts';
+import { readLabRequest } from '../../core/labs/read-lab-request.ts';
+import { getLabRecipe } from '../../core/recipes/catalogue.ts';
 import { forceParameter } from '../../core/recipes/losses.ts';
-import type { ActionInput } from '../../core/requests/read-next.ts';
-import type { Plans } from '../../core/runs/plans.ts';
-import { upgradeExperiment } from './experiment/upgrade.ts';
+import type { ActionInput } from '../../core/requests/read-actions.ts';
+import type { RunPlanner } from '../../core/runs/plans.ts';
+import { buildUpgradeExperiment } from './experiment/upgrade.ts';
 import { planReplace } from '../../core/runs/replace-member.ts';
 
 /** Where trials store their rollback records and their results. */
 export interface TrialStores {
   readonly open: OpenTrials;
-  readonly results: Pick<Results, 'keepDrill' | 'keepExperiment' | 'keepProof'>;
+  readonly results: Pick<Results, 'storeDrill' | 'storeExperiment' | 'storeProof'>;
 }
 
 interface StartedRun {
@@ -49,7 +54,7 @@ export class Trials {
    * Breaks a node, and measures how long writes stop.
    * @throws LabError 'input/*' | 'lab/busy' before anything is broken
    */
-  async drill(lab: string, request: DrillAsked): Promise<StartedRun> {
+  async drill(lab: string, request: DrillParameters): Promise<StartedRun> {
     const run = { kind: 'drill', lab, title: `Drill on ${lab}` } as const;
     return { runId: await this.runs.change(run, (_plans, deps) => planDrill(deps, lab, request, this.stores)) };
   }
@@ -59,7 +64,7 @@ export class Trials {
    * @throws LabError 'input/invalid' if no node is broken
    */
   async repair(runId: string): Promise<StartedRun> {
-    const run = this.runs.runOf(runId);
+    const run = this.runs.getRun(runId);
     this.runs.refuseBusy(run.lab);
     const { after: repairPlan } = run;
     if (repairPlan === null) throw new LabError('input/invalid', 'No node of this run is broken.', { field: 'runId' });
@@ -69,21 +74,21 @@ export class Trials {
 
   /** Lists the built-in experiments: all of them, or those that can run in `lab`. */
   async experiments(lab?: string): Promise<readonly ExperimentCard[]> {
-    if (lab === undefined) return (await readShipped()).map(cardOf);
-    return fittingExperiments(await this.runs.depsOf(lab), lab);
+    if (lab === undefined) return (await readBuiltInExperiments()).map(toExperimentCard);
+    return listRunnableExperiments(await this.runs.getLabDeps(lab), lab);
   }
 
   /** Returns what an experiment would do, or its validation errors. @throws LabError 'input/*' */
   async previewExperiment(lab: string, source: ExperimentSource): Promise<ExperimentPreview> {
-    return previewExperiment(await this.runs.depsOf(lab), lab, source);
+    return previewExperiment(await this.runs.getLabDeps(lab), lab, source);
   }
 
   /**
    * Runs a schedule of faults while a client on every node writes.
    * @throws LabError 'input/*' | 'lab/busy' before anything is changed
    */
-  experiment(lab: string, { source, force }: ExperimentAsked): Promise<StartedRun> {
-    return this.#startExperiment(lab, force, () => readSource(source));
+  experiment(lab: string, { source, force }: ExperimentRequest): Promise<StartedRun> {
+    return this.#startExperiment(lab, force, () => readExperimentSource(source));
   }
 
   /**
@@ -93,20 +98,20 @@ export class Trials {
    */
   async upgradeAll(lab: string, { action, node, settings = {} }: ActionInput): Promise<StartedRun | null> {
     if (action !== upgradeId || node !== undefined) return null;
-    const deps = await this.runs.depsOf(lab);
+    const deps = await this.runs.getLabDeps(lab);
     const found = await deps.labs.find(lab);
-    const { versions } = recipeOf(deps.recipes, requestOf(lab, found), found);
+    const { versions } = getLabRecipe(deps.recipes, readLabRequest(lab, found), found);
     if (versions === undefined) return null;
     const force = String(settings[forceParameter.key]) === 'true';
     return this.#startExperiment(lab, force, async (plans) =>
-      upgradeExperiment(versions, { ...(await plans.actionRequest(lab)), node: null, settings }),
+      buildUpgradeExperiment(versions, { ...(await plans.actionRequest(lab)), node: null, settings }),
     );
   }
 
   async #startExperiment(
     lab: string,
     force: boolean,
-    readExperiment: (plans: Plans) => Promise<NamedExperiment>,
+    readExperiment: (plans: RunPlanner) => Promise<NamedExperiment>,
   ): Promise<StartedRun> {
     const runId = await this.runs.change(
       { kind: 'experiment', lab, title: `Experiment on ${lab}` },
@@ -122,16 +127,16 @@ export class Trials {
   }
 
   /** Returns what a proof would do, without changing the lab. @throws LabError that {@link prove} would throw */
-  async previewProof(lab: string, request: Omit<ProofAsked, 'limit'>): Promise<ProofPreview> {
+  async previewProof(lab: string, request: Omit<ProofParameters, 'limit'>): Promise<ProofPreview> {
     this.runs.refuseBusy(lab);
-    return previewProof(await this.runs.depsOf(lab), lab, request, this.stores.open);
+    return previewProof(await this.runs.getLabDeps(lab), lab, request, this.stores.open);
   }
 
   /**
    * Starts a proof, which tests the lab's headline with real kills and writes.
    * @throws LabError 'input/*' | 'engine/refused' | 'lab/busy' before anything is changed
    */
-  async prove(lab: string, request: ProofAsked): Promise<StartedRun> {
+  async prove(lab: string, request: ProofParameters): Promise<StartedRun> {
     const run = { kind: 'prove', lab, title: proofTitle(lab) } as const;
     return { runId: await this.runs.change(run, (_plans, deps) => planProof(deps, run, request, this.stores)) };
   }

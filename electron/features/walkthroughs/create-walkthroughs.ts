@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
-import type { Client } from '../../../shared/rpc/client.ts';
-import { stateFolder } from '../../lib/user-folders.ts';
+import type { BackendClient } from '../../../shared/rpc/client.ts';
+import { getStateFolder } from '../../lib/user-folders.ts';
 import type { LabListing } from '../../engines/engine.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import { thisHost } from '../../lib/host.ts';
-import { labelledRequest } from '../../core/labs/lab-view.ts';
+import { readRequestOrGuess } from '../../core/labs/lab-view.ts';
 import type { Labs } from '../../core/labs/labs.ts';
 import type { LabShells } from '../terminals/lab-shells.ts';
-import { FileStore } from './storage/file-store.ts';
+import { WalkthroughFileStore } from './storage/file-store.ts';
 import { ProgressStore } from './storage/progress-store.ts';
 import { WalkthroughFiles } from './storage/walkthrough-files.ts';
 import { Walkthroughs } from './walkthroughs.ts';
@@ -19,7 +19,7 @@ import type { Catalogue } from '../../core/recipes/catalogue.ts';
  * directory, beside the history of drills.
  */
 export function createWalkthroughs(dependencies: {
-  readonly client: Pick<Client, 'call' | 'subscribe'>;
+  readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
   readonly engine: LabListing & NodeAccess;
   readonly labs: Labs;
   readonly recipes: Catalogue;
@@ -28,20 +28,20 @@ export function createWalkthroughs(dependencies: {
   const { labs, recipes } = dependencies;
   const findLabRequest = async (lab: string) => {
     try {
-      return labelledRequest(lab, await labs.find(lab));
+      return readRequestOrGuess(lab, await labs.find(lab));
     } catch (error) {
       if (error instanceof LabError && error.code === 'input/unknown') return null;
       throw error;
     }
   };
-  const folder = stateFolder(thisHost());
+  const folder = getStateFolder(thisHost());
   const progress = new ProgressStore(join(folder, 'walkthroughs.json'));
-  const fileStore = new FileStore(join(folder, 'walkthroughs'));
+  const fileStore = new WalkthroughFileStore(join(folder, 'walkthroughs'));
   return new Walkthroughs({
     ...dependencies,
     files: new WalkthroughFiles(recipes),
-    kept: fileStore,
+    fileStore,
     progress,
-    requestOf: findLabRequest,
+    findLabRequest,
   });
 }

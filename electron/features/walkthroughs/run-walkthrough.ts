@@ -1,15 +1,15 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Client } from '../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../shared/rpc/client.ts';
 import type { CommandBlock, Walkthrough, WalkthroughStep } from '../../../shared/walkthrough/walkthrough.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { LabShell } from './session/lab-shell.ts';
 import { playTask, type TaskResult } from './session/play-task.ts';
 import { StepNodes } from './session/step-nodes.ts';
-import { tasksOf } from './tasks.ts';
+import { groupIntoTasks } from './tasks.ts';
 import { waitForRun } from '../../lib/rpc/wait-for-run.ts';
 
 /** A defect of a walkthrough that only shows when it is run on a real lab, with its line in the file. */
-export interface RunFault {
+export interface WalkthroughFault {
   readonly line: number;
   readonly message: string;
 }
@@ -20,11 +20,11 @@ export interface StepReport {
   readonly commands: number;
   readonly checks: number;
   readonly seconds: number;
-  readonly faults: readonly RunFault[];
+  readonly faults: readonly WalkthroughFault[];
 }
 
-export interface RunOptions {
-  readonly client: Pick<Client, 'call' | 'subscribe'>;
+export interface PlayWalkthroughOptions {
+  readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
   readonly engine: Pick<Engine, 'exec' | 'list'>;
   readonly signal: AbortSignal;
   /** The name of the new lab. By default, an unused name is chosen. */
@@ -42,7 +42,10 @@ export interface RunOptions {
  * on it, and destroys the lab at the end.
  * @throws LabError if the lab cannot be deployed, or 'cancelled'
  */
-export async function runWalkthrough(walkthrough: Walkthrough, options: RunOptions): Promise<readonly StepReport[]> {
+export async function runWalkthrough(
+  walkthrough: Walkthrough,
+  options: PlayWalkthroughOptions,
+): Promise<readonly StepReport[]> {
   const { client, engine, signal, onProgress } = options;
   const { runId, lab } = await client.call('lab.deploy', {
     ...walkthrough.needs,
@@ -55,7 +58,7 @@ export async function runWalkthrough(walkthrough: Walkthrough, options: RunOptio
     const reports: StepReport[] = [];
     const nodes = new StepNodes({ client, lab }, walkthrough);
     for (const [index, originalStep] of walkthrough.steps.entries()) {
-      await nodes.find(index, signal);
+      await nodes.resolve(index, signal);
       const report = await playStep(nodes.walkthrough.steps[index] ?? originalStep, shell, options);
       reports.push(report);
       options.onStep(report);
@@ -67,11 +70,11 @@ export async function runWalkthrough(walkthrough: Walkthrough, options: RunOptio
   }
 }
 
-async function playStep(step: WalkthroughStep, shell: LabShell, options: RunOptions): Promise<StepReport> {
+async function playStep(step: WalkthroughStep, shell: LabShell, options: PlayWalkthroughOptions): Promise<StepReport> {
   const { client, signal, onProgress } = options;
   const startedAt = performance.now();
-  const tasks = tasksOf(step.blocks);
-  const faults: RunFault[] = [];
+  const tasks = groupIntoTasks(step.blocks);
+  const faults: WalkthroughFault[] = [];
   const run = (command: CommandBlock) => {
     onProgress(`${command.node ?? ''}$ ${shell.mask(shell.fill(command))}`);
     return shell.run(command, signal);
@@ -90,7 +93,7 @@ async function playStep(step: WalkthroughStep, shell: LabShell, options: RunOpti
   };
 }
 
-function describeFaults({ failed, faults }: TaskResult): readonly RunFault[] {
+function describeFaults({ failed, faults }: TaskResult): readonly WalkthroughFault[] {
   return [
     ...failed.map(({ command, result }) => ({
       line: command.line,
@@ -109,7 +112,11 @@ function describeFaults({ failed, faults }: TaskResult): readonly RunFault[] {
 }
 
 /** Destroys the lab. This is cleanup, so Ctrl-C does not cancel it. */
-async function destroy(client: RunOptions['client'], lab: string, onProgress: (line: string) => void): Promise<void> {
+async function destroy(
+  client: PlayWalkthroughOptions['client'],
+  lab: string,
+  onProgress: (line: string) => void,
+): Promise<void> {
   onProgress(`removing ${lab}`);
   try {
     const { runId } = await client.call('lab.destroy', { lab });

@@ -1,22 +1,30 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
-import { labsOf, whyUnfit, type Walkthrough, type WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
+import {
+  listWalkthroughLabs,
+  explainUnsuitableLab,
+  type Walkthrough,
+  type WalkthroughFile,
+} from '../../../shared/walkthrough/walkthrough.ts';
 import type { WalkthroughsDeps } from './deps.ts';
-import { withinRights } from './session/host-rights.ts';
-import { Session } from './session/session.ts';
-import type { Progress } from './storage/progress-store.ts';
-import { currentProgress } from './storage/shipped-progress.ts';
+import { enforceConfirmedRights } from './session/host-rights.ts';
+import { WalkthroughSession } from './session/session.ts';
+import type { WalkthroughProgress } from './storage/progress-store.ts';
+import { migrateProgress } from './storage/shipped-progress.ts';
 
 /**
  * The registry of open walkthroughs (sessions), at most one per lab. A session reloads when its file changes, and
  * closes when its lab is destroyed.
  */
-export class Sessions {
-  readonly #byLab = new Map<string, Session>();
+export class WalkthroughSessions {
+  readonly #byLab = new Map<string, WalkthroughSession>();
   /** By lab: the function that stops watching the session's file. */
   readonly #unwatch = new Map<string, () => void>();
-  readonly #listeners = new Set<{ readonly lab: string; readonly follow: (session: Session | null) => void }>();
+  readonly #listeners = new Set<{
+    readonly lab: string;
+    readonly follow: (session: WalkthroughSession | null) => void;
+  }>();
   /** The labs of sessions that have appeared in the list of labs. Only these can be detected as destroyed. */
   readonly #seenLabs = new Set<string>();
   #unwatchLabs: (() => void) | null = null;
@@ -24,7 +32,7 @@ export class Sessions {
   constructor(private readonly deps: WalkthroughsDeps) {}
 
   /** Returns the session of a lab, if one is open. */
-  of(lab: string): Session | undefined {
+  get(lab: string): WalkthroughSession | undefined {
     return this.#byLab.get(lab);
   }
 
@@ -40,7 +48,7 @@ export class Sessions {
   watch(lab: string, onView: (view: WalkthroughView | null) => void): () => void {
     let unwatch = () => {};
     let isOpen = true;
-    const follow = (session: Session | null) => {
+    const follow = (session: WalkthroughSession | null) => {
       if (!isOpen) return;
       unwatch();
       unwatch = session?.watch(onView) ?? (() => undefined);
@@ -64,21 +72,21 @@ export class Sessions {
     name: string,
     lab: string,
     file: WalkthroughFile,
-    progress: Progress | null,
+    progress: WalkthroughProgress | null,
     confirmed: readonly string[],
-  ): Session | null {
-    const { walkthrough, shipped } = withinRights(file, confirmed);
+  ): WalkthroughSession | null {
+    const { walkthrough, shipped } = enforceConfirmedRights(file, confirmed);
     if (walkthrough === null) return null;
     this.close(lab);
-    const saveProgress = (next: Progress) => this.deps.progress.keep(name, next);
-    const session = new Session(
-      { ...this.deps, keep: saveProgress },
+    const saveProgress = (next: WalkthroughProgress) => this.deps.progress.save(name, next);
+    const session = new WalkthroughSession(
+      { ...this.deps, saveProgress },
       {
         name,
         lab,
         walkthrough,
         shipped,
-        progress: progress && currentProgress(name, progress),
+        progress: progress && migrateProgress(name, progress),
         confirmed: shipped ? null : confirmed,
       },
     );
@@ -87,7 +95,7 @@ export class Sessions {
     this.#unwatch.set(
       lab,
       this.deps.files.watch(name, (changedFile) => {
-        const changed = withinRights(changedFile, confirmed);
+        const changed = enforceConfirmedRights(changedFile, confirmed);
         session.replace(changed.walkthrough, changed.problems);
       }),
     );
@@ -113,22 +121,22 @@ export class Sessions {
    * Returns the session of a lab, restoring it if necessary.
    * @throws LabError 'input/unknown' if the lab has no walkthrough
    */
-  async find(lab: string): Promise<Session> {
+  async require(lab: string): Promise<WalkthroughSession> {
     const session = await this.#restore(lab);
     if (session !== null) return session;
     throw new LabError('input/unknown', `${lab} has no walkthrough.`, { field: 'lab', fix: 'Start one first.' });
   }
 
   /** Returns the session of a lab, or null. After a restart of Quorate, it is recreated from the stored progress. */
-  async #restore(lab: string): Promise<Session | null> {
+  async #restore(lab: string): Promise<WalkthroughSession | null> {
     const existing = this.#byLab.get(lab);
     if (existing !== undefined) return existing;
     const entry = Object.entries(await this.deps.progress.all()).find(([, progress]) => progress.lab === lab);
     if (entry === undefined) return null;
     const [name, progress] = entry;
     const file = await this.deps.files.read(name);
-    const request = await this.deps.requestOf(lab);
-    const isSuitable = request !== null && file.walkthrough !== null && fits(file.walkthrough, request);
+    const request = await this.deps.findLabRequest(lab);
+    const isSuitable = request !== null && file.walkthrough !== null && isLabSuitable(file.walkthrough, request);
     // A concurrent call may have restored the session in the meantime.
     return this.#byLab.get(lab) ?? (isSuitable ? this.open(name, lab, file, progress, progress.confirmed ?? []) : null);
   }
@@ -141,11 +149,11 @@ export class Sessions {
     if (this.#byLab.delete(lab)) this.#notify(lab, null);
   }
 
-  #notify(lab: string, session: Session | null): void {
+  #notify(lab: string, session: WalkthroughSession | null): void {
     for (const follower of this.#listeners) if (follower.lab === lab) follower.follow(session);
   }
 }
 
 /** Whether a lab with this request is suitable as one of the labs that the walkthrough uses. */
-export const fits = (walkthrough: Walkthrough, request: LabRequest): boolean =>
-  labsOf(walkthrough).some((needs) => whyUnfit(needs, request) === null);
+export const isLabSuitable = (walkthrough: Walkthrough, request: LabRequest): boolean =>
+  listWalkthroughLabs(walkthrough).some((needs) => explainUnsuitableLab(needs, request) === null);

@@ -1,16 +1,16 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { CallInput, CallOutput } from '../../../shared/rpc/rpc.ts';
-import { whyUnfit, type Walkthrough } from '../../../shared/walkthrough/walkthrough.ts';
+import { explainUnsuitableLab, type Walkthrough } from '../../../shared/walkthrough/walkthrough.ts';
 import type { WalkthroughsDeps } from './deps.ts';
 import { hostRightsMark, refuseHostRights } from './session/host-rights.ts';
-import type { Session } from './session/session.ts';
+import type { WalkthroughSession } from './session/session.ts';
 import { waitForRun } from '../../lib/rpc/wait-for-run.ts';
-import { fits, type Sessions } from './sessions.ts';
-import { checksOf } from './tasks.ts';
+import { isLabSuitable, type WalkthroughSessions } from './sessions.ts';
+import { listStepChecks } from './tasks.ts';
 
 interface StartContext {
   readonly deps: WalkthroughsDeps;
-  readonly sessions: Sessions;
+  readonly sessions: WalkthroughSessions;
   /** Aborted when Quorate exits. */
   readonly signal: AbortSignal;
 }
@@ -37,10 +37,10 @@ export async function startWalkthrough(
     });
   const storedProgress = (await deps.progress.all())[name] ?? null;
   const candidateLab = lab ?? storedProgress?.lab ?? null;
-  const request = candidateLab === null ? null : await deps.requestOf(candidateLab);
-  const isPreviousLab = request !== null && candidateLab === storedProgress?.lab && fits(walkthrough, request);
+  const request = candidateLab === null ? null : await deps.findLabRequest(candidateLab);
+  const isPreviousLab = request !== null && candidateLab === storedProgress?.lab && isLabSuitable(walkthrough, request);
   const unfitReason =
-    request === null ? 'it does not exist' : isPreviousLab ? null : whyUnfit(walkthrough.needs, request);
+    request === null ? 'it does not exist' : isPreviousLab ? null : explainUnsuitableLab(walkthrough.needs, request);
   if (lab !== undefined && unfitReason !== null)
     throw new LabError('input/invalid', `${lab} cannot be used for this walkthrough: ${unfitReason}.`, {
       field: 'lab',
@@ -50,7 +50,7 @@ export async function startWalkthrough(
   const deploy = unfitReason === null ? null : await client.call('lab.deploy', walkthrough.needs);
   const targetLab = deploy?.lab ?? candidateLab ?? '';
   const progress = deploy === null && storedProgress?.lab === targetLab ? storedProgress : null;
-  const openSession = sessions.of(targetLab);
+  const openSession = sessions.get(targetLab);
   // Keep a session that is already open, because a new one would lose its saved values and its work in progress. Only
   // an idle session of a user's file is reopened, since that file can have new commands to confirm.
   if (progress !== null && openSession?.name === name && (file.shipped || openSession.isWorking))
@@ -69,7 +69,7 @@ export async function startWalkthrough(
 
 /** Waits until a new lab is deployed, and takes a snapshot so that the learner can return to the first step. */
 async function prepareFirstStep(
-  session: Session,
+  session: WalkthroughSession,
   runId: string | null,
   { deps, sessions, signal }: StartContext,
 ): Promise<void> {
@@ -82,9 +82,9 @@ async function prepareFirstStep(
     });
   } catch {
     // The session shows the error itself. If the failed deployment removed the lab, close the session.
-    if ((await deps.requestOf(session.lab).catch(() => undefined)) === null) sessions.close(session.lab);
+    if ((await deps.findLabRequest(session.lab).catch(() => undefined)) === null) sessions.close(session.lab);
   }
 }
 
 const listConditions = ({ steps }: Walkthrough): readonly string[] =>
-  steps.flatMap(({ blocks }) => checksOf(blocks).map(({ condition }) => condition));
+  steps.flatMap(({ blocks }) => listStepChecks(blocks).map(({ condition }) => condition));

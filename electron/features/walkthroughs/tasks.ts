@@ -1,7 +1,7 @@
 import { plural } from '../../../shared/text/sentences.ts';
 import type {
-  Block,
-  Check,
+  WalkthroughBlock,
+  WalkthroughCheck,
   CommandBlock,
   QuestionBlock,
   Walkthrough,
@@ -11,14 +11,14 @@ import type {
  * A part of a walkthrough step that is completed as a whole: commands, and the checks that they fulfil. The commands
  * come before the checks, or follow them in a hint or a solution.
  */
-export interface Task {
+export interface WalkthroughTask {
   readonly commands: readonly CommandBlock[];
-  readonly checks: readonly Check[];
+  readonly checks: readonly WalkthroughCheck[];
 }
 
 /** Groups the blocks of a step into its tasks, in order. Only the last task can be without checks. */
-export function tasksOf(blocks: readonly Block[]): readonly Task[] {
-  const tasks: { commands: CommandBlock[]; checks: Check[]; isSolved: boolean }[] = [];
+export function groupIntoTasks(blocks: readonly WalkthroughBlock[]): readonly WalkthroughTask[] {
+  const tasks: { commands: CommandBlock[]; checks: WalkthroughCheck[]; isSolved: boolean }[] = [];
   /** Returns the current task, or starts a new one if `isOver` is true for the current one. */
   const getOrStartTask = (isOver: (current: (typeof tasks)[number]) => boolean) => {
     const current = tasks.at(-1);
@@ -31,7 +31,7 @@ export function tasksOf(blocks: readonly Block[]): readonly Task[] {
     if (block.type === 'checks') getOrStartTask(({ isSolved }) => isSolved).checks.push(...block.checks);
     else if (block.type === 'command') getOrStartTask(({ checks }) => checks.length > 0).commands.push(block);
     else if (block.type === 'hint' || block.type === 'solution') {
-      const commands = commandsOf(block.blocks);
+      const commands = listCommandBlocks(block.blocks);
       if (commands.length === 0) continue;
       const current = getOrStartTask(() => false);
       current.commands.push(...commands);
@@ -42,7 +42,7 @@ export function tasksOf(blocks: readonly Block[]): readonly Task[] {
 }
 
 /** Replaces lists and quotes by the blocks in them, which count like top-level blocks. */
-function flattenBlocks(blocks: readonly Block[]): readonly Block[] {
+function flattenBlocks(blocks: readonly WalkthroughBlock[]): readonly WalkthroughBlock[] {
   return blocks.flatMap((block) => {
     if (block.type === 'list') return block.items.flatMap(flattenBlocks);
     return block.type === 'quote' ? flattenBlocks(block.blocks) : [block];
@@ -50,24 +50,29 @@ function flattenBlocks(blocks: readonly Block[]): readonly Block[] {
 }
 
 /** Returns all commands in these blocks, including those in hints and solutions. */
-export function commandsOf(blocks: readonly Block[]): readonly CommandBlock[] {
+export function listCommandBlocks(blocks: readonly WalkthroughBlock[]): readonly CommandBlock[] {
   return flattenBlocks(blocks).flatMap((block) => {
     if (block.type === 'command') return [block];
-    return block.type === 'hint' || block.type === 'solution' ? commandsOf(block.blocks) : [];
+    return block.type === 'hint' || block.type === 'solution' ? listCommandBlocks(block.blocks) : [];
   });
 }
 
 /** Returns all questions in the blocks of a step. */
-export const questionsOf = (blocks: readonly Block[]): readonly QuestionBlock[] =>
+export const listQuestionBlocks = (blocks: readonly WalkthroughBlock[]): readonly QuestionBlock[] =>
   flattenBlocks(blocks).filter((block) => block.type === 'question');
 
 /** Returns all checks in the blocks of a step. */
-export const checksOf = (blocks: readonly Block[]): readonly Check[] => tasksOf(blocks).flatMap(({ checks }) => checks);
+export const listStepChecks = (blocks: readonly WalkthroughBlock[]): readonly WalkthroughCheck[] =>
+  groupIntoTasks(blocks).flatMap(({ checks }) => checks);
 
 /** Describes the size of a walkthrough, e.g. `3 steps, 1 command, 2 checks`. */
-export function sizeOf({ steps }: Walkthrough): string {
+export function describeWalkthroughSize({ steps }: Walkthrough): string {
   const blocks = steps.flatMap((step) => step.blocks);
-  const counts = { step: steps.length, command: commandsOf(blocks).length, check: checksOf(blocks).length };
+  const counts = {
+    step: steps.length,
+    command: listCommandBlocks(blocks).length,
+    check: listStepChecks(blocks).length,
+  };
   return Object.entries(counts)
     .map(([word, count]) => `${count} ${plural(count, word, `${word}s`)}`)
     .join(', ');

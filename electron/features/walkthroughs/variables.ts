@@ -7,7 +7,7 @@ const variablePattern = /(?<!\\)\$(?:\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/g;
 const plainWord = /^("?)[\w@%+=:,./-]+\1$/;
 
 /** Returns the names of the shell variables that a command uses. */
-export function variablesIn(text: string): ReadonlySet<string> {
+export function listShellVariables(text: string): ReadonlySet<string> {
   return new Set([...text.matchAll(variablePattern)].flatMap(([, braced, plain]) => braced ?? plain ?? []));
 }
 
@@ -16,7 +16,7 @@ export function variablesIn(text: string): ReadonlySet<string> {
  * variable, so that the shell expands it and never interprets it as a command. Unknown variables are left to the shell
  * too.
  */
-export function fillIn(text: string, values: ReadonlyMap<string, string>): string {
+export function substituteVariables(text: string, values: ReadonlyMap<string, string>): string {
   return replaceVariables(text, (name, whole, before) => {
     const value = values.get(name);
     if (value === undefined) return whole;
@@ -32,7 +32,7 @@ export function fillIn(text: string, values: ReadonlyMap<string, string>): strin
 /**
  * Rewrites a command for a shell in which these variables are set, so that they are expanded even within single quotes.
  */
-export function withVariables(text: string, names: readonly string[]): string {
+export function makeVariablesExpandable(text: string, names: readonly string[]): string {
   return replaceVariables(text, (name, whole, before) =>
     names.includes(name) ? asVariable(whole, getQuotingAtEnd(before)) : whole,
   );

@@ -59,7 +59,7 @@ beforeEach(async () => {
   await writeFile(join(toy.folder, '10-toys.md'), text);
 });
 
-const seen = (wanted: (view: WalkthroughView) => boolean) => toy.seen(lab, wanted);
+const seen = (wanted: (view: WalkthroughView) => boolean) => toy.waitForView(lab, wanted);
 
 async function start(): Promise<void> {
   ({ lab } = await toy.client.call('walkthrough.start', { name: 'toys' }));
@@ -97,7 +97,7 @@ describe('a walkthrough', () => {
       node: 'node-2',
       text: 'join a-secret-token',
     });
-    await toy.progress.written();
+    await toy.progress.flush();
     expect(await readFile(join(toy.folder, 'walkthroughs.json'), 'utf8')).not.toContain('secret');
   });
 
@@ -209,7 +209,7 @@ describe('a walkthrough', () => {
 
   it('deploys that lab with a warning if the progress cannot be written', async () => {
     const request = await destroyAfterRestart();
-    vi.spyOn(toy.progress, 'keep').mockRejectedValue(new Error('disk full'));
+    vi.spyOn(toy.progress, 'save').mockRejectedValue(new Error('disk full'));
     const started = await toy.client.call('lab.deploy', request);
     await done(started);
     expect(started.warning).toMatch(/could not be ended.*: disk full$/);

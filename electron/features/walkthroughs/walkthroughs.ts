@@ -3,25 +3,25 @@ import type { CallInput, CallOutput } from '../../../shared/rpc/rpc.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
 import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
 import type { WalkthroughsDeps } from './deps.ts';
-import { Recorders } from './record/recorders.ts';
-import { jumpTo } from './session/change-lab.ts';
+import { WalkthroughRecorders } from './record/recorders.ts';
+import { jumpToStep } from './session/jump-to-step.ts';
 import { solveStep } from './session/solve-step.ts';
-import { Sessions } from './sessions.ts';
+import { WalkthroughSessions } from './sessions.ts';
 import { startWalkthrough } from './start-walkthrough.ts';
-import { watchCards } from './watch-cards.ts';
+import { watchWalkthroughCards } from './watch-cards.ts';
 
 /**
  * The walkthrough service, which implements the `walkthrough.*` calls. A walkthrough is a guided tutorial with commands
  * and checks; each lab can have one open at a time.
  */
 export class Walkthroughs {
-  readonly #sessions: Sessions;
+  readonly #sessions: WalkthroughSessions;
   readonly #closing = new AbortController();
-  readonly recorders: Recorders;
+  readonly recorders: WalkthroughRecorders;
 
   constructor(private readonly deps: WalkthroughsDeps) {
-    this.#sessions = new Sessions(deps);
-    this.recorders = new Recorders(deps, deps.kept);
+    this.#sessions = new WalkthroughSessions(deps);
+    this.recorders = new WalkthroughRecorders(deps, deps.fileStore);
   }
 
   /** See {@link startWalkthrough}. */
@@ -30,7 +30,7 @@ export class Walkthroughs {
   }
 
   async show({ lab, step }: CallInput<'walkthrough.show'>): Promise<void> {
-    (await this.#sessions.find(lab)).show(step);
+    (await this.#sessions.require(lab)).show(step);
   }
 
   /**
@@ -38,15 +38,15 @@ export class Walkthroughs {
    * matches no step.
    */
   async jump({ lab, step }: CallInput<'walkthrough.jump'>): Promise<void> {
-    await jumpTo(await this.#sessions.find(lab), step, this.deps.client, this.#closing.signal);
+    await jumpToStep(await this.#sessions.require(lab), step, this.deps.client, this.#closing.signal);
   }
 
   async solve(lab: string): Promise<void> {
-    await solveStep(await this.#sessions.find(lab), this.deps.client);
+    await solveStep(await this.#sessions.require(lab), this.deps.client);
   }
 
   async stop(lab: string): Promise<void> {
-    (await this.#sessions.find(lab)).stopSolving();
+    (await this.#sessions.require(lab)).stopSolving();
   }
 
   /**
@@ -54,14 +54,14 @@ export class Walkthroughs {
    * @throws LabError 'input/invalid' if it needs the output of a command that has not run
    */
   async fill({ lab, command: id }: CallInput<'walkthrough.fill'>): Promise<CallOutput<'walkthrough.fill'>> {
-    const session = await this.#sessions.find(lab);
+    const session = await this.#sessions.require(lab);
     await session.ready(this.#closing.signal);
-    const command = session.commands.withId(id);
+    const command = session.commands.getById(id);
     if (command.node === null)
       throw new LabError('input/invalid', 'This is a command of Quorate.', { field: 'command' });
-    session.commands.refuseLacking(command);
-    await session.commands.shared();
-    const busy = this.deps.terminals.busyOn(lab, command.node);
+    session.commands.assertValuesKnown(command);
+    await session.commands.shareVariables();
+    const busy = this.deps.terminals.listBusyTerminalKeys(lab, command.node);
     return { node: command.node, text: session.shell.fill(command), ...(busy.length === 0 ? {} : { busy }) };
   }
 
@@ -71,13 +71,13 @@ export class Walkthroughs {
    */
   async run({ lab, command: id }: CallInput<'walkthrough.run'>): Promise<void> {
     const { signal } = this.#closing;
-    const session = await this.#sessions.find(lab);
+    const session = await this.#sessions.require(lab);
     await session.ready(signal);
     const { commands } = session;
-    const command = session.commands.withId(id);
+    const command = session.commands.getById(id);
     if (command.action === null)
       throw new LabError('input/invalid', 'This command belongs in a terminal.', { field: 'command' });
-    if (['running', 'done'].includes(commands.states.of(command).state)) return;
+    if (['running', 'done'].includes(commands.states.get(command).state)) return;
     // A deployment replaces the lab, so mark the session as busy, which keeps it open while its lab is gone.
     if (command.action.verb === 'deploy')
       await session.work('deploy', async (onRun) => void (await commands.run(command, signal, { onRun })));
@@ -85,11 +85,11 @@ export class Walkthroughs {
   }
 
   async finish(lab: string): Promise<void> {
-    (await this.#sessions.find(lab)).finish();
+    (await this.#sessions.require(lab)).finish();
   }
 
   async answer({ lab, question, choice }: CallInput<'walkthrough.answer'>): Promise<void> {
-    (await this.#sessions.find(lab)).answer(question, choice);
+    (await this.#sessions.require(lab)).answer(question, choice);
   }
 
   /**
@@ -97,12 +97,12 @@ export class Walkthroughs {
    * unless an open walkthrough has replaced the lab itself.
    * @returns a warning if that could not be stored, otherwise null
    */
-  async deployed(lab: string): Promise<string | null> {
-    if (this.#sessions.of(lab) !== undefined) return null;
+  async handleLabDeployed(lab: string): Promise<string | null> {
+    if (this.#sessions.get(lab) !== undefined) return null;
     const { progress } = this.deps;
     try {
       for (const [name, stored] of Object.entries(await progress.all()))
-        if (stored.lab === lab) await progress.keep(name, { ...stored, lab: null });
+        if (stored.lab === lab) await progress.save(name, { ...stored, lab: null });
       return null;
     } catch (error) {
       return `The walkthrough of an earlier lab named ${lab} could not be ended, so it may open in the new one: ${toWireError(error).message}`;
@@ -110,15 +110,15 @@ export class Walkthroughs {
   }
 
   async leave(lab: string): Promise<void> {
-    const session = await this.#sessions.find(lab);
+    const session = await this.#sessions.require(lab);
     const { [session.name]: progress } = await this.deps.progress.all();
     this.#sessions.close(lab);
     // Only detach the progress if it belongs to this lab. A finished walkthrough may have been restarted in another
     // one.
-    if (progress?.lab === lab) await this.deps.progress.keep(session.name, { ...progress, lab: null });
+    if (progress?.lab === lab) await this.deps.progress.save(session.name, { ...progress, lab: null });
   }
 
-  /** See {@link Sessions.watch}. */
+  /** See {@link WalkthroughSessions.watch}. */
   watch(lab: string, onView: (view: WalkthroughView | null) => void): () => void {
     return this.#sessions.watch(lab, onView);
   }
@@ -128,7 +128,7 @@ export class Walkthroughs {
    * @throws LabError 'input/invalid' if it is not Markdown
    */
   async keepFile({ fileName, base64 }: CallInput<'walkthrough.keepFile'>): Promise<CallOutput<'walkthrough.keepFile'>> {
-    return { name: await this.deps.kept.keep(fileName, Buffer.from(base64, 'base64')) };
+    return { name: await this.deps.fileStore.store(fileName, Buffer.from(base64, 'base64')) };
   }
 
   watchFile(name: string, onFile: (file: WalkthroughFile) => void): () => void {
@@ -140,7 +140,7 @@ export class Walkthroughs {
    * progress or of the labs. Returns a function that unsubscribes.
    */
   watchCards(onCards: (cards: readonly WalkthroughCard[]) => void): () => void {
-    return watchCards(this.deps, onCards);
+    return watchWalkthroughCards(this.deps, onCards);
   }
 
   /** Closes all sessions, and resolves when all progress is stored. */
@@ -148,6 +148,6 @@ export class Walkthroughs {
     this.#closing.abort();
     this.recorders.close();
     this.#sessions.closeAll();
-    await this.deps.progress.written();
+    await this.deps.progress.flush();
   }
 }

@@ -1,11 +1,11 @@
 import type { LabSummary } from '../../../shared/model/lab.ts';
 import type { Walkthrough, WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
 import type { AllProgress } from './storage/progress-store.ts';
-import { currentProgress } from './storage/shipped-progress.ts';
-import { isFile } from './storage/shipped.ts';
+import { migrateProgress } from './storage/shipped-progress.ts';
+import { isUserWalkthroughPath } from './storage/shipped.ts';
 import type { WalkthroughsDeps } from './deps.ts';
-import { course } from './storage/course.ts';
-import { neededRecipe } from './needed-recipe.ts';
+import { walkthroughCourse } from './storage/course.ts';
+import { findNeededRecipe } from './needed-recipe.ts';
 
 type CardDeps = Pick<WalkthroughsDeps, 'client' | 'files' | 'progress' | 'recipes'>;
 
@@ -13,7 +13,7 @@ type CardDeps = Pick<WalkthroughsDeps, 'client' | 'files' | 'progress' | 'recipe
  * Calls `onCards` with the Home screen's cards for all shipped walkthroughs and for those of the user that were
  * started, and again after each change of their progress or of the labs. Returns a function that unsubscribes.
  */
-export function watchCards(
+export function watchWalkthroughCards(
   { client, files, progress, recipes }: CardDeps,
   onCards: (cards: readonly WalkthroughCard[]) => void,
 ): () => void {
@@ -37,7 +37,7 @@ export function watchCards(
   };
   const load = async () => {
     allProgress = await progress.all();
-    const names = [...(await files.names()), ...Object.keys(allProgress).filter(isFile)];
+    const names = [...(await files.names()), ...Object.keys(allProgress).filter(isUserWalkthroughPath)];
     // Skip files that cannot be read, because a user's file may have been deleted.
     const reading = names.map((name) =>
       files.read(name).then(
@@ -49,7 +49,9 @@ export function watchCards(
     loadedCards = loadedFiles.flatMap(({ name, walkthrough, shipped }) => {
       // Skip files with validation errors. Tests ensure that the shipped ones have none.
       if (walkthrough === null) return [];
-      return [{ card: cardOf(name, walkthrough, recipes, shipped), ids: walkthrough.steps.map(({ id }) => id) }];
+      return [
+        { card: buildWalkthroughCard(name, walkthrough, recipes, shipped), ids: walkthrough.steps.map(({ id }) => id) },
+      ];
     });
     publish();
   };
@@ -57,7 +59,7 @@ export function watchCards(
   const unwatch = progress.watch((changed) => {
     allProgress = changed;
     const isNew = Object.keys(changed).some(
-      (name) => isFile(name) && loadedCards?.some(({ card }) => card.name === name) === false,
+      (name) => isUserWalkthroughPath(name) && loadedCards?.some(({ card }) => card.name === name) === false,
     );
     if (isNew) void load();
     else publish();
@@ -74,14 +76,14 @@ export function watchCards(
 }
 
 /** Builds the part of a walkthrough's card on the Home screen that does not depend on the user's progress. */
-export function cardOf(
+export function buildWalkthroughCard(
   name: string,
   { title, summary, minutes, needs, steps }: Walkthrough,
   recipes: CardDeps['recipes'],
   shipped: boolean,
 ): Omit<WalkthroughCard, 'progress'> {
-  const recipeTitle = neededRecipe(recipes, needs)?.title ?? needs.recipe;
-  const group = course.find((part) => part.names.includes(name))?.title;
+  const recipeTitle = findNeededRecipe(recipes, needs)?.title ?? needs.recipe;
+  const group = walkthroughCourse.find((part) => part.names.includes(name))?.title;
   const card = { name, title, summary, minutes, needs, recipeTitle, steps: steps.map((step) => step.title), shipped };
   return group === undefined ? card : { ...card, group };
 }
@@ -98,7 +100,7 @@ function summariseProgress(
 ): WalkthroughCard['progress'] {
   const stored = allProgress[name];
   if (stored === undefined) return null;
-  const { lab, step, at, done } = currentProgress(name, stored);
+  const { lab, step, at, done } = migrateProgress(name, stored);
   const exists = labs === null || labs.some((one) => one.name === lab);
   return {
     lab: exists ? lab : null,

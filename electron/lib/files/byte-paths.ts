@@ -7,15 +7,15 @@ const toLatin1 = (path: Buffer) => path.toString('latin1');
 const fromLatin1 = (path: string) => Buffer.from(path, 'latin1');
 
 /** Returns the path of a name in a folder. */
-export const inFolder = (folder: Buffer, name: Buffer | string): Buffer =>
+export const joinBytePath = (folder: Buffer, name: Buffer | string): Buffer =>
   fromLatin1(join(toLatin1(folder), toLatin1(Buffer.from(name))));
 
 /** Returns the folder that contains a path. */
-export const folderOf = (path: Buffer): Buffer => fromLatin1(dirname(toLatin1(path)));
+export const getBytePathFolder = (path: Buffer): Buffer => fromLatin1(dirname(toLatin1(path)));
 
 /** Resolves the symbolic links in a path, which must exist. */
-export const realPath = (path: Buffer): Buffer => realpathSync.native(path, 'buffer');
+export const resolveBytePath = (path: Buffer): Buffer => realpathSync.native(path, 'buffer');
 
 /** Resolves the symbolic links in a path's folder. The last name stays as it is, and need not exist. */
-export const inRealFolder = (path: Buffer): Buffer =>
-  inFolder(realPath(folderOf(path)), fromLatin1(basename(toLatin1(path))));
+export const resolveBytePathFolder = (path: Buffer): Buffer =>
+  joinBytePath(resolveBytePath(getBytePathFolder(path)), fromLatin1(basename(toLatin1(path))));

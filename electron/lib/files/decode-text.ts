@@ -13,7 +13,7 @@ export interface PlainText {
 export function decodeText(bytes: Uint8Array): PlainText {
   const encoding = detectUnicodeEncoding(bytes);
   const unicode = decodeUnicode(bytes, encoding);
-  const text = plainLines(unicode ?? decodeWindows(bytes));
+  const text = normaliseLineEnds(unicode ?? decodeWindows(bytes));
   if (text.includes('\0')) throw new Error('it is not a text file');
   if (unicode !== null) return { text, note: null };
   const line = text.split('\n').findIndex((one) => nonAscii.test(one));
@@ -23,7 +23,7 @@ export function decodeText(bytes: Uint8Array): PlainText {
 }
 
 /** Removes a byte order mark, and makes all line ends `\n`. */
-export function plainLines(text: string): string {
+export function normaliseLineEnds(text: string): string {
   return text.replace(/^\ufeff/, '').replaceAll(/\r\n?/g, '\n');
 }
 

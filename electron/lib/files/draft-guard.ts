@@ -23,12 +23,12 @@ export class DraftGuard {
   }
 
   /** Makes the shell remove this folder if this process dies. */
-  remove(folder: Buffer): void {
+  removeOnExit(folder: Buffer): void {
     this.#sendLine(`set -- "$@" ${quotePath(folder)}`);
   }
 
   /** Runs `work`. If this process dies meanwhile, the shell copies `from` over `to`. */
-  completing(from: Buffer, to: Buffer, work: () => void): void {
+  withCopyOnExit(from: Buffer, to: Buffer, work: () => void): void {
     this.#sendLine(`from=${quotePath(from)} to=${quotePath(to)}`);
     try {
       work();

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { isAlive } from '../is-alive.ts';
-import { folderOf, inFolder, inRealFolder, realPath } from './byte-paths.ts';
+import { isPidAlive } from '../process-liveness.ts';
+import { getBytePathFolder, joinBytePath, resolveBytePathFolder, resolveBytePath } from './byte-paths.ts';
 import { DraftGuard } from './draft-guard.ts';
 
 const workFolderPrefix = '.quorate-cp-';
@@ -29,18 +29,18 @@ export class Drafts {
    * Returns the draft path for a new file or symbolic link. `path` must not exist, except that a link may replace a
    * file or a link.
    */
-  ofNew(path: Buffer, { isLink = false } = {}): Buffer {
-    return this.#add(folderOf(path), path, isLink);
+  createForNewFile(path: Buffer, { isLink = false } = {}): Buffer {
+    return this.#add(getBytePathFolder(path), path, isLink);
   }
 
   /** Returns the draft path for the new contents of a regular file, or of the file that a symbolic link leads to. */
-  ofExisting(path: Buffer): Buffer {
+  createForExistingFile(path: Buffer): Buffer {
     fs.accessSync(path, fs.constants.W_OK);
-    const real = realPath(path);
+    const real = resolveBytePath(path);
     try {
-      return this.#add(folderOf(real), real, false);
+      return this.#add(getBytePathFolder(real), real, false);
     } catch (error) {
-      if (!hasCode(error, 'EACCES', 'EPERM', 'EROFS')) throw error;
+      if (!hasFsErrorCode(error, 'EACCES', 'EPERM', 'EROFS')) throw error;
       // The file's folder is not writable. Use `/var/tmp` on Linux, because `/tmp` can be in memory.
       return this.#add(Buffer.from(process.platform === 'linux' ? '/var/tmp' : tmpdir()), real, false);
     }
@@ -59,11 +59,12 @@ export class Drafts {
   }
 
   /** Moves all drafts to their targets. Symbolic links come last, so that nothing is written through one of them. */
-  place(): void {
+  commit(): void {
     for (const { draft, path, isLink } of this.#drafts.toSorted((a, b) => Number(a.isLink) - Number(b.isLink))) {
       const old = fs.lstatSync(path, { throwIfNoEntry: false });
       if (old === undefined || (isLink && (old.isFile() || old.isSymbolicLink()))) fs.renameSync(draft, path);
-      else if (!old.isFile() || !fs.lstatSync(draft).isFile()) throw refusal(path, 'It has appeared during the copy');
+      else if (!old.isFile() || !fs.lstatSync(draft).isFile())
+        throw createFsError(path, 'It has appeared during the copy');
       else if (!renameOver(draft, path, old)) this.#writeInPlace(draft, path);
     }
   }
@@ -85,14 +86,14 @@ export class Drafts {
     const key = folder.toString('latin1');
     const workFolder = this.#workFolders.get(key) ?? this.#makeWorkFolder(folder);
     this.#workFolders.set(key, workFolder);
-    const draft = inFolder(workFolder, String(this.#drafts.length));
+    const draft = joinBytePath(workFolder, String(this.#drafts.length));
     this.#drafts.push({ draft, path, isLink });
     return draft;
   }
 
   #makeWorkFolder(folder: Buffer): Buffer {
-    const workFolder = inFolder(folder, `${workFolderPrefix}${process.pid}-${randomBytes(4).toString('hex')}`);
-    this.#guard.remove(workFolder);
+    const workFolder = joinBytePath(folder, `${workFolderPrefix}${process.pid}-${randomBytes(4).toString('hex')}`);
+    this.#guard.removeOnExit(workFolder);
     fs.mkdirSync(workFolder, 0o700);
     removeAbandoned(folder);
     return workFolder;
@@ -107,8 +108,8 @@ export class Drafts {
         // end first, so that a full disk fails before old content is overwritten.
         const { bavail, bsize } = fs.statfsSync(path);
         if (old.blocks * 512 < old.size && bavail * bsize < size - old.blocks * 512)
-          throw refusal(path, 'No space left on device', 'ENOSPC');
-        this.#guard.completing(draft, path, () => {
+          throw createFsError(path, 'No space left on device', 'ENOSPC');
+        this.#guard.withCopyOnExit(draft, path, () => {
           try {
             copyRange(from, to, old.size, size);
           } catch (error) {
@@ -142,24 +143,25 @@ export async function replaceFile(
     return fs.promises.writeFile(path, content, { mode });
   const drafts = new Drafts();
   try {
-    const draft = old === undefined ? drafts.ofNew(inRealFolder(target)) : drafts.ofExisting(target);
+    const draft =
+      old === undefined ? drafts.createForNewFile(resolveBytePathFolder(target)) : drafts.createForExistingFile(target);
     await fs.promises.writeFile(draft, content, { mode });
-    drafts.place();
+    drafts.commit();
   } finally {
     drafts.close();
   }
 }
 
 /** Creates an error like those of `node:fs`, with a `code`. */
-export const refusal = (path: Buffer, why: string, code = 'EINVAL'): Error =>
+export const createFsError = (path: Buffer, why: string, code = 'EINVAL'): Error =>
   Object.assign(new Error(`${path.toString()}: ${why}`), { code });
 
 /** Whether this is an error of `node:fs` with one of the codes. */
-export const hasCode = (error: unknown, ...codes: readonly string[]): boolean =>
+export const hasFsErrorCode = (error: unknown, ...codes: readonly string[]): boolean =>
   codes.includes((error as NodeJS.ErrnoException).code ?? '');
 
 /** Writes all bytes at a position. It loops because a write can be short, e.g. just before the disk is full. */
-export function writeAt(fd: number, bytes: Uint8Array, position: number): void {
+export function writeFully(fd: number, bytes: Uint8Array, position: number): void {
   for (let at = 0; at < bytes.length;) at += fs.writeSync(fd, bytes, at, bytes.length - at, position + at);
 }
 
@@ -177,7 +179,7 @@ function renameOver(draft: Buffer, path: Buffer, old: fs.Stats): boolean {
     fs.renameSync(draft, path);
     return true;
   } catch (error) {
-    if (hasCode(error, 'EPERM', 'EACCES', 'EINVAL', 'EBUSY', 'EXDEV', 'EROFS', 'ENOTSUP')) return false;
+    if (hasFsErrorCode(error, 'EPERM', 'EACCES', 'EINVAL', 'EBUSY', 'EXDEV', 'EROFS', 'ENOTSUP')) return false;
     throw error;
   }
 }
@@ -196,7 +198,7 @@ function copyRange(from: number, to: number, start: number, end: number): void {
   for (let at = start; at < end;) {
     const length = fs.readSync(from, buffer, 0, Math.min(buffer.length, end - at), at);
     if (length === 0) throw new Error('A draft was changed by another program.');
-    writeAt(to, buffer.subarray(0, length), at);
+    writeFully(to, buffer.subarray(0, length), at);
     at += length;
   }
 }
@@ -210,10 +212,10 @@ function removeAbandoned(folder: Buffer): void {
       const ownerPid = name.startsWith(workFolderPrefix)
         ? /^(\d+)-/.exec(name.slice(workFolderPrefix.length))?.[1]
         : undefined;
-      if (ownerPid !== undefined && !isAlive(Number(ownerPid))) removeTree(inFolder(folder, name));
+      if (ownerPid !== undefined && !isPidAlive(Number(ownerPid))) removeTree(joinBytePath(folder, name));
     }
   } catch (error) {
     // Ignore a folder that cannot be listed, and the drafts of another user.
-    if (!hasCode(error, 'EACCES', 'EPERM')) throw error;
+    if (!hasFsErrorCode(error, 'EACCES', 'EPERM')) throw error;
   }
 }

@@ -2,7 +2,7 @@
 import type { YAMLError } from 'yaml';
 
 /** A YAML syntax error, explained for users. */
-export interface Explained {
+export interface YamlErrorExplanation {
   /** The line with the cause, counted from 0. The parser often notices an error in another line. */
   readonly line: number;
   readonly message: string;
@@ -50,7 +50,11 @@ const keyLinePattern = /^\s*(?:- +)*("[^"]*"|'[^']*'|(?!- )[^\s:#"'[{?][^:#]*):(
  * Turns an error of the YAML parser into a message that says what is wrong and under which key, and how to fix it.
  * @param lineIndex the line where the parser stopped, counted from 0
  */
-export function explainYaml({ code, message }: YAMLError, lines: readonly string[], lineIndex: number): Explained {
+export function explainYamlError(
+  { code, message }: YAMLError,
+  lines: readonly string[],
+  lineIndex: number,
+): YamlErrorExplanation {
   const [line, [what, fix]] = findCause(code, message, lines, Math.min(lineIndex, lines.length - 1));
   const key = code === 'MULTIPLE_DOCS' ? '' : listEnclosingKeys(lines, line).join('.');
   return { line, message: key === '' ? what : `${what.slice(0, -1)} (under \`${key.slice(0, 80)}\`).`, fix };

@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { largestFile } from '../../../shared/model/checked-file.ts';
+import { maxUserFileBytes } from '../../../shared/model/checked-file.ts';
 import { LabError, type ErrorReason } from '../../../shared/errors.ts';
 import { decodeText, type PlainText } from './decode-text.ts';
 
@@ -19,11 +19,11 @@ export async function readTextFile(path: string, what: string, field?: string): 
   const name = `${what} ${path}`;
   let bytes: Buffer;
   try {
-    bytes = await readBytes(path, largestFile);
+    bytes = await readBytes(path, maxUserFileBytes);
   } catch (error) {
-    throw cannotRead(name, error, field);
+    throw createCannotReadError(name, error, field);
   }
-  return readText(bytes, name, field);
+  return decodeUserFile(bytes, name, field);
 }
 
 /**
@@ -31,20 +31,25 @@ export async function readTextFile(path: string, what: string, field?: string): 
  * @param name describes the file in errors
  * @throws LabError 'input/invalid'
  */
-export function readText(bytes: Uint8Array, name: string, field?: string): PlainText {
+export function decodeUserFile(bytes: Uint8Array, name: string, field?: string): PlainText {
   let decoded: PlainText;
   try {
-    if (bytes.length > largestFile) throw new Error(`it is larger than ${largestFile / 1024} KiB`);
+    if (bytes.length > maxUserFileBytes) throw new Error(`it is larger than ${maxUserFileBytes / 1024} KiB`);
     decoded = decodeText(bytes);
   } catch (error) {
-    throw cannotRead(name, error, field);
+    throw createCannotReadError(name, error, field);
   }
-  if (decoded.text.trim() === '') throw cannotRead(name, new Error('it is empty'), field, 'empty-file');
+  if (decoded.text.trim() === '') throw createCannotReadError(name, new Error('it is empty'), field, 'empty-file');
   return decoded;
 }
 
 /** Turns an error of `node:fs`, or another reason, into the error for a user's file that cannot be read. */
-export function cannotRead(name: string, error: unknown, field: string | undefined, reason?: ErrorReason): LabError {
+export function createCannotReadError(
+  name: string,
+  error: unknown,
+  field: string | undefined,
+  reason?: ErrorReason,
+): LabError {
   const { code = '', message } = error as NodeJS.ErrnoException;
   return new LabError('input/invalid', `Cannot read ${name}: ${reasons[code] ?? message}.`, {
     cause: error,

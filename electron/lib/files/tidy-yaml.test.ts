@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nesting, tidyYaml } from './tidy-yaml.ts';
+import { measureYamlNesting, tidyYaml } from './tidy-yaml.ts';
 
 it.each([
   ['the spaces of web pages', 'a:\u00a0\n\u00a0\u00a0b:\u3000x\u00a0y\n', 'a: \n  b: x\u00a0y\n'],
@@ -19,7 +19,7 @@ it.each([
 ])('keeps %s', (_what, text) => expect(tidyYaml(text)).toBe(text));
 
 it('measures how deep lists and maps are nested', () => {
-  expect(nesting('a: 1\nb: 2\n')).toBe(1);
-  expect(nesting('a:\n  b: [{ c: 1 }]\nd:\n')).toBe(4);
-  expect(nesting('- - - a\n- b\n')).toBe(4);
+  expect(measureYamlNesting('a: 1\nb: 2\n')).toBe(1);
+  expect(measureYamlNesting('a:\n  b: [{ c: 1 }]\nd:\n')).toBe(4);
+  expect(measureYamlNesting('- - - a\n- b\n')).toBe(4);
 });

@@ -45,7 +45,7 @@ function dropTrailingDocumentMarker(text: string): string {
  * Returns how deeply lists and maps are nested, using only the lexer. Check it before parsing: on very deep nesting,
  * the parser would take very long or overflow the stack.
  */
-export function nesting(text: string): number {
+export function measureYamlNesting(text: string): number {
   /** The columns of the open block lists and maps. */
   const openColumns: number[] = [];
   let [deepest, brackets, lineStart] = [0, 0, 0];

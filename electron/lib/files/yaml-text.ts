@@ -12,8 +12,8 @@ import {
   type YAMLMap,
 } from 'yaml';
 import type { TextPosition } from '../../../shared/errors.ts';
-import { explainYaml } from './explain-yaml.ts';
-import { nesting, tidyYaml } from './tidy-yaml.ts';
+import { explainYamlError } from './explain-yaml.ts';
+import { measureYamlNesting, tidyYaml } from './tidy-yaml.ts';
 
 /** The maximum nesting of lists and maps. Lab files have 4 levels, long preseeds 6. */
 const maxNestingDepth = 40;
@@ -28,7 +28,7 @@ export interface YamlFault {
 }
 
 /** A key of a map, and its value. */
-export interface Entry {
+export interface YamlEntry {
   readonly key: string;
   readonly keyNode: unknown;
   readonly value: unknown;
@@ -58,7 +58,7 @@ export class YamlText {
     this.#text = tidyYaml(text);
     this.#firstLine = firstLine;
     const options = { lineCounter: this.#lines, prettyErrors: false, stringKeys: true, uniqueKeys: false } as const;
-    this.#document = nesting(this.#text) > maxNestingDepth ? null : parseDocument(this.#text, options);
+    this.#document = measureYamlNesting(this.#text) > maxNestingDepth ? null : parseDocument(this.#text, options);
     const allFaults = this.#document === null ? [this.#tooDeep()] : this.#findFaults(this.#document);
     this.faults = [...new Map(allFaults.toReversed().map((fault) => [fault.at.line, fault])).values()].toReversed();
     const contents = this.#document?.contents;
@@ -72,7 +72,7 @@ export class YamlText {
   }
 
   /** Returns the keys of a map with their values; none for anything that is not a map. */
-  entries(map: unknown): readonly Entry[] {
+  entries(map: unknown): readonly YamlEntry[] {
     if (!isMap(map)) return [];
     return map.items.map(({ key, value }) => ({ key: isScalar(key) ? String(key.value) : '', keyNode: key, value }));
   }
@@ -88,12 +88,12 @@ export class YamlText {
   }
 
   /** Returns the position at which a node begins, or the first line for a node that does not exist. */
-  placeOf(part: unknown): TextPosition {
+  getPosition(part: unknown): TextPosition {
     return this.#toPosition((part as Node | null | undefined)?.range?.[0] ?? 0);
   }
 
   /** Returns a node's source text. */
-  sourceOf(part: unknown): string {
+  getSource(part: unknown): string {
     const [from = 0, to = 0] = (part as Node | null | undefined)?.range ?? [];
     return this.#text.slice(from, to);
   }
@@ -102,10 +102,10 @@ export class YamlText {
    * Converts a position inside a literal block value (`|`) to a position in the file.
    * @param at the position within the value
    */
-  placeWithin(value: unknown, at: TextPosition): TextPosition {
-    const start = this.placeOf(value);
+  getPositionInBlock(value: unknown, at: TextPosition): TextPosition {
+    const start = this.getPosition(value);
     if (!isScalar(value) || value.type !== 'BLOCK_LITERAL') return start;
-    const indent = /\n( *)[^ \n]/.exec(this.sourceOf(value))?.[1]?.length ?? 0;
+    const indent = /\n( *)[^ \n]/.exec(this.getSource(value))?.[1]?.length ?? 0;
     return { line: start.line + at.line, column: indent + at.column };
   }
 
@@ -115,7 +115,8 @@ export class YamlText {
     const parserFaults = errors.map((error) => this.#toFault(error, lines));
     if (parserFaults.length > 0) return parserFaults;
     const faults: YamlFault[] = [];
-    const add = (node: unknown, message: string, fix: string) => faults.push({ at: this.placeOf(node), message, fix });
+    const add = (node: unknown, message: string, fix: string) =>
+      faults.push({ at: this.getPosition(node), message, fix });
     visit(document, {
       Map: (_key, map) => {
         const seenKeys = new Set<string>();
@@ -130,7 +131,7 @@ export class YamlText {
 
   #toFault(error: YAMLError, lines: readonly string[]): YamlFault {
     const parserPosition = this.#toPosition(error.pos[0]);
-    const { line, message, fix } = explainYaml(error, lines, parserPosition.line - this.#firstLine);
+    const { line, message, fix } = explainYamlError(error, lines, parserPosition.line - this.#firstLine);
     const isSameLine = line + this.#firstLine === parserPosition.line;
     return { at: isSameLine ? parserPosition : { line: line + this.#firstLine, column: 1 }, message, fix };
   }

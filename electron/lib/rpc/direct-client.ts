@@ -1,12 +1,12 @@
 import { toWireError } from '../../../shared/errors.ts';
-import type { Client } from '../../../shared/rpc/client.ts';
-import type { Handlers } from './door.ts';
+import type { BackendClient } from '../../../shared/rpc/client.ts';
+import type { RpcHandlers } from './handlers.ts';
 
 /**
  * Creates an RPC client for use within the backend. It calls the handlers directly, so that nothing is converted to
  * JSON and back.
  */
-export function directClient(handlers: () => Handlers): Pick<Client, 'call' | 'subscribe'> {
+export function createDirectClient(handlers: () => RpcHandlers): Pick<BackendClient, 'call' | 'subscribe'> {
   return {
     call: async (name, input, signal) => {
       const aborter = new AbortController();

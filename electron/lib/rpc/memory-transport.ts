@@ -1,10 +1,10 @@
-import type { Frame, Transport } from '../../../shared/rpc/transport.ts';
+import type { RpcFrame, Transport } from '../../../shared/rpc/transport.ts';
 
 /**
  * Creates both ends of an RPC transport within this process, so that the command line uses the backend in the same way
  * as a page. Frames arrive asynchronously.
  */
-export function memoryTransports(): readonly [Transport, Transport] {
+export function createMemoryTransports(): readonly [Transport, Transport] {
   const ends = [new MemoryEndpoint(), new MemoryEndpoint()] as const;
   ends[0].other = ends[1];
   ends[1].other = ends[0];
@@ -13,12 +13,12 @@ export function memoryTransports(): readonly [Transport, Transport] {
 
 class MemoryEndpoint implements Transport {
   other: MemoryEndpoint | null = null;
-  #onFrame: (frame: Frame) => void = () => undefined;
+  #onFrame: (frame: RpcFrame) => void = () => undefined;
   #onClose: (reason: string) => void = () => undefined;
   #closed = false;
   #buffered = 0;
 
-  send(frame: Frame): void {
+  send(frame: RpcFrame): void {
     const other = this.other;
     if (this.#closed || !other) return;
     this.#buffered += frame.length;
@@ -28,7 +28,7 @@ class MemoryEndpoint implements Transport {
     });
   }
 
-  onFrame(listener: (frame: Frame) => void): void {
+  onFrame(listener: (frame: RpcFrame) => void): void {
     this.#onFrame = listener;
   }
 

@@ -1,4 +1,4 @@
-import type { Frame, Transport } from '../../../shared/rpc/transport.ts';
+import type { RpcFrame, Transport } from '../../../shared/rpc/transport.ts';
 
 /**
  * The common part of `MessagePort` of worker_threads and Electron's `MessagePortMain`. Listeners of the former get the
@@ -16,7 +16,7 @@ export interface PortLike {
  * Creates an RPC transport over a message port. The port is started when the frame listener is set, so that no frame is
  * lost.
  */
-export function portTransport(port: PortLike): Transport {
+export function createPortTransport(port: PortLike): Transport {
   let closed = false;
   let onClose = (): void => undefined;
   // Node reports a close to both sides, Electron only to the other one. This reports it exactly once in both cases.
@@ -48,7 +48,7 @@ export function portTransport(port: PortLike): Transport {
 }
 
 /** Returns the frame in a message. Anything else becomes an empty text, which the server rejects as invalid. */
-function extractFrame(message: unknown): Frame {
+function extractFrame(message: unknown): RpcFrame {
   const data = typeof message === 'object' && message !== null && 'data' in message ? message.data : message;
   return typeof data === 'string' || data instanceof Uint8Array ? data : '';
 }

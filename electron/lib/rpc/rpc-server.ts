@@ -4,10 +4,10 @@ import { binaryHeaderBytes, maxFrameBytes, type ClientFrame, type ServerFrame } 
 import { joinLogs } from '../../../shared/model/logs.ts';
 import { callSchemas, type CallInput, type CallName } from '../../../shared/rpc/rpc.ts';
 import { topicSchemas, type TopicInput, type TopicName, type TopicValue } from '../../../shared/rpc/topics.ts';
-import { streamId, withStreamId } from '../../../shared/rpc/rpc-client.ts';
-import type { Frame, Transport } from '../../../shared/rpc/transport.ts';
+import { readStreamId, withStreamId } from '../../../shared/rpc/rpc-client.ts';
+import type { RpcFrame, Transport } from '../../../shared/rpc/transport.ts';
 import { coalesce } from './coalesce.ts';
-import type { Handlers, TerminalSource } from './door.ts';
+import type { RpcHandlers, TerminalSource } from './handlers.ts';
 
 export interface ServeOptions {
   /** Called when a client has broken the protocol, before its connection is closed. */
@@ -40,7 +40,7 @@ const clientFrame = v.variant('t', [
  * closed, and its terminals detached. The shells keep running, since the page may come back. Frames that break the
  * protocol close the transport. Invalid inputs get the error `input/invalid`.
  */
-export function serveClient(transport: Transport, handlers: Handlers, options: ServeOptions = {}): void {
+export function serveClient(transport: Transport, handlers: RpcHandlers, options: ServeOptions = {}): void {
   const openRequests = new Map<number, OpenRequest>();
 
   const send = (frame: ServerFrame) => transport.send(JSON.stringify(frame));
@@ -122,10 +122,10 @@ export function serveClient(transport: Transport, handlers: Handlers, options: S
   };
   const receiveBytes = (frame: Uint8Array) => {
     if (frame.length < binaryHeaderBytes) throw new LabError('input/invalid', 'The binary frame has no stream id.');
-    openRequests.get(streamId(frame))?.source?.write(frame.subarray(binaryHeaderBytes));
+    openRequests.get(readStreamId(frame))?.source?.write(frame.subarray(binaryHeaderBytes));
   };
 
-  transport.onFrame((frame: Frame) => {
+  transport.onFrame((frame: RpcFrame) => {
     try {
       if (typeof frame === 'string') receive(readFrame(frame));
       else receiveBytes(frame);
@@ -147,7 +147,12 @@ function isTopic(name: string): name is TopicName {
   return Object.hasOwn(topicSchemas, name);
 }
 
-async function dispatchCall(handlers: Handlers, name: string, input: unknown, signal: AbortSignal): Promise<unknown> {
+async function dispatchCall(
+  handlers: RpcHandlers,
+  name: string,
+  input: unknown,
+  signal: AbortSignal,
+): Promise<unknown> {
   if (!isCall(name)) throw new LabError('input/unknown', `There is no call "${name}".`);
   // Schema and handler have the same name, so their types match. TypeScript cannot infer that for a union of names.
   const handler = handlers.calls[name] as (input: CallInput<CallName>, signal: AbortSignal) => Promise<unknown>;
@@ -155,7 +160,7 @@ async function dispatchCall(handlers: Handlers, name: string, input: unknown, si
 }
 
 function dispatchSubscription(
-  handlers: Handlers,
+  handlers: RpcHandlers,
   name: TopicName,
   input: unknown,
   push: (value: TopicValue<TopicName>) => void,

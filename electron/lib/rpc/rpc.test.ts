@@ -10,18 +10,18 @@ import { terminalCredit } from '../../../shared/rpc/terminal-stream.ts';
 import { RpcClient } from '../../../shared/rpc/rpc-client.ts';
 import type { Transport } from '../../../shared/rpc/transport.ts';
 import { deferred } from '../deferred.ts';
-import type { TerminalSink } from './door.ts';
-import { handlersWith, type Parts } from '../../../test/fakes/rpc/handlers.ts';
-import { memoryTransports } from './memory-transport.ts';
-import { portTransport } from './port-transport.ts';
+import type { TerminalSink } from './handlers.ts';
+import { createStubHandlers, type HandlerOverrides } from '../../../test/fakes/rpc/handlers.ts';
+import { createMemoryTransports } from './memory-transport.ts';
+import { createPortTransport } from './port-transport.ts';
 import { serveClient } from './rpc-server.ts';
-import { websocketTransport } from './websocket-transport.ts';
+import { createWebSocketTransport } from './websocket-transport.ts';
 
 /** Creates both ends of a transport. */
 type MakePipe = () => Promise<readonly [Transport, Transport]>;
 
 const pipes: Record<string, MakePipe> = {
-  memory: () => Promise.resolve(memoryTransports()),
+  memory: () => Promise.resolve(createMemoryTransports()),
   WebSocket: async () => {
     const server = new WebSocketServer({ host: '127.0.0.1', port: 0, perMessageDeflate: false });
     await once(server, 'listening');
@@ -30,11 +30,11 @@ const pipes: Record<string, MakePipe> = {
     const near = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`);
     await once(near, 'open');
     const [far] = await accepted;
-    return [websocketTransport(near), websocketTransport(far)];
+    return [createWebSocketTransport(near), createWebSocketTransport(far)];
   },
   MessagePort: () => {
     const { port1, port2 } = new MessageChannel();
-    return Promise.resolve([portTransport(port1), portTransport(port2)]);
+    return Promise.resolve([createPortTransport(port1), createPortTransport(port2)]);
   },
 };
 
@@ -48,17 +48,17 @@ const eventNamed = (action: string): LabEvent => ({
 });
 
 describe.each(Object.entries(pipes))('RPC over %s', (_name, makePipe) => {
-  async function connect(parts: Parts) {
+  async function connect(parts: HandlerOverrides) {
     const [near, far] = await makePipe();
     const refused: string[] = [];
     const defects: string[] = [];
-    serveClient(far, handlersWith(parts), {
+    serveClient(far, createStubHandlers(parts), {
       onRefused: (reason) => refused.push(reason),
       onDefect: (thrown) => defects.push(String(thrown)),
     });
     return { near, refused, defects };
   }
-  async function client(parts: Parts) {
+  async function client(parts: HandlerOverrides) {
     const { near, refused, defects } = await connect(parts);
     const rpc = new RpcClient(near);
     onTestFinished(() => rpc.close());

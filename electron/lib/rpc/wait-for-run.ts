@@ -1,5 +1,5 @@
 import { fromWireError, LabError } from '../../../shared/errors.ts';
-import type { Client } from '../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../shared/rpc/client.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 
 /**
@@ -8,7 +8,7 @@ import type { RunView } from '../../../shared/model/run.ts';
  * @throws LabError of the run, 'cancelled'
  */
 export async function waitForRun(
-  client: Pick<Client, 'call' | 'subscribe'>,
+  client: Pick<BackendClient, 'call' | 'subscribe'>,
   runId: string,
   signal: AbortSignal,
   onView: (run: RunView) => void = () => undefined,

@@ -5,7 +5,7 @@ import type { Transport } from '../../../shared/rpc/transport.ts';
  * Creates an RPC transport over an open WebSocket of `ws`. An error of the socket becomes the reason of its close, e.g.
  * `Max payload size exceeded`.
  */
-export function websocketTransport(socket: WebSocket): Transport {
+export function createWebSocketTransport(socket: WebSocket): Transport {
   let reason = '';
   socket.on('error', (error) => {
     reason = error.message;

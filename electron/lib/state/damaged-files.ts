@@ -8,18 +8,18 @@ import { LabError } from '../../../shared/errors.ts';
 const damagedSuffix = /\.damaged-\d{8}T\d{6}-\w+$/;
 
 /** Returns a new path beside a damaged state file, under which its content is preserved. */
-export function asideName(path: string): string {
+export function createDamagedFilePath(path: string): string {
   const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, '');
   return `${path}.damaged-${time}-${randomUUID().slice(0, 4)}`;
 }
 
 /** Lists the preserved damaged files in a folder and below it, sorted. */
-export async function damagedFiles(folder: string): Promise<readonly string[]> {
+export async function listDamagedFiles(folder: string): Promise<readonly string[]> {
   return (await search(folder)).files.toSorted();
 }
 
 /** Returns the sentence that tells the user about one of the files from {@link listDamagedFiles}. */
-export const damagedWords = (damagedPath: string): string =>
+export const describeDamagedFile = (damagedPath: string): string =>
   `${getOriginalName(damagedPath)} was damaged. What could be read was kept, and the old file is now ${damagedPath}`;
 
 /**
@@ -72,7 +72,7 @@ export class DamagedFiles {
 
   /** Deletes a damaged file. @throws LabError 'input/unknown' if it is not one of the damaged files */
   async remove(path: string): Promise<void> {
-    if (!(await damagedFiles(this.folder)).includes(path))
+    if (!(await listDamagedFiles(this.folder)).includes(path))
       throw new LabError('input/unknown', `${path} is not a damaged file that Quorate has kept.`, { field: 'path' });
     await rm(path, { force: true });
   }

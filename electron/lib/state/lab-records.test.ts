@@ -2,12 +2,12 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { labRecordFiles } from './lab-records.ts';
+import { createLabRecordFiles } from './lab-records.ts';
 
 function emptyStore() {
   const state = mkdtempSync(join(tmpdir(), 'quorate-records-'));
   onTestFinished(() => rmSync(state, { recursive: true }));
-  return { state, records: labRecordFiles<{ id: number }>(join(state, 'open')) };
+  return { state, records: createLabRecordFiles<{ id: number }>(join(state, 'open')) };
 }
 
 test('each lab has its own file inside the folder', async () => {

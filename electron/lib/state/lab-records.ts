@@ -15,7 +15,7 @@ export interface LabRecords<T> {
 }
 
 /** Stores the records as files `LAB.json` in a folder, which the first write creates. */
-export function labRecordFiles<T>(folder: string): LabRecords<T> {
+export function createLabRecordFiles<T>(folder: string): LabRecords<T> {
   const getFile = (lab: string) => new StateFile(join(folder, `${encodeURIComponent(lab)}.json`));
   return {
     read: (lab) => getFile(lab).readJson(),

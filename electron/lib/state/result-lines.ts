@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { linesOf, parsed, StateFile, textAt } from './state-file.ts';
+import { splitNonEmptyLines, tryParseJson, StateFile, tryReadTextSync } from './state-file.ts';
 
 /**
  * Returns the path of the file with the results of all trials. Despite its name, it has all kinds, because released
  * versions use that name.
  */
-export const resultsFile = (stateFolder: string): string => join(stateFolder, 'drills.jsonl');
+export const getResultsFilePath = (stateFolder: string): string => join(stateFolder, 'drills.jsonl');
 
 /** One kind of result. Lines of other kinds must fail its schema. */
 interface ResultKind<T> {
@@ -33,7 +33,7 @@ export class ResultLines<T extends { readonly at: number }> {
 
   /** Reads the current results, newest first. Skips lines that cannot be parsed. */
   list(): readonly T[] {
-    const text = textAt(this.#file.path)?.replace(/^\uFEFF/, '') ?? null;
+    const text = tryReadTextSync(this.#file.path)?.replace(/^\uFEFF/, '') ?? null;
     if (this.#cache?.text !== text) this.#cache = { text, results: this.#parseResults(text) };
     return this.#cache.results;
   }
@@ -91,16 +91,16 @@ export class ResultLines<T extends { readonly at: number }> {
     const isOfThisKind = (stored: unknown): stored is T => v.is(exact, stored);
     await this.#file.change((text) => {
       let replaced: T | undefined;
-      const otherLines = linesOf(text).filter((line) => {
-        const stored = parsed(line);
+      const otherLines = splitNonEmptyLines(text).filter((line) => {
+        const stored = tryParseJson(line);
         if (!isOfThisKind(stored) || keyOf(stored) !== key) return true;
         replaced = stored;
         return false;
       });
       const added = next(replaced);
       const lines = added === undefined ? otherLines : [...otherLines, JSON.stringify(added)];
-      const validLines = lines.filter((line) => parsed(line) !== undefined);
-      const expiredLines = new Set(validLines.filter((line) => isOfThisKind(parsed(line))).slice(0, -most));
+      const validLines = lines.filter((line) => tryParseJson(line) !== undefined);
+      const expiredLines = new Set(validLines.filter((line) => isOfThisKind(tryParseJson(line))).slice(0, -most));
       const retainedLines = validLines.filter((line) => !expiredLines.has(line));
       return { text: retainedLines.map((line) => `${line}\n`).join(''), isDamaged: validLines.length < lines.length };
     });
@@ -109,8 +109,8 @@ export class ResultLines<T extends { readonly at: number }> {
 
   #parseResults(text: string | null): readonly T[] {
     const results = new Map<string, T>();
-    for (const line of linesOf(text)) {
-      const result = v.safeParse(this.kind.schema, parsed(line));
+    for (const line of splitNonEmptyLines(text)) {
+      const result = v.safeParse(this.kind.schema, tryParseJson(line));
       if (result.success) results.set(this.kind.keyOf(result.output), result.output);
     }
     return [...results.values()].toSorted((a, b) => b.at - a.at).slice(0, this.kind.most);

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { DamagedFile } from '../../../shared/model/damaged-file.ts';
-import { readJson, removeUnfinished, writeJson } from '../../engines/vm/owner/json-file.ts';
+import { readMachineJson, removeUnfinishedFolder, writeMachineJson } from '../../engines/vm/owner/json-file.ts';
 import { packageRoot } from '../package-root.ts';
-import { DamagedFiles, damagedFiles } from './damaged-files.ts';
+import { DamagedFiles, listDamagedFiles } from './damaged-files.ts';
 import { StateFile } from './state-file.ts';
 
 let folder = '';
@@ -29,7 +29,7 @@ it('moves a file that is not JSON aside once, and says so', async () => {
   const file = new StateFile(join(folder, 'a.json'));
   await file.write('{"torn');
   expect(await Promise.all([file.readJson(), file.readJson()])).toEqual([undefined, undefined]);
-  const [aside = '', ...others] = await damagedFiles(folder);
+  const [aside = '', ...others] = await listDamagedFiles(folder);
   expect([await readFile(aside, 'utf8'), others, await file.read()]).toEqual(['{"torn', [], null]);
   expect(process.stderr.write).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('a.json was damaged'));
 });
@@ -57,10 +57,10 @@ it('keeps the disk of a machine whose description is damaged, and never brings b
   for (const node of [torn, unfinished]) await mkdir(node).then(() => writeFile(join(node, 'disk'), 'data'));
   await writeFile(join(torn, 'node.json'), '{"version": 1,');
   for (const node of [torn, unfinished]) {
-    expect(await readJson(join(node, 'node.json'))).toBeNull();
-    await removeUnfinished(node);
+    expect(await readMachineJson(join(node, 'node.json'))).toBeNull();
+    await removeUnfinishedFolder(node);
   }
-  await expect(writeJson(join(unfinished, 'node.json'), {})).rejects.toMatchObject({ code: 'ENOENT' });
+  await expect(writeMachineJson(join(unfinished, 'node.json'), {})).rejects.toMatchObject({ code: 'ENOENT' });
   expect([await readdir(folder), await readFile(join(torn, 'disk'), 'utf8')]).toEqual([['torn'], 'data']);
 });
 

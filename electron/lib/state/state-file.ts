@@ -1,7 +1,7 @@
 import { readFileSync, watch, type FSWatcher } from 'node:fs';
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
-import { asideName, damagedWords } from './damaged-files.ts';
+import { createDamagedFilePath, describeDamagedFile } from './damaged-files.ts';
 import { withProcessLock } from './process-lock.mjs';
 
 /** How long to wait for another process, which only reads and writes one small file. */
@@ -53,13 +53,13 @@ export class StateFile {
   async readJson(): Promise<unknown> {
     const text = await this.read();
     if (text === null) return undefined;
-    const value = parsed(text);
+    const value = tryParseJson(text);
     if (value !== undefined) return value;
     return this.#withLock(async () => {
       // Read it again under the lock, because another process may have replaced it meanwhile.
       const currentText = await this.read();
-      if (currentText === null || parsed(currentText) !== undefined)
-        return currentText === null ? undefined : parsed(currentText);
+      if (currentText === null || tryParseJson(currentText) !== undefined)
+        return currentText === null ? undefined : tryParseJson(currentText);
       await this.#preserveDamaged();
       await rm(this.path);
       return undefined;
@@ -149,14 +149,14 @@ export class StateFile {
   }
 
   async #preserveDamaged(): Promise<void> {
-    const damagedPath = asideName(this.path);
+    const damagedPath = createDamagedFilePath(this.path);
     await this.#replace(await readFile(this.path), damagedPath);
-    process.stderr.write(`${damagedWords(damagedPath)}\n`);
+    process.stderr.write(`${describeDamagedFile(damagedPath)}\n`);
   }
 }
 
 /** Reads a file's text as it is, including a byte order mark. Null if it cannot be read. */
-export function textAt(path: string): string | null {
+export function tryReadTextSync(path: string): string | null {
   try {
     return readFileSync(path, 'utf8');
   } catch {
@@ -165,11 +165,11 @@ export function textAt(path: string): string | null {
 }
 
 /** Splits a text into its non-empty lines. */
-export const linesOf = (text: string | null): readonly string[] =>
+export const splitNonEmptyLines = (text: string | null): readonly string[] =>
   (text ?? '').split(/\r?\n/).filter((line) => line.trim() !== '');
 
 /** Parses a JSON text. Undefined if it is not valid. */
-export function parsed(text: string): unknown {
+export function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

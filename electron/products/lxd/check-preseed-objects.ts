@@ -1,10 +1,10 @@
-import { listed } from '../../../shared/text/sentences.ts';
-import type { Dialect } from './dialect.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import type { LxdDialect } from './dialect.ts';
 import type { PreseedText } from './preseed-text.ts';
 
 /** The settings of a lab that decide whether a preseed (the YAML input of `lxd init --preseed`) can work in it. */
 export interface PreseedSettings {
-  readonly dialect: Dialect;
+  readonly dialect: LxdDialect;
   /** Whether clients and cluster traffic use separate networks. */
   readonly separate: boolean;
   /** Whether the nodes have the privileges to run instances. */
@@ -12,9 +12,9 @@ export interface PreseedSettings {
 }
 
 /** Adds a validation error to `preseed` for each storage pool and network that the nodes of a lab cannot create. */
-export function checkObjects(preseed: PreseedText, settings: PreseedSettings): void {
-  for (const index of preseed.items('storage_pools')) checkPool(preseed, index, settings);
-  for (const index of preseed.items('networks')) checkNetwork(preseed, index);
+export function checkPreseedPoolsAndNetworks(preseed: PreseedText, settings: PreseedSettings): void {
+  for (const index of preseed.listIndexes('storage_pools')) checkPool(preseed, index, settings);
+  for (const index of preseed.listIndexes('networks')) checkNetwork(preseed, index);
 }
 
 /**
@@ -27,7 +27,7 @@ function checkPool(preseed: PreseedText, index: number, { dialect, instances }: 
   if (driver === 'btrfs' && instances) return;
   const keys = preseed.yaml.entries(preseed.yaml.find([...path, 'config'])).map(({ key }) => key);
   if (driver !== 'dir') {
-    const removalHint = keys.length === 0 ? '' : `, and remove ${listed(keys.map((key) => `\`${key}\``))}`;
+    const removalHint = keys.length === 0 ? '' : `, and remove ${formatList(keys.map((key) => `\`${key}\``))}`;
     const instancesHint = driver === 'btrfs' ? ' Or turn on "Run instances" (`--set instances=true`).' : '';
     preseed.refuse(
       [...path, 'driver'],
@@ -58,6 +58,6 @@ function checkNetwork(preseed: PreseedText, index: number): void {
     .entries(preseed.yaml.find(path))
     .map(({ key }) => key)
     .filter((key) => key.startsWith('fan.'));
-  const removalHint = fanKeys.length === 0 ? '' : `, and remove ${listed(fanKeys.map((key) => `\`${key}\``))}`;
+  const removalHint = fanKeys.length === 0 ? '' : `, and remove ${formatList(fanKeys.map((key) => `\`${key}\``))}`;
   preseed.refuse([...path, 'bridge.mode'], message, `Write \`ipv4.address: auto\` instead${removalHint}.`);
 }

@@ -1,10 +1,10 @@
 import { isMap } from 'yaml';
 import type { WireError } from '../../../shared/errors.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
-import { checkObjects, type PreseedSettings } from './check-preseed-objects.ts';
-import type { Dialect } from './dialect.ts';
+import { checkPreseedPoolsAndNetworks, type PreseedSettings } from './check-preseed-objects.ts';
+import type { LxdDialect } from './dialect.ts';
 import { PreseedText, type PreseedKey } from './preseed-text.ts';
-import { uses } from './preseed.ts';
+import { usesPlaceholder } from './preseed.ts';
 
 /**
  * The keys below `cluster` that both LXD and Incus accept (`InitClusterPreseed` in their API). LXD also has
@@ -38,10 +38,10 @@ export function checkPreseed(key: PreseedKey, text: string, settings: PreseedSet
   checkKeys(preseed, settings.dialect);
   if (key === 'joinPreseed') checkJoin(preseed);
   else checkBootstrap(preseed, settings);
-  checkObjects(preseed, settings);
-  if (!settings.separate && uses(text, 'API_ADDRESS'))
+  checkPreseedPoolsAndNetworks(preseed, settings);
+  if (!settings.separate && usesPlaceholder(text, 'API_ADDRESS'))
     preseed.refuse(
-      preseed.placeOf('$API_ADDRESS'),
+      preseed.findPosition('$API_ADDRESS'),
       '$API_ADDRESS needs a second network.',
       'Turn on separate networks.',
     );
@@ -49,7 +49,7 @@ export function checkPreseed(key: PreseedKey, text: string, settings: PreseedSet
 }
 
 /** Rejects unknown keys at the top level and below `cluster`. */
-function checkKeys(preseed: PreseedText, dialect: Dialect): void {
+function checkKeys(preseed: PreseedText, dialect: LxdDialect): void {
   const { yaml } = preseed;
   const allowedClusterKeys = [...clusterKeys, ...(dialect.hasPassword ? ['cluster_password'] : [])];
   const refuseUnknown = (map: unknown, keys: readonly string[]) => {
@@ -57,7 +57,7 @@ function checkKeys(preseed: PreseedText, dialect: Dialect): void {
       if (keys.includes(key) || key === '<<') continue;
       const suggestion = didYouMean(key, keys);
       const fix = suggestion === null ? 'Remove it.' : `Did you mean \`${suggestion}\`?`;
-      preseed.refuse(yaml.placeOf(keyNode), `${dialect.title} has no \`${key}\` here.`, fix);
+      preseed.refuse(yaml.getPosition(keyNode), `${dialect.title} has no \`${key}\` here.`, fix);
     }
   };
   refuseUnknown(yaml.map, dialect.preseedKeys);
@@ -92,7 +92,7 @@ function checkBootstrap(preseed: PreseedText, { dialect }: PreseedSettings): voi
 function refuseStandalone(preseed: PreseedText, message: string, ...lines: readonly string[]): void {
   const hasClusterKey = preseed.yaml.find(['cluster']) !== undefined;
   const instruction = hasClusterKey ? 'Replace this line with:' : 'Add these lines at the end:';
-  const missing = preseed.lines('cluster:', ...lines.map((line) => `  ${line}`));
+  const missing = preseed.formatLines('cluster:', ...lines.map((line) => `  ${line}`));
   preseed.refuse(hasClusterKey ? ['cluster'] : undefined, message, `${instruction}${missing}`);
 }
 
@@ -119,7 +119,7 @@ const isWildcardOrLoopback = (address: string) =>
  * Checks that the first node has an address for the other members to connect to: `cluster.https_address`, or
  * `core.https_address` if that is not set.
  */
-function checkAddresses(preseed: PreseedText, { title }: Dialect): void {
+function checkAddresses(preseed: PreseedText, { title }: LxdDialect): void {
   const [core, cluster] = ['core.https_address', 'cluster.https_address'].map((key) => preseed.value('config', key));
   const write = (key: string) => `Write \`${key}: $ADDRESS:8443\` below \`config\`.`;
   const check = (key: string, address: string, canBeLocal: boolean) => {

@@ -1,37 +1,41 @@
-import type { NodeCommand, Word } from '../../core/steps/step.ts';
+import type { NodeCommand, CommandArgument } from '../../core/steps/step.ts';
 import { on } from '../../core/recipes/commands.ts';
-import type { Dialect } from './dialect.ts';
+import type { LxdDialect } from './dialect.ts';
 import { clusterAddress, type LxdNode } from './nodes.ts';
 
 /** The port of both the REST API and the cluster traffic. */
 export const apiPort = 8443;
 
 /** Builds a command of the client (`lxc` or `incus`) on a node, e.g. `lxc cluster list`. */
-export const client = (dialect: Dialect, node: string, ...args: readonly Word[]): NodeCommand =>
+export const lxdClientCommand = (dialect: LxdDialect, node: string, ...args: readonly CommandArgument[]): NodeCommand =>
   on(node, dialect.client, ...args);
 
 /**
  * Builds an administrative command on a node, e.g. `lxd cluster list-database` or `incus admin cluster list-database`.
  */
-export const admin = (dialect: Dialect, node: string, ...args: readonly Word[]): NodeCommand =>
+export const lxdAdminCommand = (dialect: LxdDialect, node: string, ...args: readonly CommandArgument[]): NodeCommand =>
   on(node, ...dialect.admin, ...args);
 
 /** Builds `init --preseed` with `text` as its standard input. */
-export const preseed = (dialect: Dialect, node: string, text: readonly Word[]): NodeCommand => ({
-  ...admin(dialect, node, 'init', '--preseed'),
+export const preseedCommand = (dialect: LxdDialect, node: string, text: readonly CommandArgument[]): NodeCommand => ({
+  ...lxdAdminCommand(dialect, node, 'init', '--preseed'),
   stdin: text,
 });
 
 /** Builds the command that blocks until the daemon serves its API. @param seconds the timeout */
-export const waitReady = (dialect: Dialect, node: string, seconds: number): NodeCommand =>
-  admin(dialect, node, 'waitready', `--timeout=${seconds}`);
+export const waitReadyCommand = (dialect: LxdDialect, node: string, seconds: number): NodeCommand =>
+  lxdAdminCommand(dialect, node, 'waitready', `--timeout=${seconds}`);
 
 /**
  * Builds the command that runs an SQL statement on the `global` database (on any member; needs quorum) or on the node's
  * `local` database.
  */
-export const sql = (dialect: Dialect, node: string, database: 'global' | 'local', statement: string): NodeCommand =>
-  admin(dialect, node, 'sql', database, statement);
+export const lxdSqlCommand = (
+  dialect: LxdDialect,
+  node: string,
+  database: 'global' | 'local',
+  statement: string,
+): NodeCommand => lxdAdminCommand(dialect, node, 'sql', database, statement);
 
 /**
  * Builds the commands that reset a node to a fresh server: they kill the daemon and its processes, unmount and delete
@@ -40,7 +44,7 @@ export const sql = (dialect: Dialect, node: string, database: 'global' | 'local'
  * @param beforeErasing commands that run while the daemon is down and still has its files
  */
 export const resetNode = (
-  dialect: Dialect,
+  dialect: LxdDialect,
   node: string,
   beforeErasing: readonly NodeCommand[] = [],
 ): readonly NodeCommand[] => [
@@ -56,56 +60,56 @@ export const resetNode = (
   ...beforeErasing,
   on(node, 'find', dialect.folder, '-mindepth', '1', '-delete'),
   on(node, 'sv', 'up', dialect.service),
-  waitReady(dialect, node, 30),
+  waitReadyCommand(dialect, node, 30),
 ];
 
 /**
  * Builds `config set KEY VALUE`, or `config set KEY=VALUE` if the value begins with a hyphen and would be parsed as an
  * option.
  */
-export function setConfig(dialect: Dialect, node: string, key: string, value: string | number): NodeCommand {
+export function setConfig(dialect: LxdDialect, node: string, key: string, value: string | number): NodeCommand {
   const text = String(value);
-  return client(dialect, node, 'config', 'set', ...(text.startsWith('-') ? [`${key}=${text}`] : [key, text]));
+  return lxdClientCommand(dialect, node, 'config', 'set', ...(text.startsWith('-') ? [`${key}=${text}`] : [key, text]));
 }
 
 /** Returns the name under which a plan captures the join token of a node. */
-export const tokenOf = (node: string) => `token:${node}`;
+export const getTokenCaptureName = (node: string) => `token:${node}`;
 
 /**
  * Builds `cluster add` on the member `peer`, and captures the join token from the last line of its output. The token
  * replaces any older token for the same node.
  */
-export const addMember = (dialect: Dialect, peer: string, node: string): NodeCommand => ({
-  ...client(dialect, peer, 'cluster', 'add', '-q', node),
-  capture: { name: tokenOf(node), secret: true, last: true },
+export const addMember = (dialect: LxdDialect, peer: string, node: string): NodeCommand => ({
+  ...lxdClientCommand(dialect, peer, 'cluster', 'add', '-q', node),
+  capture: { name: getTokenCaptureName(node), secret: true, last: true },
 });
 
 /**
  * Builds `cluster remove` on the member `peer`. With `force`, the node does not have to respond; `--yes` skips the
  * confirmation prompt.
  */
-export const removeMember = (dialect: Dialect, peer: string, node: string, force: boolean): NodeCommand =>
-  client(dialect, peer, 'cluster', 'remove', node, ...(force ? ['--force', '--yes'] : []));
+export const removeMember = (dialect: LxdDialect, peer: string, node: string, force: boolean): NodeCommand =>
+  lxdClientCommand(dialect, peer, 'cluster', 'remove', node, ...(force ? ['--force', '--yes'] : []));
 
 /**
  * Whether a command's output says that another transaction held the database lock. The command then changed nothing and
  * can be retried.
  */
-export const locked = (output: string): boolean => output.includes('database is locked');
+export const isDatabaseLocked = (output: string): boolean => output.includes('database is locked');
 
 /**
  * Builds the command that deletes the row of a join that never finished (`nodes.state` 1, pending;
  * lxd/db/cluster/nodes.go). No member list shows such a row, and `cluster remove` reports `Cluster member not found`. A
  * new join with the same name replaces it.
  */
-export const removePendingRow = (dialect: Dialect, peer: string, node: string): NodeCommand =>
-  sql(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${node}' AND state = 1`);
+export const removePendingRow = (dialect: LxdDialect, peer: string, node: string): NodeCommand =>
+  lxdSqlCommand(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${node}' AND state = 1`);
 
 /**
  * Builds the commands that reset a node whose join has failed. The node may already be a voter, so its files are kept
  * until the other members have committed a write without it.
  */
-export const resetJoining = (dialect: Dialect, peer: string, addresses: LxdNode): readonly NodeCommand[] => [
+export const resetAfterFailedJoin = (dialect: LxdDialect, peer: string, addresses: LxdNode): readonly NodeCommand[] => [
   ...resetNode(dialect, addresses.node, [waitForCommittedWrite(dialect, peer)]),
   ...cleanUpJoin(dialect, peer, addresses),
 ];
@@ -114,7 +118,7 @@ export const resetJoining = (dialect: Dialect, peer: string, addresses: LxdNode)
  * Builds a command that retries a write until it commits, which proves that the cluster has quorum. A read would not
  * prove it: a leader still responds for a few seconds after it has lost its majority.
  */
-function waitForCommittedWrite({ admin: program }: Dialect, node: string): NodeCommand {
+function waitForCommittedWrite({ admin: program }: LxdDialect, node: string): NodeCommand {
   const key = "'user.quorate-quorum-check'";
   const statements = [
     `INSERT OR REPLACE INTO config (key, value) VALUES (${key}, random())`,
@@ -132,24 +136,24 @@ function waitForCommittedWrite({ admin: program }: Dialect, node: string): NodeC
  * - a Raft server, because a join is refused if one has the same address.
  * @param peer the leader, if it is known. Other members refuse the last command, and that failure is ignored
  */
-const cleanUpJoin = (dialect: Dialect, peer: string, addresses: LxdNode): readonly NodeCommand[] => [
+const cleanUpJoin = (dialect: LxdDialect, peer: string, addresses: LxdNode): readonly NodeCommand[] => [
   on(peer, 'sh', '-c', `${dialect.client} cluster remove ${addresses.node} --force --yes || true`),
   removePendingRow(dialect, peer, addresses.node),
-  removeServer(dialect, peer, `${clusterAddress(addresses)}:${apiPort}`),
+  removeRaftServer(dialect, peer, `${clusterAddress(addresses)}:${apiPort}`),
 ];
 
 /**
  * Builds the command that removes a Raft server which is not a cluster member. Only the leader can do this; if `node`
  * is another member, its refusal is ignored.
  */
-export const removeServer = (dialect: Dialect, node: string, address: string): NodeCommand =>
+export const removeRaftServer = (dialect: LxdDialect, node: string, address: string): NodeCommand =>
   on(node, 'sh', '-c', `${removeServerCommand(dialect, address)} || true`);
 
 /**
  * Returns the shell command for `remove-raft-node`. Incus treats `-q` as `--quiet` and still prompts, so it gets `yes`
  * on its standard input.
  */
-const removeServerCommand = ({ kind, admin: program }: Dialect, address: string): string =>
+const removeServerCommand = ({ kind, admin: program }: LxdDialect, address: string): string =>
   kind === 'lxd'
     ? `${program.join(' ')} cluster remove-raft-node -q ${address}`
     : `echo yes | ${program.join(' ')} cluster remove-raft-node ${address}`;

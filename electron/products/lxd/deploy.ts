@@ -1,24 +1,42 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { NodeCommand, Step, StepOf } from '../../core/steps/step.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf } from '../../core/recipes/lab-objects.ts';
-import type { Lab, LabNow } from '../../core/recipes/lab.ts';
-import { foreignVoterGuard } from '../../core/recipes/guard/foreign-voter.ts';
+import {
+  imageAndNetworkSteps,
+  nodesStep,
+  listNodesToDeploy,
+  getNodeAddresses,
+} from '../../core/recipes/lab-objects.ts';
+import type { LabContext, CurrentLabState } from '../../core/recipes/lab.ts';
+import { foreignVoterGuardSteps } from '../../core/recipes/guard/foreign-voter.ts';
 import { commandsStep, on } from '../../core/recipes/commands.ts';
-import { retryBootstrap, joinGuard, joinTimeout, retryJoin, retryToken } from './retry.ts';
-import { addMember, client, resetNode, resetJoining, preseed, setConfig, waitReady } from './commands.ts';
-import type { Dialect } from './dialect.ts';
-import { explainer } from './explain.ts';
-import { fillBootstrap, certificate, fillJoin, password } from './fill-preseed.ts';
-import { healthStep, onlineStep } from './health.ts';
-import { byNode, serving } from './members.ts';
+import { retryBootstrap, joinRetryGuard, joinTimeoutMs, retryJoin, retryToken } from './retry.ts';
+import {
+  addMember,
+  lxdClientCommand,
+  resetNode,
+  resetAfterFailedJoin,
+  preseedCommand,
+  setConfig,
+  waitReadyCommand,
+} from './commands.ts';
+import type { LxdDialect } from './dialect.ts';
+import { createLxdErrorExplainer } from './explain.ts';
+import {
+  fillBootstrapPreseed,
+  capturedClusterCertificate,
+  fillJoinPreseed,
+  capturedTrustPassword,
+} from './fill-preseed.ts';
+import { lxdHealthStep, memberOnlineStep } from './health.ts';
+import { withMembersNamedByNode, listNodesServingApi } from './members.ts';
 import { apiAddress, lxdNode, type LxdNode } from './nodes.ts';
-import { joinTemplate, uses } from './preseed.ts';
-import { defaultThreshold, readSettings, type LxdSettings } from './settings.ts';
-import { refuseWithStored } from './stored.ts';
-import { bestLinked } from '../../core/recipes/across-cuts.ts';
-import { parentsLine, readParents } from './member-config.ts';
+import { joinTemplate, usesPlaceholder } from './preseed.ts';
+import { defaultOfflineThresholdSeconds, readLxdSettings, type LxdSettings } from './settings.ts';
+import { failIfNodeHasLocalData } from './local-data.ts';
+import { sortByConnectivity } from '../../core/recipes/across-cuts.ts';
+import { capturedNetworkParents, readNetworkParents } from './member-config.ts';
 
 /**
  * Plans the deployment of an LXD or Incus cluster, in the order of LXD's documentation: a preseed bootstraps the first
@@ -27,36 +45,38 @@ import { parentsLine, readParents } from './member-config.ts';
  * The same plan finishes an interrupted deployment. Existing members are not changed. A node that has run before but is
  * not a member may have a half-finished join, so it is reset first.
  */
-export function deploySteps(dialect: Dialect, lab: Lab): readonly Step[] {
+export function planLxdDeployment(dialect: LxdDialect, lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
-  const settings = readSettings(dialect, request);
-  const nodeAddresses = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
+  const settings = readLxdSettings(dialect, request);
+  const nodeAddresses = listNodesToDeploy(request, lab.found).map((node) => getNodeAddresses(node, subnets));
   const kind = lxdNode(request, image);
   const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, dialect.kind, kind),
     nodesStep(request, nodeAddresses, kind),
   ];
-  if (!settings.form) return [...infrastructureSteps, readyStep(dialect, nodeAddresses)];
-  const members = membersOf(lab);
-  const first = nodeAddresses.find(({ node }) => node === peerAmong(lab, members)) ?? nodeAddresses[0];
+  if (!settings.form) return [...infrastructureSteps, daemonsReadyStep(dialect, nodeAddresses)];
+  const members = listLxdMemberNodes(lab);
+  const first = nodeAddresses.find(({ node }) => node === choosePeerMember(lab, members)) ?? nodeAddresses[0];
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const nonMembers = nodeAddresses.filter(({ node }) => !members.has(node));
   const joining = nonMembers.filter(({ node }) => node !== first.node);
   const startedBefore = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
   const interrupted = nonMembers.filter(({ node }) => startedBefore.has(node));
   return [
-    ...interrupted.flatMap(({ node }) => foreignVoterGuard({ ...lab, node, force: false })),
+    ...interrupted.flatMap(({ node }) => foreignVoterGuardSteps({ ...lab, node, force: false })),
     ...infrastructureSteps,
-    ...(interrupted.length === 0 ? [] : [resetStep(dialect, interrupted, members.size > 0 ? first.node : null)]),
+    ...(interrupted.length === 0
+      ? []
+      : [resetUnjoinedStep(dialect, interrupted, members.size > 0 ? first.node : null)]),
     ...(members.size > 0
       ? readySteps(dialect, nonMembers, interrupted)
       : [bootstrapStep(dialect, first, nodeAddresses, settings)]),
     ...secretSteps(dialect, first, settings, { isMember: members.size > 0, joins: joining.length > 0 }),
-    ...(members.size > 0 && joining.length > 0 && uses(settings.join, 'TOKEN')
-      ? [onlineStep(dialect, first.node)]
+    ...(members.size > 0 && joining.length > 0 && usesPlaceholder(settings.join, 'TOKEN')
+      ? [memberOnlineStep(dialect, first.node)]
       : []),
-    ...joining.flatMap((addresses) => joinSteps(dialect, first, addresses, settings)),
-    healthStep(
+    ...joining.flatMap((addresses) => lxdJoinSteps(dialect, first, addresses, settings)),
+    lxdHealthStep(
       dialect,
       nodeAddresses.map(({ node }) => node),
       members.size === 0,
@@ -68,35 +88,39 @@ export function deploySteps(dialect: Dialect, lab: Lab): readonly Step[] {
  * Returns the step that waits for the daemons of nodes that are not members yet, which may only just have started.
  * Nodes that were reset are skipped, because the reset already waits.
  */
-function readySteps(dialect: Dialect, nonMembers: readonly LxdNode[], wereReset: readonly LxdNode[]): readonly Step[] {
+function readySteps(
+  dialect: LxdDialect,
+  nonMembers: readonly LxdNode[],
+  wereReset: readonly LxdNode[],
+): readonly Step[] {
   const nodeAddresses = nonMembers.filter((addresses) => !wereReset.includes(addresses));
-  return nodeAddresses.length === 0 ? [] : [readyStep(dialect, nodeAddresses)];
+  return nodeAddresses.length === 0 ? [] : [daemonsReadyStep(dialect, nodeAddresses)];
 }
 
 /** Returns the step that waits until the daemons of these nodes serve requests. */
-export function readyStep(dialect: Dialect, nodeAddresses: readonly LxdNode[]): StepOf<'commands'> {
+export function daemonsReadyStep(dialect: LxdDialect, nodeAddresses: readonly LxdNode[]): StepOf<'commands'> {
   const names = nodeAddresses.length === 1 ? `:${nodeAddresses[0]?.node}` : '';
   return commandsStep(
     `ready${names}`,
     'Wait for the daemons',
-    nodeAddresses.map(({ node }) => [waitReady(dialect, node, 40)]),
-    { explain: explainer(dialect) },
+    nodeAddresses.map(({ node }) => [waitReadyCommand(dialect, node, 40)]),
+    { explain: createLxdErrorExplainer(dialect) },
   );
 }
 
 /** Returns the step that bootstraps the cluster on the first node while the other daemons start. */
 function bootstrapStep(
-  dialect: Dialect,
+  dialect: LxdDialect,
   first: LxdNode,
   nodeAddresses: readonly LxdNode[],
   settings: LxdSettings,
 ): Step {
-  const ready = readyStep(dialect, nodeAddresses);
+  const ready = daemonsReadyStep(dialect, nodeAddresses);
   const { bootstrap, offlineThreshold } = settings;
   const bootstrapCommands: readonly NodeCommand[] = [
-    ...(uses(bootstrap, 'PASSWORD') ? [makePassword(first.node)] : []),
-    preseed(dialect, first.node, fillBootstrap(settings, first)),
-    ...(offlineThreshold === defaultThreshold
+    ...(usesPlaceholder(bootstrap, 'PASSWORD') ? [makePassword(first.node)] : []),
+    preseedCommand(dialect, first.node, fillBootstrapPreseed(settings, first)),
+    ...(offlineThreshold === defaultOfflineThresholdSeconds
       ? []
       : [setConfig(dialect, first.node, 'cluster.offline_threshold', offlineThreshold)]),
   ];
@@ -104,9 +128,9 @@ function bootstrapStep(
     ...ready,
     id: 'bootstrap',
     title: `Bootstrap on ${first.node}`,
-    timeout: joinTimeout,
+    timeout: joinTimeoutMs,
     again: retryBootstrap(dialect, first),
-    explain: explainer(dialect, 'bootstrap'),
+    explain: createLxdErrorExplainer(dialect, 'bootstrap'),
     chains: ready.chains.map((chain) => (chain[0]?.node === first.node ? [...chain, ...bootstrapCommands] : chain)),
     asNodesStart: true,
   };
@@ -117,21 +141,26 @@ function bootstrapStep(
  * cluster stores only a hash of the password, so finishing an interrupted deployment sets a new one.
  */
 function secretSteps(
-  dialect: Dialect,
+  dialect: LxdDialect,
   first: LxdNode,
   { join }: LxdSettings,
   { isMember, joins }: { readonly isMember: boolean; readonly joins: boolean },
 ): readonly Step[] {
-  const certificate: readonly NodeCommand[] = uses(join, 'CERTIFICATE') ? [readCertificate(dialect, first.node)] : [];
+  const certificate: readonly NodeCommand[] = usesPlaceholder(join, 'CERTIFICATE')
+    ? [readCertificate(dialect, first.node)]
+    : [];
   const secret: readonly NodeCommand[] =
-    isMember && uses(join, 'PASSWORD')
-      ? [makePassword(first.node), client(dialect, first.node, 'config', 'set', 'core.trust_password', password)]
+    isMember && usesPlaceholder(join, 'PASSWORD')
+      ? [
+          makePassword(first.node),
+          lxdClientCommand(dialect, first.node, 'config', 'set', 'core.trust_password', capturedTrustPassword),
+        ]
       : [];
   const chain = [...secret, ...certificate];
   if (!joins || chain.length === 0) return [];
   return [
     commandsStep('trust', 'Get the certificate and password for joining nodes', [chain], {
-      explain: explainer(dialect),
+      explain: createLxdErrorExplainer(dialect),
     }),
   ];
 }
@@ -142,8 +171,8 @@ function secretSteps(
  * @param first the existing member that the node contacts
  * @param undo the rollback commands; only given for a node that is added to a running lab
  */
-export function joinSteps(
-  dialect: Dialect,
+export function lxdJoinSteps(
+  dialect: LxdDialect,
   first: LxdNode,
   addresses: LxdNode,
   { join }: LxdSettings,
@@ -155,24 +184,27 @@ export function joinSteps(
   // cluster has only the networks of its preseed, and a custom preseed is used unchanged.
   const needsParents = dialect.kind === 'incus' && undo !== undefined && join === joinTemplate('token');
   const chain = [
-    ...(needsParents ? [readParents(dialect, first.node)] : []),
+    ...(needsParents ? [readNetworkParents(dialect, first.node)] : []),
     ...(api === null ? [] : [setConfig(dialect, node, 'core.https_address', `${api}:8443`)]),
-    preseed(dialect, node, [...fillJoin(join, addresses, first), ...(needsParents ? ['  ', parentsLine] : [])]),
+    preseedCommand(dialect, node, [
+      ...fillJoinPreseed(join, addresses, first),
+      ...(needsParents ? ['  ', capturedNetworkParents] : []),
+    ]),
   ];
   return [
-    ...(uses(join, 'TOKEN')
+    ...(usesPlaceholder(join, 'TOKEN')
       ? [
           commandsStep(`add:${node}`, `Create a token for ${node}`, [[addMember(dialect, first.node, node)]], {
-            explain: explainer(dialect),
+            explain: createLxdErrorExplainer(dialect),
             again: retryToken(dialect, first.node),
           }),
         ]
       : []),
     commandsStep(`join:${node}`, `Join ${node}`, [chain], {
-      explain: explainer(dialect),
-      timeout: joinTimeout,
+      explain: createLxdErrorExplainer(dialect),
+      timeout: joinTimeoutMs,
       again: retryJoin(dialect, first, addresses, join),
-      retryGuard: joinGuard(dialect, node),
+      retryGuard: joinRetryGuard(dialect, node),
       ...(undo === undefined ? {} : { undo }),
     }),
   ];
@@ -183,16 +215,20 @@ export function joinSteps(
  * certificates and pools on them. Their containers are kept, so that no node is lost if this step is interrupted.
  * @param peer a member, or null if there is no cluster yet
  */
-export function resetStep(dialect: Dialect, nodeAddresses: readonly LxdNode[], peer: string | null): Step {
+export function resetUnjoinedStep(dialect: LxdDialect, nodeAddresses: readonly LxdNode[], peer: string | null): Step {
   const names = nodeAddresses.map(({ node }) => node);
   return commandsStep(
     names.length === 1 ? `empty:${names[0]}` : 'empty',
     `Reset ${names.join(', ')}, which did not finish joining`,
     nodeAddresses.map((addresses) => [
-      refuseWithStored(dialect, addresses.node),
-      ...(peer === null ? resetNode(dialect, addresses.node) : resetJoining(dialect, peer, addresses)),
+      failIfNodeHasLocalData(dialect, addresses.node),
+      ...(peer === null ? resetNode(dialect, addresses.node) : resetAfterFailedJoin(dialect, peer, addresses)),
     ]),
-    { explain: explainer(dialect), undo: names.map((node) => on(node, 'sv', 'up', dialect.service)), undoAtOnce: true },
+    {
+      explain: createLxdErrorExplainer(dialect),
+      undo: names.map((node) => on(node, 'sv', 'up', dialect.service)),
+      undoAtOnce: true,
+    },
   );
 }
 
@@ -202,9 +238,9 @@ export function resetStep(dialect: Dialect, nodeAddresses: readonly LxdNode[], p
  * @throws LabError 'source/silent' if such a node does not respond, because an existing cluster must not be formed
  *   again
  */
-export function membersOf({ found, view }: LabNow): ReadonlySet<string> {
+export function listLxdMemberNodes({ found, view }: CurrentLabState): ReadonlySet<string> {
   if (view === null) return new Set();
-  const listedNames = byNode(view)
+  const listedNames = withMembersNamedByNode(view)
     .members.filter(({ role }) => role !== 'PENDING')
     .map(({ name }) => name);
   if (listedNames.length > 0) return new Set(listedNames);
@@ -228,28 +264,32 @@ export function membersOf({ found, view }: LabNow): ReadonlySet<string> {
  * member whose API responds. Returns null if no member is running.
  * @param excluded a node that must not be chosen
  */
-export function peerAmong({ view, found }: LabNow, members: ReadonlySet<string>, excluded?: string): string | null {
+export function choosePeerMember(
+  { view, found }: CurrentLabState,
+  members: ReadonlySet<string>,
+  excluded?: string,
+): string | null {
   const running = found.nodes
     .filter(({ state, node }) => state === 'running' && node !== excluded)
     .map(({ node }) => node);
-  const candidates = bestLinked(
+  const candidates = sortByConnectivity(
     view,
     running.filter((node) => members.has(node)),
   );
-  const responsive = candidates.filter((node) => serving(view).includes(node));
+  const responsive = candidates.filter((node) => listNodesServingApi(view).includes(node));
   const leader = view === null ? null : findLeader(view);
   return responsive.find((node) => node === leader) ?? responsive[0] ?? candidates[0] ?? null;
 }
 
 function findLeader(view: LabView): string | null {
   const database = view.databases.find(({ id }) => id === 'dqlite');
-  return database === undefined ? null : quorumOf(database).leader;
+  return database === undefined ? null : getQuorum(database).leader;
 }
 
 /** Builds the command that generates a random trust password and captures it. */
 const makePassword = (node: string): NodeCommand => ({
   ...on(node, 'cat', '/proc/sys/kernel/random/uuid'),
-  capture: { name: password.captured, secret: true },
+  capture: { name: capturedTrustPassword.captured, secret: true },
 });
 
 /**
@@ -257,7 +297,7 @@ const makePassword = (node: string): NodeCommand => ({
  * so that it fits between YAML's double quotes. The documentation uses `server.crt`, but in 5.0 that is a different
  * certificate: `x509: certificate is valid for 127.0.0.1, ::1, not …`.
  */
-const readCertificate = ({ folder }: Dialect, node: string): NodeCommand => ({
+const readCertificate = ({ folder }: LxdDialect, node: string): NodeCommand => ({
   ...on(node, 'sed', String.raw`:a;N;$!ba;s/\n/\n\n/g`, `${folder}/cluster.crt`),
-  capture: { name: certificate.captured, secret: false },
+  capture: { name: capturedClusterCertificate.captured, secret: false },
 });

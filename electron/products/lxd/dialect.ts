@@ -1,5 +1,5 @@
 /** The names and paths that differ between LXD and Incus, a fork of LXD 5.0. Both recipes share all other code. */
-export interface Dialect {
+export interface LxdDialect {
   readonly kind: 'lxd' | 'incus';
   /** The product's name, e.g. `LXD`. */
   readonly title: string;
@@ -38,7 +38,7 @@ export interface Dialect {
 const preseedKeys = ['config', 'networks', 'storage_pools', 'profiles', 'projects', 'cluster'] as const;
 
 /** LXD 5.0 of Debian 12. */
-export const lxdDialect: Dialect = {
+export const lxdDialect: LxdDialect = {
   kind: 'lxd',
   title: 'LXD',
   client: 'lxc',
@@ -56,7 +56,7 @@ export const lxdDialect: Dialect = {
 };
 
 /** Incus 6.0 of Debian 13. */
-export const incusDialect: Dialect = {
+export const incusDialect: LxdDialect = {
   kind: 'incus',
   title: 'Incus',
   client: 'incus',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
-import type { Found, FoundNode } from '../../engines/found.ts';
+import type { FoundResources, FoundNode } from '../../engines/found-resources.ts';
 import { label } from '../../engines/labels.ts';
 import { readRequest } from '../../core/requests/request.ts';
 import type { Recipe } from '../../core/recipes/recipe.ts';
@@ -8,7 +8,7 @@ import { incus } from './incus.ts';
 import { lxd } from './lxd.ts';
 
 const subnets = { mgmt: '172.28.0', api: '172.28.1' };
-const nothing: Found = { nodes: [], networks: [], missing: [] };
+const nothing: FoundResources = { nodes: [], networks: [], missing: [] };
 
 function requestFor(recipe: Recipe, settings: Readonly<Record<string, Setting>> = {}, nodes = 3): LabRequest {
   const recipes = new Map([[recipe.info.kind, recipe]]);
@@ -28,7 +28,7 @@ const node = (name: string, labels: Readonly<Record<string, string>> = {}): Foun
   node: name,
   labels,
 });
-const lab = (...nodes: FoundNode[]): Found => ({ ...nothing, nodes });
+const lab = (...nodes: FoundNode[]): FoundResources => ({ ...nothing, nodes });
 const three = lab(node('node-1'), node('node-2'), node('node-3'));
 
 const documents = (recipe: Recipe, request: LabRequest, found = three) =>

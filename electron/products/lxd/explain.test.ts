@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { lxdDialect } from './dialect.ts';
-import { explainer } from './explain.ts';
+import { createLxdErrorExplainer } from './explain.ts';
 
 const command = { node: 'node-2', words: ['lxc', 'cluster', 'list'] };
-const explained = (output: string) => explainer(lxdDialect)(output, command, false)?.message ?? null;
+const explained = (output: string) => createLxdErrorExplainer(lxdDialect)(output, command, false)?.message ?? null;
 
 describe('an error of LXD', () => {
   // Recorded with LXD 5.0.2 in test/fixtures/lxd, or seen on a busy machine.

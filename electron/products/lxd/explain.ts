@@ -1,11 +1,11 @@
-import type { Explanation, NodeCommand } from '../../core/steps/step.ts';
-import type { Dialect } from './dialect.ts';
+import type { FailureExplanation, NodeCommand } from '../../core/steps/step.ts';
+import type { LxdDialect } from './dialect.ts';
 
 /** A pattern in a command's output, and the function that explains it. */
-type KnownError = readonly [RegExp, (node: string, dialect: Dialect) => Explanation];
+type KnownError = readonly [RegExp, (node: string, dialect: LxdDialect) => FailureExplanation];
 
 /** The message that Quorate's own check prints when it refuses to reset a node that has instances or volumes. */
-export const wouldErase = 'A reset would erase these.';
+export const resetWouldEraseMessage = 'A reset would erase these.';
 
 /**
  * Explanations for errors of LXD that are hard to understand. The error itself is shown as it was printed. The patterns
@@ -13,7 +13,7 @@ export const wouldErase = 'A reset would erase these.';
  */
 const knownErrors: readonly KnownError[] = [
   [
-    new RegExp(wouldErase),
+    new RegExp(resetWouldEraseMessage),
     (node) => ({
       message: `${node} is not a member, but has instances or volumes. To join, it would have to be erased.`,
       fix: `Copy what you need from ${node}, then replace it.`,
@@ -123,16 +123,20 @@ const knownErrors: readonly KnownError[] = [
  * a fix, or null for an unknown error.
  * @param preseedPurpose what the plan's preseed does, for the message about a preseed that hangs
  */
-export function explainer(dialect: Dialect, preseedPurpose: 'bootstrap' | 'join' = 'join') {
-  return (output: string, command: NodeCommand, timedOut: boolean): Explanation | null => {
+export function createLxdErrorExplainer(dialect: LxdDialect, preseedPurpose: 'bootstrap' | 'join' = 'join') {
+  return (output: string, command: NodeCommand, timedOut: boolean): FailureExplanation | null => {
     if (timedOut && command.words.includes('--preseed'))
       return explainHangingPreseed(dialect, command.node, preseedPurpose);
     return knownErrors.find(([pattern]) => pattern.test(output))?.[1](command.node, dialect) ?? null;
   };
 }
 
-function explainHangingPreseed({ title }: Dialect, node: string, preseedPurpose: 'bootstrap' | 'join'): Explanation {
-  const message = `The ${preseedPurpose} of ${node} hangs. ${title} itself has no time limit for it.`;
+function explainHangingPreseed(
+  { title }: LxdDialect,
+  node: string,
+  preseedPurpose: 'bootstrap' | 'join',
+): FailureExplanation {
+  const message = `The ${preseedPurpose} of ${node} hangs. ${title} itself has no timeout for it.`;
   if (preseedPurpose === 'bootstrap') return { message, fix: `Retry. This resets ${node} and bootstraps it again.` };
   return {
     message,

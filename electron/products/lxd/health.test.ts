@@ -1,18 +1,27 @@
 import { describe, expect, it } from 'vitest';
 import { lxd } from './lxd.ts';
-import { deploy, presentOf, requestFor, type Kind } from '../../../test/fakes/products/lxd-plans.ts';
+import {
+  planLxdDeploy,
+  buildLxdLabState,
+  buildLxdRequest,
+  type LxdMemberRole,
+} from '../../../test/fakes/products/lxd-plans.ts';
 
 describe('the last step of a deploy', () => {
-  function unmet(roles: Readonly<Record<string, Kind>>, silent: readonly string[] = [], isNew = true): string | null {
+  function unmet(
+    roles: Readonly<Record<string, LxdMemberRole>>,
+    silent: readonly string[] = [],
+    isNew = true,
+  ): string | null {
     const nodes = Object.keys(roles);
     const steps = isNew
-      ? deploy(lxd, requestFor(lxd, {}, nodes.length))
-      : deploy(lxd, requestFor(lxd), presentOf(roles));
+      ? planLxdDeploy(lxd, buildLxdRequest(lxd, {}, nodes.length))
+      : planLxdDeploy(lxd, buildLxdRequest(lxd), buildLxdLabState(roles));
     const health = steps.find(({ id }) => id === 'health');
-    const { view } = presentOf(roles, silent);
+    const { view } = buildLxdLabState(roles, silent);
     return health?.kind === 'wait' && view !== null ? health.unmet(view) : 'no health';
   }
-  const of = (...kinds: Kind[]) => Object.fromEntries(kinds.map((kind, index) => [`node-${index + 1}`, kind]));
+  const of = (...kinds: LxdMemberRole[]) => Object.fromEntries(kinds.map((kind, index) => [`node-${index + 1}`, kind]));
 
   it.each([
     [of('leader')],

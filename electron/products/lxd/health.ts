@@ -1,10 +1,15 @@
 import type { LabView } from '../../../shared/model/lab.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { Step, StepOf } from '../../core/steps/step.ts';
-import { missingJoin, missingLeader, missingMembership, missingStatus } from '../../core/recipes/database-health.ts';
-import { client } from './commands.ts';
-import type { Dialect } from './dialect.ts';
-import { byNode } from './members.ts';
+import {
+  checkMemberJoined,
+  checkSingleLeader,
+  checkMembership,
+  checkMemberStatuses,
+} from '../../core/recipes/database-health.ts';
+import { lxdClientCommand } from './commands.ts';
+import type { LxdDialect } from './dialect.ts';
+import { withMembersNamedByNode } from './members.ts';
 
 /**
  * Defaults of LXD: three voters, then two stand-bys (lxd/cluster/config, `cluster.max_voters`, `cluster.max_standby`).
@@ -18,14 +23,14 @@ const defaults = { voters: 3, standbys: 2 } as const;
  *   stand-bys required. Later, users may have changed the number of voters, and a cluster that shrank to two has a
  *   spare
  */
-export function healthStep(dialect: Dialect, nodes: readonly string[], isNew: boolean): StepOf<'wait'> {
+export function lxdHealthStep(dialect: LxdDialect, nodes: readonly string[], isNew: boolean): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'health',
     title: 'Wait until every member is Online and has its role',
     timeout: 90_000,
-    unmet: (view) => missingHealth(byNode(view), nodes, isNew),
-    script: nodes.map((node) => client(dialect, node, 'cluster', 'list')),
+    unmet: (view) => missingHealth(withMembersNamedByNode(view), nodes, isNew),
+    script: nodes.map((node) => lxdClientCommand(dialect, node, 'cluster', 'list')),
   };
 }
 
@@ -33,14 +38,16 @@ export function healthStep(dialect: Dialect, nodes: readonly string[], isNew: bo
  * Returns the step that waits until a new member is Online. If all other members are Online too, it also waits until
  * all roles are assigned. Another member that is offline or evacuated does not make the join fail.
  */
-export function joinedStep(dialect: Dialect, nodes: readonly string[], node: string): Step {
+export function memberJoinedStep(dialect: LxdDialect, nodes: readonly string[], node: string): Step {
   return {
-    ...healthStep(dialect, nodes, false),
+    ...lxdHealthStep(dialect, nodes, false),
     title: `Wait until ${node} is Online`,
     unmet: (labView) => {
-      const view = byNode(labView);
+      const view = withMembersNamedByNode(labView);
       const isAnotherMemberDown = view.members.some(({ name, status }) => name !== node && status !== 'Online');
-      return missingJoin(view, node, 'Online') ?? (isAnotherMemberDown ? null : missingHealth(view, nodes, false));
+      return (
+        checkMemberJoined(view, node, 'Online') ?? (isAnotherMemberDown ? null : missingHealth(view, nodes, false))
+      );
     },
   };
 }
@@ -51,7 +58,7 @@ export function joinedStep(dialect: Dialect, nodes: readonly string[], node: str
  * round of heartbeats takes half the offline threshold minus 3 s, and is only recorded at its end
  * (lxd/cluster/heartbeat.go of LXD 5.0).
  */
-export function onlineStep(dialect: Dialect, node: string): Step {
+export function memberOnlineStep(dialect: LxdDialect, node: string): Step {
   return {
     kind: 'wait',
     id: 'online',
@@ -59,13 +66,13 @@ export function onlineStep(dialect: Dialect, node: string): Step {
     node,
     timeout: 60_000,
     unmet: (view) => missingOnlineStatus(view, node),
-    script: [client(dialect, node, 'cluster', 'list')],
+    script: [lxdClientCommand(dialect, node, 'cluster', 'list')],
   };
 }
 
 /** Returns why the member on this node does not count as Online yet, or null if it is Online. */
 export function missingOnlineStatus(view: LabView, node: string): string | null {
-  const member = byNode(view).members.find(({ name }) => name === node);
+  const member = withMembersNamedByNode(view).members.find(({ name }) => name === node);
   if (member === undefined) return `${node} is not in the list of members`;
   if (!member.answers) return `no response yet about the status of ${node}`;
   return member.status === 'Online' ? null : `${node} is ${member.status ?? 'not known yet'}`;
@@ -73,17 +80,17 @@ export function missingOnlineStatus(view: LabView, node: string): string | null 
 
 /** Returns the first unmet health condition, or null if the cluster is healthy. */
 function missingHealth(view: LabView, nodes: readonly string[], isNew: boolean): string | null {
-  return missingMembership(view, nodes) ?? missingStatus(view, 'Online') ?? missingRoles(view, nodes.length, isNew);
+  return checkMembership(view, nodes) ?? checkMemberStatuses(view, 'Online') ?? missingRoles(view, nodes.length, isNew);
 }
 
 function missingRoles(view: LabView, count: number, isNew: boolean): string | null {
   const database = view.databases.find(({ id }) => id === 'dqlite');
   if (database === undefined) return 'no response from the database yet';
-  const leaderProblem = missingLeader(database);
+  const leaderProblem = checkSingleLeader(database);
   if (leaderProblem !== null) return leaderProblem;
   const unresponsive = database.replicas.filter(({ answers }) => !answers).map(({ node }) => node);
   if (unresponsive.length > 0) return `${database.short} does not respond on ${unresponsive.join(', ')}`;
-  const { state } = quorumOf(database);
+  const { state } = getQuorum(database);
   if (state !== 'quorum') return `${database.short}: ${state}`;
   // Count the roles in LXD's member list, which is updated immediately. Each member's own list follows within a second.
   const countWithRole = (...roles: readonly string[]) => view.members.filter(({ role }) => roles.includes(role)).length;

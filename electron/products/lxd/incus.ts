@@ -1,5 +1,5 @@
 import { incusDialect } from './dialect.ts';
-import { recipeOf } from './recipe-of.ts';
+import { createLxdRecipe } from './create-lxd-recipe.ts';
 
 /** The recipe for Incus 6.0 of Debian 13. */
-export const incus = recipeOf(incusDialect);
+export const incus = createLxdRecipe(incusDialect);

@@ -1,21 +1,21 @@
-import type { Privilege, RecipeInfo, Connection } from '../../../shared/model/recipe.ts';
+import type { Privilege, RecipeInfo, ConnectionTemplate } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
-import type { Dialect } from './dialect.ts';
-import { placeholders } from './preseed.ts';
-import { defaultThreshold } from './settings.ts';
-import { dqlite } from './traits.ts';
+import type { LxdDialect } from './dialect.ts';
+import { preseedPlaceholders } from './preseed.ts';
+import { defaultOfflineThresholdSeconds } from './settings.ts';
+import { dqliteReplication } from './traits.ts';
 import { lxdWarnings } from './warning-codes.ts';
 import { apiPort } from './commands.ts';
 
 /** Describes the global dqlite database, which holds the members, instances, pools and networks. */
-const describeDatabase = ({ title }: Dialect) =>
-  ({ id: 'dqlite', title: `${title} database`, short: 'dqlite', ...dqlite }) as const;
+const describeDatabase = ({ title }: LxdDialect) =>
+  ({ id: 'dqlite', title: `${title} database`, short: 'dqlite', ...dqliteReplication }) as const;
 
 /**
  * Builds the description of the LXD or Incus recipe for the Home screen and the command line: its texts, settings,
  * example commands and privileges.
  */
-export function infoOf(dialect: Dialect): Omit<RecipeInfo, 'actions'> {
+export function buildLxdRecipeInfo(dialect: LxdDialect): Omit<RecipeInfo, 'actions'> {
   const { kind, title, client } = dialect;
   const admin = dialect.admin.join(' ');
   return {
@@ -58,9 +58,11 @@ const summaries = {
   incus: 'The community fork of LXD, set up in the same way: bootstrap, tokens, joins.',
 } as const;
 
-function buildParameters({ admin, title, hasPassword }: Dialect): readonly Parameter[] {
+function buildParameters({ admin, title, hasPassword }: LxdDialect): readonly Parameter[] {
   const init = `${admin.join(' ')} init`;
-  const placeholderNames = placeholders.filter((word) => hasPassword || word !== 'PASSWORD').map((word) => `$${word}`);
+  const placeholderNames = preseedPlaceholders
+    .filter((word) => hasPassword || word !== 'PASSWORD')
+    .map((word) => `$${word}`);
   return [
     {
       key: 'form',
@@ -103,7 +105,7 @@ function buildParameters({ admin, title, hasPassword }: Dialect): readonly Param
       title: 'Time until a member is offline',
       help: `After this time without a heartbeat, ${title} calls a member Offline and gives its database role to another (cluster.offline_threshold). Lower it to see that sooner; the minimum is 11 s.`,
       type: 'integer',
-      default: defaultThreshold,
+      default: defaultOfflineThresholdSeconds,
       min: 11,
       max: 3600,
       unit: 's',
@@ -132,7 +134,7 @@ function buildParameters({ admin, title, hasPassword }: Dialect): readonly Param
   ];
 }
 
-function listPrivileges({ title }: Dialect): readonly Privilege[] {
+function listPrivileges({ title }: LxdDialect): readonly Privilege[] {
   return [
     { text: `NET_ADMIN: bridges of ${title} networks` },
     { text: 'NET_RAW: dnsmasq announces IPv6 prefixes, and `ping` works' },
@@ -154,7 +156,7 @@ function listPrivileges({ title }: Dialect): readonly Privilege[] {
  * Returns the commands that add the lab as a remote to the client on the user's computer. LXD 5.0 takes a client's
  * token in place of the trust password.
  */
-function buildConnection({ title, client, hasPassword }: Dialect): Connection {
+function buildConnection({ title, client, hasPassword }: LxdDialect): ConnectionTemplate {
   const token = `quorate exec -n $lab $node -- ${client} config trust add --quiet ${hasPassword ? '--name ' : ''}$lab`;
   return {
     title,

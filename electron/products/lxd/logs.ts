@@ -1,11 +1,11 @@
 import type { LogFile } from '../../core/recipes/log-file.ts';
-import type { Dialect } from './dialect.ts';
+import type { LxdDialect } from './dialect.ts';
 
 /**
  * Describes the daemon's log file and its format, `time="2026-12-26T03:10:36Z" level=warning msg="…"`, as LXD 5.0 and
  * Incus 6.0 print it. `dialect.log` is a link to this file.
  */
-export const logOf = (kind: Dialect['kind']): LogFile => ({
+export const getLxdLogFile = (kind: LxdDialect['kind']): LogFile => ({
   name: kind,
   path: `/var/log/${kind}-daemon/current`,
   format: {

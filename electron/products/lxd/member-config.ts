@@ -1,11 +1,11 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
-import { causeLine } from '../../../shared/text/cause-line.ts';
+import { findCauseLine } from '../../../shared/text/cause-line.ts';
 import { on, procedureStep } from '../../core/recipes/commands.ts';
-import { parsed } from '../../lib/state/state-file.ts';
+import { tryParseJson } from '../../lib/state/state-file.ts';
 import type { NodeCommand, Operator, StepOf } from '../../core/steps/step.ts';
-import { client } from './commands.ts';
-import type { Dialect } from './dialect.ts';
+import { lxdClientCommand } from './commands.ts';
+import type { LxdDialect } from './dialect.ts';
 
 const clusterSchema = v.object({
   server_name: v.string(),
@@ -23,14 +23,17 @@ const wildcard = /^(0\.0\.0\.0|\[::\]|)(:\d+)?$/;
  * those of networks, e.g. `parent`, and listeners such as `core.metrics_address`. A setting that the new member
  * rejects, e.g. for an interface that only the peer has, is skipped and named in the step's result.
  */
-export function memberConfigStep(dialect: Dialect, peer: string, node: string): StepOf<'procedure'> {
+export function memberConfigStep(dialect: LxdDialect, peer: string, node: string): StepOf<'procedure'> {
   async function query<T>(
     operator: Operator,
     queriedNode: string,
     path: string,
     schema: v.GenericSchema<unknown, T>,
   ): Promise<T> {
-    const result = v.safeParse(schema, parsed(await operator.read(client(dialect, queriedNode, 'query', path))));
+    const result = v.safeParse(
+      schema,
+      tryParseJson(await operator.read(lxdClientCommand(dialect, queriedNode, 'query', path))),
+    );
     if (result.success) return result.output;
     throw new LabError('source/unreadable', `The response of ${queriedNode} for ${path} cannot be read.`);
   }
@@ -51,27 +54,27 @@ export function memberConfigStep(dialect: Dialect, peer: string, node: string): 
         changes.push({ what: `${key} of ${name}`, words: ['network', 'set', name, `${key}=${value}`] });
     const results: string[] = [];
     for (const { what, words } of changes) {
-      const { exitCode, stderr } = await operator.attempt(client(dialect, node, ...words, '--target', node));
-      results.push(exitCode === 0 ? `Copied ${what}.` : `Left out ${what} (${causeLine(stderr)}).`);
+      const { exitCode, stderr } = await operator.attempt(lxdClientCommand(dialect, node, ...words, '--target', node));
+      results.push(exitCode === 0 ? `Copied ${what}.` : `Left out ${what} (${findCauseLine(stderr)}).`);
     }
     return results.join(' ') || 'There are none.';
   });
 }
 
 /** A reference to the line that {@link readNetworkParents} captures. */
-export const parentsLine = { captured: 'member-config' } as const;
+export const capturedNetworkParents = { captured: 'member-config' } as const;
 
 /**
  * Builds the command that prints a preseed's `member_config` line with the `parent` of each network of the member
  * `peer`, or nothing if no network has one. Incus refuses a join without these values.
  */
-export function readParents({ client: program }: Dialect, peer: string): NodeCommand {
+export function readNetworkParents({ client: program }: LxdDialect, peer: string): NodeCommand {
   const script = `cluster=$(${program} query /1.0/cluster)
 jq -r '.member_config[]? | select(.entity == "network" and .key == "parent").name' <<<"$cluster" |
 xargs -r -I{} ${program} query "/1.0/networks/{}?target=$(jq -r .server_name <<<"$cluster")" |
 jq -rs 'map({entity: "network", name, key: "parent", value: (.config.parent // empty)}) | select(length > 0) | "member_config: " + tojson'`;
   return {
     ...on(peer, 'bash', '-eo', 'pipefail', '-c', script),
-    capture: { name: parentsLine.captured, secret: false },
+    capture: { name: capturedNetworkParents.captured, secret: false },
   };
 }

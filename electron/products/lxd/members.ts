@@ -9,12 +9,12 @@ import type { MemberView } from '../../../shared/model/member-view.ts';
 const getNodeName = ({ node, name }: MemberView): string => node ?? name;
 
 /** Returns the view with each member renamed to the name of its node. */
-export function byNode(view: LabView): LabView {
+export function withMembersNamedByNode(view: LabView): LabView {
   return { ...view, members: view.members.map((member) => ({ ...member, name: getNodeName(member) })) };
 }
 
 /** Returns the name of the member on this node, or the node's own name if it is not a member. */
-export function memberOn(view: LabView | null, node: string): string {
+export function getMemberName(view: LabView | null, node: string): string {
   return view?.members.find((member) => getNodeName(member) === node)?.name ?? node;
 }
 
@@ -22,7 +22,7 @@ export function memberOn(view: LabView | null, node: string): string {
  * Returns the nodes whose REST API responds. A member that waits for the upgrade of others is not among them, although
  * its replica votes.
  */
-export function serving(view: LabView | null): readonly string[] {
+export function listNodesServingApi(view: LabView | null): readonly string[] {
   return (view?.nodes ?? []).filter(({ answers }) => answers.answers).map(({ name }) => name);
 }
 
@@ -30,4 +30,4 @@ export function serving(view: LabView | null): readonly string[] {
  * Returns the database view in which members that wait for an upgrade count as voters. Clients cannot use these
  * members, but their votes count when a server is removed.
  */
-export const withBlocked = (database: DatabaseView): DatabaseView => withoutImpairments(database, ['blocked']);
+export const withBlockedVoters = (database: DatabaseView): DatabaseView => withoutImpairments(database, ['blocked']);

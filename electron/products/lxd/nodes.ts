@@ -1,5 +1,5 @@
 import type { LabRequest } from '../../../shared/model/request.ts';
-import type { Need } from '../../engines/specs.ts';
+import type { NodeCapability } from '../../engines/specs.ts';
 import type { NodeKind, NodeAddresses } from '../../core/recipes/lab-objects.ts';
 import type { NetworkRole } from '../../core/recipes/recipe.ts';
 
@@ -27,7 +27,14 @@ export const apiAddress = ({ address }: LxdNode) => address['api'] ?? null;
 /**
  * The capabilities that the cluster, bridges and pools require. Each was tested, see `resources/images/lxd/README.md`.
  */
-const needs: readonly Need[] = ['net-admin', 'net-raw', 'net-settings', 'all-files', 'other-users', 'low-ports'];
+const needs: readonly NodeCapability[] = [
+  'net-admin',
+  'net-raw',
+  'net-settings',
+  'all-files',
+  'other-users',
+  'low-ports',
+];
 
 /** Describes the container of an LXD or Incus node. It gets more privileges if it is to run instances. */
 export function lxdNode(request: LabRequest, image: string): NodeKind {

@@ -5,25 +5,25 @@ import { parse } from 'yaml';
 import { incus } from './incus.ts';
 import { lxd } from './lxd.ts';
 import {
-  deploy,
-  ids,
-  presentOf,
-  requestFor,
+  planLxdDeploy,
+  listPlanStepIds,
+  buildLxdLabState,
+  buildLxdRequest,
   subnets,
-  typed,
-  preseedOf,
+  listLxdPlanCommands,
+  getPlannedPreseed,
 } from '../../../test/fakes/products/lxd-plans.ts';
 
 const fixtures = join(import.meta.dirname, '..', '..', '..', 'test', 'fixtures', 'lxd');
 
 describe('a lab of three', () => {
   it('is bootstrapped, then each other node gets a token and joins', () => {
-    const steps = deploy(lxd, requestFor(lxd));
-    expect(ids(steps)).toEqual([
+    const steps = planLxdDeploy(lxd, buildLxdRequest(lxd));
+    expect(listPlanStepIds(steps)).toEqual([
       ...['image', 'networks', 'nodes', 'bootstrap'],
       ...['add:node-2', 'join:node-2', 'add:node-3', 'join:node-3', 'health'],
     ]);
-    expect(typed(steps).map((line) => line.split('\n')[0])).toEqual([
+    expect(listLxdPlanCommands(steps).map((line) => line.split('\n')[0])).toEqual([
       'node-1: lxd waitready --timeout=40',
       'node-1: lxd init --preseed <<EOF',
       'node-2: lxd waitready --timeout=40',
@@ -36,7 +36,7 @@ describe('a lab of three', () => {
   });
 
   it('uses the preseeds of the official documentation', () => {
-    const [token, password] = ['token', 'password'].map((join) => deploy(lxd, requestFor(lxd, { join })));
+    const [token, password] = ['token', 'password'].map((join) => planLxdDeploy(lxd, buildLxdRequest(lxd, { join })));
     const recorded = (name: string) => {
       const text = readFileSync(join(fixtures, name), 'utf8')
         .replaceAll(/node(?=\d)/g, 'node-')
@@ -48,49 +48,56 @@ describe('a lab of three', () => {
         .replaceAll(/eyJ[\w=]*/g, 'TOKEN:NODE-3');
       return parse(text) as unknown;
     };
-    expect(parse(preseedOf(password ?? [], 'bootstrap'))).toEqual(recorded('preseed-bootstrap.yaml'));
-    expect(parse(preseedOf(password ?? [], 'join:node-2'))).toEqual(recorded('preseed-join-password.yaml'));
-    expect(parse(preseedOf(token ?? [], 'join:node-3'))).toEqual(recorded('preseed-join-token.yaml'));
+    expect(parse(getPlannedPreseed(password ?? [], 'bootstrap'))).toEqual(recorded('preseed-bootstrap.yaml'));
+    expect(parse(getPlannedPreseed(password ?? [], 'join:node-2'))).toEqual(recorded('preseed-join-password.yaml'));
+    expect(parse(getPlannedPreseed(token ?? [], 'join:node-3'))).toEqual(recorded('preseed-join-token.yaml'));
   });
 
   it('can use a hidden password and the certificate of the cluster instead of tokens', () => {
-    const steps = deploy(lxd, requestFor(lxd, { join: 'password' }));
-    expect(ids(steps)).toEqual([
+    const steps = planLxdDeploy(lxd, buildLxdRequest(lxd, { join: 'password' }));
+    expect(listPlanStepIds(steps)).toEqual([
       ...['image', 'networks', 'nodes', 'bootstrap', 'trust', 'join:node-2', 'join:node-3', 'health'],
     ]);
-    expect(typed(steps)).toContain('node-1: cat /proc/sys/kernel/random/uuid');
-    expect(typed(steps)).toContain(String.raw`node-1: sed ':a;N;$!ba;s/\n/\n\n/g' /var/lib/lxd/cluster.crt`);
-    expect(typed(steps).join('\n')).toContain('cluster_password: ${password}');
+    expect(listLxdPlanCommands(steps)).toContain('node-1: cat /proc/sys/kernel/random/uuid');
+    expect(listLxdPlanCommands(steps)).toContain(
+      String.raw`node-1: sed ':a;N;$!ba;s/\n/\n\n/g' /var/lib/lxd/cluster.crt`,
+    );
+    expect(listLxdPlanCommands(steps).join('\n')).toContain('cluster_password: ${password}');
   });
 
   it('can have a separate network for clients', () => {
-    const steps = deploy(lxd, requestFor(lxd, { separate: true }));
-    expect(parse(preseedOf(steps, 'bootstrap'))).toMatchObject({
+    const steps = planLxdDeploy(lxd, buildLxdRequest(lxd, { separate: true }));
+    expect(parse(getPlannedPreseed(steps, 'bootstrap'))).toMatchObject({
       config: { 'core.https_address': '172.28.1.11:8443', 'cluster.https_address': '172.28.0.11:8443' },
     });
-    const lines = typed(steps);
+    const lines = listLxdPlanCommands(steps);
     const set = lines.indexOf('node-2: lxc config set core.https_address 172.28.1.12:8443');
     expect(lines[set + 1]).toContain('server_address: 172.28.0.12:8443');
-    expect(lxd.networks(requestFor(lxd, { separate: true })).map(({ role }) => role)).toEqual(['mgmt', 'api']);
+    expect(lxd.networks(buildLxdRequest(lxd, { separate: true })).map(({ role }) => role)).toEqual(['mgmt', 'api']);
   });
 
   it('changes the offline threshold right after the bootstrap', () => {
     const set = 'node-1: lxc config set cluster.offline_threshold';
-    expect(typed(deploy(lxd, requestFor(lxd, { offlineThreshold: 11 })))[2]).toBe(`${set} 11`);
-    expect(typed(deploy(lxd, requestFor(lxd))).filter((line) => line.startsWith(set))).toEqual([]);
+    expect(listLxdPlanCommands(planLxdDeploy(lxd, buildLxdRequest(lxd, { offlineThreshold: 11 })))[2]).toBe(
+      `${set} 11`,
+    );
+    expect(
+      listLxdPlanCommands(planLxdDeploy(lxd, buildLxdRequest(lxd))).filter((line) => line.startsWith(set)),
+    ).toEqual([]);
   });
 
   it('does not form a cluster if the user wants to do that', () => {
-    const request = requestFor(lxd, { form: false });
-    expect(ids(deploy(lxd, request))).toEqual(['image', 'networks', 'nodes', 'ready']);
+    const request = buildLxdRequest(lxd, { form: false });
+    expect(listPlanStepIds(planLxdDeploy(lxd, request))).toEqual(['image', 'networks', 'nodes', 'ready']);
     expect(lxd.formsCluster?.(request)).toBe(false);
     const none = { 'node-1': 'none', 'node-2': 'none', 'node-3': 'none' } as const;
-    expect(ids(lxd.addMember({ request, subnets, image: 'tag', ...presentOf(none), node: 'node-4' }))).toEqual([
-      'nodes:node-4',
-      'ready:node-4',
-    ]);
     expect(
-      ids(lxd.removeMember({ request, subnets, ...presentOf(none), node: 'node-3', force: false, image: '' })),
+      listPlanStepIds(lxd.addMember({ request, subnets, image: 'tag', ...buildLxdLabState(none), node: 'node-4' })),
+    ).toEqual(['nodes:node-4', 'ready:node-4']);
+    expect(
+      listPlanStepIds(
+        lxd.removeMember({ request, subnets, ...buildLxdLabState(none), node: 'node-3', force: false, image: '' }),
+      ),
     ).toEqual(['stored', 'remove:node-3']);
   });
 
@@ -100,8 +107,10 @@ describe('a lab of three', () => {
         .replaceAll('lxdbr0', 'incusbr0')
         .replaceAll(/: lxd /g, ': incus admin ')
         .replaceAll(/: lxc /g, ': incus ');
-    const steps = deploy(incus, requestFor(incus));
-    expect(typed(steps)).toEqual(typed(deploy(lxd, requestFor(lxd))).map(renamed));
+    const steps = planLxdDeploy(incus, buildLxdRequest(incus));
+    expect(listLxdPlanCommands(steps)).toEqual(
+      listLxdPlanCommands(planLxdDeploy(lxd, buildLxdRequest(lxd))).map(renamed),
+    );
     expect(steps.find(({ kind }) => kind === 'image')).toMatchObject({ image: 'incus' });
     expect(incus.info.parameters.map(({ key }) => key)).not.toContain('join');
   });
@@ -109,12 +118,12 @@ describe('a lab of three', () => {
 
 describe('an incomplete lab', () => {
   it('keeps its members and resets the other nodes', () => {
-    const present = presentOf({ 'node-1': 'leader', 'node-2': 'standby', 'node-3': 'none' });
-    const steps = deploy(lxd, requestFor(lxd), present);
-    expect(ids(steps)).toEqual([
+    const present = buildLxdLabState({ 'node-1': 'leader', 'node-2': 'standby', 'node-3': 'none' });
+    const steps = planLxdDeploy(lxd, buildLxdRequest(lxd), present);
+    expect(listPlanStepIds(steps)).toEqual([
       ...['image', 'networks', 'nodes', 'empty:node-3', 'online', 'add:node-3', 'join:node-3', 'health'],
     ]);
-    expect(typed(steps).filter((line) => !line.startsWith('node-3:'))).toEqual([
+    expect(listLxdPlanCommands(steps).filter((line) => !line.startsWith('node-3:'))).toEqual([
       expect.stringMatching(/^node-1: .*lxd sql global "INSERT/),
       "node-1: sh -c 'lxc cluster remove node-3 --force --yes || true'",
       `node-1: lxd sql global 'DELETE FROM nodes WHERE name = '\\''node-3'\\'' AND state = 1'`,
@@ -124,19 +133,22 @@ describe('an incomplete lab', () => {
   });
 
   it('without members is reset and bootstrapped', () => {
-    const present = presentOf({ 'node-1': 'none', 'node-2': 'none', 'node-3': 'none' });
-    expect(ids(deploy(lxd, requestFor(lxd), present)).slice(3, 5)).toEqual(['empty', 'bootstrap']);
+    const present = buildLxdLabState({ 'node-1': 'none', 'node-2': 'none', 'node-3': 'none' });
+    expect(listPlanStepIds(planLxdDeploy(lxd, buildLxdRequest(lxd), present)).slice(3, 5)).toEqual([
+      'empty',
+      'bootstrap',
+    ]);
   });
 
   it('gets a new password, because the first one is not stored', () => {
-    const present = presentOf({ 'node-1': 'leader', 'node-2': 'standby', 'node-3': 'none' });
-    const steps = deploy(lxd, requestFor(lxd, { join: 'password' }), present);
-    expect(typed(steps)).toContain('node-1: lxc config set core.trust_password "$password"');
+    const present = buildLxdLabState({ 'node-1': 'leader', 'node-2': 'standby', 'node-3': 'none' });
+    const steps = planLxdDeploy(lxd, buildLxdRequest(lxd, { join: 'password' }), present);
+    expect(listLxdPlanCommands(steps)).toContain('node-1: lxc config set core.trust_password "$password"');
   });
 
   it('is not formed again if it is unknown whether there is a cluster', () => {
-    const present = presentOf({ 'node-1': 'none', 'node-2': 'none', 'node-3': 'none' }, ['node-2']);
-    expect(() => deploy(lxd, requestFor(lxd), present)).toThrow(
+    const present = buildLxdLabState({ 'node-1': 'none', 'node-2': 'none', 'node-3': 'none' }, ['node-2']);
+    expect(() => planLxdDeploy(lxd, buildLxdRequest(lxd), present)).toThrow(
       'node-2 did not respond, so it is unknown whether there is a cluster.',
     );
   });

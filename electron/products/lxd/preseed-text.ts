@@ -1,6 +1,6 @@
 import { isScalar, isSeq } from 'yaml';
 import type { WireError } from '../../../shared/errors.ts';
-import { mistake } from '../../lib/files/mistakes.ts';
+import { createValidationError } from '../../lib/files/validation-errors.ts';
 import { YamlText } from '../../lib/files/yaml-text.ts';
 
 /** The two settings that hold a preseed: for the node that creates the cluster, and for the nodes that join it. */
@@ -40,25 +40,25 @@ export class PreseedText {
    */
   refuse(location: readonly (string | number)[] | WireError['at'], message: string, fix?: string): void {
     const at =
-      location !== undefined && 'line' in location ? location : this.yaml.placeOf(this.#nearest(location ?? []));
-    this.mistakes.push(mistake(at, `settings.${this.key}`, message, fix));
+      location !== undefined && 'line' in location ? location : this.yaml.getPosition(this.#nearest(location ?? []));
+    this.mistakes.push(createValidationError(at, `settings.${this.key}`, message, fix));
   }
 
   /** Returns the indexes of the items in a top-level list, e.g. `storage_pools`. */
-  items(key: string): readonly number[] {
+  listIndexes(key: string): readonly number[] {
     const list = this.yaml.find([key]);
     return isSeq(list) ? list.items.map((_item, index) => index) : [];
   }
 
   /** Returns the line and column of the first occurrence of `word`. */
-  placeOf(word: string): WireError['at'] {
+  findPosition(word: string): WireError['at'] {
     const before = this.text.slice(0, this.text.indexOf(word)).split('\n');
     return { line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
   }
 
   /** Formats lines for a suggested fix, indented like the rest of the preseed. */
-  lines(...lines: readonly string[]): string {
-    const indent = ' '.repeat(this.yaml.placeOf(this.yaml.map).column - 1);
+  formatLines(...lines: readonly string[]): string {
+    const indent = ' '.repeat(this.yaml.getPosition(this.yaml.map).column - 1);
     return lines.map((line) => `\n${indent}${line}`).join('');
   }
 

@@ -1,5 +1,5 @@
-import type { Word } from '../../core/steps/step.ts';
-import type { Dialect } from './dialect.ts';
+import type { CommandArgument } from '../../core/steps/step.ts';
+import type { LxdDialect } from './dialect.ts';
 
 /**
  * The placeholders in a preseed (the YAML input of `lxd init --preseed`): the node's name (NODE), its addresses for
@@ -7,7 +7,7 @@ import type { Dialect } from './dialect.ts';
  * contacts (BOOTSTRAP_ADDRESS), the join TOKEN, the cluster's CERTIFICATE (for use in double quotes) and the trust
  * PASSWORD.
  */
-export const placeholders = [
+export const preseedPlaceholders = [
   'NODE',
   'ADDRESS',
   'API_ADDRESS',
@@ -16,19 +16,22 @@ export const placeholders = [
   'CERTIFICATE',
   'PASSWORD',
 ] as const;
-export type Placeholder = (typeof placeholders)[number];
+export type PreseedPlaceholder = (typeof preseedPlaceholders)[number];
 
-const pattern = new RegExp(String.raw`\$(${placeholders.join('|')})(?![A-Za-z0-9_])`, 'g');
+const pattern = new RegExp(String.raw`\$(${preseedPlaceholders.join('|')})(?![A-Za-z0-9_])`, 'g');
 
 /**
  * Replaces the placeholders in a template by these values, and returns the pieces of the text. Placeholders without a
  * value are kept.
  */
-export function fill(template: string, values: Readonly<Partial<Record<Placeholder, Word>>>): readonly Word[] {
-  const words: Word[] = [];
+export function fillPlaceholders(
+  template: string,
+  values: Readonly<Partial<Record<PreseedPlaceholder, CommandArgument>>>,
+): readonly CommandArgument[] {
+  const words: CommandArgument[] = [];
   let from = 0;
   for (const match of template.matchAll(pattern)) {
-    const value = values[match[1] as Placeholder];
+    const value = values[match[1] as PreseedPlaceholder];
     if (value === undefined) continue;
     words.push(template.slice(from, match.index), value);
     from = match.index + match[0].length;
@@ -37,7 +40,7 @@ export function fill(template: string, values: Readonly<Partial<Record<Placehold
 }
 
 /** Whether a preseed contains this placeholder. */
-export function uses(template: string, placeholder: Placeholder): boolean {
+export function usesPlaceholder(template: string, placeholder: PreseedPlaceholder): boolean {
   return [...template.matchAll(pattern)].some(([, name]) => name === placeholder);
 }
 
@@ -45,7 +48,7 @@ export function uses(template: string, placeholder: Placeholder): boolean {
  * Returns the default preseed for the first node, as in LXD's documentation: a pool, a bridge, the default profile, and
  * a cluster.
  */
-export function bootstrapTemplate({ bridge, hasPassword }: Dialect, join: Join, separate: boolean): string {
+export function bootstrapTemplate({ bridge, hasPassword }: LxdDialect, join: JoinMethod, separate: boolean): string {
   return [
     'config:',
     ...(hasPassword && join === 'password' ? ['  core.trust_password: $PASSWORD'] : []),
@@ -82,13 +85,13 @@ export function bootstrapTemplate({ bridge, hasPassword }: Dialect, join: Join, 
 }
 
 /** How a joining node authenticates: with a one-time token, or with the trust password. */
-export type Join = 'token' | 'password';
+export type JoinMethod = 'token' | 'password';
 
 /**
  * Returns the default preseed for joining nodes. With a password instead of a token, it also contains the address and
  * certificate of the cluster.
  */
-export function joinTemplate(join: Join): string {
+export function joinTemplate(join: JoinMethod): string {
   const common = ['cluster:', '  enabled: true', '  server_name: $NODE', '  server_address: $ADDRESS:8443'];
   const byPassword = [
     '  cluster_address: $BOOTSTRAP_ADDRESS:8443',

@@ -3,18 +3,18 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { Step } from '../../core/steps/step.ts';
 import { commandsStep, on } from '../../core/recipes/commands.ts';
 import { clusterAddress, type LxdNode } from './nodes.ts';
-import { apiPort, removeServer, waitReady } from './commands.ts';
-import type { Dialect } from './dialect.ts';
-import { explainer } from './explain.ts';
-import { killDaemon, startAgain } from './actions/daemon.ts';
-import { memberOn, serving } from './members.ts';
+import { apiPort, removeRaftServer, waitReadyCommand } from './commands.ts';
+import type { LxdDialect } from './dialect.ts';
+import { createLxdErrorExplainer } from './explain.ts';
+import { killDaemon, startLxdDaemon } from './actions/daemon.ts';
+import { getMemberName, listNodesServingApi } from './members.ts';
 
 /**
  * Returns the nodes that are upgraded and wait for the upgrade of the other members. Returns none if the API responds
  * on any node other than `excludedNode`.
  */
-export function waitingMembers(view: LabView, excludedNode: string): readonly string[] {
-  if (serving(view).some((node) => node !== excludedNode)) return [];
+export function listNodesAwaitingUpgrade(view: LabView, excludedNode: string): readonly string[] {
+  if (listNodesServingApi(view).some((node) => node !== excludedNode)) return [];
   return view.databases
     .flatMap(({ replicas }) => replicas)
     .filter(({ node, answers, impaired }) => node !== excludedNode && answers && impaired?.cause === 'blocked')
@@ -27,8 +27,8 @@ export function waitingMembers(view: LabView, excludedNode: string): readonly st
  * before it compares versions (lxd/db/cluster/open.go).
  * @throws LabError 'input/invalid' if the node is running, unless `force` is set
  */
-export function removeLastOutdated(
-  dialect: Dialect,
+export function planLastOutdatedRemoval(
+  dialect: LxdDialect,
   view: LabView,
   { place, waiting, force }: { readonly place: LxdNode; readonly waiting: readonly string[]; readonly force: boolean },
 ): readonly Step[] {
@@ -40,10 +40,10 @@ export function removeLastOutdated(
       field: 'node',
       fix: `\`quorate do ${view.name} upgrade ${node}\`, or remove it by force.`,
     });
-  const name = memberOn(view, node).replaceAll("'", "''");
+  const name = getMemberName(view, node).replaceAll("'", "''");
   const patch = `DELETE FROM certificates WHERE type = 2 AND name = '${name}';\nDELETE FROM nodes WHERE name = '${name}';`;
   const address = `${clusterAddress(place)}:${apiPort}`;
-  const explain = explainer(dialect);
+  const explain = createLxdErrorExplainer(dialect);
   return [
     commandsStep(
       `leave:${node}`,
@@ -53,7 +53,7 @@ export function removeLastOutdated(
           { ...on(peer, 'tee', `${dialect.folder}/database/patch.global.sql`), stdin: [patch] },
           // A daemon that waits for an upgrade ignores SIGTERM.
           ...killDaemon(dialect, peer),
-          ...startAgain(dialect, peer),
+          ...startLxdDaemon(dialect, peer),
         ],
       ],
       { explain },
@@ -61,14 +61,14 @@ export function removeLastOutdated(
     commandsStep(
       'ready',
       'Wait until the remaining members serve requests',
-      waiting.map((one) => [waitReady(dialect, one, 140)]),
+      waiting.map((one) => [waitReadyCommand(dialect, one, 140)]),
       // The other daemons compare the versions again after at most a minute.
       { timeout: 150_000, explain },
     ),
     commandsStep(
       `raft:${node}`,
       `Remove ${node} from Raft on the leader`,
-      waiting.map((one) => [removeServer(dialect, one, address)]),
+      waiting.map((one) => [removeRaftServer(dialect, one, address)]),
       { explain },
     ),
   ];

@@ -1,16 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
-import type { LabNow } from '../../core/recipes/lab.ts';
+import type { CurrentLabState } from '../../core/recipes/lab.ts';
 import { lxd } from './lxd.ts';
-import { deploy, ids, presentOf, requestFor, subnets, three, typed } from '../../../test/fakes/products/lxd-plans.ts';
+import {
+  planLxdDeploy,
+  listPlanStepIds,
+  buildLxdLabState,
+  buildLxdRequest,
+  subnets,
+  healthyLxdRolesByNode,
+  listLxdPlanCommands,
+} from '../../../test/fakes/products/lxd-plans.ts';
 
 const joinOfNode4 = ['nodes:node-4', 'ready:node-4', 'online', 'add:node-4', 'join:node-4', 'health', 'config:node-4'];
 
 describe('adding and removing members', () => {
   it('waits for an Online member, without which LXD creates no token', () => {
-    const present = presentOf(three);
-    const steps = lxd.addMember({ request: requestFor(lxd), subnets, image: 'tag', ...present, node: 'node-4' });
+    const present = buildLxdLabState(healthyLxdRolesByNode);
+    const steps = lxd.addMember({ request: buildLxdRequest(lxd), subnets, image: 'tag', ...present, node: 'node-4' });
     const online = steps.find(({ id }) => id === 'online');
     const unmet = (change: Partial<MemberView>) => {
       const { view } = present;
@@ -26,13 +34,13 @@ describe('adding and removing members', () => {
 
   it('joins a node with a token, and its undo also deletes the row of an unfinished join', () => {
     const steps = lxd.addMember({
-      request: requestFor(lxd, { join: 'password' }),
+      request: buildLxdRequest(lxd, { join: 'password' }),
       subnets,
       image: 'tag',
-      ...presentOf(three),
+      ...buildLxdLabState(healthyLxdRolesByNode),
       node: 'node-4',
     });
-    expect(ids(steps)).toEqual(joinOfNode4);
+    expect(listPlanStepIds(steps)).toEqual(joinOfNode4);
     const undo = steps.flatMap((step) => (step.kind === 'commands' ? (step.undo ?? []) : []));
     expect(undo.map(({ words }) => words.join(' '))).toEqual([
       'lxc cluster remove node-4 --force --yes',
@@ -41,7 +49,7 @@ describe('adding and removing members', () => {
   });
 
   it('removes a stopped member with instances or volumes only by force', () => {
-    const present = presentOf(three, ['node-3']);
+    const present = buildLxdLabState(healthyLxdRolesByNode, ['node-3']);
     const on = [{ node: 'node-3' }];
     const entities = [
       { kind: 'instance', name: 'c1', on },
@@ -50,37 +58,51 @@ describe('adding and removing members', () => {
     ];
     const view = { ...present.view, entities: { entities } } as unknown as LabView;
     const remove = (force: boolean) => () =>
-      lxd.removeMember({ request: requestFor(lxd), subnets, image: 'tag', ...present, view, node: 'node-3', force });
+      lxd.removeMember({
+        request: buildLxdRequest(lxd),
+        subnets,
+        image: 'tag',
+        ...present,
+        view,
+        node: 'node-3',
+        force,
+      });
     expect(remove(false)).toThrow('node-3 has the only copy of 1 instance (c1) and 1 custom volume (default/web).');
-    expect(ids(remove(true)())).toContain('remove:node-3');
+    expect(listPlanStepIds(remove(true)())).toContain('remove:node-3');
   });
 
   it('succeeds although another member is down', () => {
     const steps = lxd.addMember({
-      request: requestFor(lxd),
+      request: buildLxdRequest(lxd),
       subnets,
       image: 'tag',
-      ...presentOf(three),
+      ...buildLxdLabState(healthyLxdRolesByNode),
       node: 'node-4',
     });
     const health = steps.find(({ id }) => id === 'health');
-    const unmet = (roles: Parameters<typeof presentOf>[0], ...silent: string[]) => {
-      const { view } = presentOf(roles, silent);
+    const unmet = (roles: Parameters<typeof buildLxdLabState>[0], ...silent: string[]) => {
+      const { view } = buildLxdLabState(roles, silent);
       return health?.kind === 'wait' && view !== null ? health.unmet(view) : 'waits for nothing';
     };
-    const four = { ...three, 'node-4': 'standby' } as const;
+    const four = { ...healthyLxdRolesByNode, 'node-4': 'standby' } as const;
     expect(unmet(four)).toBeNull();
     expect(unmet(four, 'node-2')).toBeNull();
     expect(unmet(four, 'node-4')).toMatch(/^node-4 is not Online yet/);
-    expect(unmet(three)).toBe('node-4 is not a member yet');
+    expect(unmet(healthyLxdRolesByNode)).toBe('node-4 is not a member yet');
   });
 
   it('waits only for the new node while another member is Evacuated', () => {
     const health = lxd
-      .addMember({ request: requestFor(lxd), subnets, image: 'tag', ...presentOf(three), node: 'node-4' })
+      .addMember({
+        request: buildLxdRequest(lxd),
+        subnets,
+        image: 'tag',
+        ...buildLxdLabState(healthyLxdRolesByNode),
+        node: 'node-4',
+      })
       .find(({ id }) => id === 'health');
     const unmet = (statuses: Readonly<Record<string, string>>) => {
-      const { view } = presentOf({ ...three, 'node-4': 'standby' });
+      const { view } = buildLxdLabState({ ...healthyLxdRolesByNode, 'node-4': 'standby' });
       if (health?.kind !== 'wait' || view === null) throw new Error('waits for nothing');
       const members = view.members.map((member) => ({ ...member, status: statuses[member.name] ?? member.status }));
       return health.unmet({ ...view, members });
@@ -90,7 +112,7 @@ describe('adding and removing members', () => {
   });
 
   it('repeats the creation of a token if all members were Offline for a moment', () => {
-    const step = deploy(lxd, requestFor(lxd)).find(({ id }) => id === 'add:node-2');
+    const step = planLxdDeploy(lxd, buildLxdRequest(lxd)).find(({ id }) => id === 'add:node-2');
     const [add] = step?.kind === 'commands' ? step.chains.flat() : [];
     const more = (output: string) =>
       step?.kind === 'commands' && add !== undefined ? step.again?.(add, output, false) : undefined;
@@ -101,20 +123,22 @@ describe('adding and removing members', () => {
   });
 
   it('resets a node with an unfinished join first', () => {
-    const present = presentOf({ ...three, 'node-4': 'none' });
-    expect(ids(lxd.addMember({ request: requestFor(lxd), subnets, image: 'tag', ...present, node: 'node-4' }))).toEqual(
-      [...['nodes:node-4', 'empty:node-4', 'online', 'add:node-4', 'join:node-4', 'health', 'config:node-4']],
-    );
+    const present = buildLxdLabState({ ...healthyLxdRolesByNode, 'node-4': 'none' });
+    expect(
+      listPlanStepIds(
+        lxd.addMember({ request: buildLxdRequest(lxd), subnets, image: 'tag', ...present, node: 'node-4' }),
+      ),
+    ).toEqual([...['nodes:node-4', 'empty:node-4', 'online', 'add:node-4', 'join:node-4', 'health', 'config:node-4']]);
   });
 
   it('also resets a listed member that hangs, but not one that responds', () => {
     const add = (silent: readonly string[]) =>
-      ids(
+      listPlanStepIds(
         lxd.addMember({
-          request: requestFor(lxd),
+          request: buildLxdRequest(lxd),
           subnets,
           image: 'tag',
-          ...presentOf({ ...three, 'node-4': 'standby' }, silent),
+          ...buildLxdLabState({ ...healthyLxdRolesByNode, 'node-4': 'standby' }, silent),
           node: 'node-4',
         }),
       );
@@ -130,25 +154,31 @@ describe('adding and removing members', () => {
     expect(add([])).toEqual(['nodes:node-4', 'ready:node-4', 'health', 'config:node-4']);
   });
 
-  const remove = (present: LabNow, name: string, force: boolean) =>
-    typed(lxd.removeMember({ request: requestFor(lxd), subnets, ...present, node: name, force, image: '' }));
+  const remove = (present: CurrentLabState, name: string, force: boolean) =>
+    listLxdPlanCommands(
+      lxd.removeMember({ request: buildLxdRequest(lxd), subnets, ...present, node: name, force, image: '' }),
+    );
 
   it('removes a member with the documented command, by force if it is dead, and runs it on another member', () => {
-    expect(remove(presentOf(three), 'node-1', false)).toEqual(['node-2: lxc cluster remove node-1']);
-    expect(remove(presentOf(three), 'node-3', true)).toEqual(['node-1: lxc cluster remove node-3 --force --yes']);
-    expect(remove(presentOf(three, ['node-3']), 'node-3', false)).toEqual([
+    expect(remove(buildLxdLabState(healthyLxdRolesByNode), 'node-1', false)).toEqual([
+      'node-2: lxc cluster remove node-1',
+    ]);
+    expect(remove(buildLxdLabState(healthyLxdRolesByNode), 'node-3', true)).toEqual([
+      'node-1: lxc cluster remove node-3 --force --yes',
+    ]);
+    expect(remove(buildLxdLabState(healthyLxdRolesByNode, ['node-3']), 'node-3', false)).toEqual([
       'node-1: lxc cluster remove node-3 --force --yes',
     ]);
   });
 
   it('deletes the row of an unfinished join', () => {
-    expect(remove(presentOf({ ...three, 'node-4': 'none' }), 'node-4', false)).toEqual([
+    expect(remove(buildLxdLabState({ ...healthyLxdRolesByNode, 'node-4': 'none' }), 'node-4', false)).toEqual([
       `node-1: lxd sql global 'DELETE FROM nodes WHERE name = '\\''node-4'\\'' AND state = 1'`,
     ]);
   });
 
   it('removes a member whose name differs from its node', () => {
-    const { found: there, view } = presentOf(three);
+    const { found: there, view } = buildLxdLabState(healthyLxdRolesByNode);
     if (view === null) throw new Error('presentOf gives a view');
     const members = view.members.map((member) => ({
       ...member,
@@ -158,7 +188,7 @@ describe('adding and removing members', () => {
     const byHand = { found: there, view: { ...view, members } };
     expect(remove(byHand, 'node-3', false)).toEqual(['node-1: lxc cluster remove host3']);
     const steps = lxd.removeMember({
-      request: requestFor(lxd),
+      request: buildLxdRequest(lxd),
       subnets,
       ...byHand,
       node: 'node-3',
@@ -168,19 +198,19 @@ describe('adding and removing members', () => {
     const wait = steps.find((step) => step.kind === 'wait');
     expect(wait?.unmet(byHand.view)).toBe('node-3 is still a member');
     const added = lxd.addMember({
-      request: requestFor(lxd, { form: false }),
+      request: buildLxdRequest(lxd, { form: false }),
       subnets,
       image: 'tag',
       ...byHand,
       node: 'node-4',
     });
-    expect(ids(added)).toEqual(joinOfNode4);
+    expect(listPlanStepIds(added)).toEqual(joinOfNode4);
     const online = added.find(({ id }) => id === 'online');
     expect(online?.kind === 'wait' && online.unmet(byHand.view)).toBeNull();
   });
 
   it('removes a leftover from Raft, too', () => {
-    const present = presentOf({ ...three, 'node-4': 'none' });
+    const present = buildLxdLabState({ ...healthyLxdRolesByNode, 'node-4': 'none' });
     const [database] = present.view?.databases ?? [];
     const replicas = database?.replicas.map((one) =>
       one.node === 'node-4' ? { ...one, role: 'leftover', address: '172.28.0.14:8443' } : one,
@@ -193,8 +223,8 @@ describe('adding and removing members', () => {
 
   describe('the last member with the older version, while all others wait for its upgrade', () => {
     /** Node-3 is stopped, or is running but serves no requests. */
-    function waiting(state: 'stopped' | 'running'): LabNow {
-      const { found: there, view } = presentOf(three, ['node-3']);
+    function waiting(state: 'stopped' | 'running'): CurrentLabState {
+      const { found: there, view } = buildLxdLabState(healthyLxdRolesByNode, ['node-3']);
       const [database] = view?.databases ?? [];
       const impaired = { cause: 'blocked', message: 'node-1 and node-2 wait for the upgrade of node-3' };
       const replicas = database?.replicas.map((one) => (one.node === 'node-3' ? one : { ...one, impaired }));
@@ -208,15 +238,22 @@ describe('adding and removing members', () => {
 
     it('is removed with a query that a waiting member runs when it starts', () => {
       const steps = lxd.removeMember({
-        request: requestFor(lxd),
+        request: buildLxdRequest(lxd),
         subnets,
         ...waiting('stopped'),
         node: 'node-3',
         force: true,
         image: '',
       });
-      expect(ids(steps)).toEqual(['stored', 'leave:node-3', 'ready', 'raft:node-3', 'remove:node-3', 'without:node-3']);
-      const lines = typed(steps);
+      expect(listPlanStepIds(steps)).toEqual([
+        'stored',
+        'leave:node-3',
+        'ready',
+        'raft:node-3',
+        'remove:node-3',
+        'without:node-3',
+      ]);
+      const lines = listLxdPlanCommands(steps);
       expect(lines[0]).toMatch(/^node-1: tee \/var\/lib\/lxd\/database\/patch\.global\.sql <</);
       expect(lines[0]).toContain("DELETE FROM nodes WHERE name = 'node-3';");
       expect(lines.slice(1)).toEqual([
@@ -234,7 +271,7 @@ describe('adding and removing members', () => {
   });
 
   it('does not remove a member while the database has not responded yet', () => {
-    const present = presentOf(three);
+    const present = buildLxdLabState(healthyLxdRolesByNode);
     const databases = present.view?.databases.map((one) => ({
       ...one,
       replicas: one.replicas.map((replica) => ({
@@ -249,7 +286,7 @@ describe('adding and removing members', () => {
   });
 
   it('does not remove the last voter', () => {
-    const two = presentOf({ 'node-1': 'leader', 'node-2': 'spare' });
+    const two = buildLxdLabState({ 'node-1': 'leader', 'node-2': 'spare' });
     expect(() => remove(two, 'node-1', false)).toThrow('would lose its quorum');
     expect(remove(two, 'node-2', false)).toEqual(['node-1: lxc cluster remove node-2']);
   });

@@ -1,56 +1,59 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { label } from '../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../core/steps/step.ts';
-import { refuseQuorumLoss, missingVoteRemoval } from '../../core/recipes/database-health.ts';
-import { nodesStep, placeOf, viewOf } from '../../core/recipes/lab-objects.ts';
-import type { Lab, LabNow } from '../../core/recipes/lab.ts';
+import { refuseQuorumLoss, checkVoterRemoved } from '../../core/recipes/database-health.ts';
+import { nodesStep, getNodeAddresses, requireView } from '../../core/recipes/lab-objects.ts';
+import type { LabContext, CurrentLabState } from '../../core/recipes/lab.ts';
 import { commandsStep } from '../../core/recipes/commands.ts';
 import { retryOnLeaderLoss } from './retry.ts';
-import { client, removePendingRow, removeServer, locked, removeMember } from './commands.ts';
-import { resetStep, joinSteps, membersOf, peerAmong, readyStep } from './deploy.ts';
-import type { Dialect } from './dialect.ts';
-import { explainer } from './explain.ts';
-import { templateForAdded } from './fill-preseed.ts';
-import { joinedStep, onlineStep } from './health.ts';
-import { byNode, memberOn, serving, withBlocked } from './members.ts';
+import { lxdClientCommand, removePendingRow, removeRaftServer, isDatabaseLocked, removeMember } from './commands.ts';
+import { resetUnjoinedStep, lxdJoinSteps, listLxdMemberNodes, choosePeerMember, daemonsReadyStep } from './deploy.ts';
+import type { LxdDialect } from './dialect.ts';
+import { createLxdErrorExplainer } from './explain.ts';
+import { getJoinTemplateForAddedNode } from './fill-preseed.ts';
+import { memberJoinedStep, memberOnlineStep } from './health.ts';
+import { withMembersNamedByNode, getMemberName, listNodesServingApi, withBlockedVoters } from './members.ts';
 import { lxdNode } from './nodes.ts';
-import { waitingMembers, removeLastOutdated } from './remove-last-outdated.ts';
-import { readSettings } from './settings.ts';
-import { keepStored } from './stored.ts';
-import type { Leaving } from '../../core/recipes/lab.ts';
-import { isPutOut } from '../../core/recipes/removal.ts';
+import { listNodesAwaitingUpgrade, planLastOutdatedRemoval } from './remove-last-outdated.ts';
+import { readLxdSettings } from './settings.ts';
+import { guardLocalData } from './local-data.ts';
+import type { RemovalRequest } from '../../core/recipes/lab.ts';
+import { needsForcedRemoval } from '../../core/recipes/removal.ts';
 import { memberConfigStep } from './member-config.ts';
 
 /**
  * Plans adding a node to an LXD or Incus lab: creates its container and joins it with a token. In a lab that does not
  * form a cluster, the node only starts.
  */
-export function addSteps(dialect: Dialect, lab: Lab & { readonly node: string }): readonly Step[] {
+export function planLxdMemberAddition(
+  dialect: LxdDialect,
+  lab: LabContext & { readonly node: string },
+): readonly Step[] {
   const { request, subnets, image, node } = lab;
-  const settings = readSettings(dialect, request);
-  const addresses = placeOf(node, subnets);
-  const members = membersOf(lab);
+  const settings = readLxdSettings(dialect, request);
+  const addresses = getNodeAddresses(node, subnets);
+  const members = listLxdMemberNodes(lab);
   const kind = { ...lxdNode(request, image), labels: { [label.added]: 'yes' } };
   const createNodeStep = nodesStep(request, [addresses], kind);
-  if (!settings.form && members.size === 0) return [createNodeStep, readyStep(dialect, [addresses])];
+  if (!settings.form && members.size === 0) return [createNodeStep, daemonsReadyStep(dialect, [addresses])];
   const peer = requirePeer(lab, members, node);
   const hasRunBefore = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
-  const join = templateForAdded(settings);
+  const join = getJoinTemplateForAddedNode(settings);
   // The row of a join that hung is not in the member list, so `cluster remove` does not find it and it is deleted
   // separately.
   const undo = [removeMember(dialect, peer, node, true), removePendingRow(dialect, peer, node)];
   // A node that is listed as a member but does not respond has hung during its join. It has no data yet and its
   // configuration may be incomplete, so it joins again.
-  const isMember = members.has(node) && serving(lab.view).includes(node);
+  const isMember = members.has(node) && listNodesServingApi(lab.view).includes(node);
   return [
     createNodeStep,
     // Reset a node that has run before, because a daemon that hangs in a join would never become ready.
-    hasRunBefore && !isMember ? resetStep(dialect, [addresses], peer) : readyStep(dialect, [addresses]),
-    ...(isMember ? [] : [onlineStep(dialect, peer)]),
-    ...(isMember ? [] : joinSteps(dialect, placeOf(peer, subnets), addresses, { ...settings, join }, undo)),
-    joinedStep(dialect, [...new Set([...members, node])].toSorted(), node),
+    hasRunBefore && !isMember ? resetUnjoinedStep(dialect, [addresses], peer) : daemonsReadyStep(dialect, [addresses]),
+    ...(isMember ? [] : [memberOnlineStep(dialect, peer)]),
+    ...(isMember ? [] : lxdJoinSteps(dialect, getNodeAddresses(peer, subnets), addresses, { ...settings, join }, undo)),
+    memberJoinedStep(dialect, [...new Set([...members, node])].toSorted(), node),
     memberConfigStep(dialect, peer, node),
   ];
 }
@@ -60,10 +63,10 @@ export function addSteps(dialect: Dialect, lab: Lab & { readonly node: string })
  * For a node that is not a member, only the remains of an unfinished join are removed from the cluster.
  * @throws LabError 'input/invalid' if the database would lose its quorum
  */
-export function removeSteps(dialect: Dialect, lab: Lab & Leaving): readonly Step[] {
+export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & RemovalRequest): readonly Step[] {
   const { request, subnets, node } = lab;
-  const force = isPutOut(lab);
-  const view = viewOf(lab);
+  const force = needsForcedRemoval(lab);
+  const view = requireView(lab);
   const removeContainerStep: Step = {
     kind: 'remove-nodes',
     id: `remove:${node}`,
@@ -78,41 +81,46 @@ export function removeSteps(dialect: Dialect, lab: Lab & Leaving): readonly Step
     // The members update their own lists of database servers with the next heartbeat, every ten seconds.
     timeout: 60_000,
     unmet: (currentView) => missingRemoval(currentView, node),
-    script: [client(dialect, peer, 'cluster', 'list')],
+    script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
   });
-  const waiting = waitingMembers(view, node);
+  const waiting = listNodesAwaitingUpgrade(view, node);
   const [firstWaiting] = waiting;
   if (firstWaiting !== undefined)
     return [
-      ...keepStored(dialect, lab, 'unknown'),
-      ...removeLastOutdated(dialect, view, { place: placeOf(node, subnets), waiting, force }),
+      ...guardLocalData(dialect, lab, 'unknown'),
+      ...planLastOutdatedRemoval(dialect, view, { place: getNodeAddresses(node, subnets), waiting, force }),
       removeContainerStep,
       waitForRemovalStep(firstWaiting),
     ];
-  const withVotes = { ...view, databases: view.databases.map(withBlocked) };
+  const withVotes = { ...view, databases: view.databases.map(withBlockedVoters) };
   // Without quorum, no daemon lists the members, so an empty list does not mean that there is no cluster.
-  if (view.members.length === 0 && withVotes.databases.some((one) => quorumOf(one).members.length > 1))
+  if (view.members.length === 0 && withVotes.databases.some((one) => getQuorum(one).members.length > 1))
     refuseQuorumLoss(withVotes, node, ['dqlite']);
-  const members = membersOf(lab);
-  if (!readSettings(dialect, request).form && members.size === 0)
-    return [...keepStored(dialect, lab, 'unknown'), removeContainerStep];
+  const members = listLxdMemberNodes(lab);
+  if (!readLxdSettings(dialect, request).form && members.size === 0)
+    return [...guardLocalData(dialect, lab, 'unknown'), removeContainerStep];
   const isMember = members.has(node);
   if (isMember || view.nodes.length <= 1) refuseQuorumLoss(withVotes, node, ['dqlite']);
   const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
   const peer = requirePeer(lab, members, node);
   const leaveCommands: readonly NodeCommand[] = isMember
-    ? [removeMember(dialect, peer, memberOn(view, node), force || !isRunning)]
+    ? [removeMember(dialect, peer, getMemberName(view, node), force || !isRunning)]
     : [
         removePendingRow(dialect, peer, node),
-        ...listLeftoverAddresses(view, node).map((one) => removeServer(dialect, peer, one)),
+        ...listLeftoverAddresses(view, node).map((one) => removeRaftServer(dialect, peer, one)),
       ];
   return [
-    ...keepStored(dialect, lab, isMember ? 'known' : 'unknown'),
+    ...guardLocalData(dialect, lab, isMember ? 'known' : 'unknown'),
     commandsStep(
       `leave:${node}`,
       isMember ? `Remove ${node} from the cluster` : `Remove the unfinished join of ${node}`,
       [leaveCommands],
-      { timeout: 90_000, again: retryOnLeaderLoss(dialect, peer), busy: locked, explain: explainer(dialect) },
+      {
+        timeout: 90_000,
+        again: retryOnLeaderLoss(dialect, peer),
+        busy: isDatabaseLocked,
+        explain: createLxdErrorExplainer(dialect),
+      },
     ),
     removeContainerStep,
     waitForRemovalStep(peer),
@@ -129,12 +137,12 @@ function listLeftoverAddresses({ databases }: LabView, node: string): readonly s
 }
 
 function missingRemoval(view: LabView, node: string): string | null {
-  if (byNode(view).members.some(({ name }) => name === node)) return `${node} is still a member`;
-  return missingVoteRemoval(view, node);
+  if (withMembersNamedByNode(view).members.some(({ name }) => name === node)) return `${node} is still a member`;
+  return checkVoterRemoved(view, node);
 }
 
-function requirePeer(lab: LabNow, members: ReadonlySet<string>, node: string): string {
-  const peer = peerAmong(lab, members, node);
+function requirePeer(lab: CurrentLabState, members: ReadonlySet<string>, node: string): string {
+  const peer = choosePeerMember(lab, members, node);
   if (peer === null) throw new LabError('node/not-running', 'No other member is running.');
   return peer;
 }

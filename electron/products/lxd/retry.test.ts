@@ -4,11 +4,17 @@ import type { Step } from '../../core/steps/step.ts';
 import type { Recipe } from '../../core/recipes/recipe.ts';
 import { incus } from './incus.ts';
 import { lxd } from './lxd.ts';
-import { deploy, presentOf, requestFor, subnets, three } from '../../../test/fakes/products/lxd-plans.ts';
+import {
+  planLxdDeploy,
+  buildLxdLabState,
+  buildLxdRequest,
+  subnets,
+  healthyLxdRolesByNode,
+} from '../../../test/fakes/products/lxd-plans.ts';
 
 describe('a command that hangs or fails temporarily', () => {
   const again = (recipe: Recipe, settings: Readonly<Record<string, Setting>>, id: string) => {
-    const step = deploy(recipe, requestFor(recipe, settings)).find((one) => one.id === id);
+    const step = planLxdDeploy(recipe, buildLxdRequest(recipe, settings)).find((one) => one.id === id);
     if (step?.kind !== 'commands') throw new Error(`No ${id}`);
     const hung = step.chains.flat().find(({ words }) => words.includes('--preseed'));
     const other = step.chains.flat().find(({ words }) => !words.includes('--preseed'));
@@ -51,16 +57,16 @@ describe('a command that hangs or fails temporarily', () => {
         : undefined;
     };
     const answers = 'node-1: until lxc query /1.0/cluster/members >/dev/null 2>&1; do sleep 0.5; done';
-    const steps = deploy(lxd, requestFor(lxd));
+    const steps = planLxdDeploy(lxd, buildLxdRequest(lxd));
     expect(more(steps, 'join:node-2')?.[0]).toBe(answers);
     expect(more(steps, 'join:node-2')).toHaveLength(10);
     // If the other member lost the token, the join gets a new one.
     expect(more(steps, 'join:node-2', 'Error: No matching cluster join operation found')).toHaveLength(10);
     expect(more(steps, 'add:node-2')).toEqual([answers]);
     const leaving = lxd.removeMember({
-      request: requestFor(lxd),
+      request: buildLxdRequest(lxd),
       subnets,
-      ...presentOf(three),
+      ...buildLxdLabState(healthyLxdRolesByNode),
       node: 'node-3',
       force: false,
       image: '',
@@ -89,14 +95,14 @@ describe('a command that hangs or fails temporarily', () => {
   });
 
   it('is explained', () => {
-    const steps = deploy(lxd, requestFor(lxd));
+    const steps = planLxdDeploy(lxd, buildLxdRequest(lxd));
     const messageOf = (id: string) => {
       const step = steps.find((one) => one.id === id);
       const hung =
         step?.kind === 'commands' ? step.chains.flat().find(({ words }) => words.includes('--preseed')) : null;
       return step?.kind === 'commands' && hung ? step.explain?.('', hung, true)?.message : null;
     };
-    expect(messageOf('bootstrap')).toBe('The bootstrap of node-1 hangs. LXD itself has no time limit for it.');
-    expect(messageOf('join:node-3')).toBe('The join of node-3 hangs. LXD itself has no time limit for it.');
+    expect(messageOf('bootstrap')).toBe('The bootstrap of node-1 hangs. LXD itself has no timeout for it.');
+    expect(messageOf('join:node-3')).toBe('The join of node-3 hangs. LXD itself has no timeout for it.');
   });
 });

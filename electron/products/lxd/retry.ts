@@ -1,12 +1,12 @@
 import type { NodeCommand, RetryGuard, StepOf } from '../../core/steps/step.ts';
 import { on } from '../../core/recipes/commands.ts';
-import { addMember, resetJoining, resetNode, setConfig } from './commands.ts';
-import type { Dialect } from './dialect.ts';
+import { addMember, resetAfterFailedJoin, resetNode, setConfig } from './commands.ts';
+import type { LxdDialect } from './dialect.ts';
 import { apiAddress, type LxdNode } from './nodes.ts';
-import { uses } from './preseed.ts';
-import { whyStillNeeded } from '../../core/recipes/guard/membership.ts';
+import { usesPlaceholder } from './preseed.ts';
+import { explainWhyNodeIsNeeded } from '../../core/recipes/guard/membership.ts';
 import { missingOnlineStatus } from './health.ts';
-import { serving } from './members.ts';
+import { listNodesServingApi } from './members.ts';
 
 /** Decides whether a failed command is retried. Returns the commands to run before the retry, or null for no retry. */
 type Retry = NonNullable<StepOf<'commands'>['again']>;
@@ -16,7 +16,7 @@ type Retry = NonNullable<StepOf<'commands'>['again']>;
  * hang forever in LXD 5.0.2: a connection to the database holds `Gateway.lock` until there is a response, without a
  * deadline (`DialFunc` in lxd/cluster/gateway.go).
  */
-export const joinTimeout = 45_000;
+export const joinTimeoutMs = 45_000;
 
 /**
  * The prefix of LXD's error when its connection to the database broke or there is no leader, e.g.
@@ -31,7 +31,7 @@ const lostTokenError = 'No matching cluster join operation found';
 
 /** Retries a bootstrap that hung, after resetting the node, which has no data yet. */
 export const retryBootstrap =
-  (dialect: Dialect, { node }: LxdNode): Retry =>
+  (dialect: LxdDialect, { node }: LxdNode): Retry =>
   (command, _output, timedOut) =>
     timedOut && isPreseed(command) ? resetNode(dialect, node) : null;
 
@@ -40,15 +40,15 @@ export const retryBootstrap =
  * the node, removes its traces from the cluster, and creates a new token, because each token works only once.
  */
 export const retryJoin =
-  (dialect: Dialect, peer: LxdNode, addresses: LxdNode, join: string): Retry =>
+  (dialect: LxdDialect, peer: LxdNode, addresses: LxdNode, join: string): Retry =>
   (command, output, timedOut) => {
     const canRetry = timedOut || output.includes(transactionError) || output.includes(lostTokenError);
     if (!isPreseed(command) || !canRetry) return null;
     const api = apiAddress(addresses);
     return [
       ...(timedOut ? [] : [waitForApi(dialect, peer.node)]),
-      ...resetJoining(dialect, peer.node, addresses),
-      ...(uses(join, 'TOKEN') ? [addMember(dialect, peer.node, addresses.node)] : []),
+      ...resetAfterFailedJoin(dialect, peer.node, addresses),
+      ...(usesPlaceholder(join, 'TOKEN') ? [addMember(dialect, peer.node, addresses.node)] : []),
       ...(api === null ? [] : [setConfig(dialect, addresses.node, 'core.https_address', `${api}:8443`)]),
     ];
   };
@@ -57,9 +57,9 @@ export const retryJoin =
  * Returns the guard that is checked before a join is retried. The daemon continues a join after its client has timed
  * out, so a slow join may be complete, or may have made the node a voter that the cluster needs.
  */
-export const joinGuard = (dialect: Dialect, node: string): RetryGuard => ({
-  hasSucceeded: (view) => serving(view).includes(node) && missingOnlineStatus(view, node) === null,
-  unmet: (view) => whyStillNeeded(view, node),
+export const joinRetryGuard = (dialect: LxdDialect, node: string): RetryGuard => ({
+  hasSucceeded: (view) => listNodesServingApi(view).includes(node) && missingOnlineStatus(view, node) === null,
+  unmet: (view) => explainWhyNodeIsNeeded(view, node),
   rollback: [on(node, 'sv', 'up', dialect.service)],
 });
 
@@ -69,7 +69,7 @@ export const joinGuard = (dialect: Dialect, node: string): RetryGuard => ({
  * new ones.
  */
 export const retryToken =
-  (dialect: Dialect, peer: string): Retry =>
+  (dialect: LxdDialect, peer: string): Retry =>
   (command, output, timedOut) =>
     output.includes('no online cluster members')
       ? [on(peer, 'sh', '-c', `until ${dialect.client} cluster list --format csv | grep ,ONLINE,; do sleep 0.5; done`)]
@@ -80,11 +80,11 @@ export const retryToken =
  * commands that are safe to repeat.
  */
 export const retryOnLeaderLoss =
-  (dialect: Dialect, peer: string): Retry =>
+  (dialect: LxdDialect, peer: string): Retry =>
   (_command, output) =>
     output.includes(transactionError) ? [waitForApi(dialect, peer)] : null;
 
-const waitForApi = ({ client }: Dialect, node: string): NodeCommand =>
+const waitForApi = ({ client }: LxdDialect, node: string): NodeCommand =>
   on(node, 'sh', '-c', `until ${client} query /1.0/cluster/members >/dev/null 2>&1; do sleep 0.5; done`);
 
 const isPreseed = ({ words }: NodeCommand) => words.includes('--preseed');

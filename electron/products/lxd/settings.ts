@@ -1,13 +1,13 @@
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import { isPreseed } from '../../lib/files/other-files.ts';
+import { isPreseed } from '../../lib/files/foreign-files.ts';
 import { tidyYaml } from '../../lib/files/tidy-yaml.ts';
 import { clusterDefaults } from './observe/cluster-config.ts';
-import { AllErrors } from '../../lib/all-errors.ts';
+import { ErrorCollector } from '../../lib/error-collector.ts';
 import { checkPreseed } from './check-preseed.ts';
-import type { Dialect } from './dialect.ts';
+import type { LxdDialect } from './dialect.ts';
 import { PreseedText, type PreseedKey } from './preseed-text.ts';
-import { bootstrapTemplate, joinTemplate, uses, type Join } from './preseed.ts';
+import { bootstrapTemplate, joinTemplate, usesPlaceholder, type JoinMethod } from './preseed.ts';
 
 /** The typed settings of an LXD or Incus lab. */
 export interface LxdSettings {
@@ -27,20 +27,20 @@ export interface LxdSettings {
 }
 
 /** Default of `cluster.offline_threshold` in seconds. */
-export const defaultThreshold = Number(clusterDefaults['cluster.offline_threshold']);
+export const defaultOfflineThresholdSeconds = Number(clusterDefaults['cluster.offline_threshold']);
 
 /**
  * Reads the settings from a lab request, without validating them again: labs from earlier versions of Quorate can have
  * preseeds that `checkLxdSettings` rejects.
  */
-export function readSettings(dialect: Dialect, request: LabRequest): LxdSettings {
+export function readLxdSettings(dialect: LxdDialect, request: LabRequest): LxdSettings {
   const { form, instances, separate, offlineThreshold } = request.settings;
-  const join: Join = request.settings['join'] === 'password' ? 'password' : 'token';
+  const join: JoinMethod = request.settings['join'] === 'password' ? 'password' : 'token';
   return {
     form: form !== false,
     instances: instances === true,
     separate: separate === true,
-    offlineThreshold: Number(offlineThreshold ?? defaultThreshold),
+    offlineThreshold: Number(offlineThreshold ?? defaultOfflineThresholdSeconds),
     bootstrap: findCustomPreseed(request, 'bootstrapPreseed') ?? bootstrapTemplate(dialect, join, separate === true),
     join: findCustomPreseed(request, 'joinPreseed') ?? joinTemplate(join),
   };
@@ -56,9 +56,9 @@ function findCustomPreseed({ settings }: LabRequest, key: PreseedKey): string | 
  * Validates the user's preseeds.
  * @throws LabError 'input/invalid' with all validation errors; those within a preseed have their line and column
  */
-export function checkSettings(dialect: Dialect, request: LabRequest): void {
-  const { separate, instances, bootstrap, join } = readSettings(dialect, request);
-  const errors = new AllErrors();
+export function checkLxdSettings(dialect: LxdDialect, request: LabRequest): void {
+  const { separate, instances, bootstrap, join } = readLxdSettings(dialect, request);
+  const errors = new ErrorCollector();
   for (const key of ['bootstrapPreseed', 'joinPreseed'] as const) {
     const text = findCustomPreseed(request, key);
     if (text !== null)
@@ -72,7 +72,7 @@ export function checkSettings(dialect: Dialect, request: LabRequest): void {
 function checkPassword(bootstrap: string, join: string): void {
   const joinPassword = /^\s*cluster_password:\s*["']?([^"'\s]+)/m.exec(join)?.[1];
   const trustPassword = /^\s*core\.trust_password:\s*["']?([^"'\s]+)/m.exec(bootstrap)?.[1];
-  if (joinPassword === undefined || uses(join, 'TOKEN') || joinPassword === trustPassword) return;
+  if (joinPassword === undefined || usesPlaceholder(join, 'TOKEN') || joinPassword === trustPassword) return;
   throw new LabError('input/invalid', 'The first node does not set the password with which the others join.', {
     field: 'settings.joinPreseed',
     fix: `Write \`core.trust_password: ${joinPassword}\` below \`config\` of the bootstrap preseed, or join with $TOKEN.`,
@@ -83,10 +83,13 @@ function checkPassword(bootstrap: string, join: string): void {
  * Returns the lab settings that use `text` as the bootstrap or the join preseed, depending on its content. Returns null
  * if the text is not a preseed, or is one for the other product.
  */
-export function settingsFrom(dialect: Dialect, text: string): LabRequest['settings'] | null {
+export function deriveSettingsFromPreseed(dialect: LxdDialect, text: string): LabRequest['settings'] | null {
   if (!isPreseed(new PreseedText(text, 'joinPreseed').yaml)) return null;
   if (/\bincus/i.test(text) !== (dialect.kind === 'incus')) return null;
   const isJoinPreseed = /^\s*(?:cluster_token|cluster_address|server_address):\s*["']?[^\s"'#]/m.test(text);
   if (!isJoinPreseed) return { bootstrapPreseed: text };
-  return { joinPreseed: text, ...(uses(text, 'PASSWORD') && dialect.hasPassword ? { join: 'password' } : {}) };
+  return {
+    joinPreseed: text,
+    ...(usesPlaceholder(text, 'PASSWORD') && dialect.hasPassword ? { join: 'password' } : {}),
+  };
 }

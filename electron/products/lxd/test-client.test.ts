@@ -3,7 +3,7 @@ import { createServer, type RequestListener } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { ClientNode } from '../../core/recipes/test-client.ts';
-import { apiClient } from './test-client.ts';
+import { createLxdTestClient } from './test-client.ts';
 
 /** A connection to a daemon that refuses every request. */
 const refusing = (status: number, error: string) =>
@@ -17,7 +17,7 @@ async function daemon(onRequest: RequestListener) {
   const from = { node: 'node-2', sockets: { stream, timeoutFactor: 1 } } as unknown as ClientNode;
   const none = () => {};
   const events = { serves: none, arrived: none, ended: none };
-  return apiClient(from, '/unix.socket').connect({ address: '', node: 'node-2' }, events);
+  return createLxdTestClient(from, '/unix.socket').connect({ address: '', node: 'node-2' }, events);
 }
 
 test('a series without its project has no mark and no writes', async () => {

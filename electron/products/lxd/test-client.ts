@@ -3,13 +3,13 @@ import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import {
-  bySeries,
-  clientTimeouts,
+  groupBySeries,
+  clientTimeoutsMs,
   type ClientNode,
-  type Connection,
+  type TestConnection,
   type TestClient,
 } from '../../core/recipes/test-client.ts';
-import { askDaemon, type Question } from './observe/ask-daemon.ts';
+import { requestDaemon, type DaemonRequest } from './observe/daemon-request.ts';
 
 /**
  * A series is a project whose name has this prefix. Each write is an empty profile in that project, named by its
@@ -24,7 +24,7 @@ const daemonTimeoutMs = 25_000;
 const housekeepingTimeoutMs = 10_000;
 
 /** Sends a request to the daemon. @param timeoutMs applies separately to the wait in the queue and to the response */
-type SendRequest = (request: Omit<Question, 'timeout'>, timeoutMs: number) => Promise<unknown>;
+type SendRequest = (request: Omit<DaemonRequest, 'timeoutMs'>, timeoutMs: number) => Promise<unknown>;
 
 /**
  * Creates the client that drills use to write to and read from an LXD or Incus cluster. It uses the REST API as `lxc`
@@ -34,16 +34,16 @@ type SendRequest = (request: Omit<Question, 'timeout'>, timeoutMs: number) => Pr
  * overlapping writes would overwrite each other.
  * @param socket the path of the daemon's unix socket
  */
-export function apiClient(from: ClientNode, socket: string): TestClient {
+export function createLxdTestClient(from: ClientNode, socket: string): TestClient {
   const { node, sockets, timeoutFactor = 1 } = from;
   const sendRequest = oneAtATime((request) =>
-    askDaemon(sockets, socket, { ...request, timeout: daemonTimeoutMs * timeoutFactor }),
+    requestDaemon(sockets, socket, { ...request, timeoutMs: daemonTimeoutMs * timeoutFactor }),
   );
   return {
     remotes: [{ address: `unix:${socket}`, node }],
     connect: (_remote, events) => {
       // The daemon responds to `/` without using its database.
-      askDaemon(sockets, socket, { path: '/', timeout: clientTimeouts.greeting }).then(
+      requestDaemon(sockets, socket, { path: '/', timeoutMs: clientTimeoutsMs.greeting }).then(
         () => events.serves('forwarder'),
         events.ended,
       );
@@ -75,8 +75,8 @@ function oneAtATime(send: (request: Parameters<SendRequest>[0]) => Promise<unkno
     });
 }
 
-function createConnection(sendRequest: SendRequest): Connection {
-  const { request: requestTimeoutMs } = clientTimeouts;
+function createConnection(sendRequest: SendRequest): TestConnection {
+  const { request: requestTimeoutMs } = clientTimeoutsMs;
   const profiles = (series: string, name = '') => `/1.0/profiles${name}?project=${encodeURIComponent(prefix + series)}`;
   const project = (series: string) => `/1.0/projects/${encodeURIComponent(prefix + series)}`;
   /** Sends a request, and returns undefined instead of failing if the response has this HTTP status. */
@@ -96,7 +96,8 @@ function createConnection(sendRequest: SendRequest): Connection {
    * Lists the writes through the projects, because listing the profiles themselves takes the daemon several queries per
    * profile.
    */
-  const list = async () => bySeries(parseRecords(await sendIgnoringStatus(404, { path: '/1.0/projects?recursion=1' })));
+  const list = async () =>
+    groupBySeries(parseRecords(await sendIgnoringStatus(404, { path: '/1.0/projects?recursion=1' })));
   return {
     mark: async (series) => {
       const body = { name: prefix + series, description: 'Writes of a drill', config: { 'features.profiles': 'true' } };

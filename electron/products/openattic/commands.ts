@@ -1,10 +1,10 @@
 import type { NodeCommand } from '../../core/steps/step.ts';
 import { on } from '../../core/recipes/commands.ts';
-import { settingsFolder } from '../postgres/commands.ts';
-import { hostNameOf } from './hosts.ts';
+import { postgresConfigFolder } from '../postgres/commands.ts';
+import { getOpenatticHostName } from './hosts.ts';
 
 /** The name of the PostgreSQL role and database that the openATTIC hosts use. */
-export const client = 'openattic';
+export const openatticDatabaseName = 'openattic';
 
 /** The file with a host's connection settings for the shared database. */
 export const databaseIni = '/etc/openattic/database.ini';
@@ -13,10 +13,10 @@ const passwordCapture = 'database-password';
 /**
  * Builds `oaconfig install`, which sets up a host: steps 1 and 4 of openATTIC's guide "Installing a multi-node system".
  */
-export const install = (node: string): NodeCommand => on(node, 'oaconfig', 'install');
+export const installOpenattic = (node: string): NodeCommand => on(node, 'oaconfig', 'install');
 
 /** Step 2 of the guide: captures the database password on the first host. */
-export const readPassword = (node: string): NodeCommand => ({
+export const readOpenatticPassword = (node: string): NodeCommand => ({
   ...on(node, 'sed', '-n', 's/^password *= *//p', databaseIni),
   capture: { name: passwordCapture, secret: true },
 });
@@ -35,12 +35,18 @@ export const writeDatabaseIni = (node: string, host: string): NodeCommand => ({
  * Builds the command that points a host to the database on the node `primary`. On the primary itself it uses localhost,
  * because `pg_hba.conf` may only list the other hosts.
  */
-export const useDatabaseOn = (node: string, primary: string): NodeCommand =>
-  on(node, 'sed', '-i', `s/^host .*/host     = ${node === primary ? 'localhost' : hostNameOf(primary)}/`, databaseIni);
+export const pointHostToDatabase = (node: string, primary: string): NodeCommand =>
+  on(
+    node,
+    'sed',
+    '-i',
+    `s/^host .*/host     = ${node === primary ? 'localhost' : getOpenatticHostName(primary)}/`,
+    databaseIni,
+  );
 
 /** Builds the commands that edit a PostgreSQL configuration file with `sed` and print the difference. */
 const editConfigFile = (node: string, file: string, expression: string): readonly NodeCommand[] => {
-  const path = `${settingsFolder}/${file}`;
+  const path = `${postgresConfigFolder}/${file}`;
   return [
     on(node, 'sed', '-i.before', expression, path),
     on(node, 'sh', '-c', `diff -U 1 ${path}.before ${path} || test $? -eq 1`),
@@ -48,7 +54,7 @@ const editConfigFile = (node: string, file: string, expression: string): readonl
 };
 
 /** Step 3 of the guide: makes PostgreSQL listen on the host's address. */
-export const listenOn = (node: string, address: string): readonly NodeCommand[] =>
+export const setListenAddress = (node: string, address: string): readonly NodeCommand[] =>
   editConfigFile(
     node,
     'postgresql.conf',

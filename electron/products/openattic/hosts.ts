@@ -1,6 +1,6 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeKind, NodeAddresses } from '../../core/recipes/lab-objects.ts';
-import { networks } from '../postgres/commands.ts';
+import { postgresNetworks } from '../postgres/commands.ts';
 
 /**
  * The number of host names that every node can resolve from the start, so that hosts which are added later need no
@@ -11,15 +11,16 @@ const resolvableHostCount = 9;
 const shortName = (number: number) => `openattic${String(number).padStart(2, '0')}`;
 
 /** Returns the host name of a node, e.g. `openattic02.yourdomain.com` for `node-2`, as in openATTIC's documentation. */
-export const hostNameOf = (node: string): string => `${shortName(Number(node.replace('node-', '')))}.yourdomain.com`;
+export const getOpenatticHostName = (node: string): string =>
+  `${shortName(Number(node.replace('node-', '')))}.yourdomain.com`;
 
 /** Describes the container of an openATTIC host. It can resolve the names of all other hosts, as it would with DNS. */
-export const nodeKind = (image: string): NodeKind => ({
+export const openatticNodeKind = (image: string): NodeKind => ({
   image,
-  networks,
+  networks: postgresNetworks,
   needs: ['become-users'],
   pids: 256,
-  names: (addresses) => ({ hostname: hostNameOf(addresses.node), hosts: otherHosts(addresses) }),
+  names: (addresses) => ({ hostname: getOpenatticHostName(addresses.node), hosts: otherHosts(addresses) }),
 });
 
 /** Returns the addresses of the other hosts by their names. */
@@ -28,8 +29,9 @@ function otherHosts({ number, address }: NodeAddresses): Readonly<Record<string,
   const others = Array.from({ length: resolvableHostCount }, (_, index) => index + 1).filter(
     (other) => other !== number,
   );
-  return Object.fromEntries(others.map((other) => [hostNameOf(`node-${other}`), `${subnet}${10 + other}`]));
+  return Object.fromEntries(others.map((other) => [getOpenatticHostName(`node-${other}`), `${subnet}${10 + other}`]));
 }
 
 /** Returns the nodes that are registered as hosts in the shared database. */
-export const registered = (view: LabView | null): readonly string[] => (view?.members ?? []).map(({ name }) => name);
+export const listRegisteredHosts = (view: LabView | null): readonly string[] =>
+  (view?.members ?? []).map(({ name }) => name);

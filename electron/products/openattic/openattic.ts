@@ -1,31 +1,36 @@
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { observeWith } from '../../core/observers/life-cycle.ts';
 import { watchOpenattic } from './observe/observe-openattic.ts';
-import { untilEnded } from '../../core/recipes/commands.ts';
-import { canaryOf } from '../postgres/canary.ts';
-import { postgresCopies } from '../postgres/copies/copies.ts';
-import { networks } from '../postgres/commands.ts';
-import { forms } from '../postgres/deploy.ts';
+import { waitForExitCommand } from '../../core/recipes/commands.ts';
+import { createPostgresClientSpec } from '../postgres/canary.ts';
+import { postgresReplicaComparer } from '../postgres/replicas/replica-comparer.ts';
+import { postgresNetworks } from '../postgres/commands.ts';
+import { shouldSetUpServers } from '../postgres/deploy.ts';
 import { replayAction, startServerAction } from '../postgres/actions/servers.ts';
-import { sqlClient } from '../postgres/test-client.ts';
+import { createPostgresTestClient } from '../postgres/test-client.ts';
 import { defineRecipe } from '../../core/recipes/define-recipe.ts';
-import { needing } from '../../core/recipes/recipe.ts';
-import { client, useDatabaseOn } from './commands.ts';
-import { deploySteps } from './deploy.ts';
+import { requiringDatabase } from '../../core/recipes/recipe.ts';
+import { openatticDatabaseName, pointHostToDatabase } from './commands.ts';
+import { planOpenatticDeployment } from './deploy.ts';
 import { createMirrorAction, deleteMirrorAction } from './actions/mirrors.ts';
-import { createPoolAction, createVolumeAction, deleteAction } from './actions/objects.ts';
-import { addStandbyAction, pointAction, promoteAndPointAction, rejoinAndPointAction } from './actions/replication.ts';
-import { addSteps, removeSteps } from './resize.ts';
+import { createPoolAction, createVolumeAction, deleteStorageObjectAction } from './actions/objects.ts';
+import {
+  addStandbyAction,
+  usePrimaryAction,
+  promoteAndPointAction,
+  rejoinAndPointAction,
+} from './actions/replication.ts';
+import { planOpenatticHostAddition, planOpenatticHostRemoval } from './resize.ts';
 import type { LogFile } from '../../core/recipes/log-file.ts';
-import { startsActive } from '../postgres/server-state.ts';
-import { serverLog } from '../postgres/logs.ts';
-import { streaming } from '../postgres/traits.ts';
+import { listDatabasesStartingAsPrimary } from '../postgres/server-state.ts';
+import { postgresServerLog } from '../postgres/logs.ts';
+import { streamingReplication } from '../postgres/traits.ts';
 import { openatticWarnings } from './warning-codes.ts';
 import { psql } from '../postgres/psql.ts';
-import { troubles } from './troubles.ts';
+import { openatticTroubles } from './troubles.ts';
 import { postgresDisk } from '../postgres/disk.ts';
 
-const database = { id: 'postgres', title: 'Shared database', short: 'Database', ...streaming } as const;
+const database = { id: 'postgres', title: 'Shared database', short: 'Database', ...streamingReplication } as const;
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'openattic',
@@ -79,39 +84,41 @@ export const openattic = defineRecipe({
   info,
   image: 'openattic',
   sql: psql,
-  logs: [serverLog, agentLog],
+  logs: [postgresServerLog, agentLog],
   ports: () => [
     { transport: 'TCP', port: 5432, name: 'PostgreSQL' },
     { transport: 'TCP', port: 8080, name: 'Agent API' },
   ],
-  networks: () => networks,
-  deploy: deploySteps,
-  formsCluster: forms,
-  startsActive,
-  addMember: addSteps,
-  removeMember: removeSteps,
-  waitUntilIdle: untilEnded('oaconfig', 90),
+  networks: () => postgresNetworks,
+  deploy: planOpenatticDeployment,
+  formsCluster: shouldSetUpServers,
+  startsActive: listDatabasesStartingAsPrimary,
+  addMember: planOpenatticHostAddition,
+  removeMember: planOpenatticHostRemoval,
+  waitUntilIdle: waitForExitCommand('oaconfig', 90),
   actions: [
-    ...needing('postgres', [
+    ...requiringDatabase('postgres', [
       createPoolAction,
       createVolumeAction,
-      deleteAction,
+      deleteStorageObjectAction,
       createMirrorAction,
       deleteMirrorAction,
     ]),
     addStandbyAction,
     promoteAndPointAction,
     rejoinAndPointAction,
-    pointAction,
+    usePrimaryAction,
     replayAction,
     startServerAction,
   ],
-  troubles,
-  copies: () => postgresCopies,
+  troubles: openatticTroubles,
+  copies: () => postgresReplicaComparer,
   canary: {
-    ...canaryOf(client, (_drill, nodes, primary) => nodes.map((node) => useDatabaseOn(node, primary))),
+    ...createPostgresClientSpec(openatticDatabaseName, (_drill, nodes, primary) =>
+      nodes.map((node) => pointHostToDatabase(node, primary)),
+    ),
     // The test client connects to 127.0.0.1, because pg_hba.conf only lists the other hosts.
-    client: (from) => sqlClient(from, client, '127.0.0.1'),
+    client: (from) => createPostgresTestClient(from, openatticDatabaseName, '127.0.0.1'),
   },
   disk: postgresDisk,
   observe: observeWith((lab) => watchOpenattic(lab, database)),

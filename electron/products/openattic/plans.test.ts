@@ -1,30 +1,43 @@
 import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { readReplicas, type ServerFacts } from '../postgres/observe/database-view.ts';
-import { place, primary, server } from '../../../test/fakes/products/postgres-servers.ts';
+import { buildPostgresReplicas, type PostgresServerFacts } from '../postgres/observe/database-view.ts';
+import {
+  postgresAddressBook,
+  postgresPrimaryFacts,
+  postgresServerFacts,
+} from '../../../test/fakes/products/postgres-servers.ts';
 import type { Step } from '../../core/steps/step.ts';
-import { found, labOf, node, typed } from '../../../test/fakes/products/plans.ts';
+import {
+  sampleListing,
+  buildSamplePlanInput,
+  sampleFoundNode,
+  listPlannedNodeCommands,
+} from '../../../test/fakes/products/plans.ts';
 import { openattic } from './openattic.ts';
-import { streaming } from '../postgres/traits.ts';
+import { streamingReplication } from '../postgres/traits.ts';
 
-const empty = (name: string) => server(name, {}, { answers: false, absence: 'none', report: null });
+const empty = (name: string) => postgresServerFacts(name, {}, { answers: false, absence: 'none', report: null });
 
 /** A lab with these servers, whose hosts `members` are registered. */
-function lab(members: readonly string[], ...all: readonly ServerFacts[]) {
-  const database = { id: 'postgres', ...streaming, replicas: readReplicas(all, place) };
+function lab(members: readonly string[], ...all: readonly PostgresServerFacts[]) {
+  const database = {
+    id: 'postgres',
+    ...streamingReplication,
+    replicas: buildPostgresReplicas(all, postgresAddressBook),
+  };
   const view = { name: 'a', databases: [database], members: members.map((name) => ({ name })) };
-  const nodes = all.map((one) => node(one.node.name, one.node.state));
-  return labOf('openattic', { found: found(...nodes), view: view as unknown as LabView });
+  const nodes = all.map((one) => sampleFoundNode(one.node.name, one.node.state));
+  return buildSamplePlanInput('openattic', { found: sampleListing(...nodes), view: view as unknown as LabView });
 }
 
 const ids = (steps: readonly Step[]) => steps.map(({ id }) => id).slice(3);
 
 describe('a deploy', () => {
   it('does the four steps of the documentation, for two hosts with full names', () => {
-    const fresh = labOf('openattic', { found: found(), view: null });
+    const fresh = buildSamplePlanInput('openattic', { found: sampleListing(), view: null });
     const steps = openattic.deploy({ ...fresh, request: { ...fresh.request, nodes: 2 } });
     expect(ids(steps)).toEqual(['first', 'password', 'remote', 'database', 'others', 'health']);
-    const lines = typed(steps);
+    const lines = listPlannedNodeCommands(steps);
     expect(lines[0]).toBe('node-1: oaconfig install');
     expect(lines.at(-1)).toBe('node-2: oaconfig install');
     expect(lines.join('\n')).toContain('host    openattic       openattic       172.28.0.12/32          md5');
@@ -35,22 +48,24 @@ describe('a deploy', () => {
   });
 
   it('only sets up the hosts that are missing', () => {
-    expect(ids(openattic.deploy(lab(['node-1', 'node-2'], primary('node-1', []), empty('node-2'))))).toEqual([
-      'health',
-    ]);
-    expect(typed(openattic.deploy(lab(['node-1'], primary('node-1', []), empty('node-2'))))).not.toContain(
-      'node-1: oaconfig install',
-    );
+    expect(
+      ids(openattic.deploy(lab(['node-1', 'node-2'], postgresPrimaryFacts('node-1', []), empty('node-2')))),
+    ).toEqual(['health']);
+    expect(
+      listPlannedNodeCommands(openattic.deploy(lab(['node-1'], postgresPrimaryFacts('node-1', []), empty('node-2')))),
+    ).not.toContain('node-1: oaconfig install');
   });
 
   it('only starts the nodes if the user sets them up', () => {
-    expect(ids(openattic.deploy(labOf('openattic', { found: found(), view: null }, { form: false })))).toEqual([]);
+    expect(
+      ids(openattic.deploy(buildSamplePlanInput('openattic', { found: sampleListing(), view: null }, { form: false }))),
+    ).toEqual([]);
   });
 });
 
 it('removes a host from the shared list, but never the one with the only database', () => {
-  const both = lab(['node-1', 'node-2'], primary('node-1', []), empty('node-2'));
-  expect(typed(openattic.removeMember({ ...both, node: 'node-2', force: false }))).toEqual([
+  const both = lab(['node-1', 'node-2'], postgresPrimaryFacts('node-1', []), empty('node-2'));
+  expect(listPlannedNodeCommands(openattic.removeMember({ ...both, node: 'node-2', force: false }))).toEqual([
     'node-1: oaconfig hosts delete openattic02.yourdomain.com',
   ]);
   expect(() => openattic.removeMember({ ...both, node: 'node-1', force: true })).toThrow('node-1 is the primary.');
@@ -58,14 +73,14 @@ it('removes a host from the shared list, but never the one with the only databas
 
 it('refuses names that are no names before anything runs', () => {
   const action = openattic.actions.find(({ info }) => info.id === 'create-volume') ?? expect.fail('no action');
-  const both = lab(['node-1', 'node-2'], primary('node-1', []), empty('node-2'));
+  const both = lab(['node-1', 'node-2'], postgresPrimaryFacts('node-1', []), empty('node-2'));
   const plan = (name: string) => () => action.plan({ ...both, node: 'node-1', settings: { name, megs: 1, pool: 'p' } });
   expect(plan('--help')).toThrow('is not a valid name');
   expect(plan('data')()).toHaveLength(1);
 });
 
 it('removes a host with volumes only by force', () => {
-  const both = lab(['node-1', 'node-2'], primary('node-1', []), empty('node-2'));
+  const both = lab(['node-1', 'node-2'], postgresPrimaryFacts('node-1', []), empty('node-2'));
   const entities = [{ kind: 'volume', name: 'data', on: [{ node: 'node-2' }] }];
   const view = { ...both.view, entities: { entities } } as unknown as LabView;
   const remove = (force: boolean) => () => openattic.removeMember({ ...both, view, node: 'node-2', force });

@@ -1,7 +1,7 @@
 import { nodeTroubles } from '../../core/recipes/troubles/common.ts';
 import type { RecipeTroubles, Trouble } from '../../core/recipes/troubles/trouble.ts';
-import { primaryTroubles, psqlClient } from '../postgres/troubles/troubles.ts';
-import { client, databaseIni } from './commands.ts';
+import { postgresPrimaryTroubles, psqlClient } from '../postgres/troubles/troubles.ts';
+import { openatticDatabaseName, databaseIni } from './commands.ts';
 
 const readIniValue = (key: string) => `$(sed -n 's/^${key} *= *//p' ${databaseIni})`;
 
@@ -24,11 +24,11 @@ const onHost = (name: string, title: string, run: string, repairScript?: string)
  * The troubles of the openATTIC recipe: the faults that `quorate recipe test` injects, each with the warning that
  * Quorate must show.
  */
-export const troubles: RecipeTroubles = {
-  client: { ...psqlClient(client, exportConnection), works: 'oaconfig hosts' },
+export const openatticTroubles: RecipeTroubles = {
+  client: { ...psqlClient(openatticDatabaseName, exportConnection), works: 'oaconfig hosts' },
   troubles: [
     ...nodeTroubles({ leader: 'database' }),
-    ...primaryTroubles(client),
+    ...postgresPrimaryTroubles(openatticDatabaseName),
     {
       ...onHost(
         'wrong-host',

@@ -1,10 +1,10 @@
 import * as v from 'valibot';
-import { listed } from '../../../shared/text/sentences.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
 import { on, procedureStep } from '../../core/recipes/commands.ts';
-import type { LabNow } from '../../core/recipes/lab.ts';
-import { parsed } from '../../lib/state/state-file.ts';
+import type { CurrentLabState } from '../../core/recipes/lab.ts';
+import { tryParseJson } from '../../lib/state/state-file.ts';
 import type { Operator, StepOf } from '../../core/steps/step.ts';
-import { auxiliaryRole } from '../../engines/labels.ts';
+import { getAuxiliaryRole } from '../../engines/labels.ts';
 
 /**
  * Keys of ovn-controller(8) that are never copied: those that joining sets, and those that name a node's own addresses,
@@ -21,16 +21,20 @@ const externalIdsSchema = v.object({
  * `ovn-remote-probe-interval`. These options are not replicated: each node has them in its local Open vSwitch database.
  * @param prefix the prefix of OVN's program names, e.g. `microovn.`
  */
-export function chassisOptionsStep({ found }: Pick<LabNow, 'found'>, node: string, prefix = ''): StepOf<'procedure'> {
+export function chassisOptionsStep(
+  { found }: Pick<CurrentLabState, 'found'>,
+  node: string,
+  prefix = '',
+): StepOf<'procedure'> {
   const vsctl = (name: string, ...args: readonly string[]) => on(name, `${prefix}ovs-vsctl`, '--timeout=20', ...args);
   const peers = found.nodes.filter(
-    (one) => one.state === 'running' && one.node !== node && auxiliaryRole(one.labels) === null,
+    (one) => one.state === 'running' && one.node !== node && getAuxiliaryRole(one.labels) === null,
   );
   const readOptions = async (operator: Operator, peer: string) => {
     const { stdout } = await operator.attempt(
       vsctl(peer, '--format=json', '--columns=external_ids', 'list', 'open_vswitch'),
     );
-    const read = v.safeParse(externalIdsSchema, parsed(stdout));
+    const read = v.safeParse(externalIdsSchema, tryParseJson(stdout));
     return new Map(read.success ? read.output.data[0][0][1] : []);
   };
   return procedureStep(`options:${node}`, `Give ${node} the options of the other chassis`, async (operator) => {
@@ -51,6 +55,6 @@ export function chassisOptionsStep({ found }: Pick<LabNow, 'found'>, node: strin
         ...shared.map(([key, value]) => `external-ids:${key}=${JSON.stringify(value)}`),
       ),
     );
-    return `Copied ${listed(shared.map(([key]) => key))}.`;
+    return `Copied ${formatList(shared.map(([key]) => key))}.`;
   });
 }

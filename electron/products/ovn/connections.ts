@@ -1,5 +1,5 @@
-import type { Connection } from '../../../shared/model/recipe.ts';
-import type { Tls } from './client/test-client.ts';
+import type { ConnectionTemplate } from '../../../shared/model/recipe.ts';
+import type { TlsFiles } from './client/test-client.ts';
 
 const titles = { nb: 'OVN Northbound', sb: 'OVN Southbound' } as const;
 
@@ -7,7 +7,11 @@ const titles = { nb: 'OVN Northbound', sb: 'OVN Southbound' } as const;
  * Describes how to connect to a lab's database with `ovn-nbctl` or `ovn-sbctl` from the user's computer.
  * @param tls the paths of a client's key and certificates on `$node`; null for plain TCP
  */
-export function ovnConnection(database: 'nb' | 'sb', port: Connection['port'], tls: Tls | null): Connection {
+export function ovnConnection(
+  database: 'nb' | 'sb',
+  port: ConnectionTemplate['port'],
+  tls: TlsFiles | null,
+): ConnectionTemplate {
   const client = `ovn-${database}ctl --db`;
   const commands =
     tls === null
@@ -25,12 +29,12 @@ export function ovnConnection(database: 'nb' | 'sb', port: Connection['port'], t
  * Returns a plain TCP and a TLS connection to a database. Each applies only if the lab setting `setting` is `tcp` or
  * `ssl`, respectively.
  */
-export const byProtocol = (
+export const listConnectionsByProtocol = (
   database: 'nb' | 'sb',
-  port: Connection['port'],
+  port: ConnectionTemplate['port'],
   setting: string,
-  tls: Tls,
-): readonly Connection[] => [
+  tls: TlsFiles,
+): readonly ConnectionTemplate[] => [
   { ...ovnConnection(database, port, null), where: { setting, is: 'tcp' } },
   { ...ovnConnection(database, port, tls), where: { setting, is: 'ssl' } },
 ];

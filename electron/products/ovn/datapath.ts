@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import { hasMachines, type LabRequest, type Parameter } from '../../../shared/model/request.ts';
+import { usesVirtualMachines, type LabRequest, type Parameter } from '../../../shared/model/request.ts';
 
 /**
  * The lab setting that selects the datapath of Open vSwitch, i.e. whether packets are forwarded in userspace or in the
@@ -24,22 +24,22 @@ export type DatapathType = 'netdev' | 'system';
  * Returns the datapath type of a lab. Labs without the setting, which earlier versions created, use the userspace
  * datapath.
  */
-export const datapathOf = ({ settings }: Pick<LabRequest, 'settings'>): DatapathType =>
+export const getDatapathType = ({ settings }: Pick<LabRequest, 'settings'>): DatapathType =>
   settings['datapath'] === 'kernel' ? 'system' : 'netdev';
 
 /**
  * Returns the environment variables that tell a node's services to use the kernel datapath. Empty for the userspace
  * datapath.
  */
-export const datapathEnvironment = (request: Pick<LabRequest, 'settings'>): Readonly<Record<string, string>> =>
-  datapathOf(request) === 'system' ? { QUORATE_DATAPATH: 'system' } : {};
+export const getDatapathEnvironment = (request: Pick<LabRequest, 'settings'>): Readonly<Record<string, string>> =>
+  getDatapathType(request) === 'system' ? { QUORATE_DATAPATH: 'system' } : {};
 
 /**
  * Checks that a lab which requests the kernel datapath runs on virtual machines.
  * @throws LabError 'input/invalid' if the nodes are containers, which have no kernel of their own
  */
 export function checkDatapath(request: LabRequest): void {
-  if (datapathOf(request) === 'netdev' || hasMachines(request)) return;
+  if (getDatapathType(request) === 'netdev' || usesVirtualMachines(request)) return;
   throw new LabError(
     'input/invalid',
     "The kernel's datapath needs virtual machines: containers use the kernel of your machine.",

@@ -2,9 +2,9 @@ import type { Privilege } from '../../../shared/model/recipe.ts';
 import type { LabRequest, Parameter } from '../../../shared/model/request.ts';
 import type { OvnSources } from './observe/sources.ts';
 import type { NodeKind, NodeAddresses } from '../../core/recipes/lab-objects.ts';
-import type { Subnets } from '../../engines/subnets.ts';
-import type { Lab } from '../../core/recipes/lab.ts';
-import { datapathEnvironment } from './datapath.ts';
+import type { LabSubnets } from '../../engines/subnets.ts';
+import type { LabContext } from '../../core/recipes/lab.ts';
+import { getDatapathEnvironment } from './datapath.ts';
 import { ovsdbRaft } from './traits.ts';
 
 /** One sentence on what OVN does, shown for every OVN recipe. */
@@ -96,10 +96,10 @@ export const ovnNetworks = [
 ] as const;
 type OvnNetwork = (typeof ovnNetworks)[number]['role'];
 /** A lab with OVN's management and underlay networks. */
-export type OvnLab = Lab<OvnNetwork>;
-export type OvnSubnets = Subnets<OvnNetwork>;
+export type OvnLab = LabContext<OvnNetwork>;
+export type OvnSubnets = LabSubnets<OvnNetwork>;
 /** A node's name and number, and its addresses on the management and underlay networks. */
-export type OvnPlace = NodeAddresses<OvnNetwork>;
+export type OvnNodeAddresses = NodeAddresses<OvnNetwork>;
 
 /** Declares the container of an OVN node, with the fewest privileges that work. */
 export function ovnNode(
@@ -123,7 +123,7 @@ export function ovnNode(
     environment: ({ address }) => ({
       QUORATE_MGMT: address['mgmt'] ?? '',
       QUORATE_UNDERLAY: `${address['underlay']}/24`,
-      ...datapathEnvironment(request),
+      ...getDatapathEnvironment(request),
       ...environment,
     }),
   };

@@ -13,10 +13,10 @@ export const ovsFormat: LogFormat = {
 
 /** Declares log files in Open vSwitch's format that are in one folder. @param names the file names without `.log` */
 export const ovsLogs = (folder: string, names: readonly string[]): readonly LogFile[] =>
-  names.map((name) => ovsLogAt(`${folder}/${name}.log`));
+  names.map((name) => ovsLogFile(`${folder}/${name}.log`));
 
 /** Declares one log file in Open vSwitch's format. */
-export const ovsLogAt = (path: string): LogFile => ({ name: basename(path, '.log'), path, format: ovsFormat });
+export const ovsLogFile = (path: string): LogFile => ({ name: basename(path, '.log'), path, format: ovsFormat });
 
 /** The logs of OVN's database servers and of northd, at Debian's paths. */
 export const centralLogs = ovsLogs('/var/log/ovn', ['ovsdb-server-nb', 'ovsdb-server-sb', 'ovn-northd']);

@@ -1,9 +1,9 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../../core/steps/step.ts';
-import { commandsStep, on, together } from '../../core/recipes/commands.ts';
-import { installed, portOf, waitForPort } from './workloads/demo-ports.ts';
+import { commandsStep, on, runConcurrently } from '../../core/recipes/commands.ts';
+import { ovnInstalledCondition, getDemoPortName, waitForPort } from './workloads/demo-ports.ts';
 import { withQuickArp } from './workloads/quick-arp.ts';
-import type { OvnLab, OvnPlace } from './info.ts';
+import type { OvnLab, OvnNodeAddresses } from './info.ts';
 
 /** How long to wait for a packet. Delivery takes milliseconds, but a busy machine installs its flows late. */
 const packetTimeoutSeconds = 30;
@@ -23,7 +23,7 @@ const fullSizeArgs = ['-s', '1472'] as const;
  */
 export function packetSteps(
   lab: OvnLab,
-  nodes: readonly OvnPlace[],
+  nodes: readonly OvnNodeAddresses[],
   demo: boolean,
   health: StepOf<'wait'>,
 ): readonly Step[] {
@@ -44,29 +44,29 @@ const timeoutPattern = /100% packet loss|Alarm clock/;
  */
 export function healthAndPacketSteps(
   lab: OvnLab,
-  nodes: readonly OvnPlace[],
+  nodes: readonly OvnNodeAddresses[],
   demo: boolean,
   health: StepOf<'wait'>,
 ): readonly Step[] {
   const again = (_command: NodeCommand, output: string) => (timeoutPattern.test(output) ? health.script : null);
   const packets = packetSteps(lab, nodes, demo, health);
-  return together([health, ...packets.map((step) => (step.kind === 'commands' ? { ...step, again } : step))]);
+  return runConcurrently([health, ...packets.map((step) => (step.kind === 'commands' ? { ...step, again } : step))]);
 }
 
 /**
  * The last step of adding a node: waits until a packet has crossed a tunnel between it and any other chassis. The
  * equivalent script uses `peer`.
  */
-export function joinedPacketStep(labNode: OvnPlace, peer: OvnPlace): StepOf<'wait'> {
+export function joinedPacketStep(labNode: OvnNodeAddresses, peer: OvnNodeAddresses): StepOf<'wait'> {
   return probeStep(`Send a packet through a tunnel of ${labNode.node}`, [labNode], probeCommands(peer, labNode));
 }
 
-function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Step {
-  const port = portOf(from.node);
+function pingStep(lab: string, from: OvnNodeAddresses, others: readonly OvnNodeAddresses[]): Step {
+  const port = getDemoPortName(from.node);
   const timeoutSeconds = Math.max(packetTimeoutSeconds, others.length * 3);
   // Open vSwitch drops the first packet in each direction while it resolves the tunnel's other end, so ping repeats at
   // a short interval.
-  const ping = ({ number }: OvnPlace) =>
+  const ping = ({ number }: OvnNodeAddresses) =>
     on(
       from.node,
       'ping',
@@ -89,8 +89,8 @@ function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Ste
   return commandsStep('packet', 'Ping through the tunnels', [chain], {
     timeout: (2 * timeoutSeconds + 10) * 1000,
     explain: (_output, { node, words }) => {
-      if (words.at(-1) === installed)
-        return { message: `ovn-controller on ${node} did not install the flows of ${portOf(node)}.` };
+      if (words.at(-1) === ovnInstalledCondition)
+        return { message: `ovn-controller on ${node} did not install the flows of ${getDemoPortName(node)}.` };
       const to = others.find(({ number }) => words.at(-1) === `10.0.0.${number}`);
       if (to === undefined) return null;
       return {
@@ -105,7 +105,7 @@ function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Ste
  * A step that waits until the observer's probe packets cross a tunnel of each node. A ping is unsuitable in a lab that
  * has been in use: the user may have added ACLs or moved the workload ports, and a failure would roll back the run.
  */
-function probeStep(title: string, nodes: readonly OvnPlace[], script: readonly NodeCommand[]): StepOf<'wait'> {
+function probeStep(title: string, nodes: readonly OvnNodeAddresses[], script: readonly NodeCommand[]): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'packet',
@@ -135,8 +135,8 @@ function describeMissingPacket(view: LabView, node: string): string | null {
  * Returns the manual equivalent of the observer's probe: one end sends an empty frame into the tunnel, and the other
  * end waits until it has counted it.
  */
-function probeCommands(from: OvnPlace, to: OvnPlace): readonly NodeCommand[] {
-  const withPort = (labNode: OvnPlace, peer: OvnPlace, then: string) => {
+function probeCommands(from: OvnNodeAddresses, to: OvnNodeAddresses): readonly NodeCommand[] {
+  const withPort = (labNode: OvnNodeAddresses, peer: OvnNodeAddresses, then: string) => {
     const find = `ovs-vsctl --bare --columns=ofport find interface options:remote_ip=${peer.address.underlay} "ofport>0"`;
     const wait = `until port=$(${find} | grep .); do sleep 0.1; done`;
     return on(labNode.node, 'timeout', String(packetTimeoutSeconds), 'sh', '-ec', `${wait}; ${then}`);

@@ -1,4 +1,4 @@
-import { raftWords, type Ports, type Replication } from '../../../shared/model/database.ts';
+import { raftRoleNames, type DatabasePorts, type Replication } from '../../../shared/model/database.ts';
 
 /**
  * The replication protocol of a clustered OVSDB (ovsdb(7)). `electionSpread`, the random part of the election timeout
@@ -6,7 +6,7 @@ import { raftWords, type Ports, type Replication } from '../../../shared/model/d
  */
 export const ovsdbRaft: Replication = {
   protocol: 'ovsdb-raft',
-  traits: { decides: 'majority', label: 'ovsdb raft', words: raftWords, listsVoters: true, electionSpread: 1000 },
+  traits: { decides: 'majority', label: 'ovsdb raft', words: raftRoleNames, listsVoters: true, electionSpread: 1000 },
 };
 
 /** The replication protocol of an active OVSDB server and its backups (ovsdb(7)). */
@@ -24,7 +24,7 @@ export const ovsdbSync: Replication = {
  * The ports of an active-backup database. Peers and clients share one port, because a backup connects to its source as
  * a client.
  */
-export const syncPorts = (port: number): Ports => ({ peers: port, clients: port });
+export const syncPorts = (port: number): DatabasePorts => ({ peers: port, clients: port });
 
 /**
  * The membership protocol of a Pacemaker cluster. Corosync is not a database, but it is modelled as one because its
@@ -35,7 +35,7 @@ export const corosync: Replication = {
   traits: {
     decides: 'majority',
     label: 'corosync',
-    words: { ...raftWords, id: 'Node ID' },
+    words: { ...raftRoleNames, id: 'Node ID' },
     startsWithAllVoters: true,
     needsAllLinks: true,
     manager: 'Pacemaker',

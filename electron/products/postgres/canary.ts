@@ -1,24 +1,24 @@
-import { followers } from '../../../shared/verdict/activity.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { listFailoverReadyNodes } from '../../../shared/verdict/activity.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { NodeCommand } from '../../core/steps/step.ts';
-import type { ClientSpec, DrillRequest } from '../../core/recipes/recipe.ts';
-import { replicaOn } from '../../core/recipes/promote-by-hand.ts';
-import { digestOf } from './own-data.ts';
-import { sqlClient } from './test-client.ts';
+import type { CanarySpec, DrillRequest } from '../../core/recipes/recipe.ts';
+import { findReplica } from '../../core/recipes/manual-promotion.ts';
+import { computeDataDigest } from './user-data.ts';
+import { createPostgresTestClient } from './test-client.ts';
 import {
   anyStandby,
   asPostgres,
   awaitServer,
-  follow,
+  followPrimaryCommand,
   pidFile,
   promoteServer,
-  rewindTo,
-  sql,
+  rewindCommand,
+  psqlCommand,
   startServer,
   stopServer,
 } from './commands.ts';
 import { setSynchronous } from './actions/synchronous.ts';
-import { databaseOf, hostOf } from './server-state.ts';
+import { requirePostgresDatabase, getPostgresHost } from './server-state.ts';
 
 /**
  * Describes how drills and Keep writing work in a PostgreSQL lab: the test client, how to kill the server, and the
@@ -27,23 +27,23 @@ import { databaseOf, hostOf } from './server-state.ts';
  * @param client the name of the clients' role and database
  * @param repointClients returns the commands that tell other programs on these nodes where the new primary is
  */
-export const canaryOf = (
+export const createPostgresClientSpec = (
   client: string,
   repointClients: (drill: DrillRequest, nodes: readonly string[], primary: string) => readonly NodeCommand[] = () => [],
-): ClientSpec => ({
+): CanarySpec => ({
   database: 'postgres',
-  client: (from) => sqlClient(from, client),
+  client: (from) => createPostgresTestClient(from, client),
   killServer: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),
   startServer,
-  heir: choosePromotionCandidate,
-  settingsNow: (database) => ({
+  chooseCandidate: choosePromotionCandidate,
+  getObservedSettings: (database) => ({
     synchronous: isSynchronous(database) || database.replicas.some(({ sync }) => sync?.synchronous === true),
   }),
   byHand: {
     promote: 'promote',
     follow: (node) => ({ action: 'rejoin', node }),
     replaceCopies: [],
-    digest: digestOf,
+    digest: computeDataDigest,
     holdWrites,
   },
   promote: (drill) => {
@@ -55,7 +55,7 @@ export const canaryOf = (
       promoteServer(candidate),
       // Turn off synchronous replication, because no standby is left to confirm the new primary's commits.
       ...(wouldBlockCommits ? [setSynchronous(candidate, '')] : []),
-      ...otherStandbys.map((node) => follow(node, hostOf(drill, candidate))),
+      ...otherStandbys.map((node) => followPrimaryCommand(node, getPostgresHost(drill, candidate))),
       ...repointClients(drill, listReachableNodes(drill), candidate),
     ];
   },
@@ -67,7 +67,7 @@ export const canaryOf = (
     return [
       awaitServer(target),
       stopServer(target),
-      rewindTo(target, hostOf(drill, candidate)),
+      rewindCommand(target, getPostgresHost(drill, candidate)),
       startServer(target),
       ...synchronousResets.map(() => setSynchronous(candidate, anyStandby)),
       ...repointClients(drill, [target], candidate),
@@ -81,15 +81,15 @@ export const canaryOf = (
  */
 const holdWrites = (node: string) => ({
   hold: [
-    sql(node, 'ALTER SYSTEM SET default_transaction_read_only = on', 'SELECT pg_reload_conf()'),
+    psqlCommand(node, 'ALTER SYSTEM SET default_transaction_read_only = on', 'SELECT pg_reload_conf()'),
     // Terminate the existing sessions, whose open transactions could still commit. This runs in a new session, which
     // the server only starts after the reload.
-    sql(
+    psqlCommand(
       node,
       "SELECT count(pg_terminate_backend(pid, 5000)) FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()",
     ),
   ],
-  release: [sql(node, 'ALTER SYSTEM RESET default_transaction_read_only', 'SELECT pg_reload_conf()')],
+  release: [psqlCommand(node, 'ALTER SYSTEM RESET default_transaction_read_only', 'SELECT pg_reload_conf()')],
 });
 
 /** Returns the nodes other than the drill's target that are running and connected, so that commands reach them. */
@@ -100,15 +100,16 @@ const isSame = (a: NodeCommand, b: NodeCommand) => JSON.stringify(a) === JSON.st
 const isSynchronous = ({ commitsNeed }: { readonly commitsNeed?: readonly string[] }) => commitsNeed !== undefined;
 
 /** Returns the standbys that replicate, other than the drill's target. */
-const listStandbys = (drill: DrillRequest) => followers(databaseOf(drill)).filter((node) => node !== drill.target);
+const listStandbys = (drill: DrillRequest) =>
+  listFailoverReadyNodes(requirePostgresDatabase(drill)).filter((node) => node !== drill.target);
 
 /**
  * Chooses the standby to promote: the one with the least lag. Returns null if the drill's target was not the primary,
  * or if no standby replicates.
  */
 function choosePromotionCandidate(drill: DrillRequest): string | null {
-  const database = databaseOf(drill);
-  if (quorumOf(database).leader !== drill.target) return null;
-  const getLagBytes = (node: string) => replicaOn(database, node)?.sync?.lag?.bytes ?? Number.POSITIVE_INFINITY;
+  const database = requirePostgresDatabase(drill);
+  if (getQuorum(database).leader !== drill.target) return null;
+  const getLagBytes = (node: string) => findReplica(database, node)?.sync?.lag?.bytes ?? Number.POSITIVE_INFINITY;
   return listStandbys(drill).toSorted((a, b) => getLagBytes(a) - getLagBytes(b))[0] ?? null;
 }

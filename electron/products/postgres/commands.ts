@@ -1,21 +1,21 @@
-import type { NodeCommand, Word } from '../../core/steps/step.ts';
+import type { NodeCommand, CommandArgument } from '../../core/steps/step.ts';
 import { on } from '../../core/recipes/commands.ts';
 import type { NodeAddresses } from '../../core/recipes/lab-objects.ts';
-import { serverLog } from './logs.ts';
+import { postgresServerLog } from './logs.ts';
 
 /** The lab's only network, which clients and replication share. */
-export const networks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
+export const postgresNetworks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
 /** The name and address of a node in a PostgreSQL lab. */
-export type Server = NodeAddresses<'mgmt'>;
+export type PostgresNodeAddresses = NodeAddresses<'mgmt'>;
 
 /**
  * The directory with PostgreSQL's programs. This path and the following ones are Debian's, for the cluster `17/main`.
  */
-export const programs = '/usr/lib/postgresql/17/bin';
-export const settingsFolder = '/etc/postgresql/17/main';
-export const dataFolder = '/var/lib/postgresql/17/main';
-export const walFolder = `${dataFolder}/pg_wal`;
-const logFile = serverLog.path;
+export const postgresBinFolder = '/usr/lib/postgresql/17/bin';
+export const postgresConfigFolder = '/etc/postgresql/17/main';
+export const postgresDataFolder = '/var/lib/postgresql/17/main';
+export const walFolder = `${postgresDataFolder}/pg_wal`;
+const logFile = postgresServerLog.path;
 export const pidFile = '/var/run/postgresql/17-main.pid';
 
 /**
@@ -29,7 +29,7 @@ export const clientPasswordFile = '/root/.pgpass';
  * Builds a command that runs as the user postgres, who owns the data. Without CAP_DAC_OVERRIDE and CAP_KILL, root can
  * neither read the data nor stop the server.
  */
-export const asPostgres = (node: string, ...args: readonly Word[]): NodeCommand =>
+export const asPostgres = (node: string, ...args: readonly CommandArgument[]): NodeCommand =>
   on(node, 'runuser', '-u', 'postgres', '--', ...args);
 
 /**
@@ -37,7 +37,7 @@ export const asPostgres = (node: string, ...args: readonly Word[]): NodeCommand 
  * the same, but its start takes two seconds longer.
  */
 const pgCtl = (node: string, verb: string, ...options: readonly string[]) =>
-  asPostgres(node, `${programs}/pg_ctl`, verb, `--pgdata=${settingsFolder}`, ...options);
+  asPostgres(node, `${postgresBinFolder}/pg_ctl`, verb, `--pgdata=${postgresConfigFolder}`, ...options);
 
 export const startServer = (node: string) => pgCtl(node, 'start', `--log=${logFile}`);
 /** Builds a fast shutdown. A primary sends all its WAL to its standbys before it exits. */
@@ -60,22 +60,22 @@ export const promoteServer = (node: string) => pgCtl(node, 'promote');
  * Builds the `initdb` command. `pg_rewind` needs the checksums, and root reads the files through the group. Syncing is
  * skipped: it takes most of the time on a busy disk, and only a crash of the whole machine could lose unsynced files.
  */
-export const initialise = (node: string) =>
+export const initdbCommand = (node: string) =>
   asPostgres(
     node,
-    `${programs}/initdb`,
+    `${postgresBinFolder}/initdb`,
     '--data-checksums',
     '--allow-group-access',
     '--encoding=UTF8',
     '--no-sync',
-    dataFolder,
+    postgresDataFolder,
   );
 
 /**
  * Builds a `psql` command that runs SQL as the superuser.
  * @param statements the statements, each without its semicolon
  */
-export function sql(node: string, ...statements: readonly string[]): NodeCommand {
+export function psqlCommand(node: string, ...statements: readonly string[]): NodeCommand {
   return on(node, 'psql', ...statements.flatMap((statement) => ['-c', statement]));
 }
 
@@ -83,19 +83,19 @@ export function sql(node: string, ...statements: readonly string[]): NodeCommand
  * Builds a `psql` command that runs a query as the superuser and prints only its values: a line for each row, with `|`
  * between the columns.
  */
-export const query = (node: string, statement: string): NodeCommand => on(node, 'psql', '-XAtc', statement);
+export const psqlQueryCommand = (node: string, statement: string): NodeCommand => on(node, 'psql', '-XAtc', statement);
 
 /**
  * Returns the connection string with which a standby reaches its primary. The password comes from the standby's
  * password file.
  */
-export const connectionTo = (host: string) => `host=${host} port=5432 user=replicator`;
+export const buildPrimaryConninfo = (host: string) => `host=${host} port=5432 user=replicator`;
 
 /**
  * Builds the `pg_basebackup` command that copies the data of the primary at `host` into an empty directory, configured
  * as a standby.
  */
-export const copyFrom = (node: string, host: string, folder = dataFolder) =>
+export const baseBackupCommand = (node: string, host: string, folder = postgresDataFolder) =>
   asPostgres(
     node,
     ...['pg_basebackup', `--host=${host}`, '--username=replicator', `--pgdata=${folder}`],
@@ -106,16 +106,20 @@ export const copyFrom = (node: string, host: string, folder = dataFolder) =>
  * Builds the `pg_rewind` command, which discards what this node has written since its timeline diverged from that of
  * the primary at `host`, and configures it as a standby. The server must be stopped.
  */
-export const rewindTo = (node: string, host: string, ...options: readonly string[]) =>
+export const rewindCommand = (node: string, host: string, ...options: readonly string[]) =>
   asPostgres(
     node,
-    ...[`${programs}/pg_rewind`, `--target-pgdata=${dataFolder}`, `--config-file=${settingsFolder}/postgresql.conf`],
-    ...[`--source-server=${connectionTo(host)} dbname=postgres`, '--write-recovery-conf', ...options],
+    ...[
+      `${postgresBinFolder}/pg_rewind`,
+      `--target-pgdata=${postgresDataFolder}`,
+      `--config-file=${postgresConfigFolder}/postgresql.conf`,
+    ],
+    ...[`--source-server=${buildPrimaryConninfo(host)} dbname=postgres`, '--write-recovery-conf', ...options],
   );
 
 /** Builds the command that makes a running standby follow the primary at `host`. */
-export const follow = (node: string, host: string) =>
-  sql(node, `ALTER SYSTEM SET primary_conninfo = '${connectionTo(host)}'`, 'SELECT pg_reload_conf()');
+export const followPrimaryCommand = (node: string, host: string) =>
+  psqlCommand(node, `ALTER SYSTEM SET primary_conninfo = '${buildPrimaryConninfo(host)}'`, 'SELECT pg_reload_conf()');
 
 /** Builds the command that waits until the server of a starting node accepts sessions. */
 export const awaitServer = (node: string) => on(node, 'await-server');
@@ -133,19 +137,20 @@ const walKeepSize = '256MB';
  * Builds the command that makes a server retain the write-ahead log that `pg_rewind` needs. New standbys copy this
  * setting.
  */
-export const keepLogs = (node: string) => sql(node, `ALTER SYSTEM SET wal_keep_size = '${walKeepSize}'`);
+export const retainWalCommand = (node: string) =>
+  psqlCommand(node, `ALTER SYSTEM SET wal_keep_size = '${walKeepSize}'`);
 
 /**
  * Builds the command that writes the replication settings. Every node gets them, so that each can become the primary.
  */
-export function writeSettings(node: string, synchronous: boolean): NodeCommand {
+export function writeReplicationSettings(node: string, synchronous: boolean): NodeCommand {
   const lines = [
     "listen_addresses = '*'",
     `cluster_name = '${node}'`,
     `wal_keep_size = ${walKeepSize}`,
     ...(synchronous ? [`synchronous_standby_names = '${anyStandby}'`] : []),
   ];
-  return { ...on(node, 'tee', `${settingsFolder}/conf.d/replication.conf`), stdin: [lines.join('\n')] };
+  return { ...on(node, 'tee', `${postgresConfigFolder}/conf.d/replication.conf`), stdin: [lines.join('\n')] };
 }
 
 /**
@@ -159,39 +164,39 @@ export function allowClients(node: string, client: string): NodeCommand {
     // Clients may use all databases, because a loaded dump can create its own.
     `host all ${client} samenet scram-sha-256`,
   ];
-  return { ...on(node, 'tee', '-a', `${settingsFolder}/pg_hba.conf`), stdin: [rules.join('\n')] };
+  return { ...on(node, 'tee', '-a', `${postgresConfigFolder}/pg_hba.conf`), stdin: [rules.join('\n')] };
 }
 
 const secret = (name: string) => ({ capture: { name, secret: true } });
 
 /** Builds the command that generates a password and captures it as a secret, which is masked in all output. */
-export const newPassword = (node: string, name: string): NodeCommand => ({
+export const generatePassword = (node: string, name: string): NodeCommand => ({
   ...on(node, 'openssl', 'rand', '-hex', '16'),
   ...secret(name),
 });
 
 /** The names under which a plan captures the passwords of standbys and of clients. */
-export const passwords = { replicator: 'replicator-password', client: 'client-password' } as const;
+export const passwordCaptureNames = { replicator: 'replicator-password', client: 'client-password' } as const;
 
 /** Builds the commands that capture both passwords from the password files of a node. */
-export const knownPasswords = (node: string): readonly NodeCommand[] => [
-  { ...asPostgres(node, 'sed', 's/.*://', passwordFile), ...secret(passwords.replicator) },
+export const capturePasswords = (node: string): readonly NodeCommand[] => [
+  { ...asPostgres(node, 'sed', 's/.*://', passwordFile), ...secret(passwordCaptureNames.replicator) },
   captureClientPassword(node),
 ];
 const captureClientPassword = (node: string): NodeCommand => ({
   ...on(node, 'sed', 's/.*://', clientPasswordFile),
-  ...secret(passwords.client),
+  ...secret(passwordCaptureNames.client),
 });
 
 /** Builds the commands that store both captured passwords on a node, readable only by their users. */
 export const writePasswords = (node: string, client: string): readonly NodeCommand[] => [
   {
     ...asPostgres(node, 'sh', '-c', `umask 077; cat >${passwordFile}`),
-    stdin: ['*:*:*:replicator:', { captured: passwords.replicator }],
+    stdin: ['*:*:*:replicator:', { captured: passwordCaptureNames.replicator }],
   },
   {
     ...on(node, 'sh', '-c', `umask 077; cat >${clientPasswordFile}`),
-    stdin: [`*:*:*:${client}:`, { captured: passwords.client }],
+    stdin: [`*:*:*:${client}:`, { captured: passwordCaptureNames.client }],
   },
 ];
 
@@ -199,7 +204,7 @@ export const writePasswords = (node: string, client: string): readonly NodeComma
  * Builds the commands that generate the password files that a node lacks. Existing passwords are kept, because clients
  * and standbys use them.
  */
-export const completePasswords = (node: string, client: string): readonly NodeCommand[] => {
+export const ensurePasswordFiles = (node: string, client: string): readonly NodeCommand[] => {
   const createIfMissing = (file: string, role: string) =>
     `umask 077; test -s ${file} || echo "*:*:*:${role}:$(openssl rand -hex 16)" >${file}`;
   return [
@@ -221,7 +226,12 @@ const rewindFunctions = [
  * It commits locally, because with synchronous replication it would wait for a standby, which needs these roles first.
  */
 export function createRoles(node: string, client: string | null): NodeCommand {
-  const createIfMissing = (role: string, options: string, password: string, extraSql = ''): readonly Word[] => [
+  const createIfMissing = (
+    role: string,
+    options: string,
+    password: string,
+    extraSql = '',
+  ): readonly CommandArgument[] => [
     `SELECT to_regrole('${role}') IS NULL AS missing \\gset\n\\if :missing\n`,
     `CREATE ROLE ${role} ${options} PASSWORD '`,
     { captured: password },
@@ -232,8 +242,8 @@ export function createRoles(node: string, client: string | null): NodeCommand {
     ...on(node, 'psql', '--set=ON_ERROR_STOP=1', '--single-transaction'),
     stdin: [
       'SET LOCAL synchronous_commit = local;\n',
-      ...createIfMissing('replicator', 'LOGIN REPLICATION', passwords.replicator, grant),
-      ...(client === null ? [] : createIfMissing(client, 'LOGIN', passwords.client)),
+      ...createIfMissing('replicator', 'LOGIN REPLICATION', passwordCaptureNames.replicator, grant),
+      ...(client === null ? [] : createIfMissing(client, 'LOGIN', passwordCaptureNames.client)),
     ],
   };
 }
@@ -243,7 +253,7 @@ export const createDatabase = (node: string, client: string) =>
   on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'createdb', `--owner=${client}`, client);
 
 /** Like {@link createDatabase}, but does nothing if the database exists. */
-export const completeDatabase = (node: string, client: string): NodeCommand => ({
+export const ensureClientDatabase = (node: string, client: string): NodeCommand => ({
   ...on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'psql', '--set=ON_ERROR_STOP=1'),
   stdin: [
     `SELECT 'CREATE DATABASE ${client} OWNER ${client}' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '${client}') \\gexec`,

@@ -1,5 +1,5 @@
 import { dataFeatures } from '../../../shared/model/data.ts';
-import { programsIn } from '../../engines/nodes/data-workspace.ts';
+import { readResourcePrograms } from '../../engines/nodes/data-workspace.ts';
 import type { RecipeData } from '../../core/recipes/data/data.ts';
 import { scriptedData } from '../../core/recipes/data/scripted-data.ts';
 
@@ -13,7 +13,7 @@ export const postgresData = (database: string, clientDatabase: string): RecipeDa
   scriptedData({
     database,
     accepts: dataFeatures,
-    programs: () => programsIn('recipes', 'patroni', 'data'),
+    programs: () => readResourcePrograms('recipes', 'patroni', 'data'),
     save: `pg-data save ${clientDatabase} "$file"`,
     check: `pg-data check ${clientDatabase} "$@"`,
     prepare: `pg-data prepare ${clientDatabase}`,

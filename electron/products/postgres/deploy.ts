@@ -1,139 +1,149 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import { listed } from '../../../shared/text/sentences.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../core/steps/step.ts';
 import { commandsStep } from '../../core/recipes/commands.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../../core/recipes/lab-objects.ts';
-import type { Lab } from '../../core/recipes/lab.ts';
-import { replicaOn } from '../../core/recipes/promote-by-hand.ts';
+import { imageAndNetworkSteps, nodesStep, listNodesToDeploy, type NodeKind } from '../../core/recipes/lab-objects.ts';
+import type { LabContext } from '../../core/recipes/lab.ts';
+import { findReplica } from '../../core/recipes/manual-promotion.ts';
 import {
   allowClients,
-  completeDatabase,
-  completePasswords,
-  copyFrom,
+  ensureClientDatabase,
+  ensurePasswordFiles,
+  baseBackupCommand,
   createDatabase,
   createRoles,
-  initialise,
-  knownPasswords,
-  networks,
-  newPassword,
-  passwords,
+  initdbCommand,
+  capturePasswords,
+  postgresNetworks,
+  generatePassword,
+  passwordCaptureNames,
   startServer,
   writePasswords,
-  writeSettings,
+  writeReplicationSettings,
 } from './commands.ts';
-import { healthStep } from './health-step.ts';
-import { databaseOf, hostOf, namesOf, placeAt } from './server-state.ts';
+import { postgresHealthStep } from './health-step.ts';
+import {
+  requirePostgresDatabase,
+  getPostgresHost,
+  listServerObjectNames,
+  getPostgresNodeAddresses,
+} from './server-state.ts';
 import { adoptSettings, readSettingsStep } from './new-standby.ts';
 
 /** The name of the clients' role and of their database. */
-export const client = 'app';
+export const appRoleName = 'app';
 
 /** Describes the container of a PostgreSQL node, whose root must be able to become the user postgres. */
-export const nodeKind = (image: string): NodeKind => ({ image, networks, needs: ['become-users'], pids: 256 });
+export const postgresNodeKind = (image: string): NodeKind => ({
+  image,
+  networks: postgresNetworks,
+  needs: ['become-users'],
+  pids: 256,
+});
 
 /**
  * Plans the deployment of a PostgreSQL lab: creates the primary, and copies it to the standbys. The same plan finishes
  * an incomplete lab, and does not change nodes that have data.
  */
-export function deploySteps(lab: Lab): readonly Step[] {
+export function planPostgresDeployment(lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
-  const nodes = requestedNodes(request, lab.found);
+  const nodes = listNodesToDeploy(request, lab.found);
   const infrastructureSteps = [
-    ...imageAndNetworkSteps(request, subnets, 'postgres', nodeKind(image)),
+    ...imageAndNetworkSteps(request, subnets, 'postgres', postgresNodeKind(image)),
     nodesStep(
       request,
-      nodes.map((node) => placeAt(lab, node)),
-      nodeKind(image),
+      nodes.map((node) => getPostgresNodeAddresses(lab, node)),
+      postgresNodeKind(image),
       nodes[0],
     ),
   ];
-  if (!forms(request)) return infrastructureSteps;
+  if (!shouldSetUpServers(request)) return infrastructureSteps;
   const { primary, missing, stopped } = readDeploymentState(lab, nodes);
   const isNew = missing.includes(primary);
   const standbys = missing.filter((node) => node !== primary);
   return [
     ...infrastructureSteps,
-    ...steps(
+    ...withoutEmptySteps(
       commandsStep('primary', `Create the database on ${primary}`, isNew ? [primaryChain(lab, primary)] : [], {
         asNodesStart: true,
       }),
       commandsStep(
         'start',
-        `Start the ${stopped.length === 1 ? 'server' : 'servers'} on ${listed(stopped)}`,
+        `Start the ${stopped.length === 1 ? 'server' : 'servers'} on ${formatList(stopped)}`,
         stopped.map((node) => [startServer(node)]),
       ),
       commandsStep('roles', `Create what is missing on ${primary}`, isNew ? [] : [completePrimary(lab, primary)]),
-      ...(isNew || standbys.length === 0 ? [] : [passwordStep(primary), readSettingsStep(primary)]),
-      copyStep(lab, primary, standbys, { adoptsSettings: !isNew }),
+      ...(isNew || standbys.length === 0 ? [] : [capturePasswordsStep(primary), readSettingsStep(primary)]),
+      createStandbysStep(lab, primary, standbys, { adoptsSettings: !isNew }),
     ),
-    healthStep(nodes),
+    postgresHealthStep(nodes),
   ];
 }
 
 /** Whether Quorate sets up the servers. With the setting `form` off, it only starts the nodes. */
-export const forms = ({ settings }: LabRequest): boolean => settings['form'] !== false;
+export const shouldSetUpServers = ({ settings }: LabRequest): boolean => settings['form'] !== false;
 const isSynchronous = ({ settings }: LabRequest): boolean => settings['synchronous'] === true;
 
 /** Returns these steps without the command steps that have no commands. */
-export const steps = (...candidates: readonly Step[]): readonly Step[] =>
+export const withoutEmptySteps = (...candidates: readonly Step[]): readonly Step[] =>
   candidates.filter((step) => step.kind !== 'commands' || step.chains.length > 0);
 
 /** Returns the step that captures the lab's passwords on the primary, for a new standby. */
-export const passwordStep = (primary: string): Step =>
-  commandsStep('passwords', `Read the passwords on ${primary}`, [knownPasswords(primary)]);
+export const capturePasswordsStep = (primary: string): Step =>
+  commandsStep('passwords', `Read the passwords on ${primary}`, [capturePasswords(primary)]);
 
 /**
  * Returns the step that copies the primary's data to new standbys and starts them. Earlier steps must have captured the
  * passwords and, with `adoptsSettings`, the primary's configuration files.
  */
-export function copyStep(
-  lab: Lab,
+export function createStandbysStep(
+  lab: LabContext,
   primary: string,
   standbys: readonly string[],
-  { user = client, adoptsSettings = false },
+  { user = appRoleName, adoptsSettings = false },
 ): Step {
   return commandsStep(
     'copy',
-    `Copy the database to ${listed(standbys)}`,
+    `Copy the database to ${formatList(standbys)}`,
     standbys.map((node) => [
       ...configureNode(lab, node, user),
       ...(adoptsSettings ? adoptSettings(lab, primary, node) : []),
       ...writePasswords(node, user),
-      copyFrom(node, hostOf(lab, primary)),
+      baseBackupCommand(node, getPostgresHost(lab, primary)),
       startServer(node),
     ]),
     { timeout: 180_000 },
   );
 }
 
-const configureNode = ({ request }: Lab, node: string, user: string): readonly NodeCommand[] => [
-  writeSettings(node, isSynchronous(request)),
+const configureNode = ({ request }: LabContext, node: string, user: string): readonly NodeCommand[] => [
+  writeReplicationSettings(node, isSynchronous(request)),
   allowClients(node, user),
 ];
 
-const primaryChain = (lab: Lab, node: string): readonly NodeCommand[] => [
-  ...configureNode(lab, node, client),
-  initialise(node),
+const primaryChain = (lab: LabContext, node: string): readonly NodeCommand[] => [
+  ...configureNode(lab, node, appRoleName),
+  initdbCommand(node),
   startServer(node),
-  newPassword(node, passwords.replicator),
-  newPassword(node, passwords.client),
-  ...writePasswords(node, client),
-  createRoles(node, client),
-  createDatabase(node, client),
+  generatePassword(node, passwordCaptureNames.replicator),
+  generatePassword(node, passwordCaptureNames.client),
+  ...writePasswords(node, appRoleName),
+  createRoles(node, appRoleName),
+  createDatabase(node, appRoleName),
 ];
 
 /**
  * Returns the commands that create the roles and the database that a primary can lack after an interrupted deployment.
  * A stopped server lists neither roles nor databases, so the commands keep whatever exists.
  */
-function completePrimary({ view }: Lab, node: string): readonly NodeCommand[] {
-  const roles = [...completePasswords(node, client), ...knownPasswords(node), createRoles(node, client)];
+function completePrimary({ view }: LabContext, node: string): readonly NodeCommand[] {
+  const roles = [...ensurePasswordFiles(node, appRoleName), ...capturePasswords(node), createRoles(node, appRoleName)];
   return [
-    ...(namesOf(view, 'role').includes(client) ? [] : roles),
-    ...(namesOf(view, 'database').includes(client) ? [] : [completeDatabase(node, client)]),
+    ...(listServerObjectNames(view, 'role').includes(appRoleName) ? [] : roles),
+    ...(listServerObjectNames(view, 'database').includes(appRoleName) ? [] : [ensureClientDatabase(node, appRoleName)]),
   ];
 }
 
@@ -150,27 +160,27 @@ interface DeploymentState {
  * @throws LabError 'source/silent' if a server may be running but does not respond; 'input/invalid' if the user must
  *   first choose the primary
  */
-function readDeploymentState(lab: Lab, nodes: readonly string[]): DeploymentState {
+function readDeploymentState(lab: LabContext, nodes: readonly string[]): DeploymentState {
   const [first = ''] = nodes;
   const hasRun = (node: string) => lab.found.nodes.some((one) => one.node === node && one.state !== 'created');
   if (!nodes.some(hasRun)) return { primary: first, missing: nodes, stopped: [] };
-  const database = databaseOf(lab);
-  const missing = nodes.filter((node) => !hasRun(node) || replicaOn(database, node)?.kind === 'none');
+  const database = requirePostgresDatabase(lab);
+  const missing = nodes.filter((node) => !hasRun(node) || findReplica(database, node)?.kind === 'none');
   if (missing.length === nodes.length) return { primary: first, missing, stopped: [] };
   const unresponsive = nodes.find((node) => !missing.includes(node) && isUnresponsive(database, node));
   if (unresponsive !== undefined)
     throw new LabError('source/silent', `It is unknown whether the server of ${unresponsive} runs.`, {
       fix: `Restart ${unresponsive}, then finish the lab.`,
     });
-  const stopped = nodes.filter((node) => replicaOn(database, node)?.kind === 'stopped');
-  const { leaders } = quorumOf(database);
+  const stopped = nodes.filter((node) => findReplica(database, node)?.kind === 'stopped');
+  const { leaders } = getQuorum(database);
   if (leaders.length > 1)
-    throw new LabError('input/invalid', `${listed(leaders)} are primaries.`, {
+    throw new LabError('input/invalid', `${formatList(leaders)} are primaries.`, {
       field: 'lab',
       fix: 'Make one of them a standby first.',
     });
   // If no primary is running, take the only stopped server whose files are those of a primary.
-  const [stoppedPrimary, secondStoppedPrimary] = stopped.filter((node) => replicaOn(database, node)?.leads === true);
+  const [stoppedPrimary, secondStoppedPrimary] = stopped.filter((node) => findReplica(database, node)?.leads === true);
   const [primary = secondStoppedPrimary === undefined ? stoppedPrimary : undefined] = leaders;
   if (primary === undefined)
     throw new LabError('input/invalid', 'There is no primary.', {
@@ -178,7 +188,7 @@ function readDeploymentState(lab: Lab, nodes: readonly string[]): DeploymentStat
       fix: `${secondStoppedPrimary === undefined ? 'Promote the standby' : 'Start the server'} whose rows you want to keep, then finish the lab.`,
     });
   // Starting another former primary would cause a split brain.
-  const formerPrimary = stopped.find((node) => node !== primary && replicaOn(database, node)?.leads === true);
+  const formerPrimary = stopped.find((node) => node !== primary && findReplica(database, node)?.leads === true);
   if (formerPrimary === undefined) return { primary, missing, stopped };
   throw new LabError('input/invalid', `${formerPrimary} would start as a second primary, beside ${primary}.`, {
     field: 'lab',
@@ -187,6 +197,6 @@ function readDeploymentState(lab: Lab, nodes: readonly string[]): DeploymentStat
 }
 
 function isUnresponsive(database: DatabaseView, node: string): boolean {
-  const replica = replicaOn(database, node);
+  const replica = findReplica(database, node);
   return replica?.answers !== true && replica?.kind !== 'stopped';
 }

@@ -1,4 +1,4 @@
-import type { Operator, Printed } from '../../core/steps/step.ts';
+import type { Operator, NodeCommandResult } from '../../core/steps/step.ts';
 import { asPostgres } from './commands.ts';
 
 /**
@@ -9,5 +9,5 @@ const listDatabasesQuery = 'SELECT datname FROM pg_database WHERE datallowconn A
 const script = `psql -XAt0c '${listDatabasesQuery}' | xargs -0 -I{} env PGDATABASE={} psql -XAtc "$1"`;
 
 /** Runs a query in every database of the server on a node, and continues after a database in which it fails. */
-export const inEachDatabase = (operator: Operator, node: string, query: string): Promise<Printed> =>
+export const queryEachDatabase = (operator: Operator, node: string, query: string): Promise<NodeCommandResult> =>
   operator.attempt(asPostgres(node, 'bash', '-o', 'pipefail', '-c', script, 'bash', query));

@@ -1,8 +1,8 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { StepOf } from '../../core/steps/step.ts';
-import { missingActive, missingFollowing, replicaOn } from '../../core/recipes/promote-by-hand.ts';
-import { sql } from './commands.ts';
-import { roleWords } from './server-state.ts';
+import { checkActiveWithFollowers, checkFollowing, findReplica } from '../../core/recipes/manual-promotion.ts';
+import { psqlCommand } from './commands.ts';
+import { postgresRoleWords } from './server-state.ts';
 
 /**
  * Returns why the lab is not healthy yet, or null once one of these nodes is the primary and all others replicate from
@@ -11,7 +11,9 @@ import { roleWords } from './server-state.ts';
 export function missingRoles(databases: readonly DatabaseView[], nodes: readonly string[]): string | null {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined) return 'PostgreSQL is not observed yet';
-  const missing = missingActive(database, nodes, roleWords, (node) => missingStandby(database, node));
+  const missing = checkActiveWithFollowers(database, nodes, postgresRoleWords, (node) =>
+    missingStandby(database, node),
+  );
   // Ignore an outage that the user has caused for the clients or on a disk, because it does not keep a standby from
   // joining.
   const isUnrelatedOutage = database.clientCheck?.works === false || database.outage?.partly === true;
@@ -20,25 +22,25 @@ export function missingRoles(databases: readonly DatabaseView[], nodes: readonly
 
 /** Returns why a standby does not replicate yet, or null if it does. */
 export function missingStandby(database: DatabaseView, node: string): string | null {
-  const isListed = replicaOn(database, node)?.sync?.lag !== null;
-  return missingFollowing(database, node) ?? (isListed ? null : 'the primary does not list it yet');
+  const isListed = findReplica(database, node)?.sync?.lag !== null;
+  return checkFollowing(database, node) ?? (isListed ? null : 'the primary does not list it yet');
 }
 
 /** Returns the step that waits until one server is the primary and the others replicate from it. */
-export function healthStep(nodes: readonly string[]): StepOf<'wait'> {
+export function postgresHealthStep(nodes: readonly string[]): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'health',
     title: nodes.length === 1 ? 'Wait until the server responds' : 'Wait until the standbys replicate',
     timeout: 60_000,
     unmet: (view) => missingRoles(view.databases, nodes),
-    script: nodes.slice(0, 1).map(status),
+    script: nodes.slice(0, 1).map(replicationStatusCommand),
   };
 }
 
 /** Builds the query that shows what the primary reports about its standbys. */
-export const status = (node: string) =>
-  sql(
+export const replicationStatusCommand = (node: string) =>
+  psqlCommand(
     node,
     'SELECT application_name, client_addr, state, sync_state, pg_wal_lsn_diff(sent_lsn, replay_lsn) AS lag FROM pg_stat_replication',
   );

@@ -4,7 +4,7 @@ import type { LogFile } from '../../core/recipes/log-file.ts';
  * The server's log file and its format, e.g. `2026-12-26 03:11:00.890 UTC [120] postgres@app ERROR:  …`: PostgreSQL 17
  * with Debian's `log_line_prefix`.
  */
-export const serverLog: LogFile = {
+export const postgresServerLog: LogFile = {
   name: 'postgresql',
   path: '/var/log/postgresql/postgresql-17-main.log',
   owner: 'postgres',

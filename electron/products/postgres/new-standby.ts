@@ -1,9 +1,9 @@
-import { causeLine } from '../../../shared/text/cause-line.ts';
+import { findCauseLine } from '../../../shared/text/cause-line.ts';
 import { commandsStep } from '../../core/recipes/commands.ts';
-import type { Lab } from '../../core/recipes/lab.ts';
+import type { LabContext } from '../../core/recipes/lab.ts';
 import type { NodeCommand, Step } from '../../core/steps/step.ts';
-import { asPostgres, connectionTo, settingsFolder } from './commands.ts';
-import { hostOf } from './server-state.ts';
+import { asPostgres, buildPrimaryConninfo, postgresConfigFolder } from './commands.ts';
+import { getPostgresHost } from './server-state.ts';
 
 /** Captures the primary's configuration files. They are treated as a secret, because they can contain passwords. */
 const settingsCapture = { name: 'settings', secret: true, foreign: true } as const;
@@ -18,7 +18,7 @@ export const readSettingsStep = (primary: string): Step =>
   commandsStep('settings', `Read the settings on ${primary}`, [
     [
       {
-        ...bash(primary, `tar -C ${settingsFolder} --ignore-failed-read -cz . | base64 -w0`),
+        ...bash(primary, `tar -C ${postgresConfigFolder} --ignore-failed-read -cz . | base64 -w0`),
         capture: settingsCapture,
       },
     ],
@@ -28,14 +28,14 @@ export const readSettingsStep = (primary: string): Step =>
  * Builds the commands that give a node the files which {@link readSettingsStep} has captured, with the node's own name
  * and address.
  */
-export function adoptSettings(lab: Lab, primary: string, node: string): readonly NodeCommand[] {
-  const sedScript = `/^ *cluster_name/s/=.*/= '${node}'/; /^ *listen_addresses/s/\\b${hostOf(lab, primary)}\\b/${hostOf(lab, node)}/`;
+export function adoptSettings(lab: LabContext, primary: string, node: string): readonly NodeCommand[] {
+  const sedScript = `/^ *cluster_name/s/=.*/= '${node}'/; /^ *listen_addresses/s/\\b${getPostgresHost(lab, primary)}\\b/${getPostgresHost(lab, node)}/`;
   return [
-    { ...bash(node, `base64 -d | tar -C ${settingsFolder} -xzp`), stdin: [{ captured: settingsCapture.name }] },
-    bash(node, `sed -i "${sedScript}" ${settingsFolder}/postgresql.conf ${settingsFolder}/conf.d/*.conf`),
+    { ...bash(node, `base64 -d | tar -C ${postgresConfigFolder} -xzp`), stdin: [{ captured: settingsCapture.name }] },
+    bash(node, `sed -i "${sedScript}" ${postgresConfigFolder}/postgresql.conf ${postgresConfigFolder}/conf.d/*.conf`),
     // The extracted files belong to postgres, even those that were root's, so root can only edit them through the
     // group.
-    bash(node, `chmod g+w ${settingsFolder}/*.conf ${settingsFolder}/conf.d/*.conf`),
+    bash(node, `chmod g+w ${postgresConfigFolder}/*.conf ${postgresConfigFolder}/conf.d/*.conf`),
   ];
 }
 
@@ -44,7 +44,7 @@ export function adoptSettings(lab: Lab, primary: string, node: string): readonly
  * starts from those files, and refuses to start with lower limits than its primary.
  */
 const checkSettingsFiles = `for name in max_connections max_prepared_transactions max_locks_per_transaction max_wal_senders max_worker_processes; do
-  stored=$(/usr/lib/postgresql/17/bin/postgres -D ${settingsFolder} -C $name)
+  stored=$(/usr/lib/postgresql/17/bin/postgres -D ${postgresConfigFolder} -C $name)
   running=$(psql -XAtc "SHOW $name")
   [ "$stored" -ge "$running" ] || { echo "$name is $stored in the settings, but $running until the primary restarts."; exit 1; }
 done`;
@@ -53,8 +53,8 @@ done`;
  * Returns the step that checks on the primary what `pg_basebackup` will need for a new standby: a rule in pg_hba.conf,
  * two free WAL senders, suitable settings, and the password.
  */
-export function checkCopyStep(lab: Lab, primary: string, node: string): Step {
-  const address = `'${hostOf(lab, node)}'::inet`;
+export function checkBaseBackupStep(lab: LabContext, primary: string, node: string): Step {
+  const address = `'${getPostgresHost(lab, node)}'::inet`;
   const obstaclesQuery = `SELECT 'pg_hba.conf does not let ${node} replicate.' WHERE NOT EXISTS (
   SELECT FROM pg_hba_file_rules WHERE type <> 'local' AND 'replication' = ANY (database) AND auth_method <> 'reject'
   AND CASE WHEN netmask IS NULL THEN true WHEN family(netmask::inet) = 4 THEN ${address} & netmask::inet = address::inet & netmask::inet END)
@@ -62,7 +62,7 @@ UNION ALL SELECT 'max_wal_senders leaves fewer than two free connections.' FROM 
   WHERE client_addr IS DISTINCT FROM ${address} HAVING count(*) + 2 > current_setting('max_wal_senders')::int`;
   // Test the password by logging in from the primary. A pg_hba.conf error is ignored, because the rule for standbys
   // need not cover the primary's own address.
-  const loginScript = `said=$(psql -Xw '${connectionTo(hostOf(lab, primary))} replication=true' -c IDENTIFY_SYSTEM 2>&1) || [[ $said == *pg_hba.conf* ]] || { echo "$said"; exit 1; }`;
+  const loginScript = `said=$(psql -Xw '${buildPrimaryConninfo(getPostgresHost(lab, primary))} replication=true' -c IDENTIFY_SYSTEM 2>&1) || [[ $said == *pg_hba.conf* ]] || { echo "$said"; exit 1; }`;
   const checkLogin = bash(primary, loginScript);
   const checkObstacles = {
     ...bash(primary, 'said=$(psql -XAt -v ON_ERROR_STOP=1); echo "$said"; [ -z "$said" ]'),
@@ -78,7 +78,7 @@ UNION ALL SELECT 'max_wal_senders leaves fewer than two free connections.' FROM 
         timedOut
           ? null
           : {
-              message: `A new ${node} could not copy the database from ${primary}: ${causeLine(output)}`,
+              message: `A new ${node} could not copy the database from ${primary}: ${findCauseLine(output)}`,
               fix: `Repair that on ${primary}.${command.words.includes(loginScript) ? ' A new standby logs in as replicator, with the password that ~postgres/.pgpass has there.' : ''}`,
             },
     },

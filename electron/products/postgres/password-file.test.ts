@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { passwordIn } from './password-file.ts';
+import { findPgpassPassword } from './password-file.ts';
 
 const lookup = { hosts: ['node-1', '172.28.0.11'], database: 'app', user: 'app' };
 
@@ -10,4 +10,4 @@ it.each([
   ['node-2:*:*:app:other\nnode-1:5432:app:*:own', 'own'],
   [String.raw`*:*:*:app:a\:b\\c`, String.raw`a:b\c`],
   ['#*:*:*:app:old\n*:5433:*:app:other\nnonsense', null],
-])('finds in %j the password %j', (text, password) => expect(passwordIn(text, lookup)).toBe(password));
+])('finds in %j the password %j', (text, password) => expect(findPgpassPassword(text, lookup)).toBe(password));

@@ -1,5 +1,5 @@
 /** The connection for which libpq looks up a password in a password file (`.pgpass`). */
-export interface Lookup {
+export interface PasswordLookup {
   /** The names and addresses of the server. */
   readonly hosts: readonly string[];
   readonly database: string;
@@ -14,7 +14,7 @@ const entry = new RegExp(`^${Array.from({ length: 5 }, () => field).join(':')}`)
  * 5432. Lines are `HOST:PORT:DATABASE:USER:PASSWORD`, where `*` matches anything and a backslash escapes `:` and itself
  * (PostgreSQL 17 documentation, 32.16). Returns null if no line matches.
  */
-export function passwordIn(text: string, { hosts, database, user }: Lookup): string | null {
+export function findPgpassPassword(text: string, { hosts, database, user }: PasswordLookup): string | null {
   const acceptedValues = [hosts, ['5432'], [database], [user]];
   const unescapeField = (value: string) => value.replaceAll(/\\(.)/g, '$1');
   for (const line of text.split(/\r?\n/)) {

@@ -1,26 +1,36 @@
 import { describe, expect, it } from 'vitest';
-import { readCommits } from './observe/commits.ts';
-import { readReplicas, type ServerFacts } from './observe/database-view.ts';
-import { place, primary, server, standby } from '../../../test/fakes/products/postgres-servers.ts';
+import { assessCommits } from './observe/commits.ts';
+import { buildPostgresReplicas, type PostgresServerFacts } from './observe/database-view.ts';
+import {
+  postgresAddressBook,
+  postgresPrimaryFacts,
+  postgresServerFacts,
+  postgresStandbyFacts,
+} from '../../../test/fakes/products/postgres-servers.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Setting } from '../../../shared/model/request.ts';
-import { found, labOf, node, typed } from '../../../test/fakes/products/plans.ts';
+import {
+  sampleListing,
+  buildSamplePlanInput,
+  sampleFoundNode,
+  listPlannedNodeCommands,
+} from '../../../test/fakes/products/plans.ts';
 import { postgres } from './postgres.ts';
-import { streaming } from './traits.ts';
+import { streamingReplication } from './traits.ts';
 
 /** A lab with these servers. */
-function lab(...all: readonly ServerFacts[]) {
-  const database = { id: 'postgres', ...streaming, ...readCommits(all, place) };
+function lab(...all: readonly PostgresServerFacts[]) {
+  const database = { id: 'postgres', ...streamingReplication, ...assessCommits(all, postgresAddressBook) };
   const entities = ['role', 'database'].map((kind) => ({ kind, name: 'app' }));
   const view = {
     name: 'a',
     nodes: [],
     networks: [],
-    databases: [{ ...database, replicas: readReplicas(all, place) }],
+    databases: [{ ...database, replicas: buildPostgresReplicas(all, postgresAddressBook) }],
     entities: { entities },
   };
-  return labOf('postgres', {
-    found: found(...all.map((one) => node(one.node.name, one.node.state))),
+  return buildSamplePlanInput('postgres', {
+    found: sampleListing(...all.map((one) => sampleFoundNode(one.node.name, one.node.state))),
     view: view as unknown as LabView,
   });
 }
@@ -28,25 +38,31 @@ function lab(...all: readonly ServerFacts[]) {
 function plan(id: string, present: ReturnType<typeof lab>, on: string | null, settings: Record<string, Setting> = {}) {
   const action = postgres.actions.find(({ info }) => info.id === id) ?? expect.fail(`no action ${id}`);
   const defaults = Object.fromEntries(action.info.parameters.map((one) => [one.key, one.default]));
-  return typed(action.plan({ ...present, node: on, settings: { ...defaults, ...settings } }))
+  return listPlannedNodeCommands(action.plan({ ...present, node: on, settings: { ...defaults, ...settings } }))
     .map((line) => line.replace('runuser -u postgres -- ', '').replace('/usr/lib/postgresql/17/bin/', ''))
     .map((line) => line.split(' ').slice(0, 3).join(' '));
 }
 
-const three = lab(primary('node-1', [2, 3]), standby('node-2', 1), standby('node-3', 1));
+const three = lab(
+  postgresPrimaryFacts('node-1', [2, 3]),
+  postgresStandbyFacts('node-2', 1),
+  postgresStandbyFacts('node-3', 1),
+);
 
 describe('a deploy', () => {
   it('never shows a password, and puts none on a command line', () => {
-    const lines = typed(postgres.deploy(labOf('postgres', { found: found(), view: null })));
+    const lines = listPlannedNodeCommands(
+      postgres.deploy(buildSamplePlanInput('postgres', { found: sampleListing(), view: null })),
+    );
     expect(lines.filter((line) => /PASSWORD|pgpass/.test(line.split('\n')[0] ?? ''))).not.toEqual([]);
     for (const line of lines) expect(line.split('\n')[0]).not.toMatch(/\$(replicator|client)_password/);
     expect(lines.join('\n')).toContain('${replicator_password}');
   });
 
   it('copies the primary to a node without data, and changes nothing else', () => {
-    const empty = server('node-3', {}, { answers: false, absence: 'none', report: null });
-    const steps = postgres.deploy(lab(primary('node-1', [2]), standby('node-2', 1), empty));
-    const lines = typed(steps);
+    const empty = postgresServerFacts('node-3', {}, { answers: false, absence: 'none', report: null });
+    const steps = postgres.deploy(lab(postgresPrimaryFacts('node-1', [2]), postgresStandbyFacts('node-2', 1), empty));
+    const lines = listPlannedNodeCommands(steps);
     expect(lines.some((line) => /initdb|CREATE/.test(line))).toBe(false);
     expect(lines.filter((line) => line.includes('pg_basebackup'))).toEqual([
       expect.stringMatching(/^node-3: .*--host=172\.28\.0\.11 /),
@@ -54,7 +70,7 @@ describe('a deploy', () => {
   });
 
   it('is refused in a split', () => {
-    const split = lab(primary('node-1', []), primary('node-2', []));
+    const split = lab(postgresPrimaryFacts('node-1', []), postgresPrimaryFacts('node-2', []));
     expect(() => postgres.deploy(split)).toThrow('node-1 and node-2 are primaries.');
   });
 });
@@ -71,10 +87,10 @@ describe('promote', () => {
   });
 
   it('kills a primary that hangs, but not a standby that does', () => {
-    const hung = server('node-1', {}, { answers: false, report: null, startsAsPrimary: true });
+    const hung = postgresServerFacts('node-1', {}, { answers: false, report: null, startsAsPrimary: true });
     const steps = plan(
       'promote',
-      lab(hung, standby('node-2', 1), standby('node-3', 1, {}, { answers: false })),
+      lab(hung, postgresStandbyFacts('node-2', 1), postgresStandbyFacts('node-3', 1, {}, { answers: false })),
       'node-2',
     );
     expect(steps).toEqual(['node-1: sh -c', 'node-2: pg_ctl promote']);
@@ -82,8 +98,8 @@ describe('promote', () => {
 
   it('is refused for a primary, and for a server that is stopped', () => {
     expect(() => plan('promote', three, 'node-1')).toThrow('node-1 is already a primary.');
-    const stopped = standby('node-2', 1, {}, { answers: false, absence: 'stopped' });
-    expect(() => plan('promote', lab(primary('node-1', []), stopped), 'node-2')).toThrow(
+    const stopped = postgresStandbyFacts('node-2', 1, {}, { answers: false, absence: 'stopped' });
+    expect(() => plan('promote', lab(postgresPrimaryFacts('node-1', []), stopped), 'node-2')).toThrow(
       'The server of node-2 is stopped.',
     );
   });
@@ -91,7 +107,11 @@ describe('promote', () => {
 
 describe('rejoin', () => {
   it('makes the old primary a standby of the other one in a split', () => {
-    const split = lab(primary('node-1', []), primary('node-2', [3]), standby('node-3', 2));
+    const split = lab(
+      postgresPrimaryFacts('node-1', []),
+      postgresPrimaryFacts('node-2', [3]),
+      postgresStandbyFacts('node-3', 2),
+    );
     expect(plan('rejoin', split, 'node-1')).toEqual([
       'node-1: pg_ctl stop',
       'node-1: pg_rewind --target-pgdata=/var/lib/postgresql/17/main',
@@ -114,7 +134,10 @@ it('never removes the only primary, or a standby that commits wait for', () => {
     postgres.removeMember({ ...present, node: name, force: true });
   expect(remove(three, 'node-1')).toThrow('node-1 is the primary.');
   expect(remove(three, 'node-2')().map(({ id }) => id)).toEqual(['compare', 'remove:node-2']);
-  const waiting = lab(primary('node-1', [2], { synchronous: 'ANY 1 (*)' }), standby('node-2', 1));
+  const waiting = lab(
+    postgresPrimaryFacts('node-1', [2], { synchronous: 'ANY 1 (*)' }),
+    postgresStandbyFacts('node-2', 1),
+  );
   expect(remove(waiting, 'node-2')).toThrow('Commits wait for node-2');
 });
 

@@ -2,27 +2,27 @@ import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { advise } from '../../../shared/verdict/remedy.ts';
 import { observeWith } from '../../core/observers/life-cycle.ts';
 import { watchPostgres } from './observe/observe-postgres.ts';
-import type { Clients } from './observe/clients.ts';
-import { passwordIn } from './password-file.ts';
+import type { PostgresClientProfile } from './observe/clients.ts';
+import { findPgpassPassword } from './password-file.ts';
 import { on } from '../../core/recipes/commands.ts';
 import { defineRecipe } from '../../core/recipes/define-recipe.ts';
-import { canaryOf } from './canary.ts';
-import { postgresCopies } from './copies/copies.ts';
-import { clientPasswordFile, networks } from './commands.ts';
-import { client, deploySteps, forms } from './deploy.ts';
-import { actions } from './actions/index.ts';
-import { addSteps, removeSteps } from './resize.ts';
-import { startsActive } from './server-state.ts';
-import { serverLog } from './logs.ts';
-import { streaming } from './traits.ts';
+import { createPostgresClientSpec } from './canary.ts';
+import { postgresReplicaComparer } from './replicas/replica-comparer.ts';
+import { clientPasswordFile, postgresNetworks } from './commands.ts';
+import { appRoleName, planPostgresDeployment, shouldSetUpServers } from './deploy.ts';
+import { postgresActions } from './actions/index.ts';
+import { planStandbyAddition, planPostgresNodeRemoval } from './resize.ts';
+import { listDatabasesStartingAsPrimary } from './server-state.ts';
+import { postgresServerLog } from './logs.ts';
+import { streamingReplication } from './traits.ts';
 import { psql } from './psql.ts';
-import { troublesOf } from './troubles/troubles.ts';
+import { buildPostgresTroubles } from './troubles/troubles.ts';
 import { postgresDisk } from './disk.ts';
 import { postgresData } from './data.ts';
 
-const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streaming } as const;
+const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streamingReplication } as const;
 
-const printPassword = `sed -n 's/^.*:${client}://p' ${clientPasswordFile}`;
+const printPassword = `sed -n 's/^.*:${appRoleName}://p' ${clientPasswordFile}`;
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'postgres',
@@ -61,7 +61,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
       title: 'PostgreSQL',
       port: 5432,
       commands: [
-        `PGPASSWORD=$(quorate exec -n $lab $node -- ${printPassword}) psql -h 127.0.0.1 -p $port -U ${client} ${client}`,
+        `PGPASSWORD=$(quorate exec -n $lab $node -- ${printPassword}) psql -h 127.0.0.1 -p $port -U ${appRoleName} ${appRoleName}`,
       ],
       where: { setting: 'form', is: true },
     },
@@ -71,13 +71,15 @@ const info: Omit<RecipeInfo, 'actions'> = {
 };
 
 /** Describes the lab's clients for the observer, which logs in as they do to test whether they can write. */
-const describeClients = (lab: string): Clients => ({
-  name: client,
+const describeClients = (lab: string): PostgresClientProfile => ({
+  name: appRoleName,
   passwordFile: clientPasswordFile,
   needsPrivateFile: true,
-  passwordIn: (text, hosts) => passwordIn(text, { hosts, user: client, database: client }),
+  findPassword: (text, hosts) => findPgpassPassword(text, { hosts, user: appRoleName, database: appRoleName }),
   printPassword,
-  recreate: advise(lab, `This creates the role and the database ${client} again, without its tables`, { do: 'finish' }),
+  recreate: advise(lab, `This creates the role and the database ${appRoleName} again, without its tables`, {
+    do: 'finish',
+  }),
 });
 
 /**
@@ -89,14 +91,14 @@ export const postgres = defineRecipe({
   image: 'postgres',
   programs: /^(?:psql|pg_\w+)$/,
   sql: psql,
-  logs: [serverLog],
+  logs: [postgresServerLog],
   ports: () => [{ transport: 'TCP', port: 5432, name: 'PostgreSQL' }],
-  networks: () => networks,
-  deploy: deploySteps,
-  formsCluster: forms,
-  startsActive,
-  addMember: addSteps,
-  removeMember: removeSteps,
+  networks: () => postgresNetworks,
+  deploy: planPostgresDeployment,
+  formsCluster: shouldSetUpServers,
+  startsActive: listDatabasesStartingAsPrimary,
+  addMember: planStandbyAddition,
+  removeMember: planPostgresNodeRemoval,
   // Wait for PostgreSQL's tools from an interrupted plan, because they work in the data directory that the next plan
   // would use.
   waitUntilIdle: (node) =>
@@ -108,11 +110,11 @@ export const postgres = defineRecipe({
       '-c',
       `while pgrep -a 'initdb|pg_basebackup|pg_rewind|pg_ctl'; do sleep 0.25; done`,
     ),
-  actions,
-  canary: canaryOf(client),
-  troubles: troublesOf(client),
-  copies: () => postgresCopies,
+  actions: postgresActions,
+  canary: createPostgresClientSpec(appRoleName),
+  troubles: buildPostgresTroubles(appRoleName),
+  copies: () => postgresReplicaComparer,
   disk: postgresDisk,
-  data: postgresData(database.id, client),
+  data: postgresData(database.id, appRoleName),
   observe: observeWith((lab) => watchPostgres(lab, database, describeClients(lab.request.name))),
 });

@@ -1,55 +1,55 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { Step } from '../../core/steps/step.ts';
 import { guardSteps } from '../../core/recipes/guard/guard.ts';
 import { nodesStep } from '../../core/recipes/lab-objects.ts';
-import { consentToRemove } from '../../core/recipes/losses.ts';
-import type { Lab } from '../../core/recipes/lab.ts';
-import { replicaOn } from '../../core/recipes/promote-by-hand.ts';
-import { postgresCopies } from './copies/copies.ts';
-import { copyStep, nodeKind, passwordStep } from './deploy.ts';
-import { healthStep } from './health-step.ts';
-import { databaseOf, placeAt, primaryOf } from './server-state.ts';
-import type { Leaving } from '../../core/recipes/lab.ts';
+import { getRemovalConsent } from '../../core/recipes/losses.ts';
+import type { LabContext } from '../../core/recipes/lab.ts';
+import { findReplica } from '../../core/recipes/manual-promotion.ts';
+import { postgresReplicaComparer } from './replicas/replica-comparer.ts';
+import { createStandbysStep, postgresNodeKind, capturePasswordsStep } from './deploy.ts';
+import { postgresHealthStep } from './health-step.ts';
+import { requirePostgresDatabase, getPostgresNodeAddresses, requirePrimaryNode } from './server-state.ts';
+import type { RemovalRequest } from '../../core/recipes/lab.ts';
 import { commandsStep } from '../../core/recipes/commands.ts';
 import { startServer } from './commands.ts';
-import { checkCopyStep, readSettingsStep } from './new-standby.ts';
+import { checkBaseBackupStep, readSettingsStep } from './new-standby.ts';
 
 /** Plans adding a node to a PostgreSQL lab as another standby. */
-export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
+export function planStandbyAddition(lab: LabContext & { readonly node: string }): readonly Step[] {
   const { request, image, node } = lab;
-  const primary = primaryOf(databaseOf(lab));
+  const primary = requirePrimaryNode(requirePostgresDatabase(lab));
   // In a retry, the node already exists. If it has a replica, that is kept.
   const replica = lab.found.nodes.some((one) => one.node === node && one.state === 'running')
-    ? replicaOn(databaseOf(lab), node)
+    ? findReplica(requirePostgresDatabase(lab), node)
     : undefined;
-  if (replica?.answers === true && replica.kind === 'standby') return [healthStep([node])];
+  if (replica?.answers === true && replica.kind === 'standby') return [postgresHealthStep([node])];
   if (replica?.kind === 'stopped' && replica.leads === false)
-    return [commandsStep('start', `Start the server on ${node}`, [[startServer(node)]]), healthStep([node])];
+    return [commandsStep('start', `Start the server on ${node}`, [[startServer(node)]]), postgresHealthStep([node])];
   return [
-    checkCopyStep(lab, primary, node),
-    nodesStep(request, [placeAt(lab, node)], nodeKind(image)),
-    passwordStep(primary),
+    checkBaseBackupStep(lab, primary, node),
+    nodesStep(request, [getPostgresNodeAddresses(lab, node)], postgresNodeKind(image)),
+    capturePasswordsStep(primary),
     readSettingsStep(primary),
-    copyStep(lab, primary, [node], { adoptsSettings: true }),
-    healthStep([node]),
+    createStandbysStep(lab, primary, [node], { adoptsSettings: true }),
+    postgresHealthStep([node]),
   ];
 }
 
-type Removal = Lab & Leaving;
+type Removal = LabContext & RemovalRequest;
 
 /**
  * Plans removing a node from a PostgreSQL lab. The other servers need no change, because none has a list of standbys.
  * @throws LabError 'input/invalid' with field `node` for the last node, the only primary, and a standby that commits
  *   wait for
  */
-export function removeSteps(lab: Removal): readonly Step[] {
+export function planPostgresNodeRemoval(lab: Removal): readonly Step[] {
   const { node, request, found } = lab;
   const refuse = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
   if (found.nodes.length <= 1) throw refuse(`${node} is the only node.`, `Destroy ${request.name} instead.`);
-  const database = databaseOf(lab);
-  const { leaders } = quorumOf(database);
+  const database = requirePostgresDatabase(lab);
+  const { leaders } = getQuorum(database);
   if (leaders.length === 1 && leaders[0] === node) throw refuse(`${node} is the primary.`, 'Promote a standby first.');
   if (database.commitsNeed?.includes(node) === true && lab.isReplaced !== true)
     throw refuse(
@@ -66,10 +66,10 @@ export function removeSteps(lab: Removal): readonly Step[] {
 function guardCommits(lab: Removal, database: DatabaseView): readonly Step[] {
   const { node, found } = lab;
   const isNew = found.nodes.some((one) => one.node === node && one.state === 'created');
-  if (isNew || replicaOn(database, node)?.kind === 'none') return [];
+  if (isNew || findReplica(database, node)?.kind === 'none') return [];
   return guardSteps('compare', {
     changes: [{ does: 'erase', database, node }],
-    copies: postgresCopies,
-    consent: consentToRemove(lab),
+    copies: postgresReplicaComparer,
+    consent: getRemovalConsent(lab),
   });
 }

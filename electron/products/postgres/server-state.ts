@@ -1,50 +1,53 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { placeOf } from '../../core/recipes/lab-objects.ts';
-import type { Subnets } from '../../engines/subnets.ts';
-import type { Lab, LabNow } from '../../core/recipes/lab.ts';
+import { getNodeAddresses } from '../../core/recipes/lab-objects.ts';
+import type { LabSubnets } from '../../engines/subnets.ts';
+import type { LabContext, CurrentLabState } from '../../core/recipes/lab.ts';
 import type { Recipe } from '../../core/recipes/recipe.ts';
-import { onlyActive, type RoleWords } from '../../core/recipes/promote-by-hand.ts';
-import { dataFolder, type Server } from './commands.ts';
+import { requireSingleActive, type ManualRoleNames } from '../../core/recipes/manual-promotion.ts';
+import { postgresDataFolder, type PostgresNodeAddresses } from './commands.ts';
 
 /** Returns the observed PostgreSQL database of a lab. @throws LabError 'source/silent' if the lab was not observed */
-export function databaseOf({ view }: Pick<LabNow, 'view'>): DatabaseView {
+export function requirePostgresDatabase({ view }: Pick<CurrentLabState, 'view'>): DatabaseView {
   const database = view?.databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database !== undefined) return database;
   throw new LabError('source/silent', 'The lab was not observed, so it is unknown which server is the primary.');
 }
 
 /** PostgreSQL's names for the roles, for the messages of code that is shared with other primary/standby databases. */
-export const roleWords: RoleWords = {
+export const postgresRoleWords: ManualRoleNames = {
   active: 'primary',
   several: 'primaries',
   follower: 'standby',
   endSplit: 'Make one of them a standby first.',
 };
 
-/** Returns the node with the only primary. @throws LabError as {@link onlyActive} */
-export const primaryOf = (database: DatabaseView): string => onlyActive(database, roleWords);
+/** Returns the node with the only primary. @throws LabError as {@link requireSingleActive} */
+export const requirePrimaryNode = (database: DatabaseView): string => requireSingleActive(database, postgresRoleWords);
 
 /**
  * Returns the databases that would start as a primary on a stopped node, judged by its files. A server with data starts
  * as a primary, unless it has `standby.signal` or is a base backup that has not run yet.
  */
-export const startsActive: NonNullable<Recipe['startsActive']> = async (readFile) => {
+export const listDatabasesStartingAsPrimary: NonNullable<Recipe['startsActive']> = async (readFile) => {
   const [version, ...standbyFiles] = await Promise.all(
-    ['PG_VERSION', 'standby.signal', 'backup_label'].map((name) => readFile(`${dataFolder}/${name}`)),
+    ['PG_VERSION', 'standby.signal', 'backup_label'].map((name) => readFile(`${postgresDataFolder}/${name}`)),
   );
   return version !== null && standbyFiles.every((mark) => mark === null) ? ['postgres'] : [];
 };
 
 /** Returns the name and addresses of a node in a PostgreSQL lab. */
-export const placeAt = ({ subnets }: Pick<Lab, 'subnets'>, node: string): Server =>
-  placeOf<'mgmt'>(node, subnets as Subnets<'mgmt'>);
+export const getPostgresNodeAddresses = (
+  { subnets }: Pick<LabContext, 'subnets'>,
+  node: string,
+): PostgresNodeAddresses => getNodeAddresses<'mgmt'>(node, subnets as LabSubnets<'mgmt'>);
 
 /** Returns the address at which other nodes reach the server of a node. */
-export const hostOf = (lab: Pick<Lab, 'subnets'>, node: string): string => placeAt(lab, node).address.mgmt;
+export const getPostgresHost = (lab: Pick<LabContext, 'subnets'>, node: string): string =>
+  getPostgresNodeAddresses(lab, node).address.mgmt;
 
 /** Returns the names of the roles or databases that the server has. */
-export function namesOf(view: LabView | null, kind: 'role' | 'database'): readonly string[] {
+export function listServerObjectNames(view: LabView | null, kind: 'role' | 'database'): readonly string[] {
   return (view?.entities?.entities ?? []).filter((one) => one.kind === kind).map(({ name }) => name);
 }

@@ -1,17 +1,17 @@
 import { text } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
 import {
-  bySeries,
-  timeoutsOf,
+  groupBySeries,
+  getClientTimeouts,
   type ClientNode,
-  type Connection,
+  type TestConnection,
   type ConnectionEvents,
   type TestClient,
 } from '../../core/recipes/test-client.ts';
 import { clientPasswordFile } from './commands.ts';
-import { mayBeEncryption, PostgresClient } from './observe/postgres-client.ts';
-import { passwordIn } from './password-file.ts';
-import { hostOf } from './server-state.ts';
+import { mayBeTlsMismatch, PostgresClient } from './observe/postgres-client.ts';
+import { findPgpassPassword } from './password-file.ts';
+import { getPostgresHost } from './server-state.ts';
 
 /**
  * The table that the test client writes to. The first mark of a series creates it, and it is dropped with its last row.
@@ -33,12 +33,16 @@ const sessionTerminatedStates = /^(?:57P|08)/;
  * @param name the name of the clients' role and database
  * @param localHost the address of the server on the client's own node
  */
-export function sqlClient(from: ClientNode, name: string, localHost = hostOf(from, from.node)): TestClient {
+export function createPostgresTestClient(
+  from: ClientNode,
+  name: string,
+  localHost = getPostgresHost(from, from.node),
+): TestClient {
   const { sockets, nodes } = from;
   let cachedPasswordFile: Promise<string> | null = null;
   const readPasswordFile = () => (cachedPasswordFile ??= text(sockets.stream(`file:${clientPasswordFile}`)));
   const remotes = nodes.map((node) => ({
-    address: `tcp:${node === from.node ? localHost : hostOf(from, node)}:5432`,
+    address: `tcp:${node === from.node ? localHost : getPostgresHost(from, node)}:5432`,
     node,
   }));
   const needsTls = new Set<string>();
@@ -46,15 +50,16 @@ export function sqlClient(from: ClientNode, name: string, localHost = hostOf(fro
     remotes,
     local: { address: 'tcp:127.0.0.1:5432', node: from.node },
     connect: ({ address, node }, events) => {
-      const hosts = node === null ? [] : [node, hostOf(from, node)];
-      const password = async () => passwordIn(await readPasswordFile(), { hosts, user: name, database: name }) ?? '';
+      const hosts = node === null ? [] : [node, getPostgresHost(from, node)];
+      const password = async () =>
+        findPgpassPassword(await readPasswordFile(), { hosts, user: name, database: name }) ?? '';
       const login = { user: name, database: name, password, tls: needsTls.has(address) };
       const session = new PostgresClient(sockets.stream(`peer:${address}`, events.arrived), login, (reason) => {
-        if (mayBeEncryption(reason)) needsTls[login.tls ? 'delete' : 'add'](address);
+        if (mayBeTlsMismatch(reason)) needsTls[login.tls ? 'delete' : 'add'](address);
         events.ended();
       });
-      void greet(session, events, timeoutsOf(from).greeting);
-      return createConnection(session, timeoutsOf(from).request);
+      void greet(session, events, getClientTimeouts(from).greeting);
+      return createConnection(session, getClientTimeouts(from).request);
     },
   };
 }
@@ -70,7 +75,7 @@ async function greet(session: PostgresClient, events: ConnectionEvents, timeoutM
   }
 }
 
-function createConnection(session: PostgresClient, timeoutMs: number): Connection {
+function createConnection(session: PostgresClient, timeoutMs: number): TestConnection {
   const query = (statement: string, ...values: readonly unknown[]) =>
     session.query(statement, values, timeoutMs).catch((error: unknown) => {
       if (!(error instanceof LabError) || !sessionTerminatedStates.test(error.detail ?? '')) throw error;
@@ -97,7 +102,7 @@ function createConnection(session: PostgresClient, timeoutMs: number): Connectio
     read: async (series, n) =>
       (await queryTable(`SELECT FROM ${canaryTable} WHERE drill = $1 AND n = $2`, series, n)).count > 0,
     list: async () =>
-      bySeries((await queryTable(`SELECT * FROM ${canaryTable}`)).rows.map(({ drill, n }) => [String(drill), n])),
+      groupBySeries((await queryTable(`SELECT * FROM ${canaryTable}`)).rows.map(({ drill, n }) => [String(drill), n])),
     cleanUp: async (series) => {
       await queryTable(`DELETE FROM ${canaryTable} WHERE drill = ANY ($1)`, series);
       await queryTable(

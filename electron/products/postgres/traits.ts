@@ -4,7 +4,7 @@ import type { Replication } from '../../../shared/model/database.ts';
  * The traits of PostgreSQL's streaming replication from a primary to its standbys, with the terms that Quorate shows
  * for it.
  */
-export const streaming: Replication = {
+export const streamingReplication: Replication = {
   protocol: 'postgres-stream',
   traits: {
     decides: 'promotion',

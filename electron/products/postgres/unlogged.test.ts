@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { activeBackup, type SyncCondition } from '../../../test/fakes/shared/replicas.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Operator } from '../../core/steps/step.ts';
-import { dataFolder } from './commands.ts';
-import { unloggedLoss } from './unlogged.ts';
+import { postgresDataFolder } from './commands.ts';
+import { findUnloggedLoss } from './unlogged.ts';
 
 const catalog = 'base/5/1 app.full\nbase/5/2 app.empty\n';
 const tables = { 'base/5/1': 'rows', 'base/5/2': '' };
@@ -15,10 +15,10 @@ const tables = { 'base/5/1': 'rows', 'base/5/2': '' };
 async function lossOf(condition: SyncCondition, files: Readonly<Record<string, string>> | null, stdout = catalog) {
   const file: Operator['file'] = async (_, path) => {
     if (files === null) throw new LabError('engine/refused', 'The machine is off.');
-    return files[path.slice(dataFolder.length + 1)] ?? null;
+    return files[path.slice(postgresDataFolder.length + 1)] ?? null;
   };
   const attempt: Operator['attempt'] = async () => ({ exitCode: 0, stdout, stderr: '' });
-  const loss = await unloggedLoss({ file, attempt } as Operator, activeBackup([condition, 'backup']), 'node-1');
+  const loss = await findUnloggedLoss({ file, attempt } as Operator, activeBackup([condition, 'backup']), 'node-1');
   return loss?.what ?? null;
 }
 
@@ -52,7 +52,7 @@ it.for([
   [{ base: 'unreadable' }, 'node-1 may have unlogged tables, since its files cannot be read'],
 ] as const)('a stopped second primary with the files %j loses: %s', async ([more, loss]) => {
   const files = new Map(
-    Object.entries({ ...harmless, ...more }).map(([path, text]) => [`${dataFolder}/${path}`, text]),
+    Object.entries({ ...harmless, ...more }).map(([path, text]) => [`${postgresDataFolder}/${path}`, text]),
   );
   const operator: Pick<Operator, 'file' | 'attempt' | 'names'> = {
     file: async (_, path) => {
@@ -65,6 +65,6 @@ it.for([
       return [...files.keys()].flatMap((one) => one.split(`${path}/`)[1]?.split('/', 1) ?? []);
     },
   };
-  const found = await unloggedLoss(operator as Operator, activeBackup(['dead', 'active'], 2), 'node-1');
+  const found = await findUnloggedLoss(operator as Operator, activeBackup(['dead', 'active'], 2), 'node-1');
   expect(found?.what ?? null).toBe(loss);
 });

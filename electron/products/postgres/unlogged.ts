@@ -1,11 +1,11 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
-import { listed, plural } from '../../../shared/text/sentences.ts';
-import type { Loss } from '../../core/recipes/guard/copies.ts';
-import { fileIfReadable, ifReadable } from '../../core/recipes/losses.ts';
-import { replicaOn, responds } from '../../core/recipes/promote-by-hand.ts';
-import type { Operator, Printed } from '../../core/steps/step.ts';
-import { dataFolder } from './commands.ts';
-import { inEachDatabase } from './each-database.ts';
+import { formatList, plural } from '../../../shared/text/sentences.ts';
+import type { DataLoss } from '../../core/recipes/guard/replica-comparer.ts';
+import { tryReadNodeFile, tryRead } from '../../core/recipes/losses.ts';
+import { findReplica, respondsWithRole } from '../../core/recipes/manual-promotion.ts';
+import type { Operator, NodeCommandResult } from '../../core/steps/step.ts';
+import { postgresDataFolder } from './commands.ts';
+import { queryEachDatabase } from './each-database.ts';
 
 const tableName = "current_database() || '.' || oid::regclass";
 const fromUnloggedTables = "FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'";
@@ -16,27 +16,31 @@ const nonEmptyTablesQuery = `SELECT ${tableName} ${fromUnloggedTables} AND (pg_s
  */
 const tableFilesQuery = `SELECT pg_relation_filepath(oid) || ' ' || ${tableName} ${fromUnloggedTables}`;
 
-const splitLines = ({ stdout }: Printed) => stdout.split('\n').filter((line) => line !== '');
+const splitLines = ({ stdout }: NodeCommandResult) => stdout.split('\n').filter((line) => line !== '');
 
 /**
  * Returns the unlogged tables that a primary would lose together with its role, or null if it certainly has none.
  * Unlogged tables are not replicated, and PostgreSQL empties them after a crash and when it starts as a standby.
  */
-export async function unloggedLoss(operator: Operator, database: DatabaseView, node: string): Promise<Loss | null> {
-  const replica = replicaOn(database, node);
+export async function findUnloggedLoss(
+  operator: Operator,
+  database: DatabaseView,
+  node: string,
+): Promise<DataLoss | null> {
+  const replica = findReplica(database, node);
   if (replica === undefined) return null;
-  if (!responds(database, node)) {
+  if (!respondsWithRole(database, node)) {
     const what = await describeLossFromFiles(operator, database, replica);
     return what === null
       ? null
       : { what, instead: `Bring ${node} back first, and save them or \`ALTER TABLE … SET LOGGED\`.` };
   }
-  return replica.leads === true ? unloggedOnPrimary(operator, node) : null;
+  return replica.leads === true ? findUnloggedLossOnPrimary(operator, node) : null;
 }
 
 /** Like {@link findUnloggedLoss}, for a server that is known to respond as a primary. */
-export async function unloggedOnPrimary(operator: Operator, node: string): Promise<Loss | null> {
-  const printed = await inEachDatabase(operator, node, nonEmptyTablesQuery);
+export async function findUnloggedLossOnPrimary(operator: Operator, node: string): Promise<DataLoss | null> {
+  const printed = await queryEachDatabase(operator, node, nonEmptyTablesQuery);
   const what = describeOnlyCopy(node, splitLines(printed)) ?? describeFailedSearch(node, printed);
   return what === null ? null : { what, instead: 'Keep such a table with `ALTER TABLE … SET LOGGED`.' };
 }
@@ -50,16 +54,16 @@ async function describeLossFromFiles(
   database: DatabaseView,
   { node, kind }: Replica,
 ): Promise<string | null> {
-  const read = (path: string) => fileIfReadable(operator, node, `${dataFolder}/${path}`);
+  const read = (path: string) => tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`);
   const signal = await read('standby.signal');
   if (typeof signal === 'string') return null;
   // A stopped server only has `postmaster.pid` after a crash, and then its unlogged tables are lost already.
   if ((kind === 'gone' || kind === 'stopped') && typeof (await read('postmaster.pid')) === 'string') return null;
   const [other] = database.replicas
-    .filter((one) => responds(database, one.node))
+    .filter((one) => respondsWithRole(database, one.node))
     .toSorted((a, b) => Number(b.leads) - Number(a.leads));
   if (other === undefined) return `${node} may have unlogged tables, since no server can list them`;
-  const printed = await inEachDatabase(operator, other.node, tableFilesQuery);
+  const printed = await queryEachDatabase(operator, other.node, tableFilesQuery);
   const [nonEmpty, unreadable]: [string[], string[]] = [[], []];
   for (const line of splitLines(printed)) {
     const [, path, name = ''] = /^((?:base|pg_tblspc)\/[\w/]+) (.*)/.exec(line) ?? [];
@@ -75,7 +79,7 @@ async function describeLossFromFiles(
   // queries its server then.
   const isCheckedLater = kind === 'gone' && signal === undefined;
   if (listedLoss !== null || other.leads !== true || isCheckedLater) return listedLoss;
-  const unlistedLoss = await ifReadable(describeUncataloguedTables(operator, node));
+  const unlistedLoss = await tryRead(describeUncataloguedTables(operator, node));
   return unlistedLoss === undefined ? `${node} may have unlogged tables, since its files cannot be read` : unlistedLoss;
 }
 
@@ -84,8 +88,9 @@ async function describeLossFromFiles(
  * missing from the other primary's catalog.
  */
 async function describeUncataloguedTables(operator: Operator, node: string): Promise<string | null> {
-  const names = async (path: string) => (await operator.names(node, `${dataFolder}/${path}`)) ?? [];
-  const isEmpty = async (path: string) => (await fileIfReadable(operator, node, `${dataFolder}/${path}`)) === '';
+  const names = async (path: string) => (await operator.names(node, `${postgresDataFolder}/${path}`)) ?? [];
+  const isEmpty = async (path: string) =>
+    (await tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`)) === '';
   for (const database of (await names('base')).filter((name) => /^\d+$/.test(name)))
     for (const name of await names(`base/${database}`)) {
       // Each unlogged relation has an initialisation fork (`_init`). That of a table is empty, unlike those of indexes
@@ -101,11 +106,11 @@ async function describeUncataloguedTables(operator: Operator, node: string): Pro
 function describeOnlyCopy(node: string, tables: readonly string[], verb = 'has'): string | null {
   if (tables.length === 0) return null;
   const names = tables.length > 5 ? [...tables.slice(0, 4), `${tables.length - 4} more`] : tables;
-  return `${node} ${verb} the only copy of the unlogged ${plural(tables.length, 'table', 'tables')} ${listed(names)}`;
+  return `${node} ${verb} the only copy of the unlogged ${plural(tables.length, 'table', 'tables')} ${formatList(names)}`;
 }
 
 /** Describes a search that failed in some database, or returns null if it succeeded. */
-function describeFailedSearch(node: string, { exitCode, stderr }: Printed): string | null {
+function describeFailedSearch(node: string, { exitCode, stderr }: NodeCommandResult): string | null {
   if (exitCode === 0) return null;
   const reason = /(?:FATAL|ERROR): +(.*)/.exec(stderr)?.[1] ?? stderr.trim().split('\n')[0];
   return `${node} may have unlogged tables, since a database cannot be searched: ${reason || `exit code ${exitCode}`}`;

@@ -2,14 +2,14 @@
   import { tick, untrack } from 'svelte';
   import { toWireError, type WireError } from '../../../shared/errors.ts';
   import { actionTitle, menuTitle } from '../../../shared/text/action-title.ts';
-  import { listed } from '../../../shared/text/sentences.ts';
-  import { beyondCut } from '../../../shared/verdict/beyond-cut.ts';
-  import { promotionForecast } from '../../../shared/verdict/promotion-forecast.ts';
-  import { secondPrimaryBy } from '../../../shared/verdict/second-primary.ts';
-  import { Remedies } from '../../lib/remedies.ts';
-  import { remedyTitle } from '../../lib/remedy-title.ts';
+  import { formatList } from '../../../shared/text/sentences.ts';
+  import { listNodesBeyondCut } from '../../../shared/verdict/beyond-cut.ts';
+  import { forecastPromotion } from '../../../shared/verdict/promotion-forecast.ts';
+  import { findRemedySecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
+  import { RemedyRunner } from '../../lib/remedies.ts';
+  import { formatRemedyTitle } from '../../lib/remedy-title.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
-  import { fieldAmong, filledIn, inTitles, titlesOf } from '../../lib/parameters.ts';
+  import { findErrorField, omitEmptyValues, replaceKeysWithTitles, listParameterTitles } from '../../lib/parameters.ts';
   import Button from '../../parts/button.svelte';
   import Dialog from '../../parts/dialog.svelte';
   import Field from '../../parts/field.svelte';
@@ -18,10 +18,10 @@
   import RiskyButtons from '../../parts/risky-buttons.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import { valuesOf } from './choices.ts';
+  import { getInitialFormValues } from './choices.ts';
   import Forecast from './forecast.svelte';
   import type { RequestedAction, ActionTasks } from './action-tasks.svelte.ts';
-  import { Caution } from './caution.svelte.ts';
+  import { ActionCautionState } from './caution.svelte.ts';
 
   /**
    * The dialog that starts one of the recipe's actions. It has the node and parameter fields, the forecast of a
@@ -44,7 +44,7 @@
       .map(({ name }) => name) ?? [],
   );
   let values = $state(
-    valuesOf(
+    getInitialFormValues(
       action.parameters,
       untrack(() => asked.settings),
     ),
@@ -55,8 +55,10 @@
   let form = $state<HTMLFormElement | null>(null);
   let cancelButton = $state<HTMLButtonElement | null>(null);
 
-  const invalidField = $derived(fieldAmong(error, ['node', ...action.parameters.map(({ key }) => key)]));
-  const errorText = $derived(error === null ? '' : inTitles(error.message, titlesOf(action.parameters)));
+  const invalidField = $derived(findErrorField(error, ['node', ...action.parameters.map(({ key }) => key)]));
+  const errorText = $derived(
+    error === null ? '' : replaceKeysWithTitles(error.message, listParameterTitles(action.parameters)),
+  );
   const getFieldError = (key: string) => (invalidField === key ? errorText : undefined);
   const getFieldFix = (key: string) => (invalidField === key ? error?.fix : undefined);
   const isForAll = $derived(action.forAll !== undefined && node === '');
@@ -64,11 +66,11 @@
   const forecast = $derived.by(() => {
     const [{ promotes }, { live }] = [action, lab];
     if (promotes === undefined || live === null) return null;
-    return promotionForecast(live.databases, { node, promotes, settings: values, far: beyondCut(live, node) });
+    return forecastPromotion(live.databases, { node, promotes, settings: values, far: listNodesBeyondCut(live, node) });
   });
   const recipeActions = $derived(lab.recipe?.actions ?? []);
   const secondPrimary = $derived(
-    lab.live && secondPrimaryBy(lab.live, { do: 'action', action: action.id, node }, recipeActions),
+    lab.live && findRemedySecondPrimaryRisk(lab.live, { do: 'action', action: action.id, node }, recipeActions),
   );
   const splitWarning = $derived(forecast?.split ?? secondPrimary?.caution ?? null);
   const isRisky = $derived(splitWarning !== null || action.splits === true);
@@ -81,7 +83,7 @@
       if (isForAll && one.key !== 'force') return [];
       if (one.key !== 'force' || forecast === null || asked.settings['force'] !== undefined) return [one];
       if (forecast.compared.length > 0)
-        return [{ ...one, help: words.forceOver(node, listed(forecast.compared, 'or')) }];
+        return [{ ...one, help: words.forceOver(node, formatList(forecast.compared, 'or')) }];
       return isForced ? [one] : [];
     }),
   );
@@ -99,8 +101,8 @@
   const lossWarning = $derived(
     isForced && asked.refusal !== '' && node === (asked.node ?? node) ? asked.refusal : generalLossWarning,
   );
-  const caution = new Caution(lab, action);
-  $effect(() => caution.follow(isForAll ? null : node, filledIn(values, action.parameters)));
+  const caution = new ActionCautionState(lab, action);
+  $effect(() => caution.follow(isForAll ? null : node, omitEmptyValues(values, action.parameters)));
   const hasNoFields = $derived(action.parameters.length === 0 && action.on === 'lab');
 
   async function start(): Promise<void> {
@@ -109,7 +111,7 @@
       await tasks.start(
         action,
         action.on === 'node' && !isForAll ? node : null,
-        filledIn(values, isForAll ? parameters : action.parameters),
+        omitEmptyValues(values, isForAll ? parameters : action.parameters),
       );
     } catch (thrown) {
       error = toWireError(thrown);
@@ -126,7 +128,7 @@
     if (chosen === 'yes') return void start();
     const instead = chosen === 'instead' ? secondPrimary?.safe : null;
     tasks.close();
-    if (instead != null) void new Remedies(shell).apply(lab.name, instead);
+    if (instead != null) void new RemedyRunner(shell).apply(lab.name, instead);
   }
 
   function set(key: string, value: string | number | boolean): void {
@@ -198,7 +200,7 @@
         bind:cancel={cancelButton}
         go={splitWarning === null ? submitLabel : words.anyway(submitLabel)}
         keep={words.cancel}
-        instead={secondPrimary?.safe == null ? null : remedyTitle(secondPrimary.safe, recipeActions)}
+        instead={secondPrimary?.safe == null ? null : formatRemedyTitle(secondPrimary.safe, recipeActions)}
         {busy}
         onAnswer={handleChoice}
       />

@@ -2,12 +2,12 @@ import ListChecks from '@lucide/svelte/icons/list-checks';
 import { actionTitle, menuTitle } from '../../../shared/text/action-title.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Setting } from '../../../shared/model/request.ts';
-import type { Action } from '../../lib/actions.svelte.ts';
+import type { PaletteAction } from '../../lib/actions.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { MenuEntry, MenuHead, MenuItem } from '../../parts/kinds.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
-import { actionsWith, groupsOf } from './choices.ts';
+import { filterApplicableActions, groupMenuActions } from './choices.ts';
 import { PossibleActions } from './possible-actions.svelte.ts';
 
 const words = labWords.actions;
@@ -54,7 +54,7 @@ export class ActionTasks {
   }
 
   get #actions(): readonly ActionInfo[] {
-    return actionsWith(this.lab.recipe?.actions ?? [], this.lab.live?.request.settings ?? {});
+    return filterApplicableActions(this.lab.recipe?.actions ?? [], this.lab.live?.request.settings ?? {});
   }
 
   /** Whether a node is a cluster member, which actions require. An auxiliary node such as a load balancer is not. */
@@ -63,8 +63,8 @@ export class ActionTasks {
   }
 
   /** Opens an action's dialog. Actions apply to the present, so the screen returns to the live view. */
-  ask(action: ActionInfo, node: string | null, settings: RequestedAction['settings'] = {}, refusal = ''): void {
-    this.lab.past.live();
+  openDialog(action: ActionInfo, node: string | null, settings: RequestedAction['settings'] = {}, refusal = ''): void {
+    this.lab.past.returnToLive();
     this.#requested = { action, node: action.on === 'node' ? node : null, settings, refusal };
   }
 
@@ -84,7 +84,7 @@ export class ActionTasks {
       ...(node === null ? {} : { node }),
       ...(Object.keys(settings).length === 0 ? {} : { settings }),
     });
-    this.shell.follow(name, runId, node === null && action.forAll !== undefined ? 'experiment' : 'action');
+    this.shell.followRun(name, runId, node === null && action.forAll !== undefined ? 'experiment' : 'action');
     this.#requested = null;
   }
 
@@ -124,10 +124,11 @@ export class ActionTasks {
       title: words.asks(
         node === null && action.on === 'node' ? actionTitle(action, words.allNodes) : menuTitle(action, node),
       ),
-      run: () => this.ask(action, node),
+      run: () => this.openDialog(action, node),
     });
-    return groupsOf(this.#listPossibleActions(node)).flatMap(({ title, actions, folded }): readonly MenuEntry[] =>
-      folded ? [{ id: `group ${title}`, title, items: actions.map(toMenuItem) }] : actions.map(toMenuItem),
+    return groupMenuActions(this.#listPossibleActions(node)).flatMap(
+      ({ title, actions, folded }): readonly MenuEntry[] =>
+        folded ? [{ id: `group ${title}`, title, items: actions.map(toMenuItem) }] : actions.map(toMenuItem),
     );
   }
 
@@ -135,18 +136,18 @@ export class ActionTasks {
    * Returns the command palette's entries: the lab-wide actions, then those of each node, including those that are not
    * possible at present.
    */
-  actions(): readonly Action[] {
+  actions(): readonly PaletteAction[] {
     const view = this.lab.live;
     if (view === null) return [];
     const unavailable = view.runId === null ? {} : { unavailable: words.busy };
-    const entry = (action: ActionInfo, node: string | null): Action => ({
+    const entry = (action: ActionInfo, node: string | null): PaletteAction => ({
       id: `action:${action.id}:${node ?? ''}`,
       title: node === null ? words.palette(action.title, view.name) : words.asks(actionTitle(action, node)),
       group: node ?? action.group,
       // Also match the programs that the help text names, e.g. `pg_rewind`.
       also: (action.help.match(/`[^`]+`/g) ?? []).join(' '),
       ...unavailable,
-      run: () => this.ask(action, node),
+      run: () => this.openDialog(action, node),
     });
     const members = view.nodes.filter(({ auxiliary }) => auxiliary === undefined);
     const listByScope = (on: ActionInfo['on']) => this.#actions.filter((action) => action.on === on);

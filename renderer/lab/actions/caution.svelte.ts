@@ -3,7 +3,7 @@ import type { Setting } from '../../../shared/model/request.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 
 /** Fetches the warning that the action dialog shows for its current node and settings. */
-export class Caution {
+export class ActionCautionState {
   /** The warning, or null if there is none or it has not arrived yet. */
   text = $state<string | null>(null);
 

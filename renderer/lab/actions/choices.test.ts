@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
-import { isFor } from '../../../shared/model/recipe.ts';
-import { actionsWith, groupsOf } from './choices.ts';
+import { appliesToSettings } from '../../../shared/model/recipe.ts';
+import { filterApplicableActions, groupMenuActions } from './choices.ts';
 
 const action = (id: string, group: string): ActionInfo => ({
   id,
@@ -14,7 +14,7 @@ const action = (id: string, group: string): ActionInfo => ({
 const actions = [action('a', 'Members'), action('b', 'Instances'), action('c', 'Members')];
 
 it('lists the actions of a group together, in the order of the recipe', () => {
-  expect(groupsOf(actions).map(({ title, actions: own }) => [title, ...own.map(({ id }) => id)])).toEqual([
+  expect(groupMenuActions(actions).map(({ title, actions: own }) => [title, ...own.map(({ id }) => id)])).toEqual([
     ['Members', 'a', 'c'],
     ['Instances', 'b'],
   ]);
@@ -22,7 +22,9 @@ it('lists the actions of a group together, in the order of the recipe', () => {
 
 it('folds the largest groups until a menu has at most 8 lines', () => {
   const many = (sizes: Readonly<Record<string, number>>) =>
-    groupsOf(Object.entries(sizes).flatMap(([group, size]) => Array.from({ length: size }, () => action('x', group))));
+    groupMenuActions(
+      Object.entries(sizes).flatMap(([group, size]) => Array.from({ length: size }, () => action('x', group))),
+    );
   const folded = (sizes: Readonly<Record<string, number>>) =>
     many(sizes).flatMap((group) => (group.folded ? [group.title] : []));
   expect(folded({ Roles: 4, Members: 4 })).toEqual([]);
@@ -35,7 +37,7 @@ it('folds the largest groups until a menu has at most 8 lines', () => {
 
 it('leaves out actions for labs with another setting', () => {
   const all = [...actions, { ...action('d', 'Members'), where: { setting: 'address', is: 'haproxy' } }];
-  expect(actionsWith(all, { address: 'vip' })).toEqual(actions);
-  expect(actionsWith(all, { address: 'haproxy' })).toEqual(all);
-  expect(isFor({}, {})).toBe(true);
+  expect(filterApplicableActions(all, { address: 'vip' })).toEqual(actions);
+  expect(filterApplicableActions(all, { address: 'haproxy' })).toEqual(all);
+  expect(appliesToSettings({}, {})).toBe(true);
 });

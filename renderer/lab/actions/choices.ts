@@ -1,19 +1,19 @@
-import { isFor, type ActionInfo } from '../../../shared/model/recipe.ts';
+import { appliesToSettings, type ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
 
 /** Returns the recipe's actions that apply to a lab with these settings. */
-export function actionsWith(
+export function filterApplicableActions(
   actions: readonly ActionInfo[],
   settings: Readonly<Record<string, Setting>>,
 ): readonly ActionInfo[] {
-  return actions.filter((action) => isFor(action, settings));
+  return actions.filter((action) => appliesToSettings(action, settings));
 }
 
 /**
  * Returns the initial values of an action's form: the parameters' defaults, overridden by `settings` from a remedy.
  * Settings parsed from a remedy's command are strings, so booleans are converted.
  */
-export function valuesOf(
+export function getInitialFormValues(
   parameters: readonly Parameter[],
   settings: Readonly<Record<string, Setting>>,
 ): Record<string, Setting> {
@@ -38,7 +38,7 @@ const maxMenuEntries = 8;
  * Groups actions for a menu, in the order in which the recipe first names each group. While the menu has more than
  * {@link maxMenuEntries} entries, the largest group is folded into a submenu (the last one, on a tie).
  */
-export function groupsOf(actions: readonly ActionInfo[]): readonly ActionGroup[] {
+export function groupMenuActions(actions: readonly ActionInfo[]): readonly ActionGroup[] {
   const titles = [...new Set(actions.map(({ group }) => group))];
   const groups = titles.map((title) => ({ title, actions: actions.filter(({ group }) => group === title) }));
   const folded = new Set<string>();

@@ -1,17 +1,17 @@
 import { untrack } from 'svelte';
-import { costOf, promotionsBeyondCut } from '../../../shared/incident/cost.ts';
-import { commandOf, type Remedy } from '../../../shared/verdict/remedy.ts';
-import { repairsOf } from '../../../shared/verdict/repairs.ts';
-import { stripRepairs } from '../../../shared/verdict/strip-repairs.ts';
-import type { Verdict } from '../../../shared/verdict/judged.ts';
-import type { WantedRemedy } from '../../lib/wanted-remedy.svelte.ts';
-import { remedyTitle, runsAtOnce } from '../../lib/remedy-title.ts';
+import { describeRepairCost, listPromotionsBeyondCut } from '../../../shared/incident/cost.ts';
+import { formatRemedyCommand, type Remedy } from '../../../shared/verdict/remedy.ts';
+import { listRepairs } from '../../../shared/verdict/repairs.ts';
+import { listHeadlineRepairs } from '../../../shared/verdict/strip-repairs.ts';
+import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
+import type { PendingRemedy } from '../../lib/remedy-handover.svelte.ts';
+import { formatRemedyTitle, canRunWithoutDialog } from '../../lib/remedy-title.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import type { ActionTasks } from './action-tasks.svelte.ts';
-import type { Repair } from './repair.ts';
-import { Remedies } from '../../lib/remedies.ts';
+import type { RepairOption } from './repair.ts';
+import { RemedyRunner } from '../../lib/remedies.ts';
 
 interface RepairDependencies {
   readonly tasks: NodeTasks;
@@ -34,46 +34,46 @@ export class RepairTasks {
    * All repairs for the lab, ordered from least to most data loss. Empty while a run or a snapshot is changing the lab.
    * Reactive.
    */
-  get all(): readonly Repair[] {
+  get all(): readonly RepairOption[] {
     const { live, recipe, name } = this.lab;
-    if (live === null || live.runId !== null || this.shell.stores.savingOf(name) !== undefined) return [];
-    return repairsOf(live, recipe?.actions ?? []).map((remedy) => this.of(remedy));
+    if (live === null || live.runId !== null || this.shell.stores.findSnapshotRun(name) !== undefined) return [];
+    return listRepairs(live, recipe?.actions ?? []).map((remedy) => this.createRepair(remedy));
   }
 
   /**
    * Returns the repairs that the incident card offers: those for the headline (for a lab that is merely too small,
    * adding a node), then the promotions on the far side of a network cut. Reactive.
    */
-  offered(verdict: Verdict): readonly Repair[] {
+  listIncidentRepairs(verdict: Verdict): readonly RepairOption[] {
     const { live, recipe, name } = this.lab;
-    if (live === null || live.runId !== null || this.shell.stores.savingOf(name) !== undefined) return [];
+    if (live === null || live.runId !== null || this.shell.stores.findSnapshotRun(name) !== undefined) return [];
     // The headline can be green although a warning has a repair.
     if (verdict.mark === 'ok') return this.all;
-    const repairs = stripRepairs(live, verdict, recipe).map((remedy) => this.of(remedy));
-    const promotions = repairs.length === 0 ? [] : promotionsBeyondCut(live, recipe?.actions ?? []);
-    const isAdditional = ({ id, cost }: Repair) => cost !== null && !repairs.some((one) => one.id === id);
-    return [...repairs, ...promotions.map((remedy) => this.of(remedy)).filter(isAdditional)];
+    const repairs = listHeadlineRepairs(live, verdict, recipe).map((remedy) => this.createRepair(remedy));
+    const promotions = repairs.length === 0 ? [] : listPromotionsBeyondCut(live, recipe?.actions ?? []);
+    const isAdditional = ({ id, cost }: RepairOption) => cost !== null && !repairs.some((one) => one.id === id);
+    return [...repairs, ...promotions.map((remedy) => this.createRepair(remedy)).filter(isAdditional)];
   }
 
   /**
    * Returns the repair that brings back a former primary that is down. Null for any other node, and while the lab is
    * being changed. Reactive.
    */
-  bringBack(node: string): Repair | null {
+  findRejoinRepair(node: string): RepairOption | null {
     return this.all.find(({ remedy }) => remedy.do === 'action' && remedy.node === node && 'backAs' in remedy) ?? null;
   }
 
   /** Wraps a remedy with its title, its cost and the function that applies it. */
-  of(remedy: Remedy): Repair {
+  createRepair(remedy: Remedy): RepairOption {
     const { name, recipe, live } = this.lab;
     return {
-      id: commandOf(name, remedy),
-      title: remedyTitle(remedy, recipe?.actions ?? []),
+      id: formatRemedyCommand(name, remedy),
+      title: formatRemedyTitle(remedy, recipe?.actions ?? []),
       remedy,
-      cost: live === null ? null : costOf(live, remedy, recipe?.actions ?? []),
+      cost: live === null ? null : describeRepairCost(live, remedy, recipe?.actions ?? []),
       run: () => {
-        this.lab.past.live();
-        return new Remedies(this.shell).apply(name, remedy);
+        this.lab.past.returnToLive();
+        return new RemedyRunner(this.shell).apply(name, remedy);
       },
     };
   }
@@ -88,13 +88,14 @@ export class RepairTasks {
     if (requested !== null) untrack(() => void this.#startRemedy(requested));
   };
 
-  async #startRemedy({ remedy, refusal }: WantedRemedy): Promise<void> {
+  async #startRemedy({ remedy, refusal }: PendingRemedy): Promise<void> {
     const { tasks, actions } = this.parts;
     if (remedy.do === 'action') {
       const action = this.lab.recipe?.actions.find(({ id }) => id === remedy.action);
       if (action === undefined) return;
-      if (runsAtOnce(remedy, [action])) await this.shell.attempt(actions.start(action, remedy.node ?? null, {}));
-      else actions.ask(action, remedy.node ?? null, remedy.settings, refusal);
+      if (canRunWithoutDialog(remedy, [action]))
+        await this.shell.attempt(actions.start(action, remedy.node ?? null, {}));
+      else actions.openDialog(action, remedy.node ?? null, remedy.settings, refusal);
     } else if (remedy.do === 'type') this.#typeCommand(remedy.command, remedy.node);
     else if (remedy.do === 'add-member') await tasks.askToAddMember();
     else if (remedy.do === 'remove-member') await tasks.removeMember(remedy.node, remedy.force);

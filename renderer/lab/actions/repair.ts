@@ -1,7 +1,7 @@
 import type { Remedy } from '../../../shared/verdict/remedy.ts';
 
 /** A remedy for the open lab, prepared for use as a button or a menu item. */
-export interface Repair {
+export interface RepairOption {
   readonly id: string;
   readonly title: string;
   readonly remedy: Remedy;

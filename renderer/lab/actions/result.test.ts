@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RunView, StepView } from '../../../shared/model/run.ts';
-import { resultOf } from './result.ts';
+import { findActionResult } from './result.ts';
 
 const step = (note: string, more: Partial<StepView> = {}): StepView => ({
   id: note,
@@ -17,8 +17,8 @@ const steps = [step('2 leads'), step('node-3 took it', { hasResult: true }), ste
 const run = (more: Partial<RunView>) => ({ kind: 'action', state: 'done', steps, ...more }) as RunView;
 
 it('the headline of a finished action is its last result, not its last remark', () => {
-  expect(resultOf(run({}))).toBe('node-3 took it');
-  expect(resultOf(run({ state: 'running' }))).toBeNull();
-  expect(resultOf(run({ kind: 'deploy' }))).toBeNull();
-  expect(resultOf(run({ steps: [step('a remark')] }))).toBeNull();
+  expect(findActionResult(run({}))).toBe('node-3 took it');
+  expect(findActionResult(run({ state: 'running' }))).toBeNull();
+  expect(findActionResult(run({ kind: 'deploy' }))).toBeNull();
+  expect(findActionResult(run({ steps: [step('a remark')] }))).toBeNull();
 });

@@ -3,7 +3,7 @@
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import Zap from '@lucide/svelte/icons/zap';
   import { DropdownMenu } from 'bits-ui';
-  import { isLetter } from '../../lib/letter.ts';
+  import { isPrintableKey } from '../../lib/letter.ts';
   import Icon from '../../parts/icon.svelte';
   import Mark from '../../parts/mark.svelte';
   import MenuLines from '../../parts/menu-lines.svelte';
@@ -44,7 +44,7 @@
     const opensMenu = event.target instanceof Element && event.target.hasAttribute('aria-haspopup');
     // A single letter opens this menu, so the user may be typing text meant for a terminal. Any further letter
     // therefore closes the menu. The left and right arrows choose another node.
-    if (isLetter(event) || event.key === ' ') breaks.close();
+    if (isPrintableKey(event) || event.key === ' ') breaks.close();
     else if (direction === undefined || opensMenu) return;
     else
       breaks.choose(breaks.nodes.at((breaks.nodes.indexOf(breaks.node ?? '') + direction) % breaks.nodes.length) ?? '');

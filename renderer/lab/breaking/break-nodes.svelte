@@ -6,7 +6,7 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import type { BreakState } from './break-state.svelte.ts';
-  import { leaderNote } from './expect.ts';
+  import { describeLeadership } from './forecast.ts';
 
   /**
    * The node selector at the top of the Break menu: a row of buttons, or a submenu if the names do not fit. The left
@@ -21,7 +21,7 @@
   const words = labWords.break;
   /** The total number of characters of node names that fit side by side. */
   const maxInlineChars = 30;
-  const findLeaderNote = (node: string) => (lab.live === null ? null : leaderNote(lab.live, node));
+  const findLeaderNote = (node: string) => (lab.live === null ? null : describeLeadership(lab.live, node));
   const getLabel = (node: string) => [node, findLeaderNote(node) ?? []].flat().join(', ');
   let isListOpen = $state(false);
   let trigger = $state<HTMLElement | null>(null);

@@ -13,21 +13,21 @@ import Unplug from '@lucide/svelte/icons/unplug';
 import { planPartition } from '../../../shared/links/partition.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
-import { linkForecast } from '../../../shared/verdict/link-forecast.ts';
+import { forecastLinkFaults } from '../../../shared/verdict/link-forecast.ts';
 import type { MenuItem } from '../../parts/kinds.ts';
 import type { DrillTasks } from '../drill/drill-tasks.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import type { LinkTasks } from '../links/link-tasks.svelte.ts';
 import { labWords } from '../words.ts';
-import { breaking, forecast, leadersOf } from './expect.ts';
+import { nodeFaultActions, forecastNodeLoss, listDatabaseLeaders } from './forecast.ts';
 import type { NodeTasks } from './node-tasks.svelte.ts';
-import { isolationOutlook, lossOutlook, type Outlook } from './outlook.ts';
-import type { DiskTasks, DiskWay } from './disk-tasks.svelte.ts';
+import { getIsolationOutlook, getNodeLossOutlook, type FaultOutlook } from './outlook.ts';
+import type { DiskTasks, DiskFaultChoice } from './disk-tasks.svelte.ts';
 
 const words = labWords.break;
 
 /** A fault of a whole node, or `process`, which kills only its server. */
-type NodeFaultKind = (typeof breaking)[number] | 'process';
+type NodeFaultKind = (typeof nodeFaultActions)[number] | 'process';
 
 const icons: Readonly<Record<NodeFaultKind, LucideIcon>> = {
   kill: OctagonX,
@@ -43,7 +43,7 @@ export type BreakRow = {
   readonly title: string;
   readonly icon: LucideIcon;
   /** The forecast for the fault. Without a mark, the text lists what can be chosen in the next step instead. */
-  readonly outlook: Pick<Outlook, 'text'> & Partial<Outlook>;
+  readonly outlook: Pick<FaultOutlook, 'text'> & Partial<FaultOutlook>;
   /** Returns what the fault does and its consequences, as sentences without a full stop. */
   details(): readonly string[];
 } & ({ run(): void } | { readonly items: readonly MenuItem[] });
@@ -90,8 +90,8 @@ export class BreakState {
   readonly open = (node?: string): void => {
     const { live, past, recipe } = this.lab;
     const mainDatabaseIndex = live?.databases.findIndex(({ id }) => id === recipe?.drills?.database) ?? -1;
-    const leaders = live === null ? [] : leadersOf(live);
-    past.live();
+    const leaders = live === null ? [] : listDatabaseLeaders(live);
+    past.returnToLive();
     this.#chosen = node ?? this.lab.node ?? leaders[Math.max(0, mainDatabaseIndex)]?.node ?? null;
     this.#isOpen = true;
   };
@@ -109,7 +109,7 @@ export class BreakState {
     const view = this.lab.live;
     const node = view?.nodes.find(({ name }) => name === this.node);
     if (view === null || node === undefined) return { node: [], links: [] };
-    const outlook = lossOutlook(view, node.name);
+    const outlook = getNodeLossOutlook(view, node.name);
     const faultRows = this.#listNodeFaults(node).map((kind): BreakRow => {
       const isDrill = kind === 'process';
       return {
@@ -117,9 +117,9 @@ export class BreakState {
         title: words.asks(isDrill ? words.process : words.titles[kind]),
         icon: icons[kind],
         outlook,
-        details: () => [words.means[kind], ...forecast(view, [node.name], isDrill)],
+        details: () => [words.means[kind], ...forecastNodeLoss(view, [node.name], isDrill)],
         // Killing only the server runs as a drill, because only the drill's client knows how to do that.
-        run: () => void (isDrill ? this.drills.ask(kind, node.name) : this.tasks.act(node.name, kind)),
+        run: () => void (isDrill ? this.drills.confirmAndBegin(kind, node.name) : this.tasks.act(node.name, kind)),
       };
     });
     return {
@@ -129,24 +129,27 @@ export class BreakState {
   }
 
   #listNodeFaults(node: NodeView): readonly NodeFaultKind[] {
-    const allowed = this.tasks.allowed(node);
+    const allowed = this.tasks.listAllowedActions(node);
     return [
-      ...breaking.filter((action) => allowed.includes(action)),
-      ...(this.drills.can('process', node.name) ? (['process'] as const) : []),
+      ...nodeFaultActions.filter((action) => allowed.includes(action)),
+      ...(this.drills.canBreak('process', node.name) ? (['process'] as const) : []),
     ];
   }
 
-  #diskRows(view: LabView, node: NodeView, nodeLossOutlook: Outlook): readonly BreakRow[] {
+  #diskRows(view: LabView, node: NodeView, nodeLossOutlook: FaultOutlook): readonly BreakRow[] {
     const { disks } = this;
-    const diskFaults = disks.waysOf(view, node);
+    const diskFaults = disks.listFaults(view, node);
     const settingHint = disks.needsSetting ? [words.disk.needsSetting] : [];
-    const run = (kind: DiskWay) => () => void disks.ask(node.name, kind);
+    const run = (kind: DiskFaultChoice) => () => void disks.confirmAndInject(node.name, kind);
     const row = (kind: 'power' | 'wipe', icon: LucideIcon): BreakRow => ({
       id: kind,
       title: words.asks(words.disk.titles[kind]),
       icon,
       outlook: nodeLossOutlook,
-      details: () => [words.disk.means[kind], ...(kind === 'power' ? forecast(view, [node.name], false) : settingHint)],
+      details: () => [
+        words.disk.means[kind],
+        ...(kind === 'power' ? forecastNodeLoss(view, [node.name], false) : settingHint),
+      ],
       run: run(kind),
     });
     const persistentFaults = diskFaults.filter((kind) => kind !== 'power' && kind !== 'wipe');
@@ -173,9 +176,12 @@ export class BreakState {
       id: 'isolate',
       title: words.isolate,
       icon: Focus,
-      outlook: isolationOutlook(view, node),
-      details: () => [words.isolateMeans, ...linkForecast(view, planPartition(view, isolation).links, 'partition')],
-      run: () => this.links.ask(isolation),
+      outlook: getIsolationOutlook(view, node),
+      details: () => [
+        words.isolateMeans,
+        ...forecastLinkFaults(view, planPartition(view, isolation).links, 'partition'),
+      ],
+      run: () => this.links.openPartitionDialog(isolation),
     };
     return [
       ...(auxiliary === undefined && others.some((other) => other.auxiliary === undefined) ? [isolate] : []),
@@ -186,7 +192,10 @@ export class BreakState {
         outlook: { text: words.partitionKinds },
         details: () => [words.partitionMeans],
         run: () =>
-          this.links.ask({ shape: 'groups', groups: [this.lab.nodes.length > 1 ? [...this.lab.nodes] : [node]] }),
+          this.links.openPartitionDialog({
+            shape: 'groups',
+            groups: [this.lab.nodes.length > 1 ? [...this.lab.nodes] : [node]],
+          }),
       },
       {
         id: 'link',

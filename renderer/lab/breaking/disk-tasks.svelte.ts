@@ -1,16 +1,16 @@
 import { diskFaultsKey, type DiskFault } from '../../../shared/model/disk.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
-import { hasMachines } from '../../../shared/model/request.ts';
+import { usesVirtualMachines } from '../../../shared/model/request.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
-import { consequences } from './expect.ts';
+import { describeNodeLoss } from './forecast.ts';
 
 const words = labWords.break.disk;
 
 /** The disk faults that the Break menu offers. */
-export type DiskWay = keyof typeof faults;
+export type DiskFaultChoice = keyof typeof faults;
 
 const faults = {
   power: { is: 'power' },
@@ -37,29 +37,31 @@ export class DiskTasks {
   }
 
   /** Lists the disk faults that can be injected into this node at present. Reactive. */
-  waysOf({ request, runId }: LabView, { state, auxiliary }: NodeView): readonly DiskWay[] {
+  listFaults({ request, runId }: LabView, { state, auxiliary }: NodeView): readonly DiskFaultChoice[] {
     const disk = this.lab.recipe?.disk;
     if (disk === undefined || state !== 'running' || auxiliary !== undefined || runId !== null) return [];
     if (disk === 'can be wiped' || this.needsSetting) return ['wipe'];
     // Labs of virtual machines get no separate `power` fault, because killing a machine already has that effect.
-    return (Object.keys(faults) as DiskWay[]).filter((choice) => choice !== 'power' || !hasMachines(request));
+    return (Object.keys(faults) as DiskFaultChoice[]).filter(
+      (choice) => choice !== 'power' || !usesVirtualMachines(request),
+    );
   }
 
-  async ask(node: string, choice: DiskWay): Promise<void> {
+  async confirmAndInject(node: string, choice: DiskFaultChoice): Promise<void> {
     const { live: view, name: lab } = this.lab;
     if (view === null) return;
     const fault = faults[choice];
     const agreed = await this.shell.questions.ask({
       title: labWords.break.question(words.does[choice](node)),
-      lead: fault.is === 'bad' ? `${words.lasts}.` : consequences(view, node, false),
+      lead: fault.is === 'bad' ? `${words.lasts}.` : describeNodeLoss(view, node, false),
       facts: [[labWords.break.how, words.means[choice]]],
       keep: labWords.break.cancel,
       go: words.does[choice](node),
       danger: true,
     });
     if (!agreed) return;
-    this.lab.past.live();
+    this.lab.past.returnToLive();
     const started = await this.shell.attempt(this.lab.client.call('disk.break', { lab, nodes: [node], fault }));
-    if (started !== undefined) this.shell.follow(lab, started.runId, 'action');
+    if (started !== undefined) this.shell.followRun(lab, started.runId, 'action');
   }
 }

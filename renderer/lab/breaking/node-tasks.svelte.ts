@@ -17,16 +17,16 @@ import Zap from '@lucide/svelte/icons/zap';
 import type { LucideIcon } from '@lucide/svelte';
 import type { NodeView } from '../../../shared/model/node.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
-import { isWayBack, secondPrimary } from '../../../shared/verdict/second-primary.ts';
-import { Remedies } from '../../lib/remedies.ts';
+import { isReturnAction, findSecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
+import { RemedyRunner } from '../../lib/remedies.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { MenuItem } from '../../parts/menu.svelte';
-import type { Repair } from '../actions/repair.ts';
+import type { RepairOption } from '../actions/repair.ts';
 import { captureWords } from '../capture/words.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
-import { actionsFor, addition, isHarm, removal } from './expect.ts';
-import { harmQuestion, typedLines } from './question.ts';
+import { listNodeActions, describeNodeAddition, isDisruptiveAction, describeMemberRemoval } from './forecast.ts';
+import { buildFaultConfirmation, formatNodeActionCommands } from './fault-confirmation.ts';
 
 const icons: Readonly<Record<NodeAction, LucideIcon>> = {
   stop: Square,
@@ -50,7 +50,7 @@ interface NodeMenuCallbacks {
   openNodeActions(node: string): void;
   hasActions(node: string): boolean;
   openBreak(node: string): void;
-  bringBack(node: string): Repair | null;
+  bringBack(node: string): RepairOption | null;
 }
 
 /**
@@ -67,7 +67,7 @@ export class NodeTasks {
   ) {}
 
   /** Whether an action on this node is running. */
-  busy(node: string): boolean {
+  isBusy(node: string): boolean {
     return this.#busy.has(node);
   }
 
@@ -75,18 +75,18 @@ export class NodeTasks {
    * Lists the actions that are possible on a node at present. There are none while a snapshot is being taken, because
    * that pauses the nodes.
    */
-  allowed(node: NodeView): readonly NodeAction[] {
-    return this.shell.stores.savingOf(this.lab.name) === undefined ? actionsFor(node) : [];
+  listAllowedActions(node: NodeView): readonly NodeAction[] {
+    return this.shell.stores.findSnapshotRun(this.lab.name) === undefined ? listNodeActions(node) : [];
   }
 
   /** Whether an action would bring back a former primary as a second primary. Reactive. */
   isRisky(node: string, action: NodeAction): boolean {
     const { live } = this.lab;
-    return live !== null && isWayBack(action) && secondPrimary(live, action, [node], []) !== null;
+    return live !== null && isReturnAction(action) && findSecondPrimaryRisk(live, action, [node], []) !== null;
   }
 
   /** Returns the repair that safely brings back a former primary, or null for any other node. Reactive. */
-  bringBack(node: string): Repair | null {
+  bringBack(node: string): RepairOption | null {
     return this.callbacks.bringBack(node);
   }
 
@@ -95,16 +95,18 @@ export class NodeTasks {
    */
   async act(node: string, action: NodeAction): Promise<void> {
     const view = this.lab.live;
-    if (view === null || this.busy(node)) return;
-    const remedies = new Remedies(this.shell);
-    const checked = isWayBack(action) ? await remedies.check(this.lab.name, { do: action, nodes: [node] }) : 'harmless';
+    if (view === null || this.isBusy(node)) return;
+    const remedies = new RemedyRunner(this.shell);
+    const checked = isReturnAction(action)
+      ? await remedies.check(this.lab.name, { do: action, nodes: [node] })
+      : 'harmless';
     if (checked === 'no') return;
-    if (isHarm(action) && checked !== 'agreed') {
-      const question = harmQuestion(view, node, action, { lines: this.lab.nodeLines, measured: false });
+    if (isDisruptiveAction(action) && checked !== 'agreed') {
+      const question = buildFaultConfirmation(view, node, action, { lines: this.lab.nodeLines, measured: false });
       if (!(await this.shell.questions.ask(question))) return;
     }
     // Return to the live view, so that the user sees the effect.
-    this.lab.past.live();
+    this.lab.past.returnToLive();
     this.#busy.add(node);
     await this.shell.attempt(this.lab.client.call('node.act', { lab: this.lab.name, node, action }));
     this.#busy.delete(node);
@@ -117,13 +119,18 @@ export class NodeTasks {
   async askToAddMember(): Promise<void> {
     const { name, live } = this.lab;
     if (live === null) return;
-    const question = { title: words.addQuestion(name), lead: addition(live), keep: words.cancel, go: words.addGo };
+    const question = {
+      title: words.addQuestion(name),
+      lead: describeNodeAddition(live),
+      keep: words.cancel,
+      go: words.addGo,
+    };
     if (await this.shell.questions.ask(question)) await this.addMember();
   }
 
   async addMember(): Promise<void> {
     const started = await this.shell.attempt(this.shell.callApproved('member.add', { lab: this.lab.name }));
-    if (started !== undefined) this.shell.follow(this.lab.name, started.runId);
+    if (started !== undefined) this.shell.followRun(this.lab.name, started.runId);
   }
 
   async removeMember(node: string, force = false): Promise<void> {
@@ -132,7 +139,7 @@ export class NodeTasks {
     const hasContainer = view.nodes.some(({ name, state }) => name === node && state !== 'gone');
     const agreed = await this.shell.questions.ask({
       title: words.remove(node),
-      lead: removal(view, node),
+      lead: describeMemberRemoval(view, node),
       ...(hasContainer ? { facts: [[words.removes, words.container(this.lab.name, node)]] } : {}),
       ...(force ? { note: words.forced(node) } : {}),
       keep: words.cancel,
@@ -143,7 +150,7 @@ export class NodeTasks {
     const started = await this.shell.attempt(
       this.lab.client.call('member.remove', { lab: this.lab.name, node, ...(force ? { force } : {}) }),
     );
-    if (started !== undefined) this.shell.follow(this.lab.name, started.runId);
+    if (started !== undefined) this.shell.followRun(this.lab.name, started.runId);
   }
 
   async replaceMember(node: string, force = false): Promise<void> {
@@ -160,7 +167,7 @@ export class NodeTasks {
     });
     if (!agreed) return;
     const started = await this.shell.attempt(this.shell.callApproved('member.replace', { lab, node, force }));
-    if (started !== undefined) this.shell.follow(lab, started.runId);
+    if (started !== undefined) this.shell.followRun(lab, started.runId);
   }
 
   /** Returns a short title for a button next to the node's name, e.g. `Reconnect`. */
@@ -170,7 +177,7 @@ export class NodeTasks {
 
   /** Appends an ellipsis to the title if the action asks for confirmation. */
   #withEllipsis(title: string, node: string, action: NodeAction): string {
-    return isHarm(action) || this.isRisky(node, action) ? words.asks(title) : title;
+    return isDisruptiveAction(action) || this.isRisky(node, action) ? words.asks(title) : title;
   }
 
   #bringBackItem(node: string): readonly MenuItem[] {
@@ -225,12 +232,12 @@ export class NodeTasks {
     const { live } = this.lab;
     const nodeView = live?.nodes.find((one) => one.name === node);
     if (live === null || nodeView === undefined) return [];
-    const actions = this.allowed(nodeView);
+    const actions = this.listAllowedActions(nodeView);
     const repairs = actions
-      .filter((action) => action === 'restart' || !isHarm(action))
+      .filter((action) => action === 'restart' || !isDisruptiveAction(action))
       .map((action) => ({
         ...this.#actionItem(nodeView, action),
-        lines: typedLines(this.lab.nodeLines, live, nodeView, action),
+        lines: formatNodeActionCommands(this.lab.nodeLines, live, nodeView, action),
       }));
     const capture = {
       id: 'capture',
@@ -248,7 +255,7 @@ export class NodeTasks {
     const changes = [
       ...this.#bringBackItem(node),
       ...repairs,
-      ...(actions.some((action) => action !== 'restart' && isHarm(action)) ? [breaks] : []),
+      ...(actions.some((action) => action !== 'restart' && isDisruptiveAction(action)) ? [breaks] : []),
     ];
     return [
       {
@@ -268,10 +275,10 @@ export class NodeTasks {
   }
 
   /** Lists all actions that change a node for the command palette, with the node's name in their titles. */
-  changes(node: string): readonly MenuItem[] {
+  listPaletteItems(node: string): readonly MenuItem[] {
     const nodeView = this.lab.live?.nodes.find((one) => one.name === node);
     if (nodeView === undefined) return [];
-    const actions = this.allowed(nodeView).map((action) => {
+    const actions = this.listAllowedActions(nodeView).map((action) => {
       const title = words.of(words.titles[action], node);
       return { ...this.#actionItem(nodeView, action), title: this.#withEllipsis(title, node, action) };
     });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { labOf } from '../../../test/fakes/shared/judged.ts';
-import { between, linkedLab } from '../../../test/fakes/shared/linked.ts';
+import { buildVerdictInput } from '../../../test/fakes/shared/judged.ts';
+import { linkFaultBetween, buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
-import { isolationOutlook, lossOutlook } from './outlook.ts';
+import { getIsolationOutlook, getNodeLossOutlook } from './outlook.ts';
 
 const raft = cluster(['up', 'up', 'up']);
 const byHand = activeBackup(['active', 'backup']);
@@ -35,15 +35,21 @@ test.each<[string, DatabaseView, string, string, string]>([
     'danger: Writes already fail',
   ],
 ])('the forecast for %s', (_what, database, node, ...expected) => {
-  const view = labOf([database]) as LabView;
-  const outlooks = [lossOutlook(view, node), isolationOutlook(view, node)];
+  const view = buildVerdictInput([database]) as LabView;
+  const outlooks = [getNodeLossOutlook(view, node), getIsolationOutlook(view, node)];
   expect(outlooks.map(({ mark, text }) => `${mark}: ${text}`)).toEqual(expected);
 });
 
 test('in a ring, the leader needs both neighbours, and no other node', () => {
-  const ring = [between(1, 3), between(1, 4), between(2, 4), between(2, 5), between(3, 5)].flat();
-  const view = linkedLab([cluster(['up', 'up', 'up', 'up', 'up'])], ring);
-  expect(['node-2', 'node-3'].map((node) => lossOutlook(view, node).text)).toEqual([
+  const ring = [
+    linkFaultBetween(1, 3),
+    linkFaultBetween(1, 4),
+    linkFaultBetween(2, 4),
+    linkFaultBetween(2, 5),
+    linkFaultBetween(3, 5),
+  ].flat();
+  const view = buildViewWithLinkFaults([cluster(['up', 'up', 'up', 'up', 'up'])], ring);
+  expect(['node-2', 'node-3'].map((node) => getNodeLossOutlook(view, node).text)).toEqual([
     'New leader, then writes go on',
     'Writes go on',
   ]);

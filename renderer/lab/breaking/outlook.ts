@@ -1,15 +1,15 @@
 import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { needsOf } from '../../../shared/verdict/can-write.ts';
-import { losesLeader } from '../../../shared/verdict/link-needs.ts';
-import { obstaclesOf } from '../../../shared/verdict/needs.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { listWriteRequirements } from '../../../shared/verdict/can-write.ts';
+import { losesLeader } from '../../../shared/verdict/link-requirements.ts';
+import { listObstacles } from '../../../shared/verdict/write-requirements.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { labWords } from '../words.ts';
 
 const words = labWords.break.outlook;
 
 /** The short forecast beside a fault in the Break menu: a status mark and a few words. */
-export interface Outlook {
+export interface FaultOutlook {
   readonly mark: 'ok' | 'warn' | 'danger' | 'todo';
   readonly text: string;
 }
@@ -18,16 +18,16 @@ export interface Outlook {
  * Forecasts what clients experience if a node stops responding. It uses the same write requirements (`needsOf`) as the
  * headline.
  */
-export function lossOutlook(view: LabView, node: string): Outlook {
-  const needs = needsOf(view);
-  const currentObstacles = obstaclesOf(needs, []);
+export function getNodeLossOutlook(view: LabView, node: string): FaultOutlook {
+  const needs = listWriteRequirements(view);
+  const currentObstacles = listObstacles(needs, []);
   if (currentObstacles.some(({ cause }) => cause === 'unknown' || cause === 'electing'))
     return { mark: 'todo', text: words.unknown };
   if (currentObstacles.length > 0) return { mark: 'danger', text: words.already };
-  const obstaclesAfterLoss = obstaclesOf(needs, [node]);
+  const obstaclesAfterLoss = listObstacles(needs, [node]);
   if (obstaclesAfterLoss.length === 0) {
     const ledDatabases = view.databases.filter((one) =>
-      one.withoutQuorum === undefined ? losesLeader(quorumOf(one), [node]) : quorumOf(one).leader === node,
+      one.withoutQuorum === undefined ? losesLeader(getQuorum(one), [node]) : getQuorum(one).leader === node,
     );
     const manager = ledDatabases.find((one) => !hasVotes(one))?.promotedBy;
     return {
@@ -46,10 +46,10 @@ export function lossOutlook(view: LabView, node: string): Outlook {
 }
 
 /** Forecasts what clients experience if a node keeps running but cannot reach any other member. */
-export function isolationOutlook(view: LabView, node: string): Outlook {
-  const loss = lossOutlook(view, node);
-  if (obstaclesOf(needsOf(view), []).length > 0) return loss;
-  if (view.databases.some((one) => !hasVotes(one) && quorumOf(one).leader === node))
+export function getIsolationOutlook(view: LabView, node: string): FaultOutlook {
+  const loss = getNodeLossOutlook(view, node);
+  if (listObstacles(listWriteRequirements(view), []).length > 0) return loss;
+  if (view.databases.some((one) => !hasVotes(one) && getQuorum(one).leader === node))
     return { mark: loss.mark === 'ok' ? 'warn' : 'danger', text: words.atRisk };
   if (loss.mark === 'ok') return { mark: 'warn', text: words.notOn(node) };
   return { mark: loss.mark, text: words.others };

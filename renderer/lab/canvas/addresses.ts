@@ -1,4 +1,4 @@
-import { holdersOf } from '../../../shared/model/holders.ts';
+import { listEntityHolders } from '../../../shared/model/holders.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 
 /** A virtual IP address that moves between nodes, e.g. the one that follows the promoted server. */
@@ -14,11 +14,11 @@ export interface MovingAddress {
 }
 
 /** Lists the lab's virtual IP addresses with the nodes that hold them, for display on the nodes' cards. */
-export function movingAddresses({ entities }: LabView): readonly MovingAddress[] {
+export function listMovingAddresses({ entities }: LabView): readonly MovingAddress[] {
   const addresses = (entities?.entities ?? []).filter(({ kind }) => kind === 'address');
   return addresses.map((one) => {
     const isKnown = entities?.answers === true && one.state !== 'unknown';
     const address = one.facts.find(({ id }) => id === 'address')?.value ?? '';
-    return { name: one.name, address, nodes: isKnown ? holdersOf(one) : [], isKnown };
+    return { name: one.name, address, nodes: isKnown ? listEntityHolders(one) : [], isKnown };
   });
 }

@@ -1,10 +1,10 @@
-import { keyOf } from '../../lib/keys.ts';
+import { findShortcut } from '../../lib/keys.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import type { CanvasState } from './canvas-state.svelte.ts';
-import { nearestNode, type Direction } from './nearest.ts';
+import { findNearestNode, type ArrowDirection } from './nearest.ts';
 
 /** The callbacks for shortcuts that do more than change the canvas state. */
-export interface CanvasDoors {
+export interface CanvasKeyCallbacks {
   openShell(node: string): void;
   openMenu(node: string, at: { x: number; y: number }): void;
   /** Selects a node, focuses it and scrolls to it. */
@@ -15,7 +15,7 @@ export interface CanvasDoors {
   fit(): void;
 }
 
-const directionsByKey: Readonly<Record<string, Direction>> = {
+const directionsByKey: Readonly<Record<string, ArrowDirection>> = {
   ArrowLeft: 'left',
   ArrowRight: 'right',
   ArrowUp: 'up',
@@ -29,13 +29,13 @@ const panStepPx = 64;
  * A key that keyboards do not have, used to disable xyflow's own shortcuts. With null instead, @xyflow/svelte 1.7.0
  * logs a warning for every key press.
  */
-export const noKey = 'F24';
+export const unusedKey = 'F24';
 
 /** Returns the direction of an arrow key. */
-export const wayOf = ({ key }: KeyboardEvent): Direction => directionsByKey[key] ?? 'left';
+export const getArrowDirection = ({ key }: KeyboardEvent): ArrowDirection => directionsByKey[key] ?? 'left';
 
 /** Returns how far the content moves, in CSS pixels, when the view pans one step in this direction. */
-export const panOf = (direction: Direction): [x: number, y: number] => [
+export const getPanOffset = (direction: ArrowDirection): [x: number, y: number] => [
   direction === 'left' ? panStepPx : direction === 'right' ? -panStepPx : 0,
   direction === 'up' ? panStepPx : direction === 'down' ? -panStepPx : 0,
 ];
@@ -45,7 +45,7 @@ export class CanvasKeys {
   constructor(
     private readonly lab: LabState,
     private readonly canvas: CanvasState,
-    private readonly callbacks: CanvasDoors,
+    private readonly callbacks: CanvasKeyCallbacks,
   ) {}
 
   onkeydown(event: KeyboardEvent): void {
@@ -58,19 +58,19 @@ export class CanvasKeys {
 
   /** Ctrl/Cmd+Z undoes the last move of a node, except in fields and terminals. */
   onWindowKeydown(event: KeyboardEvent): void {
-    if (event.defaultPrevented || keyOf('lab', event) !== 'undoMove') return;
+    if (event.defaultPrevented || findShortcut('lab', event) !== 'undoMove') return;
     if (event.target instanceof Element && event.target.closest('input, textarea, select, [role="dialog"]')) return;
     if (this.canvas.undo()) event.preventDefault();
   }
 
   #handleNodeKey(event: KeyboardEvent, name: string, target: HTMLElement): boolean {
-    const direction = wayOf(event);
+    const direction = getArrowDirection(event);
     const { lab, callbacks } = this;
-    switch (keyOf('node', event)) {
+    switch (findShortcut('node', event)) {
       case 'neighbour':
-        return this.#goTo(nearestNode(this.canvas.places, name, direction));
+        return this.#goTo(findNearestNode(this.canvas.places, name, direction));
       case 'pan':
-        callbacks.panBy(...panOf(direction));
+        callbacks.panBy(...getPanOffset(direction));
         return true;
       case 'ends':
         return this.#goTo([...lab.cards.keys()].at(event.key === 'Home' ? 0 : -1));

@@ -1,25 +1,32 @@
 import { createContext } from 'svelte';
-import type { BadLink, LinkOverview } from '../../../shared/links/overview.ts';
+import type { FaultyLink, LinkOverview } from '../../../shared/links/overview.ts';
 import type { LabState } from '../lab-state.svelte.ts';
-import { keepStored, placesSchema, readStored } from '../stored.ts';
-import { boardOf, boardRoom, heightOf, type Board } from './entities.ts';
-import { depthOf, roomOf, textsOf } from './faults/room.ts';
-import { routesOf, type Route } from './faults/routes.ts';
-import { drawnLinks } from './faults/tags.ts';
-import { boxAt, formAt, sideMargin, type Form, type Size } from './form.ts';
-import { byHost } from './hosts.ts';
-import { drawsEntities, layersOf } from './layers.ts';
-import { arcsBelow, layoutNodes, margin, withChosen, type Layout, type Point } from './layout.ts';
-import { hasLogical, logicalHeight } from './logical/logical.ts';
-import { layoutLinked } from './replication/arrange.ts';
-import { arrowsOf, type Arrow } from './replication/arrows.ts';
-import type { Ends, ReplicationLink } from './replication/links.ts';
-import { layoutShape } from './sides/arrange.ts';
-import { shapeOf, withoutCuts, type Shape } from './sides/shape.ts';
-import { busNetworks } from './wires.ts';
+import { writeStored, positionsSchema, readStored } from '../stored.ts';
+import { buildEntityBoard, getBoardReservedHeight, getBoardHeight, type EntityBoard } from './entities.ts';
+import { getFaultLineDepth, getRoutingSpace, listReplicationLabelRects } from './faults/routing-space.ts';
+import { routeFaultLines, type FaultLineRoute } from './faults/routes.ts';
+import { selectDrawnLinks } from './faults/tags.ts';
+import { getNodeScreenSize, chooseNodeForm, sideMargin, type NodeForm, type BoxSize } from './form.ts';
+import { sortNodesByHost } from './hosts.ts';
+import { shouldDrawEntities, listCanvasLayers } from './layers.ts';
+import {
+  getLayoutArcHeight,
+  layoutNodes,
+  margin,
+  applyCustomPositions,
+  type CanvasLayout,
+  type WorldPoint,
+} from './layout.ts';
+import { hasLogicalNetwork, logicalLayerHeight } from './logical/logical.ts';
+import { layoutReplicationNodes } from './replication/arrange.ts';
+import { routeReplicationArrows, type ReplicationArrow } from './replication/arrows.ts';
+import type { ReplicationEnds, ReplicationLink } from './replication/links.ts';
+import { layoutPartition } from './sides/arrange.ts';
+import { findPartitionPicture, omitFullCuts, type PartitionPicture } from './sides/shape.ts';
+import { listBusNetworks } from './wires.ts';
 
 /** The board of the product's objects below the nodes, with its position in world units. */
-export interface PlacedBoard extends Board {
+export interface PlacedBoard extends EntityBoard {
   readonly left: number;
   readonly width: number;
   readonly bottom: number;
@@ -31,38 +38,38 @@ export interface PlacedBoard extends Board {
  * units are pixels at a zoom of 100 %. Panning changes none of this.
  */
 export class CanvasState {
-  #customPositions = $state.raw<Readonly<Record<string, Point>>>({});
+  #customPositions = $state.raw<Readonly<Record<string, WorldPoint>>>({});
   /** The undo stack: the custom positions before each move since the page was opened, newest last. */
-  readonly #undoStack: Readonly<Record<string, Point>>[] = [];
+  readonly #undoStack: Readonly<Record<string, WorldPoint>>[] = [];
   /** Size of the canvas in CSS pixels, without the controls at its lower edge. */
-  screen = $state.raw<Size>({ width: 0, height: 0 });
+  screen = $state.raw<BoxSize>({ width: 0, height: 0 });
   zoom = $state(1);
   /** The only node with a tabindex of 0. The arrow keys lead to the others. */
   focused = $state<string | null>(null);
   hovered = $state<string | null>(null);
 
-  readonly layout: Layout;
+  readonly layout: CanvasLayout;
   /** The partition that the layout depicts, or null if the nodes are in their usual positions. */
-  readonly shape: Shape | null;
+  readonly shape: PartitionPicture | null;
   /** The link faults that are drawn with lines and tags. */
   readonly faults: LinkOverview;
-  readonly places: ReadonlyMap<string, Point>;
+  readonly places: ReadonlyMap<string, WorldPoint>;
   /** The upper edge (`floor`) and the horizontal centre of the area below the nodes, in world units. */
   readonly floor: number;
   readonly center: number;
-  readonly form: Form;
+  readonly form: NodeForm;
   /** Size of a node on the screen in CSS pixels. */
-  readonly box: Size;
+  readonly box: BoxSize;
   /**
    * The scale applied to a node's content. It cancels out a zoom below 100 %, so that nodes keep their size on the
    * screen.
    */
   readonly inverse: number;
   /** The size of a node as currently drawn, in world units. */
-  readonly drawnBox: Size;
-  readonly arrows: readonly Arrow<ReplicationLink>[];
+  readonly drawnBox: BoxSize;
+  readonly arrows: readonly ReplicationArrow<ReplicationLink>[];
   /** The lines of faulty links. Empty when nodes are drawn as cells, which leaves no room for them. */
-  readonly routes: readonly Route<BadLink>[];
+  readonly routes: readonly FaultLineRoute<FaultyLink>[];
   /** The height that the lines of faulty links need below the nodes and their tunnels, in world units. */
   readonly #faultLineDepth: number;
   /** The board of objects below the nodes, or null if none is drawn. */
@@ -72,40 +79,40 @@ export class CanvasState {
     private readonly lab: LabState,
     private readonly storage: Storage,
   ) {
-    this.#customPositions = readStored(storage, lab.name, 'places', placesSchema) ?? {};
+    this.#customPositions = readStored(storage, lab.name, 'places', positionsSchema) ?? {};
     // Derive strings, which compare by value, so that a new view with the same nodes and links does not recompute the
     // layout.
-    const names = $derived(byHost(lab.cards).join('\n'));
+    const names = $derived(sortNodesByHost(lab.cards).join('\n'));
     const links = $derived(lab.layers.replication ? lab.links : []);
-    const ends = $derived(JSON.stringify(links.map(({ from, to }): Ends => ({ from, to }))));
-    const hasBoard = $derived(lab.layers.logical && lab.view !== null && drawsEntities(lab.view, lab.recipe));
+    const ends = $derived(JSON.stringify(links.map(({ from, to }): ReplicationEnds => ({ from, to }))));
+    const hasBoard = $derived(lab.layers.logical && lab.view !== null && shouldDrawEntities(lab.view, lab.recipe));
     const objects = $derived(lab.view?.entities?.entities.length ?? 0);
     const below = $derived.by(() => {
-      if (hasBoard) return boardRoom(objects, lab.cards.size).below;
-      return lab.layers.logical && lab.view !== null && hasLogical(lab.view) ? logicalHeight : 0;
+      if (hasBoard) return getBoardReservedHeight(objects, lab.cards.size).below;
+      return lab.layers.logical && lab.view !== null && hasLogicalNetwork(lab.view) ? logicalLayerHeight : 0;
     });
     // Only a board is shown below tiles: the ports of a logical network are wider than a tile.
-    const belowTiles = $derived(hasBoard ? boardRoom(objects, lab.cards.size).belowTiles : 0);
-    const buses = $derived(busNetworks(lab.view?.networks ?? []).length);
+    const belowTiles = $derived(hasBoard ? getBoardReservedHeight(objects, lab.cards.size).belowTiles : 0);
+    const buses = $derived(listBusNetworks(lab.view?.networks ?? []).length);
     const shownBuses = $derived(lab.layers.management ? buses : 0);
-    const arcs = $derived(lab.view === null || layersOf(lab.view).some(([layer]) => layer === 'tunnels'));
+    const arcs = $derived(lab.view === null || listCanvasLayers(lab.view).some(([layer]) => layer === 'tunnels'));
     const shownArcs = $derived(arcs && lab.layers.tunnels);
     const frames = $derived([...lab.cards.values()].some(({ host }) => host !== ''));
-    const shapeJson = $derived(JSON.stringify(lab.view === null ? null : shapeOf(lab.view, lab.faults)));
+    const shapeJson = $derived(JSON.stringify(lab.view === null ? null : findPartitionPicture(lab.view, lab.faults)));
     const partition = $derived.by(() => {
-      const shape = JSON.parse(shapeJson) as Shape | null;
-      const layout = shape === null ? null : layoutShape(shape, this.#usableSize);
+      const shape = JSON.parse(shapeJson) as PartitionPicture | null;
+      const layout = shape === null ? null : layoutPartition(shape, this.#usableSize);
       return layout === null ? null : { shape, layout };
     });
     this.shape = $derived(partition?.shape ?? null);
-    this.faults = $derived(this.shape !== null && lab.faults.sides === null ? withoutCuts(lab.faults) : lab.faults);
+    this.faults = $derived(this.shape !== null && lab.faults.sides === null ? omitFullCuts(lab.faults) : lab.faults);
     this.layout = $derived.by(() => {
       if (partition !== null) return partition.layout;
       const nodeNames = names === '' ? [] : names.split('\n');
-      const linked = JSON.parse(ends) as readonly Ends[];
+      const linked = JSON.parse(ends) as readonly ReplicationEnds[];
       return linked.length === 0
         ? layoutNodes(nodeNames, this.#usableSize, below, { buses, arcs, belowTiles })
-        : layoutLinked(nodeNames, linked, this.#usableSize, {
+        : layoutReplicationNodes(nodeNames, linked, this.#usableSize, {
             buses: shownBuses,
             arcs: shownArcs,
             below,
@@ -113,40 +120,42 @@ export class CanvasState {
             frames,
           });
     });
-    this.places = $derived(withChosen(this.layout, partition === null ? this.#customPositions : {}));
+    this.places = $derived(applyCustomPositions(this.layout, partition === null ? this.#customPositions : {}));
     // The depth must not depend on the current zoom, because the zoom that fits everything depends on the depth.
     this.#faultLineDepth = $derived.by(() => {
       const { layout, places } = this;
-      const drawn = drawnLinks(lab.faults, layout, [lab.faults.others[0]?.from ?? '']);
+      const drawn = selectDrawnLinks(lab.faults, layout, [lab.faults.others[0]?.from ?? '']);
       if (drawn.length === 0 || partition !== null || layout.base === 'cell') return 0;
       const depthAt = (zoom: number): number => {
         const drawnBox = { width: layout.box.width, height: layout.box.height / zoom };
-        const arrows = layout.links === undefined ? [] : arrowsOf(links, places, drawnBox, layout.links);
-        return depthOf(drawn, { layout, places, drawnBox, inverse: 1 / zoom, arrows }, frames);
+        const arrows = layout.links === undefined ? [] : routeReplicationArrows(links, places, drawnBox, layout.links);
+        return getFaultLineDepth(drawn, { layout, places, drawnBox, inverse: 1 / zoom, arrows }, frames);
       };
       // Lines keep their spacing on the screen, so they need more world units at the smaller zoom that they themselves
       // cause. Iterate twice to account for that.
       return depthAt(this.#getFitZoom(depthAt(this.#getFitZoom(0))));
     });
     const lowest = $derived(Math.max(0, ...[...this.places.values()].map((at) => at.y)));
-    this.floor = $derived(lowest + this.layout.box.height / 2 + arcsBelow(this.layout) + this.#faultLineDepth);
+    this.floor = $derived(lowest + this.layout.box.height / 2 + getLayoutArcHeight(this.layout) + this.#faultLineDepth);
     this.center = $derived(this.layout.bounds.x + this.layout.bounds.width / 2);
-    this.form = $derived(formAt(this.layout.room, this.zoom));
+    this.form = $derived(chooseNodeForm(this.layout.room, this.zoom));
     this.box = $derived.by(() => {
       const grows = this.form === this.layout.base && this.zoom > 1;
       const { base, box, room } = this.layout;
-      const size = boxAt(this.form, { base, pitch: room }, grows ? 1 : this.zoom);
+      const size = getNodeScreenSize(this.form, { base, pitch: room }, grows ? 1 : this.zoom);
       return this.form === base ? { ...size, width: Math.min(size.width, box.width) } : size;
     });
     this.inverse = $derived(this.zoom < 1 || this.form !== this.layout.base ? 1 / this.zoom : 1);
     this.drawnBox = $derived({ width: this.box.width * this.inverse, height: this.box.height * this.inverse });
     this.arrows = $derived(
-      this.layout.links === undefined ? [] : arrowsOf(links, this.places, this.drawnBox, this.layout.links),
+      this.layout.links === undefined
+        ? []
+        : routeReplicationArrows(links, this.places, this.drawnBox, this.layout.links),
     );
     this.routes = $derived.by(() => {
       if (this.form === 'cell' || lab.faults.others.length === 0) return [];
-      const drawn = drawnLinks(this.faults, this.layout, lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? '']);
-      return routesOf(drawn, this.places, roomOf(this, frames), textsOf(this));
+      const drawn = selectDrawnLinks(this.faults, this.layout, lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? '']);
+      return routeFaultLines(drawn, this.places, getRoutingSpace(this, frames), listReplicationLabelRects(this));
     });
     this.board = $derived(hasBoard && objects > 0 && this.layout.beneath ? this.#placeBoard() : null);
   }
@@ -155,10 +164,10 @@ export class CanvasState {
   #placeBoard(): PlacedBoard {
     const { bounds, base, box, pitch, columns, rows } = this.layout;
     const isAligned = rows.length === 1 && (base === 'card' || base === 'small') && !this.arranged;
-    const board = boardOf(this.lab.view?.entities?.entities ?? [], [...this.places.keys()], isAligned);
+    const board = buildEntityBoard(this.lab.view?.entities?.entities ?? [], [...this.places.keys()], isAligned);
     const zoom = this.#getFitZoom(this.#faultLineDepth);
     const width = isAligned ? (columns - 1) * pitch.width + box.width : this.#usableSize.width / zoom - 2 * sideMargin;
-    const needed = heightOf(board, { stack: box.width * zoom, all: width * zoom });
+    const needed = getBoardHeight(board, { stack: box.width * zoom, all: width * zoom });
     const preferredBottom = this.floor + (needed + 8 + box.height / 2) / zoom - box.height / 2;
     const bottom = Math.max(
       bounds.y + bounds.height + this.#faultLineDepth - margin.belowLogical,
@@ -176,14 +185,14 @@ export class CanvasState {
     return Math.min(1, this.#usableSize.width / width, this.#usableSize.height / (height + depth));
   }
 
-  get #usableSize(): Size {
+  get #usableSize(): BoxSize {
     if (this.screen.width === 0) return { width: 1096, height: 430 };
     const { width, height } = this.screen;
     return { width, height: height - this.#topInset };
   }
 
   /** Stores the positions of nodes that the user moved. */
-  choose(moved: readonly (readonly [string, Point])[]): void {
+  moveNodes(moved: readonly (readonly [string, WorldPoint])[]): void {
     this.#undoStack.push(this.#customPositions);
     this.#storePositions({ ...this.#customPositions, ...Object.fromEntries(moved) });
   }
@@ -195,9 +204,9 @@ export class CanvasState {
     return before !== undefined;
   }
 
-  #storePositions(chosen: Readonly<Record<string, Point>>): void {
+  #storePositions(chosen: Readonly<Record<string, WorldPoint>>): void {
     this.#customPositions = chosen;
-    keepStored(this.storage, this.lab.name, 'places', chosen);
+    writeStored(this.storage, this.lab.name, 'places', chosen);
   }
 
   /** Whether the user moved any node. */
@@ -206,7 +215,7 @@ export class CanvasState {
   }
 
   /** Moves every node back to its default position. */
-  rearrange(): void {
+  resetPositions(): void {
     this.#undoStack.push(this.#customPositions);
     this.#storePositions({});
   }

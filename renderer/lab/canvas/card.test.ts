@@ -3,8 +3,8 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import { database, replica } from '../../../test/fakes/shared/replicas.ts';
-import { clockTime } from '../../lib/format.ts';
-import { cardsOf } from './card.ts';
+import { formatTimeOfDay } from '../../lib/format.ts';
+import { buildNodeCards } from './card.ts';
 
 const node = (number: number, facts: Partial<NodeView> = {}): NodeView => ({
   name: `node-${String(number)}`,
@@ -31,12 +31,14 @@ const view = (
 
 describe('cardsOf', () => {
   it('names the worst fault of a disk', () => {
-    const cards = cardsOf(view([node(1, { disk: { slowMs: 9, full: true } }), node(2, { disk: { slowMs: 9 } })]));
+    const cards = buildNodeCards(
+      view([node(1, { disk: { slowMs: 9, full: true } }), node(2, { disk: { slowMs: 9 } })]),
+    );
     expect([...cards.values()].map(({ incident }) => incident?.words)).toEqual(['disk full', 'disk slow']);
   });
 
   it('derives the state of a card from the observed node', () => {
-    const state = (facts: Partial<NodeView>) => cardsOf(view([node(1, facts)])).get('node-1')?.state;
+    const state = (facts: Partial<NodeView>) => buildNodeCards(view([node(1, facts)])).get('node-1')?.state;
     expect(state({})).toBe('running');
     expect(state({ state: 'stopped', ended: 'killed' })).toBe('dead');
     expect(state({ state: 'stopped', ended: 'stopped' })).toBe('stopped');
@@ -44,7 +46,9 @@ describe('cardsOf', () => {
     expect(state({ cut: true })).toBe('cut');
     expect(state({ answers: silent })).toBe('silent');
     expect(state({ state: 'unreachable' })).toBe('unknown');
-    expect(cardsOf(view([node(3)], [database([replica(3, { kind: 'none' })])])).get('node-3')?.state).toBe('waiting');
+    expect(buildNodeCards(view([node(3)], [database([replica(3, { kind: 'none' })])])).get('node-3')?.state).toBe(
+      'waiting',
+    );
   });
 
   it('shows whether an unresponsive node is a member', () => {
@@ -53,7 +57,7 @@ describe('cardsOf', () => {
     ] as unknown as readonly MemberView[];
     const statusOf = (number: number, listed = members) => {
       const one = node(number, { answers: { ...silent, observedAt: null } });
-      return cardsOf({ ...view([one]), members: listed }).get(one.name)?.incident?.words;
+      return buildNodeCards({ ...view([one]), members: listed }).get(one.name)?.incident?.words;
     };
     expect(statusOf(4)).toBe('not a member');
     expect(statusOf(1)).toBe('no response yet');
@@ -61,7 +65,7 @@ describe('cardsOf', () => {
   });
 
   it('shows roles as the product names them, and services', () => {
-    const card = cardsOf(view([node(1)])).get('node-1');
+    const card = buildNodeCards(view([node(1)])).get('node-1');
     expect(card).toMatchObject({ address: '172.28.31.11', footer: 'central · switch', footerEnd: '' });
     expect(card?.roles[0]).toMatchObject({ word: 'leader', tone: 'lead', label: 'OVN NB on node-1: leader, term 3' });
   });
@@ -86,7 +90,7 @@ describe('cardsOf', () => {
       },
     });
     const floating = (lab: LabView) =>
-      [...cardsOf(lab).values()].map((card) => card.floating.map(({ address }) => address));
+      [...buildNodeCards(lab).values()].map((card) => card.floating.map(({ address }) => address));
     expect(floating(on('node-1'))).toEqual([['172.28.31.100'], []]);
     expect(floating(on('node-2'))).toEqual([[], ['172.28.31.100']]);
     expect(floating(on('node-1', false))).toEqual([[], []]);
@@ -105,7 +109,7 @@ describe('cardsOf', () => {
     const balancer = (on: readonly string[], state = 'UP', answers = true) => {
       const entities = { source: 'test', observedAt: 1, answers, entities: [backend(on, state)] };
       const lab = { ...view([node(1), node(2), { ...node(3), name: 'balancer', auxiliary: 'balancer' }]), entities };
-      return cardsOf(lab).get('balancer');
+      return buildNodeCards(lab).get('balancer');
     };
     expect(balancer(['node-1'])).toMatchObject({
       state: 'running',
@@ -119,34 +123,34 @@ describe('cardsOf', () => {
     expect(route(balancer([], 'DOWN'))).toBe('no server warn');
     expect(route(balancer([], 'unknown'))).toBe('unknown off');
     expect(route(balancer(['node-1'], 'UP', false))).toBe('unknown off');
-    expect(cardsOf(view([node(1)])).get('node-1')?.routes).toEqual([]);
+    expect(buildNodeCards(view([node(1)])).get('node-1')?.routes).toEqual([]);
   });
 
   it('never shows the last role of a copy that is gone or silent', () => {
     const roles = (kind: 'gone' | 'unknown' | 'frozen') =>
-      cardsOf(view([node(1)], [database([replica(1, { kind, answers: false })])])).get('node-1')?.roles[0]?.word;
+      buildNodeCards(view([node(1)], [database([replica(1, { kind, answers: false })])])).get('node-1')?.roles[0]?.word;
     expect([roles('gone'), roles('unknown'), roles('frozen')]).toEqual(['gone', 'unknown', 'paused']);
   });
 
   it('shows a node as being checked until a request fails', () => {
     const never = { source: 'test', observedAt: null, answers: false };
     const replicas = [database([replica(1, { kind: 'unknown', observedAt: null, answers: false, asking: true })])];
-    const asking = cardsOf(view([node(1, { answers: { ...never, asking: true } })], replicas)).get('node-1');
+    const asking = buildNodeCards(view([node(1, { answers: { ...never, asking: true } })], replicas)).get('node-1');
     expect([asking?.incident?.words, asking?.roles[0]?.word]).toEqual(['asking', 'asking']);
-    expect(cardsOf(view([node(1, { answers: never })])).get('node-1')?.incident?.words).toBe('no response yet');
+    expect(buildNodeCards(view([node(1, { answers: never })])).get('node-1')?.incident?.words).toBe('no response yet');
   });
 
   it('marks old values with the time when they were last seen', () => {
-    const footer = (facts: Partial<NodeView>) => cardsOf(view([node(1, facts)])).get('node-1')?.footer;
-    const seen = `last seen ${clockTime(2000)}`;
+    const footer = (facts: Partial<NodeView>) => buildNodeCards(view([node(1, facts)])).get('node-1')?.footer;
+    const seen = `last seen ${formatTimeOfDay(2000)}`;
     expect(footer({ state: 'paused', answers: silent })).toBe(seen);
     expect(footer({ state: 'stopped', ended: 'killed', answers: silent })).toBe(seen);
     expect(footer({ answers: silent })).toBe(seen);
   });
 
   it('keeps the card of a node that did not change, so that it is not drawn again', () => {
-    const first = cardsOf(view([node(1), node(2)]));
-    const second = cardsOf(view([node(1), node(2, { state: 'paused' })]), first);
+    const first = buildNodeCards(view([node(1), node(2)]));
+    const second = buildNodeCards(view([node(1), node(2, { state: 'paused' })]), first);
     expect(second.get('node-1')).toBe(first.get('node-1'));
     expect(second.get('node-2')).not.toBe(first.get('node-2'));
   });
@@ -155,7 +159,7 @@ describe('cardsOf', () => {
     const member = (status: string, facts: Partial<MemberView> = {}) =>
       ({ name: 'node-1', status, message: 'No heartbeat', answers: true, ...facts }) as MemberView;
     const statusOf = (one: MemberView, facts: Partial<NodeView> = {}) =>
-      cardsOf({ ...view([node(1, facts)]), members: [one] }).get('node-1')?.member;
+      buildNodeCards({ ...view([node(1, facts)]), members: [one] }).get('node-1')?.member;
     expect(statusOf(member('Online'))).toMatchObject({ status: 'Online', odd: false });
     expect(statusOf(member('Offline'))).toEqual({
       status: 'Offline',
@@ -166,6 +170,6 @@ describe('cardsOf', () => {
     expect(statusOf(member('Offline'), { answers: silent })?.butAnswers).toBe(false);
     expect(statusOf(member('Online', { answers: false }))).toBeNull();
     const two = [database([replica(1, {})]), database([replica(1, {})], { id: 'sb' })];
-    expect(cardsOf({ ...view([node(1)], two), members: [member('Online')] }).get('node-1')?.member).toBeNull();
+    expect(buildNodeCards({ ...view([node(1)], two), members: [member('Online')] }).get('node-1')?.member).toBeNull();
   });
 });

@@ -1,17 +1,17 @@
 import { hasVotes, type Replica } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
-import { isOutside } from '../../../shared/model/members.ts';
-import { listed } from '../../../shared/text/sentences.ts';
-import { versionWords } from '../../../shared/text/version-words.ts';
-import { beliefs } from '../side/beliefs.ts';
-import { clockTime } from '../../lib/format.ts';
+import { isUnlistedNode } from '../../../shared/model/members.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { formatNodeVersions } from '../../../shared/text/node-versions.ts';
+import { listLeaderBeliefs } from '../side/beliefs.ts';
+import { formatTimeOfDay } from '../../lib/format.ts';
 import { labWords } from '../words.ts';
-import { domainsOf, isOnline } from '../../lib/members.ts';
-import { movingAddresses, type MovingAddress } from './addresses.ts';
-import { holdsOf, type CardHolds } from './holds.ts';
-import { kindWords, roleOf, weakestOf, type CardRole, type Tone } from './role.ts';
-import { diskLabel } from '../../../shared/model/disk.ts';
+import { mapFailureDomains, isOnline } from '../../lib/members.ts';
+import { listMovingAddresses, type MovingAddress } from './addresses.ts';
+import { summariseNodeEntities, type NodeEntitySummary } from './node-entities.ts';
+import { replicaKindLabels, buildCardRole, findMostUrgentRole, type CardRole, type CellTone } from './role.ts';
+import { formatDiskFaultLabel } from '../../../shared/model/disk.ts';
 
 /**
  * The state that a node's card shows. `waiting`: running, but not a member. `silent`: running, but unresponsive.
@@ -25,7 +25,7 @@ export interface CardRoute {
   readonly short: string;
   /** The names of the target nodes, or `no server`, or `unknown`. */
   readonly to: string;
-  readonly tone: Tone;
+  readonly tone: CellTone;
 }
 
 /** The product's status of the node. It may be wrong: a member may respond although the product calls it `Offline`. */
@@ -47,12 +47,12 @@ export interface CardHistory {
   readonly position: string | null;
   /** How the replica compares with the others while none is primary, e.g. `48 kB behind`. */
   readonly rank: string | null;
-  readonly tone: Tone;
+  readonly tone: CellTone;
   readonly label: string;
 }
 
 /** Everything that the canvas shows about one node, ready for display. */
-export interface Card {
+export interface NodeCardModel {
   readonly name: string;
   /** The machine that the node runs on. Empty if all nodes are on the same one. */
   readonly host: string;
@@ -82,7 +82,7 @@ export interface Card {
    */
   readonly history: CardHistory | null;
   /** The objects that only this node has, or null if there are none. */
-  readonly holds: CardHolds | null;
+  readonly holds: NodeEntitySummary | null;
   /** The node's failure domain. Empty if all nodes share one. */
   readonly domain: string;
   readonly footer: string;
@@ -92,26 +92,29 @@ export interface Card {
 }
 
 /** The cards before the first view arrives. */
-export const noCards: ReadonlyMap<string, Card> = new Map();
+export const noCards: ReadonlyMap<string, NodeCardModel> = new Map();
 
 /**
  * Builds the card of each node in a view, keyed by node name. An unchanged card keeps its object from `before`, so that
  * only changed nodes are redrawn.
  */
-export function cardsOf(view: LabView, before: ReadonlyMap<string, Card> = noCards): ReadonlyMap<string, Card> {
+export function buildNodeCards(
+  view: LabView,
+  before: ReadonlyMap<string, NodeCardModel> = noCards,
+): ReadonlyMap<string, NodeCardModel> {
   const disagreeingReplicas = new Set<string>();
   const replicas = new Map<string, Replica>();
   for (const database of view.databases) {
-    for (const belief of beliefs(database))
+    for (const belief of listLeaderBeliefs(database))
       if (belief.disagrees) disagreeingReplicas.add(`${database.id} ${belief.node}`);
     for (const replica of database.replicas) replicas.set(`${database.id} ${replica.node}`, replica);
   }
-  const domains = domainsOf(view.members);
+  const domains = mapFailureDomains(view.members);
   return new Map(
     view.nodes.map((node) => {
       const roles = (node.auxiliary === undefined ? view.databases : []).map((database) => {
         const key = `${database.id} ${node.name}`;
-        return roleOf(node, database, replicas.get(key), disagreeingReplicas.has(key));
+        return buildCardRole(node, database, replicas.get(key), disagreeingReplicas.has(key));
       });
       const card = { ...buildCard(view, node, roles), domain: domains.get(node.name) ?? '' };
       const old = before.get(node.name);
@@ -128,15 +131,15 @@ function getCardState(view: LabView, node: NodeView, roles: readonly CardRole[])
   if (node.state === 'stopped') return node.ended === 'stopped' ? 'stopped' : 'dead';
   if (node.cut) return 'cut';
   if (view.concealed === true) return 'running';
-  if (!node.answers.answers) return node.auxiliary === undefined && isOutside(view, node) ? 'waiting' : 'silent';
+  if (!node.answers.answers) return node.auxiliary === undefined && isUnlistedNode(view, node) ? 'waiting' : 'silent';
   const outside = roles.length > 0 && roles.every((role) => role.kind === 'none' || role.kind === 'joining');
   return outside && node.client !== true ? 'waiting' : 'running';
 }
 
-function describeIncident(node: NodeView, state: CardState): Card['incident'] {
+function describeIncident(node: NodeView, state: CardState): NodeCardModel['incident'] {
   switch (state) {
     case 'running':
-      return node.disk === undefined ? null : { words: diskLabel(node.disk), since: null, mode: 'for' };
+      return node.disk === undefined ? null : { words: formatDiskFaultLabel(node.disk), since: null, mode: 'for' };
     case 'dead':
       return {
         words: node.state === 'gone' ? 'removed' : (node.ended ?? 'ended'),
@@ -208,32 +211,32 @@ function listBalancerRoutes({ entities }: LabView): readonly CardRoute[] {
   const backends = (entities?.entities ?? []).filter(({ kind }) => kind === 'backend');
   return backends.map(({ name, state, on, facts }): CardRoute => {
     const short = facts.find(({ id }) => id === 'database')?.value ?? name;
-    if (entities?.answers !== true || state === 'unknown') return { short, to: kindWords.unknown, tone: 'off' };
+    if (entities?.answers !== true || state === 'unknown') return { short, to: replicaKindLabels.unknown, tone: 'off' };
     const nodes = on.map(({ node }) => node);
     if (nodes.length === 0) return { short, to: labWords.node.noServer, tone: 'warn' };
-    return { short, to: listed(nodes), tone: nodes.length === 1 ? 'lead' : 'warn' };
+    return { short, to: formatList(nodes), tone: nodes.length === 1 ? 'lead' : 'warn' };
   });
 }
 
-function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit<Card, 'domain'> {
+function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit<NodeCardModel, 'domain'> {
   const mgmt = view.networks.find((network) => network.role === 'mgmt')?.name;
   const address = (node.addresses.find((entry) => entry.network === mgmt) ?? node.addresses[0])?.address ?? '';
   const state = getCardState(view, node, roles);
   const incident = describeIncident(node, state);
   const hasExited = state === 'dead' || state === 'stopped';
   const lastSeenAt = node.answers.observedAt;
-  const holds = holdsOf(view.entities, node.name, view.nodes.length);
+  const holds = summariseNodeEntities(view.entities, node.name, view.nodes.length);
   const routes = node.auxiliary === undefined ? [] : listBalancerRoutes(view);
   return {
     name: node.name,
     host: node.host ?? '',
     address,
-    floating: movingAddresses(view).filter(({ nodes }) => nodes.includes(node.name)),
+    floating: listMovingAddresses(view).filter(({ nodes }) => nodes.includes(node.name)),
     state,
     incident,
     roles,
     routes,
-    weakest: weakestOf(roles),
+    weakest: findMostUrgentRole(roles),
     member: findMemberStatus(view, node),
     history: findReplicationPosition(view, node),
     holds,
@@ -241,7 +244,7 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
       hasExited || state === 'silent' || state === 'paused'
         ? lastSeenAt === null
           ? ''
-          : `last seen ${clockTime(lastSeenAt)}`
+          : `last seen ${formatTimeOfDay(lastSeenAt)}`
         : node.services.join(' · '),
     footerEnd: hasExited && node.exitCode !== null ? `exit ${String(node.exitCode)}` : formatShortVersion(node),
     label: [
@@ -257,5 +260,5 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
 
 /** Returns the version for a card's footer, which has no room for one per program. The side panel lists them all. */
 function formatShortVersion(node: NodeView): string {
-  return new Set(Object.values(node.versions ?? {})).size > 1 ? 'mixed versions' : versionWords(node);
+  return new Set(Object.values(node.versions ?? {})).size > 1 ? 'mixed versions' : formatNodeVersions(node);
 }

@@ -8,7 +8,7 @@
   import Icon from '../../parts/icon.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import { layersOf } from './layers.ts';
+  import { listCanvasLayers } from './layers.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
   import Segments from './segments.svelte';
   import ZoomButtons from './zoom-buttons.svelte';
@@ -29,7 +29,7 @@
   const canvas = getCanvas();
   const words = labWords.layers;
   /** The layers that this lab has, with their titles. */
-  const layers = $derived(layersOf(lab.view, lab.recipe));
+  const layers = $derived(listCanvasLayers(lab.view, lab.recipe));
   const legend = $derived.by((): readonly (readonly [GlyphKind, string])[] => {
     const kinds = new Set(lab.view?.databases.flatMap(({ replicas }) => replicas.map(({ kind }) => kind)));
     const voting = lab.view?.databases.filter(hasVotes);
@@ -50,7 +50,7 @@
   <ZoomButtons {zoom} {zoomBy} {fit}>
     {#if canvas.arranged && canvas.shape === null}<button
         title="Reset the positions of all nodes"
-        onclick={() => canvas.rearrange()}
+        onclick={() => canvas.resetPositions()}
       >
         Arrange
       </button>{/if}

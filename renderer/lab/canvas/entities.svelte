@@ -1,13 +1,13 @@
 <script lang="ts">
-  import { isUnformed } from '../../lib/members.ts';
+  import { isClusterUnformed } from '../../lib/members.ts';
   import Unbroken from '../../parts/unbroken.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import BeneathNote from './beneath-note.svelte';
   import { getCanvas } from './canvas-state.svelte.ts';
-  import { chipSize, countKinds, type Chip } from './entities.ts';
+  import { chipSize, formatEntityCounts, type EntityChipModel } from './entities.ts';
   import EntityChip from './entity-chip.svelte';
-  import { tabStop } from './roving.ts';
+  import { getTabStopKey } from './roving.ts';
 
   // The board below the nodes in the Cluster view, with a chip for each object of the product (instances, storage pools
   // and so on). If there are no objects, a note says why.
@@ -20,20 +20,20 @@
   const isStale = $derived(!entities.answers);
   /** The product's command that creates a cluster. */
   const initCommand = $derived(lab.recipe?.console.find((line) => / init\b/.test(line)));
-  const unformed = $derived(lab.view !== null && isUnformed(lab.view));
+  const unformed = $derived(lab.view !== null && isClusterUnformed(lab.view));
   const caption = $derived(
     [
       ...(isStale && entities.observedAt !== null ? [words.asOf(entities.observedAt)] : []),
-      countKinds(entities.entities),
+      formatEntityCounts(entities.entities),
     ].join(' · '),
   );
   const keys = $derived(
     [...(canvas.board?.stacks.flat() ?? []), ...(canvas.board?.shared ?? [])].map(({ key }) => key),
   );
-  const tabStopKey = $derived(tabStop(keys, lab.entity));
+  const tabStopKey = $derived(getTabStopKey(keys, lab.entity));
 </script>
 
-{#snippet grid(chips: readonly Chip[], minWidth: number)}
+{#snippet grid(chips: readonly EntityChipModel[], minWidth: number)}
   <div class="chips" style="--least:{minWidth}px">
     {#each chips as chip (chip.key)}<EntityChip {chip} old={isStale} isStop={chip.key === tabStopKey} />{/each}
   </div>

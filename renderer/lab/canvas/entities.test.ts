@@ -1,7 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { EntityView } from '../../../shared/model/entity.ts';
-import { boardOf, detailOf, entitiesByKey, heightOf, type Chip } from './entities.ts';
+import {
+  buildEntityBoard,
+  describeEntity,
+  indexEntitiesByKey,
+  getBoardHeight,
+  type EntityChipModel,
+} from './entities.ts';
 
 const thing = (kind: string, name: string, nodes: readonly number[], facts: Partial<EntityView> = {}): EntityView => ({
   kind,
@@ -17,14 +23,14 @@ const data = thing('storage pool', 'data', [1], { state: 'Pending', pending: tru
 const c1 = thing('instance', 'c1', [2], { state: 'Running' });
 
 const nodes = ['node-1', 'node-2', 'node-3'];
-const texts = (chips: readonly Chip[]) => chips.map(({ name, detail }) => `${name} ${detail}`);
+const texts = (chips: readonly EntityChipModel[]) => chips.map(({ name, detail }) => `${name} ${detail}`);
 
 test('an object of one node is under it, or names it; failed objects come first, then pending ones', () => {
   const all = [pool, data, c1, thing('instance', 'c9', [2], { state: 'Error' })];
-  const { stacks, shared } = boardOf(all, nodes, true);
+  const { stacks, shared } = buildEntityBoard(all, nodes, true);
   expect(stacks.map(texts)).toEqual([[], ['c9 Error', 'c1 Running'], []]);
   expect(shared.map(({ name }) => name)).toEqual(['data', 'local']);
-  expect(texts(boardOf(all, nodes, false).shared)).toEqual([
+  expect(texts(buildEntityBoard(all, nodes, false).shared)).toEqual([
     'c9 instance · Error · node-2',
     'data storage pool · Pending · node-1',
     'local storage pool · Created · all 3 nodes',
@@ -34,7 +40,10 @@ test('an object of one node is under it, or names it; failed objects come first,
 
 test('a board is as high as its highest stack and its shared objects', () => {
   const height = (instances: number) =>
-    heightOf(boardOf([pool, ...Array<EntityView>(instances).fill(c1)], nodes, true), { stack: 320, all: 1064 });
+    getBoardHeight(buildEntityBoard([pool, ...Array<EntityView>(instances).fill(c1)], nodes, true), {
+      stack: 320,
+      all: 1064,
+    });
   expect([1, 2, 3, 9].map((instances) => height(instances) - height(0))).toEqual([28, 28, 56, 140]);
 });
 
@@ -53,8 +62,8 @@ test('every object is drawn once, under no other node than its own, and its key 
   const lists = fc.array(entity, { maxLength: 200, size: 'max' });
   const property = fc.property(lists, fc.integer({ min: 1, max: 9 }), fc.boolean(), (all, count, isAligned) => {
     const names = Array.from({ length: count }, (_, index) => `node-${String(index + 1)}`);
-    const { stacks, shared } = boardOf(all, names, isAligned);
-    const byKey = entitiesByKey(all);
+    const { stacks, shared } = buildEntityBoard(all, names, isAligned);
+    const byKey = indexEntitiesByKey(all);
     const drawn = [...stacks.flat(), ...shared].map(({ key }) => all.findIndex((one) => one === byKey.get(key)));
     expect(drawn.toSorted((a, b) => a - b)).toEqual([...all.keys()]);
     for (const [index, chips] of stacks.entries())
@@ -64,8 +73,8 @@ test('every object is drawn once, under no other node than its own, and its key 
 });
 
 test('shows which nodes have an object, and its state on each if the states differ', () => {
-  expect(detailOf(pool, 3)).toBe('storage pool · Created · all 3 nodes');
-  expect(detailOf(data, 3)).toBe('storage pool · Pending · node-1');
+  expect(describeEntity(pool, 3)).toBe('storage pool · Created · all 3 nodes');
+  expect(describeEntity(data, 3)).toBe('storage pool · Pending · node-1');
   const half = {
     ...pool,
     on: [
@@ -73,5 +82,5 @@ test('shows which nodes have an object, and its state on each if the states diff
       { node: 'node-2', state: 'Errored' },
     ],
   };
-  expect(detailOf(half, 3)).toBe('storage pool · Created · node-1 Created, node-2 Errored');
+  expect(describeEntity(half, 3)).toBe('storage pool · Created · node-1 Created, node-2 Errored');
 });

@@ -1,13 +1,13 @@
 import type { EntityView } from '../../../shared/model/entity.ts';
-import { listed } from '../../../shared/text/sentences.ts';
-import { count } from '../../lib/format.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { formatCountWithNoun } from '../../lib/format.ts';
 import { labWords } from '../words.ts';
-import { hasFailed } from './failed.ts';
+import { hasEntityFailed } from './failed.ts';
 
 const words = labWords.entities;
 
 /** One object of the product (an instance, a storage pool and so on), as a chip on the canvas. */
-export interface Chip {
+export interface EntityChipModel {
   readonly key: string;
   readonly name: string;
   /** The text after the name, e.g. `Running` or `storage pool · Pending · node-1 and node-2`. */
@@ -20,11 +20,11 @@ export interface Chip {
  * All objects of a lab, arranged below its nodes. No lines connect them to the nodes, so that any number of them stays
  * readable.
  */
-export interface Board {
+export interface EntityBoard {
   /** The objects that only one node has, in one stack under each node. Empty unless the nodes are side by side. */
-  readonly stacks: readonly (readonly Chip[])[];
+  readonly stacks: readonly (readonly EntityChipModel[])[];
   /** All other objects. Each chip names its nodes. */
-  readonly shared: readonly Chip[];
+  readonly shared: readonly EntityChipModel[];
 }
 
 /**
@@ -38,7 +38,10 @@ export const chipSize = { pitch: 28, own: 148, shared: 300, gap: 4, tray: 10, ca
  * steps, so that a new object seldom moves a node. With many nodes and objects, the larger height turns the nodes into
  * tiles.
  */
-export function boardRoom(objects: number, nodes: number): { readonly below: number; readonly belowTiles: number } {
+export function getBoardReservedHeight(
+  objects: number,
+  nodes: number,
+): { readonly below: number; readonly belowTiles: number } {
   if (objects === 0) return { below: 56, belowTiles: 56 };
   return { below: nodes > 4 && objects > 16 ? 220 : 132, belowTiles: 104 };
 }
@@ -47,7 +50,7 @@ export function boardRoom(objects: number, nodes: number): { readonly below: num
  * Indexes the objects by a key that is stable while they exist. The key includes a counter, because two nodes can have
  * different objects with the same name.
  */
-export function entitiesByKey(entities: readonly EntityView[]): ReadonlyMap<string, EntityView> {
+export function indexEntitiesByKey(entities: readonly EntityView[]): ReadonlyMap<string, EntityView> {
   const getId = ({ kind, name }: EntityView) => JSON.stringify([kind, name]);
   const occurrences = new Map<string, number>();
   return new Map(
@@ -64,17 +67,21 @@ export function entitiesByKey(entities: readonly EntityView[]): ReadonlyMap<stri
  * them. Objects on several nodes follow, because there are fewer of them.
  * @param isAligned whether the nodes are side by side in this order, so that each can have its own objects under it
  */
-export function boardOf(entities: readonly EntityView[], nodes: readonly string[], isAligned: boolean): Board {
+export function buildEntityBoard(
+  entities: readonly EntityView[],
+  nodes: readonly string[],
+  isAligned: boolean,
+): EntityBoard {
   // If one object of a kind is on several nodes or pending, all of this kind are shared, so that they look the same.
   const sharedKinds = new Set(entities.filter(({ on, pending }) => on.length > 1 || pending).map(({ kind }) => kind));
-  const stacks = (isAligned ? nodes : []).map((): Chip[] => []);
-  const shared: Chip[] = [];
-  const urgency = (one: EntityView): number => (hasFailed(one) ? 0 : one.pending ? 1 : one.on.length > 1 ? 2 : 3);
-  for (const [key, entity] of [...entitiesByKey(entities)].toSorted(([, a], [, b]) => urgency(a) - urgency(b))) {
+  const stacks = (isAligned ? nodes : []).map((): EntityChipModel[] => []);
+  const shared: EntityChipModel[] = [];
+  const urgency = (one: EntityView): number => (hasEntityFailed(one) ? 0 : one.pending ? 1 : one.on.length > 1 ? 2 : 3);
+  for (const [key, entity] of [...indexEntitiesByKey(entities)].toSorted(([, a], [, b]) => urgency(a) - urgency(b))) {
     const { name, kind, on, pending } = entity;
-    const chip = { key, name, pending, failed: hasFailed(entity) };
+    const chip = { key, name, pending, failed: hasEntityFailed(entity) };
     const stack = sharedKinds.has(kind) ? undefined : stacks[nodes.indexOf(on[0]?.node ?? '')];
-    if (stack === undefined) shared.push({ ...chip, detail: detailOf(entity, nodes.length) });
+    if (stack === undefined) shared.push({ ...chip, detail: describeEntity(entity, nodes.length) });
     else stack.push({ ...chip, detail: on[0]?.state ?? entity.state ?? kind });
   }
   return { stacks, shared };
@@ -84,9 +91,12 @@ export function boardOf(entities: readonly EntityView[], nodes: readonly string[
  * Returns the height at which a board needs no scroll bar, in CSS pixels.
  * @param widths the widths of one stack and of the whole board
  */
-export function heightOf({ stacks, shared }: Board, widths: { readonly stack: number; readonly all: number }): number {
+export function getBoardHeight(
+  { stacks, shared }: EntityBoard,
+  widths: { readonly stack: number; readonly all: number },
+): number {
   const { pitch, gap, tray, caption } = chipSize;
-  const countRows = (chips: readonly Chip[], width: number, minWidth: number): number =>
+  const countRows = (chips: readonly EntityChipModel[], width: number, minWidth: number): number =>
     Math.ceil(chips.length / Math.max(1, Math.floor((width + gap) / (minWidth + gap))));
   const stackRows = stacks.map((chips) => countRows(chips, widths.stack, chipSize.own));
   return (
@@ -98,16 +108,16 @@ export function heightOf({ stacks, shared }: Board, widths: { readonly stack: nu
 }
 
 /** Summarises objects by kind, e.g. `3 instances, 1 storage volume`. */
-export function countKinds(entities: readonly EntityView[]): string {
+export function formatEntityCounts(entities: readonly EntityView[]): string {
   const kinds = [...new Set(entities.map(({ kind }) => kind))];
-  return kinds.map((kind) => count(entities.filter((one) => one.kind === kind).length, kind)).join(', ');
+  return kinds.map((kind) => formatCountWithNoun(entities.filter((one) => one.kind === kind).length, kind)).join(', ');
 }
 
 /**
  * Describes an object, e.g. `storage pool · Created · all 3 nodes`. If its state differs between nodes, each node is
  * listed with its state.
  */
-export function detailOf(entity: EntityView, nodes: number): string {
+export function describeEntity(entity: EntityView, nodes: number): string {
   const differ = new Set(entity.on.map(({ state }) => state ?? entity.state)).size > 1;
   const where = differ
     ? entity.on.map(({ node, state }) => `${node} ${state ?? ''}`.trim()).join(', ')
@@ -115,6 +125,6 @@ export function detailOf(entity: EntityView, nodes: number): string {
       ? words.onAll(nodes)
       : entity.on.length === 0
         ? words.onNone
-        : listed(entity.on.map(({ node }) => node));
+        : formatList(entity.on.map(({ node }) => node));
   return [entity.kind, entity.state ?? '', where].filter((part) => part !== '').join(' · ');
 }

@@ -1,12 +1,12 @@
 <script lang="ts">
   import Mark from '../../parts/mark.svelte';
   import { getLab } from '../lab-state.svelte.ts';
-  import type { Chip } from './entities.ts';
-  import { rove } from './roving.ts';
+  import type { EntityChipModel } from './entities.ts';
+  import { handleRovingKey } from './roving.ts';
 
   /** A button for one object of the product on the board below the nodes. It selects the object. */
   interface Props {
-    chip: Chip;
+    chip: EntityChipModel;
     /** Whether the chip shows the last known values, because their source is unresponsive. */
     old: boolean;
     /** Whether this chip is the board's tab stop. The arrow keys reach the others. */
@@ -21,7 +21,7 @@
   title="{chip.name} {chip.detail}"
   aria-pressed={lab.entity === chip.key}
   tabindex={isStop ? 0 : -1}
-  onkeydown={rove}
+  onkeydown={handleRovingKey}
   onclick={(event) => {
     event.stopPropagation();
     lab.selectEntity(chip.key);

@@ -8,7 +8,7 @@ const isFailureState = (state: string | null): boolean =>
  * Whether an object of the product (such as an instance or a storage pool) has failed on any node or, if `node` is
  * given, on that node.
  */
-export function hasFailed({ state, on }: EntityView, node?: string): boolean {
+export function hasEntityFailed({ state, on }: EntityView, node?: string): boolean {
   const nodeStates = on.filter((one) => node === undefined || one.node === node).map((one) => one.state);
   return isFailureState(state) || nodeStates.some(isFailureState);
 }

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import type { Card } from './card.ts';
-import { flowNodes, type CardNode } from './flow-nodes.ts';
+import type { NodeCardModel } from './card.ts';
+import { buildFlowNodes, type CardNode } from './flow-nodes.ts';
 import { formBox } from './form.ts';
 import { layoutNodes } from './layout.ts';
 
-function card(name: string, state: Card['state'] = 'running'): [string, Card] {
+function card(name: string, state: NodeCardModel['state'] = 'running'): [string, NodeCardModel] {
   const rest = {
     address: '',
     incident: null,
@@ -26,26 +26,26 @@ function card(name: string, state: Card['state'] = 'running'): [string, Card] {
 const cards = new Map([card('node-1'), card('node-2'), card('node-3')]);
 const { places } = layoutNodes([...cards.keys()], { width: 1096, height: 430 });
 const shown = { cards, places, selected: [], box: formBox.card };
-const first = flowNodes(shown, []);
+const first = buildFlowNodes(shown, []);
 const kept = (after: readonly CardNode[]) => after.map((node, index) => node === first[index]);
 
 it('reuses the object of an unchanged node', () => {
   expect(first.map((node) => node.id)).toEqual(['node-1', 'node-2', 'node-3']);
-  expect(kept(flowNodes(shown, first))).toEqual([true, true, true]);
+  expect(kept(buildFlowNodes(shown, first))).toEqual([true, true, true]);
 });
 
 it.each([
   ['place', { places: new Map([...places, ['node-2', { x: 16, y: 480 }]]) }],
   ['selection', { selected: ['node-2'] }],
 ])('replaces the object of a node whose %s changed, with the same data', (_what, change) => {
-  const after = flowNodes({ ...shown, ...change }, first);
+  const after = buildFlowNodes({ ...shown, ...change }, first);
   expect(kept(after)).toEqual([true, false, true]);
   expect(after[1]?.data).toBe(first[1]?.data);
 });
 
 it('draws unhealthy nodes above the others, and the selected node on top', () => {
   const killed = new Map([...cards, card('node-3', 'dead')]);
-  expect(flowNodes({ ...shown, cards: killed, selected: ['node-2'] }, []).map((node) => node.zIndex)).toEqual([
+  expect(buildFlowNodes({ ...shown, cards: killed, selected: ['node-2'] }, []).map((node) => node.zIndex)).toEqual([
     1, 3, 2,
   ]);
 });

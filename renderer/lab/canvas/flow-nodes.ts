@@ -1,25 +1,28 @@
 import type { Node } from '@xyflow/svelte';
-import type { Card } from './card.ts';
-import type { Size } from './form.ts';
-import type { Point } from './layout.ts';
+import type { NodeCardModel } from './card.ts';
+import type { BoxSize } from './form.ts';
+import type { WorldPoint } from './layout.ts';
 
 /** A node of the lab as a node of xyflow, the library that draws the canvas. */
-export type CardNode = Node<{ card: Card }>;
+export type CardNode = Node<{ card: NodeCardModel }>;
 
 /** What the canvas currently shows of the nodes: their cards, positions and selection. */
-export interface Shown {
-  readonly cards: ReadonlyMap<string, Card>;
-  readonly places: ReadonlyMap<string, Point>;
+export interface FlowNodeInputs {
+  readonly cards: ReadonlyMap<string, NodeCardModel>;
+  readonly places: ReadonlyMap<string, WorldPoint>;
   readonly selected: readonly string[];
   /** Size of a node in world units. */
-  readonly box: Size;
+  readonly box: BoxSize;
 }
 
 /**
  * Builds xyflow's nodes, in the order of the cards. An unchanged node keeps its object from `before`, because xyflow
  * redraws every new object. Nodes with problems are stacked above the others, and selected nodes above all.
  */
-export function flowNodes({ cards, places, selected, box }: Shown, before: readonly CardNode[]): CardNode[] {
+export function buildFlowNodes(
+  { cards, places, selected, box }: FlowNodeInputs,
+  before: readonly CardNode[],
+): CardNode[] {
   const previousById = new Map(before.map((node) => [node.id, node]));
   return [...cards.values()].map((card) => {
     const isSelected = selected.includes(card.name);

@@ -3,17 +3,17 @@
   import '@xyflow/svelte/dist/base.css';
   import { untrack } from 'svelte';
   import { getLab } from '../lab-state.svelte.ts';
-  import { CanvasKeys, noKey } from './canvas-keys.ts';
+  import { CanvasKeys, unusedKey } from './canvas-keys.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
-  import { flowNodes, type CardNode } from './flow-nodes.ts';
+  import { buildFlowNodes, type CardNode } from './flow-nodes.ts';
   import { gridStep } from './layout.ts';
   import Controls from './controls.svelte';
   import Entities from './entities.svelte';
   import FaultLabels from './faults/fault-labels.svelte';
   import FaultLines from './faults/fault-lines.svelte';
   import Hosts from './hosts.svelte';
-  import { drawsEntities } from './layers.ts';
-  import { hasLogical } from './logical/logical.ts';
+  import { shouldDrawEntities } from './layers.ts';
+  import { hasLogicalNetwork } from './logical/logical.ts';
   import Logical from './logical/logical.svelte';
   import NodeView from './node.svelte';
   import ArrowLabels from './replication/arrow-labels.svelte';
@@ -55,7 +55,7 @@
     const { cards, nodes: selected } = lab;
     const { places } = canvas;
     const { box } = canvas.layout;
-    nodes = flowNodes(
+    nodes = buildFlowNodes(
       { cards, places, selected, box },
       untrack(() => nodes),
     );
@@ -203,8 +203,8 @@
     zIndexMode="manual"
     zoomOnDoubleClick={false}
     nodeDragThreshold={3}
-    panActivationKey={noKey}
-    deleteKey={noKey}
+    panActivationKey={unusedKey}
+    deleteKey={unusedKey}
     proOptions={{ hideAttribution: true }}
     onmovestart={(event) => {
       if (event !== null) hasUserMovedView = true;
@@ -223,7 +223,7 @@
     }}
     onnodepointerenter={({ node }) => (canvas.hovered = node.id)}
     onnodepointerleave={() => (canvas.hovered = null)}
-    onnodedragstop={({ nodes: moved }) => canvas.choose(moved.map((node) => [node.id, node.position]))}
+    onnodedragstop={({ nodes: moved }) => canvas.moveNodes(moved.map((node) => [node.id, node.position]))}
     onselectionend={() => lab.selectNodes(nodes.filter((node) => node.selected === true).map((node) => node.id))}
   >
     <ViewportPortal target="back">
@@ -234,13 +234,13 @@
       {:else}<Sides zones={canvas.layout.zones ?? []} />{/if}
       <ArrowLines />
       <FaultLines />
-      {#if beneath !== null && hasLogical(beneath)}<Logical />{/if}
+      {#if beneath !== null && hasLogicalNetwork(beneath)}<Logical />{/if}
     </ViewportPortal>
     <!-- These come after the nodes in the DOM, so that Tab reaches the nodes first. -->
     <ViewportPortal target="front">
       <FaultLabels />
       <ArrowLabels />
-      {#if beneath !== null && drawsEntities(beneath, lab.recipe)}<Entities />{/if}
+      {#if beneath !== null && shouldDrawEntities(beneath, lab.recipe)}<Entities />{/if}
     </ViewportPortal>
   </SvelteFlow>
   <Controls zoom={viewport.zoom} {zoomBy} {fit} {onAddNode} />

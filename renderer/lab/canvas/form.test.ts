@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { boxAt, formAt, formBox, formPitch, formsForCount, sideMargin } from './form.ts';
+import { getNodeScreenSize, chooseNodeForm, formBox, formPitch, listAllowedForms, sideMargin } from './form.ts';
 import { layoutNodes } from './layout.ts';
-import { busOf } from './wires.ts';
+import { buildNetworkBus } from './wires.ts';
 
 describe('formAt', () => {
   it('draws cards from 75 %, small cards from 45 %, tiles from 25 %, then cells', () => {
-    const at = (zoom: number): string => formAt(formPitch.card, zoom);
+    const at = (zoom: number): string => chooseNodeForm(formPitch.card, zoom);
     expect([2, 1, 0.76, 0.74, 0.46, 0.44, 0.26, 0.24].map(at)).toEqual([
       'card',
       'card',
@@ -19,9 +19,9 @@ describe('formAt', () => {
   });
 
   it('turns a layout of tiles into small cards when zoomed in far enough for both sides to fit', () => {
-    expect(formAt(formPitch.tile, 1)).toBe('tile');
-    expect(formAt(formPitch.tile, 2)).toBe('tile');
-    expect(formAt(formPitch.tile, 2.4)).toBe('small');
+    expect(chooseNodeForm(formPitch.tile, 1)).toBe('tile');
+    expect(chooseNodeForm(formPitch.tile, 2)).toBe('tile');
+    expect(chooseNodeForm(formPitch.tile, 2.4)).toBe('small');
   });
 });
 
@@ -29,9 +29,11 @@ describe('boxAt', () => {
   it('never overlaps the neighbour, at any zoom', () => {
     for (const base of ['card', 'small', 'tile'] as const) {
       for (let zoom = 0.2; zoom < 3; zoom += 0.01) {
-        const form = formAt(formPitch[base], zoom);
+        const form = chooseNodeForm(formPitch[base], zoom);
         if (form === 'cell') continue;
-        expect(boxAt(form, { base, pitch: formPitch[base] }, zoom).width).toBeLessThan(formPitch[base].width * zoom);
+        expect(getNodeScreenSize(form, { base, pitch: formPitch[base] }, zoom).width).toBeLessThan(
+          formPitch[base].width * zoom,
+        );
       }
     }
   });
@@ -39,7 +41,7 @@ describe('boxAt', () => {
   it('stays within the margin of its layout at every zoom that shows the whole layout', () => {
     for (const base of ['card', 'small', 'tile'] as const) {
       for (let zoom = 0.75; zoom <= 1; zoom += 0.01) {
-        const { width } = boxAt(base, { base, pitch: formPitch[base] }, zoom);
+        const { width } = getNodeScreenSize(base, { base, pitch: formPitch[base] }, zoom);
         expect(width, `${base} at ${String(zoom)}`).toBeLessThanOrEqual((formBox[base].width + 2 * sideMargin) * zoom);
       }
     }
@@ -47,15 +49,16 @@ describe('boxAt', () => {
 
   it('does not cover the trunk between the buses of several rows', () => {
     const layout = layoutNodes(['node-1', 'node-2', 'node-3', 'node-4'], { width: 640, height: 700 }, 92);
-    const bus = busOf(layout, layout.places);
+    const bus = buildNetworkBus(layout, layout.places);
     for (let zoom = 0.76; zoom <= 1; zoom += 0.01) {
-      const left = -boxAt('card', layout, zoom).width / 2 / zoom;
+      const left = -getNodeScreenSize('card', layout, zoom).width / 2 / zoom;
       expect(left, String(zoom)).toBeGreaterThan(bus.start.x + 2);
     }
   });
 
   it('keeps the full size at 100 %', () => {
-    const full = (form: 'card' | 'small' | 'tile') => boxAt(form, { base: form, pitch: formPitch[form] }, 1);
+    const full = (form: 'card' | 'small' | 'tile') =>
+      getNodeScreenSize(form, { base: form, pitch: formPitch[form] }, 1);
     expect(full('card')).toEqual({ width: 320, height: 112 });
     expect(full('small')).toEqual({ width: 208, height: 84 });
     expect(full('tile')).toEqual({ width: 96, height: 28 });
@@ -63,7 +66,7 @@ describe('boxAt', () => {
 });
 
 it('allows cards up to 6 nodes, small cards up to 24, tiles up to 80', () => {
-  expect([6, 7, 24, 25, 80, 81].map((count) => formsForCount(count)[0])).toEqual([
+  expect([6, 7, 24, 25, 80, 81].map((count) => listAllowedForms(count)[0])).toEqual([
     'card',
     'small',
     'small',

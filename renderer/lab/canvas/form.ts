@@ -1,14 +1,14 @@
 /** The forms in which a node is drawn on the canvas, from most to least detail. */
-export type Form = 'card' | 'small' | 'tile' | 'cell';
+export type NodeForm = 'card' | 'small' | 'tile' | 'cell';
 
 /** A width and a height, in CSS pixels or world units. */
-export interface Size {
+export interface BoxSize {
   readonly width: number;
   readonly height: number;
 }
 
 /** Size of each form on the screen in CSS pixels. */
-export const formBox: Readonly<Record<Form, Size>> = {
+export const formBox: Readonly<Record<NodeForm, BoxSize>> = {
   card: { width: 320, height: 112 },
   small: { width: 208, height: 84 },
   tile: { width: 96, height: 28 },
@@ -19,7 +19,7 @@ export const formBox: Readonly<Record<Form, Size>> = {
  * Distance between the centres of neighbours in a layout for this form, in world units (1 unit is 1 px at a zoom of 100
  * %).
  */
-export const formPitch: Readonly<Record<Form, Size>> = {
+export const formPitch: Readonly<Record<NodeForm, BoxSize>> = {
   card: { width: 372, height: 208 },
   small: { width: 232, height: 148 },
   tile: { width: 108, height: 40 },
@@ -33,29 +33,29 @@ export const sideMargin = 16;
  * The minimum size of each form in CSS pixels. With less room, the next smaller form is used. The widths are 75, 45 and
  * 25 % of a card's pitch, minus a gap.
  */
-const minSize: Readonly<Record<Form, Size>> = {
+const minSize: Readonly<Record<NodeForm, BoxSize>> = {
   card: { width: 263, height: 130 },
   small: { width: 152, height: 92 },
   tile: { width: 85, height: 32 },
   cell: { width: 0, height: 0 },
 };
 
-const gap: Readonly<Record<Form, number>> = { card: 16, small: 14, tile: 8, cell: 4 };
+const gap: Readonly<Record<NodeForm, number>> = { card: 16, small: 14, tile: 8, cell: 4 };
 
 /** Returns the minimum width of a form, in CSS pixels. */
-export const narrowest = (form: Form): number => minSize[form].width;
+export const getMinFormWidth = (form: NodeForm): number => minSize[form].width;
 /** Returns the minimum gap between neighbours of a form, in CSS pixels. */
-export const spaceBeside = (form: Form): number => gap[form];
+export const getFormGap = (form: NodeForm): number => gap[form];
 
 /** The part of `sideMargin` that always stays free, in CSS pixels. */
 const edgeGapPx = 24;
 const forms = ['card', 'small', 'tile', 'cell'] as const;
 
 /** Maximum number of nodes for each form. */
-const maxNodes: Readonly<Record<Form, number>> = { card: 6, small: 24, tile: 80, cell: Infinity };
+const maxNodes: Readonly<Record<NodeForm, number>> = { card: 6, small: 24, tile: 80, cell: Infinity };
 
 /** Lists the forms allowed for this number of nodes, from most to least detail. */
-export function formsForCount(count: number): readonly Form[] {
+export function listAllowedForms(count: number): readonly NodeForm[] {
   return forms.filter((form) => count <= maxNodes[form]);
 }
 
@@ -65,7 +65,7 @@ export function formsForCount(count: number): readonly Form[] {
  * @param pitch the layout's distance between centres, in world units
  * @param zoom 1 is 100 %
  */
-export function formAt(pitch: Size, zoom: number): Form {
+export function chooseNodeForm(pitch: BoxSize, zoom: number): NodeForm {
   const width = pitch.width * zoom;
   const height = pitch.height * zoom;
   for (const form of forms) {
@@ -79,7 +79,11 @@ export function formAt(pitch: Size, zoom: number): Form {
  * neighbours and to the edge of the layout.
  * @param layout the form that the layout was spaced for, and that spacing
  */
-export function boxAt(form: Form, layout: { readonly base: Form; readonly pitch: Size }, zoom: number): Size {
+export function getNodeScreenSize(
+  form: NodeForm,
+  layout: { readonly base: NodeForm; readonly pitch: BoxSize },
+  zoom: number,
+): BoxSize {
   const box = formBox[form];
   const besideNeighbour = layout.pitch.width * zoom - gap[form];
   const besideEdge = form === layout.base ? (box.width + 2 * sideMargin) * zoom - edgeGapPx : Infinity;

@@ -1,12 +1,12 @@
 <script lang="ts">
   import { getLab } from '../lab-state.svelte.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
-  import { hostFrames } from './hosts.ts';
+  import { buildHostFrames } from './hosts.ts';
 
   // The labelled frames in the Cluster view around nodes that run on the same host.
   const lab = getLab();
   const canvas = getCanvas();
-  const frames = $derived(hostFrames(lab.cards, canvas.places, canvas.drawnBox, canvas.layout.pitch));
+  const frames = $derived(buildHostFrames(lab.cards, canvas.places, canvas.drawnBox, canvas.layout.pitch));
 </script>
 
 {#each frames as { id, host, x, y, width, height, isAway } (id)}

@@ -1,21 +1,21 @@
 import { expect, it } from 'vitest';
-import type { Card } from './card.ts';
-import { byHost, hostFrames } from './hosts.ts';
+import type { NodeCardModel } from './card.ts';
+import { sortNodesByHost, buildHostFrames } from './hosts.ts';
 import { layoutNodes } from './layout.ts';
 
 const cards = (hosts: readonly string[], away = '') =>
   new Map(
     hosts.map((host, index) => {
       const name = `node-${String(index + 1)}`;
-      return [name, { name, host, state: host === away ? 'unknown' : 'running' } as Card];
+      return [name, { name, host, state: host === away ? 'unknown' : 'running' } as NodeCardModel];
     }),
   );
 
 it('puts nodes of the same host next to each other, with one frame around them', () => {
   const lab = cards(['m1', 'm2', 'm1'], 'm2');
-  expect(byHost(lab)).toEqual(['node-1', 'node-3', 'node-2']);
-  const { places, pitch } = layoutNodes(byHost(lab), { width: 1400, height: 600 });
-  const frames = hostFrames(lab, places, { width: 320, height: 112 }, pitch);
+  expect(sortNodesByHost(lab)).toEqual(['node-1', 'node-3', 'node-2']);
+  const { places, pitch } = layoutNodes(sortNodesByHost(lab), { width: 1400, height: 600 });
+  const frames = buildHostFrames(lab, places, { width: 320, height: 112 }, pitch);
   expect(frames.map(({ host, width, isAway }) => [host, width, isAway])).toEqual([
     ['m1', pitch.width + 320 + 14, false],
     ['m2', 320 + 14, true],
@@ -24,15 +24,18 @@ it('puts nodes of the same host next to each other, with one frame around them',
 
 it('has several frames for a host whose nodes are apart', () => {
   const lab = cards(['m1', 'm1', 'm1']);
-  const { places, pitch } = layoutNodes(byHost(lab), { width: 1400, height: 600 });
+  const { places, pitch } = layoutNodes(sortNodesByHost(lab), { width: 1400, height: 600 });
   const moved = new Map([...places, ['node-3', { x: 0, y: 400 }]]);
-  expect(hostFrames(lab, moved, { width: 320, height: 112 }, pitch).map(({ id }) => id)).toEqual(['node-1', 'node-3']);
+  expect(buildHostFrames(lab, moved, { width: 320, height: 112 }, pitch).map(({ id }) => id)).toEqual([
+    'node-1',
+    'node-3',
+  ]);
 });
 
 it('draws nothing if all nodes are on one machine', () => {
   const lab = cards(['', '']);
-  expect(byHost(lab)).toEqual(['node-1', 'node-2']);
+  expect(sortNodesByHost(lab)).toEqual(['node-1', 'node-2']);
   expect(
-    hostFrames(lab, new Map([['node-1', { x: 0, y: 0 }]]), { width: 1, height: 1 }, { width: 1, height: 1 }),
+    buildHostFrames(lab, new Map([['node-1', { x: 0, y: 0 }]]), { width: 1, height: 1 }, { width: 1, height: 1 }),
   ).toEqual([]);
 });

@@ -1,18 +1,18 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
-import type { Card } from './card.ts';
-import type { Size } from './form.ts';
-import type { Point } from './layout.ts';
+import type { NodeCardModel } from './card.ts';
+import type { BoxSize } from './form.ts';
+import type { WorldPoint } from './layout.ts';
 
 /**
  * Returns the node names, sorted so that nodes on the same host are adjacent. Without hosts, the order is unchanged.
  */
-export function byHost(cards: ReadonlyMap<string, Card>): readonly string[] {
+export function sortNodesByHost(cards: ReadonlyMap<string, NodeCardModel>): readonly string[] {
   const hosts = [...new Set([...cards.values()].map(({ host }) => host))].toSorted((a, b) => compareNames(a, b));
   return hosts.flatMap((host) => [...cards.values()].filter((card) => card.host === host).map(({ name }) => name));
 }
 
 /** A frame on the canvas around adjacent nodes that run on the same host, in world units. */
-export interface HostFrame extends Point, Size {
+export interface HostFrame extends WorldPoint, BoxSize {
   /** An id that is unique on the canvas. */
   readonly id: string;
   readonly host: string;
@@ -29,14 +29,14 @@ const gap = { side: 7, top: 18 };
  * @param box the size of a node in world units
  * @param pitch the distance between the centres of neighbours
  */
-export function hostFrames(
-  cards: ReadonlyMap<string, Card>,
-  places: ReadonlyMap<string, Point>,
-  box: Size,
-  pitch: Size,
+export function buildHostFrames(
+  cards: ReadonlyMap<string, NodeCardModel>,
+  places: ReadonlyMap<string, WorldPoint>,
+  box: BoxSize,
+  pitch: BoxSize,
 ): readonly HostFrame[] {
-  const runs: { readonly host: string; readonly names: string[]; last: Point }[] = [];
-  for (const name of byHost(cards)) {
+  const runs: { readonly host: string; readonly names: string[]; last: WorldPoint }[] = [];
+  for (const name of sortNodesByHost(cards)) {
     const host = cards.get(name)?.host ?? '';
     const position = places.get(name);
     if (host === '' || position === undefined) continue;

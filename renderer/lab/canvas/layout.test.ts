@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { formAt, formBox } from './form.ts';
-import { layoutNodes, withChosen } from './layout.ts';
+import { chooseNodeForm, formBox } from './form.ts';
+import { layoutNodes, applyCustomPositions } from './layout.ts';
 
 const names = (count: number): string[] => Array.from({ length: count }, (_, index) => `node-${String(index + 1)}`);
 const wide = { width: 1096, height: 430 };
@@ -28,7 +28,7 @@ describe('layoutNodes', () => {
     for (const count of [3, 9, 24, 50, 80]) {
       const { base, bounds, pitch } = layoutNodes(names(count), wide);
       const zoom = Math.min(1, wide.width / bounds.width, wide.height / bounds.height);
-      expect(formAt(pitch, zoom)).toBe(base);
+      expect(chooseNodeForm(pitch, zoom)).toBe(base);
     }
   });
 
@@ -41,7 +41,7 @@ describe('layoutNodes', () => {
 
 it('keeps the positions of moved nodes and forgets nodes that are gone', () => {
   const layout = layoutNodes(names(2), wide);
-  const places = withChosen(layout, { 'node-2': { x: 16, y: 320 }, 'node-9': { x: 0, y: 0 } });
+  const places = applyCustomPositions(layout, { 'node-2': { x: 16, y: 320 }, 'node-9': { x: 0, y: 0 } });
   expect([...places]).toEqual([
     ['node-1', { x: 0, y: 0 }],
     ['node-2', { x: 16, y: 320 }],

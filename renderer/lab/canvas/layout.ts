@@ -1,13 +1,21 @@
-import { formAt, formBox, formPitch, formsForCount, sideMargin, type Form, type Size } from './form.ts';
+import {
+  chooseNodeForm,
+  formBox,
+  formPitch,
+  listAllowedForms,
+  sideMargin,
+  type NodeForm,
+  type BoxSize,
+} from './form.ts';
 
 /** A point on the canvas in world units (pixels at a zoom of 100 %). A node's position is its centre. */
-export interface Point {
+export interface WorldPoint {
   readonly x: number;
   readonly y: number;
 }
 
 /** The elements around the nodes for which a layout must leave room. */
-export interface Around {
+export interface LayoutSurroundings {
   /** The number of networks, each drawn as a horizontal line (a bus) above the nodes. */
   readonly buses: number;
   /** Whether tunnels are drawn as arcs below the nodes. */
@@ -15,10 +23,10 @@ export interface Around {
   /** The height of the layer below the nodes when they are tiles. It is only shown if there is room. */
   readonly belowTiles?: number;
 }
-const oneBus: Around = { buses: 1, arcs: true };
+const oneBus: LayoutSurroundings = { buses: 1, arcs: true };
 
 /** How replication links are routed past the nodes. Distances are in world units. */
-export interface Linked {
+export interface LinkRouting {
   /** `tree`: each source is left of its replicas. `row`: the links run above the nodes. */
   readonly shape: 'tree' | 'row';
   /** The clearance between a row and its labels. */
@@ -33,7 +41,7 @@ export interface Linked {
 }
 
 /** The area of a side of a partition, or of the nodes between the sides. */
-export interface Zone {
+export interface PartitionZone {
   readonly left: number;
   readonly top: number;
   readonly right: number;
@@ -46,18 +54,18 @@ export interface Zone {
 }
 
 /** The default arrangement of the nodes in the Cluster view, in world units. */
-export interface Layout {
+export interface CanvasLayout {
   /** The zones of a partition. Absent in other layouts, including the ring. */
-  readonly zones?: readonly Zone[];
+  readonly zones?: readonly PartitionZone[];
   /** The node form that the spacing was chosen for. */
-  readonly base: Form;
+  readonly base: NodeForm;
   /** Size of a node at a zoom of 100 %. */
-  readonly box: Size;
-  readonly pitch: Size;
+  readonly box: BoxSize;
+  readonly pitch: BoxSize;
   /** The part of the pitch that a node may fill. */
-  readonly room: Size;
+  readonly room: BoxSize;
   /** The routing of replication links. Absent if none are drawn. */
-  readonly links?: Linked;
+  readonly links?: LinkRouting;
   /** Whether there are tunnels below the nodes. */
   readonly arcs: boolean;
   /** Whether there is room for the layer below the nodes (the logical network or the product's objects). */
@@ -65,7 +73,7 @@ export interface Layout {
   readonly columns: number;
   /** The y coordinate of each row's centre, from top to bottom. */
   readonly rows: readonly number[];
-  readonly places: ReadonlyMap<string, Point>;
+  readonly places: ReadonlyMap<string, WorldPoint>;
   /** The area that contains everything. */
   readonly bounds: { readonly x: number; readonly y: number; readonly width: number; readonly height: number };
 }
@@ -80,7 +88,7 @@ export const margin = { above: 68, bus: 28, below: 24, belowLogical: 8 };
 const getTrunkWidth = (rows: number): number => (rows > 1 ? 12 : 0);
 
 /** Returns the distance from the centre of a row to a bus above it. Between rows, buses are closer to each other. */
-export function busRise(base: Form, bus = 0, row = 0): number {
+export function getBusOffset(base: NodeForm, bus = 0, row = 0): number {
   return formBox[base].height / 2 + (base === 'card' ? 34 : 22) + bus * (row === 0 ? margin.bus : 10);
 }
 
@@ -91,12 +99,20 @@ export function busRise(base: Form, bus = 0, row = 0): number {
  * their roles.
  * @param below height of the logical layer in world units, without the arcs
  */
-export function layoutNodes(names: readonly string[], screen: Size, below = 0, around: Around = oneBus): Layout {
+export function layoutNodes(
+  names: readonly string[],
+  screen: BoxSize,
+  below = 0,
+  around: LayoutSurroundings = oneBus,
+): CanvasLayout {
   const above = margin.above + Math.max(0, around.buses - 1) * margin.bus;
-  const allowed = formsForCount(names.length);
+  const allowed = listAllowedForms(names.length);
   for (const base of allowed.filter((form) => form === 'card' || form === 'small')) {
     const reserved = { above, below, arcs: around.arcs };
-    if (formAt(formPitch[base], getFitZoom(measureGrid(names.length, base, names.length, reserved), screen)) === base)
+    if (
+      chooseNodeForm(formPitch[base], getFitZoom(measureGrid(names.length, base, names.length, reserved), screen)) ===
+      base
+    )
       return buildGridLayout(names, base, Math.max(1, names.length), reserved);
     if (base !== 'card' || names.length <= 3) continue;
     const columns = Math.ceil(names.length / 2);
@@ -107,7 +123,7 @@ export function layoutNodes(names: readonly string[], screen: Size, below = 0, a
     for (const room of listLowerLayerHeights(base, below, around.belowTiles ?? 0)) {
       const reserved = { above, below: room, arcs: around.arcs };
       const best = findBestColumns(names.length, base, screen, reserved);
-      const fits = formAt(formPitch[base], Math.min(1, best.zoom)) === base;
+      const fits = chooseNodeForm(formPitch[base], Math.min(1, best.zoom)) === base;
       if (fits || (room === 0 && base === allowed.at(-1))) return buildGridLayout(names, base, best.columns, reserved);
     }
   }
@@ -118,7 +134,7 @@ export function layoutNodes(names: readonly string[], screen: Size, below = 0, a
  * Lists the heights to try for the layer below nodes of a form. Cards shrink to make room for that layer, whereas tiles
  * drop it.
  */
-function listLowerLayerHeights(base: Form, below: number, belowTiles: number): readonly number[] {
+function listLowerLayerHeights(base: NodeForm, below: number, belowTiles: number): readonly number[] {
   if (base === 'card' || base === 'small') return [below];
   return base === 'tile' && belowTiles > 0 ? [belowTiles, 0] : [0];
 }
@@ -130,11 +146,11 @@ interface ReservedSpace {
   readonly arcs: boolean;
 }
 
-function measureGrid(count: number, base: Form, columns: number, { above, below, arcs }: ReservedSpace): Size {
+function measureGrid(count: number, base: NodeForm, columns: number, { above, below, arcs }: ReservedSpace): BoxSize {
   const rows = Math.max(1, Math.ceil(count / columns));
   const pitch = formPitch[base];
   const box = formBox[base];
-  const room = arcs ? arcRoom(base, Math.min(columns, count)) : 0;
+  const room = arcs ? getRowArcHeight(base, Math.min(columns, count)) : 0;
   const beneath = below === 0 ? margin.below : room + below + margin.belowLogical;
   return {
     width: (columns - 1) * pitch.width + box.width + 2 * (sideMargin + getTrunkWidth(rows)),
@@ -142,14 +158,14 @@ function measureGrid(count: number, base: Form, columns: number, { above, below,
   };
 }
 
-const getFitZoom = (size: Size, screen: Size): number =>
+const getFitZoom = (size: BoxSize, screen: BoxSize): number =>
   Math.min(1, screen.width / size.width, screen.height / size.height);
 
 /** Finds the number of columns that allows the largest zoom. On a tie, the fewest rows win. */
 function findBestColumns(
   count: number,
-  base: Form,
-  screen: Size,
+  base: NodeForm,
+  screen: BoxSize,
   reserved: ReservedSpace,
 ): { columns: number; zoom: number } {
   let best = { columns: 1, zoom: 0, rows: Infinity };
@@ -162,10 +178,15 @@ function findBestColumns(
   return best;
 }
 
-function buildGridLayout(names: readonly string[], base: Form, columns: number, reserved: ReservedSpace): Layout {
+function buildGridLayout(
+  names: readonly string[],
+  base: NodeForm,
+  columns: number,
+  reserved: ReservedSpace,
+): CanvasLayout {
   const pitch = formPitch[base];
   const size = measureGrid(names.length, base, columns, reserved);
-  const places = new Map<string, Point>();
+  const places = new Map<string, WorldPoint>();
   names.forEach((name, index) => {
     places.set(name, { x: (index % columns) * pitch.width, y: Math.floor(index / columns) * pitch.height });
   });
@@ -193,7 +214,10 @@ function buildGridLayout(names: readonly string[], base: Form, columns: number, 
 export const gridStep = 16;
 
 /** Returns a layout's positions, overridden by those that the user chose. Positions of removed nodes are ignored. */
-export function withChosen(layout: Layout, chosen: Readonly<Record<string, Point>>): ReadonlyMap<string, Point> {
+export function applyCustomPositions(
+  layout: CanvasLayout,
+  chosen: Readonly<Record<string, WorldPoint>>,
+): ReadonlyMap<string, WorldPoint> {
   return new Map([...layout.places].map(([name, at]) => [name, chosen[name] ?? at]));
 }
 
@@ -201,16 +225,16 @@ export function withChosen(layout: Layout, chosen: Readonly<Record<string, Point
  * Returns the distance from the row to an arc that spans `span` columns, in world units. Longer arcs are lower, so that
  * they do not touch.
  */
-export function arcDepth(base: Form, span: number): number {
+export function getArcDepth(base: NodeForm, span: number): number {
   return (base === 'card' ? 36 : 26) + Math.min(4, Math.max(0, span - 2)) * 12;
 }
 
 /** Returns the height of the arcs below the last row, in world units. */
-export function arcsBelow(layout: Layout): number {
-  return layout.arcs ? arcRoom(layout.base, Math.min(layout.columns, layout.places.size)) : 0;
+export function getLayoutArcHeight(layout: CanvasLayout): number {
+  return layout.arcs ? getRowArcHeight(layout.base, Math.min(layout.columns, layout.places.size)) : 0;
 }
 
 /** Returns the height of the arcs below a row of `columns` nodes, in world units. */
-export function arcRoom(base: Form, columns: number): number {
-  return columns < 3 ? 0 : arcDepth(base, columns - 1);
+export function getRowArcHeight(base: NodeForm, columns: number): number {
+  return columns < 3 ? 0 : getArcDepth(base, columns - 1);
 }

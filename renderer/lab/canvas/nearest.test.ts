@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nearestNode } from './nearest.ts';
+import { findNearestNode } from './nearest.ts';
 
 const places = new Map([
   ['a', { x: 0, y: 0 }],
@@ -10,16 +10,16 @@ const places = new Map([
 ]);
 
 it('walks rows and columns', () => {
-  expect(nearestNode(places, 'a', 'right')).toBe('b');
-  expect(nearestNode(places, 'b', 'right')).toBe('c');
-  expect(nearestNode(places, 'c', 'left')).toBe('b');
-  expect(nearestNode(places, 'b', 'down')).toBe('e');
-  expect(nearestNode(places, 'e', 'up')).toBe('b');
+  expect(findNearestNode(places, 'a', 'right')).toBe('b');
+  expect(findNearestNode(places, 'b', 'right')).toBe('c');
+  expect(findNearestNode(places, 'c', 'left')).toBe('b');
+  expect(findNearestNode(places, 'b', 'down')).toBe('e');
+  expect(findNearestNode(places, 'e', 'up')).toBe('b');
 });
 
 it('moves diagonally if no node is straight ahead, and stops at the edge', () => {
-  expect(nearestNode(places, 'c', 'down')).toBe('e');
-  expect(nearestNode(places, 'a', 'left')).toBeNull();
-  expect(nearestNode(places, 'a', 'up')).toBeNull();
-  expect(nearestNode(places, 'gone', 'up')).toBeNull();
+  expect(findNearestNode(places, 'c', 'down')).toBe('e');
+  expect(findNearestNode(places, 'a', 'left')).toBeNull();
+  expect(findNearestNode(places, 'a', 'up')).toBeNull();
+  expect(findNearestNode(places, 'gone', 'up')).toBeNull();
 });

@@ -1,14 +1,18 @@
-import type { Point } from './layout.ts';
+import type { WorldPoint } from './layout.ts';
 
 /** The direction of an arrow key. */
-export type Direction = 'left' | 'right' | 'up' | 'down';
+export type ArrowDirection = 'left' | 'right' | 'up' | 'down';
 
 /**
  * Finds the node that an arrow key moves the focus to: the nearest one within 45 degrees of the direction, or else the
  * nearest one on that side. Returns null if there is none. Sideways distance counts double, so that the focus stays in
  * a row or column.
  */
-export function nearestNode(places: ReadonlyMap<string, Point>, from: string, direction: Direction): string | null {
+export function findNearestNode(
+  places: ReadonlyMap<string, WorldPoint>,
+  from: string,
+  direction: ArrowDirection,
+): string | null {
   const origin = places.get(from);
   if (origin === undefined) return null;
   let best: { name: string; cost: number } | null = null;

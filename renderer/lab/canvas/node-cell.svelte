@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
-  import type { Tone } from './role.ts';
+  import type { CellTone } from './role.ts';
 
   /** A cell in the middle row of a node's card. It shows a role, a route, a member status or a log position. */
   interface Props extends HTMLAttributes<HTMLElement> {
@@ -9,7 +9,7 @@
     as?: 'button' | 'div';
     /** What the cell shows, also used as its CSS class. */
     of: 'role' | 'route' | 'member' | 'history';
-    tone: Tone;
+    tone: CellTone;
     /** The small first line. */
     name: string;
     /** The second line, if there is room for it. */

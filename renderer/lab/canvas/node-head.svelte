@@ -1,12 +1,12 @@
 <script lang="ts">
   import Glyph from '../../parts/glyph.svelte';
   import Mark from '../../parts/mark.svelte';
-  import { domainLabel } from '../../lib/members.ts';
-  import { span } from '../../lib/format.ts';
+  import { failureDomainLabel } from '../../lib/members.ts';
+  import { formatRoughDuration } from '../../lib/format.ts';
   import FaultNumber from '../incident/fault-number.svelte';
   import { getLab } from '../lab-state.svelte.ts';
-  import { age } from '../words.ts';
-  import type { Card } from './card.ts';
+  import { formatObservationAge } from '../words.ts';
+  import type { NodeCardModel } from './card.ts';
   import NodeTag from './faults/node-tag.svelte';
   import type { FaultTag } from './faults/tags.ts';
 
@@ -15,7 +15,7 @@
    * its address.
    */
   interface Props {
-    card: Card;
+    card: NodeCardModel;
     tag: FaultTag;
     /** The number that the incident card gives this node's fault, or null if it has none. */
     fault: number | null;
@@ -32,8 +32,8 @@
     const now = Date.now() - incident.since < 10_000 ? lab.nowFine : lab.now;
     const elapsedMs = now - incident.since;
     return incident.mode === 'for'
-      ? `${incident.words} for ${span(elapsedMs)}`
-      : `${incident.words} ${age(incident.since, now)}`;
+      ? `${incident.words} for ${formatRoughDuration(elapsedMs)}`
+      : `${incident.words} ${formatObservationAge(incident.since, now)}`;
   });
   const getLastOctet = (address: string): string => address.replace(/^.*(?=\.)/, '');
 </script>
@@ -54,7 +54,7 @@
   <!-- A small card has room for either the failure domain or the incident, and the incident matters more. -->
   {#if card.domain !== '' && (whole || card.incident === null)}<span
       class="domain cut"
-      title="{domainLabel} {card.domain}"
+      title="{failureDomainLabel} {card.domain}"
     >
       {card.domain}
     </span>{/if}

@@ -1,10 +1,10 @@
 <script lang="ts">
   import Mark from '../../parts/mark.svelte';
-  import type { CardHolds } from './holds.ts';
+  import type { NodeEntitySummary } from './node-entities.ts';
 
   /** The badge on a node's tile with the number of objects (such as instances) specific to that node. */
   interface Props {
-    holds: CardHolds;
+    holds: NodeEntitySummary;
   }
   let { holds }: Props = $props();
 </script>

@@ -2,7 +2,7 @@
   import Glyph from '../../parts/glyph.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
-  import { glyphOf, type CardRole } from './role.ts';
+  import { getRoleGlyph, type CardRole } from './role.ts';
   import NodeCell from './node-cell.svelte';
 
   /** The cell on a node's card with its role in one database. A click selects that replica. */
@@ -38,5 +38,5 @@
   aria-label={role.spoken}
   {onclick}
 >
-  {#snippet icon()}<Glyph kind={glyphOf(role)} size={22} disagrees={role.tone === 'warn'} />{/snippet}
+  {#snippet icon()}<Glyph kind={getRoleGlyph(role)} size={22} disagrees={role.tone === 'warn'} />{/snippet}
 </NodeCell>

@@ -6,16 +6,16 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
-  import type { Card } from './card.ts';
+  import type { NodeCardModel } from './card.ts';
   import NodeTag from './faults/node-tag.svelte';
-  import { tagOf } from './faults/tags.ts';
+  import { buildFaultTag } from './faults/tags.ts';
   import NodeHead from './node-head.svelte';
   import NodeHistory from './node-history.svelte';
   import NodeHolds from './node-holds.svelte';
   import NodeMember from './node-member.svelte';
   import NodeRole from './node-role.svelte';
   import NodeRoute from './node-route.svelte';
-  import { glyphOf } from './role.ts';
+  import { getRoleGlyph } from './role.ts';
   import { words as pageWords } from '../../lib/words.ts';
 
   /**
@@ -24,7 +24,7 @@
    */
   interface Props {
     id: string;
-    data: { readonly card: Card };
+    data: { readonly card: NodeCardModel };
   }
   let { id, data }: Props = $props();
 
@@ -32,7 +32,7 @@
   const canvas = getCanvas();
   // The canvas on the run page has no incident context.
   const incident = hasIncident() ? getIncident() : null;
-  const fault = $derived(incident?.numberOf(id) ?? null);
+  const fault = $derived(incident?.findFaultNumber(id) ?? null);
 
   const card = $derived(data.card);
   const form = $derived(canvas.form);
@@ -46,7 +46,7 @@
       ? card.footer
       : `${card.history.name} ${card.history.term} · ${card.footer}`,
   );
-  const fullTag = $derived(tagOf(canvas.faults, canvas.layout, id, canvas.shape));
+  const fullTag = $derived(buildFaultTag(canvas.faults, canvas.layout, id, canvas.shape));
   /**
    * The tag to draw. When the layout depicts a partition, each side's frame already shows its letter, so the tag omits
    * it.
@@ -77,10 +77,10 @@
     {#if card.state === 'dead'}<Mark kind="danger" size={14} />
     {:else if card.weakest === null || card.weakest.kind === 'spare' || card.weakest.kind === 'none'}<i class="spare"
       ></i>
-    {:else}<Glyph kind={glyphOf(card.weakest)} size={14} disagrees={card.weakest.tone === 'warn'} />{/if}
+    {:else}<Glyph kind={getRoleGlyph(card.weakest)} size={14} disagrees={card.weakest.tone === 'warn'} />{/if}
   {:else if form === 'tile'}
     {#if card.state === 'dead'}<Mark kind="danger" size={14} />{:else if card.weakest}<Glyph
-        kind={glyphOf(card.weakest)}
+        kind={getRoleGlyph(card.weakest)}
         size={16}
         disagrees={card.weakest.tone === 'warn'}
       />{/if}

@@ -1,10 +1,10 @@
-import { followingOf } from '../../../shared/verdict/activity.ts';
+import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
 import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import { labWords } from '../words.ts';
 
 /** The emphasis of a cell on a node's card: a leader, normal, needing attention, or inactive. */
-export type Tone = 'lead' | 'plain' | 'warn' | 'off';
+export type CellTone = 'lead' | 'plain' | 'warn' | 'off';
 
 /** The role of a node in one database, ready for display on the node's card. */
 export interface CardRole {
@@ -15,7 +15,7 @@ export interface CardRole {
   readonly votes: boolean;
   /** The role as the product prints it or, if the replica is unresponsive, Quorate's own label such as `unknown`. */
   readonly word: string;
-  readonly tone: Tone;
+  readonly tone: CellTone;
   /** The tooltip, e.g. `Store on node-2: follower, term 3`. */
   readonly label: string;
   /** The accessible name, which starts with the visible text, e.g. `Store follower on node-2, term 3`. */
@@ -23,7 +23,7 @@ export interface CardRole {
 }
 
 /** Quorate's own label for each kind of replica. */
-export const kindWords: Readonly<Record<ReplicaKind, string>> = {
+export const replicaKindLabels: Readonly<Record<ReplicaKind, string>> = {
   leader: 'leader',
   voter: 'voter',
   candidate: 'candidate',
@@ -43,18 +43,18 @@ export const kindWords: Readonly<Record<ReplicaKind, string>> = {
  * Quorate's. A standby counts as in sync only if its source is known to be healthy, whatever the standby itself
  * reports.
  */
-export function roleWord(replica: Replica, database: DatabaseView): string {
+export function formatReplicaRole(replica: Replica, database: DatabaseView): string {
   if (replica.asking === true) return 'asking';
   const responds = !['unknown', 'gone', 'stopped', 'frozen', 'none'].includes(replica.kind);
-  const following = followingOf(replica, database);
+  const following = getReplicationStatus(replica, database);
   if (following?.state === 'outOfSync') return labWords.sync.notInSync;
   if (responds && replica.sync?.paused === true) return labWords.sync.replayPaused;
-  const word = responds ? (replica.role ?? kindWords[replica.kind]) : kindWords[replica.kind];
+  const word = responds ? (replica.role ?? replicaKindLabels[replica.kind]) : replicaKindLabels[replica.kind];
   return following?.state === 'behind' ? labWords.sync.behindBy(word, replica.sync?.behind ?? 0) : word;
 }
 
 /** Returns the glyph for a role. A leader without a vote gets the square `active` glyph. */
-export function glyphOf(role: Pick<CardRole, 'kind' | 'votes'>): ReplicaKind {
+export function getRoleGlyph(role: Pick<CardRole, 'kind' | 'votes'>): ReplicaKind {
   return role.kind === 'leader' && !role.votes ? 'active' : role.kind;
 }
 
@@ -62,19 +62,19 @@ export function glyphOf(role: Pick<CardRole, 'kind' | 'votes'>): ReplicaKind {
  * Builds the role that a node's card shows for one database.
  * @param disagrees whether the replica reports a different leader than the others
  */
-export function roleOf(
+export function buildCardRole(
   node: NodeView,
   database: DatabaseView,
   replica: Replica | undefined,
   disagrees: boolean,
 ): CardRole {
   const kind = replica?.kind ?? (node.state === 'running' ? 'none' : 'gone');
-  const word = replica === undefined ? kindWords[kind] : roleWord(replica, database);
-  const following = replica === undefined ? null : followingOf(replica, database);
+  const word = replica === undefined ? replicaKindLabels[kind] : formatReplicaRole(replica, database);
+  const following = replica === undefined ? null : getReplicationStatus(replica, database);
   const isOutOfSync = following?.state === 'outOfSync';
   const isOff = ['unknown', 'gone', 'stopped', 'none'].includes(kind);
   const needsAttention = kind === 'candidate' || disagrees || isOutOfSync;
-  const tone: Tone = isOff
+  const tone: CellTone = isOff
     ? 'off'
     : needsAttention
       ? 'warn'
@@ -112,7 +112,7 @@ const severity: readonly ReplicaKind[] = [
 ];
 
 /** Returns the role that needs most attention, or null if there are no roles. */
-export function weakestOf(roles: readonly CardRole[]): CardRole | null {
+export function findMostUrgentRole(roles: readonly CardRole[]): CardRole | null {
   const rank = (role: CardRole): number => (role.tone === 'warn' ? -1 : severity.indexOf(role.kind));
   return [...roles].sort((a, b) => rank(a) - rank(b))[0] ?? null;
 }

@@ -1,11 +1,11 @@
-import { keyOf } from '../../lib/keys.ts';
-import { wayOf } from './canvas-keys.ts';
+import { findShortcut } from '../../lib/keys.ts';
+import { getArrowDirection } from './canvas-keys.ts';
 
 /**
  * Returns the key of the only button in a group that Tab reaches (a roving tabindex): the selected one, or else the
  * first.
  */
-export function tabStop(keys: readonly string[], selected: string | null): string | undefined {
+export function getTabStopKey(keys: readonly string[], selected: string | null): string | undefined {
   return keys.find((key) => key === selected) ?? keys[0];
 }
 
@@ -13,11 +13,11 @@ export function tabStop(keys: readonly string[], selected: string | null): strin
  * The keydown handler for a button in such a group: the arrow keys, Home and End focus and click another button. The
  * arrows follow DOM order instead of position, so that every button is reachable.
  */
-export function rove(event: KeyboardEvent & { readonly currentTarget: HTMLButtonElement }): void {
-  const key = keyOf('node', event);
+export function handleRovingKey(event: KeyboardEvent & { readonly currentTarget: HTMLButtonElement }): void {
+  const key = findShortcut('node', event);
   if (key !== 'neighbour' && key !== 'ends') return;
   const buttons = [...(event.currentTarget.closest('[role="group"]')?.querySelectorAll('button') ?? [])];
-  const step = ['left', 'up'].includes(wayOf(event)) ? -1 : 1;
+  const step = ['left', 'up'].includes(getArrowDirection(event)) ? -1 : 1;
   const next =
     key === 'ends' ? buttons.at(event.key === 'Home' ? 0 : -1) : buttons[buttons.indexOf(event.currentTarget) + step];
   event.preventDefault();

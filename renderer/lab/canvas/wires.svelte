@@ -1,14 +1,14 @@
 <script lang="ts">
   import type { TunnelView } from '../../../shared/model/lab-network.ts';
-  import { capitalised, count } from '../../lib/format.ts';
+  import { capitaliseFirstLetter, formatCountWithNoun } from '../../lib/format.ts';
   import Glyph from '../../parts/glyph.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import { movingAddresses } from './addresses.ts';
+  import { listMovingAddresses } from './addresses.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
   import { formPitch } from './form.ts';
   import Lines from './lines.svelte';
-  import { busNetworks, busOf, maxTunnels, tunnelWires, type TunnelWire } from './wires.ts';
+  import { listBusNetworks, buildNetworkBus, maxDrawnTunnels, buildTunnelWires, type TunnelWire } from './wires.ts';
 
   // The network lines of the Cluster view, with their labels: each network as a horizontal bus above the nodes, and the
   // tunnels between nodes.
@@ -18,9 +18,9 @@
   const buses = $derived(
     !lab.layers.management || canvas.places.size === 0
       ? []
-      : busNetworks(lab.view?.networks ?? []).map((network, index, all) => ({
+      : listBusNetworks(lab.view?.networks ?? []).map((network, index, all) => ({
           network,
-          ...busOf(canvas.layout, canvas.places, index, all.length),
+          ...buildNetworkBus(canvas.layout, canvas.places, index, all.length),
         })),
   );
   /**
@@ -28,14 +28,14 @@
    * node's card.
    */
   const unassigned = $derived(
-    lab.view === null ? [] : movingAddresses(lab.view).filter(({ nodes }) => nodes.length === 0),
+    lab.view === null ? [] : listMovingAddresses(lab.view).filter(({ nodes }) => nodes.length === 0),
   );
   const tunnels = $derived(lab.layers.tunnels ? (lab.view?.tunnels ?? []) : []);
   const detailed = $derived(canvas.form === 'card' || canvas.form === 'small');
   // Summarise the tunnels in a badge if there are too many, if nodes are small, or if there are several rows, where
   // tunnels would cross each other and the networks.
   const isSummarised = $derived(
-    tunnels.length > maxTunnels || (tunnels.length > 0 && (!detailed || canvas.layout.rows.length > 1)),
+    tunnels.length > maxDrawnTunnels || (tunnels.length > 0 && (!detailed || canvas.layout.rows.length > 1)),
   );
   const focusedNode = $derived(canvas.hovered ?? lab.node);
   // With the badge, draw only the tunnels of the hovered or selected node, and those that are down. Filter before
@@ -48,12 +48,12 @@
       ({ from, to, state }) => from === focusedNode || to === focusedNode || (detailed && state === 'down'),
     );
   });
-  const wires = $derived(tunnelWires(canvas.layout, canvas.places, drawn));
+  const wires = $derived(buildTunnelWires(canvas.layout, canvas.places, drawn));
   const nodeSummary = $derived.by(() => {
     const states = [...lab.cards.values()].map((card) => card.state);
     const bad = [...new Set(states)].filter((state) => state !== 'running');
     const parts = bad.map((state) => `${String(states.filter((one) => one === state).length)} ${state}`);
-    return [count(states.length, 'node'), ...parts].join(', ');
+    return [formatCountWithNoun(states.length, 'node'), ...parts].join(', ');
   });
   const downCount = $derived(tunnels.filter((tunnel) => tunnel.state === 'down').length);
   const hasGaps = $derived(
@@ -71,13 +71,13 @@
   const isDimmed = (wire: TunnelWire): boolean =>
     canvas.hovered !== null && wire.from !== canvas.hovered && wire.to !== canvas.hovered;
   const getNodeState = (node: string): string => lab.cards.get(node)?.state ?? 'unknown';
-  const type = $derived(capitalised(tunnels[0]?.type ?? ''));
+  const type = $derived(capitaliseFirstLetter(tunnels[0]?.type ?? ''));
   const getTunnelLabel = (wire: TunnelWire): string =>
     wire.state === 'up' ? type : wire.state === 'half' ? 'one end' : wire.state === 'down' ? 'down' : 'unknown';
 </script>
 
 {#snippet tunnelCount()}
-  {type}, {count(tunnels.length, 'tunnel')}{#if downCount > 0}, <b>{downCount} down</b>{/if}
+  {type}, {formatCountWithNoun(tunnels.length, 'tunnel')}{#if downCount > 0}, <b>{downCount} down</b>{/if}
 {/snippet}
 
 <Lines>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { formBox } from './form.ts';
-import { arcsBelow, layoutNodes, type Point } from './layout.ts';
-import { busOf, tunnelWires } from './wires.ts';
+import { getLayoutArcHeight, layoutNodes, type WorldPoint } from './layout.ts';
+import { buildNetworkBus, buildTunnelWires } from './wires.ts';
 
 const wide = { width: 1096, height: 430 };
 const three = layoutNodes(['node-1', 'node-2', 'node-3'], wide);
@@ -9,7 +9,7 @@ const numbers = (path: string): number[] => (path.match(/-?\d+(\.\d+)?/g) ?? [])
 
 describe('busOf', () => {
   it('connects every node to a ring straight above it', () => {
-    const bus = busOf(three, three.places);
+    const bus = buildNetworkBus(three, three.places);
     expect(bus.drops.map((drop) => [drop.node, drop.ring.x])).toEqual([
       ['node-1', 0],
       ['node-2', 372],
@@ -20,9 +20,9 @@ describe('busOf', () => {
 
   it('draws a line per row with a trunk, and follows a node dragged beyond its end', () => {
     const six = layoutNodes(['a', 'b', 'c', 'd', 'e', 'f'], wide);
-    expect(busOf(six, six.places).path.match(/H/g)).toHaveLength(six.rows.length);
-    const moved = new Map<string, Point>([...three.places, ['node-3', { x: 2000, y: 320 }]]);
-    const bus = busOf(three, moved);
+    expect(buildNetworkBus(six, six.places).path.match(/H/g)).toHaveLength(six.rows.length);
+    const moved = new Map<string, WorldPoint>([...three.places, ['node-3', { x: 2000, y: 320 }]]);
+    const bus = buildNetworkBus(three, moved);
     expect(Math.max(...numbers(bus.path))).toBe(2160);
     expect(bus.drops[2]?.path).toBe(`M2000 ${String(bus.start.y)}V320`);
   });
@@ -32,14 +32,14 @@ describe('busOf', () => {
       Array.from({ length: 50 }, (_, index) => String(index)),
       wide,
     );
-    expect(busOf(tiles, tiles.places).drops).toEqual([]);
-    expect(busOf(tiles, tiles.places).path.match(/H/g)).toHaveLength(1);
+    expect(buildNetworkBus(tiles, tiles.places).drops).toEqual([]);
+    expect(buildNetworkBus(tiles, tiles.places).path.match(/H/g)).toHaveLength(1);
   });
 });
 
 describe('tunnelWires', () => {
   const up = { type: 'geneve', state: 'up' } as const;
-  const wires = tunnelWires(three, three.places, [
+  const wires = buildTunnelWires(three, three.places, [
     { ...up, from: 'node-1', to: 'node-2', state: 'down' },
     { ...up, from: 'node-3', to: 'node-2' },
     { ...up, from: 'node-1', to: 'node-3' },
@@ -58,12 +58,12 @@ describe('tunnelWires', () => {
     const arc = wires.find((wire) => wire.to === 'node-3' && wire.from === 'node-1');
     const lowest = Number(/ (-?[\d.]+)H/.exec(arc?.path ?? '')?.[1]);
     expect(lowest).toBeGreaterThan(formBox.card.height / 2 + 20);
-    expect(lowest).toBe(formBox.card.height / 2 + arcsBelow(three));
+    expect(lowest).toBe(formBox.card.height / 2 + getLayoutArcHeight(three));
   });
 
   it('takes its ends from the nodes', () => {
-    const moved = new Map<string, Point>([...three.places, ['node-2', { x: 372, y: 160 }]]);
-    const [wire] = tunnelWires(three, moved, [{ ...up, from: 'node-1', to: 'node-2' }]);
+    const moved = new Map<string, WorldPoint>([...three.places, ['node-2', { x: 372, y: 160 }]]);
+    const [wire] = buildTunnelWires(three, moved, [{ ...up, from: 'node-1', to: 'node-2' }]);
     expect(wire?.path).toBe('M0 0L372 160');
   });
 });

@@ -1,6 +1,6 @@
 import type { NetworkView, TunnelView } from '../../../shared/model/lab-network.ts';
 import { sideMargin } from './form.ts';
-import { arcDepth, busRise, type Layout, type Point } from './layout.ts';
+import { getArcDepth, getBusOffset, type CanvasLayout, type WorldPoint } from './layout.ts';
 
 /** Formats a coordinate for an SVG path, rounded to one decimal. */
 const coord = (value: number): string => String(Math.round(value * 10) / 10);
@@ -9,22 +9,22 @@ const coord = (value: number): string => String(Math.round(value * 10) / 10);
  * The vertical line from a bus to one node, with a ring at the junction. Like all lines, it ends at the node's centre,
  * where the card hides it.
  */
-export interface Drop {
+export interface BusDrop {
   readonly node: string;
-  readonly ring: Point;
+  readonly ring: WorldPoint;
   readonly path: string;
 }
 
 /** The geometry of a network that is drawn as a horizontal line (a bus) above the nodes, in world units. */
-export interface Bus {
+export interface NetworkBus {
   /** The SVG path: a line above each row. Several rows are connected by a trunk at the left. */
   readonly path: string;
   /** Left end of the first line, for the label above it. */
-  readonly start: Point;
+  readonly start: WorldPoint;
   /** Position of a label between two networks, to the right of the first node's line. */
-  readonly between: Point;
+  readonly between: WorldPoint;
   /** The lines to the nodes. Empty if nodes are drawn as tiles or cells. */
-  readonly drops: readonly Drop[];
+  readonly drops: readonly BusDrop[];
 }
 
 /** The distance between the lines from two networks to the same node, in world units. */
@@ -34,7 +34,7 @@ export const dropGap = 20;
  * Lists the networks that are drawn as buses (at most two), from the lowest up, which is the management network. The
  * underlay network of the tunnels is not drawn.
  */
-export function busNetworks(networks: readonly NetworkView[]): readonly NetworkView[] {
+export function listBusNetworks(networks: readonly NetworkView[]): readonly NetworkView[] {
   const rank = ({ role }: NetworkView): number => (role === 'mgmt' ? 0 : 1);
   return networks
     .filter(({ role }) => role !== 'underlay')
@@ -48,10 +48,15 @@ export function busNetworks(networks: readonly NetworkView[]): readonly NetworkV
  * @param index 0 for the lowest network, 1 for the one above it
  * @param busCount the number of networks
  */
-export function busOf(layout: Layout, places: ReadonlyMap<string, Point>, index = 0, busCount = 1): Bus {
+export function buildNetworkBus(
+  layout: CanvasLayout,
+  places: ReadonlyMap<string, WorldPoint>,
+  index = 0,
+  busCount = 1,
+): NetworkBus {
   const detailed = layout.base === 'card' || layout.base === 'small';
   const heights = (detailed ? layout.rows : layout.rows.slice(0, 1)).map(
-    (y, row) => y - busRise(layout.base, index, row) - (layout.links?.lift ?? 0),
+    (y, row) => y - getBusOffset(layout.base, index, row) - (layout.links?.lift ?? 0),
   );
   const xs = [...places.values()].map((at) => at.x);
   const half = layout.box.width / 2;
@@ -59,7 +64,7 @@ export function busOf(layout: Layout, places: ReadonlyMap<string, Point>, index 
   const edge = layout.bounds.x + (heights.length > 1 ? 4 + inner : sideMargin);
   const left = Math.min(edge, ...xs.map((x) => x - half));
   const right = Math.max(layout.bounds.x + layout.bounds.width - sideMargin, ...xs.map((x) => x + half));
-  const top = heights[0] ?? -busRise(layout.base, index);
+  const top = heights[0] ?? -getBusOffset(layout.base, index);
   const trunk = heights.length > 1 ? `M${coord(left)} ${coord(top)}V${coord(heights.at(-1) ?? top)}` : '';
   const path = heights.map((y) => `M${coord(left)} ${coord(y)}H${coord(right)}`).join('') + trunk;
   const drops = !detailed
@@ -86,26 +91,26 @@ export interface TunnelWire {
   readonly state: TunnelView['state'];
   readonly path: string;
   /** The label's position: the middle of a straight line, or a point next to an arc. */
-  readonly label: Point;
+  readonly label: WorldPoint;
 }
 
 /** Returns the key that identifies a tunnel, whatever the order of its ends. */
-export const tunnelKey = ({ from, to }: { readonly from: string; readonly to: string }): string =>
+export const getTunnelKey = ({ from, to }: { readonly from: string; readonly to: string }): string =>
   from < to ? `${from} — ${to}` : `${to} — ${from}`;
 
 /**
  * The maximum number of tunnels that are all drawn. With more, or with several rows, a badge shows their number, and
  * only the tunnels of the selected or hovered node are drawn.
  */
-export const maxTunnels = 6;
+export const maxDrawnTunnels = 6;
 
 /**
  * Builds the lines of tunnels: straight between neighbours and from row to row, or an arc below the row if other nodes
  * are in between. Tunnels that are down come last, so that they are drawn on top.
  */
-export function tunnelWires(
-  layout: Layout,
-  places: ReadonlyMap<string, Point>,
+export function buildTunnelWires(
+  layout: CanvasLayout,
+  places: ReadonlyMap<string, WorldPoint>,
   tunnels: readonly TunnelView[],
 ): readonly TunnelWire[] {
   const wires = tunnels.flatMap((tunnel): TunnelWire[] => {
@@ -115,7 +120,7 @@ export function tunnelWires(
     const [from, to] = a.x <= b.x ? [a, b] : [b, a];
     return [
       {
-        key: tunnelKey(tunnel),
+        key: getTunnelKey(tunnel),
         from: tunnel.from,
         to: tunnel.to,
         state: tunnel.state,
@@ -127,7 +132,7 @@ export function tunnelWires(
   return wires.sort((x, y) => rank[x.state] - rank[y.state]);
 }
 
-function routeTunnel(layout: Layout, from: Point, to: Point): { path: string; label: Point } {
+function routeTunnel(layout: CanvasLayout, from: WorldPoint, to: WorldPoint): { path: string; label: WorldPoint } {
   const span = (to.x - from.x) / layout.pitch.width;
   const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
   const isDense = layout.base === 'tile' || layout.base === 'cell';
@@ -136,7 +141,7 @@ function routeTunnel(layout: Layout, from: Point, to: Point): { path: string; la
   }
   const { box } = layout;
   const floor = from.y + box.height / 2;
-  const depth = floor + arcDepth(layout.base, Math.round(span));
+  const depth = floor + getArcDepth(layout.base, Math.round(span));
   const lean = Math.min(108, (to.x - from.x) / 4);
   const start = from.x + box.width * 0.33;
   const end = to.x - box.width * 0.33;

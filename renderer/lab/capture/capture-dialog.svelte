@@ -2,8 +2,8 @@
   import { onDestroy, untrack } from 'svelte';
   import { toWireError, type WireError } from '../../../shared/errors.ts';
   import { captureLimits, type CaptureRequest } from '../../../shared/model/capture.ts';
-  import { captureCommand } from '../../../shared/text/capture-words.ts';
-  import { shellLine } from '../../../shared/text/shell-line.ts';
+  import { buildCaptureArgv } from '../../../shared/text/capture-text.ts';
+  import { formatShellLine } from '../../../shared/text/shell-line.ts';
   import Button from '../../parts/button.svelte';
   import CommandLine from '../../parts/command-line.svelte';
   import Dialog from '../../parts/dialog.svelte';
@@ -110,7 +110,7 @@
         </select>
       {/snippet}
     </Field>
-    {#if nodes.length > 0}<CommandLine command={shellLine(captureCommand(lab.name, request))} />{/if}
+    {#if nodes.length > 0}<CommandLine command={formatShellLine(buildCaptureArgv(lab.name, request))} />{/if}
     <div role="status">
       {#if isStarting}
         <p class="row sub"><Mark kind="run" size={14} /><span class="cut">{captures.starting}</span></p>

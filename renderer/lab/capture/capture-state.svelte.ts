@@ -1,6 +1,6 @@
 import { createContext, untrack } from 'svelte';
 import type { CaptureRequest, CaptureView } from '../../../shared/model/capture.ts';
-import type { Action } from '../../lib/actions.svelte.ts';
+import type { PaletteAction } from '../../lib/actions.svelte.ts';
 import { savePcap } from '../../lib/save-pcap.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
@@ -79,8 +79,8 @@ export class CaptureState {
   }
 
   /** Returns the command palette's entries for starting a capture. */
-  actions(): readonly Action[] {
-    const nodes = (this.lab.live?.nodes ?? []).map(({ name }): Action => {
+  actions(): readonly PaletteAction[] {
+    const nodes = (this.lab.live?.nodes ?? []).map(({ name }): PaletteAction => {
       return { id: `capture:${name}`, title: words.on(name), group: name, run: () => this.open({ nodes: [name] }) };
     });
     const also = 'tcpdump wireshark pcap';

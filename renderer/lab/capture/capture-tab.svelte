@@ -1,7 +1,7 @@
 <script lang="ts">
   import Download from '@lucide/svelte/icons/download';
   import X from '@lucide/svelte/icons/x';
-  import { captureNotes, placeAndFilter } from '../../../shared/text/capture-words.ts';
+  import { formatCaptureNotes, describeCaptureRequest } from '../../../shared/text/capture-text.ts';
   import Button from '../../parts/button.svelte';
   import Mark from '../../parts/mark.svelte';
   import TrafficTable from '../../parts/traffic-table.svelte';
@@ -18,8 +18,8 @@
 
 {#if capture !== null}
   {@const { request, end } = capture}
-  {@const notes = captureNotes(capture)}
-  {@const scopeText = placeAndFilter(request)}
+  {@const notes = formatCaptureNotes(capture)}
+  {@const scopeText = describeCaptureRequest(request)}
   <div class="capture">
     <header>
       <div class="row views" role="group" aria-label={words.views.name}>

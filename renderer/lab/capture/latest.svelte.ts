@@ -4,7 +4,7 @@ import { toWireError } from '../../../shared/errors.ts';
  * Holds the response to a request that can change faster than it is answered. One request runs at a time, and of those
  * submitted meanwhile only the last is sent.
  */
-export class Latest<T> {
+export class LatestResponse<T> {
   #value = $state.raw<T | null>(null);
   #error = $state.raw<string | null>(null);
   #next: (() => Promise<T>) | null = null;
@@ -18,7 +18,7 @@ export class Latest<T> {
     return this.#error;
   }
 
-  ask(request: () => Promise<T>): void {
+  submit(request: () => Promise<T>): void {
     this.#next = request;
     if (!this.#isRunning) void this.#run();
   }

@@ -3,8 +3,8 @@
   import { ackText } from '../../../shared/model/capture.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import FollowEnd from './follow-end.svelte';
-  import { Latest } from './latest.svelte.ts';
-  import { captureWords as words, sinceFirst } from './words.ts';
+  import { LatestResponse } from './latest.svelte.ts';
+  import { captureWords as words, formatSinceFirstPacket } from './words.ts';
 
   /** The Packets view of the dock's Capture tab: a virtualised table with one row per captured packet. */
   interface Props {
@@ -17,7 +17,7 @@
   const overscanRows = 20;
   const columns = ['number', 'time', 'from', 'to', 'service', 'bytes', 'text'] as const;
   const lab = getLab();
-  const page = new Latest<{ readonly rows: readonly PacketRow[]; readonly total: number }>();
+  const page = new LatestResponse<{ readonly rows: readonly PacketRow[]; readonly total: number }>();
   let follows = $state(true);
   let top = $state(0);
   let height = $state(0);
@@ -26,7 +26,7 @@
   const from = $derived(Math.max(0, follows ? capture.packets - count : Math.floor(top / rowHeightPx) - overscanRows));
   $effect(() => {
     const [input, total] = [{ id: capture.id, from, count: Math.min(count, capture.packets - from) }, capture.packets];
-    if (input.count > 0) page.ask(async () => ({ rows: await lab.client.call('capture.packets', input), total }));
+    if (input.count > 0) page.submit(async () => ({ rows: await lab.client.call('capture.packets', input), total }));
   });
   // Take the total from the fetched page, so that the list grows together with its rows and its end is never blank.
   const { rows, total } = $derived(page.value ?? { rows: [], total: 0 });
@@ -54,7 +54,7 @@
       {#each rows as row (row.number)}
         <div class="line" role="row" aria-rowindex={row.number + 1}>
           <span role="cell" class="number dim">{row.number}</span>
-          <span role="cell" class="time dim">{sinceFirst(row.micros, capture.firstMicros)}</span>
+          <span role="cell" class="time dim">{formatSinceFirstPacket(row.micros, capture.firstMicros)}</span>
           <span role="cell" class="cut" title={row.from}>{row.from}</span>
           <span role="cell" class="cut" title={row.to}>{row.to}</span>
           <span role="cell" class="cut" title="{row.service}, {row.network}">{row.service}</span>

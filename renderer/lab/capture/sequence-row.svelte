@@ -1,11 +1,11 @@
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
-  import type { Sequence } from '../../../shared/model/capture.ts';
+  import type { SequenceDiagram } from '../../../shared/model/capture.ts';
   import Glyph from '../../parts/glyph.svelte';
   import Icon from '../../parts/icon.svelte';
-  import { captureWords, fateWords, pauseWords, sinceFirst } from './words.ts';
+  import { captureWords, describeMessageFate, formatMessageGap, formatSinceFirstPacket } from './words.ts';
 
-  type Row = Sequence['rows'][number];
+  type Row = SequenceDiagram['rows'][number];
   /**
    * One row of a capture's sequence diagram: a message as an arrow between two nodes, or a run of routine messages
    * folded into one band.
@@ -34,9 +34,9 @@
 
 <li class={row.type === 'fold' ? 'fold' : row.kind}>
   <span class="time">
-    <span class="dim">{sinceFirst(row.micros, firstMicros)}</span>
+    <span class="dim">{formatSinceFirstPacket(row.micros, firstMicros)}</span>
     {#if pauseMicros !== null}<span class={pauseMicros >= 500_000 ? 'long' : 'dim'}>
-        {pauseWords(pauseMicros)}
+        {formatMessageGap(pauseMicros)}
       </span>{/if}
   </span>
   <span class="lanes" style="--left:{left}; --span:{right - left}">
@@ -62,11 +62,11 @@
   </span>
   <span class="text">
     {#if row.type === 'fold'}
-      {words.foldedUntil(sinceFirst(row.untilMicros, firstMicros))}
+      {words.foldedUntil(formatSinceFirstPacket(row.untilMicros, firstMicros))}
     {:else}
       {row.text}
       {#if row.role !== undefined}<b>{row.from}: {row.role.text}</b>{/if}
-      {#if row.fate !== null}<b class={row.fate === 'lost' ? 'c-danger' : 'c-warn'}>{fateWords(row)}</b>{/if}
+      {#if row.fate !== null}<b class={row.fate === 'lost' ? 'c-danger' : 'c-warn'}>{describeMessageFate(row)}</b>{/if}
     {/if}
   </span>
 </li>

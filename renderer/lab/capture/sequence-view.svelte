@@ -1,10 +1,10 @@
 <script lang="ts">
-  import type { CaptureView, Sequence } from '../../../shared/model/capture.ts';
+  import type { CaptureView, SequenceDiagram } from '../../../shared/model/capture.ts';
   import Button from '../../parts/button.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { getCapture } from './capture-state.svelte.ts';
   import FollowEnd from './follow-end.svelte';
-  import { Latest } from './latest.svelte.ts';
+  import { LatestResponse } from './latest.svelte.ts';
   import SequenceRow from './sequence-row.svelte';
   import { captureWords } from './words.ts';
 
@@ -22,7 +22,7 @@
   const words = captureWords.sequence;
   const lab = getLab();
   const captures = getCapture();
-  const sequence = new Latest<Sequence>();
+  const sequence = new LatestResponse<SequenceDiagram>();
   let chosenService = $state<string | null>(null);
   let folds = $state(true);
   let follows = $state(true);
@@ -38,7 +38,7 @@
     void capture.revision;
     if (service === null) return;
     const input = { id: capture.id, service, folds, count, ...(from === null ? {} : { from }) };
-    sequence.ask(() => lab.client.call('capture.sequence', input));
+    sequence.submit(() => lab.client.call('capture.sequence', input));
   });
 
   function setFollows(shouldFollow: boolean): void {

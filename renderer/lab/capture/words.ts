@@ -1,21 +1,22 @@
 import { captureLimits, type MessageRow } from '../../../shared/model/capture.ts';
-import { byteSize, packetCount } from '../../../shared/text/capture-words.ts';
-import { count, took } from '../../lib/format.ts';
+import { formatByteSize, formatPacketCount } from '../../../shared/text/capture-text.ts';
+import { formatCountWithNoun, formatPreciseDuration } from '../../lib/format.ts';
 import { trafficWords } from '../../lib/words/traffic.ts';
 
 /** Formats the seconds since the first packet, e.g. `4.7295`. */
-export const sinceFirst = (micros: number, first: number | null): string =>
+export const formatSinceFirstPacket = (micros: number, first: number | null): string =>
   ((micros - (first ?? micros)) / 1e6).toFixed(4);
 
 /** Formats the time between two messages, e.g. `+0.3 ms` or `+1.03 s`. */
-export function pauseWords(micros: number): string {
-  return micros < 99_950 ? `+${(micros / 1000).toFixed(1)} ms` : `+${took(micros / 1000)}`;
+export function formatMessageGap(micros: number): string {
+  return micros < 99_950 ? `+${(micros / 1000).toFixed(1)} ms` : `+${formatPreciseDuration(micros / 1000)}`;
 }
 
 /** Describes a message that was lost or retransmitted. Returns an empty string if it arrived normally. */
-export function fateWords({ fate, micros, ackedMicros }: MessageRow): string {
+export function describeMessageFate({ fate, micros, ackedMicros }: MessageRow): string {
   if (fate === null) return '';
-  const later = ackedMicros === null ? null : `acknowledged after ${took((ackedMicros - micros) / 1000)}`;
+  const later =
+    ackedMicros === null ? null : `acknowledged after ${formatPreciseDuration((ackedMicros - micros) / 1000)}`;
   if (fate === 'lost') return later === null ? 'lost in the cut' : `lost in the cut, sent again, ${later}`;
   return `sent again, ${later ?? 'not acknowledged'}`;
 }
@@ -40,7 +41,7 @@ export const captureWords = {
       [captureLimits.seconds.usual, '10 minutes'],
       [3600, '1 hour'],
     ],
-    limits: `It also stops at ${byteSize(captureLimits.kept.bytes)} or ${packetCount(captureLimits.kept.packets)}.`,
+    limits: `It also stops at ${formatByteSize(captureLimits.kept.bytes)} or ${formatPacketCount(captureLimits.kept.packets)}.`,
     replaces: 'The last capture stays in Results.',
     cancel: 'Cancel',
     start: 'Start capture',
@@ -48,7 +49,7 @@ export const captureWords = {
   views: { name: 'View of the capture', packets: 'Packets', sequence: 'Sequence', traffic: trafficWords.name },
   running: 'Capturing',
   ended: 'Ended',
-  sum: (packets: number, bytes: number) => `${packetCount(packets)}, ${byteSize(bytes)}`,
+  sum: (packets: number, bytes: number) => `${formatPacketCount(packets)}, ${formatByteSize(bytes)}`,
   stop: 'Stop',
   again: 'New…',
   save: 'Save',
@@ -67,7 +68,7 @@ export const captureWords = {
     of: (service: string) => `Messages of ${service}`,
     unfold: 'Show heartbeats',
     earlier: (rows: number) => `Show earlier messages (${rows})`,
-    folded: (messages: number) => count(messages, 'routine message'),
+    folded: (messages: number) => formatCountWithNoun(messages, 'routine message'),
     foldedUntil: (seconds: string) => `heartbeats and echoes until ${seconds}`,
     arrow: (from: string, to: string) => `${from} to ${to}:`,
     packet: (number: number) => `Packet ${number}`,

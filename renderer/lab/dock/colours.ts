@@ -77,7 +77,7 @@ export const matchColours = {
  * Builds the xterm theme for the page's light or dark theme. The background and text colours come from the CSS
  * variables `--term-*`.
  */
-export function terminalTheme(theme: 'light' | 'dark', styles: CSSStyleDeclaration): ITheme {
+export function buildTerminalTheme(theme: 'light' | 'dark', styles: CSSStyleDeclaration): ITheme {
   const token = (name: string): string => styles.getPropertyValue(name).trim();
   const palette = Object.fromEntries(names.map((name, index) => [name, ansi[theme][index]]));
   return {

@@ -1,24 +1,24 @@
 import { SvelteMap } from 'svelte/reactivity';
-import type { Client } from '../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../shared/rpc/client.ts';
 import { openLink } from '../../lib/open-link.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { CaptureState } from '../capture/capture-state.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
-import { keepStored, readStored } from '../stored.ts';
-import { terminalTheme } from './colours.ts';
-import { Session } from './session.svelte.ts';
+import { writeStored, readStored } from '../stored.ts';
+import { buildTerminalTheme } from './colours.ts';
+import { ShellSession } from './session.svelte.ts';
 import {
   addShell,
   closeShell,
   moveShell,
-  noTabs,
+  defaultDockTabs,
   showTab,
   sortShells,
-  tabIds,
+  listTabIds,
   tabsSchema,
   toggleSplit,
-  withOptional,
-  type Tabs,
+  applyOptionalTabs,
+  type DockTabs,
 } from './tabs.ts';
 import type { TerminalChoices, TerminalOptions } from './terminal-options.svelte.ts';
 import { dockWords } from './words.ts';
@@ -28,13 +28,13 @@ import { dockWords } from './words.ts';
  * broadcast to all shells.
  */
 export class DockState {
-  #tabs = $state.raw<Tabs>(noTabs);
+  #tabs = $state.raw<DockTabs>(defaultDockTabs);
   #broadcast = $state(false);
   /** The key of the shell whose search bar is open, or null. */
   finding = $state<string | null>(null);
-  readonly tabs: Tabs;
-  readonly sessions = new SvelteMap<string, Session>();
-  private readonly client: Client;
+  readonly tabs: DockTabs;
+  readonly sessions = new SvelteMap<string, ShellSession>();
+  private readonly client: BackendClient;
   /** The name of the lab. */
   private readonly lab: string;
 
@@ -49,10 +49,10 @@ export class DockState {
     const { client, name } = screen;
     const hasTrace = $derived(screen.recipe?.hasNetwork === true);
     const hasCapture = $derived(captures.capture !== null);
-    this.tabs = $derived(withOptional(this.#tabs, { trace: hasTrace, capture: hasCapture }));
+    this.tabs = $derived(applyOptionalTabs(this.#tabs, { trace: hasTrace, capture: hasCapture }));
     this.client = client;
     this.lab = name;
-    this.#tabs = readStored(storage, name, 'dock', tabsSchema) ?? noTabs;
+    this.#tabs = readStored(storage, name, 'dock', tabsSchema) ?? defaultDockTabs;
     for (const { key, node } of this.#tabs.shells) this.#createSession(key, node);
   }
 
@@ -67,13 +67,13 @@ export class DockState {
     return !this.screen.sizes.dockShown || (isRecorder && !this.screen.isDockMaximised);
   }
 
-  #storeTabs(tabs: Tabs): void {
+  #storeTabs(tabs: DockTabs): void {
     this.#tabs = tabs;
-    keepStored(this.storage, this.lab, 'dock', tabs);
+    writeStored(this.storage, this.lab, 'dock', tabs);
   }
 
-  #createSession(key: string, node: string): Session {
-    const session = new Session(
+  #createSession(key: string, node: string): ShellSession {
+    const session = new ShellSession(
       this.client,
       this.lab,
       node,
@@ -90,7 +90,7 @@ export class DockState {
   }
 
   #buildTheme() {
-    return terminalTheme(this.shell.theme.shown, getComputedStyle(document.documentElement));
+    return buildTerminalTheme(this.shell.theme.shown, getComputedStyle(document.documentElement));
   }
 
   /** Applies the page's theme to all terminals. Call it when the theme has changed. */
@@ -105,7 +105,7 @@ export class DockState {
     for (const session of this.sessions.values()) session.terminal.options[option] = this.options.chosen[option];
   }
 
-  #forwardInput(from: Session, data: string): void {
+  #forwardInput(from: ShellSession, data: string): void {
     const targets = this.#broadcast ? this.sessions.values() : [from];
     for (const session of targets) session.write(data);
   }
@@ -114,7 +114,7 @@ export class DockState {
    * Shows and focuses the first shell on a node, or a new one if there is none.
    * @param except the keys of shells that must not be reused
    */
-  openShell(node: string, except: readonly string[] = []): Session {
+  openShell(node: string, except: readonly string[] = []): ShellSession {
     const existing = this.#tabs.shells.find((shell) => shell.node === node && !except.includes(shell.key));
     if (existing === undefined) return this.newShell(node);
     this.show(existing.key);
@@ -124,7 +124,7 @@ export class DockState {
   }
 
   /** Opens another shell on a node. */
-  newShell(node: string): Session {
+  newShell(node: string): ShellSession {
     const key = crypto.randomUUID();
     const session = this.#createSession(key, node);
     this.#storeTabs(addShell(this.#tabs, key, node));
@@ -144,7 +144,7 @@ export class DockState {
   }
   /** Shows the n-th tab, counted from 1. Returns its id. */
   showNth(n: number): string | null {
-    const id = tabIds(this.tabs)[n - 1] ?? null;
+    const id = listTabIds(this.tabs)[n - 1] ?? null;
     if (id !== null) this.show(id);
     return id;
   }

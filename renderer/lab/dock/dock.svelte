@@ -14,7 +14,7 @@
   import Logs from './logs.svelte';
   import ShellView from './shell-view.svelte';
   import TabBar from './tab-bar.svelte';
-  import { sideOf, tabIds, tabTitle } from './tabs.ts';
+  import { findTabSide, listTabIds, getTabTitle } from './tabs.ts';
   import TerminalMenu, { type TerminalMenuTarget } from './terminal-menu.svelte';
   import { dockWords as words } from './words.ts';
 
@@ -52,7 +52,7 @@
    */
   const getPlacement = (id: string) => {
     if (!shown) return null;
-    return dock.broadcast ? (dock.sessions.has(id) ? 'all' : null) : sideOf(tabs, id);
+    return dock.broadcast ? (dock.sessions.has(id) ? 'all' : null) : findTabSide(tabs, id);
   };
   /** The number of columns while all terminals are shown: up to four share one row, and more take two rows. */
   const columns = $derived(dock.sessions.size <= 4 ? dock.sessions.size : Math.ceil(dock.sessions.size / 2));
@@ -74,7 +74,7 @@
     <DockTools {dock} />
   </div>
   <div class="panes" class:split={tabs.right !== null} class:together={dock.broadcast} style="--columns:{columns}">
-    {#each tabIds(tabs) as id (id)}
+    {#each listTabIds(tabs) as id (id)}
       {@const session = dock.sessions.get(id)}
       {@const placement = getPlacement(id)}
       <div
@@ -83,14 +83,14 @@
         class:fitted={id === 'recorder' && dock.isLow}
         class:broadcast={dock.broadcast && session !== undefined}
         role="tabpanel"
-        aria-label={tabTitle(tabs, id)}
+        aria-label={getTabTitle(tabs, id)}
         inert={placement === null}
       >
         {#if session !== undefined}
           <ShellView
             {session}
             shown={placement !== null}
-            title={placement === 'all' ? tabTitle(tabs, id) : null}
+            title={placement === 'all' ? getTabTitle(tabs, id) : null}
             onMenu={(at) => (menu = { session, at })}
             onReopen={() => {
               void dock.close(id).then(() => dock.newShell(session.node));

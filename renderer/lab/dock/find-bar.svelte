@@ -3,16 +3,16 @@
   import ChevronUp from '@lucide/svelte/icons/chevron-up';
   import X from '@lucide/svelte/icons/x';
   import { onMount } from 'svelte';
-  import { keyOf } from '../../lib/keys.ts';
+  import { findShortcut } from '../../lib/keys.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import Button from '../../parts/button.svelte';
   import { matchColours } from './colours.ts';
-  import { highlightLimit, type Session } from './session.svelte.ts';
+  import { highlightLimit, type ShellSession } from './session.svelte.ts';
   import { dockWords } from './words.ts';
 
   /** The search bar over a terminal in the dock. It highlights the matches in the scrollback and steps through them. */
   interface Props {
-    session: Session;
+    session: ShellSession;
     onClose: () => void;
   }
   let { session, onClose }: Props = $props();
@@ -49,7 +49,7 @@
     else session.search.findPrevious(text, options);
   }
   function onkeydown(event: KeyboardEvent): void {
-    const key = keyOf('search', event);
+    const key = findShortcut('search', event);
     if (key === 'close') onClose();
     else if (key === 'match') find(event.shiftKey ? 'previous' : 'next');
     else return;

@@ -2,7 +2,7 @@
  * Whether a WebGL renderer with this name uses a GPU. Terminals use WebGL only then, because software WebGL is slower
  * than xterm's DOM renderer.
  */
-export function isGpu(renderer: string): boolean {
+export function isGpuRenderer(renderer: string): boolean {
   return renderer !== '' && !/swiftshader|llvmpipe|softpipe|software|basic render|virgl/i.test(renderer);
 }
 
@@ -12,7 +12,7 @@ let renderer: string | undefined;
  * Whether this browser has hardware WebGL. The result is cached, because a WebGL context is slow to create and a page
  * may only have a few.
  */
-export const hasGpu = (): boolean => isGpu((renderer ??= readRendererName()));
+export const hasGpu = (): boolean => isGpuRenderer((renderer ??= readRendererName()));
 
 function readRendererName(): string {
   const context = document.createElement('canvas').getContext('webgl2');

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { HistoryEntry, HistoryRow, HistoryState } from '../../../shared/model/history.ts';
-  import { clockTime, moment, took } from '../../lib/format.ts';
+  import { formatTimeOfDay, formatTimeWithDay, formatPreciseDuration } from '../../lib/format.ts';
   import Mark, { type MarkKind } from '../../parts/mark.svelte';
   import RichText from '../../parts/rich-text.svelte';
   import { dockWords } from './words.ts';
@@ -24,12 +24,12 @@
     interrupted: 'warn',
   };
   const formatElapsed = ({ startedAt, endedAt }: HistoryRow | HistoryEntry) =>
-    endedAt === null ? '' : took(endedAt - startedAt);
+    endedAt === null ? '' : formatPreciseDuration(endedAt - startedAt);
 </script>
 
 <li>
   <div class="head">
-    <time>{moment(entry.startedAt, Date.now())}</time>
+    <time>{formatTimeWithDay(entry.startedAt, Date.now())}</time>
     <b>{entry.title}</b>
     {#if entry.state !== 'done'}<span class="t12 {entry.state}">{words.state[entry.state]}</span>{/if}
     <!-- An entry with a single command shows the duration only in that command's row. -->
@@ -37,7 +37,7 @@
   </div>
   {#each entry.rows as row, index (index)}
     <div class="command">
-      <time>{clockTime(row.startedAt)}</time>
+      <time>{formatTimeOfDay(row.startedAt)}</time>
       <Mark kind={marks[row.state]} size={14} name={words.state[row.state]} />
       <span class="on cut" title={row.on}>{row.on}</span>
       <span class="lines">

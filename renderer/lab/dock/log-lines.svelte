@@ -1,7 +1,7 @@
 <script lang="ts">
   import { onMount, tick, untrack } from 'svelte';
   import type { LogLine } from '../../../shared/model/logs.ts';
-  import { clockTime } from '../../lib/format.ts';
+  import { formatTimeOfDay } from '../../lib/format.ts';
   import Button from '../../parts/button.svelte';
   import { dockWords } from './words.ts';
 
@@ -98,7 +98,7 @@
     list?.focus();
   }
 
-  const formatTime = (at: number) => `${clockTime(at)}.${String(at % 1000).padStart(3, '0')}`;
+  const formatTime = (at: number) => `${formatTimeOfDay(at)}.${String(at % 1000).padStart(3, '0')}`;
 </script>
 
 <!-- A region that scrolls must be reachable by keyboard. -->
@@ -115,7 +115,7 @@
 >
   {#if availableLines.length > maxShown}
     <Button small onclick={() => void showEarlier()}>{words.earlier(availableLines.length - maxShown)}</Button>
-  {:else if completeFrom !== null}<p class="sub">{words.missing(clockTime(completeFrom))}</p>{/if}
+  {:else if completeFrom !== null}<p class="sub">{words.missing(formatTimeOfDay(completeFrom))}</p>{/if}
   {#each shown as line (line)}
     <div class="line {line.level}" class:marked={line === marked} aria-current={line === marked || undefined}>
       <span class="time">{line.untimed ? '' : formatTime(line.at)}</span>

@@ -13,7 +13,7 @@ export class LogsState {
   level = $state<LogLevel>('debug');
   text = $state('');
   /** The quoted error whose line is scrolled to and highlighted, or null. */
-  wanted = $state.raw<Quote | null>(null);
+  targetQuote = $state.raw<Quote | null>(null);
 
   constructor(private readonly showTab: () => void) {}
 
@@ -33,7 +33,7 @@ export class LogsState {
     this.file = quote?.log?.file ?? null;
     this.level = 'debug';
     this.text = '';
-    this.wanted = quote;
+    this.targetQuote = quote;
     this.showTab();
   }
 }

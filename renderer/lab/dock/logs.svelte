@@ -1,12 +1,12 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { WireError } from '../../../shared/errors.ts';
-  import { byTime, filterLogs, joinLogs, type LogBatch, type LogLine } from '../../../shared/model/logs.ts';
-  import { clockTime } from '../../lib/format.ts';
+  import { sortLogLines, filterLogs, joinLogs, type LogBatch, type LogLine } from '../../../shared/model/logs.ts';
+  import { formatTimeOfDay } from '../../lib/format.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import LogLines from './log-lines.svelte';
   import { getLogs } from './logs-state.svelte.ts';
-  import { quotedLine } from './quoted-line.ts';
+  import { findQuotedLine } from './quoted-line.ts';
   import { dockWords } from './words.ts';
 
   // The dock's Logs tab: the merged log lines of all nodes, with filters for node, file, level and text. While a past
@@ -14,7 +14,7 @@
   const words = dockWords.log;
   const lab = getLab();
   const logsState = getLogs();
-  const { node, file, level, text, wanted } = $derived(logsState);
+  const { node, file, level, text, targetQuote: wanted } = $derived(logsState);
   let logs = $state.raw<LogBatch | null>(null);
   let error = $state.raw<WireError | null>(null);
 
@@ -32,7 +32,7 @@
 
   /** If the quoted line is too old to be in `logs`, the older lines of its log file. Null until they have been read. */
   let older = $state.raw<readonly LogLine[] | null>(null);
-  const isTooOld = $derived(logs !== null && wanted !== null && quotedLine(logs.lines, wanted) === null);
+  const isTooOld = $derived(logs !== null && wanted !== null && findQuotedLine(logs.lines, wanted) === null);
   $effect(() => {
     older = null;
     if (!isTooOld || wanted === null) return;
@@ -46,8 +46,8 @@
     const stop = untrack(() => lab.client.subscribe('logs', input, onBatch, () => (older ??= [])));
     return stop;
   });
-  const allLines = $derived(older === null ? (logs?.lines ?? []) : byTime([...older, ...(logs?.lines ?? [])]));
-  const marked = $derived(wanted === null ? null : quotedLine(allLines, wanted));
+  const allLines = $derived(older === null ? (logs?.lines ?? []) : sortLogLines([...older, ...(logs?.lines ?? [])]));
+  const marked = $derived(wanted === null ? null : findQuotedLine(allLines, wanted));
 
   // The nodes in the filter include removed nodes whose lines remain.
   const nodes = $derived([
@@ -82,7 +82,7 @@
       spellcheck="false"
       bind:value={logsState.text}
     />
-    {#if until !== null}<span class="c-warn">{words.until(clockTime(until))}</span>{/if}
+    {#if until !== null}<span class="c-warn">{words.until(formatTimeOfDay(until))}</span>{/if}
   </header>
   {#if error !== null}<p class="pad c-danger">{error.message}</p>{/if}
   {#if notes.length > 0}
@@ -96,14 +96,14 @@
         {marked}
         name={words.of(shownNode)}
         completeFrom={older === null ? completeFrom : null}
-        onFollow={() => (logsState.wanted = null)}
+        onFollow={() => (logsState.targetQuote = null)}
       />{/key}
   {:else if logs === null}
     {#if error === null}<p class="pad sub">{words.loading}</p>{/if}
   {:else}
     <p class="pad sub">
       {isFiltered ? words.noMatch : until === null ? words.none : words.noneBefore}
-      {completeFrom === null ? '' : words.missing(clockTime(completeFrom))}
+      {completeFrom === null ? '' : words.missing(formatTimeOfDay(completeFrom))}
     </p>
   {/if}
 </div>

@@ -5,7 +5,7 @@ import type { Quote } from '../../../shared/model/quote.ts';
  * Finds the log line that a warning quotes, or null. The quote can be masked or shortened, and several lines can have
  * the same time, so the line with the most words in common wins.
  */
-export function quotedLine(lines: readonly LogLine[], { node, text, log }: Quote): LogLine | null {
+export function findQuotedLine(lines: readonly LogLine[], { node, text, log }: Quote): LogLine | null {
   const fileLines = lines.filter((line) => line.node === node && line.file === log?.file);
   const countCommonWords = (line: LogLine) => text.split(/\s+/).filter((word) => line.text.includes(word)).length;
   const [best] = fileLines

@@ -5,22 +5,22 @@ import { WebLinksAddon } from '@xterm/addon-web-links';
 import { Terminal, type ITheme } from '@xterm/xterm';
 import { toWireError, type WireError } from '../../../shared/errors.ts';
 import type { TerminalInfo } from '../../../shared/model/terminal.ts';
-import type { Client } from '../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../shared/rpc/client.ts';
 import type { TerminalStream } from '../../../shared/rpc/terminal-stream.ts';
 import type { TerminalChoices } from './terminal-options.svelte.ts';
 import { hasGpu } from './gpu.ts';
-import { isTyped } from './typed.ts';
+import { isUserInput } from './user-input.ts';
 
 /**
  * The state of a shell session. `opening`: the shell has been requested. `away`: disconnected from the backend, and
  * reconnecting automatically. `failed`: the request failed. The backend reports the other states.
  */
-export type SessionState = 'opening' | TerminalInfo['state'] | 'away' | 'failed';
+export type ShellSessionState = 'opening' | TerminalInfo['state'] | 'away' | 'failed';
 
 /** The callbacks through which a shell session reports input to the dock. */
-export interface SessionDoors {
+export interface ShellSessionCallbacks {
   /** Called when the user types or pastes into this terminal, but not for the terminal's automatic responses. */
-  onTyped(session: Session, data: string): void;
+  onTyped(session: ShellSession, data: string): void;
   onLink(uri: string): void;
   /** Returns true if the page handled the key, so that the shell does not get it. */
   onKey(event: KeyboardEvent): boolean;
@@ -38,11 +38,11 @@ export const highlightLimit = 1000;
  * One shell in the dock: its xterm terminal and its stream to the backend. It exists as long as its tab, whether shown
  * or not. After a page reload, a session with the same key reconnects to the same shell.
  */
-export class Session {
+export class ShellSession {
   readonly terminal: Terminal;
   readonly search = new SearchAddon({ highlightLimit });
   readonly #fit = new FitAddon();
-  #state = $state.raw<SessionState>('opening');
+  #state = $state.raw<ShellSessionState>('opening');
   #error = $state.raw<WireError | null>(null);
   #title = $state('');
   #unseen = $state(false);
@@ -59,11 +59,11 @@ export class Session {
   #webgl: { dispose(): void } | null = null;
 
   constructor(
-    private readonly client: Client,
+    private readonly client: BackendClient,
     readonly lab: string,
     readonly node: string,
     readonly key: string,
-    callbacks: SessionDoors,
+    callbacks: ShellSessionCallbacks,
     options: TerminalChoices & { readonly theme: ITheme },
   ) {
     this.terminal = new Terminal({
@@ -84,12 +84,12 @@ export class Session {
     this.terminal.unicode.activeVersion = '11';
     this.terminal.loadAddon(new WebLinksAddon((_event, uri) => callbacks.onLink(uri)));
     this.terminal.attachCustomKeyEventHandler((event) => event.type !== 'keydown' || !callbacks.onKey(event));
-    this.terminal.onData((data) => (isTyped(data) ? callbacks.onTyped(this, data) : this.write(data)));
+    this.terminal.onData((data) => (isUserInput(data) ? callbacks.onTyped(this, data) : this.write(data)));
     this.terminal.onBinary((data) => this.#stream?.write(Uint8Array.from(data, (char) => char.charCodeAt(0))));
     this.terminal.onResize(({ cols, rows }) => this.#resize(cols, rows));
   }
 
-  get state(): SessionState {
+  get state(): ShellSessionState {
     return this.#state;
   }
   get error(): WireError | null {

@@ -3,7 +3,7 @@
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import { untrack } from 'svelte';
   import Button from '../../parts/button.svelte';
-  import type { Session } from './session.svelte.ts';
+  import type { ShellSession } from './session.svelte.ts';
   import { dockWords } from './words.ts';
 
   /**
@@ -11,7 +11,7 @@
    * shell is not open.
    */
   interface Props {
-    session: Session;
+    session: ShellSession;
     shown: boolean;
     /** A heading above the terminal, or null if its tab already names it. */
     title: string | null;

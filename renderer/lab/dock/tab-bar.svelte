@@ -8,11 +8,11 @@
   import Unplug from '@lucide/svelte/icons/unplug';
   import X from '@lucide/svelte/icons/x';
   import { tick, type Snippet } from 'svelte';
-  import { keyOf } from '../../lib/keys.ts';
+  import { findShortcut } from '../../lib/keys.ts';
   import Icon from '../../parts/icon.svelte';
   import Menu from '../../parts/menu.svelte';
   import type { DockState } from './dock-state.svelte.ts';
-  import { fittingShells, fixedTabs, tabIds, tabTitle } from './tabs.ts';
+  import { selectFittingShells, listFixedTabs, listTabIds, getTabTitle } from './tabs.ts';
   import { dockWords as words } from './words.ts';
 
   /**
@@ -43,8 +43,8 @@
   let width = $state(Infinity);
 
   const tabs = $derived(dock.tabs);
-  const fixed = $derived(fixedTabs(tabs));
-  const ids = $derived(tabIds(tabs));
+  const fixed = $derived(listFixedTabs(tabs));
+  const ids = $derived(listTabIds(tabs));
   /**
    * Whether the fixed tabs show their titles. When space is short, they lose them first, and then shells move to the
    * overflow menu.
@@ -54,7 +54,7 @@
   );
   const shellSpacePx = $derived(width - fixed.length * widthsPx.icons - widthsPx.button);
   const fitting = $derived(
-    fittingShells(
+    selectFittingShells(
       tabs,
       Math.floor(
         (tabs.shells.length * widthsPx.shell <= shellSpacePx ? shellSpacePx : shellSpacePx - widthsPx.more) /
@@ -65,7 +65,12 @@
   const overflowItems = $derived(
     tabs.shells
       .filter(({ key }) => !fitting.includes(key))
-      .map(({ key }) => ({ id: key, title: tabTitle(tabs, key), icon: SquareTerminal, run: () => onShow(key, true) })),
+      .map(({ key }) => ({
+        id: key,
+        title: getTabTitle(tabs, key),
+        icon: SquareTerminal,
+        run: () => onShow(key, true),
+      })),
   );
 
   function goTo(id: string | undefined): void {
@@ -75,7 +80,7 @@
   }
 
   function onkeydown(event: KeyboardEvent, id: string): void {
-    const key = keyOf('tab', event);
+    const key = findShortcut('tab', event);
     const step = event.key === 'ArrowRight' ? 1 : -1;
     if (key === 'move') dock.move(id, step);
     else if (key === 'neighbour') goTo(ids.at((ids.indexOf(id) + step) % ids.length));
@@ -93,7 +98,7 @@
     {#each [...fitting, ...fixed] as id (id)}
       {@const session = dock.sessions.get(id)}
       {@const shown = isShown(id)}
-      {@const title = tabTitle(tabs, id)}
+      {@const title = getTabTitle(tabs, id)}
       {@const state =
         session === undefined || session.state === 'open' || session.state === 'opening' ? '' : session.state}
       <div

@@ -6,7 +6,7 @@ import { dockWords } from './words.ts';
  * The tabs of the dock as plain data. They are stored in the browser, so that a reloaded page finds its running shells
  * by their keys.
  */
-export interface Tabs {
+export interface DockTabs {
   /** The shells, in the order of their tabs. */
   readonly shells: readonly { readonly key: string; readonly node: string }[];
   /** Id of the tab shown at the left: a shell's key, `recorder`, `logs`, `history`, `trace` or `capture`. */
@@ -23,13 +23,13 @@ const optionalTabs = ['trace', 'capture'] as const;
 type OptionalTab = (typeof optionalTabs)[number];
 
 /** Lists the ids of the tabs that are not shells. */
-export const fixedTabs = ({ optional = [] }: Tabs): readonly string[] => [...permanentTabs, ...optional];
+export const listFixedTabs = ({ optional = [] }: DockTabs): readonly string[] => [...permanentTabs, ...optional];
 
 /**
  * Sets the optional tabs that the lab currently has, and stops showing any that it lacks. The stored tabs can be those
  * of an earlier lab with the same name.
  */
-export function withOptional(tabs: Tabs, has: Readonly<Record<OptionalTab, boolean>>): Tabs {
+export function applyOptionalTabs(tabs: DockTabs, has: Readonly<Record<OptionalTab, boolean>>): DockTabs {
   const isGone = (id: string | null) => optionalTabs.some((tab) => tab === id && !has[tab]);
   const left = isGone(tabs.left) ? 'recorder' : tabs.left;
   const right = isGone(tabs.right) || tabs.right === left ? null : tabs.right;
@@ -37,7 +37,7 @@ export function withOptional(tabs: Tabs, has: Readonly<Record<OptionalTab, boole
 }
 
 /** The tabs of a dock without stored state. */
-export const noTabs: Tabs = { shells: [], left: 'recorder', right: null };
+export const defaultDockTabs: DockTabs = { shells: [], left: 'recorder', right: null };
 
 /** Validates the tabs read from the browser's storage. */
 export const tabsSchema = v.object({
@@ -50,12 +50,12 @@ export const tabsSchema = v.object({
  * Lists the ids of all tabs in order: shells, then recorder, logs, command history, trace and capture. Ctrl+1 selects
  * the first.
  */
-export function tabIds(tabs: Tabs): readonly string[] {
-  return [...tabs.shells.map((shell) => shell.key), ...fixedTabs(tabs)];
+export function listTabIds(tabs: DockTabs): readonly string[] {
+  return [...tabs.shells.map((shell) => shell.key), ...listFixedTabs(tabs)];
 }
 
 /** Returns a tab's title, e.g. `node-1`, or `node-1 (2)` for a second shell on the same node. */
-export function tabTitle(tabs: Tabs, key: string): string {
+export function getTabTitle(tabs: DockTabs, key: string): string {
   const shell = tabs.shells.find((one) => one.key === key);
   if (shell === undefined) return dockWords[[...permanentTabs, ...optionalTabs].find((tab) => tab === key) ?? 'logs'];
   const same = tabs.shells.filter((one) => one.node === shell.node);
@@ -64,31 +64,31 @@ export function tabTitle(tabs: Tabs, key: string): string {
 }
 
 /** A half of the split dock. */
-export type Side = 'left' | 'right';
+export type DockSide = 'left' | 'right';
 
 /** Returns the half in which a tab is shown, or null if it is hidden. */
-export function sideOf(tabs: Tabs, id: string): Side | null {
+export function findTabSide(tabs: DockTabs, id: string): DockSide | null {
   return id === tabs.left ? 'left' : id === tabs.right ? 'right' : null;
 }
 
 /** Adds a shell after the last one, and shows it unless `inBackground` is set. */
-export function addShell(tabs: Tabs, key: string, node: string, inBackground = false): Tabs {
+export function addShell(tabs: DockTabs, key: string, node: string, inBackground = false): DockTabs {
   const shells = [...tabs.shells, { key, node }];
   return inBackground ? { ...tabs, shells } : { ...tabs, shells, left: key };
 }
 
 /** Shows a tab at the left, unless it is already shown at the right. */
-export function showTab(tabs: Tabs, id: string): Tabs {
+export function showTab(tabs: DockTabs, id: string): DockTabs {
   return id === tabs.right ? tabs : { ...tabs, left: id };
 }
 
 /** Removes a shell and shows its neighbour instead. */
-export function closeShell(tabs: Tabs, key: string): Tabs {
-  const before = tabIds(tabs);
+export function closeShell(tabs: DockTabs, key: string): DockTabs {
+  const before = listTabIds(tabs);
   const shells = tabs.shells.filter((shell) => shell.key !== key);
   const right = tabs.right === key ? null : tabs.right;
   if (tabs.left !== key) return { shells, left: tabs.left, right };
-  const after = tabIds({ ...tabs, shells });
+  const after = listTabIds({ ...tabs, shells });
   const left = after.filter((id) => id !== right)[Math.max(0, before.indexOf(key) - 1)] ?? 'recorder';
   return { shells, left, right };
 }
@@ -97,18 +97,18 @@ export function closeShell(tabs: Tabs, key: string): Tabs {
  * Splits the dock and shows the next shell at the right, or unsplits it. The right half only gets another kind of tab
  * if there is no shell for it.
  */
-export function toggleSplit(tabs: Tabs): Tabs {
+export function toggleSplit(tabs: DockTabs): DockTabs {
   if (tabs.right !== null) return { ...tabs, right: null };
   const keys = tabs.shells.map(({ key }) => key);
   const index = keys.indexOf(tabs.left);
-  const right = [keys[index + 1], keys[index - 1], ...fixedTabs(tabs)].find(
+  const right = [keys[index + 1], keys[index - 1], ...listFixedTabs(tabs)].find(
     (id) => id !== undefined && id !== tabs.left,
   );
   return { ...tabs, right: right ?? null };
 }
 
 /** Sorts the shells by the names of their nodes. */
-export function sortShells(tabs: Tabs): Tabs {
+export function sortShells(tabs: DockTabs): DockTabs {
   return { ...tabs, shells: tabs.shells.toSorted((a, b) => compareNames(a.node, b.node)) };
 }
 
@@ -116,7 +116,7 @@ export function sortShells(tabs: Tabs): Tabs {
  * Selects the keys of the shells that get a tab if only `maxTabs` fit: the visible shells first, then the others from
  * the left. The result is in tab order.
  */
-export function fittingShells(tabs: Tabs, maxTabs: number): readonly string[] {
+export function selectFittingShells(tabs: DockTabs, maxTabs: number): readonly string[] {
   const keys = tabs.shells.map(({ key }) => key);
   const byPriority = [...new Set([tabs.left, tabs.right, ...keys])].filter((id) => id !== null && keys.includes(id));
   const chosen = byPriority.slice(0, Math.max(1, maxTabs));
@@ -124,7 +124,7 @@ export function fittingShells(tabs: Tabs, maxTabs: number): readonly string[] {
 }
 
 /** Moves a shell's tab one position to the left or right. */
-export function moveShell(tabs: Tabs, key: string, by: -1 | 1): Tabs {
+export function moveShell(tabs: DockTabs, key: string, by: -1 | 1): DockTabs {
   const index = tabs.shells.findIndex((shell) => shell.key === key);
   const shell = tabs.shells[index];
   const other = tabs.shells[index + by];

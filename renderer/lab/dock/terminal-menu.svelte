@@ -1,15 +1,15 @@
 <script lang="ts" module>
-  import type { Session } from './session.svelte.ts';
+  import type { ShellSession } from './session.svelte.ts';
 
   /** The terminal whose context menu is open, and the menu's position in CSS pixels of the window. */
   export interface TerminalMenuTarget {
-    readonly session: Session;
+    readonly session: ShellSession;
     readonly at: { readonly x: number; readonly y: number };
   }
 </script>
 
 <script lang="ts">
-  import { keyLabel } from '../../lib/keys.ts';
+  import { formatShortcut } from '../../lib/keys.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import type { MenuItem } from '../../parts/menu.svelte';
   import PointMenu from '../point-menu.svelte';
@@ -21,8 +21,8 @@
     /** The menu's terminal and position, or null while it is closed. */
     of: TerminalMenuTarget | null;
     dock: DockState;
-    onFind: (session: Session) => void;
-    onEnd: (session: Session) => void;
+    onFind: (session: ShellSession) => void;
+    onEnd: (session: ShellSession) => void;
     onClose: () => void;
   }
   let { of, dock, onFind, onEnd, onClose }: Props = $props();
@@ -30,12 +30,12 @@
   const words = dockWords.menu;
   const shell = getShell();
 
-  async function copy(session: Session): Promise<void> {
+  async function copy(session: ShellSession): Promise<void> {
     await navigator.clipboard
       .writeText(session.terminal.getSelection())
       .catch(() => shell.toasts.show({ mark: 'warn', title: words.noCopy }));
   }
-  async function paste(session: Session): Promise<void> {
+  async function paste(session: ShellSession): Promise<void> {
     try {
       session.terminal.paste(await navigator.clipboard.readText());
     } catch {
@@ -43,17 +43,17 @@
     }
     session.focus();
   }
-  const buildItems = (session: Session): readonly MenuItem[] => [
+  const buildItems = (session: ShellSession): readonly MenuItem[] => [
     {
       id: 'copy',
       title: words.copy,
-      keys: keyLabel('terminal', 'copy'),
+      keys: formatShortcut('terminal', 'copy'),
       disabled: !session.terminal.hasSelection(),
       run: () => void copy(session),
     },
-    { id: 'paste', title: words.paste, keys: keyLabel('terminal', 'paste'), run: () => void paste(session) },
+    { id: 'paste', title: words.paste, keys: formatShortcut('terminal', 'paste'), run: () => void paste(session) },
     { id: 'all', title: words.selectAll, separator: true, run: () => session.terminal.selectAll() },
-    { id: 'find', title: words.search, keys: keyLabel('terminal', 'find'), run: () => onFind(session) },
+    { id: 'find', title: words.search, keys: formatShortcut('terminal', 'find'), run: () => onFind(session) },
     { id: 'clear', title: words.clear, run: () => session.terminal.clear() },
     ...dock.options.offered.map((option, index) => ({
       id: option,

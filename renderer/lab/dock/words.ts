@@ -1,6 +1,6 @@
 import type { HistoryState } from '../../../shared/model/history.ts';
 import type { LogLevel } from '../../../shared/model/logs.ts';
-import { count } from '../../lib/format.ts';
+import { formatCountWithNoun } from '../../lib/format.ts';
 
 /** The texts of the dock at the bottom of the lab screen: its tabs, terminals, command history and logs. */
 export const dockWords = {
@@ -15,14 +15,14 @@ export const dockWords = {
   shellOn: (node: string) => `Shell on ${node}`,
   newOutput: ', new output',
   close: (tab: string) => `Close ${tab} (Delete)`,
-  typingInAll: (terminals: number) => `typing in ${count(terminals, 'terminal')}`,
+  typingInAll: (terminals: number) => `typing in ${formatCountWithNoun(terminals, 'terminal')}`,
   typeInAll: 'Type in all terminals',
   search: 'Search in the terminal',
   split: 'Split',
   unsplit: 'Unsplit',
   maximise: 'Maximise the dock',
   unmaximise: 'Show the canvas again',
-  moreShells: (shells: number) => count(shells, 'more terminal'),
+  moreShells: (shells: number) => formatCountWithNoun(shells, 'more terminal'),
   showLogs: (node: string) => `Show the logs of ${node}`,
   showHistory: 'Show the command history',
   hide: 'Hide the dock',
@@ -83,7 +83,7 @@ export const dockWords = {
       failed: 'failed',
       cancelled: 'cancelled',
       undone: 'undone',
-      interrupted: 'interrupted: Quorate ended before it did',
+      interrupted: 'interrupted: Quorate exited before it finished',
     } satisfies Record<HistoryState, string>,
     script: 'Script',
     copy: 'Copy the deploy as a script',

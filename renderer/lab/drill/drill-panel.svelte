@@ -1,7 +1,7 @@
 <script lang="ts">
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import type { DrillView } from '../../../shared/model/drill.ts';
-  import { moment } from '../../lib/format.ts';
+  import { formatTimeWithDay } from '../../lib/format.ts';
   import Button from '../../parts/button.svelte';
   import Mark from '../../parts/mark.svelte';
   import RichText from '../../parts/rich-text.svelte';
@@ -14,7 +14,14 @@
   import ResultLink from '../test/result-link.svelte';
   import { labWords } from '../words.ts';
   import type { DrillTasks } from './drill-tasks.svelte.ts';
-  import { isMeasuring, lapRows, resultFacts, seconds, stopwatch, writesText } from './drill-text.ts';
+  import {
+    isDrillMeasuring,
+    listLapRows,
+    buildDrillFacts,
+    formatFaultOffset,
+    getDrillStopwatch,
+    describeDrillWrites,
+  } from './drill-text.ts';
   import Ticks from './ticks.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
 
@@ -33,8 +40,10 @@
   const words = labWords.drill;
   const { measured } = labWords;
   // Read the clock only while the drill is measuring, so that a finished drill is not redrawn.
-  const stopwatchReading = $derived(stopwatch(drill, isMeasuring(drill) ? lab.nowFine : 0, !drills.isUnderWay));
-  const result = $derived(resultFacts(drill));
+  const stopwatchReading = $derived(
+    getDrillStopwatch(drill, isDrillMeasuring(drill) ? lab.nowFine : 0, !drills.isUnderWay),
+  );
+  const result = $derived(buildDrillFacts(drill));
   /**
    * The drill's own repair. It is hidden after a promotion, because the incident card then has a safer one, which keeps
    * clients away from the old primary and compares the replicas.
@@ -43,7 +52,7 @@
   const restoredText = $derived(
     drill.restoredAt === undefined || drill.at === null
       ? words.broughtBack(drill.target.node)
-      : measured.backAt(drill.target.node, seconds(drill.restoredAt - drill.at)),
+      : measured.backAt(drill.target.node, formatFaultOffset(drill.restoredAt - drill.at)),
   );
 </script>
 
@@ -58,16 +67,16 @@
 <aside class="drill" data-region="side" aria-label={drills.title}>
   <PanelHead
     title={drills.title}
-    note={drill.at === null ? '' : measured.faultAt(moment(drill.at, lab.present))}
+    note={drill.at === null ? '' : measured.faultAt(formatTimeWithDay(drill.at, lab.present))}
     close={words.close}
     onClose={drills.isUnderWay ? undefined : () => drills.close()}
   >
     <p class="watch">
-      <time class:c-danger={isMeasuring(drill) && writesText(drill).fails}>{stopwatchReading.time}</time>
+      <time class:c-danger={isDrillMeasuring(drill) && describeDrillWrites(drill).fails}>{stopwatchReading.time}</time>
       <span class="sub t12"><Unbroken text={stopwatchReading.note} /></span>
     </p>
     <ol aria-live="polite">
-      {#each lapRows(drill) as row (row.id)}
+      {#each listLapRows(drill) as row (row.id)}
         <li class={row.mark}>
           <Mark kind={row.mark} size={14} />
           <span>{row.title}</span>

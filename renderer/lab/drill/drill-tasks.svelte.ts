@@ -1,12 +1,12 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import { drillLimit, type DrillView, type Fault } from '../../../shared/model/drill.ts';
+import { drillTimeoutSeconds, type DrillView, type DrillFault } from '../../../shared/model/drill.ts';
 import type { WireError } from '../../../shared/errors.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import type { WayBack } from '../../../shared/verdict/second-primary.ts';
-import { Remedies } from '../../lib/remedies.ts';
+import type { ReturnAction } from '../../../shared/verdict/second-primary.ts';
+import { RemedyRunner } from '../../lib/remedies.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
-import { harmQuestion } from '../breaking/question.ts';
+import { buildFaultConfirmation } from '../breaking/fault-confirmation.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { showTrial } from '../test/show-trial.ts';
 import { labWords } from '../words.ts';
@@ -14,7 +14,7 @@ import { labWords } from '../words.ts';
 const words = labWords.drill;
 
 /** The node action that repairs each fault, or null if it takes a command inside the node. */
-const repairActions: Readonly<Record<Fault, WayBack | null>> = {
+const repairActions: Readonly<Record<DrillFault, ReturnAction | null>> = {
   kill: 'start',
   pause: 'resume',
   cut: 'reconnect',
@@ -76,7 +76,7 @@ export class DrillTasks {
 
   /** Closes the drill's card. */
   close(): void {
-    this.shell.leave(this.lab.name);
+    this.shell.dismissRun(this.lab.name);
   }
 
   async cancel(): Promise<void> {
@@ -116,14 +116,14 @@ export class DrillTasks {
     const [id, drill] = [this.#run?.id, this.drill];
     if (id === undefined || drill === null) return;
     const action = repairActions[drill.fault] ?? 'restart';
-    if ((await new Remedies(this.shell).check(this.lab.name, { do: action, nodes: [drill.target.node] })) === 'no')
+    if ((await new RemedyRunner(this.shell).check(this.lab.name, { do: action, nodes: [drill.target.node] })) === 'no')
       return;
     const started = await this.shell.attempt(this.lab.client.call('drill.repair', { runId: id }));
-    if (started !== undefined) this.shell.follow(this.lab.name, started.runId, 'drill');
+    if (started !== undefined) this.shell.followRun(this.lab.name, started.runId, 'drill');
   }
 
   /** Whether a drill can break this node now. Reactive. */
-  can(fault: Fault, node: string): boolean {
+  canBreak(fault: DrillFault, node: string): boolean {
     const database = this.database;
     const nodeView = this.lab.live?.nodes.find(({ name }) => name === node);
     if (database === undefined || this.lab.live?.runId !== null || nodeView?.state !== 'running' || nodeView.cut)
@@ -132,10 +132,10 @@ export class DrillTasks {
   }
 
   /** After confirmation, starts a drill that breaks the node, shows the measurement, and leaves the node broken. */
-  async ask(fault: Fault, node: string): Promise<void> {
+  async confirmAndBegin(fault: DrillFault, node: string): Promise<void> {
     const view = this.lab.live;
     if (view === null) return;
-    const question = harmQuestion(view, node, fault, { lines: this.lab.nodeLines, measured: true });
+    const question = buildFaultConfirmation(view, node, fault, { lines: this.lab.nodeLines, measured: true });
     if (await this.shell.questions.ask(question)) await this.#beginOrReport(fault, node, false);
   }
 
@@ -149,19 +149,19 @@ export class DrillTasks {
     if (this.drill !== null) await this.#beginOrReport(this.drill.fault, this.drill.target.node, this.#restores);
   }
 
-  #beginOrReport(fault: Fault, node: string, restore: boolean): Promise<void> {
+  #beginOrReport(fault: DrillFault, node: string, restore: boolean): Promise<void> {
     return this.shell.attempt(this.begin(fault, node, restore));
   }
 
   /** Starts a drill, and shows it beside the canvas. @throws if the backend refuses the drill */
-  async begin(fault: Fault, target: string, restore: boolean): Promise<void> {
+  async begin(fault: DrillFault, target: string, restore: boolean): Promise<void> {
     const { name: lab, client } = this.lab;
     this.#restores = restore;
     await showTrial(
       this.shell,
       this.lab,
       'drill',
-      client.call('lab.drill', { lab, fault, target, restore, limit: drillLimit.usual }),
+      client.call('lab.drill', { lab, fault, target, restore, limit: drillTimeoutSeconds.usual }),
     );
   }
 

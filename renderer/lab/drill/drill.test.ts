@@ -1,11 +1,17 @@
 import { expect, test } from 'vitest';
-import { storedResult, type DrillView, type StoredDrill, type Tick } from '../../../shared/model/drill.ts';
-import { lapRows, resultFacts, seconds, stopwatch, writesText } from './drill-text.ts';
+import { toStoredDrill, type DrillView, type StoredDrill, type DrillSample } from '../../../shared/model/drill.ts';
+import {
+  listLapRows,
+  buildDrillFacts,
+  formatFaultOffset,
+  getDrillStopwatch,
+  describeDrillWrites,
+} from './drill-text.ts';
 import { labWords } from '../words.ts';
-import { barsOf, variantOf } from '../../results/drill/result-bars.ts';
+import { buildDrillBars, describeDrillVariant } from '../../results/drill/result-bars.ts';
 
 const at = 1_000_000;
-const tick = (ms: number, ok: boolean | null): Tick => ({ ms, ok, took: ok === null ? null : 5 });
+const tick = (ms: number, ok: boolean | null): DrillSample => ({ ms, ok, took: ok === null ? null : 5 });
 const drill = (facts: Partial<DrillView> = {}): DrillView => ({
   lab: 'a',
   recipe: 'ovn-raft',
@@ -26,44 +32,44 @@ const drill = (facts: Partial<DrillView> = {}): DrillView => ({
 });
 
 test('the stopwatch runs from the fault, then shows the result', () => {
-  expect(stopwatch(drill({ at: null }), at)).toEqual({ time: '0.00 s', note: labWords.drill.before });
-  expect(stopwatch(drill(), at + 940)).toEqual({ time: '0.94 s', note: 'since node-1 was killed' });
+  expect(getDrillStopwatch(drill({ at: null }), at)).toEqual({ time: '0.00 s', note: labWords.drill.before });
+  expect(getDrillStopwatch(drill(), at + 940)).toEqual({ time: '0.94 s', note: 'since node-1 was killed' });
   const { writes } = drill();
   const over = drill({ outcome: 'recovered', writes: { ...writes, longestGap: 1310 } });
-  expect(stopwatch(over, at + 99_000)).toEqual({ time: '1.31 s', note: 'without an acknowledged write' });
+  expect(getDrillStopwatch(over, at + 99_000)).toEqual({ time: '1.31 s', note: 'without an acknowledged write' });
   const laps = [...over.laps, { id: 'first-write', title: 'First good write', ms: 1290 }];
-  expect(stopwatch({ ...over, laps }, 0).note).toBe('without an acknowledged write, from -0.02 s to 1.29 s');
+  expect(getDrillStopwatch({ ...over, laps }, 0).note).toBe('without an acknowledged write, from -0.02 s to 1.29 s');
   const limit = drill({ outcome: 'limit', canary: { ...drill().canary, ticks: [tick(60_000, false)] } });
-  expect(stopwatch(limit, 0)).toMatchObject({ time: '1 min 0 s' });
+  expect(getDrillStopwatch(limit, 0)).toMatchObject({ time: '1 min 0 s' });
   const cancelled = drill({ stoppedAt: at + 2500 });
-  expect(stopwatch(cancelled, at + 99_000)).toEqual({
+  expect(getDrillStopwatch(cancelled, at + 99_000)).toEqual({
     time: '2.50 s',
     note: labWords.drill.stopped,
   });
 });
 
 test('the list has all events, then the expected ones until the drill ends', () => {
-  expect(lapRows(drill()).map(({ id, mark, time }) => `${id} ${mark} ${time}`)).toEqual([
+  expect(listLapRows(drill()).map(({ id, mark, time }) => `${id} ${mark} ${time}`)).toEqual([
     'last-write ok -0.02 s',
     'expected leader run …',
     'expected first-write todo –',
   ]);
   const led = drill({ laps: [{ id: 'leader', title: 'node-2 leads', ms: 1300 }] });
-  expect(lapRows(led).map(({ id, mark }) => `${id} ${mark}`)).toEqual(['leader ok', 'expected first-write run']);
+  expect(listLapRows(led).map(({ id, mark }) => `${id} ${mark}`)).toEqual(['leader ok', 'expected first-write run']);
   const calm = drill({
     target: { asked: 'node-3', node: 'node-3', led: false },
     canary: { ...drill().canary, ticks: [tick(100, true)] },
   });
-  expect(lapRows(calm).at(-1)).toMatchObject({ id: 'expected calm', mark: 'run' });
-  expect(lapRows(drill({ outcome: 'recovered' }))).toHaveLength(1);
-  expect(lapRows(drill({ stoppedAt: at }))).toHaveLength(1);
-  expect(lapRows(drill({ at: null, laps: [] }))).toEqual([]);
+  expect(listLapRows(calm).at(-1)).toMatchObject({ id: 'expected calm', mark: 'run' });
+  expect(listLapRows(drill({ outcome: 'recovered' }))).toHaveLength(1);
+  expect(listLapRows(drill({ stoppedAt: at }))).toHaveLength(1);
+  expect(listLapRows(drill({ at: null, laps: [] }))).toEqual([]);
 });
 
 /** The values by their name, each with its time if it has one. */
 const results = (facts: Partial<DrillView>) =>
   Object.fromEntries(
-    resultFacts(drill(facts)).facts.map(({ name, value, aside }) => [name, aside ? `${value} ${aside}` : value]),
+    buildDrillFacts(drill(facts)).facts.map(({ name, value, aside }) => [name, aside ? `${value} ${aside}` : value]),
   );
 
 test('the results say which servers respond to reads, since when writes fail, and how many were lost', () => {
@@ -77,12 +83,12 @@ test('the results say which servers respond to reads, since when writes fail, an
   expect(results({ reads })['Reads']).toBe(
     [read.current(['node-2']), read.stale(['node-3']), read.silent(['node-1'])].join('; '),
   );
-  expect(writesText(drill())).toMatchObject({
+  expect(describeDrillWrites(drill())).toMatchObject({
     fails: true,
     text: expect.stringMatching(/^failing since \d\d:\d\d:\d\d$/),
   });
   const recovered = { canary: { ...drill().canary, ticks: [tick(180, false), tick(380, true), tick(580, null)] } };
-  expect(writesText(drill(recovered))).toEqual({ fails: false, text: '1 of 3 acknowledged' });
+  expect(describeDrillWrites(drill(recovered))).toEqual({ fails: false, text: '1 of 3 acknowledged' });
   const lost = [{ n: 1, ms: -20 }];
   expect(results({ writes: { ...drill().writes, lost, checkedAt: at + 4100 } })['Lost']).toBe(
     '1 acknowledged write at 4.10 s',
@@ -90,8 +96,8 @@ test('the results say which servers respond to reads, since when writes fail, an
 });
 
 test('results of a drill that has ended say until when they were measured', () => {
-  expect(resultFacts(drill())).toMatchObject({ title: 'What still works', note: 'now' });
-  expect(resultFacts(drill({ outcome: 'recovered' }))).toMatchObject({
+  expect(buildDrillFacts(drill())).toMatchObject({ title: 'What still works', note: 'now' });
+  expect(buildDrillFacts(drill({ outcome: 'recovered' }))).toMatchObject({
     title: 'What still worked',
     note: 'until 0.38 s after the fault',
   });
@@ -112,7 +118,7 @@ const earlier = (facts: Partial<StoredDrill> = {}): StoredDrill => ({
 });
 
 test('the result of a drill is stored once it has ended', () => {
-  expect(storedResult(drill())).toBeNull();
+  expect(toStoredDrill(drill())).toBeNull();
   const ended = drill({
     outcome: 'recovered',
     laps: [
@@ -120,19 +126,19 @@ test('the result of a drill is stored once it has ended', () => {
       { id: 'first-write', title: '', ms: 1340 },
     ],
   });
-  expect(storedResult(ended)).toEqual(earlier({ gap: null, lost: null }));
-  expect(storedResult({ ...ended, way: 'haproxy' })).toEqual(earlier({ gap: null, lost: null, way: 'haproxy' }));
+  expect(toStoredDrill(ended)).toEqual(earlier({ gap: null, lost: null }));
+  expect(toStoredDrill({ ...ended, way: 'haproxy' })).toEqual(earlier({ gap: null, lost: null, way: 'haproxy' }));
 });
 
 test('results show whether clients use a moving address or a load balancer', () => {
   const recipe = 'ovn-pacemaker';
-  expect(variantOf({ lab: 'ha', recipe, way: 'vip' })).toBe('ovn-pacemaker, vip');
-  expect(variantOf({ lab: 'ovn-pacemaker-2', recipe, way: 'haproxy' })).toBe('haproxy');
-  expect(variantOf({ lab: 'ovn-raft-1', recipe: 'ovn-raft' })).toBe('');
+  expect(describeDrillVariant({ lab: 'ha', recipe, way: 'vip' })).toBe('ovn-pacemaker, vip');
+  expect(describeDrillVariant({ lab: 'ovn-pacemaker-2', recipe, way: 'haproxy' })).toBe('haproxy');
+  expect(describeDrillVariant({ lab: 'ovn-raft-1', recipe: 'ovn-raft' })).toBe('');
 });
 
 test('all bars share one axis, and the longest reaches its end', () => {
-  const { end, bars } = barsOf([
+  const { end, bars } = buildDrillBars([
     earlier(),
     earlier({ leader: 5000, write: 6700 }),
     earlier({ leader: null, write: null, outcome: 'uninterrupted' }),
@@ -143,9 +149,9 @@ test('all bars share one axis, and the longest reaches its end', () => {
     [5000, 1700],
     [0, 0],
   ]);
-  expect(barsOf([]).bars).toEqual([]);
+  expect(buildDrillBars([]).bars).toEqual([]);
 });
 
 test('a time that rounds to zero has no sign', () => {
-  expect([-20, -4, 0, 4].map(seconds)).toEqual(['-0.02 s', '0.00 s', '0.00 s', '0.00 s']);
+  expect([-20, -4, 0, 4].map(formatFaultOffset)).toEqual(['-0.02 s', '0.00 s', '0.00 s', '0.00 s']);
 });

@@ -1,7 +1,7 @@
 <script lang="ts">
-  import type { DrillView, Tick } from '../../../shared/model/drill.ts';
+  import type { DrillView, DrillSample } from '../../../shared/model/drill.ts';
   import { labWords } from '../words.ts';
-  import { seconds } from './drill-text.ts';
+  import { formatFaultOffset } from './drill-text.ts';
 
   /** The time axis in a drill's card, with a mark for the fault and a tick for each write of the canary. */
   interface Props {
@@ -15,7 +15,7 @@
   const fromMs = $derived(Math.min(-1000, ticks[0]?.ms ?? 0));
   const toMs = $derived(Math.max(2000, ticks.at(-1)?.ms ?? 0));
   const percent = (ms: number): string => `${String(((ms - fromMs) / (toMs - fromMs)) * 100)}%`;
-  const getTickClass = ({ ok }: Tick): string => (ok === null ? 'waits' : ok ? 'good' : 'bad');
+  const getTickClass = ({ ok }: DrillSample): string => (ok === null ? 'waits' : ok ? 'good' : 'bad');
   const firstWriteMs = $derived(drill.laps.find(({ id }) => id === 'first-write')?.ms ?? null);
   /** Whether the label for the first successful write would overlap the label at the end of the axis. */
   const isLate = $derived(firstWriteMs !== null && (firstWriteMs - fromMs) / (toMs - fromMs) > 0.8);
@@ -31,11 +31,11 @@
   {#each ticks as tick, index (index)}<i class={getTickClass(tick)} style="left:{percent(tick.ms)}"></i>{/each}
 </div>
 <p class="t11 dim">
-  <span>{seconds(fromMs)}</span>
+  <span>{formatFaultOffset(fromMs)}</span>
   {#if firstWriteMs !== null}<span class="end" class:late={isLate} style="left:{percent(firstWriteMs)}">
-      {seconds(firstWriteMs)}
+      {formatFaultOffset(firstWriteMs)}
     </span>{/if}
-  {#if !isLate}<span>{seconds(toMs)}</span>{/if}
+  {#if !isLate}<span>{formatFaultOffset(toMs)}</span>{/if}
 </p>
 
 <style>

@@ -4,14 +4,14 @@
   import Button from '../../parts/button.svelte';
   import Mark from '../../parts/mark.svelte';
   import { labWords } from '../words.ts';
-  import type { FirstState } from './first-state.svelte.ts';
+  import type { FirstStepsState } from './first-steps-state.svelte.ts';
 
   /**
    * The bar above the canvas of the user's first lab, with three suggested steps: inspect the cluster, break a node,
    * and repair it.
    */
   interface Props {
-    steps: FirstState;
+    steps: FirstStepsState;
     tasks: NodeTasks;
   }
   let { steps, tasks }: Props = $props();
@@ -33,7 +33,7 @@
   <ol>
     <li>
       {@render step(1, words.look, done.look)}
-      <Button small title={words.type} onclick={() => steps.look()}><code>{steps.command}</code></Button>
+      <Button small title={words.type} onclick={() => steps.typeCommand()}><code>{steps.command}</code></Button>
     </li>
     <li>
       {@render step(2, words.break, done.break)}
@@ -44,7 +44,7 @@
       <Button
         small
         disabled={repair === null}
-        busy={repair !== null && tasks.busy(repair.node)}
+        busy={repair !== null && tasks.isBusy(repair.node)}
         onclick={() => repair !== null && void tasks.act(repair.node, repair.action)}
       >
         {repairTitle}

@@ -1,13 +1,13 @@
 import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 
 /**
  * Chooses the node on which the first steps open a shell. It is the second member, to show that commands work on every
  * node. Returns null for a lab without members.
  */
-export function shellNodeOf({ nodes }: LabView): string | null {
+export function chooseFirstShellNode({ nodes }: LabView): string | null {
   const members = nodes.filter(({ auxiliary }) => auxiliary === undefined);
   return (members[1] ?? members[0])?.name ?? null;
 }
@@ -17,12 +17,12 @@ export function shellNodeOf({ nodes }: LabView): string | null {
  * watch, or a standby if the database has no automatic failover. The node with the shell is spared if there is another
  * one.
  */
-export function nodeToBreak(view: LabView): string | null {
-  const shell = shellNodeOf(view);
+export function chooseNodeToBreak(view: LabView): string | null {
+  const shell = chooseFirstShellNode(view);
   const others = view.nodes
     .filter(({ name, auxiliary }) => auxiliary === undefined && name !== shell)
     .map(({ name }) => name);
-  const listLeaders = (databases: LabView['databases']) => databases.map((database) => quorumOf(database).leader);
+  const listLeaders = (databases: LabView['databases']) => databases.map((database) => getQuorum(database).leader);
   const hasFailover = (database: LabView['databases'][number]) =>
     hasVotes(database) || database.promotedBy !== undefined;
   const leaders = listLeaders(view.databases.filter(hasFailover));
@@ -38,7 +38,7 @@ export function nodeToBreak(view: LabView): string | null {
 /**
  * Finds a node that is stopped, paused or disconnected, with the action that repairs it. Returns null if there is none.
  */
-export function repairOf({
+export function findBrokenNodeRepair({
   nodes,
 }: LabView): { readonly node: string; readonly action: 'start' | 'resume' | 'reconnect' } | null {
   const broken = nodes.find(({ state, cut }) => cut || state === 'stopped' || state === 'paused');
@@ -48,7 +48,7 @@ export function repairOf({
 }
 
 /** Whether a node was broken since the lab was deployed. */
-export function wasBroken(events: readonly LabEvent[]): boolean {
+export function wasAnyNodeBroken(events: readonly LabEvent[]): boolean {
   const deployed = events.findLastIndex(({ type, action, attributes }) => {
     return type === 'run' && action === 'end' && attributes['kind'] === 'deploy';
   });

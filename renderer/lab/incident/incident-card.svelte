@@ -1,23 +1,23 @@
 <script lang="ts">
   import CornerDownRight from '@lucide/svelte/icons/corner-down-right';
-  import { clockTime } from '../../lib/format.ts';
+  import { formatTimeOfDay } from '../../lib/format.ts';
   import Fold from '../../parts/fold.svelte';
   import Icon from '../../parts/icon.svelte';
   import Mark from '../../parts/mark.svelte';
   import RichText from '../../parts/rich-text.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
-  import type { Repair } from '../actions/repair.ts';
+  import type { RepairOption } from '../actions/repair.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { getWriting } from '../writing/writing-state.svelte.ts';
   import FaultNumber from './fault-number.svelte';
   import IncidentHead from './incident-head.svelte';
-  import { getIncident, type Incident } from './incident-state.svelte.ts';
+  import { getIncident, type IncidentCardModel } from './incident-state.svelte.ts';
   import Quote from './quote.svelte';
   import RepairButton from './repair-button.svelte';
-  import { riskLines } from './risk-lines.ts';
+  import { buildRiskLines } from './risk-lines.ts';
   import ScrollPart from './scroll-part.svelte';
-  import { timelineOf } from './timeline.ts';
+  import { buildIncidentTimeline } from './timeline.ts';
   import WarningText from './warning-text.svelte';
 
   /**
@@ -25,7 +25,7 @@
    * has the recommended repair, the other safe and risky repairs, and further effects.
    */
   interface Props {
-    incident: Incident;
+    incident: IncidentCardModel;
   }
   let { incident }: Props = $props();
 
@@ -34,8 +34,8 @@
   const words = labWords.incident;
   const writing = getWriting();
   const { faults, verdict, risky } = $derived(incident);
-  const timeline = $derived(lab.view === null ? [] : timelineOf(lab.view, faults, lab.events));
-  const risks = $derived(riskLines(incident.risks, lab.past.shown === null ? writing.live : null));
+  const timeline = $derived(lab.view === null ? [] : buildIncidentTimeline(lab.view, faults, lab.events));
+  const risks = $derived(buildRiskLines(incident.risks, lab.past.shown === null ? writing.live : null));
   const [repair, ...otherRepairs] = $derived(incident.safe);
   const offeredCommands = $derived([...incident.safe, ...risky].map(({ id }) => id));
   const causes = $derived(faults.flatMap(({ kind, causes: all }) => (kind === 'links' ? [] : all)));
@@ -60,7 +60,7 @@
   const allEndTogether = $derived(lab.faults.all.every(({ until }) => until === firstLinkFaultEndsAt));
 </script>
 
-{#snippet command({ remedy }: Repair)}
+{#snippet command({ remedy }: RepairOption)}
   {#if remedy.do === 'type'}<code class="sub"><Unbroken text={remedy.command} /></code>{/if}
 {/snippet}
 
@@ -77,7 +77,7 @@
                 <li>
                   {#if number === null}<i></i>{:else}<FaultNumber {number} />{/if}
                   <span class:sub={number === null}><Unbroken {text} /></span>
-                  {#if at !== null}<time>{clockTime(at)}</time>{/if}
+                  {#if at !== null}<time>{formatTimeOfDay(at)}</time>{/if}
                 </li>
               {/each}
               {#if verdict.text !== incident.title}

@@ -5,7 +5,7 @@
   import Button from '../../parts/button.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
   import { labWords } from '../words.ts';
-  import { getIncident, type Incident } from './incident-state.svelte.ts';
+  import { getIncident, type IncidentCardModel } from './incident-state.svelte.ts';
   import RepairButton from './repair-button.svelte';
 
   /**
@@ -13,7 +13,7 @@
    * repair.
    */
   interface Props {
-    incident: Incident;
+    incident: IncidentCardModel;
     /** Lays everything out in one line, for the top of the canvas. */
     isLine?: boolean;
   }

@@ -1,10 +1,10 @@
 <script lang="ts">
   import { labWords } from '../words.ts';
   import IncidentHead from './incident-head.svelte';
-  import type { Incident } from './incident-state.svelte.ts';
+  import type { IncidentCardModel } from './incident-state.svelte.ts';
 
   interface Props {
-    incident: Incident;
+    incident: IncidentCardModel;
   }
   let { incident }: Props = $props();
 </script>

@@ -1,20 +1,20 @@
 import { createContext } from 'svelte';
-import { faultsOf, faultsTitle, type Faults } from '../../../shared/incident/faults.ts';
-import { risksOf } from '../../../shared/incident/risks.ts';
-import type { Verdict } from '../../../shared/verdict/judged.ts';
-import { verdictOf } from '../../../shared/verdict/verdict.ts';
+import { analyseFaults, formatFaultsTitle, type FaultAnalysis } from '../../../shared/incident/faults.ts';
+import { listIncidentRisks } from '../../../shared/incident/risks.ts';
+import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
+import { computeVerdict } from '../../../shared/verdict/verdict.ts';
 import type { RepairTasks } from '../actions/repair-tasks.svelte.ts';
-import type { Repair } from '../actions/repair.ts';
+import type { RepairOption } from '../actions/repair.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 
 /** The content of the incident card: the faults, the headline, the risks and the repairs. */
-export interface Incident extends Faults {
+export interface IncidentCardModel extends FaultAnalysis {
   readonly title: string;
   readonly verdict: Verdict;
   readonly risks: readonly string[];
   /** The repairs that lose no data, best first. A past view has no repairs. */
-  readonly safe: readonly Repair[];
-  readonly risky: readonly Repair[];
+  readonly safe: readonly RepairOption[];
+  readonly risky: readonly RepairOption[];
 }
 
 /** Derives the incident (what is wrong) from the displayed view of a lab, and tracks whether its card is folded. */
@@ -26,19 +26,19 @@ export class IncidentState {
   #foldChoice = $state.raw<{ readonly isFolded: boolean; readonly whileCrowded: boolean } | null>(null);
 
   /** The current incident, or null if nothing is wrong or a challenge conceals it. */
-  readonly incident = $derived.by((): Incident | null => {
+  readonly incident = $derived.by((): IncidentCardModel | null => {
     const { view, events, past } = this.lab;
     if (view === null || view.concealed === true) return null;
-    const verdict = verdictOf(view, view.at);
-    const { faults, effects } = faultsOf(view, events);
-    const repairs = past.shown === null ? this.repairs.offered(verdict) : [];
+    const verdict = computeVerdict(view, view.at);
+    const { faults, effects } = analyseFaults(view, events);
+    const repairs = past.shown === null ? this.repairs.listIncidentRepairs(verdict) : [];
     if (faults.length + repairs.length === 0) return null;
     return {
       faults,
       effects,
       verdict,
-      title: faults.length === 0 ? verdict.text : faultsTitle(faults),
-      risks: risksOf(view, verdict),
+      title: faults.length === 0 ? verdict.text : formatFaultsTitle(faults),
+      risks: listIncidentRisks(view, verdict),
       safe: repairs.filter(({ cost }) => cost === null),
       risky: repairs.filter(({ cost }) => cost !== null),
     };
@@ -66,7 +66,7 @@ export class IncidentState {
   }
 
   /** Returns the number of a node's fault, counted from 1, or null if it has none. */
-  numberOf(node: string): number | null {
+  findFaultNumber(node: string): number | null {
     const index = this.incident?.faults.findIndex(({ nodes }) => nodes.includes(node)) ?? -1;
     return index < 0 ? null : index + 1;
   }

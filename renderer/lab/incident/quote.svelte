@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Quote } from '../../../shared/model/quote.ts';
-  import { quoteSource } from '../../../shared/text/quote-words.ts';
+  import { describeQuoteSource } from '../../../shared/text/quote-source.ts';
   import Unbroken from '../../parts/unbroken.svelte';
   import { getLogs } from '../dock/logs-state.svelte.ts';
   import { labWords } from '../words.ts';
@@ -20,7 +20,7 @@
 <figure>
   <blockquote><Unbroken text={quote.text} /></blockquote>
   <figcaption>
-    {quoteSource(quote)}
+    {describeQuoteSource(quote)}
     {#if quote.log !== undefined}
       <button type="button" onclick={() => logs.openAt(quote)}>{labWords.side.showInLogs}</button>
     {/if}

@@ -1,11 +1,11 @@
 <script lang="ts">
   import Button from '../../parts/button.svelte';
-  import type { Repair } from '../actions/repair.ts';
+  import type { RepairOption } from '../actions/repair.ts';
   import { labWords } from '../words.ts';
 
   /** A button in the incident card that runs a repair, and shows progress while it runs. */
   interface Props {
-    repair: Repair;
+    repair: RepairOption;
     isPrimary?: boolean;
     small?: boolean;
   }

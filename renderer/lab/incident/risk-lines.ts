@@ -14,7 +14,7 @@ export interface RiskLine {
  * Builds the incident card's lines on what is at risk: first the writes that Keep writing has counted, then the risks
  * that follow from the lab's state.
  */
-export function riskLines(
+export function buildRiskLines(
   risks: readonly string[],
   writing: Pick<WritingView, 'acknowledged' | 'lost' | 'atRisk' | 'risks'> | null,
 ): readonly RiskLine[] {

@@ -1,21 +1,21 @@
 import { expect, it } from 'vitest';
-import type { Fault } from '../../../shared/incident/faults.ts';
+import type { IncidentFault } from '../../../shared/incident/faults.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import { event, nb, start } from '../../../test/fakes/renderer/record.ts';
+import { buildRecorderEvent, nb, sampleRecordingStartedAt } from '../../../test/fakes/renderer/record.ts';
 import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
-import { timelineOf } from './timeline.ts';
+import { buildIncidentTimeline } from './timeline.ts';
 
-const lab = { databases: [activeBackup(['active', 'active'])], at: start + 100_000 };
-const fault = (kind: Fault['kind'], happened: string, seconds: number, ...nodes: string[]): Fault => {
-  return { key: happened, kind, nodes, state: '', happened, at: start + seconds * 1000, causes: [] };
+const lab = { databases: [activeBackup(['active', 'active'])], at: sampleRecordingStartedAt + 100_000 };
+const fault = (kind: IncidentFault['kind'], happened: string, seconds: number, ...nodes: string[]): IncidentFault => {
+  return { key: happened, kind, nodes, state: '', happened, at: sampleRecordingStartedAt + seconds * 1000, causes: [] };
 };
-const told = (events: readonly LabEvent[], ...faults: Fault[]) =>
-  timelineOf(lab, faults, events).map(({ number, text }) => `${number ?? '-'} ${text}`);
-const node = (seconds: number, action: string) => event(seconds, 'node', action, 'node-1');
-const active = (seconds: number, name: string) => event(seconds, 'database', 'active', nb, { node: name });
-const split = (seconds: number) => event(seconds, 'database', 'split', nb);
-const partition = (seconds: number) => event(seconds, 'link', 'change', 'Partition a | b', { is: 'cut' });
-const heal = (seconds: number) => event(seconds, 'link', 'heal', 'all links', { is: '' });
+const told = (events: readonly LabEvent[], ...faults: IncidentFault[]) =>
+  buildIncidentTimeline(lab, faults, events).map(({ number, text }) => `${number ?? '-'} ${text}`);
+const node = (seconds: number, action: string) => buildRecorderEvent(seconds, 'node', action, 'node-1');
+const active = (seconds: number, name: string) => buildRecorderEvent(seconds, 'database', 'active', nb, { node: name });
+const split = (seconds: number) => buildRecorderEvent(seconds, 'database', 'split', nb);
+const partition = (seconds: number) => buildRecorderEvent(seconds, 'link', 'change', 'Partition a | b', { is: 'cut' });
+const heal = (seconds: number) => buildRecorderEvent(seconds, 'link', 'heal', 'all links', { is: '' });
 
 it('keeps the partition that has led to a split, but nothing from before the lab was last well', () => {
   const before = [active(0, 'node-1'), node(1, 'kill'), node(1.1, 'die'), node(5, 'start')];

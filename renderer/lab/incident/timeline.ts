@@ -1,15 +1,15 @@
-import { settling, timeOf, withoutRelinking } from '../../../shared/incident/beginnings.ts';
-import type { Fault } from '../../../shared/incident/faults.ts';
+import { changeSettleMs, getEventTime, dropRepeatedLinkEvents } from '../../../shared/incident/onset.ts';
+import type { IncidentFault } from '../../../shared/incident/faults.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
-import { copyWords } from '../../../shared/verdict/copy-words.ts';
-import { marksOf, together } from '../recorder/marks.ts';
-import { partsOfSnapshotRuns } from '../recorder/snapshot-runs.ts';
+import { getRolePhrases } from '../../../shared/verdict/role-phrases.ts';
+import { buildRecorderMarks, eventBurstMs } from '../recorder/marks.ts';
+import { collectSnapshotEvents } from '../recorder/snapshot-runs.ts';
 import { labWords } from '../words.ts';
 
 /** A line under "What happened" in the incident card. */
-export interface Happening {
+export interface IncidentTimelineEntry {
   readonly text: string;
   readonly at: Millis | null;
   /** The number of the line's fault. Null for a fault that is over, and for an event that is not a fault. */
@@ -29,11 +29,17 @@ const nodeActions = ['kill', 'stop', ...faultActions, ...repairActions];
  * Builds the incident card's timeline, oldest first: the current faults, and the other events since the lab was last
  * healthy.
  */
-export function timelineOf(lab: Lab, faults: readonly Fault[], allEvents: readonly LabEvent[]): readonly Happening[] {
-  const snapshotEvents = partsOfSnapshotRuns(allEvents, together);
-  const events = withoutRelinking(allEvents.filter((event) => timeOf(event) <= lab.at && !snapshotEvents.has(event)));
+export function buildIncidentTimeline(
+  lab: Lab,
+  faults: readonly IncidentFault[],
+  allEvents: readonly LabEvent[],
+): readonly IncidentTimelineEntry[] {
+  const snapshotEvents = collectSnapshotEvents(allEvents, eventBurstMs);
+  const events = dropRepeatedLinkEvents(
+    allEvents.filter((event) => getEventTime(event) <= lab.at && !snapshotEvents.has(event)),
+  );
   // Start slightly earlier, because a kill is reported before its node's exit.
-  const since = findTroubleStart(events) - together;
+  const since = findTroubleStart(events) - eventBurstMs;
   const steps = [...listNodeSteps(events, faults), ...listLinkSteps(events, faults), ...listPromotions(events, lab)]
     .filter(({ at }) => at >= since)
     .toSorted((a, b) => a.at - b.at)
@@ -58,25 +64,25 @@ function findTroubleStart(events: readonly LabEvent[]): Millis {
     if (type === 'recorder') for (const key of openFaults) if (!key.startsWith('node ')) openFaults.delete(key);
     if (type !== 'node' && type !== 'link' && type !== 'database') continue;
     const key = type === 'link' ? type : `${type} ${name} ${action === 'cut' || action === 'restore'}`;
-    if (repairActions.includes(action) && openFaults.delete(key)) repairedAt = timeOf(event);
+    if (repairActions.includes(action) && openFaults.delete(key)) repairedAt = getEventTime(event);
     if (action === 'destroy') openFaults.delete(`${type} ${name} true`);
     if (!faultActions.includes(action)) continue;
     // A fault shortly after a repair belongs to the same period, because the repair may have caused it, e.g. a split
     // brain after starting an old primary.
-    if (openFaults.size === 0 && timeOf(event) - repairedAt >= settling) since = timeOf(event);
+    if (openFaults.size === 0 && getEventTime(event) - repairedAt >= changeSettleMs) since = getEventTime(event);
     openFaults.add(key);
   }
   return openFaults.size === 0 ? Infinity : since;
 }
 
 /** Lists the events of nodes, except those of a node's current fault, which has its own line. */
-function listNodeSteps(events: readonly LabEvent[], faults: readonly Fault[]) {
+function listNodeSteps(events: readonly LabEvent[], faults: readonly IncidentFault[]) {
   const nodeEvents = events.filter(({ type, action }) => type === 'node' && nodeActions.includes(action));
   const faultyNodes = faults.flatMap(({ kind, nodes }) => (kind === 'node' ? nodes : []));
   const lastRepairIndex = new Map(
     nodeEvents.flatMap((one, index) => (repairActions.includes(one.action) ? [[one.actor_name, index]] : [])),
   );
-  return marksOf(
+  return buildRecorderMarks(
     nodeEvents.filter(
       ({ actor_name: name }, index) => !faultyNodes.includes(name) || index <= (lastRepairIndex.get(name) ?? -1),
     ),
@@ -84,8 +90,8 @@ function listNodeSteps(events: readonly LabEvent[], faults: readonly Fault[]) {
 }
 
 /** Lists the events of links, except the last if links are still faulty, because that fault has its own line. */
-function listLinkSteps(events: readonly LabEvent[], faults: readonly Fault[]) {
-  const marks = marksOf(events.filter(({ type }) => type === 'link'));
+function listLinkSteps(events: readonly LabEvent[], faults: readonly IncidentFault[]) {
+  const marks = buildRecorderMarks(events.filter(({ type }) => type === 'link'));
   return faults.some(({ kind }) => kind === 'links') ? marks.slice(0, -1) : marks;
 }
 
@@ -96,10 +102,10 @@ function listPromotions(events: readonly LabEvent[], { databases }: Lab) {
     return activations.flatMap((event, index) => {
       const node = event.attributes['node'] ?? '';
       if (index === 0 || activations[index - 1]?.attributes['node'] === node) return [];
-      return [{ at: timeOf(event), words: labWords.incident.promoted(node, copyWords(database).theActive) }];
+      return [{ at: getEventTime(event), words: labWords.incident.promoted(node, getRolePhrases(database).theActive) }];
     });
   });
   return steps.filter(
-    (one) => steps.find(({ at, words }) => words === one.words && Math.abs(at - one.at) < settling) === one,
+    (one) => steps.find(({ at, words }) => words === one.words && Math.abs(at - one.at) < changeSettleMs) === one,
   );
 }

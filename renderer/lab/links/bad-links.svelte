@@ -1,12 +1,12 @@
 <script lang="ts">
-  import { endsOf } from '../../../shared/links/overview.ts';
+  import { formatLinkEnds } from '../../../shared/links/overview.ts';
   import { words as pageWords } from '../../lib/words.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import Facts from '../side/facts.svelte';
   import Rows from '../side/rows.svelte';
   import Section from '../side/section.svelte';
   import { labWords } from '../words.ts';
-  import { letterOf } from './sides.ts';
+  import { getSideLetter } from './sides.ts';
 
   /** The side panel's section that lists the links with an injected fault. A click on one selects its two nodes. */
   interface Props {
@@ -27,14 +27,14 @@
     node !== undefined || sides === null
       ? []
       : [
-          ...sides.groups.map((nodes, index) => ({ name: words.sideTitle(letterOf(index)), nodes })),
+          ...sides.groups.map((nodes, index) => ({ name: words.sideTitle(getSideLetter(index)), nodes })),
           ...(sides.bridges.length === 0 ? [] : [{ name: words.bridge, nodes: sides.bridges }]),
         ],
   );
   const rows = $derived(
     shown.slice(0, maxRows).map((link) => ({
       key: link.key,
-      title: endsOf(link),
+      title: formatLinkEnds(link),
       note: link.until === undefined ? link.short : `${link.short}, ${words.endsIn(link.until - lab.now)}`,
       isDown: link.loss === 100,
     })),

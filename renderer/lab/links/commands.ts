@@ -1,17 +1,21 @@
 import type { Partition } from '../../../shared/model/link.ts';
 import type { CallInput } from '../../../shared/rpc/rpc.ts';
-import { shellLine } from '../../../shared/text/shell-line.ts';
-import { directionsOf, type AskedLink, type Scope } from './link-form.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
+import { expandLinkDirections, type LinkFaultRequest, type LinkFaultScope } from './link-form.ts';
 
-const durationField = ({ seconds }: Pick<Scope, 'seconds'>) => (seconds === null ? {} : { seconds });
+const durationField = ({ seconds }: Pick<LinkFaultScope, 'seconds'>) => (seconds === null ? {} : { seconds });
 
 /** Builds the input of the RPC call that sets or repairs a link's fault. */
-export function linkCall(lab: string, request: AskedLink): CallInput<'links.set'> {
-  return { lab, links: [...directionsOf(request)], ...durationField(request) };
+export function buildLinkCallInput(lab: string, request: LinkFaultRequest): CallInput<'links.set'> {
+  return { lab, links: [...expandLinkDirections(request)], ...durationField(request) };
 }
 
 /** Builds the input of the RPC call that creates a partition. */
-export function partitionCall(lab: string, partition: Partition, scope: Scope): CallInput<'links.partition'> {
+export function buildPartitionCallInput(
+  lab: string,
+  partition: Partition,
+  scope: LinkFaultScope,
+): CallInput<'links.partition'> {
   return { lab, partition, ...(scope.network === '' ? {} : { network: scope.network }), ...durationField(scope) };
 }
 
@@ -20,8 +24,8 @@ const formatOption = (name: string, value: number | string | null | undefined, u
   value ? [`--${name}`, `${value}${unit}`] : [];
 
 /** Formats the `quorate link` command that sets or repairs a link's fault. */
-export function linkCommand(lab: string, { link, isBothWays, seconds }: AskedLink): string {
-  return shellLine([
+export function formatLinkCommand(lab: string, { link, isBothWays, seconds }: LinkFaultRequest): string {
+  return formatShellLine([
     ...['quorate', 'link', lab, link.from, link.to],
     ...formatOption('delay', link.delayMs),
     ...formatOption('jitter', link.jitterMs),
@@ -35,12 +39,16 @@ export function linkCommand(lab: string, { link, isBothWays, seconds }: AskedLin
 }
 
 /** Formats the `quorate partition` command that creates a partition. */
-export function partitionCommand(lab: string, partition: Partition, { network, seconds }: Scope): string {
+export function formatPartitionCommand(
+  lab: string,
+  partition: Partition,
+  { network, seconds }: LinkFaultScope,
+): string {
   const shape =
     partition.shape === 'groups'
       ? partition.groups.map((group) => group.join(','))
       : [`--${partition.shape}`, ...(partition.shape === 'ring' ? [] : [partition.node ?? 'leader'])];
-  return shellLine([
+  return formatShellLine([
     'quorate',
     'partition',
     lab,
@@ -51,4 +59,4 @@ export function partitionCommand(lab: string, partition: Partition, { network, s
 }
 
 /** Formats the `quorate heal` command, which removes all link faults. */
-export const healCommand = (lab: string): string => shellLine(['quorate', 'heal', lab]);
+export const formatHealCommand = (lab: string): string => formatShellLine(['quorate', 'heal', lab]);

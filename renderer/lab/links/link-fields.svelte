@@ -1,17 +1,17 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { sharedNetworks, type BadLink } from '../../../shared/links/overview.ts';
-  import { linkWords } from '../../../shared/text/link-words.ts';
-  import { linkForecast } from '../../../shared/verdict/link-forecast.ts';
-  import { OwnFailure } from '../../lib/own-failure.svelte.ts';
+  import { listSharedNetworks, type FaultyLink } from '../../../shared/links/overview.ts';
+  import { describeLinkInput } from '../../../shared/text/link-text.ts';
+  import { forecastLinkFaults } from '../../../shared/verdict/link-forecast.ts';
+  import { InlineFailure } from '../../lib/inline-failure.svelte.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import Button from '../../parts/button.svelte';
   import Failure from '../../parts/failure.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import { linkCall, linkCommand } from './commands.ts';
+  import { buildLinkCallInput, formatLinkCommand } from './commands.ts';
   import Entry from './entry.svelte';
-  import { askedOf, directionsOf, formOf, formProblem } from './link-form.ts';
+  import { parseLinkForm, expandLinkDirections, createLinkForm, findLinkFormError } from './link-form.ts';
   import { getLinks } from './link-tasks.svelte.ts';
   import Preview from './preview.svelte';
   import Progress from './progress.svelte';
@@ -25,7 +25,7 @@
     from: string;
     to: string;
     /** The link's existing fault, if any, from which the form is prefilled. */
-    present: BadLink | undefined;
+    present: FaultyLink | undefined;
   }
   let { from, to, present }: Props = $props();
 
@@ -33,11 +33,13 @@
   const shell = getShell();
   const links = getLinks();
   const { form: words, scope } = labWords.links;
-  const failure = new OwnFailure();
-  const networks = $derived(lab.live === null ? [] : sharedNetworks(lab.live, [from, to]));
-  const form = $state(untrack(() => formOf(present, networks.find(({ title }) => title === present?.only[0])?.role)));
-  const problem = $derived(formProblem(form));
-  const request = $derived(askedOf(form, from, to));
+  const failure = new InlineFailure();
+  const networks = $derived(lab.live === null ? [] : listSharedNetworks(lab.live, [from, to]));
+  const form = $state(
+    untrack(() => createLinkForm(present, networks.find(({ title }) => title === present?.only[0])?.role)),
+  );
+  const problem = $derived(findLinkFormError(form));
+  const request = $derived(parseLinkForm(form, from, to));
   const actionText = $derived(words.does(request.link.loss === 100));
   let firstInput = $state<HTMLElement | null>(null);
 
@@ -51,15 +53,15 @@
     event.preventDefault();
     if (lab.live === null || problem !== null || links.isChanging) return;
     const submitted = request;
-    const directions = directionsOf(submitted);
+    const directions = expandLinkDirections(submitted);
     const agreed = await shell.questions.ask({
       title: words.question(actionText, from, to),
-      lead: linkForecast(lab.live, directions).map(labWords.side.sentence).join(' '),
+      lead: forecastLinkFaults(lab.live, directions).map(labWords.side.sentence).join(' '),
       facts: [
-        [words.fault, directions.map(linkWords).join('\n')],
+        [words.fault, directions.map(describeLinkInput).join('\n')],
         [scope.network, networks.find(({ role }) => role === form.network)?.title ?? scope.allNetworks],
         [words.lasts, submitted.seconds === null ? scope.untilHealed : words.for(submitted.seconds)],
-        [labWords.break.command, `\`${linkCommand(lab.name, submitted)}\``],
+        [labWords.break.command, `\`${formatLinkCommand(lab.name, submitted)}\``],
       ],
       keep: labWords.break.cancel,
       go: actionText,
@@ -100,8 +102,8 @@
   <ScopeFields {networks} bind:network={form.network} bind:seconds={form.seconds} />
   <div class="across end">
     {#if problem === null}<Preview
-        command={linkCommand(lab.name, request)}
-        input={linkCall(lab.name, request)}
+        command={formatLinkCommand(lab.name, request)}
+        input={buildLinkCallInput(lab.name, request)}
         failure={failure.error?.message}
       />{/if}
     <p class="c-warn t12" class:unseen={problem === null} aria-live="polite">{problem ?? ''}</p>

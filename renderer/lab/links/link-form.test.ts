@@ -1,8 +1,15 @@
 import { expect, it } from 'vitest';
-import { linkCommand, partitionCommand } from './commands.ts';
-import { askedOf, formOf, formProblem, repairOf, type LinkForm } from './link-form.ts';
+import { formatLinkCommand, formatPartitionCommand } from './commands.ts';
+import {
+  parseLinkForm,
+  createLinkForm,
+  findLinkFormError,
+  buildLinkRepairRequest,
+  type LinkForm,
+} from './link-form.ts';
 
-const command = (entered: Partial<LinkForm>) => linkCommand('a', askedOf({ ...formOf(), ...entered }, 'n1', 'n2'));
+const command = (entered: Partial<LinkForm>) =>
+  formatLinkCommand('a', parseLinkForm({ ...createLinkForm(), ...entered }, 'n1', 'n2'));
 
 it('has a command for each field, and leaves out what a cut makes pointless', () => {
   const all = {
@@ -17,15 +24,15 @@ it('has a command for each field, and leaves out what a cut makes pointless', ()
   const rest = '--port 6643 --one-way --network mgmt --for 90s';
   expect(command(all)).toBe(`quorate link a n2 n1 --delay 100 --jitter 10 --loss 0.5 --rate 800kbit ${rest}`);
   expect(command({ ...all, isCut: true })).toBe(`quorate link a n2 n1 --cut ${rest}`);
-  expect(linkCommand('a', repairOf('n1', 'n2'))).toBe('quorate link a n1 n2');
+  expect(formatLinkCommand('a', buildLinkRepairRequest('n1', 'n2'))).toBe('quorate link a n1 n2');
 });
 
 it('has a command for each shape of a partition', () => {
   const scope = { network: '', seconds: null };
   expect([
-    partitionCommand('a', { shape: 'groups', groups: [['n1'], ['n2', 'n3']] }, { network: 'mgmt', seconds: 5 }),
-    partitionCommand('a', { shape: 'one-way', node: 'n2' }, scope),
-    partitionCommand('a', { shape: 'ring' }, scope),
+    formatPartitionCommand('a', { shape: 'groups', groups: [['n1'], ['n2', 'n3']] }, { network: 'mgmt', seconds: 5 }),
+    formatPartitionCommand('a', { shape: 'one-way', node: 'n2' }, scope),
+    formatPartitionCommand('a', { shape: 'ring' }, scope),
   ]).toEqual([
     'quorate partition a n1 n2,n3 --network mgmt --for 5s',
     'quorate partition a --one-way n2',
@@ -42,10 +49,10 @@ it.each<[Partial<LinkForm>, string | null]>([
   [{ port: '0', isCut: true }, 'Port must be at least 1, not 0.'],
   [{ seconds: 'soon' }, 'Heal after must be a duration, not "soon".'],
 ])('checks %j', (entered, problem) => {
-  expect(formProblem({ ...formOf(), ...entered })).toBe(problem);
+  expect(findLinkFormError({ ...createLinkForm(), ...entered })).toBe(problem);
 });
 
 it('begins with the fault that the link has', () => {
   const link = { from: 'n2', to: 'n1', delayMs: 0, loss: 20, port: 5432 };
-  expect(askedOf(formOf({ ...link, isBothWays: false }), 'n1', 'n2').link).toEqual(link);
+  expect(parseLinkForm(createLinkForm({ ...link, isBothWays: false }), 'n1', 'n2').link).toEqual(link);
 });

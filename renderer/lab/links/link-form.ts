@@ -1,11 +1,11 @@
-import { readAmount } from '../../../shared/amounts/read-amount.ts';
+import { parseAmount } from '../../../shared/amounts/parse-amount.ts';
 import { linkAmounts, type LinkInput, type LinkState } from '../../../shared/model/link.ts';
 import { linkWords } from '../words/links.ts';
 
 const words = linkWords.links;
 
 /** On which network and for how long a link fault acts. */
-export interface Scope {
+export interface LinkFaultScope {
   /** The network's `NetworkView.role`, or empty for all networks. */
   network: string;
   /** The duration, or null if the fault lasts until it is healed. */
@@ -31,14 +31,14 @@ export interface LinkForm extends ScopeForm {
 }
 
 /** A request to set a fault on a link, in one direction or identically in both. */
-export interface AskedLink {
+export interface LinkFaultRequest {
   readonly link: LinkInput;
   readonly isBothWays: boolean;
   readonly seconds: number | null;
 }
 
 /** Creates the form values for a link. They start from the link's existing fault, because a new fault replaces it. */
-export function formOf(fault?: LinkState & { readonly isBothWays: boolean }, network = ''): LinkForm {
+export function createLinkForm(fault?: LinkState & { readonly isBothWays: boolean }, network = ''): LinkForm {
   const isCut = fault?.loss === 100;
   return {
     isCut,
@@ -67,38 +67,41 @@ type Field = keyof typeof fields;
 
 /** Parses a field's amount. Returns null if the field is empty or invalid. */
 function parseField<F extends Field>(form: Record<F, string>, field: F): number | null {
-  const read = readAmount(form[field], fields[field][1]);
+  const read = parseAmount(form[field], fields[field][1]);
   return 'value' in read ? read.value : null;
 }
 
 function findFieldError<F extends Field>(form: Record<F, string>, field: F): string | null {
   const [title, limits] = fields[field];
-  const read = readAmount(form[field], limits);
+  const read = parseAmount(form[field], limits);
   return 'value' in read || form[field].trim() === '' ? null : words.wrong(title, read.why);
 }
 
 /** Returns the validation error of the duration, or null if it is valid. */
-export const scopeProblem = (form: ScopeForm): string | null => findFieldError(form, 'seconds');
+export const findScopeError = (form: ScopeForm): string | null => findFieldError(form, 'seconds');
 
 /** Converts the network and duration of a valid form. */
-export const scopeOf = (form: ScopeForm): Scope => ({ network: form.network, seconds: parseField(form, 'seconds') });
+export const parseScopeForm = (form: ScopeForm): LinkFaultScope => ({
+  network: form.network,
+  seconds: parseField(form, 'seconds'),
+});
 
 const effects = ['delayMs', 'jitterMs', 'loss', 'rateKbit'] as const;
 
 /** Returns the form's first validation error, or null if it can be submitted. */
-export function formProblem(form: LinkForm): string | null {
+export function findLinkFormError(form: LinkForm): string | null {
   const [delayMs, jitterMs, loss, rateKbit] = effects.map((field) => parseField(form, field));
   const effectError =
     effects.map((field) => findFieldError(form, field)).find((problem) => problem !== null) ??
     ((jitterMs ?? 0) > (delayMs ?? 0) ? words.form.jitter : null) ??
     (delayMs || loss || rateKbit ? null : words.form.nothing);
-  return (form.isCut ? null : effectError) ?? findFieldError(form, 'port') ?? scopeProblem(form);
+  return (form.isCut ? null : effectError) ?? findFieldError(form, 'port') ?? findScopeError(form);
 }
 
 /** Converts a valid form into a request for the link between two nodes. */
-export function askedOf(form: LinkForm, one: string, other: string): AskedLink {
+export function parseLinkForm(form: LinkForm, one: string, other: string): LinkFaultRequest {
   const { isCut, sender } = form;
-  const { network, seconds } = scopeOf(form);
+  const { network, seconds } = parseScopeForm(form);
   const [delayMs, jitterMs, loss, rateKbit = null] = effects.map((field) => parseField(form, field));
   const port = parseField(form, 'port');
   const link: LinkInput = {
@@ -115,12 +118,12 @@ export function askedOf(form: LinkForm, one: string, other: string): AskedLink {
 }
 
 /** Builds the request that removes all faults between two nodes. */
-export const repairOf = (from: string, to: string): AskedLink => ({
+export const buildLinkRepairRequest = (from: string, to: string): LinkFaultRequest => ({
   link: { from, to, delayMs: 0, loss: 0 },
   isBothWays: true,
   seconds: null,
 });
 
 /** Expands a request into one link per affected direction. */
-export const directionsOf = ({ link, isBothWays }: AskedLink): readonly LinkInput[] =>
+export const expandLinkDirections = ({ link, isBothWays }: LinkFaultRequest): readonly LinkInput[] =>
   isBothWays ? [link, { ...link, from: link.to, to: link.from }] : [link];

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Plug from '@lucide/svelte/icons/plug';
-  import { endsOf } from '../../../shared/links/overview.ts';
-  import { OwnFailure } from '../../lib/own-failure.svelte.ts';
+  import { formatLinkEnds } from '../../../shared/links/overview.ts';
+  import { InlineFailure } from '../../lib/inline-failure.svelte.ts';
   import Button from '../../parts/button.svelte';
   import Failure from '../../parts/failure.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
@@ -9,9 +9,9 @@
   import { getLab } from '../lab-state.svelte.ts';
   import Section from '../side/section.svelte';
   import { labWords } from '../words.ts';
-  import { linkCommand } from './commands.ts';
+  import { formatLinkCommand } from './commands.ts';
   import LinkFields from './link-fields.svelte';
-  import { repairOf } from './link-form.ts';
+  import { buildLinkRepairRequest } from './link-form.ts';
   import { getLinks } from './link-tasks.svelte.ts';
 
   /**
@@ -27,11 +27,11 @@
   const lab = getLab();
   const links = getLinks();
   const words = labWords.links;
-  const failure = new OwnFailure();
+  const failure = new InlineFailure();
   const faults = $derived(
     lab.faults.all.filter((link) => [link.from, link.to].every((end) => end === from || end === to)),
   );
-  const repair = $derived(repairOf(from, to));
+  const repair = $derived(buildLinkRepairRequest(from, to));
 </script>
 
 <Section title={words.form.title}>
@@ -39,7 +39,7 @@
     <ul class="t12">
       {#each faults as link (link.key)}
         <li>
-          <b><Unbroken text="{endsOf(link)}: {link.short}" /></b>
+          <b><Unbroken text="{formatLinkEnds(link)}: {link.short}" /></b>
           {#if link.until !== undefined}<span class="sub">{words.endsIn(link.until - lab.now)}</span>{/if}
         </li>
       {/each}
@@ -52,7 +52,7 @@
           <Button
             small
             icon={Plug}
-            title={linkCommand(lab.name, repair)}
+            title={formatLinkCommand(lab.name, repair)}
             busy={links.isChanging}
             onclick={() => void failure.attempt(links.set(repair))}
           >

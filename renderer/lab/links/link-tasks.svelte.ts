@@ -1,11 +1,11 @@
 import { createContext } from 'svelte';
 import type { Partition } from '../../../shared/model/link.ts';
-import type { Action } from '../../lib/actions.svelte.ts';
+import type { PaletteAction } from '../../lib/actions.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
-import { linkCall, partitionCall } from './commands.ts';
-import type { AskedLink, Scope } from './link-form.ts';
+import { buildLinkCallInput, buildPartitionCallInput } from './commands.ts';
+import type { LinkFaultRequest, LinkFaultScope } from './link-form.ts';
 
 const words = labWords.links;
 
@@ -44,20 +44,22 @@ export class LinkTasks {
   /** Whether the lab has link faults that the user can heal. False during an experiment, which heals its own. */
   get canHeal(): boolean {
     const { live, name } = this.lab;
-    const isExperiment = live?.runId !== null && this.shell.runOf(name)?.kind === 'experiment';
+    const isExperiment = live?.runId !== null && this.shell.findRun(name)?.kind === 'experiment';
     return live !== null && !isExperiment && live.networks.some(({ links = [] }) => links.length > 0);
   }
 
   /** Sets or removes the fault of one link. @throws if the backend refuses it */
-  set(request: AskedLink): Promise<void> {
+  set(request: LinkFaultRequest): Promise<void> {
     const { client, name: lab } = this.lab;
-    return this.#apply((signal) => client.call('links.set', linkCall(lab, request), signal));
+    return this.#apply((signal) => client.call('links.set', buildLinkCallInput(lab, request), signal));
   }
 
   /** Creates a partition. @throws if the backend refuses it */
-  partition(partition: Partition, scope: Scope): Promise<void> {
+  partition(partition: Partition, scope: LinkFaultScope): Promise<void> {
     const { client, name: lab } = this.lab;
-    return this.#apply((signal) => client.call('links.partition', partitionCall(lab, partition, scope), signal));
+    return this.#apply((signal) =>
+      client.call('links.partition', buildPartitionCallInput(lab, partition, scope), signal),
+    );
   }
 
   /** Cancels the change that is waiting for its image to be built. */
@@ -68,7 +70,7 @@ export class LinkTasks {
   /** Removes all link faults. This needs no confirmation, because it only repairs. */
   readonly heal = async (): Promise<void> => {
     if (this.#isHealing) return;
-    this.lab.past.live();
+    this.lab.past.returnToLive();
     this.#isHealing = true;
     await this.shell.attempt(this.lab.client.call('links.heal', { lab: this.lab.name }));
     this.#isHealing = false;
@@ -76,7 +78,7 @@ export class LinkTasks {
 
   async #apply(call: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
     if (this.#change !== null) return;
-    this.lab.past.live();
+    this.lab.past.returnToLive();
     this.#change = new AbortController();
     const stop = this.lab.client.subscribe('netImage', {}, (line) => (this.#buildLine = line));
     try {
@@ -89,14 +91,14 @@ export class LinkTasks {
   }
 
   /** Opens the dialog for a partition. */
-  ask(partition: Partition): void {
-    this.lab.past.live();
+  openPartitionDialog(partition: Partition): void {
+    this.lab.past.returnToLive();
     this.dialog = partition;
   }
 
   /** Selects a link, and focuses its form in the side panel. */
   edit(from: string, to: string): void {
-    this.lab.past.live();
+    this.lab.past.returnToLive();
     this.lab.selectPair(from, to);
     // Wait one frame, so that a calling menu closes and restores the focus first.
     requestAnimationFrame(() => (this.wantsFocus = true));
@@ -107,7 +109,7 @@ export class LinkTasks {
   }
 
   /** Returns the command palette's entries for partitions and links. */
-  actions(): readonly Action[] {
+  actions(): readonly PaletteAction[] {
     const names = this.#names;
     if (names.length < 2) return [];
     const { group } = words;
@@ -124,19 +126,19 @@ export class LinkTasks {
         : names.flatMap((from, at) => names.slice(at + 1).map((to) => ({ from, to })));
     return [
       ...(this.canHeal ? [{ id: 'heal', title: words.healAll, group, run: () => void this.heal() }] : []),
-      ...shapes.map((partition): Action => ({
+      ...shapes.map((partition): PaletteAction => ({
         id: `partition:${partition.shape}`,
         title: words.partition.palette[partition.shape],
         group,
-        run: () => this.ask(partition),
+        run: () => this.openPartitionDialog(partition),
       })),
-      ...names.map((node): Action => ({
+      ...names.map((node): PaletteAction => ({
         id: `isolate:${node}`,
         title: words.partition.isolate(node),
         group: node,
-        run: () => this.ask({ shape: 'isolate', node }),
+        run: () => this.openPartitionDialog({ shape: 'isolate', node }),
       })),
-      ...pairs.map(({ from, to }): Action => ({
+      ...pairs.map(({ from, to }): PaletteAction => ({
         id: `link:${from}:${to}`,
         title: words.between(from, to),
         group,

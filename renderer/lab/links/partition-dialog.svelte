@@ -4,19 +4,19 @@
   import { planPartition, type PlannedPartition } from '../../../shared/links/partition.ts';
   import type { LabView } from '../../../shared/model/lab.ts';
   import type { Partition } from '../../../shared/model/link.ts';
-  import { linkForecast } from '../../../shared/verdict/link-forecast.ts';
-  import { OwnFailure } from '../../lib/own-failure.svelte.ts';
+  import { forecastLinkFaults } from '../../../shared/verdict/link-forecast.ts';
+  import { InlineFailure } from '../../lib/inline-failure.svelte.ts';
   import { words as pageWords } from '../../lib/words.ts';
   import Button from '../../parts/button.svelte';
   import Choice from '../../parts/choice.svelte';
   import Dialog from '../../parts/dialog.svelte';
   import Failure from '../../parts/failure.svelte';
   import RichText from '../../parts/rich-text.svelte';
-  import { leaderNote, leadersOf } from '../breaking/expect.ts';
+  import { describeLeadership, listDatabaseLeaders } from '../breaking/forecast.ts';
   import { labWords } from '../words.ts';
-  import { partitionCall, partitionCommand } from './commands.ts';
+  import { buildPartitionCallInput, formatPartitionCommand } from './commands.ts';
   import Entry from './entry.svelte';
-  import { scopeOf, scopeProblem, type ScopeForm } from './link-form.ts';
+  import { parseScopeForm, findScopeError, type ScopeForm } from './link-form.ts';
   import { getLinks } from './link-tasks.svelte.ts';
   import Preview from './preview.svelte';
   import Progress from './progress.svelte';
@@ -37,13 +37,13 @@
   const links = getLinks();
   const words = labWords.links.partition;
   const shapes = Object.keys(words.shapes) as Partition['shape'][];
-  const failure = new OwnFailure();
+  const failure = new InlineFailure();
   const members = $derived(view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name));
 
   const initial = untrack(() => {
     // Resolve the leader to a node name, so that the applied partition matches the forecast even if another node leads
     // by then.
-    const node = ('node' in asked ? asked.node : undefined) ?? leadersOf(view)[0]?.node ?? members[0] ?? '';
+    const node = ('node' in asked ? asked.node : undefined) ?? listDatabaseLeaders(view)[0]?.node ?? members[0] ?? '';
     const [named = []] = asked.shape === 'groups' ? asked.groups : [];
     const first = named.length > 0 ? named : [node];
     const sides = [...members, ...first].map((name) => [name, first.includes(name) ? 0 : 1] as const);
@@ -53,7 +53,7 @@
   let node = $state(initial.node);
   let sides = $state(initial.sides);
   const scopeForm = $state<ScopeForm>({ network: '', seconds: '' });
-  const scope = $derived(scopeOf(scopeForm));
+  const scope = $derived(parseScopeForm(scopeForm));
   let cancelButton = $state<HTMLButtonElement | null>(null);
 
   function buildPartition(kind: Partition['shape']): Partition {
@@ -75,11 +75,11 @@
 
   function getForecast({ links: cuts }: PlannedPartition): readonly string[] {
     const { network } = scope;
-    return linkForecast(view, network === '' ? cuts : cuts.map((cut) => ({ ...cut, network })), 'partition');
+    return forecastLinkFaults(view, network === '' ? cuts : cuts.map((cut) => ({ ...cut, network })), 'partition');
   }
 
   const partition = $derived(buildPartition(shape));
-  const plan = $derived(scopeProblem(scopeForm) ?? tryPlan(partition));
+  const plan = $derived(findScopeError(scopeForm) ?? tryPlan(partition));
   const close = () => (links.dialog = null);
 
   async function apply(): Promise<void> {
@@ -110,7 +110,7 @@
           <Entry title={words.node} wide>
             <select bind:value={node}>
               {#each view.nodes as { name } (name)}
-                {@const note = leaderNote(view, name)}
+                {@const note = describeLeadership(view, name)}
                 <option value={name}>{note === null ? name : `${name} (${note})`}</option>
               {/each}
             </select>
@@ -129,8 +129,8 @@
         {/if}
       </section>
       {#if typeof plan !== 'string'}<Preview
-          command={partitionCommand(view.name, partition, scope)}
-          input={partitionCall(view.name, partition, scope)}
+          command={formatPartitionCommand(view.name, partition, scope)}
+          input={buildPartitionCallInput(view.name, partition, scope)}
           failure={failure.error?.message}
         />{/if}
     </div>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { CallInput } from '../../../shared/rpc/rpc.ts';
-  import { latestAnswer } from '../../lib/latest-answer.svelte.ts';
+  import { trackLatestResponse } from '../../lib/latest-response.svelte.ts';
   import Failure from '../../parts/failure.svelte';
   import TypedCommand from '../../parts/typed-command.svelte';
   import { getLab } from '../lab-state.svelte.ts';
@@ -29,7 +29,7 @@
   const requestKey = $derived(
     JSON.stringify([input, lab.faults.all.map(({ key }) => key), lab.live?.nodes.map(({ state }) => state)]),
   );
-  const preview = latestAnswer(() =>
+  const preview = trackLatestResponse(() =>
     requestKey === '' ? null : untrack(() => lab.client.call('links.preview', input)),
   );
   const lines = $derived(preview.value?.lines);

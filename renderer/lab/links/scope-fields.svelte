@@ -1,12 +1,12 @@
 <script lang="ts">
-  import type { LinkedLab } from '../../../shared/links/overview.ts';
+  import type { LinkOverviewLab } from '../../../shared/links/overview.ts';
   import { labWords } from '../words.ts';
   import Entry from './entry.svelte';
   import type { ScopeForm } from './link-form.ts';
 
   /** The fields for a fault's duration and network, shared by the link form and the partition dialog. */
   interface Props extends ScopeForm {
-    networks: LinkedLab['networks'];
+    networks: LinkOverviewLab['networks'];
   }
   let { networks, network = $bindable(), seconds = $bindable() }: Props = $props();
 

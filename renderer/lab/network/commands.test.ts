@@ -1,20 +1,26 @@
 import { expect, it } from 'vitest';
-import { aclOf, networkOf, routerOf, switchOf, workload } from '../../../test/fakes/shared/networks.ts';
-import { commandsOf } from './commands.ts';
-import { indexed } from './objects.ts';
+import {
+  buildTestAcl,
+  buildTestNetwork,
+  buildTestRouter,
+  buildTestSwitch,
+  workloadSwitchPort,
+} from '../../../test/fakes/shared/networks.ts';
+import { listInspectCommands } from './commands.ts';
+import { indexNetwork } from './objects.ts';
 
 const names = ['web', "it's $(here)", '', '--all', 'twice', 'two\nlines'];
-const network = indexed(
-  networkOf({
+const network = indexNetwork(
+  buildTestNetwork({
     switches: names.map((name, at) =>
-      switchOf(name, at === 0 ? [workload('a "b"', '10.0.0.1', null)] : [], { id: `id-${at}` }),
+      buildTestSwitch(name, at === 0 ? [workloadSwitchPort('a "b"', '10.0.0.1', null)] : [], { id: `id-${at}` }),
     ),
-    routers: [routerOf('twice')],
+    routers: [buildTestRouter('twice')],
   }),
 );
 function commands(id: string, console: readonly string[] = []) {
   const object = network.objects.get(id);
-  return object === undefined ? [] : commandsOf(network, object, { console });
+  return object === undefined ? [] : listInspectCommands(network, object, { console });
 }
 
 it('quotes names, and uses the UUID where a name would be misread', () => {
@@ -36,12 +42,12 @@ it('calls the programs as the recipe does, and quotes a value for OVSDB too', ()
 });
 
 it('lists the ACLs of a switch and of each of its port groups', () => {
-  const db = switchOf('db', [workload('db-1', '10.0.0.1', null)], { acls: ['acl own', 'acl shared'] });
+  const db = buildTestSwitch('db', [workloadSwitchPort('db-1', '10.0.0.1', null)], { acls: ['acl own', 'acl shared'] });
   const group = (name: string, port: string) => ({ id: name, name, ports: [port], acls: ['acl shared'] });
-  const acls = [aclOf('own', 1, 'drop'), aclOf('shared', 1, 'drop')];
+  const acls = [buildTestAcl('own', 1, 'drop'), buildTestAcl('shared', 1, 'drop')];
   const portGroups = [group('pg_db', 'db-1'), group('pg_web', 'web-1')];
-  const withAcls = indexed(networkOf({ switches: [db], acls, portGroups }));
-  expect(commandsOf(withAcls, { kind: 'switch', owner: db, port: null }, undefined).slice(1, -1)).toEqual([
+  const withAcls = indexNetwork(buildTestNetwork({ switches: [db], acls, portGroups }));
+  expect(listInspectCommands(withAcls, { kind: 'switch', owner: db, port: null }, undefined).slice(1, -1)).toEqual([
     'ovn-nbctl --type=switch acl-list db',
     'ovn-nbctl --type=port-group acl-list pg_db',
   ]);

@@ -1,7 +1,7 @@
 import type { LogicalSwitch } from '../../../shared/network/network.ts';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
-import { shellLine } from '../../../shared/text/shell-line.ts';
-import { rowOf, type Indexed, type NetworkObject } from './objects.ts';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
+import { getNorthboundRow, type IndexedNetwork, type NetworkObject } from './objects.ts';
 
 type Recipe = Pick<RecipeCard, 'console'> | undefined;
 
@@ -10,7 +10,7 @@ const getProgramPrefix = (recipe: Recipe): string =>
   /^(\S*)ovn-nbctl /m.exec(recipe?.console.join('\n') ?? '')?.[1] ?? '';
 
 /** Formats the command that creates a first logical switch, which is suggested for an empty network. */
-export const firstCommand = (recipe: Recipe): string => `${getProgramPrefix(recipe)}ovn-nbctl ls-add ls0`;
+export const formatFirstSwitchCommand = (recipe: Recipe): string => `${getProgramPrefix(recipe)}ovn-nbctl ls-add ls0`;
 
 /** Rejects names with control characters, because a terminal acts on those even between quotes. */
 const canBeTyped = (name: string) => !/\p{C}/u.test(name);
@@ -21,9 +21,9 @@ const isUsable = (name: string) => name !== '' && !name.startsWith('-') && canBe
  * Returns the argument by which `ovn-nbctl` finds an object: its name, or its UUID if the name is ambiguous or would be
  * read as an option.
  */
-export function referenceOf(network: Indexed, object: NetworkObject): string {
-  const { id, name } = rowOf(object);
-  const isShared = [...network.objects].some(([other, one]) => other !== id && rowOf(one).name === name);
+export function getNbctlReference(network: IndexedNetwork, object: NetworkObject): string {
+  const { id, name } = getNorthboundRow(object);
+  const isShared = [...network.objects].some(([other, one]) => other !== id && getNorthboundRow(one).name === name);
   return isUsable(name) && !isShared ? name : id;
 }
 
@@ -31,10 +31,10 @@ export function referenceOf(network: Indexed, object: NetworkObject): string {
  * Lists the commands that print what the side panel shows about an object of the logical network, quoted for a shell
  * (ovn-nbctl(8), ovn-sbctl(8), OVN 25.03).
  */
-export function commandsOf(network: Indexed, object: NetworkObject, recipe: Recipe): readonly string[] {
-  const reference = referenceOf(network, object);
-  const nb = (...args: string[]) => shellLine([`${getProgramPrefix(recipe)}ovn-nbctl`, ...args]);
-  const sb = (...args: string[]) => shellLine([`${getProgramPrefix(recipe)}ovn-sbctl`, ...args]);
+export function listInspectCommands(network: IndexedNetwork, object: NetworkObject, recipe: Recipe): readonly string[] {
+  const reference = getNbctlReference(network, object);
+  const nb = (...args: string[]) => formatShellLine([`${getProgramPrefix(recipe)}ovn-nbctl`, ...args]);
+  const sb = (...args: string[]) => formatShellLine([`${getProgramPrefix(recipe)}ovn-sbctl`, ...args]);
   const listIfAny = (rows: readonly unknown[], ...args: string[]) =>
     rows.length === 0 ? [] : [nb(...args, reference)];
   const binding = (name: string) =>
@@ -71,7 +71,7 @@ export function commandsOf(network: Indexed, object: NetworkObject, recipe: Reci
  * @param reference the switch's name or UUID
  */
 function listAclArguments(
-  { portGroups }: Indexed,
+  { portGroups }: IndexedNetwork,
   { acls, ports }: LogicalSwitch,
   reference: string,
 ): readonly string[][] {

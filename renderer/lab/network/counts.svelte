@@ -1,18 +1,18 @@
 <script lang="ts">
   import KindIcon from './kind-icon.svelte';
-  import type { Indexed } from './objects.ts';
-  import { troubleOf } from './status.ts';
+  import type { IndexedNetwork } from './objects.ts';
+  import { summarisePortProblems } from './status.ts';
   import { networkWords as words } from './words.ts';
 
   /** The numbers of logical routers, switches and ports that the Network view shows. */
   interface Props {
-    shown: Indexed;
+    shown: IndexedNetwork;
   }
   let { shown }: Props = $props();
 
   /** The switch ports to count. Ports that are drawn as a connection to another switch or router are left out. */
   const ports = $derived(shown.switches.flatMap((one) => one.ports.filter(({ id }) => !shown.peers.has(id))));
-  const portWords = $derived([words.ports(ports.length), troubleOf(ports).text].filter(Boolean).join(', '));
+  const portWords = $derived([words.ports(ports.length), summarisePortProblems(ports).text].filter(Boolean).join(', '));
 </script>
 
 <p class="counts">

@@ -1,14 +1,14 @@
 <script lang="ts">
-  import { iconPaths, type IconName } from './picture/shapes.ts';
+  import { networkIconPaths, type NetworkIconName } from './picture/shapes.ts';
 
   /** The icon for a kind of object in the Network view, such as a router, a switch or a port. */
   interface Props {
-    name: IconName;
+    name: NetworkIconName;
   }
   let { name }: Props = $props();
 </script>
 
-<svg width="14" height="14" viewBox="0 0 16 16" aria-hidden="true"><path d={iconPaths[name]} /></svg>
+<svg width="14" height="14" viewBox="0 0 16 16" aria-hidden="true"><path d={networkIconPaths[name]} /></svg>
 
 <style>
   svg {

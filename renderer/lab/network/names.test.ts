@@ -1,32 +1,32 @@
 import { expect, it } from 'vitest';
 import {
-  aclOf,
-  gatewayOn,
-  networkOf,
-  routerOf,
+  buildTestAcl,
+  gatewayOverrides,
+  buildTestNetwork,
+  buildTestRouter,
   routerPort,
-  special,
-  switchOf,
-  workload,
+  typedSwitchPort,
+  buildTestSwitch,
+  workloadSwitchPort,
 } from '../../../test/fakes/shared/networks.ts';
-import { indexed } from './objects.ts';
-import { neighboursOf } from './side/facts.ts';
-import { tablesOf } from './side/tables.ts';
-import { endsOf } from './trace/ends.ts';
+import { indexNetwork } from './objects.ts';
+import { listRelatedObjects } from './side/facts.ts';
+import { buildNetworkTables } from './side/tables.ts';
+import { listTraceEndpoints } from './trace/endpoints.ts';
 
-const port = { ...workload('uuid-1', '10.0.0.1', null), alias: 'web' };
+const port = { ...workloadSwitchPort('uuid-1', '10.0.0.1', null), alias: 'web' };
 const child = (tag: number) => ({
-  ...workload(`uuid-${20 - tag}`, `10.0.0.${tag}`, null),
+  ...workloadSwitchPort(`uuid-${20 - tag}`, `10.0.0.${tag}`, null),
   alias: `pod-${tag}`,
   trunk: { parent: port.name, tag },
 });
-const acl = aclOf('all', 1, 'drop');
-const owner = switchOf('uuid-2', [port, child(10), child(9), special('up', 'router', 'uuid-3')], {
+const acl = buildTestAcl('all', 1, 'drop');
+const owner = buildTestSwitch('uuid-2', [port, child(10), child(9), typedSwitchPort('up', 'router', 'uuid-3')], {
   alias: 'front',
   acls: [acl.id],
 });
-const gateway = routerPort('uuid-3', '10.0.0.254/24', gatewayOn('node-1'));
-const router = routerOf('edge', [gateway], {
+const gateway = routerPort('uuid-3', '10.0.0.254/24', gatewayOverrides('node-1'));
+const router = buildTestRouter('edge', [gateway], {
   nat: [{ id: 'n', type: 'dnat_and_snat', logicalIp: '10.0.0.1', externalIp: '192.0.2.1', logicalPort: port.name }],
   routes: [
     {
@@ -41,19 +41,19 @@ const router = routerOf('edge', [gateway], {
   ],
 });
 const portGroups = [{ id: 'g', name: 'pg', ports: [port.name], acls: [acl.id] }];
-const network = indexed(networkOf({ switches: [owner], routers: [router], acls: [acl], portGroups }));
+const network = indexNetwork(buildTestNetwork({ switches: [owner], routers: [router], acls: [acl], portGroups }));
 
 it("the side panel uses the owners' names", () => {
   const tables = [
-    ...tablesOf(network, { kind: 'switch', owner, port }),
-    ...tablesOf(network, { kind: 'router', owner: router, port: gateway }),
+    ...buildNetworkTables(network, { kind: 'switch', owner, port }),
+    ...buildNetworkTables(network, { kind: 'router', owner: router, port: gateway }),
   ];
   expect(tables).toHaveLength(5);
   expect(JSON.stringify(tables)).not.toContain('uuid');
 });
 
 it('sorts the children of a trunk by VLAN', () => {
-  expect(neighboursOf(network, { kind: 'switch', owner, port }).map(({ name }) => name)).toEqual([
+  expect(listRelatedObjects(network, { kind: 'switch', owner, port }).map(({ name }) => name)).toEqual([
     'front',
     'pod-9',
     'pod-10',
@@ -61,7 +61,7 @@ it('sorts the children of a trunk by VLAN', () => {
 });
 
 it('sorts the ends of a trace by the names that are shown', () => {
-  expect(endsOf(network).to.map(({ ports }) => ports.map(({ alias }) => alias))).toEqual([
+  expect(listTraceEndpoints(network).to.map(({ ports }) => ports.map(({ alias }) => alias))).toEqual([
     ['pod-9', 'pod-10', 'web'],
     ['front'],
   ]);

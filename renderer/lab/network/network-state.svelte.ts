@@ -2,12 +2,12 @@ import { createContext } from 'svelte';
 import { toWireError, type WireError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
-import type { Action } from '../../lib/actions.svelte.ts';
+import type { PaletteAction } from '../../lib/actions.svelte.ts';
 import type { DockState } from '../dock/dock-state.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
-import { indexed, type Indexed } from './objects.ts';
-import { Elk } from './picture/elk.ts';
-import { search } from './search.ts';
+import { indexNetwork, type IndexedNetwork } from './objects.ts';
+import { ElkWorker } from './picture/elk.ts';
+import { searchNetwork } from './search.ts';
 import { TraceState } from './trace/trace-state.svelte.ts';
 import { networkWords as words } from './words.ts';
 
@@ -36,13 +36,13 @@ export class NetworkState {
 
   query = $state('');
   /** The current network, or null until OVN Northbound has responded. */
-  readonly live: Indexed | null = $derived(this.#live === null ? null : indexed(this.#live));
+  readonly live: IndexedNetwork | null = $derived(this.#live === null ? null : indexNetwork(this.#live));
   /** The network to display: the recorded one if the flight recorder is at a past time, otherwise `live`. */
-  readonly shown: Indexed | null;
+  readonly shown: IndexedNetwork | null;
   /** The ids of the objects that match `query`. */
   readonly found: readonly string[];
   readonly trace: TraceState;
-  readonly elk = new Elk();
+  readonly elk = new ElkWorker();
 
   constructor(
     private readonly lab: LabState,
@@ -52,9 +52,9 @@ export class NetworkState {
     this.#isWatching = $derived(this.#isWanted && lab.end === null && this.#ended?.view !== lab.live);
     this.shown = $derived.by(() => {
       if (this.#recorded === null) return this.live;
-      return this.#recorded.network === null ? null : indexed(this.#recorded.network);
+      return this.#recorded.network === null ? null : indexNetwork(this.#recorded.network);
     });
-    this.found = $derived(this.shown === null ? [] : search(this.shown, this.query));
+    this.found = $derived(this.shown === null ? [] : searchNetwork(this.shown, this.query));
   }
 
   /** Whether `shown` is a recorded network. */
@@ -68,7 +68,7 @@ export class NetworkState {
   }
 
   /** Starts loading the network. Each component that needs it calls this. */
-  readonly want = (): void => {
+  readonly requestNetwork = (): void => {
     this.#isWanted = true;
   };
 
@@ -136,7 +136,7 @@ export class NetworkState {
   }
 
   /** Returns the command palette's entries for the Network view and the trace. */
-  actions(): readonly Action[] {
+  actions(): readonly PaletteAction[] {
     const { lab } = this;
     if (lab.recipe?.hasNetwork !== true) return [];
     const { group } = words.palette;

@@ -6,13 +6,13 @@
   import Empty from '../../parts/empty.svelte';
   import Mark from '../../parts/mark.svelte';
   import { getLab } from '../lab-state.svelte.ts';
-  import { firstCommand } from './commands.ts';
+  import { formatFirstSwitchCommand } from './commands.ts';
   import Counts from './counts.svelte';
   import { getNetwork } from './network-state.svelte.ts';
   import ObjectList from './object-list.svelte';
-  import { Arranged } from './picture/arranged.svelte.ts';
-  import { diagramOf } from './picture/diagram.ts';
-  import { drawLimit } from './picture/layout.ts';
+  import { DiagramLayoutState } from './picture/diagram-layout-state.svelte.ts';
+  import { buildNetworkDiagram } from './picture/diagram.ts';
+  import { maxDiagramSize } from './picture/layout.ts';
   import Picture from './picture/picture.svelte';
   import SearchBox from './search-box.svelte';
   import { networkWords } from './words.ts';
@@ -22,22 +22,24 @@
   const lab = getLab();
   const network = getNetwork();
   const words = networkWords.view;
-  onMount(network.want);
+  onMount(network.requestNetwork);
 
   let wantsList = $state(false);
   const shown = $derived(network.shown);
   const boxCount = $derived(shown === null ? 0 : shown.switches.length + shown.routers.length);
-  const isTooLarge = $derived(boxCount > drawLimit.boxes || (shown?.connections.length ?? 0) > drawLimit.lines);
+  const isTooLarge = $derived(
+    boxCount > maxDiagramSize.boxes || (shown?.connections.length ?? 0) > maxDiagramSize.lines,
+  );
   const diagram = $derived(
     shown === null || isTooLarge || wantsList
       ? null
-      : diagramOf(shown, {
+      : buildNetworkDiagram(shown, {
           trace: network.isPast ? null : network.trace.current,
           found: network.found,
           selected: lab.object,
         }),
   );
-  const arranged = new Arranged(network.elk, () => diagram);
+  const arranged = new DiagramLayoutState(network.elk, () => diagram);
   $effect(arranged.follow);
 
   const mustList = $derived(isTooLarge || arranged.failure !== null);
@@ -46,7 +48,7 @@
     const unresponsiveNote = !shown.northbound.answers ? words.northboundSilent : words.southboundSilent;
     return [
       ...(shown.northbound.answers && shown.southbound.answers ? [] : [unresponsiveNote]),
-      ...(isTooLarge ? [words.tooLarge(drawLimit.boxes, drawLimit.lines)] : []),
+      ...(isTooLarge ? [words.tooLarge(maxDiagramSize.boxes, maxDiagramSize.lines)] : []),
     ];
   });
   const noNetworkReason = $derived(
@@ -79,7 +81,9 @@
         {:else}<p class="sub">{words.loading}</p>{/if}
       </div>
     {:else if boxCount === 0}
-      <div class="middle"><Empty title={words.empty} text={words.emptyText(firstCommand(lab.recipe))} /></div>
+      <div class="middle">
+        <Empty title={words.empty} text={words.emptyText(formatFirstSwitchCommand(lab.recipe))} />
+      </div>
     {:else}
       {#if wantsList || mustList}
         <ObjectList {shown} above={notesHeightPx} />

@@ -1,15 +1,15 @@
 <script lang="ts">
-  import { titleOf } from '../../../shared/network/network.ts';
+  import { getRowTitle } from '../../../shared/network/network.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import KindIcon from './kind-icon.svelte';
   import { getNetwork } from './network-state.svelte.ts';
-  import { rowOf, type Indexed, type NetworkObject } from './objects.ts';
-  import { portStatus, troubleOf } from './status.ts';
+  import { getNorthboundRow, type IndexedNetwork, type NetworkObject } from './objects.ts';
+  import { getPortStatus, summarisePortProblems } from './status.ts';
   import { networkWords as words } from './words.ts';
 
   /** The Network view as a list instead of a diagram: all switches and routers, or the results of the search. */
   interface Props {
-    shown: Indexed;
+    shown: IndexedNetwork;
     /** The height of the notes above the list, in CSS pixels. */
     above: number;
   }
@@ -29,21 +29,23 @@
     const { kind, owner, port } = object;
     if (object.port !== null) {
       const addresses = object.kind === 'switch' ? object.port.ips : object.port.networks;
-      return [titleOf(owner), ...addresses, portStatus(shown, object).text];
+      return [getRowTitle(owner), ...addresses, getPortStatus(shown, object).text];
     }
     const ports = words.ports(owner.ports.length);
-    return kind === 'switch' && port === null ? [...owner.subnets, ports, troubleOf(owner.ports).text] : [ports];
+    return kind === 'switch' && port === null
+      ? [...owner.subnets, ports, summarisePortProblems(owner.ports).text]
+      : [ports];
   }
 </script>
 
 <div class="list" style="top:{48 + above}px">
   <ul aria-label={words.view.listed}>
-    {#each objects.slice(0, maxRows) as object (rowOf(object).id)}
-      {@const row = rowOf(object)}
+    {#each objects.slice(0, maxRows) as object (getNorthboundRow(object).id)}
+      {@const row = getNorthboundRow(object)}
       <li>
         <button aria-pressed={lab.object === row.id} onclick={() => network.select(row.id)}>
           <KindIcon name={object.port === null ? object.kind : 'port'} />
-          <b class="cut">{titleOf(row)}</b>
+          <b class="cut">{getRowTitle(row)}</b>
           <span class="cut sub">{listDetails(object).filter(Boolean).join(' · ')}</span>
         </button>
       </li>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import Search from '@lucide/svelte/icons/search';
-  import { keyOf } from '../../lib/keys.ts';
+  import { findShortcut } from '../../lib/keys.ts';
   import Icon from '../../parts/icon.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { getNetwork } from './network-state.svelte.ts';
@@ -14,7 +14,7 @@
 
   function onkeydown(event: KeyboardEvent): void {
     const { found } = network;
-    const key = keyOf('search', event);
+    const key = findShortcut('search', event);
     if (key === null) return;
     event.preventDefault();
     if (key === 'close') network.query = '';

@@ -1,12 +1,12 @@
-import { withoutLength } from '../../../shared/network/network.ts';
-import { withIds, type Indexed, type NetworkObject } from './objects.ts';
+import { stripPrefixLength } from '../../../shared/network/network.ts';
+import { filterByIds, type IndexedNetwork, type NetworkObject } from './objects.ts';
 
 /**
  * Searches OVN's logical network, and returns the ids of the objects with the query in a name or an address, or at the
  * start of their UUID. Exact matches come first, so that `10.0.0.1` finds that port before `10.0.0.10`. A match in an
  * ACL, port group, route, NAT rule or load balancer finds the switch or router that has it.
  */
-export function search(network: Indexed, query: string): readonly string[] {
+export function searchNetwork(network: IndexedNetwork, query: string): readonly string[] {
   const needle = query.trim().toLowerCase();
   if (needle === '') return [];
   const exact: string[] = [];
@@ -28,14 +28,14 @@ export function search(network: Indexed, query: string): readonly string[] {
  * @param groupsByPort the names of the port groups, by the name of each of their ports
  */
 function listSearchTexts(
-  network: Indexed,
+  network: IndexedNetwork,
   { kind, owner, port }: NetworkObject,
   groupsByPort: ReadonlyMap<string, readonly string[]>,
 ): readonly string[] {
   if (kind === 'switch' && port !== null) return [port.name, port.alias ?? '', port.mac ?? '', ...port.ips];
   if (kind === 'router' && port !== null)
-    return [port.name, port.mac, ...port.networks, ...port.networks.map(withoutLength)];
-  const balancers = withIds(network.loadBalancers, owner.loadBalancers).flatMap(({ name, alias = '', vips }) => [
+    return [port.name, port.mac, ...port.networks, ...port.networks.map(stripPrefixLength)];
+  const balancers = filterByIds(network.loadBalancers, owner.loadBalancers).flatMap(({ name, alias = '', vips }) => [
     name,
     alias,
     ...vips.map(({ vip }) => vip),
@@ -44,7 +44,7 @@ function listSearchTexts(
     kind === 'switch'
       ? [
           ...owner.subnets,
-          ...withIds(network.acls, owner.acls).flatMap(({ name, match }) => [name, match]),
+          ...filterByIds(network.acls, owner.acls).flatMap(({ name, match }) => [name, match]),
           ...new Set(owner.ports.flatMap(({ name }) => groupsByPort.get(name) ?? [])),
         ]
       : [

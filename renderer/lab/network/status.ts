@@ -1,34 +1,34 @@
 import type { OwnedPort } from '../../../shared/network/graph.ts';
 import type { ChassisPlace, RouterPort, SwitchPort } from '../../../shared/network/network.ts';
-import type { Indexed } from './objects.ts';
+import type { IndexedNetwork } from './objects.ts';
 import { networkWords as words } from './words.ts';
 
 /**
  * A short status text for an object in the Network view. The tone `idle` means that it does not work, but nothing has
  * failed.
  */
-export interface Status {
+export interface NetworkObjectStatus {
   readonly text: string;
   readonly tone: 'plain' | 'idle' | 'fault';
 }
 
 /** Returns the name of a chassis's node, or of the chassis itself if it is not a node of the lab. */
-export const placeName = ({ node, chassis }: ChassisPlace): string => node ?? chassis;
+export const getChassisLabel = ({ node, chassis }: ChassisPlace): string => node ?? chassis;
 
 /**
  * Describes where a port is bound, or what is wrong with it. For a connected port, naming the switch or router at the
  * other end is left to the caller.
  */
-export function portStatus(network: Indexed, { kind, port }: OwnedPort): Status {
+export function getPortStatus(network: IndexedNetwork, { kind, port }: OwnedPort): NetworkObjectStatus {
   const isUnconnected = !network.peers.has(port.id);
   if (kind === 'switch') return getSwitchPortStatus(port, isUnconnected);
   if (!port.enabled) return { text: words.states.disabled, tone: 'idle' };
   if (isUnconnected) return { text: words.notConnected, tone: 'fault' };
-  return gatewayStatus(network, port) ?? { text: '', tone: 'plain' };
+  return getGatewayStatus(network, port) ?? { text: '', tone: 'plain' };
 }
 
-function getSwitchPortStatus({ state, boundTo, type }: SwitchPort, isUnconnected: boolean): Status {
-  const node = boundTo === null ? '' : placeName(boundTo);
+function getSwitchPortStatus({ state, boundTo, type }: SwitchPort, isUnconnected: boolean): NetworkObjectStatus {
+  const node = boundTo === null ? '' : getChassisLabel(boundTo);
   switch (state) {
     case 'up':
       return { text: node, tone: 'plain' };
@@ -46,16 +46,19 @@ function getSwitchPortStatus({ state, boundTo, type }: SwitchPort, isUnconnected
 }
 
 /** Describes on which node a distributed gateway port is active. Returns null for any other router port. */
-export function gatewayStatus({ southbound }: Indexed, { gateways, activeOn }: RouterPort): Status | null {
+export function getGatewayStatus(
+  { southbound }: IndexedNetwork,
+  { gateways, activeOn }: RouterPort,
+): NetworkObjectStatus | null {
   if (gateways.length === 0) return null;
   if (!southbound.answers) return { text: words.gatewayUnknown, tone: 'idle' };
   if (activeOn === null) return { text: words.unclaimed, tone: 'fault' };
-  const node = placeName(activeOn);
+  const node = getChassisLabel(activeOn);
   return activeOn.runs ? { text: words.gatewayOn(node), tone: 'plain' } : { text: words.isDown(node), tone: 'fault' };
 }
 
 /** Summarises the ports that do not work, e.g. `1 down, 2 unbound`. The text is empty if all ports work. */
-export function troubleOf(ports: readonly SwitchPort[]): Status {
+export function summarisePortProblems(ports: readonly SwitchPort[]): NetworkObjectStatus {
   const countPorts = (...states: SwitchPort['state'][]) => ports.filter(({ state }) => states.includes(state)).length;
   const down = countPorts('down', 'node-down');
   const parts = [

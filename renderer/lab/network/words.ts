@@ -1,7 +1,7 @@
 import type { PortState } from '../../../shared/network/network.ts';
-import { ago, clockTime, count } from '../../lib/format.ts';
+import { formatTimeAgo, formatTimeOfDay, formatCountWithNoun } from '../../lib/format.ts';
 
-const switches = (number: number) => count(number, 'switch', 'switches');
+const switches = (number: number) => formatCountWithNoun(number, 'switch', 'switches');
 
 /** The texts of the Network view, its side panel and the packet trace. */
 export const networkWords = {
@@ -14,8 +14,8 @@ export const networkWords = {
   },
   kinds: { switch: 'logical switch', router: 'logical router', switchPort: 'switch port', routerPort: 'router port' },
   switches,
-  routers: (number: number) => count(number, 'router'),
-  ports: (number: number) => (number === 0 ? 'no ports' : count(number, 'port')),
+  routers: (number: number) => formatCountWithNoun(number, 'router'),
+  ports: (number: number) => (number === 0 ? 'no ports' : formatCountWithNoun(number, 'port')),
   states: {
     up: 'up',
     down: 'not up',
@@ -65,11 +65,11 @@ export const networkWords = {
 
   picture: {
     noRouter: 'no router',
-    routes: (number: number) => count(number, 'route'),
-    nat: (number: number) => count(number, 'NAT rule'),
-    acls: (number: number) => count(number, 'ACL'),
-    balancers: (number: number) => count(number, 'load balancer'),
-    morePorts: (number: number) => count(number, 'more port'),
+    routes: (number: number) => formatCountWithNoun(number, 'route'),
+    nat: (number: number) => formatCountWithNoun(number, 'NAT rule'),
+    acls: (number: number) => formatCountWithNoun(number, 'ACL'),
+    balancers: (number: number) => formatCountWithNoun(number, 'load balancer'),
+    morePorts: (number: number) => formatCountWithNoun(number, 'more port'),
     on: (node: string) => `on ${node}`,
     droppedBy: (acl: string) => `Dropped by ${acl}`,
     answerDropped: 'Answer dropped',
@@ -83,7 +83,7 @@ export const networkWords = {
 
   side: {
     gone: 'This object does not exist any more.',
-    notThen: (at: number) => `This object did not exist at ${clockTime(at)}.`,
+    notThen: (at: number) => `This object did not exist at ${formatTimeOfDay(at)}.`,
     goneTitle: 'Not found',
     lastKnown: 'last known',
     flows: 'Logical flows',
@@ -145,8 +145,8 @@ export const networkWords = {
     loading: 'Reading the flows…',
     filter: 'Filter by stage, match or action',
     count: (shown: number, found: number, all: number) =>
-      `${found === all ? count(all, 'flow') : `${found} of ${count(all, 'flow')}`}${shown < found ? `, the first ${shown} are shown` : ''}`,
-    readOn: (node: string, at: number) => `Read on ${node} at ${clockTime(at)} with:`,
+      `${found === all ? formatCountWithNoun(all, 'flow') : `${found} of ${formatCountWithNoun(all, 'flow')}`}${shown < found ? `, the first ${shown} are shown` : ''}`,
+    readOn: (node: string, at: number) => `Read on ${node} at ${formatTimeOfDay(at)} with:`,
     columns: ['Table', 'Priority', 'Match', 'Actions'],
   },
 
@@ -168,7 +168,7 @@ export const networkWords = {
     sending: 'Sending…',
     hint: 'Choose two ports to see the path of a packet, and what allows or drops it.',
     noPorts: 'No switch port has an address, so there is nothing to send a packet from.',
-    age: (ms: number) => `simulated ${ms < 1000 ? 'just now' : ago(ms)}`,
+    age: (ms: number) => `simulated ${ms < 1000 ? 'just now' : formatTimeAgo(ms)}`,
     changed: 'The network has changed since. Trace again to see the current path.',
     hops: 'Path of the packet',
     where: (kind: string, node: string | null, isBack: boolean) =>

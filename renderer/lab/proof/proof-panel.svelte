@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { ProofView } from '../../../shared/model/proof.ts';
   import type { RunView } from '../../../shared/model/run.ts';
-  import { proofSummary, putBackWords } from '../../../shared/text/proof-words.ts';
+  import { summariseProof, describeProofRestore } from '../../../shared/text/proof-text.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import Button from '../../parts/button.svelte';
   import RichText from '../../parts/rich-text.svelte';
@@ -29,7 +29,7 @@
   const title = $derived.by(() => {
     if (isBusy) return run.state === 'running' ? run.title : text.puttingBack;
     if (run.error !== undefined) return text.failed;
-    return proofSummary(proof) ?? (run.state === 'done' ? text.nothingTried : text.cancelled);
+    return summariseProof(proof) ?? (run.state === 'done' ? text.nothingTried : text.cancelled);
   });
 </script>
 
@@ -63,7 +63,7 @@
   {#if proof.changes !== null}
     <div class="afterwards">
       <h3>{text.afterwards}</h3>
-      {#each putBackWords(proof) as line (line)}<p class="sub t12">{line}</p>{/each}
+      {#each describeProofRestore(proof) as line (line)}<p class="sub t12">{line}</p>{/each}
       <ul class="t12">
         {#each proof.changes as change, index (index)}<li><RichText text={change} /></li>{/each}
       </ul>

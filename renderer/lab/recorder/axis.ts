@@ -1,5 +1,5 @@
 /** The label of an event on the flight recorder's time axis. `danger` marks bad news. */
-export interface Mark {
+export interface RecorderMark {
   readonly at: number;
   readonly words: string;
   readonly danger: boolean;
@@ -24,7 +24,7 @@ const tickStepsMs = [
 ];
 
 /** Lists round times between `from` and `to` for the axis, about `maxCount` at most, in milliseconds since 1970. */
-export function axisTimes(from: number, to: number, maxCount: number): readonly number[] {
+export function listAxisTimes(from: number, to: number, maxCount: number): readonly number[] {
   const step = tickStepsMs.find((candidate) => (to - from) / candidate <= maxCount) ?? 6 * 60 * minuteMs;
   const first = Math.ceil(from / step) * step;
   const times: number[] = [];
@@ -36,36 +36,36 @@ export function axisTimes(from: number, to: number, maxCount: number): readonly 
  * Formats the axis times as `15:00:30`, or as `15:00` if all are whole minutes.
  * @param clock formats a time as `15:00:30`
  */
-export function axisWords(times: readonly number[], clock: (at: number) => string): readonly string[] {
+export function formatAxisTimes(times: readonly number[], clock: (at: number) => string): readonly string[] {
   const areWholeMinutes = times.every((at) => at % minuteMs === 0);
   return times.map((at) => (areWholeMinutes ? clock(at).slice(0, 5) : clock(at)));
 }
 
 /** Estimates half the width of a label in CSS pixels, allowing for wide fonts. */
-export const halfOf = (mark: Pick<Mark, 'words' | 'number'>): number =>
+export const getMarkHalfWidth = (mark: Pick<RecorderMark, 'words' | 'number'>): number =>
   mark.words.length * 3.3 + (mark.number === undefined ? 6 : 16);
 
 /**
  * Returns the centre of a label on an axis of this width, in CSS pixels. It is at the event, unless the label would
  * then extend beyond the axis.
  */
-export function middleOf(mark: Mark, position: (at: number) => number, width: number): number {
-  return Math.min(width - halfOf(mark), Math.max(halfOf(mark), position(mark.at) * width));
+export function getMarkCentre(mark: RecorderMark, position: (at: number) => number, width: number): number {
+  return Math.min(width - getMarkHalfWidth(mark), Math.max(getMarkHalfWidth(mark), position(mark.at) * width));
 }
 
 /**
  * Selects the labels that fit on the axis without overlapping. Bad news has priority, then later events. `position`
  * maps a time to a fraction from 0 to 1.
  */
-export function fittingMarks<T extends Mark>(
+export function selectFittingMarks<T extends RecorderMark>(
   marks: readonly T[],
   position: (at: number) => number,
   width: number,
 ): readonly T[] {
   const taken: [number, number][] = [];
   const fits = (mark: T): boolean => {
-    const x = middleOf(mark, position, width);
-    const half = halfOf(mark);
+    const x = getMarkCentre(mark, position, width);
+    const half = getMarkHalfWidth(mark);
     if (taken.some(([left, right]) => x + half > left && x - half < right)) return false;
     taken.push([x - half, x + half]);
     return true;

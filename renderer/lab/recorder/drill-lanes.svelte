@@ -1,11 +1,11 @@
 <script lang="ts">
-  import type { DrillView, Tick } from '../../../shared/model/drill.ts';
+  import type { DrillView, DrillSample } from '../../../shared/model/drill.ts';
   import { labWords } from '../words.ts';
-  import type { RecordWindow } from './window.svelte.ts';
+  import type { RecorderWindow } from './window.svelte.ts';
 
   /** The flight recorder's lanes for a drill: a tick for each write of its canary, and for each ping. */
   interface Props {
-    view: RecordWindow;
+    view: RecorderWindow;
     drill: DrillView;
   }
   let { view, drill }: Props = $props();
@@ -13,7 +13,7 @@
   /** The lane of the writes, then that of the pings if the drill sends any. */
   const lanes = $derived.by(() => {
     const { at, writes, canary, path } = drill;
-    const listVisible = (ticks: readonly Tick[]) =>
+    const listVisible = (ticks: readonly DrillSample[]) =>
       ticks.flatMap(({ ms, ok }) => {
         if (at === null || ok === null || at + ms < view.from || at + ms > view.to) return [];
         return [{ at: at + ms, ok }];

@@ -1,8 +1,8 @@
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { copyWords } from '../../../shared/verdict/copy-words.ts';
+import { getRolePhrases } from '../../../shared/verdict/role-phrases.ts';
 import { labWords } from '../words.ts';
-import { snapshotRuns } from './snapshot-runs.ts';
+import { listSnapshotRuns } from './snapshot-runs.ts';
 
 const words = labWords.recorder;
 
@@ -13,7 +13,7 @@ const snapshotResumeMs = 15_000;
  * A period in a lane of the flight recorder. `lead`: a database had the same leader, or an address stayed on the same
  * node. `gap`: it had none, or several. `held`: a gap caused only by a snapshot. `fault`: the same links were faulty.
  */
-export interface Bar {
+export interface LaneBar {
   readonly kind: 'lead' | 'gap' | 'held' | 'fault';
   /** The start, in milliseconds since 1970 by the backend's clock. */
   readonly from: number;
@@ -26,7 +26,7 @@ export interface Bar {
 /**
  * What a lane of the flight recorder tracks: a database, an address or gateway that moves between nodes, or the links.
  */
-export interface Subject {
+export interface LaneSubject {
   /** The `actor_id` of its events. */
   readonly id: string;
   readonly title: string;
@@ -35,22 +35,22 @@ export interface Subject {
 }
 
 /** A lane of the flight recorder with its bars, oldest first. */
-export interface Lane extends Subject {
-  readonly bars: readonly Bar[];
+export interface RecorderLane extends LaneSubject {
+  readonly bars: readonly LaneBar[];
 }
 
 /**
  * Lists what gets a lane: the lab's databases, its virtual IP addresses, its gateways and, once a link has been faulty,
  * its links.
  */
-export function subjectsOf(
+export function listLaneSubjects(
   view: Pick<LabView, 'databases' | 'entities' | 'logical'>,
   events: readonly LabEvent[],
-): readonly Subject[] {
+): readonly LaneSubject[] {
   const { databases, entities, logical } = view;
   const addresses = (entities?.entities ?? []).filter(({ kind }) => kind === 'address');
   return [
-    ...databases.map(({ id, title, traits }) => ({ id, title, none: copyWords({ traits }).none })),
+    ...databases.map(({ id, title, traits }) => ({ id, title, none: getRolePhrases({ traits }).none })),
     ...addresses.map(({ kind, name }) => ({ id: `${kind} ${name}`, title: name })),
     ...listGatewaySubjects(logical, events),
     ...(hasLinkLane(events) ? [{ id: 'links', title: labWords.links.lane }] : []),
@@ -61,13 +61,13 @@ export function subjectsOf(
 export const hasLinkLane = (events: readonly LabEvent[]): boolean => events.some(({ type }) => type === 'link');
 
 /** The maximum number of gateways that get a lane. More lanes would take space from the canvas. */
-export const mostGateways = 3;
+export const maxGatewayLanes = 3;
 
 /** Lists the gateways that get a lane. If there are too many, those that moved most recently are chosen. */
 function listGatewaySubjects(
   { gateways = [], ports, routers }: LabView['logical'],
   events: readonly LabEvent[],
-): readonly Subject[] {
+): readonly LaneSubject[] {
   if (gateways.length === 0) return [];
   // The gateways of a cloud all lead to the same network, so name them after their routers.
   const aliases = new Map(routers.map(({ name, alias }) => [name, alias]));
@@ -77,8 +77,8 @@ function listGatewaySubjects(
     title: words.gateway(owners.get(port) ?? port),
   }));
   const moves = events.filter(({ action, attributes }) => action === 'on' && attributes['was'] !== '');
-  const getLastMoveIndex = ({ id }: Subject) => moves.findLastIndex(({ actor_id }) => actor_id === id);
-  const chosen = subjects.toSorted((a, b) => getLastMoveIndex(b) - getLastMoveIndex(a)).slice(0, mostGateways);
+  const getLastMoveIndex = ({ id }: LaneSubject) => moves.findLastIndex(({ actor_id }) => actor_id === id);
+  const chosen = subjects.toSorted((a, b) => getLastMoveIndex(b) - getLastMoveIndex(a)).slice(0, maxGatewayLanes);
   return subjects.filter((one) => chosen.includes(one));
 }
 
@@ -87,16 +87,20 @@ function listGatewaySubjects(
  * when the recorder stops or starts, because nothing is observed in between.
  * @param isSaving whether the servers have yet to respond again after a snapshot paused them
  */
-export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[], isSaving = false): readonly Lane[] {
-  const snapshots = snapshotRuns(events);
-  const isSnapshotGap = (bar: Bar) =>
+export function buildRecorderLanes(
+  events: readonly LabEvent[],
+  subjects: readonly LaneSubject[],
+  isSaving = false,
+): readonly RecorderLane[] {
+  const snapshots = listSnapshotRuns(events);
+  const isSnapshotGap = (bar: LaneBar) =>
     bar.kind === 'gap' &&
     snapshots.some(
       ({ from, to }) =>
         bar.from >= from && bar.from <= to && (bar.to ?? (isSaving ? to : Infinity)) <= to + snapshotResumeMs,
     );
   return subjects.map(({ id, title, none }) => {
-    const bars: Bar[] = [];
+    const bars: LaneBar[] = [];
     const close = (at: number): void => {
       const last = bars.at(-1);
       if (last?.to === null) bars[bars.length - 1] = { ...last, to: at };
@@ -129,9 +133,14 @@ export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[
  * Returns the bar that an event starts. Null for events that do not change who leads, where an address is, or which
  * links are faulty.
  */
-function findStartedBar(event: LabEvent, none: string | undefined): Bar | null {
+function findStartedBar(event: LabEvent, none: string | undefined): LaneBar | null {
   const { type, action, attributes } = event;
-  const bar = (kind: Bar['kind'], label: string): Bar => ({ kind, from: Date.parse(event.timestamp), to: null, label });
+  const bar = (kind: LaneBar['kind'], label: string): LaneBar => ({
+    kind,
+    from: Date.parse(event.timestamp),
+    to: null,
+    label,
+  });
   if (type === 'link') return action === 'heal' ? null : bar('fault', event.actor_name);
   if (type === 'entity') {
     // Only the action `on` has the nodes in `is`. When an entity is added, `is` holds its state.

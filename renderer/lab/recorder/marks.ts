@@ -1,11 +1,11 @@
-import { settling, timeOf as time } from '../../../shared/incident/beginnings.ts';
-import type { Fault } from '../../../shared/incident/faults.ts';
+import { changeSettleMs, getEventTime as time } from '../../../shared/incident/onset.ts';
+import type { IncidentFault } from '../../../shared/incident/faults.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import { copyWords } from '../../../shared/verdict/copy-words.ts';
+import { getRolePhrases } from '../../../shared/verdict/role-phrases.ts';
 import { labWords } from '../words.ts';
-import type { Mark } from './axis.ts';
-import { partsOfSnapshotRuns, snapshotWords } from './snapshot-runs.ts';
+import type { RecorderMark } from './axis.ts';
+import { collectSnapshotEvents, findSnapshotLabel } from './snapshot-runs.ts';
 
 const words = labWords.recorder;
 
@@ -37,7 +37,7 @@ function findEventLabel(event: LabEvent): string | null {
   if (type === 'link') return action === 'heal' ? labWords.links.healed : name;
   if (type === 'terminal') return words.entered(name, truncateCommand(attributes['command'] ?? ''));
   if (type === 'run' && action === 'step') return null;
-  const snapshotLabel = type === 'run' ? snapshotWords(event) : null;
+  const snapshotLabel = type === 'run' ? findSnapshotLabel(event) : null;
   if (snapshotLabel !== null) return snapshotLabel;
   if (type === 'run' && 'refused' in attributes) return words.runDid(name, words.refused);
   if (type === 'run') return action === 'end' ? words.runDid(name, attributes['state'] ?? words.ended) : name;
@@ -51,7 +51,10 @@ const truncateCommand = (command: string): string => (command.length > 24 ? `${c
  * Describes an event in a sentence, for the list at the flight recorder's cursor.
  * @param databases the lab's databases, for their products' terminology
  */
-export function eventSentence(event: LabEvent, databases: readonly Pick<DatabaseView, 'id' | 'traits'>[] = []): string {
+export function describeLabEvent(
+  event: LabEvent,
+  databases: readonly Pick<DatabaseView, 'id' | 'traits'>[] = [],
+): string {
   const { type, action, actor_name: name, attributes } = event;
   const attribute = (key: string): string => attributes[key] ?? '';
   const term = attribute('term') === '' ? '' : words.sentenceTerm(attribute('term'));
@@ -61,8 +64,9 @@ export function eventSentence(event: LabEvent, databases: readonly Pick<Database
   if (type === 'database' && action === 'split') return words.splits(name, attribute('nodes'));
   const database = type === 'database' ? databases.find(({ id }) => id === event.actor_id) : undefined;
   if (database !== undefined && action === 'active')
-    return `${name}: ${copyWords(database).areActive([attribute('node')])}`;
-  if (database !== undefined && action === 'none-active') return words.leaderless(name, copyWords(database).none, term);
+    return `${name}: ${getRolePhrases(database).areActive([attribute('node')])}`;
+  if (database !== undefined && action === 'none-active')
+    return words.leaderless(name, getRolePhrases(database).none, term);
   if (type === 'database' && action === 'active') return words.isActive(name, attribute('node'));
   const state = action === 'quorum' ? words.quorum : words.nobody[action];
   if (type === 'database' && state !== undefined) return words.leaderless(name, state, term);
@@ -79,13 +83,13 @@ export function eventSentence(event: LabEvent, databases: readonly Pick<Database
  * unresponsive, the cause replaces that label. A normal stop is also reported as `kill`, followed by `stop`. What a
  * snapshot or a restore does to the nodes gets no label; only the run itself gets one, at its end.
  */
-export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
-  const marks: Mark[] = [];
+export function buildRecorderMarks(events: readonly LabEvent[]): readonly RecorderMark[] {
+  const marks: RecorderMark[] = [];
   const lastFaultByNode = new Map<
     string,
     { readonly at: number; readonly index: number; readonly isSilence: boolean }
   >();
-  const snapshotEvents = partsOfSnapshotRuns(events, together);
+  const snapshotEvents = collectSnapshotEvents(events, eventBurstMs);
   let lastLinkMark: { readonly at: number; readonly index: number } | null = null;
   for (const [index, event] of events.entries()) {
     if (snapshotEvents.has(event)) continue;
@@ -122,7 +126,7 @@ export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
     if (event.type === 'link') {
       // A link change reaches the nodes one after the other, so only the last event of a burst gets a label.
       const markIndex: number =
-        lastLinkMark !== null && at - lastLinkMark.at < settling ? lastLinkMark.index : marks.length;
+        lastLinkMark !== null && at - lastLinkMark.at < changeSettleMs ? lastLinkMark.index : marks.length;
       const danger = event.action !== 'heal';
       marks[markIndex] = { at: danger ? (marks[markIndex]?.at ?? at) : at, words: label, danger };
       lastLinkMark = { at, index: markIndex };
@@ -134,16 +138,16 @@ export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
 }
 
 /** Adds each fault's number from the incident card to the red label that is at the fault's time and names its node. */
-export function numbered(
-  marks: readonly Mark[],
-  faults: readonly Pick<Fault, 'kind' | 'at' | 'nodes'>[],
-): readonly Mark[] {
+export function addFaultNumbers(
+  marks: readonly RecorderMark[],
+  faults: readonly Pick<IncidentFault, 'kind' | 'at' | 'nodes'>[],
+): readonly RecorderMark[] {
   const faultMarks = faults.map(({ kind, at, nodes }) =>
     marks.findLast(
       (mark) =>
         mark.danger &&
         at !== null &&
-        Math.abs(mark.at - at) < settling &&
+        Math.abs(mark.at - at) < changeSettleMs &&
         (kind === 'links' || nodes.some((node) => mark.words.startsWith(`${node} `))),
     ),
   );
@@ -164,18 +168,22 @@ function isStop(events: readonly LabEvent[], index: number): boolean {
  * The time within which events count as one step, e.g. `kill`, `die` and `silent` of one node. Within this time after
  * an engine event, a view that reflects it has been recorded too.
  */
-export const together = 400;
+export const eventBurstMs = 400;
 
 /**
  * Finds the time of the previous or next step (a burst of events), for moving the recorder's cursor. Going forward past
  * the last step returns null, which means live. Going back from the first returns `from`.
  * @param from the cursor's time, or null for live
  */
-export function stepEvent(events: readonly LabEvent[], from: number | null, direction: -1 | 1): number | null {
+export function findAdjacentEventTime(
+  events: readonly LabEvent[],
+  from: number | null,
+  direction: -1 | 1,
+): number | null {
   const steps: number[] = [];
   for (const event of events) {
     const last = steps.at(-1);
-    if (event.type === 'recorder' || (last !== undefined && time(event) - last < together)) continue;
+    if (event.type === 'recorder' || (last !== undefined && time(event) - last < eventBurstMs)) continue;
     steps.push(time(event));
   }
   if (direction === -1) return steps.filter((at) => from === null || at < from).at(-1) ?? from;
@@ -183,7 +191,7 @@ export function stepEvent(events: readonly LabEvent[], from: number | null, dire
 }
 
 /** Lists the events within `reachMs` of a time or, if there are none, the last event before it. */
-export function eventsAt(events: readonly LabEvent[], at: number, reachMs: number): readonly LabEvent[] {
+export function listEventsNear(events: readonly LabEvent[], at: number, reachMs: number): readonly LabEvent[] {
   const nearby = events.filter((event) => Math.abs(time(event) - at) <= reachMs);
   if (nearby.length > 0) return nearby;
   const before = events.filter((event) => time(event) <= at).at(-1);

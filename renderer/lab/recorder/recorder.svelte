@@ -7,12 +7,12 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { getWriting } from '../writing/writing-state.svelte.ts';
-  import { lanesOf, subjectsOf } from './lanes.ts';
-  import { eventsAt, marksOf, numbered, stepEvent } from './marks.ts';
+  import { buildRecorderLanes, listLaneSubjects } from './lanes.ts';
+  import { listEventsNear, buildRecorderMarks, addFaultNumbers, findAdjacentEventTime } from './marks.ts';
   import Tracks from './tracks.svelte';
   import Under from './under.svelte';
-  import { RecordWindow } from './window.svelte.ts';
-  import { writeLanes } from './write-lanes.ts';
+  import { RecorderWindow } from './window.svelte.ts';
+  import { buildWriteLanes } from './write-lanes.ts';
 
   /**
    * The flight recorder in the dock: a timeline of the lab's events, with lanes for leaders, link faults and writes.
@@ -30,11 +30,13 @@
   const past = labWords.past;
 
   const lanes = $derived(
-    lab.live === null ? [] : lanesOf(lab.events, subjectsOf(lab.live, lab.events), lab.live.saving !== undefined),
+    lab.live === null
+      ? []
+      : buildRecorderLanes(lab.events, listLaneSubjects(lab.live, lab.events), lab.live.saving !== undefined),
   );
   const incidentState = getIncident();
-  const labels = $derived(marksOf(lab.events));
-  const marks = $derived(numbered(labels, incidentState.incident?.faults ?? []));
+  const labels = $derived(buildRecorderMarks(lab.events));
+  const marks = $derived(addFaultNumbers(labels, incidentState.incident?.faults ?? []));
   const firstEventAt = $derived(lab.events[0] === undefined ? null : Date.parse(lab.events[0].timestamp));
   /**
    * The time span to show. A drill is shown on a scale of seconds instead of minutes, so that single writes are
@@ -50,21 +52,21 @@
    * two clock ticks would not line up with the marks.
    */
   const windowInput = $derived({ present: lab.present, cursor: lab.past.cursor, marks, ...range });
-  const view = new RecordWindow(() => windowInput);
+  const view = new RecorderWindow(() => windowInput);
   const writes = $derived.by(() => {
     const spans = writing.view?.spans ?? [];
     if (!writing.isOn && !spans.some(({ to }) => to >= view.from)) return [];
-    return writeLanes(spans, lab.events, view);
+    return buildWriteLanes(spans, lab.events, view);
   });
   const cursorEvents = $derived(
-    lab.past.cursor === null ? [] : eventsAt(lab.events, lab.past.cursor, view.reach / 150),
+    lab.past.cursor === null ? [] : listEventsNear(lab.events, lab.past.cursor, view.spanMs / 150),
   );
   const isQuiet = $derived(writes.length === 0 && lab.events.every((event) => event.type === 'recorder'));
 
   function step(direction: -1 | 1): void {
-    const to = stepEvent(lab.events, lab.past.cursor, direction);
-    if (to === null) lab.past.live();
-    else lab.past.go(to, true);
+    const to = findAdjacentEventTime(lab.events, lab.past.cursor, direction);
+    if (to === null) lab.past.returnToLive();
+    else lab.past.seek(to, true);
   }
 </script>
 
@@ -72,7 +74,7 @@
   <div class="names">
     <div class="head">
       {#if lab.past.cursor === null}<span class="live">{words.live}</span>
-      {:else}<button class="back" onclick={() => lab.past.live()} title={past.backKey}>
+      {:else}<button class="back" onclick={() => lab.past.returnToLive()} title={past.backKey}>
           {past.backFrom(lab.past.cursor)}
         </button>{/if}
     </div>

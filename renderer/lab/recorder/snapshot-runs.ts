@@ -1,6 +1,6 @@
-import { timeOf as time } from '../../../shared/incident/beginnings.ts';
+import { getEventTime as time } from '../../../shared/incident/onset.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import { stepOfSnapshot } from '../../../shared/model/snapshot.ts';
+import { parseSnapshotStep } from '../../../shared/model/snapshot.ts';
 import { labWords } from '../words.ts';
 
 const words = labWords.recorder;
@@ -11,11 +11,11 @@ const isSnapshotRunEvent = ({ type, attributes }: LabEvent): boolean =>
  * Returns the flight recorder's label for a snapshot or restore, e.g. `Snapshot before-upgrade` or
  * `Restored to before-upgrade`. Null for other runs, and for the end of one that did not succeed.
  */
-export function snapshotWords({ action, attributes }: LabEvent): string | null {
+export function findSnapshotLabel({ action, attributes }: LabEvent): string | null {
   const name = attributes['snapshot'];
   if (name === undefined || (action === 'end' && attributes['state'] !== 'done')) return null;
   const isEnd = action === 'end';
-  const step = stepOfSnapshot(name);
+  const step = parseSnapshotStep(name);
   if (step !== null) return (attributes['kind'] === 'take-snapshot' ? words.stepBegins : words.backToStep)(step);
   if (attributes['kind'] === 'take-snapshot') return (isEnd ? words.snapshot : words.taking)(name);
   return (isEnd ? words.restored : words.restoring)(name);
@@ -25,7 +25,9 @@ export function snapshotWords({ action, attributes }: LabEvent): string | null {
  * Lists the periods in which snapshots were taken or restored, in milliseconds since 1970. `to` is Infinity for a run
  * that has not ended.
  */
-export function snapshotRuns(events: readonly LabEvent[]): readonly { start: LabEvent; from: number; to: number }[] {
+export function listSnapshotRuns(
+  events: readonly LabEvent[],
+): readonly { start: LabEvent; from: number; to: number }[] {
   const runs = events.filter(isSnapshotRunEvent);
   return runs
     .filter(({ action }) => action === 'start')
@@ -41,9 +43,9 @@ export function snapshotRuns(events: readonly LabEvent[]): readonly { start: Lab
  * nodes meanwhile, and the start of a finished run.
  * @param lagMs how late the engine's events may be
  */
-export function partsOfSnapshotRuns(events: readonly LabEvent[], lagMs: number): ReadonlySet<LabEvent> {
+export function collectSnapshotEvents(events: readonly LabEvent[], lagMs: number): ReadonlySet<LabEvent> {
   const parts = new Set<LabEvent>();
-  for (const { start, from, to } of snapshotRuns(events)) {
+  for (const { start, from, to } of listSnapshotRuns(events)) {
     if (to !== Infinity) parts.add(start);
     for (const event of events)
       if (event.type !== 'run' && time(event) >= from && time(event) <= to + lagMs) parts.add(event);

@@ -2,16 +2,16 @@
   import type { Snippet } from 'svelte';
   import type { DrillView } from '../../../shared/model/drill.ts';
   import type { LabEvent } from '../../../shared/model/event.ts';
-  import { clockTime } from '../../lib/format.ts';
-  import { keyOf } from '../../lib/keys.ts';
+  import { formatTimeOfDay } from '../../lib/format.ts';
+  import { findShortcut } from '../../lib/keys.ts';
   import FaultNumber from '../incident/fault-number.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import { axisWords, type Mark } from './axis.ts';
+  import { formatAxisTimes, type RecorderMark } from './axis.ts';
   import DrillLanes from './drill-lanes.svelte';
-  import type { Lane } from './lanes.ts';
-  import { eventSentence } from './marks.ts';
-  import type { RecordWindow } from './window.svelte.ts';
+  import type { RecorderLane } from './lanes.ts';
+  import { describeLabEvent } from './marks.ts';
+  import type { RecorderWindow } from './window.svelte.ts';
   import WriteLane from './write-lane.svelte';
   import type { WriteLane as Writes } from './write-lanes.ts';
 
@@ -20,13 +20,13 @@
    * through the lab's past, and the wheel zooms.
    */
   interface Props {
-    view: RecordWindow;
-    lanes: readonly Lane[];
+    view: RecorderWindow;
+    lanes: readonly RecorderLane[];
     /** The lanes of Keep writing, one for each side of a partition. */
     writes: readonly Writes[];
     /** The drill that is shown, whose writes and pings get their own lanes, or null. */
     drill: DrillView | null;
-    marks: readonly Mark[];
+    marks: readonly RecorderMark[];
     /** The events at the cursor. */
     under: readonly LabEvent[];
     /** The time of the first event, or null if there is none. */
@@ -41,7 +41,7 @@
   const lab = getLab();
   const words = labWords.recorder;
   const times = $derived(view.times);
-  const timeLabels = $derived(axisWords(times, clockTime));
+  const timeLabels = $derived(formatAxisTimes(times, formatTimeOfDay));
   /** Whether a bar is wide enough for its label. Otherwise only its tooltip has it. */
   const hasRoom = (from: number, to: number): boolean => (view.x(to) - view.x(from)) * view.width > 44;
   const inView = (from: number, to = from): boolean => to >= view.from && from <= view.to;
@@ -50,8 +50,8 @@
   function scrubTo(event: PointerEvent): void {
     const box = (event.currentTarget as HTMLElement).getBoundingClientRect();
     const at = view.at((event.clientX - box.left) / box.width);
-    if (at === null) lab.past.live();
-    else lab.past.go(at);
+    if (at === null) lab.past.returnToLive();
+    else lab.past.seek(at);
   }
   function onpointerdown(event: PointerEvent): void {
     if (event.button !== 0) return;
@@ -67,9 +67,9 @@
     view.zoom(event.deltaY > 0 ? 1.25 : 0.8);
   }
   function onkeydown(event: KeyboardEvent): void {
-    const key = keyOf('recorder', event);
+    const key = findShortcut('recorder', event);
     if (key === 'event') step(event.key === 'ArrowLeft' ? -1 : 1);
-    else if (key === 'live') lab.past.live();
+    else if (key === 'live') lab.past.returnToLive();
     else return;
     event.preventDefault();
     event.stopPropagation();
@@ -87,7 +87,7 @@
   aria-valuenow={Math.round((cursor ?? lab.present) / 1000)}
   aria-valuetext={cursor === null
     ? words.live
-    : `${clockTime(cursor)}: ${under.map((event) => eventSentence(event, lab.live?.databases)).join('; ')}`}
+    : `${formatTimeOfDay(cursor)}: ${under.map((event) => describeLabEvent(event, lab.live?.databases)).join('; ')}`}
   {onpointerdown}
   {onpointermove}
   {onwheel}
@@ -99,7 +99,7 @@
   {#each marks as mark, index (index)}
     {#if inView(mark.at)}<i class="line" class:danger={mark.danger} style="left:{view.percent(mark.at)}"></i>{/if}
   {/each}
-  {#each view.named as mark (`${String(mark.at)} ${mark.words}`)}
+  {#each view.visibleMarks as mark (`${String(mark.at)} ${mark.words}`)}
     <span class="flag" class:danger={mark.danger} style="left:{view.middle(mark)}px">
       {#if mark.number !== undefined}<FaultNumber number={mark.number} />{/if}{mark.words}
     </span>

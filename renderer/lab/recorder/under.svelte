@@ -1,9 +1,9 @@
 <script lang="ts">
   import type { LabEvent } from '../../../shared/model/event.ts';
-  import { clockTime } from '../../lib/format.ts';
+  import { formatTimeOfDay } from '../../lib/format.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import { eventSentence } from './marks.ts';
+  import { describeLabEvent } from './marks.ts';
 
   /** The popup above the flight recorder's cursor that lists the events at that time. */
   interface Props {
@@ -25,9 +25,12 @@
     4,
   )} - 152px), calc(100% - 320px))"
 >
-  <b>{clockTime(at)}</b>
+  <b>{formatTimeOfDay(at)}</b>
   {#each events.slice(0, maxEvents) as event, index (index)}
-    <span><time>{clockTime(Date.parse(event.timestamp))}</time> {eventSentence(event, lab.live?.databases)}</span>
+    <span>
+      <time>{formatTimeOfDay(Date.parse(event.timestamp))}</time>
+      {describeLabEvent(event, lab.live?.databases)}
+    </span>
   {:else}<span class="dim">{words.nothingBefore}</span>{/each}
   {#if events.length > maxEvents}<span class="dim">{words.more(events.length - maxEvents)}</span>{/if}
 </div>

@@ -1,23 +1,23 @@
-import { fittingMarks, halfOf, axisTimes, middleOf, type Mark } from './axis.ts';
+import { selectFittingMarks, getMarkHalfWidth, listAxisTimes, getMarkCentre, type RecorderMark } from './axis.ts';
 
 const minuteMs = 60_000;
 
 /** What the flight recorder's time window is computed from. Times are in milliseconds by the backend's clock. */
-export interface Shown {
+export interface RecorderWindowInput {
   readonly present: number;
   readonly cursor: number | null;
   /** The start of the period that should be fully visible: the drill or the first event. Null if there is neither. */
   readonly since: number | null;
   /** The shortest span to show, in milliseconds. */
   readonly minSpanMs: number;
-  readonly marks: readonly Mark[];
+  readonly marks: readonly RecorderMark[];
 }
 
 /**
  * The time window of the flight recorder: which part of the recording is visible, where a time lies in it, and which
  * labels fit on the axis.
  */
-export class RecordWindow {
+export class RecorderWindow {
   /** The width of the tracks in CSS pixels. */
   width = $state(800);
   /**
@@ -26,10 +26,10 @@ export class RecordWindow {
    */
   #chosenSpanMs = $state<number | null>(null);
 
-  constructor(private readonly shown: () => Shown) {}
+  constructor(private readonly shown: () => RecorderWindowInput) {}
 
   /** The visible span, in milliseconds. */
-  get reach(): number {
+  get spanMs(): number {
     const { since, minSpanMs, present, marks } = this.shown();
     const maxSpanMs = Math.max(5 * minuteMs, (present - (marks.at(-1)?.at ?? present)) * 1.1);
     return (
@@ -40,17 +40,17 @@ export class RecordWindow {
   /** The time at the right edge. It is the present, unless the cursor would then be outside the window. */
   get to(): number {
     const { cursor, present } = this.shown();
-    return cursor !== null && cursor < present - this.reach ? cursor + this.reach * 0.2 : present;
+    return cursor !== null && cursor < present - this.spanMs ? cursor + this.spanMs * 0.2 : present;
   }
   get from(): number {
-    return this.to - this.reach;
+    return this.to - this.spanMs;
   }
   get endsNow(): boolean {
     return this.to === this.shown().present;
   }
 
   /** Maps a time to a fraction of the width: 0 at the left edge, 1 at the right. */
-  readonly x = (at: number): number => (at - this.from) / this.reach;
+  readonly x = (at: number): number => (at - this.from) / this.spanMs;
 
   /** Maps a time to a CSS percentage of the width, clamped to the window. */
   percent(at: number): string {
@@ -59,33 +59,35 @@ export class RecordWindow {
 
   /** Maps a fraction of the width to a time. Returns null at the present, which means live. */
   at(fraction: number): number | null {
-    const at = this.from + fraction * this.reach;
-    return at >= this.to - this.reach * 0.005 && this.endsNow ? null : at;
+    const at = this.from + fraction * this.spanMs;
+    return at >= this.to - this.spanMs * 0.005 && this.endsNow ? null : at;
   }
 
   /** Zooms the window. @param factor the factor by which the visible span grows */
   zoom(factor: number): void {
-    this.#chosenSpanMs = Math.min(24 * 60 * minuteMs, Math.max(5000, this.reach * factor));
+    this.#chosenSpanMs = Math.min(24 * 60 * minuteMs, Math.max(5000, this.spanMs * factor));
   }
 
   /** The labels that fit without overlapping. */
-  get named(): readonly Mark[] {
+  get visibleMarks(): readonly RecorderMark[] {
     const { from, to } = this;
     const marks = this.shown().marks.filter((mark) => mark.at >= from && mark.at <= to);
-    return fittingMarks(marks, this.x, this.width);
+    return selectFittingMarks(marks, this.x, this.width);
   }
 
   /** Returns the centre of a label, in CSS pixels. */
-  middle(mark: Mark): number {
-    return middleOf(mark, this.x, this.width);
+  middle(mark: RecorderMark): number {
+    return getMarkCentre(mark, this.x, this.width);
   }
 
   /** The round times to print on the axis, where they do not collide with labels. */
   get times(): readonly number[] {
-    const { named, width } = this;
-    return axisTimes(this.from, this.to, Math.max(2, Math.floor(width / 110))).filter((at) => {
+    const { visibleMarks, width } = this;
+    return listAxisTimes(this.from, this.to, Math.max(2, Math.floor(width / 110))).filter((at) => {
       const offsetPx = this.x(at) * width;
-      const isClear = named.every((mark) => Math.abs(this.middle(mark) - offsetPx) > halfOf(mark) + 34);
+      const isClear = visibleMarks.every(
+        (mark) => Math.abs(this.middle(mark) - offsetPx) > getMarkHalfWidth(mark) + 34,
+      );
       return offsetPx > 30 && offsetPx < width - 30 && isClear;
     });
   }

@@ -1,16 +1,16 @@
 <script lang="ts">
   import type { WriteSpan } from '../../../shared/model/writing.ts';
   import { writingWords } from '../writing/words.ts';
-  import type { RecordWindow } from './window.svelte.ts';
-  import { tickKinds, ticksOf, type Range } from './write-ticks.ts';
+  import type { RecorderWindow } from './window.svelte.ts';
+  import { tickKinds, assignWriteTicks, type TimeRange } from './write-ticks.ts';
 
   /** A lane of the flight recorder for Keep writing, with a symbol per write: acknowledged, at risk, failed or lost. */
   interface Props {
-    view: RecordWindow;
+    view: RecorderWindow;
     /** The writes of one side of a partition, or all writes if there is none. */
     spans: readonly WriteSpan[];
     /** The periods to shade, in which this lane stood for one side of a partition. */
-    asSide: readonly Range[];
+    asSide: readonly TimeRange[];
   }
   let { view, spans, asSide }: Props = $props();
 
@@ -26,8 +26,8 @@
     lost: 'm-2.5-2.5h5v5h-5z',
   };
   const paths = $derived.by(() => {
-    const slotCount = Math.max(1, Math.floor(Math.min(view.width / minSpacing.pixels, view.reach / minSpacing.ms)));
-    const ticks = ticksOf(spans, view, slotCount);
+    const slotCount = Math.max(1, Math.floor(Math.min(view.width / minSpacing.pixels, view.spanMs / minSpacing.ms)));
+    const ticks = assignWriteTicks(spans, view, slotCount);
     const x = (slot: number) => Math.round(((slot + 0.5) / slotCount) * view.width);
     return tickKinds.map((kind) => ({
       kind,

@@ -1,8 +1,8 @@
-import { timeOf } from '../../../shared/incident/beginnings.ts';
+import { getEventTime } from '../../../shared/incident/onset.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { WriteSpan } from '../../../shared/model/writing.ts';
 import { writingWords as words } from '../writing/words.ts';
-import type { Range } from './write-ticks.ts';
+import type { TimeRange } from './write-ticks.ts';
 
 /**
  * A lane of the flight recorder with Keep writing's writes on one side of a partition. The first lane also has the
@@ -12,16 +12,16 @@ export interface WriteLane {
   readonly title: string;
   readonly spans: readonly WriteSpan[];
   /** The periods in which the first lane stood for one side of a partition. Empty for the other lanes. */
-  readonly asSide: readonly Range[];
+  readonly asSide: readonly TimeRange[];
 }
 
-const overlap = (a: Range, b: Range): boolean => a.to >= b.from && a.from <= b.to;
+const overlap = (a: TimeRange, b: TimeRange): boolean => a.to >= b.from && a.from <= b.to;
 
 /** Lists the periods between changes of links, each with the number of sides of its partition, or 0 if it had none. */
-function listLinkPeriods(events: readonly LabEvent[]): readonly (Range & { readonly sides: number })[] {
+function listLinkPeriods(events: readonly LabEvent[]): readonly (TimeRange & { readonly sides: number })[] {
   const changes = events
     .filter(({ type }) => type === 'link')
-    .map((event) => ({ from: timeOf(event), sides: Number(event.attributes['sides'] ?? 0) }));
+    .map((event) => ({ from: getEventTime(event), sides: Number(event.attributes['sides'] ?? 0) }));
   return [{ from: -Infinity, sides: 0 }, ...changes].map((one, index) => ({
     ...one,
     to: changes[index]?.from ?? Infinity,
@@ -29,10 +29,10 @@ function listLinkPeriods(events: readonly LabEvent[]): readonly (Range & { reado
 }
 
 /** Builds the first lane, and one for each further side that has writes in the visible period. */
-export function writeLanes(
+export function buildWriteLanes(
   allSpans: readonly WriteSpan[],
   events: readonly LabEvent[],
-  visible: Range,
+  visible: TimeRange,
 ): readonly WriteLane[] {
   const periods = listLinkPeriods(events);
   // A write belongs to the side on which it completed, but can have been sent before that side existed. Clip each span
@@ -48,7 +48,7 @@ export function writeLanes(
         to: Math.min(to, span.to),
       }));
   });
-  const hasWrites = (period: Range) => allSpans.some((span) => overlap(span, period));
+  const hasWrites = (period: TimeRange) => allSpans.some((span) => overlap(span, period));
   const asSide = periods.filter((period) => period.sides > 0 && overlap(period, visible) && hasWrites(period));
   const lanes = new Set([0, ...spans.filter((span) => overlap(span, visible)).map(({ lane }) => lane)]);
   return [...lanes]

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { WriteSpan } from '../../../shared/model/writing.ts';
-import { ticksOf } from './write-ticks.ts';
+import { assignWriteTicks } from './write-ticks.ts';
 
 const spans: readonly WriteSpan[] = [
   { lane: 0, kind: 'lost', from: 135, to: 139 },
@@ -11,7 +11,7 @@ const spans: readonly WriteSpan[] = [
 ];
 
 it('draws the worst fate of each place, and nothing where no write was tried', () => {
-  expect(ticksOf(spans, { from: 100, to: 170 }, 7)).toEqual([
+  expect(assignWriteTicks(spans, { from: 100, to: 170 }, 7)).toEqual([
     'acknowledged',
     'acknowledged',
     'at-risk',

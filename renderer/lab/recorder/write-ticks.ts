@@ -4,7 +4,7 @@ import type { WriteSpan } from '../../../shared/model/writing.ts';
 export const tickKinds = ['lost', 'failed', 'at-risk', 'acknowledged'] as const satisfies WriteSpan['kind'][];
 
 /** A period of time, in milliseconds since 1970. */
-export interface Range {
+export interface TimeRange {
   readonly from: number;
   readonly to: number;
 }
@@ -13,9 +13,9 @@ export interface Range {
  * Divides a period into equal slots, and returns the kind of write to draw in each, or null where no write was
  * attempted.
  */
-export function ticksOf(
+export function assignWriteTicks(
   spans: readonly WriteSpan[],
-  { from, to }: Range,
+  { from, to }: TimeRange,
   slotCount: number,
 ): readonly (WriteSpan['kind'] | null)[] {
   const ticks = new Array<WriteSpan['kind'] | null>(slotCount).fill(null);

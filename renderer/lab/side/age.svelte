@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { age } from '../words.ts';
+  import { formatObservationAge } from '../words.ts';
   import { getLab } from '../lab-state.svelte.ts';
 
   /** How long ago a value in the side panel was observed. It is highlighted if the observation is overdue. */
@@ -19,7 +19,7 @@
   const lab = getLab();
   // Show no age in a past view. A recorded view is reused while only ages change, so the exact age at a past time is
   // unknown.
-  const ageText = $derived(at === null || lab.past.shown !== null ? '' : age(at, lab.now));
+  const ageText = $derived(at === null || lab.past.shown !== null ? '' : formatObservationAge(at, lab.now));
   const isLate = $derived(at !== null && lab.now - at > late);
 </script>
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
-import { beliefs, explain } from './beliefs.ts';
+import { listLeaderBeliefs, explainDisagreement } from './beliefs.ts';
 import { corosync, dqlite } from '../../../test/fakes/shared/traits.ts';
 
 const replica = (node: string, fields: Partial<Replica>): Replica => ({
@@ -46,13 +46,13 @@ describe('while all replicas agree', () => {
     replica('node-4', { kind: 'none', leader: null }),
   );
   it('each one names the leader, and there is nothing to explain', () => {
-    expect(beliefs(healthy).map(({ names, disagrees, state }) => [names, disagrees, state])).toEqual([
+    expect(listLeaderBeliefs(healthy).map(({ names, disagrees, state }) => [names, disagrees, state])).toEqual([
       ['itself', false, 'answers'],
       ['node-1', false, 'answers'],
       ['node-1', false, 'answers'],
       [null, false, 'none'],
     ]);
-    expect(explain(healthy)).toBeNull();
+    expect(explainDisagreement(healthy)).toBeNull();
   });
 });
 
@@ -63,16 +63,16 @@ describe('after the leader died', () => {
     replica('node-3', {}),
   );
   it('marks all replicas that can vote', () => {
-    expect(beliefs(electing).map((cell) => cell.disagrees)).toEqual([false, true, true]);
-    expect(explain(electing)).toBe(
+    expect(listLeaderBeliefs(electing).map((cell) => cell.disagrees)).toEqual([false, true, true]);
+    expect(explainDisagreement(electing)).toBe(
       'node-3 still names node-1, which does not respond. node-2 asks for votes in term 4. The higher term wins.',
     );
   });
 
   it('marks only replicas that do not know the new leader yet', () => {
     const elected = database(gone, replica('node-2', { kind: 'leader', leads: true, term: 4 }), replica('node-3', {}));
-    expect(beliefs(elected).map((cell) => cell.disagrees)).toEqual([false, false, true]);
-    expect(explain(elected)).toBe('node-3 still names node-1 in term 3. node-2 leads in term 4.');
+    expect(listLeaderBeliefs(elected).map((cell) => cell.disagrees)).toEqual([false, false, true]);
+    expect(explainDisagreement(elected)).toBe('node-3 still names node-1 in term 3. node-2 leads in term 4.');
   });
 });
 
@@ -82,18 +82,22 @@ it('of two leaders, the one with the higher term counts', () => {
     replica('node-2', { kind: 'leader', leads: true, term: 5 }),
     replica('node-3', { leader: 'node-2', term: 5 }),
   );
-  expect(beliefs(two).map((cell) => cell.disagrees)).toEqual([true, false, false]);
-  expect(explain(two)).toBe('node-1 and node-2 each claim to lead. The higher term wins: node-2 in term 5.');
+  expect(listLeaderBeliefs(two).map((cell) => cell.disagrees)).toEqual([true, false, false]);
+  expect(explainDisagreement(two)).toBe(
+    'node-1 and node-2 each claim to lead. The higher term wins: node-2 in term 5.',
+  );
 });
 
 it('without terms, the reachable leader counts if there is one on both sides of a cut', () => {
   const claims = (node: string, fields: Partial<Replica>) =>
     replica(node, { kind: 'leader', leads: true, leader: node, term: null, ...fields });
   const dcs = database(claims('node-1', { cut: true }), claims('node-2', {}));
-  expect(beliefs({ ...dcs, ...corosync, needed: 1 }).map(({ node, disagrees }) => [node, disagrees])).toEqual([
-    ['node-1', true],
-    ['node-2', false],
-  ]);
+  expect(listLeaderBeliefs({ ...dcs, ...corosync, needed: 1 }).map(({ node, disagrees }) => [node, disagrees])).toEqual(
+    [
+      ['node-1', true],
+      ['node-2', false],
+    ],
+  );
 });
 
 it('explains how many replicas are missing for an election', () => {
@@ -102,20 +106,20 @@ it('explains how many replicas are missing for an election', () => {
     replica('node-2', { kind: 'unknown', answers: false }),
     replica('node-3', { leader: null, kind: 'voter' }),
   );
-  expect(explain(lost)).toBe('1 copy responds, 2 are needed to elect a leader.');
-  expect(explain(database(gone))).toBe('No copy of OVN NB responds.');
+  expect(explainDisagreement(lost)).toBe('1 copy responds, 2 are needed to elect a leader.');
+  expect(explainDisagreement(database(gone))).toBe('No copy of OVN NB responds.');
 });
 
 it('in a database without a leader, only a node outside the group stands out', () => {
   const member = (node: string, kind: Replica['kind']) => replica(node, { kind, leader: null });
   const group = database(member('node-1', 'voter'), member('node-2', 'voter'), member('node-3', 'candidate'));
   const leaderless: DatabaseView = { ...group, traits: { ...group.traits, leaderless: true } };
-  expect(beliefs(leaderless).map(({ names, disagrees }) => [names, disagrees])).toEqual([
+  expect(listLeaderBeliefs(leaderless).map(({ names, disagrees }) => [names, disagrees])).toEqual([
     ['in the group', false],
     ['in the group', false],
     ['outside the group', true],
   ]);
-  expect(explain(leaderless)).toBe(
+  expect(explainDisagreement(leaderless)).toBe(
     'node-3 is outside the group. OVN NB works without a leader. It has 2 votes, and needs 2.',
   );
 });

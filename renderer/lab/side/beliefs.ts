@@ -1,6 +1,6 @@
-import { followingOf } from '../../../shared/verdict/activity.ts';
+import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
 import { hasVotes, type DatabaseView, type Replica } from '../../../shared/model/database.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { labWords } from '../words.ts';
 
 const words = labWords.beliefs;
@@ -9,7 +9,7 @@ const words = labWords.beliefs;
  * Which node leads a database, according to one node. This is a cell of the side panel's table "Leader according to
  * each node".
  */
-export interface Belief {
+export interface LeaderBelief {
   readonly node: string;
   /**
    * `answers`: the node responds. `asking`: it has not responded yet. `silent`: it did not respond in time. `gone`: the
@@ -55,7 +55,7 @@ function findClaimant(database: DatabaseView): Replica | null {
     );
 }
 
-function getUnresponsiveState(replica: Replica): Belief['state'] {
+function getUnresponsiveState(replica: Replica): LeaderBelief['state'] {
   if (replica.asking === true) return 'asking';
   if (replica.kind === 'gone' || replica.kind === 'stopped') return 'gone';
   return hasData(replica) ? 'silent' : 'none';
@@ -67,7 +67,7 @@ function formatLeaderName(named: string, replica: Replica): string | null {
 }
 
 /** Builds the cell for a leaderless database, in which a server only knows whether it belongs to the group. */
-function buildGroupBelief(replica: Replica): Belief {
+function buildGroupBelief(replica: Replica): LeaderBelief {
   const { node, kind, term, observedAt } = replica;
   const cell = { node, observedAt, asks: false, leader: null };
   if (!isResponding(replica))
@@ -78,10 +78,10 @@ function buildGroupBelief(replica: Replica): Belief {
 }
 
 /** Lists each replica's opinion of who leads the database, in the order of the replicas. */
-export function beliefs(database: DatabaseView): readonly Belief[] {
+export function listLeaderBeliefs(database: DatabaseView): readonly LeaderBelief[] {
   if (database.traits.leaderless === true) return database.replicas.map(buildGroupBelief);
   const votes = hasVotes(database);
-  const { leaders, leader: quorumLeader } = quorumOf(database);
+  const { leaders, leader: quorumLeader } = getQuorum(database);
   // Prefer the leader that `quorumOf` reports. Terms do not always decide, e.g. between the coordinators on both sides
   // of a cut, and then the reachable one counts.
   const leader =
@@ -93,7 +93,8 @@ export function beliefs(database: DatabaseView): readonly Belief[] {
     // Without votes, a replica is wrong if it is out of sync or one of several primaries. With votes, it is wrong if it
     // names another leader, or is a voter while it names no leader or there is none.
     const isWrong = !votes
-      ? followingOf(replica, database)?.state === 'outOfSync' || (leaders.length > 1 && leaders.includes(replica.node))
+      ? getReplicationStatus(replica, database)?.state === 'outOfSync' ||
+        (leaders.length > 1 && leaders.includes(replica.node))
       : leader === null
         ? votes && replica.votes !== false
         : believedLeader !== ''
@@ -119,10 +120,10 @@ const formatTerm = (term: number | null): string => (term === null ? '' : words.
  * out of sync. Null if nothing is.
  */
 function explainReplication(database: DatabaseView): string | null {
-  const { state, leaders } = quorumOf(database);
+  const { state, leaders } = getQuorum(database);
   if (state === 'split') return labWords.sync.split(leaders);
   const outOfSync = database.replicas.flatMap((replica) => {
-    const following = followingOf(replica, database);
+    const following = getReplicationStatus(replica, database);
     return following?.state === 'outOfSync' ? [labWords.sync.nodeAstray(replica.node, following.why)] : [];
   });
   const [unreachablePrimary] = leaders;
@@ -135,7 +136,7 @@ function explainReplication(database: DatabaseView): string | null {
 }
 
 function explainGroup(database: DatabaseView, outside: readonly string[]): string {
-  const { voting, needed } = quorumOf(database);
+  const { voting, needed } = getQuorum(database);
   const others = outside.length === 0 ? [] : [words.areOutside(outside)];
   return [...others, words.group(database.short, voting.length, needed)].join(' ');
 }
@@ -144,8 +145,8 @@ function explainGroup(database: DatabaseView, outside: readonly string[]): strin
  * Explains in sentences why the replicas of a database disagree. Returns null if they agree, or if some have not
  * responded yet.
  */
-export function explain(database: DatabaseView): string | null {
-  const cells = beliefs(database).filter((cell) => cell.state !== 'none');
+export function explainDisagreement(database: DatabaseView): string | null {
+  const cells = listLeaderBeliefs(database).filter((cell) => cell.state !== 'none');
   const responding = cells.filter((cell) => cell.state === 'answers');
   const disagreeing = responding.filter((cell) => cell.disagrees);
   if (cells.some((cell) => cell.state === 'asking')) return null;
@@ -169,17 +170,21 @@ export function explain(database: DatabaseView): string | null {
     const highestTerm = Math.max(...candidates.map((cell) => cell.term ?? 0));
     sentences.push(words.ask(listNodes(candidates), highestTerm));
   }
-  const { needed } = quorumOf(database);
+  const { needed } = getQuorum(database);
   sentences.push(responding.length < needed ? words.tooFew(responding.length, needed) : words.higherWins);
   return sentences.join(' ');
 }
 
-const listNodes = (cells: readonly Belief[]): readonly string[] => cells.map((cell) => cell.node);
+const listNodes = (cells: readonly LeaderBelief[]): readonly string[] => cells.map((cell) => cell.node);
 
 /**
  * Explains a disagreement in which there is a leader (`winner`), but other nodes claim to lead or name an outdated one.
  */
-function explainOutdatedNodes(disagreeing: readonly Belief[], claims: readonly Belief[], winner: Belief): string {
+function explainOutdatedNodes(
+  disagreeing: readonly LeaderBelief[],
+  claims: readonly LeaderBelief[],
+  winner: LeaderBelief,
+): string {
   const term = formatTerm(winner.term);
   if (claims.length > 1) return words.claims(listNodes(claims), `${winner.node}${term}`);
   const first = disagreeing[0];

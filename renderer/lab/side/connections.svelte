@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { LabConnection } from '../../../shared/model/lab.ts';
-  import { isOwn } from '../../../shared/model/recipe-folder.ts';
+  import { isUserRecipe } from '../../../shared/model/recipe-folder.ts';
   import TypedCommand from '../../parts/typed-command.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
@@ -21,7 +21,7 @@
 
 {#if connections.length > 0 && lab.past.shown === null}
   <Section title={words.title} note={words.note} folded>
-    {#if lab.recipe !== undefined && isOwn(lab.recipe)}<p class="sub t12">{words.foreign}</p>{/if}
+    {#if lab.recipe !== undefined && isUserRecipe(lab.recipe)}<p class="sub t12">{words.foreign}</p>{/if}
     {#each connections as { title, forward, commands }, index (index)}
       <div class="way" role="group" aria-label={title}>
         <h4 class="t12">{title}</h4>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { EntitiesView, EntityView } from '../../../shared/model/entity.ts';
-  import { entitiesByKey } from '../canvas/entities.ts';
+  import { indexEntitiesByKey } from '../canvas/entities.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import Age from './age.svelte';
@@ -32,7 +32,7 @@
   /** A long list for one node omits the objects' facts, which the lab's panel shows too. */
   const isCompact = $derived(node !== undefined && shown.length > 4);
   const isStale = $derived(!entities.answers && entities.observedAt !== null);
-  const keys = $derived(new Map([...entitiesByKey(entities.entities)].map(([key, entity]) => [entity, key])));
+  const keys = $derived(new Map([...indexEntitiesByKey(entities.entities)].map(([key, entity]) => [entity, key])));
   const getKey = (entity: EntityView): string => keys.get(entity) ?? '';
   const getState = ({ on, state }: EntityView): string | null => on.find((one) => one.node === node)?.state ?? state;
   const hasDifferingStates = ({ on, state }: EntityView): boolean =>

@@ -3,7 +3,7 @@
   import { words as pageWords } from '../../lib/words.ts';
   import Button from '../../parts/button.svelte';
   import Mark, { type MarkKind } from '../../parts/mark.svelte';
-  import type { Made } from '../made.svelte.ts';
+  import type { LabOrigin } from '../lab-origin.svelte.ts';
   import { labWords } from '../words.ts';
   import Section from './section.svelte';
 
@@ -12,7 +12,7 @@
    * with buttons to continue or skip them.
    */
   interface Props {
-    made: Made;
+    made: LabOrigin;
     /**
      * Continues from an action, counted from 1. Passing one more than the number of actions skips all unfinished ones.
      * Null while a run is changing the lab.
@@ -35,7 +35,7 @@
 
 {#if made.error !== null}
   <Section title={words.after}><p class="sub">{words.notKnown} {made.error.message}</p></Section>
-{:else if made.isOpen}
+{:else if made.hasPendingFollowUps}
   <Section title={words.after} note={words.kept}>
     <ol>
       {#each made.followUps as action, index (index)}

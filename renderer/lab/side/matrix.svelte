@@ -3,7 +3,7 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import Age from './age.svelte';
-  import { beliefs, explain, type Belief } from './beliefs.ts';
+  import { listLeaderBeliefs, explainDisagreement, type LeaderBelief } from './beliefs.ts';
 
   /**
    * The table "Leader according to each node" in the side panel and the drill card: a row per node and a column per
@@ -19,18 +19,20 @@
   const lab = getLab();
   const words = labWords.matrix;
   const rows = $derived.by(() => {
-    const beliefsByDatabase = databases.map((database) => new Map(beliefs(database).map((cell) => [cell.node, cell])));
+    const beliefsByDatabase = databases.map(
+      (database) => new Map(listLeaderBeliefs(database).map((cell) => [cell.node, cell])),
+    );
     const names = lab.view?.nodes.map((node) => node.name) ?? [];
     return names
       .map((node) => ({ node, cells: beliefsByDatabase.map((cells) => cells.get(node) ?? null) }))
       .filter((row) => row.cells.some((cell) => cell !== null && cell.state !== 'none'));
   });
-  const sentences = $derived(databases.map(explain).filter((sentence) => sentence !== null));
-  const isUnresponsive = (cells: readonly (Belief | null)[]): boolean =>
+  const sentences = $derived(databases.map(explainDisagreement).filter((sentence) => sentence !== null));
+  const isUnresponsive = (cells: readonly (LeaderBelief | null)[]): boolean =>
     cells.every((cell) => cell === null || ['silent', 'gone', 'asking'].includes(cell.state));
-  const isAwaitingResponse = (cells: readonly (Belief | null)[]): boolean =>
+  const isAwaitingResponse = (cells: readonly (LeaderBelief | null)[]): boolean =>
     cells.some((cell) => cell?.state === 'asking');
-  const getLastSeenAt = (cells: readonly (Belief | null)[]): number | null =>
+  const getLastSeenAt = (cells: readonly (LeaderBelief | null)[]): number | null =>
     cells.reduce<number | null>((last, cell) => Math.max(last ?? 0, cell?.observedAt ?? 0) || null, null);
 </script>
 

@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { MemberView } from '../../../shared/model/member-view.ts';
   import type { NodeView } from '../../../shared/model/node.ts';
-  import { isOnline, commonFacts, distinctFacts } from '../../lib/members.ts';
+  import { isOnline, listCommonMemberFacts, listDistinctMemberFacts } from '../../lib/members.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
 
@@ -22,7 +22,7 @@
    * are shown once below the table.
    */
   const hasFacts = $derived(members.some(({ message, facts }) => message !== undefined || facts !== undefined));
-  const sharedFacts = $derived(commonFacts(members));
+  const sharedFacts = $derived(listCommonMemberFacts(members));
   const findNode = (member: MemberView): NodeView | undefined => nodes.find(({ name }) => name === member.name);
 </script>
 
@@ -39,7 +39,7 @@
     <tbody>
       {#each members as member (member.name)}
         {@const node = findNode(member)}
-        {@const memberFacts = hasFacts ? distinctFacts(member, members) : []}
+        {@const memberFacts = hasFacts ? listDistinctMemberFacts(member, members) : []}
         <tr class:old={!member.answers}>
           <td class="name">
             {#if node !== undefined}

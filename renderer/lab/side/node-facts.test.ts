@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { database, replica } from '../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
-import type { Card } from '../canvas/card.ts';
-import { before, containerFacts, replicaRows, serviceFacts } from './node-facts.ts';
+import type { NodeCardModel } from '../canvas/card.ts';
+import { findIncidentParticiple, listContainerFacts, listReplicaRows, listServiceFacts } from './node-facts.ts';
 
 const node = {
   name: 'node-1',
@@ -31,7 +31,7 @@ const view = {
 } as unknown as LabView;
 
 it('shows the state of each service', () => {
-  const facts = serviceFacts(view, node, replicaRows(view, 'node-1'));
+  const facts = listServiceFacts(view, node, listReplicaRows(view, 'node-1'));
   expect(facts.map(({ name, value }) => [name, value])).toEqual([
     ['central', 'OVN NB leader'],
     ['chassis', 'geneve 172.28.32.11, 1 port bound'],
@@ -40,11 +40,11 @@ it('shows the state of each service', () => {
 });
 
 it('a replica without a vote does not name a leader', () => {
-  expect(replicaRows(view, 'node-1').map(({ names }) => names)).toEqual(['itself', null]);
+  expect(listReplicaRows(view, 'node-1').map(({ names }) => names)).toEqual(['itself', null]);
 });
 
 it('shows that a network is cut, and the exit code', () => {
-  const { main, more } = containerFacts('a', node);
+  const { main, more } = listContainerFacts('a', node);
   const facts = new Map([...main, ...more].map(({ name, value }) => [name, value]));
   expect(facts.get('Addresses')).toBe('172.28.31.11 (disconnected)');
   expect(facts.get('Last exit')).toBe('137');
@@ -52,11 +52,9 @@ it('shows that a network is cut, and the exit code', () => {
 });
 
 it('says what happened to a node after its last facts', () => {
-  const card = (words: string, isParticiple: boolean) => ({ incident: { words, isParticiple } }) as unknown as Card;
-  expect(['killed', 'paused', 'silent', 'network cut'].map((words, at) => before(card(words, at < 2)))).toEqual([
-    'killed',
-    'paused',
-    null,
-    null,
-  ]);
+  const card = (words: string, isParticiple: boolean) =>
+    ({ incident: { words, isParticiple } }) as unknown as NodeCardModel;
+  expect(
+    ['killed', 'paused', 'silent', 'network cut'].map((words, at) => findIncidentParticiple(card(words, at < 2))),
+  ).toEqual(['killed', 'paused', null, null]);
 });

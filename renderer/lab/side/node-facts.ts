@@ -2,11 +2,11 @@ import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
-import { versionWords } from '../../../shared/text/version-words.ts';
-import type { Card } from '../canvas/card.ts';
-import { networkService } from '../canvas/logical/services.ts';
+import { formatNodeVersions } from '../../../shared/text/node-versions.ts';
+import type { NodeCardModel } from '../canvas/card.ts';
+import { describeOvnService } from '../canvas/logical/services.ts';
 import { labWords } from '../words.ts';
-import { beliefs } from './beliefs.ts';
+import { listLeaderBeliefs } from './beliefs.ts';
 import type { Fact } from './facts.svelte';
 
 const words = labWords.node;
@@ -22,11 +22,11 @@ export interface ReplicaRow {
 }
 
 /** Lists a node's replicas, one row for each database that it has a replica of. */
-export function replicaRows(view: LabView, node: string): readonly ReplicaRow[] {
+export function listReplicaRows(view: LabView, node: string): readonly ReplicaRow[] {
   return view.databases.flatMap((database) => {
     const replica = database.replicas.find((one) => one.node === node);
     if (replica === undefined) return [];
-    const cell = beliefs(database).find((one) => one.node === node);
+    const cell = listLeaderBeliefs(database).find((one) => one.node === node);
     const names = database.traits.leaderless === true ? null : (cell?.names ?? null);
     return [{ database, replica, disagrees: cell?.disagrees === true, names }];
   });
@@ -36,15 +36,15 @@ export function replicaRows(view: LabView, node: string): readonly ReplicaRow[] 
  * Returns what happened to a node as a participle such as `killed`, for the note that its facts date from before that.
  * Null if the node is merely unresponsive.
  */
-export function before(card: Card | undefined): string | null {
+export function findIncidentParticiple(card: NodeCardModel | undefined): string | null {
   return card?.incident?.isParticiple === true ? card.incident.words : null;
 }
 
 /** Lists the state of each service on a node, for the side panel. */
-export function serviceFacts(view: LabView, node: NodeView, rows: readonly ReplicaRow[]): readonly Fact[] {
+export function listServiceFacts(view: LabView, node: NodeView, rows: readonly ReplicaRow[]): readonly Fact[] {
   return node.services.map((name) => ({
     name,
-    value: networkService(name, view, node.name) ?? describeServiceState(node, rows),
+    value: describeOvnService(name, view, node.name) ?? describeServiceState(node, rows),
     plain: true,
   }));
 }
@@ -58,7 +58,7 @@ function describeServiceState(node: NodeView, rows: readonly ReplicaRow[]): stri
 }
 
 /** Lists everything that the product reports about a member, for the side panel. */
-export function memberFacts({ status, message, role, address, facts = [] }: MemberView): readonly Fact[] {
+export function listMemberFacts({ status, message, role, address, facts = [] }: MemberView): readonly Fact[] {
   const { columns } = labWords.lab;
   const fact = (name: string, value: string | null | undefined, plain: boolean): readonly Fact[] =>
     value === null || value === undefined || value === '' ? [] : [{ name, value, plain }];
@@ -72,14 +72,14 @@ export function memberFacts({ status, message, role, address, facts = [] }: Memb
 }
 
 /** Lists what the engine reports about a node's container. The facts in `more` are collapsed at first. */
-export function containerFacts(
+export function listContainerFacts(
   lab: string,
   node: NodeView,
 ): { readonly main: readonly Fact[]; readonly more: readonly Fact[] } {
   const { facts } = words;
   const addresses = node.addresses.map((one) => (one.connected ? one.address : facts.cutAddress(one.address)));
   const memoryLimitMiB = node.memoryLimitMiB;
-  const version = versionWords(node);
+  const version = formatNodeVersions(node);
   return {
     main: [
       ...(version === '' ? [] : [{ name: facts.version, value: version }]),

@@ -31,7 +31,9 @@
   const words = labWords.node;
   const card = $derived(lab.cards.get(node.name));
   const hasShell = $derived(node.state === 'running');
-  const repair = $derived(tasks.allowed(node).find((action) => ['start', 'resume', 'reconnect'].includes(action)));
+  const repair = $derived(
+    tasks.listAllowedActions(node).find((action) => ['start', 'resume', 'reconnect'].includes(action)),
+  );
   const rejoinRepair = $derived(tasks.bringBack(node.name));
   const state = $derived.by(() => {
     const since = node.since === null ? '' : words.since(lab.now - node.since);
@@ -63,7 +65,7 @@
           kind={hasShell || tasks.isRisky(node.name, repair) ? 'plain' : 'primary'}
           small
           icon={tasks.icon(repair)}
-          busy={tasks.busy(node.name)}
+          busy={tasks.isBusy(node.name)}
           onclick={() => void tasks.act(node.name, repair)}
         >
           {tasks.shortTitle(node.name, repair)}

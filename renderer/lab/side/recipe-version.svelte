@@ -1,7 +1,7 @@
 <script lang="ts">
   import { shortHash, type RecipeVersion } from '../../../shared/model/recipe-folder.ts';
-  import { shellLine } from '../../../shared/text/shell-line.ts';
-  import { moment } from '../../lib/format.ts';
+  import { formatShellLine } from '../../../shared/text/shell-line.ts';
+  import { formatTimeWithDay } from '../../lib/format.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import { words as pageWords } from '../../lib/words.ts';
   import Button from '../../parts/button.svelte';
@@ -35,7 +35,7 @@
       : [
           {
             name: words.test,
-            value: words.result(pageWords.recipe.test(test), test.cases, moment(test.endedAt, lab.present)),
+            value: words.result(pageWords.recipe.test(test), test.cases, formatTimeWithDay(test.endedAt, lab.present)),
             plain: true,
           },
         ]),
@@ -56,7 +56,7 @@
       <p class="sub t12">{test === undefined ? words.untested : words.doubtful}</p>
       <!-- Do not suggest the test after the folder has changed, because it would test a different version. -->
       {#if changed === undefined && origin !== 'lab'}
-        <TypedCommand lines={[shellLine(['quorate', 'recipe', 'test', folder ?? lab.recipe?.kind ?? ''])]} />
+        <TypedCommand lines={[formatShellLine(['quorate', 'recipe', 'test', folder ?? lab.recipe?.kind ?? ''])]} />
       {/if}
     {/if}
     <div>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
-import { replicaFacts } from './replica-facts.ts';
+import { listReplicaFacts } from './replica-facts.ts';
 import { ovsdbRaft } from '../../../test/fakes/shared/traits.ts';
 
 const replica: Replica = {
@@ -36,17 +36,17 @@ const database: DatabaseView = {
 };
 
 it('shows the node that got the vote, shows 0, and leaves out unknown values', () => {
-  const facts = new Map(replicaFacts(replica, database).main.map((fact) => [fact.name, fact]));
+  const facts = new Map(listReplicaFacts(replica, database).main.map((fact) => [fact.name, fact]));
   expect(facts.get('Vote')).toMatchObject({ value: '03a5', aside: 'node-1' });
   expect(facts.get('Not committed')?.value).toBe('0');
   expect(facts.get('Connections')?.value).toBe('->03a5 <-03a5');
-  const names = replicaFacts(replica, database).more.map(({ name }) => name);
+  const names = listReplicaFacts(replica, database).more.map(({ name }) => name);
   expect([names.includes('Term'), names.includes('Cluster ID')]).toEqual([true, false]);
 });
 
 it('has the facts of a status script, and says why a copy would not be promoted', () => {
   const own = { ...replica, facts: [{ label: 'Size', value: '20 kB' }], passedOver: 'node-2 has the priority 0' };
-  expect(replicaFacts(own, database).main).toEqual(
+  expect(listReplicaFacts(own, database).main).toEqual(
     expect.arrayContaining([
       { name: 'Size', value: '20 kB' },
       { name: 'Not promoted', value: 'node-2 has the priority 0', plain: true },

@@ -1,7 +1,7 @@
-import { followingOf } from '../../../shared/verdict/activity.ts';
-import { behindWords } from '../../../shared/verdict/copy-words.ts';
+import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
+import { formatReplicationLag } from '../../../shared/verdict/role-phrases.ts';
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
-import { capitalised } from '../../lib/format.ts';
+import { capitaliseFirstLetter } from '../../lib/format.ts';
 import { labWords } from '../words.ts';
 import type { Fact } from './facts.svelte';
 
@@ -13,7 +13,7 @@ const formatYesNo = (value: boolean | null): string | null => (value === null ? 
  * that the known ones are easy to find. `more` has the fields that the table of replicas also shows, or that few users
  * need.
  */
-export function replicaFacts(
+export function listReplicaFacts(
   replica: Replica,
   database: DatabaseView,
 ): { readonly main: readonly Fact[]; readonly more: readonly Fact[] } {
@@ -23,7 +23,7 @@ export function replicaFacts(
     value === null || value === '' ? [] : [{ name, value: String(value), ...extra }];
   const votedFor = findNodeByServerId(replica.vote);
   const productTerms = database.traits.words;
-  const leaderLabel = capitalised(productTerms.leader);
+  const leaderLabel = capitaliseFirstLetter(productTerms.leader);
   return {
     main: [
       ...fact(words.status, replica.status, { plain: true }),
@@ -41,7 +41,7 @@ export function replicaFacts(
       ...fact(words.role, replica.role, { plain: true }),
       ...fact(words.connected, formatYesNo(replica.connected), { plain: true }),
       ...fact(words.votes, formatYesNo(replica.votes), { plain: true }),
-      ...fact(capitalised(productTerms.term), replica.term),
+      ...fact(capitaliseFirstLetter(productTerms.term), replica.term),
       ...fact(leaderLabel, replica.leader === replica.node ? labWords.beliefs.itself : replica.leader, { plain: true }),
       ...fact(words.clusterId, replica.clusterId),
       ...fact(words.index, replica.index),
@@ -63,8 +63,8 @@ function listSyncFacts(replica: Replica, database: DatabaseView): readonly Fact[
   const { sync } = replica;
   if (sync === undefined) return [];
   const syncWords = labWords.sync;
-  const following = followingOf(replica, database);
-  const behind = behindWords(sync) ?? syncWords.notMeasured;
+  const following = getReplicationStatus(replica, database);
+  const behind = formatReplicationLag(sync) ?? syncWords.notMeasured;
   const connection =
     sync.connected === null ? labWords.side.unknown : sync.connected ? syncWords.seen : syncWords.notSeen;
   return [

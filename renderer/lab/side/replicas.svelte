@@ -1,7 +1,7 @@
 <script lang="ts">
-  import { capitalised } from '../../lib/format.ts';
+  import { capitaliseFirstLetter } from '../../lib/format.ts';
   import Glyph from '../../parts/glyph.svelte';
-  import { glyphOf, roleWord } from '../canvas/role.ts';
+  import { getRoleGlyph, formatReplicaRole } from '../canvas/role.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import type { ReplicaRow } from './node-facts.ts';
@@ -26,7 +26,7 @@
   /** Returns a column's heading: the product's own term if all databases use the same, otherwise a generic one. */
   function getHeading(column: 'leader' | 'term'): string {
     const [first, ...others] = new Set(rows.map(({ database }) => database.traits.words[column]));
-    return first === undefined || others.length > 0 ? words[column] : capitalised(first);
+    return first === undefined || others.length > 0 ? words[column] : capitaliseFirstLetter(first);
   }
   const hasIndex = $derived(rows.some(({ replica }) => replica.index !== null));
 </script>
@@ -53,9 +53,9 @@
         <td class="role" class:lead={replica.kind === 'leader' || replica.kind === 'active'}>
           <span class="with">
             <Glyph
-              kind={glyphOf({ kind: replica.kind, votes: replica.votes !== false })}
+              kind={getRoleGlyph({ kind: replica.kind, votes: replica.votes !== false })}
               disagrees={row.disagrees}
-            />{roleWord(replica, row.database)}
+            />{formatReplicaRole(replica, row.database)}
           </span>
         </td>
         {#if hasTerm || withId}<td class="n">

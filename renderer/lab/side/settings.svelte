@@ -2,7 +2,7 @@
   import type { LabView } from '../../../shared/model/lab.ts';
   import type { Parameter, Setting } from '../../../shared/model/request.ts';
   import { getLab } from '../lab-state.svelte.ts';
-  import type { Made } from '../made.svelte.ts';
+  import type { LabOrigin } from '../lab-origin.svelte.ts';
   import { labWords } from '../words.ts';
   import Facts, { type Fact } from './facts.svelte';
   import Section from './section.svelte';
@@ -11,7 +11,7 @@
   /** The side panel's section with the settings that the lab was deployed with. */
   interface Props {
     view: LabView;
-    made: Made;
+    made: LabOrigin;
   }
   let { view, made }: Props = $props();
 

@@ -1,12 +1,12 @@
 <script lang="ts">
-  import { promotedBy } from '../../../shared/verdict/activity-words.ts';
-  import { followers, followingOf } from '../../../shared/verdict/activity.ts';
-  import { behindWords } from '../../../shared/verdict/copy-words.ts';
+  import { describePromoter } from '../../../shared/verdict/activity-text.ts';
+  import { listFailoverReadyNodes, getReplicationStatus } from '../../../shared/verdict/activity.ts';
+  import { formatReplicationLag } from '../../../shared/verdict/role-phrases.ts';
   import type { DatabaseView } from '../../../shared/model/database.ts';
   import type { LabView } from '../../../shared/model/lab.ts';
-  import { quorumOf } from '../../../shared/verdict/quorum.ts';
-  import { databaseWords } from '../../../shared/verdict/strip-cell.ts';
-  import { capitalised } from '../../lib/format.ts';
+  import { getQuorum } from '../../../shared/verdict/quorum.ts';
+  import { describeDatabaseStatus } from '../../../shared/verdict/strip-cell.ts';
+  import { capitaliseFirstLetter } from '../../lib/format.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import Connections from './connections.svelte';
@@ -27,7 +27,7 @@
 
   const lab = getLab();
   const words = labWords.side;
-  const quorum = $derived(quorumOf(database));
+  const quorum = $derived(getQuorum(database));
   const quorumFacts = $derived.by((): readonly Fact[] => [
     { name: words.voters, value: [...quorum.members].sort().join(', ') || words.unknown, plain: true },
     { name: words.answer, value: [...quorum.voting].sort().join(', ') || words.nobody, plain: true },
@@ -37,7 +37,7 @@
       ? []
       : [
           {
-            name: capitalised(database.traits.words.term),
+            name: capitaliseFirstLetter(database.traits.words.term),
             value: quorum.term === null ? words.unknown : String(quorum.term),
             plain: true,
           },
@@ -48,16 +48,20 @@
   ]);
   const sync = labWords.sync;
   const roleFacts = $derived.by((): readonly Fact[] => [
-    { name: capitalised(database.traits.words.leader), value: quorum.leaders.join(', ') || words.nobody, plain: true },
-    { name: sync.backups, value: followers(database).join(', ') || words.nobody, plain: true },
-    { name: sync.promotion, value: promotedBy(database), plain: true },
+    {
+      name: capitaliseFirstLetter(database.traits.words.leader),
+      value: quorum.leaders.join(', ') || words.nobody,
+      plain: true,
+    },
+    { name: sync.backups, value: listFailoverReadyNodes(database).join(', ') || words.nobody, plain: true },
+    { name: sync.promotion, value: describePromoter(database), plain: true },
   ]);
   const replicationFacts = $derived.by((): readonly Fact[] =>
     database.replicas.flatMap((replica) => {
-      const following = followingOf(replica, database);
+      const following = getReplicationStatus(replica, database);
       if (following === null || replica.sync === undefined) return [];
       const { from, node, exclude } = replica.sync;
-      const behind = behindWords(replica.sync);
+      const behind = formatReplicationLag(replica.sync);
       const lagText = behind === null ? sync.lagNotMeasured : sync.behindWords(behind);
       const syncText =
         following.state === 'outOfSync' ? sync.outOfSync(following.why) : sync.follows(node ?? from, lagText);
@@ -67,7 +71,7 @@
   );
 </script>
 
-<PanelHead title={database.title} note={databaseWords(database)} onClose={() => lab.deselect()} />
+<PanelHead title={database.title} note={describeDatabaseStatus(database)} onClose={() => lab.deselect()} />
 <Section title={database.traits.leaderless ? words.groupByNode : words.leaderByNode}>
   <Matrix databases={[database]} />
 </Section>

@@ -1,14 +1,14 @@
 <script lang="ts">
   import type { LabView } from '../../../shared/model/lab.ts';
-  import { isChangedElsewhere } from '../../../shared/verdict/elsewhere.ts';
-  import { isUnformed } from '../../lib/members.ts';
+  import { isChangedByOtherProcess } from '../../../shared/verdict/other-process.ts';
+  import { isClusterUnformed } from '../../lib/members.ts';
   import Button from '../../parts/button.svelte';
   import Failure from '../../parts/failure.svelte';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import { logicalWords } from '../canvas/logical/words.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import BadLinks from '../links/bad-links.svelte';
-  import type { Made } from '../made.svelte.ts';
+  import type { LabOrigin } from '../lab-origin.svelte.ts';
   import { labWords } from '../words.ts';
   import Connections from './connections.svelte';
   import Documents from './documents.svelte';
@@ -33,14 +33,14 @@
     view: LabView;
     tasks: NodeTasks;
     onFinish: (from?: number) => void;
-    made: Made;
+    made: LabOrigin;
     onDocument: (name: string) => void;
   }
   let { view, tasks, made, onFinish, onDocument }: Props = $props();
 
   const lab = getLab();
   const words = labWords.lab;
-  const isIdle = $derived(view.runId === null && !isChangedElsewhere(view) && lab.past.shown === null);
+  const isIdle = $derived(view.runId === null && !isChangedByOtherProcess(view) && lab.past.shown === null);
   const canRemove = $derived(lab.recipe?.canResize === true && isIdle);
   const nodes = $derived(
     [...lab.cards.values()].map(({ name, address, incident }) => ({
@@ -64,10 +64,10 @@
 
 <PanelHead
   title={view.name}
-  note={isUnformed(view) ? words.unformed : words.state[view.state]}
+  note={isClusterUnformed(view) ? words.unformed : words.state[view.state]}
   onClose={() => lab.selectWhole(false)}
 >
-  {#if view.state === 'incomplete' && isIdle && !made.asks}
+  {#if view.state === 'incomplete' && isIdle && !made.needsUserChoice}
     <div class="actions"><Button kind="primary" small onclick={() => onFinish()}>{words.finish}</Button></div>
   {/if}
   {#if lab.recipeNotes.problem !== undefined}
@@ -76,7 +76,7 @@
 </PanelHead>
 
 <BadLinks />
-{#if isUnformed(view)}<Unformed />{/if}
+{#if isClusterUnformed(view)}<Unformed />{/if}
 {#if lab.past.shown === null}<FollowUps {made} onContinue={isIdle ? onFinish : null} />{/if}
 
 {#if view.members.length > 0}
@@ -95,7 +95,7 @@
 
 <ReplicationLinks />
 
-{#if view.entities !== null && !isUnformed(view)}<Entities entities={view.entities} />{/if}
+{#if view.entities !== null && !isClusterUnformed(view)}<Entities entities={view.entities} />{/if}
 
 {#if lab.recipe?.version !== undefined}<RecipeVersion version={lab.recipe.version} />{/if}
 

@@ -5,15 +5,21 @@
   import type { ActionTasks } from '../actions/action-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import BadLinks from '../links/bad-links.svelte';
-  import type { Made } from '../made.svelte.ts';
+  import type { LabOrigin } from '../lab-origin.svelte.ts';
   import { labWords } from '../words.ts';
   import Age from './age.svelte';
   import Documents from './documents.svelte';
   import Entities from './entities.svelte';
   import Facts from './facts.svelte';
-  import { before, containerFacts, memberFacts, replicaRows, serviceFacts } from './node-facts.ts';
+  import {
+    findIncidentParticiple,
+    listContainerFacts,
+    listMemberFacts,
+    listReplicaRows,
+    listServiceFacts,
+  } from './node-facts.ts';
   import NodeHead from './node-head.svelte';
-  import { replicaFacts } from './replica-facts.ts';
+  import { listReplicaFacts } from './replica-facts.ts';
   import Replicas from './replicas.svelte';
   import ReplicationLinks from './replication-links.svelte';
   import Section from './section.svelte';
@@ -30,32 +36,32 @@
     breaks: BreakState;
     onOpenShell: (node: string) => void;
     onTry: (node: string, command: string) => void;
-    made: Made;
+    made: LabOrigin;
     onDocument: (name: string) => void;
   }
   let { node, tasks, actions, made, breaks, onOpenShell, onTry, onDocument }: Props = $props();
 
   const lab = getLab();
   const words = labWords.node;
-  const rows = $derived(lab.view === null ? [] : replicaRows(lab.view, node.name));
+  const rows = $derived(lab.view === null ? [] : listReplicaRows(lab.view, node.name));
   const chosenRow = $derived(
     rows.find((row) => row.database.id === lab.database) ?? rows.find((row) => row.replica.kind !== 'none'),
   );
   const member = $derived(
     lab.view?.members.find(({ name, facts, message }) => name === node.name && (facts ?? message) !== undefined),
   );
-  const services = $derived(lab.view === null ? [] : serviceFacts(lab.view, node, rows));
+  const services = $derived(lab.view === null ? [] : listServiceFacts(lab.view, node, rows));
   const consoleCommands = $derived(
     node.auxiliary === undefined ? lab.recipe?.console : lab.recipe?.auxiliaryConsole?.[node.auxiliary],
   );
-  const container = $derived(containerFacts(lab.name, node));
+  const container = $derived(listContainerFacts(lab.name, node));
   const commands = $derived(node.state === 'running' && lab.past.shown === null ? (consoleCommands ?? []) : []);
   const nodeDocuments = $derived(made.documents.filter((one) => one.node === node.name));
   // If the replica is unresponsive, its facts come from its last response, and this note says when that was.
   const lastKnown = $derived(
     chosenRow === undefined || chosenRow.replica.answers || chosenRow.replica.observedAt === null
       ? null
-      : labWords.past.lastKnown(chosenRow.replica.observedAt, before(lab.cards.get(node.name))),
+      : labWords.past.lastKnown(chosenRow.replica.observedAt, findIncidentParticiple(lab.cards.get(node.name))),
   );
 </script>
 
@@ -80,7 +86,7 @@
       <p class="sub">{(chosenRow.replica.asking ? words.asking : words.never)(node.name)}</p>
     {:else}
       {#if lastKnown !== null}<p class="sub after">{labWords.past.noLonger}</p>{/if}
-      {@const facts = replicaFacts(chosenRow.replica, chosenRow.database)}
+      {@const facts = listReplicaFacts(chosenRow.replica, chosenRow.database)}
       <Facts facts={facts.main} more={facts.more} />
     {/if}
   </Section>
@@ -97,7 +103,7 @@
     note={isOld ? labWords.past.lastKnown(member.observedAt ?? 0, null) : member.source}
     old={isOld}
   >
-    <Facts facts={memberFacts(member)} />
+    <Facts facts={listMemberFacts(member)} />
   </Section>
 {/if}
 

@@ -2,7 +2,7 @@
   import Split from '@lucide/svelte/icons/split';
   import type { LabView } from '../../../shared/model/lab.ts';
   import Button from '../../parts/button.svelte';
-  import { forecast } from '../breaking/expect.ts';
+  import { forecastNodeLoss } from '../breaking/forecast.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import LinkPanel from '../links/link-panel.svelte';
   import { getLinks } from '../links/link-tasks.svelte.ts';
@@ -34,11 +34,15 @@
 {#if from !== undefined && to !== undefined}<LinkPanel {from} {to} />{/if}
 {#if isLive}
   <Section title={words.ifAllLost} note={words.arithmetic}>
-    {#each forecast(view, lab.nodes) as sentence (sentence)}<p>{words.sentence(sentence)}</p>
+    {#each forecastNodeLoss(view, lab.nodes) as sentence (sentence)}<p>{words.sentence(sentence)}</p>
     {:else}<p>{words.noVote}</p>{/each}
     {#if lab.nodes.length < view.nodes.length}
       <div class="actions">
-        <Button small icon={Split} onclick={() => links.ask({ shape: 'groups', groups: [[...lab.nodes]] })}>
+        <Button
+          small
+          icon={Split}
+          onclick={() => links.openPartitionDialog({ shape: 'groups', groups: [[...lab.nodes]] })}
+        >
           {labWords.links.partition.selected}
         </Button>
       </div>

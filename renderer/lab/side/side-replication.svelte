@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { logSize } from '../../../shared/verdict/copy-words.ts';
+  import { formatLogSize } from '../../../shared/verdict/role-phrases.ts';
   import type { ReplicationLink } from '../canvas/replication/links.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import LinkPanel from '../links/link-panel.svelte';
@@ -8,7 +8,7 @@
   import Facts from './facts.svelte';
   import PanelHead from './panel-head.svelte';
   import Section from './section.svelte';
-  import { streamFacts } from './stream-facts.ts';
+  import { listStreamFacts } from './stream-facts.ts';
   import TryCommands from './try-commands.svelte';
 
   /**
@@ -43,7 +43,7 @@
   {@const stages = stream.state === 'up' ? (stream.sync.lag?.stages ?? []) : []}
   <Section title={stream.database.title}>
     {#snippet note()}<Age at={stream.replica.observedAt} />{/snippet}
-    <Facts facts={streamFacts(stream, isPast)} />
+    <Facts facts={listStreamFacts(stream, isPast)} />
     {#if stages.length > 0}
       <table>
         <thead>
@@ -55,7 +55,7 @@
         </thead>
         <tbody>
           {#each stages as { name, position, bytes } (name)}
-            <tr><td>{name}</td><td><code>{position}</code></td><td>{logSize(bytes)}</td></tr>
+            <tr><td>{name}</td><td><code>{position}</code></td><td>{formatLogSize(bytes)}</td></tr>
           {/each}
         </tbody>
       </table>

@@ -1,11 +1,11 @@
 <script lang="ts">
   import type { BreakState } from '../breaking/break-state.svelte.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
-  import { entitiesByKey } from '../canvas/entities.ts';
-  import { tunnelKey } from '../canvas/wires.ts';
+  import { indexEntitiesByKey } from '../canvas/entities.ts';
+  import { getTunnelKey } from '../canvas/wires.ts';
   import type { ActionTasks } from '../actions/action-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
-  import type { Made } from '../made.svelte.ts';
+  import type { LabOrigin } from '../lab-origin.svelte.ts';
   import ObjectPanel from '../network/side/object-panel.svelte';
   import { labWords } from '../words.ts';
   import SideDatabase from './side-database.svelte';
@@ -27,7 +27,7 @@
     onOpenShell: (node: string) => void;
     onTry: (node: string, command: string) => void;
     onFinish: (from?: number) => void;
-    made: Made;
+    made: LabOrigin;
     onDocument: (name: string) => void;
   }
   let { tasks, actions, made, breaks, onOpenShell, onTry, onFinish, onDocument }: Props = $props();
@@ -38,10 +38,10 @@
   const pastAt = $derived(lab.past.shown);
   const node = $derived(view?.nodes.find((one) => one.name === lab.node));
   const database = $derived(view?.databases.find((one) => one.id === lab.database));
-  const link = $derived(view?.tunnels.find((one) => tunnelKey(one) === lab.link));
+  const link = $derived(view?.tunnels.find((one) => getTunnelKey(one) === lab.link));
   const replication = $derived(lab.links.find(({ key }) => key === lab.link));
   const entity = $derived(
-    lab.entity === null ? undefined : entitiesByKey(view?.entities?.entities ?? []).get(lab.entity),
+    lab.entity === null ? undefined : indexEntitiesByKey(view?.entities?.entities ?? []).get(lab.entity),
   );
 </script>
 

@@ -1,7 +1,7 @@
-import { listed } from '../../../shared/text/sentences.ts';
-import { behindWords } from '../../../shared/verdict/copy-words.ts';
-import { capitalised } from '../../lib/format.ts';
-import type { Stream } from '../canvas/replication/links.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { formatReplicationLag } from '../../../shared/verdict/role-phrases.ts';
+import { capitaliseFirstLetter } from '../../lib/format.ts';
+import type { ReplicationStream } from '../canvas/replication/links.ts';
 import { labWords } from '../words.ts';
 import type { Fact } from './facts.svelte';
 
@@ -12,7 +12,7 @@ const words = labWords.replication;
  * the stream is up.
  * @param isPast whether the view is a past one, for which the flight recorder stores no lag
  */
-export function streamFacts(stream: Stream, isPast: boolean): readonly Fact[] {
+export function listStreamFacts(stream: ReplicationStream, isPast: boolean): readonly Fact[] {
   const { database, replica, sync, state, why } = stream;
   const fact = (name: string, value: string | undefined): readonly Fact[] =>
     value === undefined || value === '' ? [] : [{ name, value, plain: true }];
@@ -25,7 +25,7 @@ export function streamFacts(stream: Stream, isPast: boolean): readonly Fact[] {
     (one) => one !== replica && one.answers && one.sync?.node === replica.node,
   );
   const isCascading = isUp && sync.cascades === true && downstream.length > 0;
-  const lag = behindWords(sync) ?? (isPast ? words.notRecorded : labWords.sync.notMeasured);
+  const lag = formatReplicationLag(sync) ?? (isPast ? words.notRecorded : labWords.sync.notMeasured);
   return [
     ...fact(words.state, why === '' ? words.states[state] : `${words.states[state]}: ${why}`),
     ...fact(
@@ -36,14 +36,14 @@ export function streamFacts(stream: Stream, isPast: boolean): readonly Fact[] {
     ...fact(words.amongCopies, replica.answers && sync.lacks !== undefined ? words.rank(sync.lacks) : undefined),
     ...fact(words.replay, replica.answers && sync.paused === true ? words.paused : undefined),
     ...fact(labWords.replica.status, replica.answers ? replica.impaired?.message : undefined),
-    ...fact(capitalised(database.traits.words.term), [...new Set(terms)].join(', ')),
-    ...fact(words.cascade, isCascading ? words.passesOn(listed(downstream.map(({ node }) => node))) : undefined),
+    ...fact(capitaliseFirstLetter(database.traits.words.term), [...new Set(terms)].join(', ')),
+    ...fact(words.cascade, isCascading ? words.passesOn(formatList(downstream.map(({ node }) => node))) : undefined),
     { name: labWords.sync.from, value: sync.from },
     ...(sync.exclude.length === 0 ? [] : [{ name: labWords.sync.exclude, value: sync.exclude.join(', ') }]),
   ];
 }
 
-function describeMode({ database, replica: { node }, sync }: Stream, mode: string): string {
+function describeMode({ database, replica: { node }, sync }: ReplicationStream, mode: string): string {
   if (sync.synchronous !== true) return `${mode}: ${words.commits.not(node)}`;
   const isOnlySynchronous = !database.replicas.some(
     (one) => one.node !== node && one.sync?.node === sync.node && one.sync.synchronous === true,

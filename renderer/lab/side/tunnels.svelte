@@ -2,7 +2,7 @@
   import type { TunnelView } from '../../../shared/model/lab-network.ts';
   import { words as pageWords } from '../../lib/words.ts';
   import Button from '../../parts/button.svelte';
-  import { tunnelKey } from '../canvas/wires.ts';
+  import { getTunnelKey } from '../canvas/wires.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import Rows from './rows.svelte';
@@ -30,7 +30,7 @@
   );
   const rows = $derived(
     shown.map((tunnel) => ({
-      key: tunnelKey(tunnel),
+      key: getTunnelKey(tunnel),
       title: words.tunnelEnds(tunnel.from, tunnel.to),
       note: `${tunnel.type} ${tunnel.state}`,
       isDown: tunnel.state === 'down',

@@ -1,9 +1,9 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { isBroken, starting } from '../../../shared/verdict/half-formed.ts';
+  import { hasFaultDuringDeploy, formingVerdict } from '../../../shared/verdict/half-formed.ts';
   import type { StripCell } from '../../../shared/verdict/strip-cell.ts';
-  import { verdictOf } from '../../../shared/verdict/verdict.ts';
-  import type { Verdict as LabVerdict } from '../../../shared/verdict/judged.ts';
+  import { computeVerdict } from '../../../shared/verdict/verdict.ts';
+  import type { Verdict as LabVerdict } from '../../../shared/verdict/verdict-types.ts';
   import { words } from '../../lib/words.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
@@ -28,10 +28,10 @@
   // view.
   const electing = $derived(view?.databases.some((database) => database.leaderlessSince !== undefined) === true);
   const verdict = $derived.by((): LabVerdict | null => {
-    const current = view === null ? null : verdictOf(view, electing ? lab.nowFine : view.at);
+    const current = view === null ? null : computeVerdict(view, electing ? lab.nowFine : view.at);
     if (step === undefined || current?.mark === 'ok') return current;
-    if (view !== null && current?.mark !== 'run' && isBroken(view)) return current;
-    return starting(words.run.starting, step, current?.cells ?? []);
+    if (view !== null && current?.mark !== 'run' && hasFaultDuringDeploy(view)) return current;
+    return formingVerdict(words.run.starting, step, current?.cells ?? []);
   });
   const isPast = $derived(lab.past.shown !== null);
 

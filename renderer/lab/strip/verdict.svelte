@@ -1,7 +1,7 @@
 <script lang="ts">
-  import { isOwn } from '../../../shared/model/recipe-folder.ts';
-  import { severityOf } from '../../../shared/verdict/verdict.ts';
-  import type { Verdict } from '../../../shared/verdict/judged.ts';
+  import { isUserRecipe } from '../../../shared/model/recipe-folder.ts';
+  import { getVerdictSeverity } from '../../../shared/verdict/verdict.ts';
+  import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
   import Mark from '../../parts/mark.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
   import TestLine from '../../recipes/test-line.svelte';
@@ -23,7 +23,7 @@
   const pastAt = $derived(lab.past.shown);
   const mark = $derived(verdict?.mark ?? (pastAt === null ? 'run' : 'todo'));
   const title = $derived(verdict?.text ?? (pastAt === null ? words.firstAnswer : labWords.past.notRecorded));
-  const severity = $derived(verdict === null ? 'none' : severityOf(verdict));
+  const severity = $derived(verdict === null ? 'none' : getVerdictSeverity(verdict));
   const detail = $derived.by(() => {
     const view = lab.view;
     if (verdict === null || view === null) return pastAt === null ? words.asking : lab.past.why;
@@ -50,7 +50,7 @@
       {:else if timePrefix !== ''}: <Unbroken text={detail} />
       {:else}<Unbroken text={detail} /><span class="far">{databasesNote}</span>{/if}
     </p>
-    {#if lab.recipe?.version !== undefined && isOwn(lab.recipe)}
+    {#if lab.recipe?.version !== undefined && isUserRecipe(lab.recipe)}
       <p class="sub t11 test"><TestLine version={lab.recipe.version} /></p>
     {/if}
   </div>

@@ -1,21 +1,21 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { faults } from '../../../shared/model/drill.ts';
+  import { drillFaults } from '../../../shared/model/drill.ts';
   import type { LabView } from '../../../shared/model/lab.ts';
-  import { quorumOf } from '../../../shared/verdict/quorum.ts';
+  import { getQuorum } from '../../../shared/verdict/quorum.ts';
   import Choice from '../../parts/choice.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
-  import { consequences, leaderNote } from '../breaking/expect.ts';
+  import { describeNodeLoss, describeLeadership } from '../breaking/forecast.ts';
   import type { DrillTasks } from '../drill/drill-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import TestFrame from './test-frame.svelte';
-  import type { AskedTest, TestState } from './test-state.svelte.ts';
+  import type { TestPreset, TestState } from './test-state.svelte.ts';
 
   /** The test sheet's form for a drill. The user picks a fault and a node, and sees the plan and a forecast. */
   interface Props {
     view: LabView;
-    asked: AskedTest;
+    asked: TestPreset;
     tests: TestState;
     drills: DrillTasks;
   }
@@ -25,13 +25,13 @@
   const { test, break: breaks } = labWords;
   const words = test.drill;
   const { database } = $derived(drills);
-  const getLeader = () => (database === undefined ? null : quorumOf(database).leader);
+  const getLeader = () => (database === undefined ? null : getQuorum(database).leader);
 
   let fault = $state(untrack(() => asked.fault ?? 'kill'));
   /** The target, resolved to a node name, so that the drill matches the forecast even if another node leads by then. */
   let chosen = $state(untrack(() => (asked.fault === undefined ? lab.node : null) ?? getLeader()));
   let restore = $state(true);
-  const nodes = $derived(view.nodes.map(({ name }) => name).filter((name) => drills.can(fault, name)));
+  const nodes = $derived(view.nodes.map(({ name }) => name).filter((name) => drills.canBreak(fault, name)));
   const node = $derived(nodes.find((name) => name === chosen) ?? nodes[0]);
   const start = () => drills.begin(fault, node ?? '', restore);
 </script>
@@ -47,7 +47,7 @@
   {#snippet choices()}
     <div role="radiogroup" aria-label={words.fault}>
       <h3>{words.fault}</h3>
-      {#each faults as one (one)}
+      {#each drillFaults as one (one)}
         <Choice
           group="fault"
           title={one === 'process' ? breaks.process : breaks.titles[one]}
@@ -61,7 +61,7 @@
         <span class="dim t12">{words.node}</span>
         <select value={node} onchange={({ currentTarget }) => (chosen = currentTarget.value)}>
           {#each nodes as name (name)}
-            <option value={name}>{[name, leaderNote(view, name) ?? []].flat().join(', ')}</option>
+            <option value={name}>{[name, describeLeadership(view, name) ?? []].flat().join(', ')}</option>
           {/each}
         </select>
       </label>
@@ -82,7 +82,7 @@
         </ol>
       </dd>
       <dt>{test.forecast}</dt>
-      <dd><Unbroken text={consequences(view, node, true)} /></dd>
+      <dd><Unbroken text={describeNodeLoss(view, node, true)} /></dd>
       <dt>{test.afterwards}</dt>
       <dd><label><input type="checkbox" bind:checked={restore} />{words.restore(node)}</label></dd>
       <dt>{test.data}</dt>

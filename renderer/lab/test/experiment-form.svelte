@@ -1,24 +1,24 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { largestFile } from '../../../shared/model/checked-file.ts';
+  import { maxUserFileBytes } from '../../../shared/model/checked-file.ts';
   import { maxSeed, type ExperimentSource, type FirstFault } from '../../../shared/model/experiment.ts';
   import type { LabView } from '../../../shared/model/lab.ts';
-  import { linkForecast } from '../../../shared/verdict/link-forecast.ts';
+  import { forecastLinkFaults } from '../../../shared/verdict/link-forecast.ts';
   import { toBase64 } from '../../lib/base64.ts';
   import { chooseFile } from '../../lib/chosen-file.ts';
-  import { latestAnswer } from '../../lib/latest-answer.svelte.ts';
-  import { OwnFailure } from '../../lib/own-failure.svelte.ts';
+  import { trackLatestResponse } from '../../lib/latest-response.svelte.ts';
+  import { InlineFailure } from '../../lib/inline-failure.svelte.ts';
   import { words as pageWords } from '../../lib/words.ts';
   import Button from '../../parts/button.svelte';
   import Choice from '../../parts/choice.svelte';
   import Failure from '../../parts/failure.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
   import Problems from '../../walkthrough/problems.svelte';
-  import { alreadyFailing, forecast } from '../breaking/expect.ts';
+  import { describeExistingOutage, forecastNodeLoss } from '../breaking/forecast.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import TestFrame from './test-frame.svelte';
-  import type { AskedTest, TestState } from './test-state.svelte.ts';
+  import type { TestPreset, TestState } from './test-state.svelte.ts';
 
   /**
    * The test sheet's form for an experiment. The user picks a shipped experiment, a random one from a seed, or a file,
@@ -26,7 +26,7 @@
    */
   interface Props {
     view: LabView;
-    asked: AskedTest;
+    asked: TestPreset;
     tests: TestState;
   }
   let { view, asked, tests }: Props = $props();
@@ -39,8 +39,8 @@
   /** The shipped experiment that is listed first, because it best answers the test sheet's question. */
   const defaultExperiment = 'split-brain';
 
-  const shipped = latestAnswer(() => client.call('experiment.list', { lab }));
-  const fileFailure = new OwnFailure();
+  const shipped = trackLatestResponse(() => client.call('experiment.list', { lab }));
+  const fileFailure = new InlineFailure();
   let picked = $state.raw<{ readonly shipped: string } | 'seed' | 'file' | null>(
     untrack(() => (asked.seed === undefined ? null : 'seed')),
   );
@@ -62,7 +62,9 @@
     if (chosen !== 'seed') return chosen === 'file' ? file : chosen;
     return seed !== null && Number.isInteger(seed) && seed >= 0 && seed <= maxSeed ? { seed } : null;
   });
-  const preview = latestAnswer(() => (source === null ? null : client.call('experiment.preview', { lab, source })));
+  const preview = trackLatestResponse(() =>
+    source === null ? null : client.call('experiment.preview', { lab, source }),
+  );
   const force = $derived(source !== null && forcedSource === source);
   const error = $derived((chosen === 'file' ? fileFailure.error : null) ?? preview.error ?? shipped.error);
   const command = $derived.by(() => {
@@ -74,10 +76,11 @@
     return ['experiment', lab, ...sourceArguments, ...(force ? ['--force'] : [])];
   });
 
-  const existingOutage = $derived(alreadyFailing(view));
+  const existingOutage = $derived(describeExistingOutage(view));
 
   function describeForecast(fault: FirstFault): string {
-    const sentences = 'lost' in fault ? forecast(view, fault.lost) : linkForecast(view, fault.links, fault.how);
+    const sentences =
+      'lost' in fault ? forecastNodeLoss(view, fault.lost) : forecastLinkFaults(view, fault.links, fault.how);
     return (sentences.length === 0 ? [labWords.break.noVote] : sentences).map((one) => `${one}.`).join(' ');
   }
 
@@ -85,7 +88,7 @@
     const next = (await chooseFile('application/yaml', ['.yaml', '.yml', '.json'], false))?.file;
     if (next === undefined) return;
     file = null;
-    if (next.size > largestFile) throw new Error(pageWords.home.fileTooLarge(largestFile / 1024));
+    if (next.size > maxUserFileBytes) throw new Error(pageWords.home.fileTooLarge(maxUserFileBytes / 1024));
     file = { content: toBase64(new Uint8Array(await next.arrayBuffer())), fileName: next.name };
   }
 

@@ -1,12 +1,12 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { LabView } from '../../../shared/model/lab.ts';
-  import { proofLimit } from '../../../shared/model/proof.ts';
-  import { proofNotice } from '../../../shared/text/proof-words.ts';
-  import { latestAnswer } from '../../lib/latest-answer.svelte.ts';
+  import { proofTimeoutSeconds } from '../../../shared/model/proof.ts';
+  import { describeProofPlan } from '../../../shared/text/proof-text.ts';
+  import { trackLatestResponse } from '../../lib/latest-response.svelte.ts';
   import Mark from '../../parts/mark.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
-  import { lossOutlook } from '../breaking/outlook.ts';
+  import { getNodeLossOutlook } from '../breaking/outlook.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import TestFrame from './test-frame.svelte';
@@ -25,8 +25,9 @@
   const { name: lab, client } = getLab();
   const { test } = labWords;
   const words = test.proof;
-  const preview = latestAnswer(() => untrack(() => client.call('proof.preview', { lab, nodes: [] })));
-  const start = () => tests.follow('prove', client.call('lab.prove', { lab, nodes: [], limit: proofLimit.usual }));
+  const preview = trackLatestResponse(() => untrack(() => client.call('proof.preview', { lab, nodes: [] })));
+  const start = () =>
+    tests.follow('prove', client.call('lab.prove', { lab, nodes: [], limit: proofTimeoutSeconds.usual }));
 </script>
 
 <TestFrame {tests} {start} go={words.go} command={preview.value === null ? null : ['prove', lab]} error={preview.error}>
@@ -37,7 +38,7 @@
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <ul tabindex="0" aria-label={test.forecast}>
         {#each preview.value.nodes as node (node)}
-          {@const { mark, text } = lossOutlook(view, node)}
+          {@const { mark, text } = getNodeLossOutlook(view, node)}
           <li><Mark kind={mark} /><b>{node}</b><span class="sub t12">{text}</span></li>
         {/each}
         {#each preview.value.skipped as { node, why } (node)}
@@ -47,7 +48,7 @@
     {/if}
   {/snippet}
   {#if preview.value !== null}
-    {@const [plan = '', ...afterwards] = proofNotice(preview.value)}
+    {@const [plan = '', ...afterwards] = describeProofPlan(preview.value)}
     <h2><Unbroken text={labWords.proof.ask(preview.value.headline)} /></h2>
     <dl>
       <dt>{test.plan}</dt>

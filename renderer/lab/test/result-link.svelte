@@ -2,7 +2,7 @@
   import type { RunView } from '../../../shared/model/run.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import Button from '../../parts/button.svelte';
-  import { routeOfResult, storedResultOf } from '../../results/links.ts';
+  import { findResultRoute, findStoredResult } from '../../results/links.ts';
   import { labWords } from '../words.ts';
 
   /** The button in a finished trial's card that opens its stored result. It is hidden if no result was stored. */
@@ -13,7 +13,7 @@
   let { run }: Props = $props();
 
   const shell = getShell();
-  const route = $derived(storedResultOf(shell, run) === undefined ? null : routeOfResult(run));
+  const route = $derived(findStoredResult(shell, run) === undefined ? null : findResultRoute(run));
 </script>
 
 {#if route !== null}<Button small onclick={() => shell.router.go(route)}>{labWords.test.result}</Button>{/if}

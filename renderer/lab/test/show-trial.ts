@@ -14,9 +14,9 @@ export async function showTrial(
 ): Promise<void> {
   const { runId } = await started;
   const { route } = shell.router;
-  lab.past.live();
+  lab.past.returnToLive();
   lab.selectWhole(false);
-  shell.follow(lab.name, runId, kind);
+  shell.followRun(lab.name, runId, kind);
   // Switch to the canvas if the trial was started from the lab's Results, but not if the user has left the lab
   // meanwhile.
   if (route.page === 'lab' && route.lab === lab.name) shell.router.go({ page: 'lab', lab: lab.name });

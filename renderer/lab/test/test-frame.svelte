@@ -2,8 +2,8 @@
   import Play from '@lucide/svelte/icons/play';
   import type { Snippet } from 'svelte';
   import type { WireError } from '../../../shared/errors.ts';
-  import { shellLine } from '../../../shared/text/shell-line.ts';
-  import { OwnFailure } from '../../lib/own-failure.svelte.ts';
+  import { formatShellLine } from '../../../shared/text/shell-line.ts';
+  import { InlineFailure } from '../../lib/inline-failure.svelte.ts';
   import { words as pageWords } from '../../lib/words.ts';
   import Button from '../../parts/button.svelte';
   import Failure from '../../parts/failure.svelte';
@@ -32,11 +32,11 @@
   }
   let { tests, command, go, start, error = null, choices, children }: Props = $props();
 
-  const failure = new OwnFailure();
+  const failure = new InlineFailure();
   let isStarting = $state(false);
   /** The command that was last tried. `failure` is shown only while the form still describes that command. */
   let triedLine = $state('');
-  const line = $derived(command === null ? '' : shellLine(['quorate', ...command]));
+  const line = $derived(command === null ? '' : formatShellLine(['quorate', ...command]));
   const shownError = $derived((triedLine === line ? failure.error : null) ?? error);
 
   async function run(): Promise<void> {

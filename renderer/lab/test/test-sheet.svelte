@@ -10,7 +10,7 @@
   import DrillForm from './drill-form.svelte';
   import ExperimentForm from './experiment-form.svelte';
   import ProofForm from './proof-form.svelte';
-  import { testKinds, type AskedTest, type TestState } from './test-state.svelte.ts';
+  import { testKinds, type TestPreset, type TestState } from './test-state.svelte.ts';
 
   /**
    * The Test sheet, a dialog in which the user chooses between a drill, a proof and an experiment, and fills in its
@@ -18,7 +18,7 @@
    */
   interface Props {
     view: LabView;
-    asked: AskedTest;
+    asked: TestPreset;
     tests: TestState;
     drills: DrillTasks;
   }

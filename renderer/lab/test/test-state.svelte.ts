@@ -1,7 +1,7 @@
-import { faults, type Fault } from '../../../shared/model/drill.ts';
-import type { Result } from '../../../shared/model/result.ts';
+import { drillFaults, type DrillFault } from '../../../shared/model/drill.ts';
+import type { ResultEntry } from '../../../shared/model/result.ts';
 import type { RunKind } from '../../../shared/model/run.ts';
-import type { Action } from '../../lib/actions.svelte.ts';
+import type { PaletteAction } from '../../lib/actions.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
@@ -13,10 +13,10 @@ const words = labWords.test;
 export const testKinds = ['drill', 'proof', 'experiment'] as const;
 
 /** The initial choices of the Test sheet. Omitted fields get their defaults. */
-export interface AskedTest {
+export interface TestPreset {
   readonly kind: (typeof testKinds)[number];
   /** The fault of a drill. */
-  readonly fault?: Fault;
+  readonly fault?: DrillFault;
   /** The name of an experiment that ships with Quorate. */
   readonly shipped?: string;
   /** The seed of an experiment with random faults. */
@@ -27,7 +27,7 @@ export interface AskedTest {
  * Returns the choices that repeat the test behind a stored result. An experiment's file is not stored, so the user has
  * to choose it again.
  */
-export function askedAgain(result: Result): AskedTest {
+export function getPresetForResult(result: ResultEntry): TestPreset {
   if (result.kind === 'drill')
     return { kind: 'drill', ...(result.figures === null ? {} : { fault: result.figures.fault }) };
   if (result.kind !== 'experiment') return { kind: 'proof' };
@@ -39,7 +39,7 @@ export function askedAgain(result: Result): AskedTest {
 /** The state of a lab's Test sheet, the dialog that starts drills, proofs and experiments. */
 export class TestState {
   /** The sheet's current preset, or null while it is closed. */
-  asked = $state.raw<AskedTest | null>(null);
+  asked = $state.raw<TestPreset | null>(null);
 
   constructor(
     private readonly shell: Shell,
@@ -57,8 +57,8 @@ export class TestState {
   }
 
   /** Opens the sheet. A test acts on the present, so the screen returns to the live view. */
-  readonly open = (preset: AskedTest = { kind: 'drill' }): void => {
-    this.lab.past.live();
+  readonly open = (preset: TestPreset = { kind: 'drill' }): void => {
+    this.lab.past.returnToLive();
     this.asked = preset;
   };
 
@@ -72,11 +72,11 @@ export class TestState {
   }
 
   /** Returns the command palette's entries for tests. */
-  actions(): readonly Action[] {
+  actions(): readonly PaletteAction[] {
     const { live, recipe } = this.lab;
     const database = live?.databases.find(({ id }) => id === recipe?.drills?.database);
     if (database === undefined) return [];
-    const entry = (id: string, title: string, also: string, preset: AskedTest): Action => ({
+    const entry = (id: string, title: string, also: string, preset: TestPreset): PaletteAction => ({
       id,
       title,
       also,
@@ -85,7 +85,7 @@ export class TestState {
       run: () => this.open(preset),
     });
     return [
-      ...faults.map((fault) =>
+      ...drillFaults.map((fault) =>
         entry(`drill:${fault}`, words.drill.palette(fault, database.short), words.drill.also, { kind: 'drill', fault }),
       ),
       entry('prove', words.proof.palette, words.proof.also, { kind: 'proof' }),

@@ -1,11 +1,11 @@
 <script lang="ts">
-  import { droppedFiles, hasFiles, type Picked } from '../../lib/picked-files.ts';
+  import { listDroppedFiles, isFileDrag, type PickedEntry } from '../../lib/picked-files.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
 
   /** Lets the user drop files on a node's card to upload them, and highlights the card while files are over it. */
   interface Props {
-    onDrop: (node: string, files: Promise<readonly Picked[]>) => void;
+    onDrop: (node: string, files: Promise<readonly PickedEntry[]>) => void;
   }
   let { onDrop }: Props = $props();
 
@@ -19,7 +19,7 @@
   function claimEvent(event: DragEvent): typeof dropTarget {
     const card = event.target instanceof Element ? event.target.closest<HTMLElement>('[data-node]') : null;
     const node = card?.dataset['node'];
-    if (!hasFiles(event) || card === null || node === undefined) return null;
+    if (!isFileDrag(event) || card === null || node === undefined) return null;
     event.preventDefault();
     const runs = lab.live?.nodes.some(({ name, state }) => name === node && state === 'running') === true;
     if (event.dataTransfer !== null) event.dataTransfer.dropEffect = runs ? 'copy' : 'none';
@@ -29,7 +29,7 @@
   function ondrop(event: DragEvent): void {
     const target = claimEvent(event);
     dropTarget = null;
-    if (target?.runs === true && event.dataTransfer !== null) onDrop(target.node, droppedFiles(event.dataTransfer));
+    if (target?.runs === true && event.dataTransfer !== null) onDrop(target.node, listDroppedFiles(event.dataTransfer));
   }
 </script>
 

@@ -1,8 +1,8 @@
 import { LabError } from '../../../shared/errors.ts';
 import { uploadLimits, type UploadStart } from '../../../shared/model/upload.ts';
-import type { Client } from '../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../shared/rpc/client.ts';
 import { toBase64 } from '../../lib/base64.ts';
-import type { Picked } from '../../lib/picked-files.ts';
+import type { PickedEntry } from '../../lib/picked-files.ts';
 import { labWords } from '../words.ts';
 
 interface UploadCallbacks {
@@ -15,9 +15,9 @@ interface UploadCallbacks {
 
 /** Uploads files into a node in chunks, with only one chunk in memory at a time. @throws LabError */
 export async function sendFiles(
-  client: Client,
+  client: BackendClient,
   target: UploadStart,
-  picked: readonly Picked[],
+  picked: readonly PickedEntry[],
   callbacks: UploadCallbacks,
 ): Promise<void> {
   const { id } = await client.call('upload.start', target);
@@ -26,7 +26,7 @@ export async function sendFiles(
     for (const { path, file } of picked) {
       let offset = 0;
       do {
-        const bytes = file === null ? new Uint8Array() : await partOf(file, path, offset);
+        const bytes = file === null ? new Uint8Array() : await readFileChunk(file, path, offset);
         const newEntry = offset === 0 ? { entry: { path, size: file?.size ?? null } } : {};
         await client.call('upload.write', { id, ...newEntry, base64: toBase64(bytes) }, callbacks.signal);
         offset += uploadLimits.chunkBytes;
@@ -48,7 +48,7 @@ export async function sendFiles(
  * @param path the file's path, for the error message
  * @throws LabError 'input/invalid' if the file cannot be read
  */
-export async function partOf(file: File, path: string, from: number): Promise<Uint8Array> {
+export async function readFileChunk(file: File, path: string, from: number): Promise<Uint8Array> {
   try {
     return new Uint8Array(await file.slice(from, from + uploadLimits.chunkBytes).arrayBuffer());
   } catch (cause) {

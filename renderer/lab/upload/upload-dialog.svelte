@@ -1,7 +1,7 @@
 <script lang="ts">
   import { onDestroy, tick, untrack } from 'svelte';
-  import { diskSize } from '../../../shared/text/disk-size.ts';
-  import { bytesOf, namesOf, pickFiles } from '../../lib/picked-files.ts';
+  import { formatDiskSize } from '../../../shared/text/disk-size.ts';
+  import { sumPickedBytes, listPickedNames, pickFiles } from '../../lib/picked-files.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import { words as pageWords } from '../../lib/words.ts';
   import Button from '../../parts/button.svelte';
@@ -9,7 +9,7 @@
   import Field from '../../parts/field.svelte';
   import Notice from '../../parts/notice.svelte';
   import { labWords } from '../words.ts';
-  import type { Upload } from './upload.svelte.ts';
+  import type { UploadState } from './upload.svelte.ts';
 
   /**
    * The dialog that copies files from the user's computer into a folder on a node. It shows the progress, and asks
@@ -17,7 +17,7 @@
    */
   interface Props {
     /** The upload's state. It is read once, so another upload needs a new instance of this component. */
-    upload: Upload;
+    upload: UploadState;
     onClose: () => void;
   }
   let { upload: initialUpload, onClose }: Props = $props();
@@ -25,8 +25,8 @@
   const upload = untrack(() => initialUpload);
   const shell = getShell();
   const words = labWords.upload;
-  const names = $derived(namesOf(upload.picked));
-  const bytes = $derived(bytesOf(upload.picked));
+  const names = $derived(listPickedNames(upload.picked));
+  const bytes = $derived(sumPickedBytes(upload.picked));
   const isCopying = $derived(upload.stage === 'sending' || upload.stage === 'placing');
   const isRelative = $derived(!upload.folder.startsWith('/'));
   const folderError = $derived(upload.error?.field === 'folder' ? upload.error.message : undefined);
@@ -47,12 +47,12 @@
     if (await upload.copy()) {
       shell.toasts.show({ mark: 'ok', title: words.done(names, upload.folder, upload.node) });
       if (isOpen) onClose();
-    } else if (!isOpen && upload.error !== null) shell.fail(upload.error);
+    } else if (!isOpen && upload.error !== null) shell.showError(upload.error);
     else if (folderError !== undefined) await tick().then(() => field?.focus());
   }
 
   const choose = (what: 'files' | 'folder') =>
-    void pickFiles(what).then((picked) => upload.take(Promise.resolve(picked)));
+    void pickFiles(what).then((picked) => upload.setFiles(Promise.resolve(picked)));
 </script>
 
 <Dialog
@@ -105,9 +105,11 @@
     </Field>
     {#if isCopying}
       <div>
-        <progress aria-label={words.title(upload.node)} max={Math.max(1, bytes)} value={upload.sent}></progress>
+        <progress aria-label={words.title(upload.node)} max={Math.max(1, bytes)} value={upload.sentBytes}></progress>
         <p class="sub t12">
-          {upload.stage === 'placing' ? words.placing : words.progress(diskSize(upload.sent), diskSize(bytes))}
+          {upload.stage === 'placing'
+            ? words.placing
+            : words.progress(formatDiskSize(upload.sentBytes), formatDiskSize(bytes))}
         </p>
       </div>
     {:else if upload.error !== null && folderError === undefined}

@@ -1,13 +1,13 @@
 import { toWireError, type WireError } from '../../../shared/errors.ts';
 import { uploadLimits } from '../../../shared/model/upload.ts';
-import type { Client } from '../../../shared/rpc/client.ts';
-import { namesOf, type Picked } from '../../lib/picked-files.ts';
+import type { BackendClient } from '../../../shared/rpc/client.ts';
+import { listPickedNames, type PickedEntry } from '../../lib/picked-files.ts';
 import { labWords } from '../words.ts';
 import { sendFiles } from './send-files.ts';
 
 /** The state of the upload dialog, from choosing the files for a node until they have been copied. */
-export class Upload {
-  #picked = $state.raw<readonly Picked[]>([]);
+export class UploadState {
+  #picked = $state.raw<readonly PickedEntry[]>([]);
   #folder = $state('/root');
   /**
    * `asking`: waiting for the user. `listing`: dropped folders are being read. `sending`: data is being uploaded.
@@ -20,12 +20,12 @@ export class Upload {
   readonly #canceller = new AbortController();
 
   constructor(
-    private readonly client: Client,
+    private readonly client: BackendClient,
     private readonly lab: string,
     readonly node: string,
   ) {}
 
-  get picked(): readonly Picked[] {
+  get picked(): readonly PickedEntry[] {
     return this.#picked;
   }
   get stage() {
@@ -36,7 +36,7 @@ export class Upload {
     return this.#existing;
   }
   /** The number of bytes sent so far. */
-  get sent(): number {
+  get sentBytes(): number {
     return this.#sentBytes;
   }
   get error(): WireError | null {
@@ -53,10 +53,11 @@ export class Upload {
   }
 
   /** Replaces the chosen files. An empty list leaves the choice unchanged. */
-  async take(picking: Promise<readonly Picked[]>): Promise<void> {
+  async setFiles(picking: Promise<readonly PickedEntry[]>): Promise<void> {
     await this.#attempt('listing', async () => {
       const picked = await picking;
-      if (namesOf(picked).length > uploadLimits.names) throw new Error(labWords.upload.tooMany(uploadLimits.names));
+      if (listPickedNames(picked).length > uploadLimits.names)
+        throw new Error(labWords.upload.tooMany(uploadLimits.names));
       if (picked.length === 0) return;
       this.#picked = picked;
       this.#existing = [];
@@ -70,7 +71,7 @@ export class Upload {
   copy(): Promise<boolean> {
     return this.#attempt('sending', async () => {
       const { signal } = this.#canceller;
-      const target = { lab: this.lab, node: this.node, folder: this.#folder, names: namesOf(this.#picked) };
+      const target = { lab: this.lab, node: this.node, folder: this.#folder, names: listPickedNames(this.#picked) };
       const acknowledgedNames = this.#existing;
       this.#sentBytes = 0;
       const replace = [...(await this.client.call('upload.existing', target, signal))];

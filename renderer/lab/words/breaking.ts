@@ -1,12 +1,12 @@
-import type { CopyWords } from '../../../shared/verdict/copy-words.ts';
+import type { RolePhrases } from '../../../shared/verdict/role-phrases.ts';
 import { nodeVerbs } from '../../../shared/text/node-verbs.ts';
-import { listed } from '../../../shared/text/sentences.ts';
-import { count } from '../../lib/format.ts';
-import type { Harm } from '../breaking/harm.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { formatCountWithNoun } from '../../lib/format.ts';
+import type { DisruptiveAction } from '../breaking/disruptive-action.ts';
 
 const conjugate = (databases: number, one: string, many: string) => (databases === 1 ? one : many);
 const are = (number: number) => (number === 1 ? 'is' : 'are');
-const canTakeOver = (backups: number, words: CopyWords) =>
+const canTakeOver = (backups: number, words: RolePhrases) =>
   `${backups === 0 ? `no ${words.backup}` : words.backups(backups)} can take over`;
 
 /**
@@ -27,7 +27,7 @@ export const breakWords = {
     links: 'Links',
     forecast: 'Forecast',
     isolate: 'Isolate from the others…',
-    isolateMeans: 'The node runs on with its own clients, but its packets to the other members are lost',
+    isolateMeans: 'The node keeps running with its own clients, but its packets to the other members are lost',
     partitionKinds: 'Sides, bridge, ring or one way',
     partitionMeans: 'Splits the network. The next step has the forecast for the shape that you choose',
     link: 'Slow or lossy link to',
@@ -40,7 +40,7 @@ export const breakWords = {
         'A slow disk delays its commits. On a full or failing one, a write of its server fails, so the headline no longer counts on it',
       needsSetting:
         'A slow, full or failing disk, and a power failure, need a lab that was deployed with Faults of disks',
-      lasts: 'The fault lasts until you heal the lab, also after a restart of the node',
+      lasts: 'The fault lasts until you heal the lab, even if the node restarts',
       titles: {
         power: 'Cut the power',
         slow: 'Slow: 300 ms for each sync',
@@ -82,7 +82,7 @@ export const breakWords = {
       notOn: (node: string) => `Clients on ${node} cannot write`,
       others: 'Writes on the others can stop',
     },
-    leading: (databases: readonly string[]) => `leads ${listed(databases)}`,
+    leading: (databases: readonly string[]) => `leads ${formatList(databases)}`,
 
     /** Each action with its node, as on the button that confirms it. */
     does: {
@@ -92,7 +92,7 @@ export const breakWords = {
       pause: (node: string) => `Pause ${node}`,
       cut: (node: string) => `Disconnect ${node}`,
       process: (node: string) => `Kill the database server on ${node}`,
-    } satisfies Record<Harm, (node: string) => string>,
+    } satisfies Record<DisruptiveAction, (node: string) => string>,
     question: (does: string) => `${does}?`,
     andMeasure: (does: string) => `${does} and measure`,
     means: {
@@ -102,7 +102,7 @@ export const breakWords = {
       pause: 'The node is frozen: its connections stay open, but it does not respond',
       cut: 'The node keeps running, but cannot reach any other node',
       process: 'SIGKILL for the server only: the node keeps running',
-    } satisfies Record<Harm, string>,
+    } satisfies Record<DisruptiveAction, string>,
     how: 'How',
     command: 'Command',
     measured: 'Measured',
@@ -113,15 +113,16 @@ export const breakWords = {
     addGo: 'Add node',
     adds: 'Quorate creates one more node and joins it to the cluster.',
     grows: (databases: readonly string[], voters: number, lose: number) =>
-      `${listed(databases)} ${conjugate(databases.length, 'grows', 'grow')} from ${count(voters, 'voter')} to ${String(voters + 1)} and can then lose ${String(lose)}.`,
+      `${formatList(databases)} ${conjugate(databases.length, 'grows', 'grow')} from ${formatCountWithNoun(voters, 'voter')} to ${String(voters + 1)} and can then lose ${String(lose)}.`,
     mayVote: (product: string) => `${product} decides whether the node gets a vote.`,
-    copies: (databases: readonly string[], backup: string) => `The node becomes a ${backup} of ${listed(databases)}.`,
+    copies: (databases: readonly string[], backup: string) =>
+      `The node becomes a ${backup} of ${formatList(databases)}.`,
     noCopy: 'The node gets no copy of the database, so fault tolerance stays the same.',
 
     remove: (node: string) => `Remove ${node} from the cluster?`,
     removes: 'Removes',
     container: (lab: string, node: string) => `container ${lab}-${node} with its data`,
-    forced: (node: string) => `By force: also if ${node} does not respond, or has data that no other node has.`,
+    forced: (node: string) => `By force: even if ${node} does not respond, or has data that no other node has.`,
     removeGo: (node: string) => `Remove ${node}`,
     shell: 'Shell',
     logs: 'Logs',
@@ -142,10 +143,10 @@ export const breakWords = {
     stops: (databases: number, maybe: boolean) =>
       maybe ? 'may stop taking writes, or lose some' : `${conjugate(databases, 'stops', 'stop')} taking writes`,
     noEffect: (why: string) => `Changes no longer take effect: ${why}`,
-    keepsActive: (databases: number, backups: number, words: CopyWords) =>
+    keepsActive: (databases: number, backups: number, words: RolePhrases) =>
       `${conjugate(databases, 'keeps its', 'keep their')} ${words.missing}, and ${canTakeOver(backups, words)}`,
     /** @param by who promotes a standby, e.g. `Pacemaker`, or null if the user has to */
-    losesActive: (databases: number, by: string | null, backups: number, words: CopyWords) => {
+    losesActive: (databases: number, by: string | null, backups: number, words: RolePhrases) => {
       if (backups === 0)
         return `${conjugate(databases, 'loses its', 'lose their')} ${words.missing}, and ${canTakeOver(0, words)}`;
       const who = backups === 1 ? `the ${words.backup}` : `one of the ${words.backups(backups)}`;
@@ -155,14 +156,14 @@ export const breakWords = {
     noVote: 'No database loses a vote',
     already: (why: string) => `Writes already fail: ${why}.`,
     noClient: 'Clients can no longer reach the databases',
-    leads: (node: string, databases: readonly string[]) => `${node} leads ${listed(databases)}.`,
-    isActive: (node: string, words: CopyWords) => `${node} is ${words.theActive}.`,
+    leads: (node: string, databases: readonly string[]) => `${node} leads ${formatList(databases)}.`,
+    isActive: (node: string, words: RolePhrases) => `${node} is ${words.theActive}.`,
     notCounted: 'No database counts its vote.',
-    noAnswer: (databases: readonly string[]) => `No response yet from ${listed(databases)}.`,
-    onlyVoter: (node: string, databases: readonly string[]) => `${node} is the only voter of ${listed(databases)}.`,
+    noAnswer: (databases: readonly string[]) => `No response yet from ${formatList(databases)}.`,
+    onlyVoter: (node: string, databases: readonly string[]) => `${node} is the only voter of ${formatList(databases)}.`,
     endsQuorum: (databases: readonly string[]) =>
-      `${listed(databases)} ${databases.length > 1 ? 'lose' : 'loses'} quorum: writes stop until a majority responds again.`,
+      `${formatList(databases)} ${databases.length > 1 ? 'lose' : 'loses'} quorum: writes stop until a majority responds again.`,
     shrinks: (databases: readonly string[], voters: number, after: number, lose: number) =>
-      `${listed(databases)} ${databases.length > 1 ? 'shrink' : 'shrinks'} from ${String(voters)} voters to ${String(after)} and can then lose ${String(lose)}.`,
+      `${formatList(databases)} ${databases.length > 1 ? 'shrink' : 'shrinks'} from ${String(voters)} voters to ${String(after)} and can then lose ${String(lose)}.`,
   },
 } as const;

@@ -1,19 +1,19 @@
-import type { Fault, Outcome, ReadState } from '../../../shared/model/drill.ts';
-import { listed } from '../../../shared/text/sentences.ts';
-import { clockTime, count } from '../../lib/format.ts';
+import type { DrillFault, DrillOutcome, ReadState } from '../../../shared/model/drill.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { formatTimeOfDay, formatCountWithNoun } from '../../lib/format.ts';
 
-const sinceFault: Readonly<Record<Fault, (node: string) => string>> = {
+const sinceFault: Readonly<Record<DrillFault, (node: string) => string>> = {
   kill: (node) => `since ${node} was killed`,
   pause: (node) => `since ${node} was paused`,
   cut: (node) => `since ${node} was disconnected`,
   process: (node) => `since the server on ${node} was killed`,
 };
 const reads: Readonly<Record<ReadState['state'], (nodes: readonly string[]) => string>> = {
-  current: (nodes) => `current, from ${listed(nodes)}`,
-  stale: (nodes) => `stale, from ${listed(nodes)}`,
-  silent: (nodes) => `no response from ${listed(nodes)}`,
+  current: (nodes) => `current, from ${formatList(nodes)}`,
+  stale: (nodes) => `stale, from ${formatList(nodes)}`,
+  silent: (nodes) => `no response from ${formatList(nodes)}`,
 };
-const ended: Readonly<Record<Outcome, string>> = {
+const ended: Readonly<Record<DrillOutcome, string>> = {
   recovered: 'without an acknowledged write',
   uninterrupted: 'the longest time between two acknowledged writes; none failed',
   limit: 'and writes still fail, or the cluster is not stable',
@@ -27,7 +27,7 @@ export const drillWords = {
     close: 'Close the drill',
     cancel: 'Cancel the drill',
     cancelRest: 'Cancel',
-    types: (number: number) => `Runs ${count(number, 'command')}`,
+    types: (number: number) => `Runs ${formatCountWithNoun(number, 'command')}`,
     bringBack: (node: string) => `Bring ${node} back`,
     broughtBack: (node: string) => `${node} is back`,
     retry: 'Try again',
@@ -48,12 +48,12 @@ export const drillWords = {
     lost: 'Lost',
     read: reads,
     unread: 'not checked yet',
-    failing: (at: number) => `failing since ${clockTime(at)}`,
+    failing: (at: number) => `failing since ${formatTimeOfDay(at)}`,
     acknowledged: (acknowledged: number, attempted: number) => `${acknowledged} of ${attempted} acknowledged`,
     notLooked: 'not checked yet',
     noneLost: 'none',
-    someLost: (lost: number) => count(lost, 'acknowledged write'),
-    unacknowledged: (number: number) => `${count(number, 'write')} stored without acknowledgement`,
+    someLost: (lost: number) => formatCountWithNoun(lost, 'acknowledged write'),
+    unacknowledged: (number: number) => `${formatCountWithNoun(number, 'write')} stored without acknowledgement`,
     canary: (database: string, node: string, every: number) => `${database}, from ${node} every ${every} ms`,
     ticks: 'Canary',
     ticksLabel: (acknowledged: number, failed: number) => `${acknowledged} acknowledged, ${failed} failed`,

@@ -1,4 +1,4 @@
-import { clockTime } from '../../lib/format.ts';
+import { formatTimeOfDay } from '../../lib/format.ts';
 
 /**
  * The texts of the canvas's layer menu, and of the product's objects (e.g. instances and storage pools) on the canvas
@@ -24,13 +24,13 @@ export const entityWords = {
       nodes === 1 ? 'its only node' : nodes === 2 ? 'both nodes' : `all ${String(nodes)} nodes`,
     onNone: 'on no node',
     notKnown: 'location unknown',
-    holds: (what: string, at: number | null) => `has ${what}${at === null ? '' : ` as of ${clockTime(at)}`}`,
+    holds: (what: string, at: number | null) => `has ${what}${at === null ? '' : ` as of ${formatTimeOfDay(at)}`}`,
     none: 'No objects yet.',
     noneText: 'There are no instances, storage pools or networks.',
     unasked: 'Unknown until the nodes respond.',
     noResponseYet: (source: string) => `Unknown: ${source} has not responded yet.`,
     silent: (source: string) => `Unknown: ${source} does not respond.`,
-    asOf: (at: number) => `last known at ${clockTime(at)}`,
+    asOf: (at: number) => `last known at ${formatTimeOfDay(at)}`,
     unformed: 'No node is a member yet.',
     unformedTry: 'To create the cluster, type in the shell of a node:',
     unformedText: 'This lab was deployed without a cluster, so that you can create it yourself.',

@@ -1,6 +1,6 @@
 /**
  * The texts of the experiment card. The sentences of a report, which the command line also prints, are in
- * `shared/experiment/report-words.ts`.
+ * `shared/experiment/report-text.ts`.
  */
 export const experimentWords = {
   experiment: {

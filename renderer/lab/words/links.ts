@@ -1,5 +1,5 @@
 import type { Partition } from '../../../shared/model/link.ts';
-import { count } from '../../lib/format.ts';
+import { formatCountWithNoun } from '../../lib/format.ts';
 
 /**
  * Formats a remaining time, e.g. `27 s` or `4 min 5 s`. It counts down, so it is rounded up. Non-breaking spaces keep
@@ -25,7 +25,7 @@ export const linkWords = {
     drawn: 'Bad links between the nodes',
     lane: 'Links',
     healed: 'Links healed',
-    badOf: (number: number) => count(number, 'bad link'),
+    badOf: (number: number) => formatCountWithNoun(number, 'bad link'),
     side: (letters: string) => `side ${letters}`,
     sideTitle: (letter: string) => `Side ${letter}`,
     bridge: 'Bridge',

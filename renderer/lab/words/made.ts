@@ -1,5 +1,5 @@
 import type { FollowUpState } from '../../../shared/model/request.ts';
-import { count } from '../../lib/format.ts';
+import { formatCountWithNoun } from '../../lib/format.ts';
 
 /**
  * The side panel's texts on how the lab was created: its recipe, its files, and the actions planned for after the
@@ -29,7 +29,8 @@ export const madeWords = {
       title: 'Recipe',
       changed: 'changed since the deploy',
       test: 'Test',
-      result: (outcome: string, cases: number, at: string) => `${outcome}: ${count(cases, 'case')}, ${at}`,
+      result: (outcome: string, cases: number, at: string) =>
+        `${outcome}: ${formatCountWithNoun(cases, 'case')}, ${at}`,
       failed: 'Failed',
       warnings: 'Warnings',
       untested:

@@ -1,6 +1,6 @@
 /**
  * The texts of a proof, which tests the headline by killing each node in turn. The sentences that the command line also
- * prints are in `shared/text/proof-words.ts`.
+ * prints are in `shared/text/proof-text.ts`.
  */
 export const proofWords = {
   proof: {
@@ -11,18 +11,18 @@ export const proofWords = {
     waits: 'not tried yet',
     runs: 'being tried',
     notTried: (why?: string) => (why === undefined ? 'not tried' : `not tried: ${why}`),
-    puttingBack: 'Putting the lab back…',
+    puttingBack: 'Restoring the lab…',
     cancelled: 'The proof was cancelled.',
     failed: 'The proof has failed.',
     nothingTried: 'No node could be tried.',
     notBack: 'The lab is not as it began. Its snapshot was kept.',
-    finish: 'Put the lab back',
+    finish: 'Repair the lab',
     afterwards: 'The lab afterwards',
     close: 'Close the proof',
     cancel: {
       title: 'Cancel the proof?',
-      lead: 'The lab is put back first, which can take a few minutes. The results so far are kept.',
-      go: 'Cancel and put back',
+      lead: 'The lab is restored first, which can take a few minutes. The results so far are kept.',
+      go: 'Cancel and repair',
     },
   },
 } as const;

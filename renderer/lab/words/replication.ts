@@ -1,5 +1,5 @@
 import type { Impairment } from '../../../shared/model/database.ts';
-import { logSize } from '../../../shared/verdict/copy-words.ts';
+import { formatLogSize } from '../../../shared/verdict/role-phrases.ts';
 
 /** The texts of replication links: their labels on the canvas, and their side panel. */
 export const replicationWords = {
@@ -23,7 +23,7 @@ export const replicationWords = {
     } satisfies Record<Impairment['cause'], string>,
     ended: (node: string) => `the server on ${node} is not running`,
     silent: (node: string) => `${node} does not respond`,
-    rank: (lacks: number) => (lacks === 0 ? 'most up to date' : `${logSize(lacks)} behind`),
+    rank: (lacks: number) => (lacks === 0 ? 'most up to date' : `${formatLogSize(lacks)} behind`),
     amongCopies: 'Among copies',
     compared: 'Compared with the other copies that respond',
     legend: { sync: 'commits wait', async: 'async', down: 'down' },

@@ -1,32 +1,32 @@
-import { clockTime, count, span } from '../../lib/format.ts';
+import { formatTimeOfDay, formatCountWithNoun, formatRoughDuration } from '../../lib/format.ts';
 
 /** The lab screen's texts for past views, the strip with the headline, the flight recorder, and the command palette. */
 export const screenWords = {
   past: {
-    asItWas: (at: number) => `As it was at ${clockTime(at)}`,
-    unseen: (at: number) => `Nothing was recorded at ${clockTime(at)}`,
-    at: (at: number) => `At ${clockTime(at)}`,
+    asItWas: (at: number) => `As it was at ${formatTimeOfDay(at)}`,
+    unseen: (at: number) => `Nothing was recorded at ${formatTimeOfDay(at)}`,
+    at: (at: number) => `At ${formatTimeOfDay(at)}`,
     backToLive: 'Back to live',
-    backFrom: (at: number) => `${clockTime(at)} · back to live`,
+    backFrom: (at: number) => `${formatTimeOfDay(at)} · back to live`,
     backKey: 'Back to live (End)',
     notRecorded: 'Not recorded',
-    before: (until: number) => `The recording of this lab begins at ${clockTime(until)}.`,
+    before: (until: number) => `The recording of this lab begins at ${formatTimeOfDay(until)}.`,
     nobodyLooked: (from: number, until: number) =>
-      `This lab was not open from ${clockTime(from)} to ${clockTime(until)}, so its databases were not observed.`,
+      `This lab was not open from ${formatTimeOfDay(from)} to ${formatTimeOfDay(until)}, so its databases were not observed.`,
     failed: 'The backend did not respond, so the recording is not available.',
-    notThere: (node: string, at: number) => `${node} did not exist at ${clockTime(at)}.`,
+    notThere: (node: string, at: number) => `${node} did not exist at ${formatTimeOfDay(at)}.`,
     lastKnown: (at: number, how: string | null) =>
-      `as of ${clockTime(at)}${how === null ? '' : `, before it was ${how}`}`,
+      `as of ${formatTimeOfDay(at)}${how === null ? '' : `, before it was ${how}`}`,
     noLonger: 'Last known values',
   },
 
   strip: {
     name: 'Quorum',
-    nameAt: (at: number) => `Quorum at ${clockTime(at)}`,
+    nameAt: (at: number) => `Quorum at ${formatTimeOfDay(at)}`,
     firstAnswer: 'Connecting…',
     asking: 'Waiting for the first response',
     answering: (answering: number, all: number) =>
-      `${String(answering)} of ${count(all, 'node')} ${answering === 1 ? 'responds' : 'respond'}`,
+      `${String(answering)} of ${formatCountWithNoun(all, 'node')} ${answering === 1 ? 'responds' : 'respond'}`,
     inDatabases: (number: number) => `, in ${String(number)} databases`,
     askingFor: 'checking',
     noResponse: 'no response yet',
@@ -43,11 +43,11 @@ export const screenWords = {
     noEvents: 'No events yet.',
     concealed: 'A challenge hides the events.',
     notStarted: 'The recorder has not started.',
-    startedAt: (at: number) => `Recording since ${clockTime(at)}. No role has changed.`,
+    startedAt: (at: number) => `Recording since ${formatTimeOfDay(at)}. No role has changed.`,
     nothingBefore: 'Nothing was recorded before.',
     more: (number: number) => `${String(number)} more`,
     bar: (title: string, label: string, from: number, to: number | null) =>
-      `${title}: ${label}, from ${clockTime(from)}${to === null ? '' : ` to ${clockTime(to)}`}`,
+      `${title}: ${label}, from ${formatTimeOfDay(from)}${to === null ? '' : ` to ${formatTimeOfDay(to)}`}`,
     nobody: { 'no-leader': 'no leader', 'none-active': 'none active', 'no-quorum': 'no quorum' } as Readonly<
       Record<string, string>
     >,
@@ -70,7 +70,7 @@ export const screenWords = {
       silent: 'not responding',
       answers: 'responds again',
     } as Readonly<Record<string, string>>,
-    wasSilent: (node: string, ms: number) => `${node}: no response for ${span(ms)}`,
+    wasSilent: (node: string, ms: number) => `${node}: no response for ${formatRoughDuration(ms)}`,
     held: 'snapshot',
     joined: (node: string) => `${node} joined`,
     left: (node: string) => `${node} left`,

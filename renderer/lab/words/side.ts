@@ -1,7 +1,7 @@
 import type { TunnelView } from '../../../shared/model/lab-network.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { listed } from '../../../shared/text/sentences.ts';
-import { ago, clockTime, count, span } from '../../lib/format.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { formatTimeAgo, formatTimeOfDay, formatCountWithNoun, formatRoughDuration } from '../../lib/format.ts';
 
 /** The texts of the lab screen's side panel for a lab, a node, a database or a link, and of the lab's menu. */
 export const sideWords = {
@@ -9,7 +9,7 @@ export const sideWords = {
     lab: 'Lab',
     clear: 'Clear the selection',
     waiting: 'Waiting for the container engine…',
-    selected: (number: number) => `${count(number, 'node')} selected`,
+    selected: (number: number) => `${formatCountWithNoun(number, 'node')} selected`,
     nodes: 'Nodes',
     ifAllLost: 'If all of them fail',
     arithmetic: 'calculated from what is observed',
@@ -59,7 +59,7 @@ export const sideWords = {
     select: (node: string) => `Select ${node}`,
     asking: 'Waiting for the first response.',
     never: 'no response yet',
-    noResponseFor: (ms: number) => `no response for ${span(ms)}`,
+    noResponseFor: (ms: number) => `no response for ${formatRoughDuration(ms)}`,
     cell: { none: 'none', gone: 'gone', silent: 'unknown', asking: 'asking' },
     votesItself: 'voted for itself',
     noCopyResponds: 'No copy of the database responds.',
@@ -68,7 +68,7 @@ export const sideWords = {
   },
 
   node: {
-    since: (ms: number) => span(ms),
+    since: (ms: number) => formatRoughDuration(ms),
     running: (cut: boolean, since: string) => `${cut ? 'disconnected, ' : ''}running${since === '' ? '' : ` ${since}`}`,
     incident: (what: string, since: string) => `${what} ${since} ago`,
     answers: 'responds',
@@ -107,7 +107,8 @@ export const sideWords = {
       cpuOf: (percent: number) => `${percent.toFixed(1)} % of one core`,
     },
     service: {
-      chassis: (type: string, address: string, ports: number) => `${type} ${address}, ${count(ports, 'port')} bound`,
+      chassis: (type: string, address: string, ports: number) =>
+        `${type} ${address}, ${formatCountWithNoun(ports, 'port')} bound`,
       tunnels: (up: number, all: number) => `${String(up)} of ${String(all)} tunnels up`,
       running: 'running',
       enabled: 'enabled',
@@ -153,7 +154,7 @@ export const sideWords = {
     memory: 'Memory',
     memoryEach: (mib: number) => `${String(mib)} MiB per node`,
     made: 'Created',
-    madeAt: (at: number, now: number) => `${clockTime(at)}, ${ago(now - at)}`,
+    madeAt: (at: number, now: number) => `${formatTimeOfDay(at)}, ${formatTimeAgo(now - at)}`,
     yes: 'yes',
     no: 'no',
     gone: (name: string) => `${name} is gone.`,
@@ -217,7 +218,8 @@ export const sideWords = {
     behindWords: (how: string) => `${how} behind`,
     outOfSync: (why: string) => `not in sync: ${why}`,
     nodeAstray: (node: string, why: string) => `${node} is not in sync: ${why}.`,
-    split: (nodes: readonly string[]) => `${listed(nodes)} are active: each accepts writes that the others do not get.`,
+    split: (nodes: readonly string[]) =>
+      `${formatList(nodes)} are active: each accepts writes that the others do not get.`,
     noneActive: (database: string) => `No copy of ${database} is active: writes fail until one is promoted.`,
     unreached: (node: string) => `${node} is active, but no other node can reach it.`,
   },
@@ -227,22 +229,22 @@ export const sideWords = {
     nobody: 'nobody',
     inside: 'in the group',
     outside: 'outside the group',
-    areOutside: (who: readonly string[]) => `${listed(who)} ${who.length > 1 ? 'are' : 'is'} outside the group.`,
+    areOutside: (who: readonly string[]) => `${formatList(who)} ${who.length > 1 ? 'are' : 'is'} outside the group.`,
     group: (database: string, votes: number, needed: number) =>
-      `${database} works without a leader. It has ${count(votes, 'vote')}, and needs ${String(needed)}.`,
+      `${database} works without a leader. It has ${formatCountWithNoun(votes, 'vote')}, and needs ${String(needed)}.`,
     nobodyAnswers: (database: string) => `No copy of ${database} responds.`,
     stillNames: (who: readonly string[], whom: string, silent: boolean) =>
-      `${listed(who)} still ${who.length > 1 ? 'name' : 'names'} ${whom}${silent ? ', which does not respond' : ''}.`,
+      `${formatList(who)} still ${who.length > 1 ? 'name' : 'names'} ${whom}${silent ? ', which does not respond' : ''}.`,
     ask: (who: readonly string[], term: number) =>
-      `${listed(who)} ${who.length > 1 ? 'ask' : 'asks'} for votes${term > 0 ? ` in term ${String(term)}` : ''}.`,
+      `${formatList(who)} ${who.length > 1 ? 'ask' : 'asks'} for votes${term > 0 ? ` in term ${String(term)}` : ''}.`,
     tooFew: (heard: number, needed: number) =>
-      `${count(heard, 'copy responds', 'copies respond')}, ${String(needed)} are needed to elect a leader.`,
+      `${formatCountWithNoun(heard, 'copy responds', 'copies respond')}, ${String(needed)} are needed to elect a leader.`,
     higherWins: 'The higher term wins.',
     claims: (who: readonly string[], winner: string) =>
-      `${listed(who)} each claim to lead. The higher term wins: ${winner}.`,
+      `${formatList(who)} each claim to lead. The higher term wins: ${winner}.`,
     behind: (who: readonly string[], whom: string | null, winner: string) => {
       const verb = who.length > 1 ? 'name' : 'names';
-      return `${listed(who)} ${whom === null ? `${verb} nobody yet` : `still ${verb} ${whom}`}. ${winner}.`;
+      return `${formatList(who)} ${whom === null ? `${verb} nobody yet` : `still ${verb} ${whom}`}. ${winner}.`;
     },
     leads: (node: string, term: string) => `${node} leads${term}`,
     inTerm: (term: number) => ` in term ${String(term)}`,

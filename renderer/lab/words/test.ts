@@ -1,5 +1,5 @@
-import type { Fault } from '../../../shared/model/drill.ts';
-import { count, span } from '../../lib/format.ts';
+import type { DrillFault } from '../../../shared/model/drill.ts';
+import { formatCountWithNoun, formatRoughDuration } from '../../lib/format.ts';
 
 /** The texts of the Test sheet, the dialog that starts drills, proofs and experiments. */
 export const testWords = {
@@ -36,7 +36,7 @@ export const testWords = {
     drill: {
       fault: 'Fault',
       node: 'Node',
-      palette: (fault: Fault, database: string) =>
+      palette: (fault: DrillFault, database: string) =>
         `Drill on the ${database} leader: ${{ kill: 'kill', pause: 'pause', cut: 'disconnect', process: 'kill the database server' }[fault]}…`,
       also: 'measure the failover',
       steps: (database: string, does: string) => [
@@ -70,11 +70,12 @@ export const testWords = {
       file: 'From a file',
       choose: 'Choose file…',
       noFile: 'Choose a YAML file to see its schedule.',
-      lasts: (ms: number) => `It takes at least ${span(ms)}.`,
+      lasts: (ms: number) => `It takes at least ${formatRoughDuration(ms)}.`,
       first: (title: string) => `${title}:`,
-      afterwards: 'Its faults are ended, and its nodes are started again. Another node can lead then.',
+      afterwards:
+        'Its faults are ended, and its nodes are started again. The leader may be a different node afterwards.',
       data: 'Only the rows of the test clients are erased.',
-      mistakes: (number: number) => `This experiment has ${count(number, 'mistake')}`,
+      mistakes: (number: number) => `This experiment has ${formatCountWithNoun(number, 'mistake')}`,
       force: 'Allow it to erase your own data',
       forceNote: "A step can replace one node's data with another's.",
       go: 'Run the experiment',

@@ -1,5 +1,5 @@
-import { diskSize } from '../../../shared/text/disk-size.ts';
-import { count } from '../../lib/format.ts';
+import { formatDiskSize } from '../../../shared/text/disk-size.ts';
+import { formatCountWithNoun } from '../../lib/format.ts';
 
 const formatNames = (names: readonly string[]): string =>
   names.length <= 4 ? names.join(', ') : `${names.slice(0, 3).join(', ')} and ${names.length - 3} more`;
@@ -15,7 +15,8 @@ export const uploadWords = {
     none: 'None chosen',
     listing: 'Reading the folders…',
     names: formatNames,
-    size: (files: number, bytes: number) => `(${count(files, 'file')}${bytes < 50_000 ? '' : `, ${diskSize(bytes)}`})`,
+    size: (files: number, bytes: number) =>
+      `(${formatCountWithNoun(files, 'file')}${bytes < 50_000 ? '' : `, ${formatDiskSize(bytes)}`})`,
     chooseFiles: 'Choose files…',
     chooseFolder: 'Choose a folder…',
     folder: 'To folder',
@@ -26,7 +27,8 @@ export const uploadWords = {
     exist: (number: number, folder: string) =>
       `${number === 1 ? 'This name exists' : `${number} of these names exist`} in ${folder}`,
     replacing: 'Nothing was copied yet. Replace overwrites files. A folder keeps the files that only the node has.',
-    progress: (sent: string, all: string) => `${sent} of ${all}. The node only changes when all has arrived.`,
+    progress: (sent: string, all: string) =>
+      `${sent} of ${all}. Nothing changes on the node until everything has arrived.`,
     placing: 'Moving the files to their place…',
     done: (names: readonly string[], folder: string, node: string) =>
       `Copied ${formatNames(names)} to ${folder} on ${node}`,

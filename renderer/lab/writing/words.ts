@@ -1,6 +1,6 @@
 import type { WritingWait } from '../../../shared/model/writing.ts';
-import { someNodes } from '../../../shared/text/link-summary.ts';
-import { count, span, took } from '../../lib/format.ts';
+import { formatNodeList } from '../../../shared/text/link-summary.ts';
+import { formatCountWithNoun, formatRoughDuration, formatPreciseDuration } from '../../lib/format.ts';
 
 /**
  * The texts of Keep writing, the client that writes continuously and counts failed and lost writes. Durations are in
@@ -13,16 +13,17 @@ export const writingWords = {
   stop: 'Stop writing',
   also: 'keep writing client canary load lost writes measure',
   counts: {
-    acknowledged: { label: 'acknowledged', tip: 'A server said that they are committed' },
+    acknowledged: { label: 'acknowledged', tip: 'A server confirmed that they are committed' },
     atRisk: { label: 'at risk', tip: 'Acknowledged, but only one side or one copy has them' },
     failed: { label: 'failed', tip: 'Refused, or without an answer' },
     lost: { label: 'lost', tip: 'Acknowledged, then missing on every server that accepts writes' },
   },
   risks: {
     noneLost: 'No acknowledged write is lost.',
-    lost: (writes: number) => `${count(writes, 'acknowledged write is', 'acknowledged writes are')} lost.`,
+    lost: (writes: number) =>
+      `${formatCountWithNoun(writes, 'acknowledged write is', 'acknowledged writes are')} lost.`,
     only: (writes: number, nodes: readonly string[]) =>
-      `${count(writes, 'acknowledged write is', 'acknowledged writes are')} only on ${nodes.length === 0 ? 'one node' : someNodes(nodes)}.`,
+      `${formatCountWithNoun(writes, 'acknowledged write is', 'acknowledged writes are')} only on ${nodes.length === 0 ? 'one node' : formatNodeList(nodes)}.`,
   },
   unknown: 'unknown',
   unknownTip: 'Unknown: the rows have not been checked in the last seconds',
@@ -35,10 +36,10 @@ export const writingWords = {
     change: 'Waiting for the change',
     copies: 'Too many writes at risk',
   } satisfies Record<WritingWait, string>,
-  failing: (ms: number) => `Failing for ${span(ms)}`,
-  failingOnSide: (ms: number) => `One side fails, ${span(ms)}`,
-  stopped: (ms: number) => `Last outage ${ms < 60_000 ? took(ms) : span(ms)}`,
-  stoppedTip: 'The last time without an acknowledged write. In a partition, that of the largest side',
+  failing: (ms: number) => `Failing for ${formatRoughDuration(ms)}`,
+  failingOnSide: (ms: number) => `One side fails, ${formatRoughDuration(ms)}`,
+  stopped: (ms: number) => `Last outage ${ms < 60_000 ? formatPreciseDuration(ms) : formatRoughDuration(ms)}`,
+  stoppedTip: 'The latest period without an acknowledged write. In a partition, it is measured on the largest side',
   problem: 'Not ended cleanly',
   lane: 'Writes',
   firstLane: 'Writes (shaded: side A)',

@@ -1,6 +1,6 @@
 import { createContext } from 'svelte';
 import { isWritingOn, type WritingClient, type WritingView } from '../../../shared/model/writing.ts';
-import type { Action } from '../../lib/actions.svelte.ts';
+import type { PaletteAction } from '../../lib/actions.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { writingWords as words } from './words.ts';
@@ -44,7 +44,7 @@ export class WritingState {
    * Finds the client on the side of a partition that has these nodes. Returns null if there is none, in which case only
    * a forecast can be shown.
    */
-  clientOn(side: readonly string[]): WritingClient | null {
+  findSideClient(side: readonly string[]): WritingClient | null {
     return this.live?.clients.find((client) => client.side !== null && side.includes(client.node)) ?? null;
   }
 
@@ -56,7 +56,7 @@ export class WritingState {
   }
 
   /** Returns the command palette's entry for the switch. */
-  actions(shell: Pick<Shell, 'attempt'>): readonly Action[] {
+  actions(shell: Pick<Shell, 'attempt'>): readonly PaletteAction[] {
     const title = this.isOn ? words.stop : words.start;
     const action = { id: 'writing', title, group: this.lab.name, also: words.also, run: () => void this.toggle(shell) };
     return this.isOffered ? [action] : [];

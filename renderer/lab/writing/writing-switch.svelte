@@ -60,7 +60,7 @@
         {/each}
       </dl>
     {:else if problem !== null}
-      <button class="problem" onclick={() => shell.fail({ code: 'engine/refused', message: problem })}>
+      <button class="problem" onclick={() => shell.showError({ code: 'engine/refused', message: problem })}>
         {words.problem}
       </button>
     {/if}

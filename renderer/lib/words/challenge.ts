@@ -1,6 +1,6 @@
-import { challengeWords as shared } from '../../../shared/text/challenge-words.ts';
-import type { Level } from '../../../shared/model/challenge.ts';
-import { count } from '../format.ts';
+import { challengeTexts as shared } from '../../../shared/text/challenge-texts.ts';
+import type { ChallengeLevel } from '../../../shared/model/challenge.ts';
+import { formatCountWithNoun } from '../format.ts';
 
 /** The user interface texts of challenges: the dialog that starts one, its pane beside the lab, and its result. */
 export const challengeWords = {
@@ -14,15 +14,15 @@ export const challengeWords = {
     level: 'Level',
     levelNotes: {
       easy: 'One trouble. A restart may repair it.',
-      medium: 'One that outlasts a restart of all nodes.',
+      medium: 'One trouble that survives a restart of all nodes.',
       hard: 'Two troubles at once.',
-    } satisfies Record<Level, string>,
+    } satisfies Record<ChallengeLevel, string>,
     seed: 'Seed',
     seedHelp: 'Optional. The same number gives a whole class the same challenge.',
-    number: (number: number) => (number === 0 ? 'None at this level' : count(number, 'challenge')),
+    number: (number: number) => (number === 0 ? 'None at this level' : formatCountWithNoun(number, 'challenge')),
     start: 'Start',
     startIn: (recipe: string) => `Start a challenge in ${recipe}`,
-    place: (level: Level, seed: number) => `Challenge · ${shared.levels[level]} · seed ${seed}`,
+    place: (level: ChallengeLevel, seed: number) => `Challenge · ${shared.levels[level]} · seed ${seed}`,
     starting: 'Setting it up',
     staging: 'Writing data, and breaking something',
     failed: 'It could not be set up',
@@ -31,7 +31,7 @@ export const challengeWords = {
     checkedAt: (time: string) => `Checked at ${time}`,
     goal: { met: 'Met', unmet: 'Not met', unknown: 'Unknown', unchecked: 'Not checked yet' },
     check: 'Check',
-    checking: 'A client is trying the lab',
+    checking: 'A client is testing the lab',
     hint: (given: number, all: number) => `Hint ${given + 1} of ${all}`,
     giveUp: 'Give up…',
     giveUpAsk: 'Give up?',
@@ -47,10 +47,11 @@ export const challengeWords = {
     roleHidden: 'Role hidden',
     byQuorate: 'Quorate',
     result: {
-      solved: (hints: number) => (hints === 0 ? 'Solved without a hint' : `Solved with ${count(hints, 'hint')}`),
+      solved: (hints: number) =>
+        hints === 0 ? 'Solved without a hint' : `Solved with ${formatCountWithNoun(hints, 'hint')}`,
       left: 'Left unsolved',
       erased: 'A repair erased data',
-      subject: (recipe: string, level: Level, seed: number) => `${recipe}, ${level}, seed ${seed}`,
+      subject: (recipe: string, level: ChallengeLevel, seed: number) => `${recipe}, ${level}, seed ${seed}`,
       time: 'Time',
       hints: 'Hints',
       checks: 'Checks',

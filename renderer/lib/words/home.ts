@@ -1,4 +1,4 @@
-import { count } from '../format.ts';
+import { formatCountWithNoun } from '../format.ts';
 
 const areOrIs = (isPlural: boolean) => (isPlural ? 'are' : 'is');
 
@@ -12,8 +12,8 @@ export const homeWords = {
     deployButton: 'Deploy',
     deployName: (recipe: string) => `Deploy ${recipe}`,
     options: 'Options…',
-    nodes: (number: number) => count(number, 'node'),
-    deploys: (nodes: number) => `Deploy ${count(nodes, 'node')} with the default settings`,
+    nodes: (number: number) => formatCountWithNoun(number, 'node'),
+    deploys: (nodes: number) => `Deploy ${formatCountWithNoun(nodes, 'node')} with the default settings`,
     groups: {
       networks: 'Virtual switches and routers',
       databases: 'Databases',
@@ -38,7 +38,7 @@ export const homeWords = {
       name: 'Legend of the drawings',
       leader: 'elected leader',
       voter: 'voter',
-      active: 'takes writes',
+      active: 'accepts writes',
       standby: 'standby',
     },
     running: (number: number) => `${number} running`,
@@ -58,7 +58,7 @@ export const homeWords = {
       'This is an experiment, which runs on a lab. Open the lab, and choose "Run an experiment…" in its Break menu.',
     cannotImport: (file: string) => `Cannot import ${file}`,
     fileTooLarge: (maxKiB: number) => `The file is larger than ${maxKiB} KiB.`,
-    mistakes: (number: number) => `${count(number, 'mistake')}. Nothing was created.`,
+    mistakes: (number: number) => `${formatCountWithNoun(number, 'mistake')}. Nothing was created.`,
     correctHere: 'Correct it here…',
     similarLab: (recipe: string) => `Deploy ${recipe}…`,
     noRecipes: 'Cannot load the recipes',
@@ -133,7 +133,7 @@ export const homeWords = {
         `${title}${node === undefined ? '' : ` on ${node}`}`,
         ...Object.entries(settings).map(([key, value]) => `${key} ${String(value)}`),
       ].join(', '),
-    more: (number: number) => count(number, 'more setting'),
+    more: (number: number) => formatCountWithNoun(number, 'more setting'),
     privileges: 'Container privileges',
     wouldGet: 'If turned on, the containers also get:',
     get: 'The containers also get:',

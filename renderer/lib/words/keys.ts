@@ -6,7 +6,7 @@ import type { KeyName, KeyScope } from '../keys.ts';
 export const keyWords = {
   keys: {
     title: 'Keyboard shortcuts',
-    lead: 'On a Mac, Cmd works in place of Ctrl. Single keys are off in fields and terminals.',
+    lead: 'On a Mac, Cmd works in place of Ctrl. Single-key shortcuts do not work in fields and terminals.',
     scopes: {
       page: 'On every screen',
       lab: 'In a lab',

@@ -1,11 +1,11 @@
-import { count } from '../format.ts';
+import { formatCountWithNoun } from '../format.ts';
 
 /** The user interface texts of the top bar, the command palette, and other parts that every page has. */
 export const pageWords = {
   top: {
     /** The label beside the name of a lab, e.g. `MicroOVN · 3 nodes`. */
     chip: (recipe: string, nodes: number, place?: string) =>
-      [recipe, count(nodes, 'node'), ...(place === undefined ? [] : [`on ${place}`])].join(' · '),
+      [recipe, formatCountWithNoun(nodes, 'node'), ...(place === undefined ? [] : [`on ${place}`])].join(' · '),
     find: 'Search, or run a command',
     theme: { system: 'Theme: system', light: 'Theme: light', dark: 'Theme: dark' },
     about: 'About Quorate',
@@ -29,7 +29,7 @@ export const pageWords = {
     denied: (engine: string) => `${engine}: no permission`,
     stopped: (engine: string) => `${engine} is not responding`,
     facts: (cores: number | null, memory: string | null) =>
-      [cores === null ? null : count(cores, 'core'), memory].filter((part) => part !== null).join(' · '),
+      [cores === null ? null : formatCountWithNoun(cores, 'core'), memory].filter((part) => part !== null).join(' · '),
     tried: 'Quorate also tried:',
     byItself: 'Quorate also checks this automatically.',
     unknown: 'Container engine unknown',
@@ -39,7 +39,7 @@ export const pageWords = {
     title: 'Commands',
     placeholder: 'Search actions, nodes and labs',
     none: (text: string) => `No results for "${text}"`,
-    count: (number: number) => count(number, 'match', 'matches'),
+    count: (number: number) => formatCountWithNoun(number, 'match', 'matches'),
     hint: '↑ ↓ to select, Enter to run, Esc to close',
     otherLab: 'These change another lab. Select one with ↓, then press Enter.',
     keys: 'Show the keyboard shortcuts',

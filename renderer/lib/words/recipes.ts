@@ -1,5 +1,5 @@
 import type { RecipeTestResult, ReviewedFile, ReviewedPrivilege } from '../../../shared/model/recipe-folder.ts';
-import { count } from '../format.ts';
+import { formatCountWithNoun } from '../format.ts';
 
 const testKinds = { full: 'recipe test', quick: 'quick recipe test', part: 'part of recipe test' } as const;
 
@@ -8,7 +8,7 @@ export const recipeWords = {
   files: {
     drop: 'Drop a lab file, a walkthrough or the folder of a recipe',
     dropInLab: 'Drop files on a node to copy them there. Elsewhere, a lab file, a walkthrough or a recipe is opened.',
-    tooMany: (limit: number) => `These are more than ${limit} files. Use the command line for them.`,
+    tooMany: (limit: number) => `These are more than ${limit} files. Use the command line for so many.`,
   },
 
   recipe: {
@@ -33,7 +33,7 @@ export const recipeWords = {
 
     reading: 'Reading the recipe…',
     cannotRead: 'Cannot read the recipe',
-    mistakes: (number: number) => `${count(number, 'mistake')}. Nothing has run.`,
+    mistakes: (number: number) => `${formatCountWithNoun(number, 'mistake')}. Nothing has run.`,
     checkAgain: 'Check again',
     chooseAgain: 'Choose the folder again…',
     warnings: 'Possible mistakes',
@@ -69,8 +69,9 @@ export const recipeWords = {
     difference: (path: string) => `Changes of ${path}`,
     wholeFile: 'Show the whole file',
     onlyChanges: 'Show only the changes',
-    notShown: (bytes: number) => `not shown: no text, or too long (${count(bytes, 'byte')})`,
-    trustFolder: 'I write this recipe: also approve later versions in its folder, unless they need more privileges',
+    notShown: (bytes: number) => `not shown: binary or too long (${formatCountWithNoun(bytes, 'byte')})`,
+    trustFolder:
+      'I am the author of this recipe: also approve later versions in its folder, unless they need more privileges',
     approve: 'Approve',
     approveAndAdd: 'Approve and add',
     addGo: 'Add',

@@ -1,4 +1,4 @@
-import { count } from '../format.ts';
+import { formatCountWithNoun } from '../format.ts';
 import { noRole } from '../../../shared/model/members.ts';
 
 const inQuotes = (title: string) => `"${title}"`;
@@ -111,7 +111,7 @@ export const runWords = {
     shell: (node: string) => `Shell on ${node}`,
     openLab: (lab: string) => `Open ${lab}`,
     more: (number: number) => `and ${number} more`,
-    commands: (number: number) => count(number, 'command'),
+    commands: (number: number) => formatCountWithNoun(number, 'command'),
     reveal: 'Show secret',
     hide: 'Hide secret',
     finished: (title: string, time: string) => `${title}: done in ${time}`,
@@ -124,7 +124,7 @@ export const runWords = {
     expectedExitWhy: 'This step shows that the command is refused.',
     output: (what: string) => `Output of ${what}`,
     created: (containers: number, networks: number) =>
-      `${count(containers, 'container')} and ${count(networks, 'network')}`,
+      `${formatCountWithNoun(containers, 'container')} and ${formatCountWithNoun(networks, 'network')}`,
     createdSoFar: (objects: string) => `Created so far: ${objects}. Cancel removes all of it.`,
     createdNothing: 'Nothing created so far.',
     actionChanges: 'Changes that the commands made in the cluster are kept.',

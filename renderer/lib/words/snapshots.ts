@@ -1,4 +1,4 @@
-import { listed } from '../../../shared/text/sentences.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
 
 const areOrIs = (nodes: readonly string[]) => (nodes.length > 1 ? 'are' : 'is');
 const wereOrWas = (nodes: readonly string[]) => (nodes.length > 1 ? 'were' : 'was');
@@ -32,9 +32,9 @@ export const snapshotWords = {
     askRestore: (lab: string, name: string) => `Restore ${lab} to ${name}?`,
     lost: (moment: string) => `All changes since ${moment} are lost.`,
     added: (nodes: readonly string[]) =>
-      `${listed(nodes)} ${wereOrWas(nodes)} added since then and ${areOrIs(nodes)} removed.`,
+      `${formatList(nodes)} ${wereOrWas(nodes)} added since then and ${areOrIs(nodes)} removed.`,
     removed: (nodes: readonly string[]) =>
-      `${listed(nodes)} ${wereOrWas(nodes)} removed since then and ${areOrIs(nodes)} restored.`,
+      `${formatList(nodes)} ${wereOrWas(nodes)} removed since then and ${areOrIs(nodes)} restored.`,
     restoreGo: (lab: string) => `Restore ${lab}`,
 
     askRemove: (name: string) => `Remove snapshot ${name}?`,

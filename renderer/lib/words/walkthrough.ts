@@ -1,8 +1,8 @@
-import { linksTitle } from '../../../shared/links/titles.ts';
-import type { DrillAsked } from '../../../shared/model/drill.ts';
-import { listed, plural } from '../../../shared/text/sentences.ts';
-import { roleOf } from '../../../shared/model/role-words.ts';
-import { count } from '../format.ts';
+import { formatLinkChangeTitle } from '../../../shared/links/titles.ts';
+import type { DrillParameters } from '../../../shared/model/drill.ts';
+import { formatList, plural } from '../../../shared/text/sentences.ts';
+import { findRole } from '../../../shared/model/role-words.ts';
+import { formatCountWithNoun } from '../format.ts';
 
 const drillVerbs = {
   kill: 'Kill',
@@ -22,14 +22,14 @@ export const walkthroughWords = {
   walkthrough: {
     section: 'Learn',
     sectionNote: (all: number, done: number) =>
-      `${count(all, 'walkthrough')} on real labs${done === 0 ? '' : `, ${String(done)} finished`}`,
+      `${formatCountWithNoun(all, 'walkthrough')} on real labs${done === 0 ? '' : `, ${String(done)} finished`}`,
     lead: 'Each one runs on a real cluster, with checks that see what you did.',
     all: 'All walkthroughs…',
     allTitle: 'All walkthroughs',
     partDone: (done: number, all: number) => `${String(done)} of ${String(all)} finished`,
     ownFiles: 'Your own files',
-    minutes: (number: number) => count(Math.ceil(number), 'minute'),
-    needs: (nodes: number, recipe: string) => `${recipe}, ${count(nodes, 'node')}`,
+    minutes: (number: number) => formatCountWithNoun(Math.ceil(number), 'minute'),
+    needs: (nodes: number, recipe: string) => `${recipe}, ${formatCountWithNoun(nodes, 'node')}`,
     progress: (done: number, all: number) => `${String(done)} of ${String(all)} steps done`,
     finished: 'Finished',
     start: 'Start',
@@ -51,9 +51,9 @@ export const walkthroughWords = {
     commands: 'Commands',
     fileMistakes: 'The file has mistakes. Correct them in your editor. This list updates when you save.',
     byItself: (on: string) => `${on}, automatically`,
-    fileWarnings: 'These lines may not be read as they are meant.',
+    fileWarnings: 'These lines may not be interpreted as intended.',
     fileLab: (lab: string) => `Lab: ${lab}`,
-    commandCount: (commands: number) => count(commands, 'command'),
+    commandCount: (commands: number) => formatCountWithNoun(commands, 'command'),
     privileges: 'Its nodes get:',
     noCommands: 'It has no commands.',
     hostRights: 'This walkthrough gets rights over your machine',
@@ -90,7 +90,7 @@ export const walkthroughWords = {
     jumpGo: 'Restore the lab',
     showStep: (number: number) => `Show step ${String(number)}`,
     missed: (steps: readonly number[]) =>
-      `You skipped ${plural(steps.length, 'step', 'steps')} ${listed(steps.map(String))}, so the lab may not be as this step expects.`,
+      `You skipped ${plural(steps.length, 'step', 'steps')} ${formatList(steps.map(String))}, so the lab may not be as this step expects.`,
     catchUp: 'Prepare the lab…',
     waiting: 'Waiting for the nodes that this step is about…',
 
@@ -125,17 +125,18 @@ export const walkthroughWords = {
       remove: (node: string, force: boolean) => `Remove ${node} from the cluster${force ? ' by force' : ''}`,
       do: (title: string, details: readonly string[]) =>
         details.length === 0 ? title : `${title} (${details.join(', ')})`,
-      drill: ({ fault, target }: DrillAsked) => {
+      drill: ({ fault, target }: DrillParameters) => {
         const named = ['active', 'promoted', 'unpromoted'].includes(target) ? `${target} server` : target;
-        const article = roleOf(target) === 'follower' ? 'one ' : /\d$/.test(target) ? '' : 'the ';
+        const article = findRole(target) === 'follower' ? 'one ' : /\d$/.test(target) ? '' : 'the ';
         return `${drillVerbs[fault]} ${article}${named} and measure the failover`;
       },
-      link: linksTitle,
+      link: formatLinkChangeTitle,
       heal: 'Heal all links and disks',
       experiment: (source: { readonly shipped: string } | { readonly seed: number }) =>
         'seed' in source ? `Run random faults from the seed ${source.seed}` : `Run the experiment ${source.shipped}`,
       capture: (place: string) => `Capture packets ${place}`,
-      deploy: (recipe: string, nodes: number) => `Replace this lab with a new one (${recipe}, ${count(nodes, 'node')})`,
+      deploy: (recipe: string, nodes: number) =>
+        `Replace this lab with a new one (${recipe}, ${formatCountWithNoun(nodes, 'node')})`,
     },
     actionLead: {
       node: 'This affects every node of the lab.',
@@ -174,7 +175,9 @@ export const walkthroughWords = {
     end: 'Summary',
     learned: 'What you learned',
     stepsDone: (done: number, all: number) =>
-      done === all ? 'All steps are done.' : `${String(done)} of ${count(all, 'step')} done. You skipped:`,
+      done === all
+        ? 'All steps are done.'
+        : `${String(done)} of ${formatCountWithNoun(all, 'step')} done. You skipped:`,
     nextOne: 'Next walkthrough',
     nextTitle: (title: string) => `Next: ${title}`,
     thisLab: 'This lab',

@@ -1,20 +1,20 @@
 import { captureLimits, type StoredCapture } from '../../../shared/model/capture.ts';
-import { byteSize, packetCount } from '../../../shared/text/capture-words.ts';
-import type { KindText } from '../kind.ts';
+import { formatByteSize, formatPacketCount } from '../../../shared/text/capture-text.ts';
+import type { ResultKindFormatter } from '../kind.ts';
 import { resultWords } from '../words.ts';
 
 const words = resultWords.capture;
 
 /** Formats a stored packet capture for the Results page. */
-export const captureText: KindText<StoredCapture> = {
+export const captureText: ResultKindFormatter<StoredCapture> = {
   answer: ({ packets, place, hasFailed }) => ({
     mark: hasFailed ? 'warn' : null,
-    title: `${packetCount(packets)} ${place}`,
+    title: `${formatPacketCount(packets)} ${place}`,
   }),
   subject: () => '',
   lead: ({ notes }) => `${notes} ${words.lead(captureLimits.files)}`.trim(),
   figures: ({ packets, bytes }) => [
     { name: words.figures.packets, value: packets.toLocaleString('en-US') },
-    { name: words.figures.size, value: byteSize(bytes) },
+    { name: words.figures.size, value: formatByteSize(bytes) },
   ],
 };

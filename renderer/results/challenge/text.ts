@@ -1,12 +1,12 @@
 import type { StoredChallenge } from '../../../shared/model/challenge.ts';
-import { lasted } from '../../lib/format.ts';
+import { formatObservedDuration } from '../../lib/format.ts';
 import { words as pageWords } from '../../lib/words.ts';
-import type { KindText } from '../kind.ts';
+import type { ResultKindFormatter } from '../kind.ts';
 
 const { result: words, givenUp } = pageWords.challenge;
 
 /** Formats a finished challenge for the Results page. */
-export const challengeText: KindText<StoredChallenge> = {
+export const challengeText: ResultKindFormatter<StoredChallenge> = {
   answer: ({ outcome, hints, hasErased }) => {
     if (outcome === 'solved') return { mark: 'ok', title: words.solved(hints) };
     if (hasErased) return { mark: 'danger', title: words.erased };
@@ -15,7 +15,7 @@ export const challengeText: KindText<StoredChallenge> = {
   subject: ({ recipe, level, seed }) => words.subject(recipe, level, seed),
   lead: ({ report }) => `${pageWords.challenge.reported}: ${report}`,
   figures: ({ at, until, hints, checks }) => [
-    { name: words.time, value: lasted(until - at) },
+    { name: words.time, value: formatObservedDuration(until - at) },
     { name: words.hints, value: String(hints) },
     { name: words.checks, value: String(checks) },
   ],

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { DrillView } from '../../../shared/model/drill.ts';
-  import { lapRows, resultFacts } from '../../lab/drill/drill-text.ts';
+  import { listLapRows, buildDrillFacts } from '../../lab/drill/drill-text.ts';
   import Ticks from '../../lab/drill/ticks.svelte';
   import { drillWords } from '../../lab/words/drill.ts';
   import Unbroken from '../../parts/unbroken.svelte';
@@ -21,7 +21,7 @@
 
   const words = resultWords.drill;
   const { canary, clients = [], writes } = $derived(drill);
-  const worked = $derived(resultFacts(drill));
+  const worked = $derived(buildDrillFacts(drill));
   const clientRows = $derived(
     clients.map(({ node, acknowledged, refused, unknown, lost }) =>
       [node, acknowledged, refused, unknown, lost ?? words.unchecked].map(String),
@@ -36,7 +36,7 @@
 <div class="both">
   <Part title={words.laps} note={words.sinceFault}>
     <ol>
-      {#each lapRows(drill) as { id, title, time } (id)}<li>
+      {#each listLapRows(drill) as { id, title, time } (id)}<li>
           <time class="sub">{time}</time><span><Unbroken text={title} /></span>
         </li>{/each}
     </ol>

@@ -13,7 +13,7 @@ export interface DrillBar {
  * Describes what a drill's lab name does not already say: the recipe, and how clients reach the servers if the recipe's
  * labs differ in that.
  */
-export function variantOf({ lab, recipe, way }: Pick<StoredDrill, 'lab' | 'recipe' | 'way'>): string {
+export function describeDrillVariant({ lab, recipe, way }: Pick<StoredDrill, 'lab' | 'recipe' | 'way'>): string {
   return [...(lab.startsWith(recipe) ? [] : [recipe]), ...(way === undefined ? [] : [way])].join(', ');
 }
 
@@ -21,7 +21,10 @@ export function variantOf({ lab, recipe, way }: Pick<StoredDrill, 'lab' | 'recip
  * Builds the drills' bars on a shared axis. `end` is the length of the axis in milliseconds, which the longest bar
  * reaches.
  */
-export function barsOf(drills: readonly StoredDrill[]): { readonly end: number; readonly bars: readonly DrillBar[] } {
+export function buildDrillBars(drills: readonly StoredDrill[]): {
+  readonly end: number;
+  readonly bars: readonly DrillBar[];
+} {
   const end = Math.max(0, ...drills.flatMap(({ leader, write }) => [leader ?? 0, write ?? 0]));
   const toFraction = (ms: number) => (end === 0 ? 0 : ms / end);
   return {

@@ -1,16 +1,17 @@
 import type { StoredDrill } from '../../../shared/model/drill.ts';
-import { took } from '../../lib/format.ts';
+import { formatPreciseDuration } from '../../lib/format.ts';
 import { resultWords } from '../words.ts';
 
 const words = resultWords.drill.gap;
 
 /** Formats a duration of a drill's result, or a dash if it is missing, as some are in results from earlier versions. */
-export const timeOf = (ms: number | null | undefined): string => (ms == null ? resultWords.noValue : took(ms));
+export const formatDrillTime = (ms: number | null | undefined): string =>
+  ms == null ? resultWords.noValue : formatPreciseDuration(ms);
 
 /** Formats how long writes stopped, which is the number on the drill's stopwatch. */
-export function gapOf({ outcome, gap, write }: StoredDrill): string {
+export function formatWriteGap({ outcome, gap, write }: StoredDrill): string {
   if (outcome === 'uninterrupted') return words.noneFailed;
-  return write === null ? words.never : timeOf(gap);
+  return write === null ? words.never : formatDrillTime(gap);
 }
 
 const columns: readonly (readonly [string, (drill: StoredDrill) => string | number | boolean | null | undefined])[] = [
@@ -29,7 +30,7 @@ const columns: readonly (readonly [string, (drill: StoredDrill) => string | numb
 ];
 
 /** Formats drills as CSV (RFC 4180). Unknown values are empty. */
-export function csvOf(drills: readonly StoredDrill[]): string {
+export function formatDrillsCsv(drills: readonly StoredDrill[]): string {
   const field = (text: string) => (/[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
   const rows = drills.map((drill) => columns.map(([, getValue]) => field(String(getValue(drill) ?? ''))));
   return [columns.map(([name]) => name), ...rows].map((row) => `${row.join(',')}\r\n`).join('');

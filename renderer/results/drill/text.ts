@@ -1,33 +1,37 @@
-import { timeWords } from '../../../shared/experiment/report-words.ts';
+import { formatExperimentDuration } from '../../../shared/experiment/report-text.ts';
 import type { StoredDrill } from '../../../shared/model/drill.ts';
-import type { Answer, KindText } from '../kind.ts';
+import type { ResultOutcome, ResultKindFormatter } from '../kind.ts';
 import { resultWords } from '../words.ts';
-import { variantOf } from './result-bars.ts';
-import { gapOf, timeOf } from './result-table.ts';
+import { describeDrillVariant } from './result-bars.ts';
+import { formatWriteGap, formatDrillTime } from './result-table.ts';
 
 const words = resultWords.drill;
 
-function describeOutcome({ outcome, lost, gap, write }: StoredDrill): Answer {
+function describeOutcome({ outcome, lost, gap, write }: StoredDrill): ResultOutcome {
   if (lost !== null && lost > 0) return { mark: 'danger', title: words.lost(lost) };
   if (outcome === 'limit') return { mark: 'danger', title: gap === null ? words.neverBack : words.notStable };
   const mark = lost === null ? 'warn' : 'ok';
   if (outcome === 'uninterrupted') return { mark, title: words.noneFailed };
   // Results from earlier versions have no `gap`, only the time from the fault to the first write.
-  return { mark, title: gap == null ? words.back(timeWords(write ?? 0)) : words.stopped(timeWords(gap)) };
+  return {
+    mark,
+    title:
+      gap == null ? words.back(formatExperimentDuration(write ?? 0)) : words.stopped(formatExperimentDuration(gap)),
+  };
 }
 
 /** Formats a stored drill for the Results page. */
-export const drillText: KindText<StoredDrill> = {
+export const drillText: ResultKindFormatter<StoredDrill> = {
   answer: describeOutcome,
   subject: ({ fault, node, led }) => words.fault(fault, led ? null : node),
   figures: (drill) => [
-    { name: words.figures.gap, value: gapOf(drill) },
-    { name: words.figures.leader, value: timeOf(drill.leader) },
-    { name: words.figures.write, value: timeOf(drill.write) },
+    { name: words.figures.gap, value: formatWriteGap(drill) },
+    { name: words.figures.leader, value: formatDrillTime(drill.leader) },
+    { name: words.figures.write, value: formatDrillTime(drill.write) },
     { name: words.figures.lost, value: String(drill.lost ?? words.unchecked), isBad: (drill.lost ?? 0) > 0 },
   ],
   test: (drill) => ({
     key: `${drill.fault} ${String(drill.led)}`,
-    traits: [variantOf(drill), drill.node].filter((trait) => trait !== ''),
+    traits: [describeDrillVariant(drill), drill.node].filter((trait) => trait !== ''),
   }),
 };

@@ -1,9 +1,9 @@
 <script lang="ts">
-  import { experimentFigures, type ExperimentView } from '../../../shared/model/experiment.ts';
-  import { seconds } from '../../lib/clock.svelte.ts';
+  import { toStoredExperiment, type ExperimentView } from '../../../shared/model/experiment.ts';
+  import { secondsClock } from '../../lib/clock.svelte.ts';
   import FigureTable from '../figure-table.svelte';
   import { resultWords } from '../words.ts';
-  import { aboutOf, figureOf, type Figure } from './figures.ts';
+  import { describeExperimentRun, formatExperimentFigure, type ExperimentFigureName } from './figures.ts';
   import Outcome from './outcome.svelte';
   import Plot from './plot.svelte';
 
@@ -14,7 +14,7 @@
   let { views }: Props = $props();
 
   const words = resultWords.experiment;
-  const figures: readonly Figure[] = [
+  const figures: readonly ExperimentFigureName[] = [
     'acknowledged',
     'lost',
     'refused',
@@ -31,8 +31,10 @@
   const rows = $derived([
     [resultWords.kinds.experiment[0], ...figures.map((figure) => words.figures[figure])],
     ...views.flatMap((view, index) => {
-      const stored = experimentFigures(view);
-      return stored === null ? [] : [[getLetter(index), ...figures.map((figure) => figureOf(stored, figure))]];
+      const stored = toStoredExperiment(view);
+      return stored === null
+        ? []
+        : [[getLetter(index), ...figures.map((figure) => formatExperimentFigure(stored, figure))]];
     }),
   ]);
 </script>
@@ -41,7 +43,7 @@
   {#each views as view, index (view.id)}
     <div>
       <h2>{getLetter(index)}: {view.title}</h2>
-      <p class="sub t12">{aboutOf(view, seconds.now)}</p>
+      <p class="sub t12">{describeExperimentRun(view, secondsClock.now)}</p>
     </div>
   {/each}
   {#each views as view (view.id)}<Outcome {view} />{/each}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { findings } from '../../../shared/experiment/report-words.ts';
+  import { listExperimentFindings } from '../../../shared/experiment/report-text.ts';
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
   import RichText from '../../parts/rich-text.svelte';
 
@@ -11,7 +11,7 @@
 </script>
 
 <ul class="t12">
-  {#each findings(view) as finding, index (index)}<li><RichText text={finding} /></li>{/each}
+  {#each listExperimentFindings(view) as finding, index (index)}<li><RichText text={finding} /></li>{/each}
   {#each view.left as left, index (index)}<li class="c-warn"><RichText text={left} /></li>{/each}
 </ul>
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { verdictWords } from '../../../shared/experiment/report-words.ts';
+  import { describeExperimentVerdict } from '../../../shared/experiment/report-text.ts';
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
   import Mark from '../../parts/mark.svelte';
   import { resultWords } from '../words.ts';
@@ -14,7 +14,7 @@
 
 <p class={view.verdict ?? 'unknown'}>
   <Mark kind={verdictMarks[view.verdict ?? 'unknown']} size={20} />
-  <b>{verdictWords(view) ?? resultWords.experiment.unchecked}</b>
+  <b>{describeExperimentVerdict(view) ?? resultWords.experiment.unchecked}</b>
 </p>
 
 <style>

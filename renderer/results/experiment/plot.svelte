@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { plotOf } from '../../../shared/experiment/plot.ts';
+  import { layOutPlot } from '../../../shared/experiment/plot.ts';
   import type { ExperimentView, WritePoint } from '../../../shared/model/experiment.ts';
   import { resultWords } from '../words.ts';
 
@@ -16,7 +16,7 @@
 
   const words = resultWords.experiment.plot;
   let width = $state(0);
-  const plot = $derived(width === 0 ? null : plotOf(view, width, atLeast));
+  const plot = $derived(width === 0 ? null : layOutPlot(view, width, atLeast));
 
   /** The SVG path of each result's symbol, relative to its centre. Later entries are drawn over earlier ones. */
   const shapes: Readonly<Record<WritePoint['result'], string>> = {

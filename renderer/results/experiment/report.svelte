@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { clientTable, faultTable, findings } from '../../../shared/experiment/report-words.ts';
+  import { clientTable, faultTable, listExperimentFindings } from '../../../shared/experiment/report-text.ts';
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
   import FigureTable from '../figure-table.svelte';
   import Fold from '../../parts/fold.svelte';
@@ -23,7 +23,11 @@
 <Part title={words.plot.title}><Plot {view} /></Part>
 {@render before()}
 <div>
-  <Fold title={words.findings} count={findings(view).length + view.left.length} open={view.left.length > 0}>
+  <Fold
+    title={words.findings}
+    count={listExperimentFindings(view).length + view.left.length}
+    open={view.left.length > 0}
+  >
     <Findings {view} />
   </Fold>
   <Fold title={words.clients} count={view.clients.length}>

@@ -1,18 +1,18 @@
 import type { StoredExperiment } from '../../../shared/model/experiment.ts';
-import type { Answer, KindText } from '../kind.ts';
+import type { ResultOutcome, ResultKindFormatter } from '../kind.ts';
 import { resultWords } from '../words.ts';
-import { figureOf } from './figures.ts';
+import { formatExperimentFigure } from './figures.ts';
 
 const words = resultWords.experiment;
 
-function describeOutcome({ verdict, lost, acknowledged, staleReads, complete }: StoredExperiment): Answer {
+function describeOutcome({ verdict, lost, acknowledged, staleReads, complete }: StoredExperiment): ResultOutcome {
   if (verdict === 'unknown') return { mark: 'warn', title: words.unknown };
   if (verdict === 'lost') return { mark: 'danger', title: words.lost(lost ?? 0, acknowledged) };
   return { mark: complete && staleReads === 0 ? 'ok' : 'warn', title: words.kept(staleReads ?? 0) };
 }
 
 /** Formats a stored experiment for the Results page. */
-export const experimentText: KindText<StoredExperiment> = {
+export const experimentText: ResultKindFormatter<StoredExperiment> = {
   answer: describeOutcome,
   subject: ({ title, settings, seed, complete }) =>
     [
@@ -24,7 +24,7 @@ export const experimentText: KindText<StoredExperiment> = {
   figures: (stored) =>
     (['lost', 'withoutWrites', 'staleReads', 'acknowledged'] as const).map((figure) => ({
       name: words.figures[figure],
-      value: figureOf(stored, figure),
+      value: formatExperimentFigure(stored, figure),
       isBad: figure === 'lost' && stored.verdict === 'lost',
     })),
   test: ({ name, seed, lab, recipe, settings, complete }) => ({

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { StoredIncident } from '../../../shared/model/incident.ts';
-  import { clockTime, lasted } from '../../lib/format.ts';
+  import { formatTimeOfDay, formatObservedDuration } from '../../lib/format.ts';
   import Unbroken from '../../parts/unbroken.svelte';
   import MarkedList from '../marked-list.svelte';
   import Part from '../part.svelte';
@@ -19,7 +19,7 @@
     incident.headlines.map(({ text, ground, ms }) => ({
       mark: ground === 'none' ? null : ground,
       text,
-      time: lasted(ms),
+      time: formatObservedDuration(ms),
     })),
   );
 </script>
@@ -28,7 +28,7 @@
   <ol>
     {#each incident.faults as { happened, at, quote } (happened)}
       <li>
-        <time class="dim">{clockTime(at)}</time>
+        <time class="dim">{formatTimeOfDay(at)}</time>
         <span><Unbroken text={happened} /></span>
         {#if quote !== null}<code class="sub"><Unbroken text={quote} /></code>{/if}
       </li>

@@ -1,6 +1,6 @@
 import type { StoredIncident } from '../../../shared/model/incident.ts';
-import { clockTime, lasted } from '../../lib/format.ts';
-import type { KindText } from '../kind.ts';
+import { formatTimeOfDay, formatObservedDuration } from '../../lib/format.ts';
+import type { ResultKindFormatter } from '../kind.ts';
 import { resultWords } from '../words.ts';
 
 const words = resultWords.incident;
@@ -22,7 +22,7 @@ function describeCause([first, ...later]: StoredIncident['faults']): string {
  * Formats a stored incident for the Results page. The title has no duration, because only a client can measure an
  * outage.
  */
-export const incidentText: KindText<StoredIncident> = {
+export const incidentText: ResultKindFormatter<StoredIncident> = {
   answer: ({ headlines, faults, writes }) => {
     const severity = findWorstHeadline(headlines)?.ground ?? 'warn';
     const title = writes === undefined ? describeCause(faults) : words.title(describeCause(faults), writes);
@@ -34,14 +34,14 @@ export const incidentText: KindText<StoredIncident> = {
   },
   lead: ({ isRepaired, isReplaced, until }) => {
     const end = isRepaired ? words.repaired : isReplaced === true ? words.replaced : words.open;
-    return `${end(clockTime(until))} ${words.notMeasured}`;
+    return `${end(formatTimeOfDay(until))} ${words.notMeasured}`;
   },
   figures: ({ faults, headlines }) => {
     const redMs = sumMs(headlines.filter(({ ground }) => ground === 'danger'));
     return [
       { name: words.figures.faults, value: String(faults.length) },
-      { name: words.figures.observed, value: lasted(sumMs(headlines)) },
-      { name: words.figures.red, value: redMs === 0 ? words.never : lasted(redMs), isBad: redMs > 0 },
+      { name: words.figures.observed, value: formatObservedDuration(sumMs(headlines)) },
+      { name: words.figures.red, value: redMs === 0 ? words.never : formatObservedDuration(redMs), isBad: redMs > 0 },
     ];
   },
 };

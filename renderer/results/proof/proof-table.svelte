@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { ProofView } from '../../../shared/model/proof.ts';
-  import { trialCells, trialNotes } from '../../../shared/text/proof-words.ts';
+  import { formatTrialCells, listTrialNotes } from '../../../shared/text/proof-text.ts';
   import { proofWords } from '../../lab/words/proof.ts';
   import Mark from '../../parts/mark.svelte';
   import { judgementMarks as marks } from './text.ts';
@@ -42,8 +42,8 @@
         </tr>
       </tbody>
     {:else}
-      {@const cells = trialCells(trial)}
-      {@const notes = trialNotes(trial, proof.headline)}
+      {@const cells = formatTrialCells(trial)}
+      {@const notes = listTrialNotes(trial, proof.headline)}
       {@const isRight = trial.judgement === 'right'}
       <tbody class={trial.judgement}>
         <tr>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { ProofView } from '../../../shared/model/proof.ts';
-  import { putBackWords } from '../../../shared/text/proof-words.ts';
+  import { describeProofRestore } from '../../../shared/text/proof-text.ts';
   import RichText from '../../parts/rich-text.svelte';
   import Fold from '../../parts/fold.svelte';
   import type { ReportProps } from '../report-props.ts';
@@ -13,7 +13,7 @@
   }
   let { proof, before, steps }: Props = $props();
 
-  const afterwards = $derived(proof.changes === null ? [] : [...putBackWords(proof), ...proof.changes]);
+  const afterwards = $derived(proof.changes === null ? [] : [...describeProofRestore(proof), ...proof.changes]);
 </script>
 
 <div class="table"><ProofTable {proof} isRunning={false} /></div>

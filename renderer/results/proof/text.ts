@@ -1,13 +1,13 @@
-import type { Judgement, StoredProof } from '../../../shared/model/proof.ts';
-import { proofSummary } from '../../../shared/text/proof-words.ts';
+import type { ProofJudgement, StoredProof } from '../../../shared/model/proof.ts';
+import { summariseProof } from '../../../shared/text/proof-text.ts';
 import type { MarkKind } from '../../parts/kinds.ts';
-import type { KindText } from '../kind.ts';
+import type { ResultKindFormatter } from '../kind.ts';
 import { resultWords } from '../words.ts';
 
 const words = resultWords.proof;
 
 /** The status mark for each judgement of a headline's prediction. */
-export const judgementMarks: Readonly<Record<Judgement, MarkKind>> = {
+export const judgementMarks: Readonly<Record<ProofJudgement, MarkKind>> = {
   right: 'ok',
   'too-careful': 'warn',
   'too-much': 'danger',
@@ -16,7 +16,7 @@ export const judgementMarks: Readonly<Record<Judgement, MarkKind>> = {
 function getTitle(proof: StoredProof): string {
   const killed = proof.trials.filter(({ happened }) => happened !== 'no-first-write');
   if (proof.judgement === 'right' && killed.length > 0) return words.right(proof.trials.length);
-  return proofSummary(proof)?.replace(/\.$/, '') ?? '';
+  return summariseProof(proof)?.replace(/\.$/, '') ?? '';
 }
 
 function formatLongestOutage({ trials }: StoredProof): string {
@@ -26,7 +26,7 @@ function formatLongestOutage({ trials }: StoredProof): string {
 }
 
 /** Formats a stored proof for the Results page. */
-export const proofText: KindText<StoredProof> = {
+export const proofText: ResultKindFormatter<StoredProof> = {
   answer: (proof) => ({ mark: judgementMarks[proof.judgement], title: getTitle(proof) }),
   subject: () => '',
   figures: (proof) => [

@@ -1,9 +1,9 @@
 <script lang="ts">
-  import type { Result } from '../../../shared/model/result.ts';
+  import type { ResultEntry } from '../../../shared/model/result.ts';
   import type { StoredWriting } from '../../../shared/model/writing.ts';
-  import { clockTime } from '../../lib/format.ts';
-  import { resultsRoute, routeHash } from '../../lib/route.svelte.ts';
-  import { describe } from '../answers.ts';
+  import { formatTimeOfDay } from '../../lib/format.ts';
+  import { resultsRoute, formatRouteHash } from '../../lib/route.svelte.ts';
+  import { describeResult } from '../describe-result.ts';
   import MarkedList from '../marked-list.svelte';
   import { resultWords } from '../words.ts';
 
@@ -11,21 +11,26 @@
   interface Props {
     counts: StoredWriting;
     /** The results of all labs, newest first. */
-    results: readonly Result[];
+    results: readonly ResultEntry[];
     /** The lab in whose screen the links open, or null for the page of all labs. */
     lab: string | null;
   }
   let { counts, results, lab }: Props = $props();
 
-  const isOverlappingIncident = (one: Result) =>
+  const isOverlappingIncident = (one: ResultEntry) =>
     one.kind === 'incident' && one.lab === counts.lab && one.at <= counts.until && one.figures.until >= counts.at;
   const lines = $derived(
     results
       .filter(isOverlappingIncident)
       .toReversed()
       .map((result) => {
-        const { mark, title } = describe(result);
-        return { mark, text: title, time: clockTime(result.at), href: routeHash(resultsRoute(lab, result.id)) };
+        const { mark, title } = describeResult(result);
+        return {
+          mark,
+          text: title,
+          time: formatTimeOfDay(result.at),
+          href: formatRouteHash(resultsRoute(lab, result.id)),
+        };
       }),
   );
 </script>

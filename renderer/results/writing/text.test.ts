@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describe } from '../answers.ts';
+import { describeResult } from '../describe-result.ts';
 import { writingText } from './text.ts';
 
 const counts = { acknowledged: 120, failed: 4, atRisk: 0, lost: 0, unchecked: 0, longestPause: null };
@@ -20,7 +20,7 @@ it.each([
 it('does not say "so far" once it was interrupted', () => {
   const stop = { how: 'interrupted', title: 'Keep writing', cause: null } as const;
   const figures = { ...clean, hasEnded: false };
-  expect(describe({ kind: 'writing', id: 'a', lab: 'a', at: 0, figures, stop })).toMatchObject({
+  expect(describeResult({ kind: 'writing', id: 'a', lab: 'a', at: 0, figures, stop })).toMatchObject({
     mark: 'warn',
     title: 'No write lost, then interrupted',
     lead: expect.stringContaining('Later writes were not counted') as unknown,

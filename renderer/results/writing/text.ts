@@ -1,11 +1,11 @@
 import type { StoredWriting } from '../../../shared/model/writing.ts';
-import { clockTime, lasted, took } from '../../lib/format.ts';
-import type { Answer, KindText } from '../kind.ts';
+import { formatTimeOfDay, formatObservedDuration, formatPreciseDuration } from '../../lib/format.ts';
+import type { ResultOutcome, ResultKindFormatter } from '../kind.ts';
 import { resultWords } from '../words.ts';
 
 const { writing: words, experiment, drill } = resultWords;
 
-function describeOutcome({ acknowledged, lost, atRisk, unchecked }: StoredWriting): Answer {
+function describeOutcome({ acknowledged, lost, atRisk, unchecked }: StoredWriting): ResultOutcome {
   if (acknowledged === 0) return { mark: 'warn', title: words.none };
   if (lost !== null && lost > 0) return { mark: 'danger', title: experiment.lost(lost, acknowledged) };
   if (atRisk !== null && atRisk > 0) return { mark: 'warn', title: words.atRisk(atRisk) };
@@ -14,7 +14,7 @@ function describeOutcome({ acknowledged, lost, atRisk, unchecked }: StoredWritin
 }
 
 /** Formats a stored Keep writing session for the Results page. */
-export const writingText: KindText<StoredWriting> = {
+export const writingText: ResultKindFormatter<StoredWriting> = {
   answer: (counts, hasStopped = false) => {
     const { mark, title } = describeOutcome(counts);
     return counts.hasEnded || hasStopped
@@ -24,7 +24,9 @@ export const writingText: KindText<StoredWriting> = {
   subject: () => '',
   lead: ({ at, until, hasEnded, lost, atRisk, unchecked, problem }, hasStopped) =>
     [
-      hasEnded ? words.lead(lasted(until - at)) : (hasStopped ? words.interrupted : words.running)(clockTime(until)),
+      hasEnded
+        ? words.lead(formatObservedDuration(until - at))
+        : (hasStopped ? words.interrupted : words.running)(formatTimeOfDay(until)),
       // Mention writes at risk only if some were lost, because otherwise the title already reports them.
       (lost ?? 0) > 0 && atRisk !== null && atRisk > 0 ? words.alsoAtRisk(atRisk) : [],
       unchecked > 0 ? words.unchecked(unchecked) : [],
@@ -36,6 +38,9 @@ export const writingText: KindText<StoredWriting> = {
     { name: words.figures.acknowledged, value: acknowledged.toLocaleString('en-US') },
     { name: words.figures.failed, value: failed.toLocaleString('en-US') },
     { name: words.figures.lost, value: lost?.toLocaleString('en-US') ?? drill.unchecked, isBad: (lost ?? 0) > 0 },
-    { name: words.figures.pause, value: longestPause === null ? resultWords.noValue : took(longestPause) },
+    {
+      name: words.figures.pause,
+      value: longestPause === null ? resultWords.noValue : formatPreciseDuration(longestPause),
+    },
   ],
 };

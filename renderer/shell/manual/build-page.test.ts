@@ -1,14 +1,17 @@
 import { expect, test } from 'vitest';
-import { buildPage } from './build-page.ts';
-import type { Piece } from './tree.ts';
+import { buildManualPage } from './build-page.ts';
+import type { ManualPiece } from './tree.ts';
 
 test('HTML stays text, and a title ends at its colon', () => {
-  const { title, json } = buildPage('# Drills: more\n\nA <b>.\n');
-  expect([title, (JSON.parse(json) as Piece[])[1]]).toEqual(['Drills', { tag: 'p', children: ['A ', '<b>', '.'] }]);
+  const { title, json } = buildManualPage('# Drills: more\n\nA <b>.\n');
+  expect([title, (JSON.parse(json) as ManualPiece[])[1]]).toEqual([
+    'Drills',
+    { tag: 'p', children: ['A ', '<b>', '.'] },
+  ]);
 });
 
 test('a picture keeps its description, and comments are left out', () => {
-  const { json } = buildPage('<!-- Generated -->\n\n![A lab](pictures/lab.png)');
+  const { json } = buildManualPage('<!-- Generated -->\n\n![A lab](pictures/lab.png)');
   expect(JSON.parse(json)).toEqual([
     { tag: 'p', children: [{ tag: 'img', picture: { url: 'pictures/lab.png', alt: 'A lab' }, children: [] }] },
   ]);
@@ -16,7 +19,7 @@ test('a picture keeps its description, and comments are left out', () => {
 
 test('a bold first cell begins a group of pages, which goes on while that cell is empty', () => {
   const rows = ['**A** | [1](1.md), [2](2.md)', '| [3](3.md)', '**B** | [4](4.md)', 'other | [5](5.md)', '| [6](6.md)'];
-  expect(buildPage(`| | page |\n|---|---|\n${rows.map((row) => `| ${row} |`).join('\n')}`).listed).toEqual([
+  expect(buildManualPage(`| | page |\n|---|---|\n${rows.map((row) => `| ${row} |`).join('\n')}`).listed).toEqual([
     { title: 'A', urls: ['1.md', '2.md', '3.md'] },
     { title: 'B', urls: ['4.md'] },
   ]);

@@ -2,7 +2,7 @@ import type { Nodes } from 'mdast';
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { gfmFromMarkdown } from 'mdast-util-gfm';
 import { gfm } from 'micromark-extension-gfm';
-import type { BuiltPage, Listed, Piece, Section, Tag } from './tree.ts';
+import type { BuiltManualPage, ManualContentsGroup, ManualPiece, ManualSection, ManualElement } from './tree.ts';
 
 const plainTags: Readonly<Partial<Record<Nodes['type'], string>>> = {
   paragraph: 'p',
@@ -19,35 +19,35 @@ const plainTags: Readonly<Partial<Record<Nodes['type'], string>>> = {
  * Converts a Markdown page of the manual into the element tree, sections and table of contents that the app shows. Only
  * the build runs this, so the app needs no Markdown parser.
  */
-export function buildPage(markdown: string): BuiltPage {
+export function buildManualPage(markdown: string): BuiltManualPage {
   const pieces = convertNode(fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] }));
-  const tags = tagsIn(pieces);
+  const tags = listManualElements(pieces);
   const [title = ''] = getText(tags.find(({ anchor }) => anchor !== undefined) ?? '').split(':');
   return { title, listed: listContentsGroups(tags), sections: listSections(tags), json: JSON.stringify(pieces) };
 }
 
 /** Lists the elements in the first cell of each table row. */
-const inFirstCells = (tags: readonly Tag[]): readonly Tag[] =>
-  tagsIn(tags.flatMap(({ tag, children }) => (tag === 'tr' ? children.slice(0, 1) : [])));
+const inFirstCells = (tags: readonly ManualElement[]): readonly ManualElement[] =>
+  listManualElements(tags.flatMap(({ tag, children }) => (tag === 'tr' ? children.slice(0, 1) : [])));
 
 /**
  * Reads the table of contents. A row whose first cell is bold starts a group, and rows whose first cell is empty add
  * their links to it. Any other row ends the group.
  */
-function listContentsGroups(tags: readonly Tag[]): readonly Listed[] {
+function listContentsGroups(tags: readonly ManualElement[]): readonly ManualContentsGroup[] {
   const groups: { title: string; urls: string[] }[] = [];
   let urls: string[] | undefined;
   for (const row of tags.filter(({ tag }) => tag === 'tr')) {
-    const [cell, inside] = tagsIn(row.children.slice(0, 1));
+    const [cell, inside] = listManualElements(row.children.slice(0, 1));
     if (inside?.tag === 'strong') groups.push({ title: getText(inside), urls: (urls = []) });
     else if (cell?.tag === 'th' || getText(cell ?? '') !== '') urls = undefined;
-    urls?.push(...tagsIn(row.children).flatMap(({ url }) => url ?? []));
+    urls?.push(...listManualElements(row.children).flatMap(({ url }) => url ?? []));
   }
   return groups;
 }
 
 /** Splits a page at its headings, and collects the search keywords of each section from its tables. */
-function listSections(tags: readonly Tag[]): readonly Section[] {
+function listSections(tags: readonly ManualElement[]): readonly ManualSection[] {
   const starts = tags.flatMap((tag, at) =>
     tag.anchor === undefined ? [] : [{ heading: getText(tag), anchor: tag.anchor, at }],
   );
@@ -58,13 +58,14 @@ function listSections(tags: readonly Tag[]): readonly Section[] {
 }
 
 /** Lists all elements in these pieces, at any depth, in document order. */
-export const tagsIn = (pieces: readonly Piece[]): readonly Tag[] =>
-  pieces.flatMap((piece) => (typeof piece === 'string' ? [] : [piece, ...tagsIn(piece.children)]));
+export const listManualElements = (pieces: readonly ManualPiece[]): readonly ManualElement[] =>
+  pieces.flatMap((piece) => (typeof piece === 'string' ? [] : [piece, ...listManualElements(piece.children)]));
 
-const getText = (piece: Piece): string => (typeof piece === 'string' ? piece : piece.children.map(getText).join(''));
+const getText = (piece: ManualPiece): string =>
+  typeof piece === 'string' ? piece : piece.children.map(getText).join('');
 
 /** Converts a node of the Markdown syntax tree to HTML elements and texts. */
-function convertNode(node: Nodes): readonly Piece[] {
+function convertNode(node: Nodes): readonly ManualPiece[] {
   const convertChildren = () => ('children' in node ? node.children.flatMap(convertNode) : []);
   switch (node.type) {
     case 'text':

@@ -34,7 +34,7 @@ export const formerPages: readonly (readonly [file: string, title: string, now: 
 ];
 
 /** Lists the former file names and titles of a heading, as search keywords for the palette. */
-export const formerNamesOf = (path: string, anchor: string): readonly string[] =>
+export const listFormerPageNames = (path: string, anchor: string): readonly string[] =>
   formerPages.flatMap(([file, title, target]) =>
     `docs/${target}` === `${path}#${anchor}` ? [`docs/${file}`, title] : [],
   );

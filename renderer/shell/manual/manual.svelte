@@ -4,7 +4,7 @@
   import Button from '../../parts/button.svelte';
   import Dialog from '../../parts/dialog.svelte';
   import PageText from './page-text.svelte';
-  import { manualGroups, pageAt } from './pages.ts';
+  import { manualGroups, findManualPage } from './pages.ts';
 
   /** The dialog with the built-in manual: the list of pages beside the text of the current page. */
   interface Props {
@@ -20,7 +20,7 @@
 
   let navElement = $state<HTMLElement | null>(null);
   let articleElement = $state<HTMLElement | null>(null);
-  const currentPage = $derived(pageAt(page));
+  const currentPage = $derived(findManualPage(page));
 
   async function go(path: string, heading = ''): Promise<void> {
     page = path;

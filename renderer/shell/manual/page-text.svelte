@@ -2,8 +2,8 @@
   import { openLink } from '../../lib/open-link.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import Unbroken from '../../parts/unbroken.svelte';
-  import { pageAt, pictureAt, type ManualPage } from './pages.ts';
-  import { targetOf, type Piece } from './tree.ts';
+  import { findManualPage, findManualPictureUrl, type ManualPage } from './pages.ts';
+  import { resolveManualLink, type ManualPiece } from './tree.ts';
 
   /**
    * Renders one page of the manual from its prebuilt element tree. Links go to other pages, or open on the web after a
@@ -15,20 +15,20 @@
   }
   let { page, onGo }: Props = $props();
   const shell = getShell();
-  const pieces = $derived(JSON.parse(page.json) as readonly Piece[]);
+  const pieces = $derived(JSON.parse(page.json) as readonly ManualPiece[]);
 
   /**
    * Whether a link leads to the web or to a page of the manual. Other files of the project are not part of the app, so
    * links to them are shown as plain text.
    */
   function canFollow(url: string): boolean {
-    const target = targetOf(url, page.path);
-    return target === null || pageAt(target.path) !== undefined;
+    const target = resolveManualLink(url, page.path);
+    return target === null || findManualPage(target.path) !== undefined;
   }
 
   function follow(event: MouseEvent, url: string): void {
     event.preventDefault();
-    const target = targetOf(url, page.path);
+    const target = resolveManualLink(url, page.path);
     if (target === null) void openLink(shell, url);
     else onGo(target.path, target.anchor);
   }
@@ -36,7 +36,7 @@
 
 <!-- The snippet is on one line, because white space between the pieces would be rendered. -->
 <!-- prettier-ignore -->
-{#snippet show(all: readonly Piece[])}{#each all as piece, index (index)}{#if typeof piece === 'string'}<Unbroken text={piece} />{:else if piece.picture !== undefined}<img src={pictureAt(piece.picture.url, page.path)} alt={piece.picture.alt} />{:else if piece.url === undefined}<svelte:element this={piece.tag} data-anchor={piece.anchor}>{@render show(piece.children)}</svelte:element>{:else if canFollow(piece.url)}{@const url = piece.url}<a href="#/" title={url} onclick={(event) => follow(event, url)}>{@render show(piece.children)}</a>{:else}{@render show(piece.children)}{/if}{/each}{/snippet}
+{#snippet show(all: readonly ManualPiece[])}{#each all as piece, index (index)}{#if typeof piece === 'string'}<Unbroken text={piece} />{:else if piece.picture !== undefined}<img src={findManualPictureUrl(piece.picture.url, page.path)} alt={piece.picture.alt} />{:else if piece.url === undefined}<svelte:element this={piece.tag} data-anchor={piece.anchor}>{@render show(piece.children)}</svelte:element>{:else if canFollow(piece.url)}{@const url = piece.url}<a href="#/" title={url} onclick={(event) => follow(event, url)}>{@render show(piece.children)}</a>{:else}{@render show(piece.children)}{/if}{/each}{/snippet}
 
 <div class="text">{@render show(pieces)}</div>
 

@@ -1,15 +1,18 @@
 import { expect, test, vi } from 'vitest';
-import { findActions } from '../find-actions.ts';
-import { buildPage } from './build-page.ts';
+import { searchPaletteActions } from '../find-actions.ts';
+import { buildManualPage } from './build-page.ts';
 import { formerPages } from './former-pages.ts';
-import { sectionActions } from './section-actions.ts';
+import { buildManualSectionActions } from './section-actions.ts';
 
 const texts = import.meta.glob<string>(['../../../README.md', '../../../docs/*.md', '../../../docs/reference/*.md'], {
   eager: true,
   query: '?raw',
   import: 'default',
 });
-const pages = Object.entries(texts).map(([file, text]) => ({ ...buildPage(text), path: file.replaceAll('../', '') }));
+const pages = Object.entries(texts).map(([file, text]) => ({
+  ...buildManualPage(text),
+  path: file.replaceAll('../', ''),
+}));
 
 test("the README's table has every page once, in one of three groups", () => {
   const listed = pages.find(({ path }) => path === 'README.md')?.listed ?? [];
@@ -22,7 +25,7 @@ test("the README's table has every page once, in one of three groups", () => {
 test.each(formerPages)('the palette finds the released page %s by its file and its title', (file, title, now) => {
   for (const query of [file, `docs/${file}`, title]) {
     const open = vi.fn();
-    for (const { action } of findActions(sectionActions(pages, open), query, null)) action.run();
+    for (const { action } of searchPaletteActions(buildManualSectionActions(pages, open), query, null)) action.run();
     expect(open, query).toHaveBeenCalledWith(...`docs/${now}`.split('#'));
   }
 });

@@ -1,14 +1,14 @@
-import { targetOf, type BuiltPage } from './tree.ts';
+import { resolveManualLink, type BuiltManualPage } from './tree.ts';
 
 /** A page of the built-in manual. `path` is relative to the root of the project, e.g. `docs/trials.md`. */
-export interface ManualPage extends BuiltPage {
+export interface ManualPage extends BuiltManualPage {
   readonly path: string;
 }
 
 const root = '../../../';
 // A plugin in `vite.config.ts` converts the Markdown files. They are part of the bundle, so the manual needs no
 // network.
-const files = import.meta.glob<BuiltPage>(
+const files = import.meta.glob<BuiltManualPage>(
   [
     '../../../README.md',
     '../../../docs/*.md',
@@ -25,19 +25,19 @@ const pictures = import.meta.glob<string>('../../../docs/pictures/*.png', { eage
  * Returns the URL of a picture in the app's bundle.
  * @param url the picture's URL as it is written on the page at `from`
  */
-export const pictureAt = (url: string, from: string): string | undefined =>
-  pictures[`${root}${targetOf(url, from)?.path}`];
+export const findManualPictureUrl = (url: string, from: string): string | undefined =>
+  pictures[`${root}${resolveManualLink(url, from)?.path}`];
 
 /** The page that the manual opens with. */
-export const firstPage = 'docs/app.md';
+export const firstManualPage = 'docs/app.md';
 
 /** Returns the manual's page with this path, or undefined if there is none. */
-export function pageAt(path: string): ManualPage | undefined {
+export function findManualPage(path: string): ManualPage | undefined {
   const page = pagesByPath.get(path);
   return page === undefined ? undefined : { ...page, path };
 }
 
-const findPages = (paths: readonly string[]) => paths.flatMap((path) => pageAt(path) ?? []);
+const findPages = (paths: readonly string[]) => paths.flatMap((path) => findManualPage(path) ?? []);
 
 /**
  * The manual's navigation: the groups of the README's table of contents, with their pages. The first group also has the

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
-import { findActions } from '../find-actions.ts';
-import { buildPage } from './build-page.ts';
-import { sectionActions } from './section-actions.ts';
+import { searchPaletteActions } from '../find-actions.ts';
+import { buildManualPage } from './build-page.ts';
+import { buildManualSectionActions } from './section-actions.ts';
 
 const text = `# Guide
 
@@ -16,9 +16,9 @@ const text = `# Guide
 
 ${'## Destroy\n\n'.repeat(20)}`;
 const open = vi.fn();
-const entries = sectionActions([{ ...buildPage(text), path: 'docs/guide.md' }], open);
+const entries = buildManualSectionActions([{ ...buildManualPage(text), path: 'docs/guide.md' }], open);
 const destroy = { id: 'destroy', title: 'Destroy other…', group: 'Labs', lab: 'other', run: () => undefined };
-const find = (query: string) => findActions([...entries, destroy], query, 'own').map(({ action }) => action);
+const find = (query: string) => searchPaletteActions([...entries, destroy], query, 'own').map(({ action }) => action);
 
 test.each([
   ['uninstall', 'Uninstalling'],

@@ -1,19 +1,19 @@
-import type { Action } from '../../lib/actions.svelte.ts';
+import type { PaletteAction } from '../../lib/actions.svelte.ts';
 import { words } from '../../lib/words.ts';
-import { formerNamesOf } from './former-pages.ts';
-import type { BuiltPage } from './tree.ts';
+import { listFormerPageNames } from './former-pages.ts';
+import type { BuiltManualPage } from './tree.ts';
 
 /**
  * Builds a command palette entry for each heading of the manual. A page's first heading is left out unless it has
  * keywords or former names, since the page already has an entry.
  */
-export function sectionActions(
-  pages: readonly (BuiltPage & { readonly path: string })[],
+export function buildManualSectionActions(
+  pages: readonly (BuiltManualPage & { readonly path: string })[],
   open: (path: string, anchor: string) => void,
-): readonly Action[] {
+): readonly PaletteAction[] {
   return pages.flatMap(({ path, title, sections }) =>
-    sections.flatMap(({ heading, anchor, keys }, index): Action[] => {
-      const also = [keys, ...formerNamesOf(path, anchor)].join(' ');
+    sections.flatMap(({ heading, anchor, keys }, index): PaletteAction[] => {
+      const also = [keys, ...listFormerPageNames(path, anchor)].join(' ');
       return index === 0 && also === ''
         ? []
         : [

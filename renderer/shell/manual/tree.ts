@@ -1,10 +1,10 @@
 /** A node in the content of a manual page: a text, or an HTML element. */
-export type Piece = string | Tag;
+export type ManualPiece = string | ManualElement;
 
 /** An HTML element of a manual page. */
-export interface Tag {
+export interface ManualElement {
   readonly tag: string;
-  readonly children: readonly Piece[];
+  readonly children: readonly ManualPiece[];
   /** For a heading: the name that links use after `#`. */
   readonly anchor?: string;
   /** For a link: its target as written in the Markdown. */
@@ -14,7 +14,7 @@ export interface Tag {
 }
 
 /** The part of a page from one heading to the next. */
-export interface Section {
+export interface ManualSection {
   readonly heading: string;
   readonly anchor: string;
   /**
@@ -25,18 +25,18 @@ export interface Section {
 }
 
 /** A group in a table of contents: a row whose first cell is bold, with the rows below it whose first cell is empty. */
-export interface Listed {
+export interface ManualContentsGroup {
   readonly title: string;
   /** The group's links as written in the Markdown, in their order. */
   readonly urls: readonly string[];
 }
 
 /** A Markdown file of the manual, as the build converts it for the app's bundle. */
-export interface BuiltPage {
+export interface BuiltManualPage {
   /** The first heading, up to a colon. */
   readonly title: string;
-  readonly listed: readonly Listed[];
-  readonly sections: readonly Section[];
+  readonly listed: readonly ManualContentsGroup[];
+  readonly sections: readonly ManualSection[];
   /** The page's content, a list of {@link ManualPiece}, as JSON, which is not parsed until the page is opened. */
   readonly json: string;
 }
@@ -45,7 +45,10 @@ export interface BuiltPage {
  * Resolves a link to the file and heading that it leads to. Returns null for a link to the web.
  * @param from the path of the page with the link, relative to the root of the project
  */
-export function targetOf(url: string, from: string): { readonly path: string; readonly anchor: string } | null {
+export function resolveManualLink(
+  url: string,
+  from: string,
+): { readonly path: string; readonly anchor: string } | null {
   if (URL.canParse(url)) return null;
   const { pathname, hash } = new URL(url, `file:///${from}`);
   return { path: pathname.slice(1), anchor: decodeURIComponent(hash.slice(1)) };

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { challengeInput, type ChallengeOffer, type ChallengeView } from '../../model/challenge.ts';
-import { labName } from '../names.ts';
+import { labNameInput } from '../names.ts';
 
 /** The calls about challenges. */
 export const challengeCalls = {
@@ -9,14 +9,14 @@ export const challengeCalls = {
   /** Returns when the deploy has begun. The topic `challenge` says when the trouble is staged. */
   'challenge.start': challengeInput,
   /** Destroys the lab, and starts the same challenge under its name. */
-  'challenge.again': labName,
+  'challenge.again': labNameInput,
   /** Checks the goals with a real client. If all are met, the challenge is solved. */
-  'challenge.check': labName,
+  'challenge.check': labNameInput,
   /** Adds the next hint. After the last one, it brings the repair up to date. */
-  'challenge.hint': labName,
-  'challenge.giveUp': labName,
+  'challenge.hint': labNameInput,
+  'challenge.giveUp': labNameInput,
   /** Turns a lab whose challenge has ended, or could not be set up, into an ordinary lab. */
-  'challenge.close': labName,
+  'challenge.close': labNameInput,
 } as const;
 
 export interface ChallengeOutputs {

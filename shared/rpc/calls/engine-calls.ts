@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { EngineHealth, PlaceInfo } from '../../model/engine.ts';
+import type { EngineHealth, EngineTargetInfo } from '../../model/engine.ts';
 import type { OldImage, RemovedImage } from '../../model/recipe.ts';
 
 /** The calls for engines, node images and damaged state files. */
@@ -23,7 +23,7 @@ export const engineCalls = {
 /** The results of {@link engineCalls}. */
 export interface EngineOutputs {
   'engine.look': EngineHealth;
-  'engine.places': readonly PlaceInfo[];
+  'engine.places': readonly EngineTargetInfo[];
   'engine.forget': readonly string[];
   'damaged.remove': void;
   'image.old': readonly OldImage[];

@@ -8,15 +8,15 @@ import {
   type LinksChanged,
   type LinksPreview,
 } from '../../model/link.ts';
-import { labName, forcedLab } from '../names.ts';
+import { labNameInput, labAndForceFields } from '../names.ts';
 
 const linksInput = v.strictObject({
-  ...forcedLab,
+  ...labAndForceFields,
   links: v.pipe(v.array(linkInput), v.minLength(1), v.maxLength(10_000)),
   seconds: linkSeconds,
 });
 const labPartitionInput = v.strictObject({
-  ...forcedLab,
+  ...labAndForceFields,
   partition: partitionInput,
   network: v.optional(v.string()),
   seconds: linkSeconds,
@@ -34,9 +34,9 @@ export const faultCalls = {
   /** Splits a lab in one network (`NetworkView.role`) or in all. Replaces the earlier cuts. */
   'links.partition': labPartitionInput,
   /** Ends all faults of links. */
-  'links.heal': v.strictObject(forcedLab),
+  'links.heal': v.strictObject(labAndForceFields),
   /** What `links.set`, `links.partition` or `links.heal` would do with this input, or its refusal. Changes nothing. */
-  'links.preview': v.union([linksInput, labPartitionInput, labName]),
+  'links.preview': v.union([linksInput, labPartitionInput, labNameInput]),
   /**
    * Tests the kernel features of an engine that link faults and captures need. Null if their image is missing, unless
    * `build` is set.

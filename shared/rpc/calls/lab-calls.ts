@@ -4,9 +4,9 @@ import type { LabView, PastView } from '../../model/lab.ts';
 import { nodeActions } from '../../model/node-action.ts';
 import type { LabDocument } from '../../model/recipe.ts';
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../../model/request.ts';
-import type { NodeLines } from '../../node-lines.ts';
-import { labName, runId, forcedLab } from '../names.ts';
-import type { Resolved } from '../../verdict/roles.ts';
+import type { NodeCommandTemplates } from '../../node-lines.ts';
+import { labNameInput, runIdInput, labAndForceFields } from '../names.ts';
+import type { ResolvedNode } from '../../verdict/roles.ts';
 
 const memberRemovalInput = v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) });
 const actionInput = v.strictObject({
@@ -45,13 +45,13 @@ export const labCalls = {
   /** The lab as it was at a moment, in milliseconds of the backend's clock. */
   'lab.past': v.strictObject({ lab: v.string(), at: v.pipe(v.number(), v.finite()) }),
   /** The commands that deploy a lab, or a recipe's default lab, as a POSIX shell script. */
-  'lab.script': v.union([labName, v.pick(requestInput, ['recipe', 'recipeVersion'])]),
+  'lab.script': v.union([labNameInput, v.pick(requestInput, ['recipe', 'recipeVersion'])]),
   /** The files that the lab was deployed with, e.g. preseeds. */
-  'lab.documents': labName,
+  'lab.documents': labNameInput,
   /** The engine's command templates for actions on the lab's nodes, as a user would type them. */
-  'lab.nodeLines': labName,
+  'lab.nodeLines': labNameInput,
   /** The actions after the deploy, with their states. Can be empty. */
-  'lab.followUps': labName,
+  'lab.followUps': labNameInput,
   /**
    * Completes the lab, then runs the actions after the deploy: from the first one that has not run, or from
    * number `from` (1 is the first).
@@ -62,14 +62,14 @@ export const labCalls = {
   }),
   /** Also removes the lab's snapshots, unless `keepSnapshots` is set. */
   'lab.destroy': v.strictObject({ lab: v.string(), keepSnapshots: v.optional(v.boolean()) }),
-  'lab.act': v.strictObject({ ...forcedLab, action: v.picklist(['stop', 'start', 'restart']) }),
-  'node.act': v.strictObject({ ...forcedLab, node: v.string(), action: v.picklist(nodeActions) }),
+  'lab.act': v.strictObject({ ...labAndForceFields, action: v.picklist(['stop', 'start', 'restart']) }),
+  'node.act': v.strictObject({ ...labAndForceFields, node: v.string(), action: v.picklist(nodeActions) }),
   /**
    * Resolves node names and roles such as `leader` to nodes. With `port`, roles are those of the database that serves
    * it.
    */
   'node.resolve': v.strictObject({ lab: v.string(), words: v.array(v.string()), port: v.optional(v.number()) }),
-  'member.add': labName,
+  'member.add': labNameInput,
   'member.remove': memberRemovalInput,
   'member.replace': memberRemovalInput,
   /** Runs an action of the recipe (`RecipeInfo.actions`). */
@@ -81,10 +81,10 @@ export const labCalls = {
    * that is not evacuated.
    */
   'lab.possibleActions': v.strictObject({ lab: v.string(), node: v.optional(v.string()) }),
-  'run.cancel': runId,
-  'run.retry': runId,
-  'run.keep': runId,
-  'run.undo': runId,
+  'run.cancel': runIdInput,
+  'run.retry': runIdInput,
+  'run.keep': runIdInput,
+  'run.undo': runIdInput,
   /** Returns the command line and output of one command, with its secrets unmasked. */
   'run.reveal': v.strictObject({
     runId: v.string(),
@@ -103,13 +103,13 @@ export interface LabOutputs {
   'lab.past': PastView;
   'lab.script': { readonly script: string };
   'lab.documents': LabDocuments;
-  'lab.nodeLines': NodeLines;
+  'lab.nodeLines': NodeCommandTemplates;
   'lab.followUps': readonly FollowUp[];
   'lab.finish': { readonly runId: string };
   'lab.destroy': { readonly runId: string };
   'lab.act': void;
   'node.act': void;
-  'node.resolve': readonly Resolved[];
+  'node.resolve': readonly ResolvedNode[];
   'member.add': { readonly runId: string; readonly node: string };
   'member.remove': { readonly runId: string };
   'member.replace': { readonly runId: string };

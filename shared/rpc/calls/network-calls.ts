@@ -1,8 +1,8 @@
 import * as v from 'valibot';
-import { captureInput, type FilePart, type PacketRow, type Sequence } from '../../model/capture.ts';
+import { captureInput, type PcapChunk, type PacketRow, type SequenceDiagram } from '../../model/capture.ts';
 import type { LogicalFlows, LogicalNetwork } from '../../network/network.ts';
-import { traceInput, type Trace } from '../../network/trace.ts';
-import { labName } from '../names.ts';
+import { traceInput, type PacketTrace } from '../../network/trace.ts';
+import { labNameInput } from '../names.ts';
 
 const index = v.pipe(v.number(), v.integer(), v.minValue(0));
 const rowCount = v.pipe(index, v.maxValue(2000));
@@ -10,7 +10,7 @@ const rowCount = v.pipe(index, v.maxValue(2000));
 /** The calls for logical networks and packet captures. */
 export const networkCalls = {
   /** The logical network of a lab with OVN, after its databases have responded. */
-  'network.inspect': labName,
+  'network.inspect': labNameInput,
   /** The network as it was at a moment of the backend's clock. Null if it was not recorded. */
   'network.past': v.strictObject({ lab: v.string(), at: v.pipe(v.number(), v.finite()) }),
   /** The logical flows of the switch or router with this id. */
@@ -22,8 +22,8 @@ export const networkCalls = {
    */
   'capture.start': v.strictObject({ lab: v.string(), ...captureInput }),
   /** Stops a capture, and keeps its packets. */
-  'capture.stop': labName,
-  'capture.discard': labName,
+  'capture.stop': labNameInput,
+  'capture.discard': labNameInput,
   /** Returns a page of packets. `id` is that of a `CaptureView`. */
   'capture.packets': v.strictObject({ id: v.string(), from: index, count: rowCount }),
   /** Returns rows of a sequence diagram; without `from`, the last ones. */
@@ -43,11 +43,11 @@ export interface NetworkOutputs {
   'network.inspect': LogicalNetwork;
   'network.past': LogicalNetwork | null;
   'network.flows': LogicalFlows;
-  'network.trace': Trace;
+  'network.trace': PacketTrace;
   'capture.start': void;
   'capture.stop': void;
   'capture.discard': void;
   'capture.packets': readonly PacketRow[];
-  'capture.sequence': Sequence;
-  'capture.file': FilePart;
+  'capture.sequence': SequenceDiagram;
+  'capture.file': PcapChunk;
 }

@@ -5,10 +5,10 @@ import {
   recipeHash,
   recipeSource,
   recipeTestResult,
-  type LookedAtRecipe,
+  type RecipeReadResult,
   type RecipeReview,
 } from '../../model/recipe-folder.ts';
-import { labName } from '../names.ts';
+import { labNameInput } from '../names.ts';
 
 /** The calls for recipes and their approval. */
 export const recipeCalls = {
@@ -25,13 +25,13 @@ export const recipeCalls = {
   /** Stores the result of `quorate recipe test` for a version. */
   'recipe.keepTest': v.strictObject({ hash: recipeHash, result: recipeTestResult }),
   /** The version of its recipe that a lab has. */
-  'lab.recipe': labName,
+  'lab.recipe': labNameInput,
 } as const;
 
 /** The results of {@link recipeCalls}. */
 export interface RecipeOutputs {
   'recipe.list': readonly RecipeCard[];
-  'recipe.look': LookedAtRecipe;
+  'recipe.look': RecipeReadResult;
   'recipe.approve': RecipeReview;
   'recipe.remove': void;
   'recipe.keepTest': void;

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { TerminalInfo } from '../../model/terminal.ts';
-import { labName, terminalId } from '../names.ts';
+import { labNameInput, terminalIdInput } from '../names.ts';
 
 const size = {
   cols: v.pipe(v.number(), v.integer(), v.minValue(2), v.maxValue(1000)),
@@ -12,10 +12,10 @@ export const terminalCalls = {
   /** Opens a shell, or returns the existing one with this key. Pages choose the keys, and keep them after a reload. */
   'terminal.open': v.strictObject({ lab: v.string(), node: v.string(), key: v.string(), ...size }),
   'terminal.resize': v.strictObject({ terminalId: v.string(), ...size }),
-  'terminal.close': terminalId,
+  'terminal.close': terminalIdInput,
   /** Whether a command is running in the foreground. */
-  'terminal.busy': terminalId,
-  'terminal.list': labName,
+  'terminal.busy': terminalIdInput,
+  'terminal.list': labNameInput,
 } as const;
 
 /** The results of {@link terminalCalls}. */

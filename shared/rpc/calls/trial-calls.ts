@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { FilePart } from '../../model/capture.ts';
+import type { PcapChunk } from '../../model/capture.ts';
 import { drillInput } from '../../model/drill.ts';
 import {
   experimentSource,
@@ -10,7 +10,7 @@ import {
 import { proofInput, type ProofPreview } from '../../model/proof.ts';
 import type { ResultReport } from '../../model/result-report.ts';
 import { resultKind } from '../../model/result.ts';
-import { labName, runId } from '../names.ts';
+import { labNameInput, runIdInput } from '../names.ts';
 
 const index = v.pipe(v.number(), v.integer(), v.minValue(0));
 
@@ -21,7 +21,7 @@ export const trialCalls = {
   /** Breaks a node while a canary writes. The run's `drill` has the result. */
   'lab.drill': v.strictObject({ lab: v.string(), ...drillInput }),
   /** Brings back the node that a drill has broken, with the commands in its `remedy`. */
-  'drill.repair': runId,
+  'drill.repair': runIdInput,
   /** The experiments that are part of Quorate. With `lab`, only those that fit it. */
   'experiment.list': v.strictObject({ lab: v.optional(v.string()) }),
   /** What an experiment would do in a lab, or its validation errors. Changes nothing. */
@@ -44,14 +44,14 @@ export const trialCalls = {
   /** Kills one node after the other while a client writes, and restores the lab. The run's `proof` has the result. */
   'lab.prove': v.strictObject({ lab: v.string(), ...proofInput }),
   /** Switches Keep writing on. It continues without its caller; the topic `writing` has its counts. */
-  'writing.start': labName,
+  'writing.start': labNameInput,
   /** Switches Keep writing off. Returns when its rows are removed, or the topic says why they are not. */
-  'writing.stop': labName,
+  'writing.stop': labNameInput,
 } as const;
 
 /** The results of {@link trialCalls}. */
 export interface TrialOutputs {
-  'result.file': FilePart;
+  'result.file': PcapChunk;
   'lab.drill': { readonly runId: string };
   'drill.repair': { readonly runId: string };
   'experiment.list': readonly ExperimentCard[];

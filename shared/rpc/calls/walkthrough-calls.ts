@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { labName, walkthroughName } from '../names.ts';
+import { labNameInput, walkthroughName } from '../names.ts';
 import type { WalkthroughDraft } from '../../walkthrough/walkthrough.ts';
 
 /** A step of the walkthrough of a lab, by its index. */
@@ -31,9 +31,9 @@ export const walkthroughCalls = {
    * Runs the commands of the current step that are still to do, in terminals of their nodes if a page opens them.
    * Returns when it is done.
    */
-  'walkthrough.solve': labName,
+  'walkthrough.solve': labNameInput,
   /** Stops `walkthrough.solve`, which also continues if its caller disconnects. */
-  'walkthrough.stop': labName,
+  'walkthrough.stop': labNameInput,
   /** The text of a command with its saved values, to be typed into a terminal of `node`. It can contain secrets. */
   'walkthrough.fill': walkthroughCommand,
   /** Runs a command that has an `action`, e.g. `quorate kill`. The user has confirmed it. Returns when it is done. */
@@ -44,9 +44,9 @@ export const walkthroughCalls = {
     choice: v.pipe(v.number(), v.integer(), v.minValue(0)),
   }),
   /** Shows the end in place of the last step, until another step is shown or the walkthrough is left. */
-  'walkthrough.finish': labName,
+  'walkthrough.finish': labNameInput,
   /** Ends the walkthrough of a lab. The lab and the progress are kept. */
-  'walkthrough.leave': labName,
+  'walkthrough.leave': labNameInput,
   /**
    * Stores a copy of a walkthrough whose path is not known, because a browser does not reveal it. The copy replaces an
    * earlier one of a file with the same name. Returns the name for other calls.
@@ -56,9 +56,9 @@ export const walkthroughCalls = {
     base64: v.pipe(v.string(), v.maxLength(1_400_000)),
   }),
   /** Begins to record what is typed and done in a lab, as the draft of a walkthrough. */
-  'walkthrough.record': labName,
+  'walkthrough.record': labNameInput,
   /** Ends the recording. The draft is also stored as a file, which can be started as a walkthrough. */
-  'walkthrough.endRecording': labName,
+  'walkthrough.endRecording': labNameInput,
 } as const;
 
 /** The results of {@link walkthroughCalls}. */

@@ -1,11 +1,11 @@
-import type { DrillView, Lap, Tick } from '../../../shared/model/drill.ts';
+import type { DrillView, DrillEvent, DrillSample } from '../../../shared/model/drill.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 
 /** The interval between two canary writes in these drill fixtures, in milliseconds. */
 const every = 200;
 
 /** Writes until `end`, which fail between two moments. All times are milliseconds after the fault. */
-function ticks(failFrom: number, failTo: number, end: number): readonly Tick[] {
+function ticks(failFrom: number, failTo: number, end: number): readonly DrillSample[] {
   return Array.from({ length: Math.floor((end + 1000) / every) + 1 }, (_, index) => {
     const ms = index * every - 1000;
     const ok = ms < failFrom || ms >= failTo;
@@ -18,7 +18,7 @@ function ticks(failFrom: number, failTo: number, end: number): readonly Tick[] {
  * after 1.34 s.
  */
 export function drillRun(ms: number, ended: boolean, facts: Partial<DrillView> = {}): RunView {
-  const laps: readonly Lap[] = [
+  const laps: readonly DrillEvent[] = [
     { id: 'last-write', title: 'Last good write', ms: -20 },
     { id: 'closed', title: 'Connection to node-1 closed', ms: 40 },
     { id: 'broken', title: 'node-1 is killed', ms: 120 },

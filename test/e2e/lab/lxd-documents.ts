@@ -1,4 +1,4 @@
-import { placeOf } from '../../../electron/core/recipes/lab-objects.ts';
+import { getNodeAddresses } from '../../../electron/core/recipes/lab-objects.ts';
 import { lxd } from '../../../electron/products/lxd/lxd.ts';
 import type { FollowUp } from '../../../shared/model/request.ts';
 import type { LabDocuments } from '../../../shared/rpc/calls/lab-calls.ts';
@@ -20,7 +20,7 @@ export function documentsFor({ request, nodes }: LabView): LabDocuments {
     exitCode: null,
     createdAt: 1,
     memoryMiB: 256,
-    address: placeOf(name, subnets),
+    address: getNodeAddresses(name, subnets),
   })) as never;
   return {
     request,

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from '@playwright/test';
-import { addWorkload } from '../../../electron/products/ovn/workloads/add-workload.ts';
+import { addWorkloadAction } from '../../../electron/products/ovn/workloads/add-workload.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
-import type { Trace } from '../../../shared/network/trace.ts';
+import type { PacketTrace } from '../../../shared/network/trace.ts';
 import type { Door } from './door.ts';
 import { healthy, openView } from './screen.ts';
 import { labView, recipe } from './views.ts';
@@ -14,14 +14,14 @@ const recorded = (name: string): unknown =>
 export const tenant = recorded('tenant') as LogicalNetwork;
 
 /** The real traces from web-1 to db-2 in {@link tenant}: to port 22, and to port 5432 with a real packet. */
-export const traceOf = (result: 'dropped' | 'delivered'): Trace => ({
-  ...(recorded(`trace-${result}`) as Trace),
+export const traceOf = (result: 'dropped' | 'delivered'): PacketTrace => ({
+  ...(recorded(`trace-${result}`) as PacketTrace),
   at: Date.now() - 4000,
 });
 
 /** Opens a lab with this network, still in the Cluster view. */
 export async function openLabWith(page: Page, network: LogicalNetwork): Promise<Door> {
-  const card = { ...recipe, hasNetwork: true, actions: [addWorkload('microovn.').info] };
+  const card = { ...recipe, hasNetwork: true, actions: [addWorkloadAction('microovn.').info] };
   const door = await openView(page, labView(healthy), { 'recipe.list': () => [card] });
   door.network(network);
   return door;

@@ -1,7 +1,7 @@
 import { recipes } from '../../../electron/products/index.ts';
-import { withNodes } from '../../../electron/features/walkthroughs/checks/found-nodes.ts';
+import { substituteFoundNodes } from '../../../electron/features/walkthroughs/checks/found-nodes.ts';
 import { readWalkthrough } from '../../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
-import { checksOf, commandsOf } from '../../../electron/features/walkthroughs/tasks.ts';
+import { listStepChecks, listCommandBlocks } from '../../../electron/features/walkthroughs/tasks.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
 
 const text = `---
@@ -73,8 +73,8 @@ export function viewOfStep(
   const written = walkthrough?.steps[at];
   if (walkthrough === null || written === undefined) throw new Error(`The walkthrough has no step ${at}.`);
   const found = Object.keys(walkthrough.find ?? {}).map((name, index) => [name, `node-${(index % 3) + 1}`] as const);
-  const step = withNodes(written, new Map(found));
-  const commands = commandsOf(step.blocks);
+  const step = substituteFoundNodes(written, new Map(found));
+  const commands = listCommandBlocks(step.blocks);
   return {
     lab,
     name: 'first-lab',
@@ -91,7 +91,7 @@ export function viewOfStep(
     })),
     firstNode: commands.find(({ node }) => node !== null)?.node ?? null,
     checks: Object.fromEntries(
-      checksOf(step.blocks).map(({ id }) => [id, { state: 'open', message: 'There is no switch yet', since: 0 }]),
+      listStepChecks(step.blocks).map(({ id }) => [id, { state: 'open', message: 'There is no switch yet', since: 0 }]),
     ),
     commands: Object.fromEntries(
       commands.map(({ id, text: line }) => [

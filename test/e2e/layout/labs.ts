@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test';
-import { cardOf } from '../../../electron/backend/recipe-cards.ts';
-import { primary, standby } from '../../fakes/products/postgres-servers.ts';
+import { buildRecipeCard } from '../../../electron/backend/recipe-cards.ts';
+import { postgresPrimaryFacts, postgresStandbyFacts } from '../../fakes/products/postgres-servers.ts';
 import { recipes } from '../../../electron/products/index.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Door } from '../lab/door.ts';
@@ -15,7 +15,11 @@ export const longName = 'wwwwwmmmmmwwwwwmmmmmwwwwwmmmmm32';
 
 const lost = { 1: 'killed', 3: 'paused' } as const;
 const domains = ['first-rack-of-the-basement', 'second-rack-of-the-basement'];
-const streaming = [primary('node-1', [2, 3]), standby('node-2', 1), standby('node-3', 1)];
+const streaming = [
+  postgresPrimaryFacts('node-1', [2, 3]),
+  postgresStandbyFacts('node-2', 1),
+  postgresStandbyFacts('node-3', 1),
+];
 const named = (recipe: string, view: LabView): LabView => ({
   ...view,
   name: longName,
@@ -38,6 +42,8 @@ export const labs: Readonly<Record<string, () => LabView>> = {
 
 /** Opens a lab with the real recipes, so that their own actions, settings and texts are shown. */
 export async function openLab(page: Page, view: LabView): Promise<Door> {
-  const cards = await Promise.all([...recipes.values()].map((recipe) => cardOf(recipe, Promise.resolve('ready'))));
+  const cards = await Promise.all(
+    [...recipes.values()].map((recipe) => buildRecipeCard(recipe, Promise.resolve('ready'))),
+  );
   return openView(page, view, { 'recipe.list': () => cards });
 }

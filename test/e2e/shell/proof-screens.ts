@@ -39,6 +39,6 @@ export const proofScreens: readonly Screen[] = [
     scene: proofScene(proofRun('kept', { trials: [trial('node-2')] }, { error })),
     hash,
     act: prove,
-    says: 'Put the lab back',
+    says: 'Repair the lab',
   },
 ];

@@ -1,22 +1,26 @@
 import { join } from 'node:path';
-import { allRecipes } from '../../../electron/backend/all-recipes.ts';
+import { createRecipeStore } from '../../../electron/backend/all-recipes.ts';
 import { recipes } from '../../../electron/products/index.ts';
-import { listingOf } from '../../../electron/products/listings.ts';
+import { getRecipeListing } from '../../../electron/products/listings.ts';
 import { readWalkthrough } from '../../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
-import { pathOf, shippedNames, textOf } from '../../../electron/features/walkthroughs/storage/shipped.ts';
-import { commandsIn } from '../../../electron/features/walkthroughs/storage/walkthrough-files.ts';
-import { cardOf } from '../../../electron/features/walkthroughs/watch-cards.ts';
+import {
+  resolveWalkthroughPath,
+  listShippedWalkthroughs,
+  readWalkthroughText,
+} from '../../../electron/features/walkthroughs/storage/shipped.ts';
+import { listRunnableCommands } from '../../../electron/features/walkthroughs/storage/walkthrough-files.ts';
+import { buildWalkthroughCard } from '../../../electron/features/walkthroughs/watch-cards.ts';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
-import { askedLabs } from '../../../shared/walkthrough/rights.ts';
+import { listRequestedLabs } from '../../../shared/walkthrough/rights.ts';
 import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
 
 /** Without those that the user of this machine has added. */
-const withFolders = allRecipes({ state: join(import.meta.dirname, '..', '..', 'output', 'no-recipes') });
+const withFolders = createRecipeStore({ state: join(import.meta.dirname, '..', '..', 'output', 'no-recipes') });
 
 /** The shipped recipes, as Home gets them. */
 export const realRecipes: readonly RecipeCard[] = [...withFolders.values()].map(({ info, canary, version }) => ({
   ...info,
-  ...listingOf(info.kind),
+  ...getRecipeListing(info.kind),
   ...(canary === undefined ? {} : { drills: { database: canary.database } }),
   ...(version === undefined
     ? { image: 'ready' }
@@ -26,8 +30,11 @@ export const realRecipes: readonly RecipeCard[] = [...withFolders.values()].map(
 /** The shipped walkthroughs by their names, in the order of the course. */
 export const shipped = new Map(
   await Promise.all(
-    (await shippedNames()).map(async (name) => {
-      const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), withFolders);
+    (await listShippedWalkthroughs()).map(async (name) => {
+      const { walkthrough } = readWalkthrough(
+        await readWalkthroughText(await resolveWalkthroughPath(name)),
+        withFolders,
+      );
       if (walkthrough === null) throw new Error(`${name} cannot be read.`);
       return [name, walkthrough] as const;
     }),
@@ -36,7 +43,7 @@ export const shipped = new Map(
 
 /** Their cards, before any was started. */
 export const courseCards: readonly WalkthroughCard[] = [...shipped].map(([name, walkthrough]) => ({
-  ...cardOf(name, walkthrough, withFolders, true),
+  ...buildWalkthroughCard(name, walkthrough, withFolders, true),
   progress: null,
 }));
 
@@ -65,12 +72,12 @@ if (own === null) throw new Error(problems.map(({ message }) => message).join(' 
 
 /** A walkthrough of somebody else, whose lab gets rights over the host. */
 export const strangers: { readonly card: WalkthroughCard; readonly file: WalkthroughFile } = {
-  card: { ...cardOf('/own.md', own, recipes, false), progress: null },
+  card: { ...buildWalkthroughCard('/own.md', own, recipes, false), progress: null },
   file: {
     walkthrough: own,
     problems: [],
     shipped: false,
-    labs: askedLabs(own, ({ recipe }) => recipes.get(recipe)?.info),
-    commands: commandsIn(own),
+    labs: listRequestedLabs(own, ({ recipe }) => recipes.get(recipe)?.info),
+    commands: listRunnableCommands(own),
   },
 };

@@ -1,4 +1,4 @@
-import type { LookedAtRecipe, RecipeReview, RecipeTestResult } from '../../../shared/model/recipe-folder.ts';
+import type { RecipeReadResult, RecipeReview, RecipeTestResult } from '../../../shared/model/recipe-folder.ts';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import { ovsdbRaft } from '../../fakes/shared/traits.ts';
 
@@ -74,9 +74,9 @@ export const review: RecipeReview = {
   ],
 };
 
-export const looked: LookedAtRecipe = { review, problems: [], warnings: [] };
+export const looked: RecipeReadResult = { review, problems: [], warnings: [] };
 
-export const mistaken: LookedAtRecipe = {
+export const mistaken: RecipeReadResult = {
   review: null,
   warnings: [],
   problems: [

@@ -1,9 +1,9 @@
-import type { Receipt } from '../../../shared/model/run.ts';
+import type { RemovalReceipt } from '../../../shared/model/run.ts';
 import { labView } from '../lab/views.ts';
 import { button, labs, type Screen } from './screen.ts';
 import { lab, run, type Scene } from './stage.ts';
 
-const receipt: Receipt = {
+const receipt: RemovalReceipt = {
   removed: [
     { kind: 'container', name: 'a-node-1' },
     { kind: 'network', name: 'a-mgmt' },

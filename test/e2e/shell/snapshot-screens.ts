@@ -1,4 +1,4 @@
-import { restoreTitle, takeTitle } from '../../../shared/model/snapshot.ts';
+import { restoreSnapshotTitle, takeSnapshotTitle } from '../../../shared/model/snapshot.ts';
 import { labView } from '../lab/views.ts';
 import { button, fromMenu, labs, type Screen } from './screen.ts';
 import { snapshot, snapshots } from './snapshots.ts';
@@ -7,10 +7,14 @@ import { lab, run, type Scene } from './stage.ts';
 const saved = { labs, calls: { 'snapshot.list': snapshots() } };
 const restoring = {
   kind: 'restore-snapshot',
-  title: restoreTitle('a', 'before-upgrade'),
+  title: restoreSnapshotTitle('a', 'before-upgrade'),
   snapshot: 'before-upgrade',
 } as const;
-const taking = { kind: 'take-snapshot', title: takeTitle('a', 'before-upgrade'), snapshot: 'before-upgrade' } as const;
+const taking = {
+  kind: 'take-snapshot',
+  title: takeSnapshotTitle('a', 'before-upgrade'),
+  snapshot: 'before-upgrade',
+} as const;
 
 /** A run that takes or restores a snapshot, beside the page of its lab. */
 const withRun = (shown: ReturnType<typeof run>): Scene => ({

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { pino } from 'pino';
-import type { Handlers, Topic } from '../../../electron/lib/rpc/door.ts';
+import type { RpcHandlers, Topic } from '../../../electron/lib/rpc/handlers.ts';
 import { openBrowserDoor, type BrowserDoor } from '../../../electron/web/browser-door.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
@@ -33,7 +33,7 @@ export interface Scene {
   /** The backend never responds. */
   readonly mute?: true;
   /** Replaces the default responses. */
-  readonly calls?: Partial<Handlers['calls']>;
+  readonly calls?: Partial<RpcHandlers['calls']>;
 }
 
 export const ready: EngineHealth = {
@@ -165,7 +165,7 @@ function serve(scene: Scene, port: number): Promise<BrowserDoor> {
     };
   const silent = () => () => undefined;
   const refuse = () => Promise.reject(new LabError('input/unknown', 'The test defines no response to this.'));
-  const answers: Partial<Handlers['calls']> = {
+  const answers: Partial<RpcHandlers['calls']> = {
     'engine.look': () => Promise.resolve(scene.engine ?? ready),
     'recipe.list': () => Promise.resolve([recipe]),
     'lab.check': (input) =>
@@ -189,7 +189,7 @@ function serve(scene: Scene, port: number): Promise<BrowserDoor> {
     get: (target, name) => (scene.mute ? never : (Reflect.get(target, name) ?? refuse)),
     has: () => true,
     getOwnPropertyDescriptor: () => ({ configurable: true, enumerable: true }),
-  }) as Handlers['calls'];
+  }) as RpcHandlers['calls'];
   return openBrowserDoor({
     port,
     log: pino({ level: 'silent' }),

@@ -3,20 +3,20 @@ import { onTestFinished } from 'vitest';
 import type { Capture } from '../../../electron/features/captures/capture.ts';
 import { openCapture, type OpenCapture } from '../../../electron/features/captures/open-capture.ts';
 import { label } from '../../../electron/engines/labels.ts';
-import { pcapHeader, pcapRecords } from '../../../electron/lib/pcap.ts';
-import { unknownLab } from '../../../electron/lib/unknown.ts';
+import { buildPcapHeader, buildPcapRecords } from '../../../electron/lib/pcap.ts';
+import { createUnknownLabError } from '../../../electron/lib/unknown-errors.ts';
 import { recipes } from '../../../electron/products/index.ts';
 import type { CaptureRequest } from '../../../shared/model/capture.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';
 import type { FakeProgram } from '../engines/fake-process.ts';
-import { packetOf } from './frames.ts';
+import { buildCapturedPacket } from './frames.ts';
 
 /**
  * Creates a fixture for packet capture tests: the lab `a` on a fake engine, with three nodes in one network. Each node
  * has a fake tcpdump, which prints the frames that the test passes to `sees`, reports `kernel.dropped` on exit, and
  * rejects the filter `bad` as a syntax error.
  */
-export async function capturedLab() {
+export async function createCaptureFixture() {
   const engine = new FakeEngine();
   const { signal } = new AbortController();
   const labels = { [label.spec]: '{"recipe":"ovn-raft"}', [label.role]: 'mgmt' };
@@ -46,7 +46,7 @@ export async function capturedLab() {
       return program.exit(1);
     }
     program.printError('tcpdump: listening on eth0, link-type EN10MB (Ethernet)\n');
-    program.print(pcapHeader());
+    program.print(buildPcapHeader());
     program.onInputEnd(() => {
       program.printError(`${kernel.dropped} packets dropped by kernel\n`);
       program.exit(0);
@@ -54,10 +54,16 @@ export async function capturedLab() {
   };
   const find = async (lab: string) => {
     const found = await engine.list(lab);
-    if (found.nodes.length + found.networks.length === 0) throw unknownLab(lab);
+    if (found.nodes.length + found.networks.length === 0) throw createUnknownLabError(lab);
     return found;
   };
-  const deps = { engine, labs: { find }, images: { ensure: () => Promise.resolve('image') }, recipes, lookPause: 5 };
+  const deps = {
+    engine,
+    labs: { find },
+    images: { ensure: () => Promise.resolve('image') },
+    recipes,
+    pollIntervalMs: 5,
+  };
   const open: OpenCapture = async (...args) => {
     const capture = await openCapture(deps, ...args);
     onTestFinished(async () => void (await capture.stop()));
@@ -73,7 +79,7 @@ export async function capturedLab() {
     idOf: (node: string) => ids.get(node) ?? '',
     start: (request: CaptureRequest) => open('a', request, { signal, onNote: (text) => notes.push(text) }),
     sees: (node: string, micros: number, frame: Buffer) =>
-      tcpdumps.get(node)?.print(pcapRecords([packetOf(frame, micros)])),
+      tcpdumps.get(node)?.print(buildPcapRecords([buildCapturedPacket(frame, micros)])),
   };
 }
 
@@ -81,7 +87,7 @@ export async function capturedLab() {
  * Reads a capture to its end, and returns the timestamps of all packets in microseconds together with the result of
  * stopping it.
  */
-export async function readAll(capture: Capture) {
+export async function readCaptureToEnd(capture: Capture) {
   const times: number[] = [];
   for await (const batch of capture.batches()) times.push(...batch.map(({ micros }) => micros));
   return { times, ...(await capture.stop()) };

@@ -1,11 +1,11 @@
 import { PassThrough } from 'node:stream';
-import type { Cli, EngineCli } from '../../../electron/cli/cli.ts';
+import type { CliContext, EngineCliContext } from '../../../electron/cli/cli.ts';
 import { createProgram } from '../../../electron/cli/program/program.ts';
 import * as verbs from '../../../electron/cli/verbs.ts';
 import { recipes } from '../../../electron/products/index.ts';
 
 /** Creates the command line's program with no-op handlers: its commands parse their arguments, and then do nothing. */
-export function idleProgram() {
+export function createNoopProgram() {
   const nothing = () => Promise.resolve();
   return createProgram({ withWorkbench: nothing, withEngine: nothing, print: () => {}, serve: nothing }, '0.0.0');
 }
@@ -15,7 +15,7 @@ export function idleProgram() {
  * every prompt.
  * @returns the verb's exit code or the error that it threw, with stdout and stderr
  */
-export async function commandLine(
+export async function runCommandLineInProcess(
   backend: { readonly client: object; readonly engine?: object; readonly recipes?: object },
   ...args: readonly string[]
 ) {
@@ -40,12 +40,12 @@ export async function commandLine(
   const program = createProgram(
     {
       withWorkbench: async (json, verb) => {
-        result.code = (await verb({ ...context, json } as unknown as Cli, verbs)) ?? 0;
+        result.code = (await verb({ ...context, json } as unknown as CliContext, verbs)) ?? 0;
       },
       withEngine: async (verb) => {
-        const look = () => (backend.client as Cli['client']).call('engine.look', {});
-        const withBackend: EngineCli['withBackend'] = (action) => action(context as unknown as Cli);
-        result.code = await verb({ ...context, look, withBackend } as unknown as EngineCli);
+        const look = () => (backend.client as CliContext['client']).call('engine.look', {});
+        const withBackend: EngineCliContext['withBackend'] = (action) => action(context as unknown as CliContext);
+        result.code = await verb({ ...context, look, withBackend } as unknown as EngineCliContext);
       },
       print: write,
       serve: () => Promise.resolve(),

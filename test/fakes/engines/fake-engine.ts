@@ -1,6 +1,6 @@
-import { dockerLines } from '../../../electron/engines/docker/lines.ts';
+import { createDockerCommandLines } from '../../../electron/engines/docker/command-lines.ts';
 import type {
-  Alternatives,
+  AlternativeEngines,
   Engine,
   EngineImages,
   EngineNetworks,
@@ -9,21 +9,21 @@ import type {
   EngineSnapshots,
   EngineVolumes,
 } from '../../../electron/engines/engine.ts';
-import type { EngineEvent, Found, FoundNode } from '../../../electron/engines/found.ts';
+import type { EngineEvent, FoundResources, FoundNode } from '../../../electron/engines/found-resources.ts';
 import type { EngineLinks, EngineSidecars } from '../../../electron/engines/links.ts';
-import type { Attached, AttachOptions, ExecOptions, ExecResult } from '../../../electron/engines/node-access.ts';
+import type { AttachedProcess, AttachOptions, ExecOptions, ExecResult } from '../../../electron/engines/node-access.ts';
 import type { EngineTraits } from '../../../electron/engines/traits.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
-import { sortedLinks } from '../../../shared/links/change.ts';
+import { normaliseLinks } from '../../../shared/links/change.ts';
 import { kernelAbilities } from '../../../shared/model/link.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { FakeCalls, type FakeCall } from './fake-calls.ts';
 import { FakeEvents } from './fake-events.ts';
-import { playExec, type FakeExec } from './fake-exec.ts';
+import { simulateExec, type FakeExec } from './fake-exec.ts';
 import { FakeImages } from './fake-images.ts';
 import { FakeNetworks } from './fake-networks.ts';
-import { alive, notRunning, runs, type FakeNode } from './fake-node.ts';
+import { assertFakeCallNotCancelled, fakeNotRunningError, isRunningOrPaused, type FakeNode } from './fake-node.ts';
 import { FakeNodes } from './fake-nodes.ts';
 import { FakeProcess, type FakeProgram } from './fake-process.ts';
 import { FakeSnapshots } from './fake-snapshots.ts';
@@ -59,7 +59,7 @@ export class FakeEngine implements Engine, Engines {
     private readonly idPrefix = '',
   ) {
     const { cli = 'docker', lacks } = traits;
-    const lines = dockerLines(cli, lacks);
+    const lines = createDockerCommandLines(cli, lacks);
     this.traits = { kind: 'fake', cli, lines, script: lines, hasSidecars: true, ...traits };
     this.sentEvents = new FakeEvents(now);
     this.storedNodes = new FakeNodes(this.sentEvents, now);
@@ -93,7 +93,7 @@ export class FakeEngine implements Engine, Engines {
 
   /** Simulates a node that exits by itself with this exit code. */
   die(id: string, exitCode: number): void {
-    this.storedNodes.end(this.storedNodes.need(id), exitCode);
+    this.storedNodes.terminate(this.storedNodes.get(id), exitCode);
   }
 
   /** Adds a network that does not belong to Quorate. */
@@ -111,15 +111,15 @@ export class FakeEngine implements Engine, Engines {
   }
 
   /** Returns this engine for every engine target, because it is the only one. */
-  at(): Promise<Engine> {
+  getByTarget(): Promise<Engine> {
     return Promise.resolve(this);
   }
 
-  alternatives(): Promise<Alternatives> {
+  alternatives(): Promise<AlternativeEngines> {
     return Promise.resolve({ others: [], dockerFix: null });
   }
 
-  of(): Promise<Engine> {
+  getForLab(): Promise<Engine> {
     return Promise.resolve(this);
   }
 
@@ -140,7 +140,7 @@ export class FakeEngine implements Engine, Engines {
   readonly networks: EngineNetworks = {
     create: (spec, signal) =>
       this.callLog.run('createNetwork', [spec.name], () => {
-        alive(signal);
+        assertFakeCallNotCancelled(signal);
         return this.storedNetworks.create(spec);
       }),
     remove: (name) =>
@@ -153,13 +153,13 @@ export class FakeEngine implements Engine, Engines {
   readonly nodes: EngineNodes = {
     create: (spec, signal) =>
       this.callLog.run('createNode', [spec.name], () => {
-        alive(signal);
-        this.storedNodes.refuseTaken(spec.name);
-        const disk = this.storedSnapshots.filesFor(spec);
+        assertFakeCallNotCancelled(signal);
+        this.storedNodes.assertNameFree(spec.name);
+        const disk = this.storedSnapshots.getSavedFiles(spec);
         if (spec.snapshot === undefined && !this.imageTags.has(spec.image))
           throw new LabError('image/unavailable', `There is no image ${spec.image}.`);
-        for (const { name } of spec.networks) this.storedNetworks.need(name);
-        const { files, labels } = this.storedVolumes.make(spec);
+        for (const { name } of spec.networks) this.storedNetworks.assertExists(name);
+        const { files, labels } = this.storedVolumes.createOrReuse(spec);
         disk.forEach((content, path) => files.set(path, content));
         const id = this.newId();
         this.storedNodes.create({ ...spec, labels: { ...spec.labels, ...labels } }, id, files);
@@ -176,12 +176,12 @@ export class FakeEngine implements Engine, Engines {
         const node = this.storedNodes.find(id);
         if (node === undefined) return;
         for (const sidecar of this.runningSidecars.values()) if (sidecar.node.id === id) sidecar.exit(137);
-        this.storedVolumes.leave(node, keepVolumes);
+        this.storedVolumes.release(node, keepVolumes);
         this.storedNodes.remove(node);
       }),
     connect: (id, network, address) =>
       this.runNodeCall('connect', id, [network, address], (node) => {
-        this.storedNetworks.need(network);
+        this.storedNetworks.assertExists(network);
         this.storedNodes.connect(node, network, address);
       }),
     disconnect: (id, network) =>
@@ -190,18 +190,18 @@ export class FakeEngine implements Engine, Engines {
 
   readonly links: EngineLinks = {
     change: async (lab, edit, { signal, onCommand }) => {
-      const [line] = await this.links.lines(lab, edit, '');
+      const [line] = await this.links.previewCommands(lab, edit, '');
       if (line === undefined) return this.storedNetworks.links(lab);
       return this.callLog.run('changeLinks', [lab], () => {
-        alive(signal);
-        this.storedNetworks.setLinks(lab, sortedLinks(edit(this.storedNetworks.links(lab))));
+        assertFakeCallNotCancelled(signal);
+        this.storedNetworks.setLinks(lab, normaliseLinks(edit(this.storedNetworks.links(lab))));
         onCommand?.(line, Promise.resolve());
         return this.storedNetworks.links(lab);
       });
     },
-    lines: async (lab, edit) => {
-      const before = sortedLinks(this.storedNetworks.links(lab));
-      return JSON.stringify(sortedLinks(edit(before))) === JSON.stringify(before) ? [] : [`fake links ${lab}`];
+    previewCommands: async (lab, edit) => {
+      const before = normaliseLinks(this.storedNetworks.links(lab));
+      return JSON.stringify(normaliseLinks(edit(before))) === JSON.stringify(before) ? [] : [`fake links ${lab}`];
     },
     check: async () => kernelAbilities.map((ability) => ({ ability, works: true })),
   };
@@ -209,9 +209,10 @@ export class FakeEngine implements Engine, Engines {
   readonly sidecars: EngineSidecars = {
     run: ({ node, purpose, command }, signal) =>
       this.callLog.run('runSidecar', [node.name, ...command], () => {
-        alive(signal);
-        const targetNode = this.storedNodes.need(node.id);
-        if (targetNode.found.state !== 'running' && targetNode.found.state !== 'paused') throw notRunning(targetNode);
+        assertFakeCallNotCancelled(signal);
+        const targetNode = this.storedNodes.get(node.id);
+        if (targetNode.found.state !== 'running' && targetNode.found.state !== 'paused')
+          throw fakeNotRunningError(targetNode);
         const name = `${node.name}-${purpose}-${this.newId().slice(-6)}`;
         const process = new FakeProcess(targetNode.found, command, { tty: false, signal });
         this.runningSidecars.set(name, process);
@@ -227,7 +228,7 @@ export class FakeEngine implements Engine, Engines {
   };
 
   readonly volumes: EngineVolumes = {
-    list: (lab) => this.callLog.run('volumes', [lab], () => this.storedVolumes.of(lab)),
+    list: (lab) => this.callLog.run('volumes', [lab], () => this.storedVolumes.listNames(lab)),
     remove: (name) =>
       this.callLog.run('removeVolume', [name], () => this.storedVolumes.remove(name, this.storedNodes.all)),
   };
@@ -239,14 +240,14 @@ export class FakeEngine implements Engine, Engines {
       ),
     save: (id, snapshot, signal) =>
       this.runNodeCall('saveNode', id, [snapshot.name], (node) => {
-        alive(signal);
+        assertFakeCallNotCancelled(signal);
         this.storedSnapshots.save(node, snapshot);
       }),
     list: (lab) =>
       this.callLog.run('listSnapshots', lab === undefined ? [] : [lab], () => this.storedSnapshots.list(lab)),
     remove: (snapshot) =>
       this.callLog.run('removeSnapshot', [snapshot.lab, snapshot.name], () => this.storedSnapshots.remove(snapshot)),
-    note: (snapshot, work) => {
+    markOperation: (snapshot, work) => {
       const args = [snapshot.lab, snapshot.name, work ?? 'ended'];
       return this.callLog.run('noteSnapshot', args, () => this.storedSnapshots.note(snapshot, work));
     },
@@ -254,14 +255,14 @@ export class FakeEngine implements Engine, Engines {
 
   exec(id: string, command: readonly string[], options: ExecOptions): Promise<ExecResult> {
     return this.callLog.run('exec', [this.getNodeName(id), ...command], () => {
-      const node = this.storedNodes.needRunning(id);
-      return playExec({ node: node.found, command, options }, node.life.signal, (exec) => this.onExec(exec));
+      const node = this.storedNodes.getRunning(id);
+      return simulateExec({ node: node.found, command, options }, node.life.signal, (exec) => this.onExec(exec));
     });
   }
 
-  attach(id: string, command: readonly string[], options: AttachOptions): Promise<Attached> {
+  attach(id: string, command: readonly string[], options: AttachOptions): Promise<AttachedProcess> {
     return this.callLog.run('attach', [this.getNodeName(id), ...command], () => {
-      const node = this.storedNodes.needRunning(id);
+      const node = this.storedNodes.getRunning(id);
       const process = new FakeProcess(node.found, command, options);
       node.processes.add(process);
       process.onEnd(() => node.processes.delete(process));
@@ -292,8 +293,8 @@ export class FakeEngine implements Engine, Engines {
     return content && { size: content.length, bytes: content.subarray(Math.max(0, content.length - maxBytes)) };
   }
 
-  namesIn(id: string, path: string): Promise<readonly string[] | null> {
-    return this.runNodeCall('namesIn', id, [path], (node) => {
+  listFolder(id: string, path: string): Promise<readonly string[] | null> {
+    return this.runNodeCall('listFolder', id, [path], (node) => {
       const below = [...node.files.keys()].filter((file) => file.startsWith(`${path}/`));
       return below.length === 0
         ? null
@@ -311,7 +312,7 @@ export class FakeEngine implements Engine, Engines {
     });
   }
 
-  list(lab?: string): Promise<Found> {
+  list(lab?: string): Promise<FoundResources> {
     if (this.callLog.away) return Promise.resolve({ nodes: [], networks: [], missing: ['fake: The engine is away.'] });
     return this.callLog.run('list', lab === undefined ? [] : [lab], () => {
       const isInScope = (item: { readonly lab: string }) => (lab === undefined ? item.lab !== '' : item.lab === lab);
@@ -321,8 +322,8 @@ export class FakeEngine implements Engine, Engines {
     });
   }
 
-  look(id: string): Promise<FoundNode | null> {
-    return this.callLog.run('look', [this.getNodeName(id)], () => this.storedNodes.find(id)?.found ?? null);
+  inspectNode(id: string): Promise<FoundNode | null> {
+    return this.callLog.run('inspectNode', [this.getNodeName(id)], () => this.storedNodes.find(id)?.found ?? null);
   }
 
   events(onEvent: (event: EngineEvent) => void, onEnd: () => void, signal: AbortSignal): Promise<void> {
@@ -331,7 +332,7 @@ export class FakeEngine implements Engine, Engines {
 
   stats(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }> {
     return this.runNodeCall('stats', id, [], (node) => {
-      if (!runs(node)) throw notRunning(node);
+      if (!isRunningOrPaused(node)) throw fakeNotRunningError(node);
       return this.usage;
     });
   }
@@ -346,7 +347,7 @@ export class FakeEngine implements Engine, Engines {
     args: readonly string[],
     act: (node: FakeNode) => T,
   ): Promise<T> {
-    return this.callLog.run(method, [this.getNodeName(id), ...args], () => act(this.storedNodes.need(id)));
+    return this.callLog.run(method, [this.getNodeName(id), ...args], () => act(this.storedNodes.get(id)));
   }
 
   private getNodeName(id: string): string {

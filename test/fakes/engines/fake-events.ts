@@ -1,4 +1,4 @@
-import type { EngineEvent, FoundNode } from '../../../electron/engines/found.ts';
+import type { EngineEvent, FoundNode } from '../../../electron/engines/found-resources.ts';
 
 /** The event stream of a FakeEngine: delivers node and network events to subscribers. */
 export class FakeEvents {

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { FoundNode } from '../../../electron/engines/found.ts';
+import type { FoundNode } from '../../../electron/engines/found-resources.ts';
 import type { ExecOptions, ExecResult } from '../../../electron/engines/node-access.ts';
 
 /** A command executed in a node of a FakeEngine, as passed to a test's `onExec` handler. */
@@ -15,7 +15,7 @@ export interface FakeExec {
  * Simulates a command in a fake node, and returns the handler's result unless the command is killed first. A timeout
  * gives exit code 124, a node that stops gives 137, and the caller's signal rejects with `cancelled`.
  */
-export function playExec(
+export function simulateExec(
   exec: Omit<FakeExec, 'killed'>,
   nodeStopped: AbortSignal,
   handler: (exec: FakeExec) => Partial<ExecResult> | Promise<Partial<ExecResult>>,

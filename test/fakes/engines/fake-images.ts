@@ -1,7 +1,7 @@
 import type { ImageSource } from '../../../electron/engines/engine.ts';
-import type { FoundImage } from '../../../electron/engines/found.ts';
+import type { FoundImage } from '../../../electron/engines/found-resources.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { alive, conflict, drain, type FakeNode } from './fake-node.ts';
+import { assertFakeCallNotCancelled, fakeConflictError, discardStream, type FakeNode } from './fake-node.ts';
 
 /** The image store of a FakeEngine, which records only tags. Images can be built or imported, but every pull fails. */
 export class FakeImages {
@@ -10,17 +10,17 @@ export class FakeImages {
   constructor(private readonly nodes: () => readonly FakeNode[]) {}
 
   pull(tag: string, signal: AbortSignal): void {
-    alive(signal);
+    assertFakeCallNotCancelled(signal);
     throw new LabError('image/unavailable', `The image ${tag} could not be pulled.`);
   }
 
   async add(source: ImageSource, signal: AbortSignal): Promise<void> {
-    await drain(source.tar, signal);
+    await discardStream(source.tar, signal);
     this.tags.add(source.tag);
   }
 
   remove(tag: string): void {
-    if (this.listNodesUsing(tag).length > 0) throw conflict(`The image ${tag} is in use.`);
+    if (this.listNodesUsing(tag).length > 0) throw fakeConflictError(`The image ${tag} is in use.`);
     this.tags.delete(tag);
   }
 

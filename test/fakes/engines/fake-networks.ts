@@ -1,12 +1,12 @@
-import type { FoundNetwork } from '../../../electron/engines/found.ts';
+import type { FoundNetwork } from '../../../electron/engines/found-resources.ts';
 import type { NetworkSpec } from '../../../electron/engines/specs.ts';
 import { label } from '../../../electron/engines/labels.ts';
-import { linksFound } from '../../../electron/engines/links.ts';
+import { listFoundLinks } from '../../../electron/engines/links.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { linksIn } from '../../../shared/links/reach.ts';
+import { listNetworkLinks } from '../../../shared/links/reach.ts';
 import type { LabLink } from '../../../shared/model/link.ts';
 import type { FakeEvents } from './fake-events.ts';
-import { conflict, type FakeNode } from './fake-node.ts';
+import { fakeConflictError, type FakeNode } from './fake-node.ts';
 import { overlaps } from './overlaps.ts';
 
 /** The networks of a FakeEngine, including those that do not belong to Quorate. */
@@ -28,7 +28,7 @@ export class FakeNetworks {
   }
 
   create(spec: NetworkSpec): FoundNetwork {
-    if (this.networks.has(spec.name)) throw conflict(`network ${spec.name} already exists`);
+    if (this.networks.has(spec.name)) throw fakeConflictError(`network ${spec.name} already exists`);
     for (const other of this.networks.values()) {
       if (overlaps(other.subnet, spec.subnet)) {
         throw new LabError('engine/subnet-taken', `The network ${spec.subnet} is taken by another network.`);
@@ -48,7 +48,7 @@ export class FakeNetworks {
       ({ found }) => found.state !== 'stopped' && found.attached.some((end) => end.network === name),
     );
     if (users.some(({ found }) => found.state !== 'created')) {
-      throw conflict(`Nodes are still attached to the network ${name}.`);
+      throw fakeConflictError(`Nodes are still attached to the network ${name}.`);
     }
     this.networks.delete(name);
     this.events.send({ kind: 'network', action: 'destroy', lab: network.lab, name, id: network.id });
@@ -56,14 +56,14 @@ export class FakeNetworks {
 
   /** Returns the link faults (cuts and impairments) of a lab, across all its networks. */
   links(lab: string): readonly LabLink[] {
-    return linksFound({ networks: this.all.filter((network) => network.lab === lab) });
+    return listFoundLinks({ networks: this.all.filter((network) => network.lab === lab) });
   }
 
   /** Replaces the link faults of a lab, and sends an event for each network whose faults change. */
   setLinks(lab: string, labLinks: readonly LabLink[]): void {
     for (const { links: before = [], ...network } of this.all.filter((one) => one.lab === lab)) {
       const { name, id, labels } = network;
-      const links = linksIn(labLinks, labels[label.role] ?? '');
+      const links = listNetworkLinks(labLinks, labels[label.role] ?? '');
       if (JSON.stringify(links) === JSON.stringify(before)) continue;
       this.networks.set(name, links.length === 0 ? network : { ...network, links });
       this.events.send({ kind: 'network', action: 'links', lab, name, id });
@@ -71,7 +71,7 @@ export class FakeNetworks {
   }
 
   /** Checks that the network exists. @throws LabError 'engine/not-found' */
-  need(name: string): void {
+  assertExists(name: string): void {
     if (!this.networks.has(name)) throw new LabError('engine/not-found', `network ${name} not found`);
   }
 }

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { FoundNode } from '../../../electron/engines/found.ts';
+import type { FoundNode } from '../../../electron/engines/found-resources.ts';
 import type { NodeSpec } from '../../../electron/engines/specs.ts';
 import { label } from '../../../electron/engines/labels.ts';
 import type { FakeProcess } from './fake-process.ts';
@@ -18,7 +18,7 @@ export interface FakeNode {
 }
 
 /** Builds the listing entry of a node that was created from `spec` at the time `at`. */
-export function newFound(spec: NodeSpec, id: string, at: number): FoundNode {
+export function buildFoundNode(spec: NodeSpec, id: string, at: number): FoundNode {
   const addresses = Object.fromEntries(spec.networks.map(({ name, address }) => [name, address]));
   return {
     id,
@@ -44,33 +44,33 @@ export function newFound(spec: NodeSpec, id: string, at: number): FoundNode {
 }
 
 /** Returns whether the node is running or paused. */
-export function runs(node: FakeNode): boolean {
+export function isRunningOrPaused(node: FakeNode): boolean {
   return node.found.state === 'running' || node.found.state === 'paused';
 }
 
 /** Checks that the signal has not fired. @throws LabError 'cancelled' once it has */
-export function alive(signal: AbortSignal): void {
-  if (signal.aborted) throw cancelled();
+export function assertFakeCallNotCancelled(signal: AbortSignal): void {
+  if (signal.aborted) throw fakeCancelledError();
 }
 
 /** Reads a stream to its end and discards the data. @throws LabError 'cancelled' */
-export async function drain(stream: NodeJS.ReadableStream, signal: AbortSignal): Promise<void> {
+export async function discardStream(stream: NodeJS.ReadableStream, signal: AbortSignal): Promise<void> {
   const chunks = stream[Symbol.asyncIterator]();
-  while ((await chunks.next()).done !== true) alive(signal);
+  while ((await chunks.next()).done !== true) assertFakeCallNotCancelled(signal);
 }
 
 /** Creates the error of a cancelled call. */
-export function cancelled(): LabError {
+export function fakeCancelledError(): LabError {
   return new LabError('cancelled', 'Cancelled.');
 }
 
 /** Creates the error for a name or resource that is in use. */
-export function conflict(detail: string): LabError {
+export function fakeConflictError(detail: string): LabError {
   return new LabError('engine/conflict', detail);
 }
 
 /** Creates the error of a command on a stopped or paused node. */
-export function notRunning(node: FakeNode): LabError {
+export function fakeNotRunningError(node: FakeNode): LabError {
   const state = node.found.state === 'paused' ? 'paused' : 'not running';
   return new LabError('node/not-running', `The node is ${state}.`);
 }

@@ -1,8 +1,14 @@
-import type { FoundNode } from '../../../electron/engines/found.ts';
+import type { FoundNode } from '../../../electron/engines/found-resources.ts';
 import type { NodeSpec } from '../../../electron/engines/specs.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { FakeEvents } from './fake-events.ts';
-import { conflict, newFound, notRunning, runs, type FakeNode } from './fake-node.ts';
+import {
+  fakeConflictError,
+  buildFoundNode,
+  fakeNotRunningError,
+  isRunningOrPaused,
+  type FakeNode,
+} from './fake-node.ts';
 
 /** The nodes of a FakeEngine. Each change causes the same events as in a real engine. */
 export class FakeNodes {
@@ -23,7 +29,7 @@ export class FakeNodes {
   }
 
   /** Returns the node with this ID or name. @throws LabError 'engine/not-found' */
-  need(id: string): FakeNode {
+  get(id: string): FakeNode {
     const node = this.nodes.get(id) ?? this.all.find(({ found }) => found.name === id);
     if (node === undefined) throw new LabError('engine/not-found', `No such container: ${id}`);
     return node;
@@ -33,9 +39,9 @@ export class FakeNodes {
    * Returns the node with this ID or name, which must be running.
    * @throws LabError 'engine/not-found' | 'node/not-running'
    */
-  needRunning(id: string): FakeNode {
-    const node = this.need(id);
-    if (node.found.state !== 'running') throw notRunning(node);
+  getRunning(id: string): FakeNode {
+    const node = this.get(id);
+    if (node.found.state !== 'running') throw fakeNotRunningError(node);
     return node;
   }
 
@@ -44,18 +50,18 @@ export class FakeNodes {
    * @param files its initial files, from a snapshot or from volumes that it takes over
    */
   create(spec: NodeSpec, id: string, files: Map<string, Uint8Array>): void {
-    const found = newFound(spec, id, this.now());
+    const found = buildFoundNode(spec, id, this.now());
     this.nodes.set(id, { found, spec, files, processes: new Set(), life: new AbortController() });
     this.events.sendNode(found, 'create');
   }
 
   /** Checks that no node has this name. @throws LabError 'engine/conflict' */
-  refuseTaken(name: string): void {
-    if (this.all.some(({ found }) => found.name === name)) throw conflict(`The name ${name} is in use.`);
+  assertNameFree(name: string): void {
+    if (this.all.some(({ found }) => found.name === name)) throw fakeConflictError(`The name ${name} is in use.`);
   }
 
   start(node: FakeNode): void {
-    if (runs(node)) return;
+    if (isRunningOrPaused(node)) return;
     node.life = new AbortController();
     this.update(node, { state: 'running', since: this.now(), exitCode: null });
     node.found.attached.forEach(() => this.events.sendNode(node.found, 'connect'));
@@ -63,28 +69,28 @@ export class FakeNodes {
   }
 
   stop(node: FakeNode): void {
-    if (!runs(node)) return;
+    if (!isRunningOrPaused(node)) return;
     this.events.sendNode(node.found, 'kill');
-    this.end(node, 143);
+    this.terminate(node, 143);
     this.events.sendNode(node.found, 'stop');
   }
 
   kill(node: FakeNode): void {
-    if (!runs(node)) return;
+    if (!isRunningOrPaused(node)) return;
     this.events.sendNode(node.found, 'kill');
-    this.end(node, 137);
+    this.terminate(node, 137);
   }
 
   pause(node: FakeNode): void {
     if (node.found.state === 'paused') return;
-    if (!runs(node)) throw notRunning(node);
+    if (!isRunningOrPaused(node)) throw fakeNotRunningError(node);
     this.update(node, { state: 'paused', since: null });
     this.events.sendNode(node.found, 'pause');
   }
 
   unpause(node: FakeNode): void {
     if (node.found.state === 'running') return;
-    if (!runs(node)) throw notRunning(node);
+    if (!isRunningOrPaused(node)) throw fakeNotRunningError(node);
     this.update(node, { state: 'running', since: this.now() });
     this.events.sendNode(node.found, 'unpause');
   }
@@ -99,17 +105,17 @@ export class FakeNodes {
     if (node.found.attached.some((end) => end.network === network)) return;
     const attached = [...node.found.attached, { network, address }];
     this.update(node, { attached: attached.sort((a, b) => a.network.localeCompare(b.network)) });
-    if (runs(node)) this.events.sendNode(node.found, 'connect');
+    if (isRunningOrPaused(node)) this.events.sendNode(node.found, 'connect');
   }
 
   disconnect(node: FakeNode, network: string): void {
     if (!node.found.attached.some((end) => end.network === network)) return;
     this.update(node, { attached: node.found.attached.filter((end) => end.network !== network) });
-    if (runs(node)) this.events.sendNode(node.found, 'disconnect');
+    if (isRunningOrPaused(node)) this.events.sendNode(node.found, 'disconnect');
   }
 
   /** Marks a node as stopped with this exit code, and kills all its commands. */
-  end(node: FakeNode, exitCode: number): void {
+  terminate(node: FakeNode, exitCode: number): void {
     this.update(node, { state: 'stopped', since: this.now(), exitCode });
     node.life.abort();
     for (const process of node.processes) process.exit(null);

@@ -1,5 +1,5 @@
-import type { FoundNode } from '../../../electron/engines/found.ts';
-import type { Attached, AttachOptions } from '../../../electron/engines/node-access.ts';
+import type { FoundNode } from '../../../electron/engines/found-resources.ts';
+import type { AttachedProcess, AttachOptions } from '../../../electron/engines/node-access.ts';
 
 /** The node's side of an attached command, controlled by the handler of a test. */
 export interface FakeProgram {
@@ -17,10 +17,10 @@ export interface FakeProgram {
 }
 
 /**
- * An attached command in a FakeEngine. It implements both the caller's side (`Attached`) and the node's side
+ * An attached command in a FakeEngine. It implements both the caller's side (`AttachedProcess`) and the node's side
  * (`FakeProgram`). Like a socket, it buffers output while it is paused and until there is a listener.
  */
-export class FakeProcess implements Attached, FakeProgram {
+export class FakeProcess implements AttachedProcess, FakeProgram {
   private readonly bufferedOutput: { readonly stream: 'data' | 'error'; readonly bytes: Uint8Array }[] = [];
   private readonly listeners = {
     data: [] as BytesListener[],

@@ -1,7 +1,7 @@
-import type { FoundSnapshot, SnapshotId, SnapshotWork } from '../../../electron/engines/found.ts';
+import type { FoundSnapshot, SnapshotId, SnapshotOperation } from '../../../electron/engines/found-resources.ts';
 import type { NodeSpec } from '../../../electron/engines/specs.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { conflict, type FakeNode } from './fake-node.ts';
+import { fakeConflictError, type FakeNode } from './fake-node.ts';
 
 type Files = ReadonlyMap<string, Uint8Array>;
 
@@ -17,11 +17,11 @@ interface StoredSnapshot extends SnapshotId {
  */
 export class FakeSnapshots {
   private readonly snapshots = new Map<string, StoredSnapshot>();
-  private readonly underWay = new Map<string, { readonly name: string; readonly work: SnapshotWork }>();
+  private readonly underWay = new Map<string, { readonly name: string; readonly work: SnapshotOperation }>();
 
   begin({ lab, name }: SnapshotId, record: string): void {
     const key = `${lab} ${name}`;
-    if (this.snapshots.has(key)) throw conflict(`${lab} has a snapshot named ${name}.`);
+    if (this.snapshots.has(key)) throw fakeConflictError(`${lab} has a snapshot named ${name}.`);
     this.snapshots.set(key, { lab, name, record, disks: new Map() });
   }
 
@@ -45,7 +45,7 @@ export class FakeSnapshots {
     this.snapshots.delete(`${lab} ${name}`);
   }
 
-  note({ lab, name }: SnapshotId, work: SnapshotWork | null): void {
+  note({ lab, name }: SnapshotId, work: SnapshotOperation | null): void {
     if (work === null) this.underWay.delete(lab);
     else this.underWay.set(lab, { name, work });
   }
@@ -54,7 +54,7 @@ export class FakeSnapshots {
    * Returns the saved files for a node that is created from a snapshot, and no files for any other node.
    * @throws LabError 'image/unavailable' if the node was not saved
    */
-  filesFor({ lab, node, snapshot }: NodeSpec): Files {
+  getSavedFiles({ lab, node, snapshot }: NodeSpec): Files {
     if (snapshot === undefined) return new Map();
     const files = this.snapshots.get(`${lab} ${snapshot}`)?.disks.get(node);
     if (files === undefined) throw new LabError('image/unavailable', `The snapshot ${snapshot} does not have ${node}.`);

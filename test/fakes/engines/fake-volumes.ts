@@ -1,6 +1,6 @@
 import type { NodeSpec } from '../../../electron/engines/specs.ts';
 import { label } from '../../../electron/engines/labels.ts';
-import { conflict, type FakeNode } from './fake-node.ts';
+import { fakeConflictError, type FakeNode } from './fake-node.ts';
 
 interface Volume {
   readonly lab: string;
@@ -19,7 +19,7 @@ export class FakeVolumes {
    * Creates the volumes of a new node, or reuses existing ones if the spec has `takesOver`.
    * @returns the files in the reused volumes, and the labels that the node inherits from them
    */
-  make({ lab, node, labels, volumes = [], takesOver }: NodeSpec): {
+  createOrReuse({ lab, node, labels, volumes = [], takesOver }: NodeSpec): {
     readonly files: Map<string, Uint8Array>;
     readonly labels: Readonly<Record<string, string>>;
   } {
@@ -28,7 +28,7 @@ export class FakeVolumes {
     for (const { name } of volumes) {
       const existing = this.volumes.get(name);
       if (existing !== undefined && (existing.lab !== lab || existing.node !== node)) {
-        throw conflict(`A volume named ${name} already exists.`);
+        throw fakeConflictError(`A volume named ${name} already exists.`);
       }
       if (existing !== undefined && takesOver === true) {
         existing.files.forEach((content, path) => files.set(path, content));
@@ -40,7 +40,7 @@ export class FakeVolumes {
   }
 
   /** Keeps or removes the volumes of a node whose container is removed. */
-  leave({ spec, files }: FakeNode, keep: boolean): void {
+  release({ spec, files }: FakeNode, keep: boolean): void {
     for (const { name, path } of spec.volumes ?? []) {
       const kept = new Map([...files].filter(([file]) => file.startsWith(`${path}/`)));
       const { lab, node } = spec;
@@ -50,13 +50,13 @@ export class FakeVolumes {
     }
   }
 
-  of(lab: string): readonly string[] {
+  listNames(lab: string): readonly string[] {
     return [...this.volumes].flatMap(([name, volume]) => (volume.lab === lab ? [name] : []));
   }
 
   remove(name: string, nodes: Iterable<FakeNode>): void {
     if ([...nodes].some(({ spec }) => spec.volumes?.some((volume) => volume.name === name))) {
-      throw conflict(`The volume ${name} is in use.`);
+      throw fakeConflictError(`The volume ${name} is in use.`);
     }
     this.volumes.delete(name);
   }

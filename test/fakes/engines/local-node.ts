@@ -21,7 +21,7 @@ export interface LocalNode {
 }
 
 /** Creates and starts a {@link LocalNode}, so that programs meant for nodes can be tested without a container. */
-export async function localNode(): Promise<LocalNode> {
+export async function startLocalNode(): Promise<LocalNode> {
   const engine = new FakeEngine();
   engine.imageTags.add('i');
   const folder = mkdtempSync(join(tmpdir(), 'quorate-node-'));

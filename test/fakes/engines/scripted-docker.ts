@@ -1,8 +1,8 @@
-import { DockerApi, type EngineCall } from '../../../electron/engines/docker/api.ts';
+import { DockerApi, type DockerRequest } from '../../../electron/engines/docker/api.ts';
 
 /**
  * Creates a Docker API client that connects to nothing: the `json` callback receives each request and returns its
  * response.
  */
-export const scriptedDocker = (json: (call: EngineCall) => Promise<unknown>): DockerApi =>
+export const scriptedDocker = (json: (call: DockerRequest) => Promise<unknown>): DockerApi =>
   Object.assign(new DockerApi({ socketPath: 'unused' }), { json });

@@ -1,9 +1,9 @@
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { makeCertificate } from '../../../electron/engines/incus/certificate.ts';
-import type { Remote } from '../../../electron/engines/incus/remotes.ts';
-import { fingerprintOf } from '../../../electron/engines/incus/trust.ts';
+import { createClientCertificate } from '../../../electron/engines/incus/certificate.ts';
+import type { IncusRemote } from '../../../electron/engines/incus/remotes.ts';
+import { getCertificateFingerprint } from '../../../electron/engines/incus/trust.ts';
 
 /**
  * A test's scripted response to a request: the metadata, an error in Incus's format, or `silence` for no response at
@@ -33,11 +33,11 @@ export class ScriptedIncus {
   private constructor(
     private readonly server: Server,
     /** The remote that points to this server, as `quorate remote add` would store it. */
-    readonly remote: Remote,
+    readonly remote: IncusRemote,
   ) {}
 
   static async open(): Promise<ScriptedIncus> {
-    const serverCertificate = makeCertificate('cluster');
+    const serverCertificate = createClientCertificate('cluster');
     const server = createServer({
       cert: serverCertificate.certificate,
       key: serverCertificate.key,
@@ -50,8 +50,8 @@ export class ScriptedIncus {
       name: 'test',
       project: 'anna',
       addresses,
-      fingerprint: fingerprintOf(serverCertificate),
-      ...makeCertificate('client'),
+      fingerprint: getCertificateFingerprint(serverCertificate),
+      ...createClientCertificate('client'),
     });
     server.on('request', (request, response) => {
       void text(request).then((sent) => {

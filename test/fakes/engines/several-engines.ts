@@ -1,5 +1,5 @@
 import { FakeEngine } from './fake-engine.ts';
-import type { Detected } from '../../../electron/engines/target.ts';
+import type { DetectedEngine } from '../../../electron/engines/target.ts';
 
 const { signal } = new AbortController();
 
@@ -17,19 +17,25 @@ export function runningEngine(name: string): FakeEngine {
  * Returns the result that engine detection would give for this engine. It includes the engine only if that is ready.
  * @param others the other engines that detection found
  */
-export async function found(engine: FakeEngine, name: string, others: readonly Detected[] = []): Promise<Detected> {
+export async function detectFakeEngine(
+  engine: FakeEngine,
+  name: string,
+  others: readonly DetectedEngine[] = [],
+): Promise<DetectedEngine> {
   const health = await engine.health();
   const isReady = health.state === 'ready';
   return {
     health,
     engine: isReady ? engine : null,
     close: () => Promise.resolve(),
-    ...(isReady ? { target: { name, title: name }, identity: name, again: () => found(engine, name), others } : {}),
+    ...(isReady
+      ? { target: { name, title: name }, identity: name, redetect: () => detectFakeEngine(engine, name), others }
+      : {}),
   };
 }
 
 /** Creates a lab with one network and one running node, and returns the node's id. */
-export async function addNode(engine: FakeEngine, lab: string): Promise<string> {
+export async function createSingleNodeLab(engine: FakeEngine, lab: string): Promise<string> {
   const common = { lab, labels: {} };
   const subnet = `10.9.${(await engine.networks.subnets()).length}.0/24`;
   await engine.networks.create({ ...common, name: `${lab}-mgmt`, role: 'mgmt', subnet, internal: false }, signal);

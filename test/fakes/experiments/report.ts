@@ -4,7 +4,7 @@ import type { ExperimentReport } from '../../../shared/model/experiment.ts';
  * Builds a sample report of a ten-second experiment in which one of two acknowledged writes was lost. `overrides`
  * replaces its fields.
  */
-export function report(overrides: Partial<ExperimentReport> = {}): ExperimentReport {
+export function sampleExperimentReport(overrides: Partial<ExperimentReport> = {}): ExperimentReport {
   const counts = { acknowledged: 2, refused: 0, unknown: 0, lost: 1 };
   const reads = { reads: 3, failedReads: 0, staleReads: 1, maxAge: 2500 };
   return {

@@ -2,21 +2,24 @@ import { dispatch } from '../../../resources/images/microovn/src/cli/dispatch.ts
 import { program } from '../../../resources/images/microovn/src/cli/program.ts';
 
 /** The exit code and output of one `microovn` command. */
-export interface Ran {
+export interface MicroovnResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** The lines on stdin, and the state directory of the daemon (default: there is none). */
-export interface RunOptions {
+export interface MicroovnRunOptions {
   readonly stdin?: readonly string[];
   readonly stateDir?: string;
   readonly hostAddress?: string | null;
 }
 
 /** Runs `microovn` in this process, on a host `node-1` with the address 172.30.0.11, at noon of 2026-11-20. */
-export async function runProgram(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
+export async function runMicroovnInProcess(
+  args: readonly string[],
+  options: MicroovnRunOptions = {},
+): Promise<MicroovnResult> {
   const lines = [...(options.stdin ?? [])];
   let [stdout, stderr] = ['', ''];
   const code = await dispatch(program, args, {

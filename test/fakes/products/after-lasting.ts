@@ -1,11 +1,11 @@
-import { Lasting, type Lasts } from '../../../electron/core/observers/lasting.ts';
+import { ProblemDebouncer, type HasPersisted } from '../../../electron/core/observers/problem-debouncer.ts';
 
 /**
  * Evaluates a debounced check twice, `ms` milliseconds apart, and returns the second result: what the check reports
  * once its conditions have persisted that long.
  */
-export function afterLasting<T>(ms: number, check: (lasts: Lasts) => T): T {
-  const lasting = new Lasting();
+export function evaluateAfterDebounce<T>(ms: number, check: (lasts: HasPersisted) => T): T {
+  const lasting = new ProblemDebouncer();
   lasting.round(0, check);
   return lasting.round(ms, check);
 }

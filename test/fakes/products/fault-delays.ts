@@ -4,7 +4,7 @@ import { FaultDelays, type IsDue } from '../../../electron/products/ovn/observe/
  * Wraps `FaultDelays`, which debounces fault reports, in a manual clock, for a lab whose sources have all responded
  * since `openedAt`. The test passes the time of each evaluation to `round`.
  */
-export function delaysSince(openedAt: number) {
+export function createManualFaultDelays(openedAt: number) {
   let now = openedAt;
   const delays = new FaultDelays({ now: () => now, settledFor: () => now - openedAt, changed: () => {} });
   return {

@@ -1,38 +1,38 @@
-import { dockerLines } from '../../../electron/engines/docker/lines.ts';
+import { createDockerCommandLines } from '../../../electron/engines/docker/command-lines.ts';
 import type { ReplicaKind } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { database, replica } from '../shared/replicas.ts';
 import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Setting } from '../../../shared/model/request.ts';
-import type { FoundNode } from '../../../electron/engines/found.ts';
-import { ledger } from '../../../electron/core/steps/ledger.ts';
+import type { FoundNode } from '../../../electron/engines/found-resources.ts';
+import { listLedgerCommands } from '../../../electron/core/steps/ledger.ts';
 import type { Step, StepOf } from '../../../electron/core/steps/step.ts';
 import type { ActionRequest } from '../../../electron/core/recipes/lab.ts';
 import type { RecipeAction } from '../../../electron/core/recipes/recipe.ts';
-import { lxdDialect, type Dialect } from '../../../electron/products/lxd/dialect.ts';
+import { lxdDialect, type LxdDialect } from '../../../electron/products/lxd/dialect.ts';
 import { upgradeAction } from '../../../electron/core/recipes/upgrade.ts';
-import { versionsOf } from '../../../electron/products/lxd/actions/upgrade.ts';
+import { describeLxdVersions } from '../../../electron/products/lxd/actions/upgrade.ts';
 import { lxdActions } from '../../../electron/products/lxd/actions/index.ts';
 
 /** The dqlite role of a node in a sample LXD lab, or `dead` for a voter whose node is stopped. */
-export type NodeRole = 'leader' | 'voter' | 'standby' | 'spare' | 'dead';
+export type SampleLxdRole = 'leader' | 'voter' | 'standby' | 'spare' | 'dead';
 
 const domains: Readonly<Record<string, string>> = { 'node-2': 'rack-2', 'node-4': 'rack-2' };
 /** Returns the Raft address of the node with this number. */
-export const address = (number: number) => `172.28.31.${10 + number}:8443`;
+export const lxdRaftAddress = (number: number) => `172.28.31.${10 + number}:8443`;
 
 /** Builds the view of an LXD lab whose nodes have these roles, starting with node-1. */
-export function viewOf(roles: readonly NodeRole[], entities: readonly EntityView[] | null = []): LabView {
-  const votes = (role: NodeRole) => role === 'leader' || role === 'voter' || role === 'dead';
+export function buildLxdView(roles: readonly SampleLxdRole[], entities: readonly EntityView[] | null = []): LabView {
+  const votes = (role: SampleLxdRole) => role === 'leader' || role === 'voter' || role === 'dead';
   const leader = roles.indexOf('leader');
   const servers = roles.map((role, i) => ({
     id: String(i + 1),
-    address: address(i + 1),
+    address: lxdRaftAddress(i + 1),
     node: `node-${i + 1}`,
     role: votes(role) ? 'voter' : 'spare',
   }));
-  const kindOf = (role: NodeRole): ReplicaKind => (role === 'dead' ? 'gone' : role);
+  const kindOf = (role: SampleLxdRole): ReplicaKind => (role === 'dead' ? 'gone' : role);
   const replicas = roles.map((role, i) =>
     replica(i + 1, {
       kind: kindOf(role),
@@ -40,7 +40,7 @@ export function viewOf(roles: readonly NodeRole[], entities: readonly EntityView
       votes: votes(role),
       leads: role === 'leader',
       serverId: String(i + 1),
-      address: address(i + 1),
+      address: lxdRaftAddress(i + 1),
       servers,
       term: 1,
       leader: leader === -1 ? null : `node-${leader + 1}`,
@@ -59,7 +59,7 @@ export function viewOf(roles: readonly NodeRole[], entities: readonly EntityView
     members: roles.map((_, i) => ({
       ...observed,
       name: `node-${i + 1}`,
-      address: address(i + 1),
+      address: lxdRaftAddress(i + 1),
       role: '',
       status: 'Online',
       failureDomain: domains[`node-${i + 1}`] ?? 'default',
@@ -72,22 +72,24 @@ export function viewOf(roles: readonly NodeRole[], entities: readonly EntityView
  * The inputs of an LXD action's plan that a test overrides. The default is a healthy three-node lab and the action's
  * default settings.
  */
-export interface Given {
-  readonly roles?: readonly NodeRole[];
+export interface LxdActionOverrides {
+  readonly roles?: readonly SampleLxdRole[];
   readonly node?: string;
   readonly set?: Readonly<Record<string, Setting>>;
   readonly instances?: boolean;
   readonly view?: LabView;
-  readonly dialect?: Dialect;
+  readonly dialect?: LxdDialect;
   readonly upgraded?: readonly string[];
 }
 
 /** The roles in a healthy three-node lab. */
-export const three: readonly NodeRole[] = ['leader', 'voter', 'voter'];
+export const healthyLxdRoles: readonly SampleLxdRole[] = ['leader', 'voter', 'voter'];
 
 /** Returns the LXD or Incus action with this id. @throws if there is no such action */
-export function actionOf(id: string, dialect: Dialect = lxdDialect): RecipeAction {
-  const action = [...lxdActions(dialect), upgradeAction(versionsOf(dialect))].find(({ info }) => info.id === id);
+export function getLxdAction(id: string, dialect: LxdDialect = lxdDialect): RecipeAction {
+  const action = [...lxdActions(dialect), upgradeAction(describeLxdVersions(dialect))].find(
+    ({ info }) => info.id === id,
+  );
   if (action === undefined) throw new Error(`No action ${id}`);
   return action;
 }
@@ -96,9 +98,9 @@ export function actionOf(id: string, dialect: Dialect = lxdDialect): RecipeActio
  * Validates an action's settings, as for a lab file, and returns its plan.
  * @throws LabError if the action rejects the request
  */
-export function plan(id: string, overrides: Given = {}): readonly Step[] {
-  const action = actionOf(id, overrides.dialect);
-  const roles = overrides.roles ?? three;
+export function planLxdAction(id: string, overrides: LxdActionOverrides = {}): readonly Step[] {
+  const action = getLxdAction(id, overrides.dialect);
+  const roles = overrides.roles ?? healthyLxdRoles;
   const nodes = roles.map((role, i) => {
     const state = role === 'dead' ? 'stopped' : 'running';
     const labels = { 'io.quorate.volumes': `["a-node-${i + 1}-data"]` };
@@ -118,7 +120,7 @@ export function plan(id: string, overrides: Given = {}): readonly Step[] {
     image: `quorate/${kind}:1`,
     nextImage: `quorate/${kind}-next:1`,
     found: { nodes, networks: [], missing: [] },
-    view: overrides.view ?? viewOf(roles),
+    view: overrides.view ?? buildLxdView(roles),
     ...(overrides.upgraded === undefined ? {} : { upgraded: overrides.upgraded }),
     node: overrides.node ?? null,
     settings: { ...settings, ...overrides.set },
@@ -128,15 +130,18 @@ export function plan(id: string, overrides: Given = {}): readonly Step[] {
 }
 
 /** Lists the command lines of these steps, each prefixed with where it runs, e.g. `node-1: lxc list`. */
-export const lines = (steps: readonly Step[]) =>
-  steps.flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
+export const listLedgerLines = (steps: readonly Step[]) =>
+  steps.flatMap((step) =>
+    listLedgerCommands(step, createDockerCommandLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`),
+  );
 /** Plans an action and returns its command lines. */
-export const typed = (id: string, overrides: Given = {}) => lines(plan(id, overrides));
+export const listLxdActionCommands = (id: string, overrides: LxdActionOverrides = {}) =>
+  listLedgerLines(planLxdAction(id, overrides));
 
 /** Returns the error with which an action refuses to be planned. Throws if it is planned successfully. */
-export function refusal(id: string, overrides: Given = {}): LabError {
+export function getLxdActionRefusal(id: string, overrides: LxdActionOverrides = {}): LabError {
   try {
-    plan(id, overrides);
+    planLxdAction(id, overrides);
   } catch (error) {
     if (error instanceof LabError) return error;
     throw error;
@@ -145,7 +150,7 @@ export function refusal(id: string, overrides: Given = {}): LabError {
 }
 
 /** Returns the first `wait` step of a plan. Throws if there is none. */
-export function waitOf(steps: readonly Step[]): StepOf<'wait'> {
+export function getFirstWaitStep(steps: readonly Step[]): StepOf<'wait'> {
   const wait = steps.find((step): step is StepOf<'wait'> => step.kind === 'wait');
   if (wait === undefined) throw new Error('waits for nothing');
   return wait;

@@ -1,4 +1,4 @@
-import type { Evidence, MemberEvidence } from '../../../electron/products/lxd/observe/evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../../electron/products/lxd/observe/evidence.ts';
 import type { LogLine } from '../../../shared/model/logs.ts';
 
 const now = Date.parse('2026-12-26T10:00:00Z');
@@ -9,10 +9,10 @@ const fingerprints = ['f1', 'f2', 'f3'];
  * `f3`.
  * @param members overrides for single members, by node number
  */
-export function evidenceOf(
+export function buildLxdEvidence(
   members: Readonly<Record<number, Partial<MemberEvidence>>> = {},
-  overrides: Partial<Evidence> = {},
-): Evidence {
+  overrides: Partial<ClusterEvidence> = {},
+): ClusterEvidence {
   const member = (n: number): MemberEvidence => ({
     node: `node-${n}`,
     address: `172.28.31.1${n}:8443`,
@@ -31,7 +31,7 @@ export function evidenceOf(
 }
 
 /** Builds an error line that `node-<n>` wrote to its LXD log a second before the evidence was collected. */
-export const errorOn = (n: number, text: string): LogLine => ({
+export const buildLxdErrorLine = (n: number, text: string): LogLine => ({
   node: `node-${n}`,
   file: 'lxd',
   at: now - 1000,

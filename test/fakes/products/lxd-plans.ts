@@ -1,27 +1,31 @@
-import { dockerLines } from '../../../electron/engines/docker/lines.ts';
+import { createDockerCommandLines } from '../../../electron/engines/docker/command-lines.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
-import type { Found, FoundNode } from '../../../electron/engines/found.ts';
-import { ledger } from '../../../electron/core/steps/ledger.ts';
+import type { FoundResources, FoundNode } from '../../../electron/engines/found-resources.ts';
+import { listLedgerCommands } from '../../../electron/core/steps/ledger.ts';
 import type { Step } from '../../../electron/core/steps/step.ts';
 import { readRequest } from '../../../electron/core/requests/request.ts';
-import type { LabNow } from '../../../electron/core/recipes/lab.ts';
+import type { CurrentLabState } from '../../../electron/core/recipes/lab.ts';
 import type { Recipe } from '../../../electron/core/recipes/recipe.ts';
 import { dqlite } from '../shared/traits.ts';
 
 /** The subnets of the sample lab `a`, on which tests plan LXD and Incus deployments. */
 export const subnets = { mgmt: '172.28.0' };
 /** The subnets with the setting `separate`, which gives the API its own network. */
-export const both = { ...subnets, api: '172.28.1' };
+export const separateApiSubnets = { ...subnets, api: '172.28.1' };
 
 /** Builds a validated request for the lab `a`. */
-export function requestFor(recipe: Recipe, settings: Readonly<Record<string, Setting>> = {}, nodes = 3): LabRequest {
+export function buildLxdRequest(
+  recipe: Recipe,
+  settings: Readonly<Record<string, Setting>> = {},
+  nodes = 3,
+): LabRequest {
   const recipes = new Map([[recipe.info.kind, recipe]]);
   return readRequest({ recipe: recipe.info.kind, name: 'a', nodes, settings }, { recipes, taken: [] });
 }
 
 /** Builds a node of the lab `a` as the engine lists it. */
-export const node = (name: string, state: FoundNode['state'] = 'running'): FoundNode => ({
+export const lxdFoundNode = (name: string, state: FoundNode['state'] = 'running'): FoundNode => ({
   lab: 'a',
   since: 1,
   exitCode: null,
@@ -35,18 +39,21 @@ export const node = (name: string, state: FoundNode['state'] = 'running'): Found
   state,
 });
 /** Builds an engine listing with these nodes and no networks. */
-export const found = (...nodes: FoundNode[]): Found => ({ nodes, networks: [], missing: [] });
+export const lxdListing = (...nodes: FoundNode[]): FoundResources => ({ nodes, networks: [], missing: [] });
 /** The state before the first deploy: no nodes and no view. */
-export const nothing: LabNow = { found: found(), view: null };
+export const undeployedLxdLab: CurrentLabState = { found: lxdListing(), view: null };
 
 /** A node's dqlite role, or `none` if it is not a cluster member. */
-export type Kind = 'leader' | 'voter' | 'standby' | 'spare' | 'none';
+export type LxdMemberRole = 'leader' | 'voter' | 'standby' | 'spare' | 'none';
 
 /**
  * Builds the current state (engine listing and view) of a lab whose nodes report these roles. Nodes with the role
  * `none` are not listed as members. The `offline` nodes are stopped and do not respond.
  */
-export function presentOf(roles: Readonly<Record<string, Kind>>, offline: readonly string[] = []): LabNow {
+export function buildLxdLabState(
+  roles: Readonly<Record<string, LxdMemberRole>>,
+  offline: readonly string[] = [],
+): CurrentLabState {
   const voting = Object.entries(roles).filter(([, kind]) => kind === 'leader' || kind === 'voter');
   const servers = voting.map(([name]) => ({ id: name, address: name, node: name }));
   const answers = (name: string) => ({ source: '', observedAt: 1, answers: !offline.includes(name) });
@@ -76,28 +83,35 @@ export function presentOf(roles: Readonly<Record<string, Kind>>, offline: readon
   const nodes = Object.keys(roles).map((name) => ({ name, state: getState(name), cut: false, answers: answers(name) }));
   const databases = [{ id: 'dqlite', short: 'dqlite', ...dqlite, replicas }];
   const view = { name: 'a', nodes, members, databases } as unknown as LabView;
-  const states = Object.keys(roles).map((name) => node(name, getState(name)));
-  return { found: found(...states), view };
+  const states = Object.keys(roles).map((name) => lxdFoundNode(name, getState(name)));
+  return { found: lxdListing(...states), view };
 }
 
 /** The roles in a healthy three-node lab. */
-export const three = { 'node-1': 'leader', 'node-2': 'voter', 'node-3': 'voter' } as const;
+export const healthyLxdRolesByNode = { 'node-1': 'leader', 'node-2': 'voter', 'node-3': 'voter' } as const;
 
 /** Returns the plan that deploys `request`, starting from the lab state `present`. */
-export const deploy = (recipe: Recipe, request: LabRequest, present = nothing) =>
-  recipe.deploy({ request, subnets: request.settings['separate'] === true ? both : subnets, image: 'tag', ...present });
-export const ids = (steps: readonly Step[]) => steps.map(({ id }) => id);
+export const planLxdDeploy = (recipe: Recipe, request: LabRequest, present = undeployedLxdLab) =>
+  recipe.deploy({
+    request,
+    subnets: request.settings['separate'] === true ? separateApiSubnets : subnets,
+    image: 'tag',
+    ...present,
+  });
+export const listPlanStepIds = (steps: readonly Step[]) => steps.map(({ id }) => id);
 /** Lists the commands that a plan runs in nodes, e.g. `node-1: lxc list`. */
-export const typed = (steps: readonly Step[]) =>
+export const listLxdPlanCommands = (steps: readonly Step[]) =>
   steps
     .filter(({ kind }) => kind === 'commands')
-    .flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
+    .flatMap((step) =>
+      listLedgerCommands(step, createDockerCommandLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`),
+    );
 
 /**
  * Returns the preseed that the step `id` passes on stdin. Values captured at run time appear as their names in upper
  * case.
  */
-export function preseedOf(steps: readonly Step[], id: string): string {
+export function getPlannedPreseed(steps: readonly Step[], id: string): string {
   const step = steps.find((one) => one.id === id);
   const commands = step?.kind === 'commands' ? step.chains.flat() : [];
   const parts = commands.find(({ stdin }) => stdin !== undefined)?.stdin ?? [];

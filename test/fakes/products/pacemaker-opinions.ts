@@ -1,28 +1,32 @@
 import { readFileSync } from 'node:fs';
-import { readCib } from '../../../electron/products/ovn/pacemaker/observe/cib.ts';
+import { parseCib } from '../../../electron/products/ovn/pacemaker/observe/cib.ts';
 import type { NodeReport } from '../../../electron/products/ovn/pacemaker/observe/node-reports.ts';
-import { readCfgtool, readQuorumtool } from '../../../electron/products/ovn/pacemaker/observe/corosync.ts';
-import { readCrmMon, type CrmMon } from '../../../electron/products/ovn/pacemaker/observe/crm-mon.ts';
-import type { Opinion, Reasons } from '../../../electron/products/ovn/pacemaker/observe/opinion.ts';
-import { readScores } from '../../../electron/products/ovn/pacemaker/observe/scores.ts';
+import { parseCfgtool, parseQuorumtool } from '../../../electron/products/ovn/pacemaker/observe/corosync.ts';
+import { parseCrmMon, type CrmMon } from '../../../electron/products/ovn/pacemaker/observe/crm-mon.ts';
+import type {
+  NodeClusterView,
+  PlacementInputs,
+} from '../../../electron/products/ovn/pacemaker/observe/node-cluster-view.ts';
+import { parsePlacementScores } from '../../../electron/products/ovn/pacemaker/observe/scores.ts';
 
 /** Reads command output that was recorded on real Pacemaker nodes, from `test/fixtures/ha/`. */
-export const recorded = (name: string) => readFileSync(new URL(`../../fixtures/ha/${name}`, import.meta.url), 'utf8');
+export const readPacemakerFixture = (name: string) =>
+  readFileSync(new URL(`../../fixtures/ha/${name}`, import.meta.url), 'utf8');
 
 /**
- * Builds the cluster state as the node p1, p2 or p3 sees it (its `Opinion`) in a healthy Pacemaker cluster: p1 is
- * promoted and holds the virtual IP address, and p2 is the Designated Controller (DC).
+ * Builds the cluster state as the node p1, p2 or p3 sees it (its `NodeClusterView`) in a healthy Pacemaker cluster: p1
+ * is promoted and holds the virtual IP address, and p2 is the Designated Controller (DC).
  */
-export function opinionOf(node: string, change: Partial<Opinion> = {}): Opinion {
+export function buildPacemakerOpinion(node: string, change: Partial<NodeClusterView> = {}): NodeClusterView {
   const id = node.slice(1);
   const nodeAddress = `10.233.0.2${id}`;
   return {
     addresses: ['127.0.0.1', nodeAddress, ...(node === 'p1' ? ['10.233.0.100'] : [])],
     configured: ['1', '2', '3'].map((one) => ({ id: one, name: `p${one}` })),
     unstarted: [],
-    corosync: { ...readQuorumtool(recorded('quorumtool.txt')), nodeId: id },
-    links: readCfgtool(recorded('cfgtool.txt').replace('10.233.0.21', nodeAddress)),
-    pacemaker: healthy(),
+    corosync: { ...parseQuorumtool(readPacemakerFixture('quorumtool.txt')), nodeId: id },
+    links: parseCfgtool(readPacemakerFixture('cfgtool.txt').replace('10.233.0.21', nodeAddress)),
+    pacemaker: readHealthyCrmMon(),
     stopped: [],
     silent: [],
     stored: null,
@@ -31,14 +35,15 @@ export function opinionOf(node: string, change: Partial<Opinion> = {}): Opinion 
 }
 
 /** Returns the parsed `crm_mon` output of a healthy cluster. */
-export const healthy = (): CrmMon => readCrmMon(recorded('crm-mon.xml'));
+export const readHealthyCrmMon = (): CrmMon => parseCrmMon(readPacemakerFixture('crm-mon.xml'));
 
 /**
- * Builds the `Opinion` of a node that is isolated and without quorum, but promoted anyway (no-quorum-policy=ignore).
+ * Builds the `NodeClusterView` of a node that is isolated and without quorum, but promoted anyway
+ * (no-quorum-policy=ignore).
  */
-export function isolated(node: string): Opinion {
-  const mon = healthy();
-  const healthyOpinion = opinionOf(node);
+export function buildIsolatedOpinion(node: string): NodeClusterView {
+  const mon = readHealthyCrmMon();
+  const healthyOpinion = buildPacemakerOpinion(node);
   return {
     ...healthyOpinion,
     addresses: [...healthyOpinion.addresses, '10.233.0.100'],
@@ -69,16 +74,18 @@ function getPromotedInstance(mon: CrmMon, node: string) {
  * Builds the reports of three responsive nodes, with overrides by node name. A null override means that the node has
  * never responded.
  */
-export function reportsOf(changed: Readonly<Record<string, Partial<NodeReport> | null>> = {}): readonly NodeReport[] {
+export function buildPacemakerReports(
+  changed: Readonly<Record<string, Partial<NodeReport> | null>> = {},
+): readonly NodeReport[] {
   return ['p1', 'p2', 'p3'].map((node) => {
     const change = changed[node];
     if (change === null) return { node, answers: false, cut: false, opinion: null };
-    return { node, answers: true, cut: false, opinion: opinionOf(node), ...change };
+    return { node, answers: true, cut: false, opinion: buildPacemakerOpinion(node), ...change };
   });
 }
 
 /** Returns the recorded CIB and allocation scores, which explain why resources run where they do. */
-export const reasons = (): Reasons => ({
-  cib: readCib(recorded('cib.xml')),
-  scores: readScores(recorded('crm-simulate.xml').replaceAll('node-', 'p')),
+export const readRecordedReasons = (): PlacementInputs => ({
+  cib: parseCib(readPacemakerFixture('cib.xml')),
+  scores: parsePlacementScores(readPacemakerFixture('crm-simulate.xml').replaceAll('node-', 'p')),
 });

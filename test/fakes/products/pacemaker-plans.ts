@@ -1,21 +1,21 @@
-import { dockerLines } from '../../../electron/engines/docker/lines.ts';
+import { createDockerCommandLines } from '../../../electron/engines/docker/command-lines.ts';
 import { database, replica } from '../shared/replicas.ts';
 import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
-import type { Found, FoundNode } from '../../../electron/engines/found.ts';
-import { ledger } from '../../../electron/core/steps/ledger.ts';
+import type { FoundResources, FoundNode } from '../../../electron/engines/found-resources.ts';
+import { listLedgerCommands } from '../../../electron/core/steps/ledger.ts';
 import type { Step } from '../../../electron/core/steps/step.ts';
-import type { Lab, LabNow } from '../../../electron/core/recipes/lab.ts';
+import type { LabContext, CurrentLabState } from '../../../electron/core/recipes/lab.ts';
 import { ovnPacemaker } from '../../../electron/products/ovn/pacemaker/ovn-pacemaker.ts';
 
 /** The subnets (first three octets) of the sample lab `a`, on which tests plan the `ovn-pacemaker` recipe. */
 export const subnets = { mgmt: '172.28.0', underlay: '172.28.1' };
 /** The nodes of the lab. */
-export const names = ['node-1', 'node-2', 'node-3'];
+export const pacemakerNodeNames = ['node-1', 'node-2', 'node-3'];
 const defaults = Object.fromEntries(ovnPacemaker.info.parameters.map(({ key, default: value }) => [key, value]));
 /** Builds a request with these settings and the defaults for all others. */
-export const requestFor = (settings: Readonly<Record<string, Setting>> = {}, nodes = 3): LabRequest => ({
+export const buildPacemakerRequest = (settings: Readonly<Record<string, Setting>> = {}, nodes = 3): LabRequest => ({
   name: 'a',
   recipe: 'ovn-pacemaker',
   nodes,
@@ -24,7 +24,7 @@ export const requestFor = (settings: Readonly<Record<string, Setting>> = {}, nod
 });
 
 /** Builds a node as the engine lists it. */
-export const nodeOf = (node: string, state: FoundNode['state']): FoundNode => ({
+export const pacemakerFoundNode = (node: string, state: FoundNode['state']): FoundNode => ({
   id: node,
   name: `a-${node}`,
   lab: 'a',
@@ -38,14 +38,16 @@ export const nodeOf = (node: string, state: FoundNode['state']): FoundNode => ({
   attached: [],
 });
 /** Builds an engine listing with these nodes and no networks. */
-export const found = (...nodes: FoundNode[]): Found => ({ nodes, networks: [], missing: [] });
+export const pacemakerListing = (...nodes: FoundNode[]): FoundResources => ({ nodes, networks: [], missing: [] });
 /** An engine listing in which all three nodes are running. */
-export const running = found(...names.map((name) => nodeOf(name, 'running')));
+export const runningPacemakerListing = pacemakerListing(
+  ...pacemakerNodeNames.map((name) => pacemakerFoundNode(name, 'running')),
+);
 /** The state before the first deploy: no nodes and no view. */
-export const nothing: LabNow = { found: found(), view: null };
+export const undeployedPacemakerLab: CurrentLabState = { found: pacemakerListing(), view: null };
 
 /** The resource for the databases, promoted on node-1. */
-export const resource: EntityView = {
+export const ovnDatabasesResource: EntityView = {
   kind: 'resource',
   name: 'ovndb_servers',
   state: 'Promoted',
@@ -58,7 +60,7 @@ export const resource: EntityView = {
 };
 const order = 'promote ovndb_servers-master then start VirtualIP';
 /** The virtual IP address resource on node-1, with its ordering and colocation constraints. */
-export const address: EntityView = {
+export const sampleVirtualIpResource: EntityView = {
   kind: 'address',
   name: 'VirtualIP',
   state: 'Started',
@@ -78,13 +80,13 @@ export const address: EntityView = {
  * Builds the view of a three-node lab in which the `configured` nodes are Corosync members. `statuses` overrides the
  * status `online` by node.
  */
-export function viewOf(
+export function buildPacemakerView(
   configured: readonly string[],
-  entities: readonly EntityView[] = [resource, address],
+  entities: readonly EntityView[] = [ovnDatabasesResource, sampleVirtualIpResource],
   statuses: Readonly<Record<string, string>> = {},
 ): LabView {
   const servers = configured.map((node, index) => ({ id: String(index + 1), address: node, node }));
-  const replicas = names.map((node, index) =>
+  const replicas = pacemakerNodeNames.map((node, index) =>
     configured.includes(node)
       ? replica(index + 1, {
           kind: index === 0 ? 'leader' : 'voter',
@@ -98,7 +100,7 @@ export function viewOf(
   const answers = { source: 'test', observedAt: 1, answers: true };
   return {
     name: 'a',
-    nodes: names.map((name) => ({ name, answers, services: ['pacemaker'] })),
+    nodes: pacemakerNodeNames.map((name) => ({ name, answers, services: ['pacemaker'] })),
     warnings: [],
     databases: [database(replicas, { id: 'corosync', protocol: 'corosync', short: 'Corosync' })],
     members: configured.map((name) => ({
@@ -113,23 +115,32 @@ export function viewOf(
 }
 
 /** Lists all commands of a plan with their nodes, e.g. `node-1: pcs status`. */
-export const lines = (steps: readonly Step[]) =>
+export const listPacemakerCommands = (steps: readonly Step[]) =>
   steps
     .filter(({ kind }) => kind === 'commands')
-    .flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
+    .flatMap((step) =>
+      listLedgerCommands(step, createDockerCommandLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`),
+    );
 /** Builds the input of a plan from the lab's current state and its request. */
-export const labOf = (state: LabNow, request = requestFor()): Lab => ({ request, subnets, image: 'tag', ...state });
+export const buildPacemakerPlanInput = (state: CurrentLabState, request = buildPacemakerRequest()): LabContext => ({
+  request,
+  subnets,
+  image: 'tag',
+  ...state,
+});
 /** Returns the plan that deploys `request`, starting from the lab state `present`. */
-export const deploy = (request: LabRequest, present = nothing) => ovnPacemaker.deploy(labOf(present, request));
+export const planSamplePacemakerDeploy = (request: LabRequest, present = undeployedPacemakerLab) =>
+  ovnPacemaker.deploy(buildPacemakerPlanInput(present, request));
 /** Lists the nodes on which a plan starts Corosync and Pacemaker. */
-export const starts = (steps: readonly Step[]) =>
-  lines(steps).flatMap((line) => /^(.*): systemctl start corosync pacemaker$/.exec(line)?.[1] ?? []);
+export const listClusterStartNodes = (steps: readonly Step[]) =>
+  listPacemakerCommands(steps).flatMap((line) => /^(.*): systemctl start corosync pacemaker$/.exec(line)?.[1] ?? []);
 /** Lists the `pcs` commands of a plan with their nodes. */
-export const pcsOf = (steps: readonly Step[]) => lines(steps).filter((line) => line.includes(': pcs '));
+export const listPcsCommands = (steps: readonly Step[]) =>
+  listPacemakerCommands(steps).filter((line) => line.includes(': pcs '));
 
 /** Builds the view of a lab in which Pacemaker runs only on these nodes. All nodes respond. */
-export function runsOn(...pacemakerNodes: readonly string[]): LabView {
-  const view = viewOf(names);
+export function buildViewWithPacemakerNodes(...pacemakerNodes: readonly string[]): LabView {
+  const view = buildPacemakerView(pacemakerNodeNames);
   const nodes = view.nodes.map((node) => ({
     ...node,
     services: pacemakerNodes.includes(node.name) ? ['pacemaker'] : [],

@@ -1,9 +1,9 @@
 import type { WatchedNode } from '../../../electron/core/observers/node-sources.ts';
-import type { AddressBook, ServerFacts } from '../../../electron/products/postgres/observe/database-view.ts';
+import type { AddressBook, PostgresServerFacts } from '../../../electron/products/postgres/observe/database-view.ts';
 import type { ServerReport } from '../../../electron/products/postgres/observe/report.ts';
 
 /** Maps between the nodes of the sample PostgreSQL lab and their addresses: `node-N` is 172.28.0.1N. */
-export const place: AddressBook = {
+export const postgresAddressBook: AddressBook = {
   nodeAt: (host) => (/^172\.28\.0\.1\d$/.test(host) ? `node-${host.slice(-1)}` : null),
   addressOf: (node) => `172.28.0.1${node.slice(-1)}`,
 };
@@ -46,12 +46,12 @@ const defaultReport: ServerReport = {
 };
 
 /** Builds what the observer knows about one PostgreSQL server. The default is a responsive primary without standbys. */
-export function server(
+export function postgresServerFacts(
   name: string,
   reportOverrides: Partial<ServerReport>,
-  facts: Partial<ServerFacts> = {},
+  facts: Partial<PostgresServerFacts> = {},
   node: Partial<WatchedNode> = {},
-): ServerFacts {
+): PostgresServerFacts {
   return {
     node: buildWatchedNode(name, node),
     answers: true,
@@ -65,8 +65,12 @@ export function server(
 }
 
 /** Builds a primary that streams to these standbys, given by their node numbers. */
-export const primary = (name: string, standbys: readonly number[], reportOverrides: Partial<ServerReport> = {}) =>
-  server(name, {
+export const postgresPrimaryFacts = (
+  name: string,
+  standbys: readonly number[],
+  reportOverrides: Partial<ServerReport> = {},
+) =>
+  postgresServerFacts(name, {
     standbys: standbys.map((number) => ({
       address: `172.28.0.1${number}`,
       name: `node-${number}`,
@@ -79,9 +83,14 @@ export const primary = (name: string, standbys: readonly number[], reportOverrid
   });
 
 /** Builds a standby that streams from the server on `node-<source>`. */
-export const standby = (
+export const postgresStandbyFacts = (
   name: string,
   source: number,
   reportOverrides: Partial<ServerReport> = {},
-  facts: Partial<ServerFacts> = {},
-) => server(name, { recovery: true, receiver: 'streaming', primary: `172.28.0.1${source}`, ...reportOverrides }, facts);
+  facts: Partial<PostgresServerFacts> = {},
+) =>
+  postgresServerFacts(
+    name,
+    { recovery: true, receiver: 'streaming', primary: `172.28.0.1${source}`, ...reportOverrides },
+    facts,
+  );

@@ -1,35 +1,38 @@
 import { expect, onTestFinished, vi } from 'vitest';
 import type { ExecResult } from '../../../electron/engines/node-access.ts';
-import { Endings } from '../../../electron/core/labs/endings.ts';
-import { linksOf } from '../../../electron/core/labs/found-links.ts';
-import { labView } from '../../../electron/core/labs/lab-view.ts';
+import { NodeExitTracker } from '../../../electron/core/labs/node-exit-tracker.ts';
+import { buildKnownLinks } from '../../../electron/core/labs/found-links.ts';
+import { buildLabView } from '../../../electron/core/labs/lab-view.ts';
 import type { Observer } from '../../../electron/core/observers/observer.ts';
 import { readRecipeFile } from '../../../electron/core/recipe-folders/format/read-recipe-file.ts';
 import type { RecipeFile } from '../../../electron/core/recipe-folders/format/recipe-file.ts';
 import { toRecipe } from '../../../electron/core/recipe-folders/to-recipe.ts';
-import type { Lab } from '../../../electron/core/recipes/lab.ts';
+import type { LabContext } from '../../../electron/core/recipes/lab.ts';
 import type { Recipe } from '../../../electron/core/recipes/recipe.ts';
 import { emptyLab } from '../../../electron/core/runs/read-lab.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabLink } from '../../../shared/model/link.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';
-import { recipeText, said } from '../recipe-text.ts';
-import { statusShell } from './status-shell.ts';
+import { recipeText, formatProblemLines } from '../recipe-text.ts';
+import { fakeStatusShell } from './status-shell.ts';
 
 /** The scripted outcome of a status script: an object that it prints as JSON, a raw command result, or a hang. */
-export type Said = { readonly role: string; readonly [field: string]: unknown } | Partial<ExecResult> | 'hangs';
+export type StatusScriptOutcome =
+  | { readonly role: string; readonly [field: string]: unknown }
+  | Partial<ExecResult>
+  | 'hangs';
 
 /** Returns the address of the node with this number in a {@link StatusLab}. */
-export const addressOf = (number: number): string => `10.0.1.${10 + number}`;
+export const statusLabAddress = (number: number): string => `10.0.1.${10 + number}`;
 
 /**
  * Parses a recipe.yaml with these lines, and fails the test if it is invalid. For {@link StatusLab}, each database's
  * status script must be the database's id.
  */
-export function fileWith(lines: string): RecipeFile {
+export function parseTestRecipeFile(lines: string): RecipeFile {
   const { recipe, problems } = readRecipeFile(recipeText(lines));
-  return recipe ?? expect.fail(said(problems).join('\n'));
+  return recipe ?? expect.fail(formatProblemLines(problems).join('\n'));
 }
 
 /**
@@ -41,7 +44,7 @@ export class StatusLab {
   readonly recipe: Recipe;
   readonly request: LabRequest;
   /** Returns the outcome of a database's status script on the node with this number. */
-  says: (database: string, number: number) => Said = () => ({ role: 'none' });
+  says: (database: string, number: number) => StatusScriptOutcome = () => ({ role: 'none' });
   /** The numbers of the nodes that are not marked as cluster members. */
   unmarked: readonly number[] = [];
   links: readonly Omit<LabLink, 'network'>[] = [];
@@ -78,7 +81,7 @@ export class StatusLab {
       }
       return this.#run(command.at(-1) ?? '', node.node) ?? new Promise(() => {});
     };
-    this.engine.onAttach = statusShell(
+    this.engine.onAttach = fakeStatusShell(
       (script, node) => this.#run(script, node),
       (node) => !this.unmarked.includes(Number(node.slice(5))),
     );
@@ -93,7 +96,7 @@ export class StatusLab {
   }
 
   /** The plan input for this lab before anything is deployed. */
-  get empty(): Lab {
+  get empty(): LabContext {
     return { ...emptyLab, request: this.request, subnets: { mgmt: '10.0.1' }, image: 'i' };
   }
 
@@ -105,23 +108,23 @@ export class StatusLab {
       if (step.kind === 'nodes')
         for (const one of step.nodes) await this.engine.nodes.start(await this.engine.nodes.create(one, signal));
     }
-    for (const number of killed) await this.engine.nodes.kill(await this.idOf(number));
+    for (const number of killed) await this.engine.nodes.kill(await this.getNodeId(number));
     this.#observer = this.recipe.observe({
       request: this.request,
       engine: this.engine,
       onChange: this.onChange,
       now: Date.now,
     });
-    await this.follow();
+    await this.syncObserver();
     return this;
   }
 
-  async idOf(number: number): Promise<string> {
+  async getNodeId(number: number): Promise<string> {
     return (await this.engine.list('a')).nodes.find(({ node }) => node === `node-${number}`)?.id ?? '';
   }
 
   /** Passes the engine's current nodes to the observer. */
-  async follow(): Promise<void> {
+  async syncObserver(): Promise<void> {
     this.#observer?.nodes((await this.engine.list('a')).nodes);
     await vi.advanceTimersByTimeAsync(0);
   }
@@ -131,14 +134,14 @@ export class StatusLab {
   }
 
   /** Advances the clock by `afterMs`, and returns the lab's plan input with its current view. */
-  async now(afterMs = 0): Promise<Lab & { readonly view: LabView }> {
+  async readState(afterMs = 0): Promise<LabContext & { readonly view: LabView }> {
     this.observer.current();
     await vi.advanceTimersByTimeAsync(afterMs);
     const listed = await this.engine.list('a');
     const { links } = this;
     const found =
       links.length === 0 ? listed : { ...listed, networks: listed.networks.map((one) => ({ ...one, links })) };
-    const view = labView({
+    const view = buildLabView({
       lab: 'a',
       found,
       request: this.request,
@@ -147,9 +150,9 @@ export class StatusLab {
       forms: this.recipe.formsCluster?.(this.request) ?? true,
       runId: null,
       observations: this.observer.current(),
-      links: linksOf(found),
+      links: buildKnownLinks(found),
       usage: new Map(),
-      endings: new Endings(),
+      endings: new NodeExitTracker(),
       now: Date.now(),
     });
     return { ...this.empty, found, view };
@@ -161,29 +164,29 @@ export class StatusLab {
 }
 
 /** Builds the status of a Raft member, as etcd's status script prints it. */
-export function raftLine(number: number, leader: number | null, voters: readonly number[] = [1, 2, 3]) {
+export function buildRaftStatus(number: number, leader: number | null, voters: readonly number[] = [1, 2, 3]) {
   return {
     role: leader === null ? 'candidate' : leader === number ? 'leader' : 'follower',
     id: `id${number}`,
     leader: leader === null ? null : `id${leader}`,
     term: 2,
-    members: voters.map((one) => ({ id: `id${one}`, address: `http://${addressOf(one)}:2380`, votes: true })),
+    members: voters.map((one) => ({ id: `id${one}`, address: `http://${statusLabAddress(one)}:2380`, votes: true })),
   };
 }
 
 /** Builds the status of a replica in a primary/standby database. */
-export const copyLine = (number: number, primary = 1) =>
-  number === primary ? { role: 'leader' } : { role: 'follower', leader: addressOf(primary), connected: true };
+export const buildReplicaStatus = (number: number, primary = 1) =>
+  number === primary ? { role: 'leader' } : { role: 'follower', leader: statusLabAddress(primary), connected: true };
 
 /** A recipe with one Raft database and one action. */
-export const raftFile = fileWith(`services: { raft: { run: exec server } }
+export const raftFile = parseTestRecipeFile(`services: { raft: { run: exec server } }
 databases: { raft: { kind: majority, status: raft } }
 join: [{ title: Join, run: join }]
 actions: { clean: { title: Clean up, on: lab, steps: [{ title: Clean, run: clean }] } }`);
 
 /** Starts a three-node lab of {@link raftFile} that node-1 leads. */
-export async function healthyRaft(): Promise<StatusLab> {
+export async function startHealthyRaftLab(): Promise<StatusLab> {
   const lab = new StatusLab(raftFile);
-  lab.says = (_, n) => raftLine(n, 1);
+  lab.says = (_, n) => buildRaftStatus(n, 1);
   return lab.start();
 }

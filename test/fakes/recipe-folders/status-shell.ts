@@ -1,5 +1,8 @@
 import type { ExecResult } from '../../../electron/engines/node-access.ts';
-import { endOfRun, scriptVariable } from '../../../electron/core/recipe-folders/observe/status-shell.ts';
+import {
+  statusRunEndMarker,
+  statusScriptVariable,
+} from '../../../electron/core/recipe-folders/observe/status-shell.ts';
 import type { FakeEngine } from '../engines/fake-engine.ts';
 
 /**
@@ -8,18 +11,18 @@ import type { FakeEngine } from '../engines/fake-engine.ts';
  * whether the node is marked as a cluster member.
  * @param run returns the script's result, or null if it hangs
  */
-export const statusShell =
+export const fakeStatusShell =
   (
     run: (script: string, node: string) => Partial<ExecResult> | null,
     isMarked: (node: string) => boolean,
   ): FakeEngine['onAttach'] =>
   (program) => {
-    const script = program.options.environment?.[scriptVariable];
+    const script = program.options.environment?.[statusScriptVariable];
     if (script === undefined) return;
     const { node } = program.node;
     const printResult = (code: number | 'late', { stdout = '', stderr = '' }: Partial<ExecResult>) => {
-      program.printError(`${stderr}${endOfRun}`);
-      program.print(`${stdout}${endOfRun}${code} ${isMarked(node) ? '' : 'un'}marked\n`);
+      program.printError(`${stderr}${statusRunEndMarker}`);
+      program.print(`${stdout}${statusRunEndMarker}${code} ${isMarked(node) ? '' : 'un'}marked\n`);
     };
     program.onInput((timeoutSeconds) => {
       const result = run(script, node);

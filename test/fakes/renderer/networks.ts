@@ -1,5 +1,13 @@
 import fc from 'fast-check';
-import { gatewayOn, networkOf, routerOf, routerPort, special, switchOf, workload } from '../shared/networks.ts';
+import {
+  gatewayOverrides,
+  buildTestNetwork,
+  buildTestRouter,
+  routerPort,
+  typedSwitchPort,
+  buildTestSwitch,
+  workloadSwitchPort,
+} from '../shared/networks.ts';
 import type { LogicalNetwork, PortState, RouterPort, SwitchPort } from '../../../shared/network/network.ts';
 
 /**
@@ -55,11 +63,11 @@ export const anyNetwork: fc.Arbitrary<LogicalNetwork> = fc
       ) as RouterPort[],
       ofSwitch: [
         ...Array.from({ length: one.ports }, (_, number) => ({
-          ...workload(`${one.portName}/${index}/${number}`, `10.${index}.0.${number}`, 'node-1'),
+          ...workloadSwitchPort(`${one.portName}/${index}/${number}`, `10.${index}.0.${number}`, 'node-1'),
           id: `port-${index}-${number}`,
           state: one.states[number % one.states.length] ?? null,
         })),
-        ...(one.isUplink ? [special(`uplink-${index}`, 'localnet')] : []),
+        ...(one.isUplink ? [typedSwitchPort(`uplink-${index}`, 'localnet')] : []),
       ] as SwitchPort[],
     }));
     for (const [index, { a, b, name, isGateway }] of links.entries()) {
@@ -67,17 +75,17 @@ export const anyNetwork: fc.Arbitrary<LogicalNetwork> = fc
       for (const [end, draft] of ends.entries()) {
         const [port, peer] = [`${name}/link-${index}-${end}`, `${name}/link-${index}-${1 - end}`];
         const [id, toRouter] = [`link-${index}-${end}`, ends[1 - end]?.isRouter === true];
-        const overrides = { id, peer: toRouter ? peer : null, ...(isGateway ? gatewayOn(name, 'node-2') : {}) };
+        const overrides = { id, peer: toRouter ? peer : null, ...(isGateway ? gatewayOverrides(name, 'node-2') : {}) };
         draft.ofRouter.push(routerPort(port, `10.200.${index}.${end}/24`, overrides));
-        draft.ofSwitch.push({ ...special(port, toRouter ? 'router' : 'switch', peer), id });
+        draft.ofSwitch.push({ ...typedSwitchPort(port, toRouter ? 'router' : 'switch', peer), id });
       }
     }
-    return networkOf({
+    return buildTestNetwork({
       routers: drafts
         .filter(({ isRouter }) => isRouter)
-        .map(({ id, name, ofRouter }) => routerOf(name, ofRouter, { id })),
+        .map(({ id, name, ofRouter }) => buildTestRouter(name, ofRouter, { id })),
       switches: drafts
         .filter(({ isRouter }) => !isRouter)
-        .map(({ id, name, ofSwitch }) => switchOf(name, ofSwitch, { id })),
+        .map(({ id, name, ofSwitch }) => buildTestSwitch(name, ofSwitch, { id })),
     });
   });

@@ -1,7 +1,7 @@
 import type { LabEvent } from '../../../shared/model/event.ts';
 
 /** The time at which the sample flight recording starts. */
-export const start = Date.parse('2026-01-01T12:00:00.000Z');
+export const sampleRecordingStartedAt = Date.parse('2026-01-01T12:00:00.000Z');
 /** The title of the database in the sample recording. */
 export const nb = 'OVN Northbound';
 
@@ -9,14 +9,14 @@ export const nb = 'OVN Northbound';
  * Builds an event of the flight recorder.
  * @param seconds the event's time, in seconds after the start of the recording
  */
-export const event = (
+export const buildRecorderEvent = (
   seconds: number,
   type: LabEvent['type'],
   action: string,
   name: string,
   attributes = {},
 ): LabEvent => ({
-  timestamp: new Date(start + seconds * 1000).toISOString(),
+  timestamp: new Date(sampleRecordingStartedAt + seconds * 1000).toISOString(),
   type,
   action,
   actor_id: type === 'database' ? 'nb' : name,
@@ -25,12 +25,12 @@ export const event = (
 });
 
 /** A sample flight recording: the leader, node-1, is killed after a minute, and node-2 is elected. */
-export const record = [
-  event(0, 'recorder', 'start', 'recorder'),
-  event(1, 'database', 'leader', nb, { node: 'node-1', term: '3' }),
-  event(2, 'database', 'leader', nb, { node: 'node-1', term: '3' }),
-  event(60, 'node', 'kill', 'node-1'),
-  event(60.2, 'node', 'die', 'node-1'),
-  event(60.3, 'database', 'no-leader', nb, { term: '3' }),
-  event(61.5, 'database', 'leader', nb, { node: 'node-2', term: '4' }),
+export const failoverRecording = [
+  buildRecorderEvent(0, 'recorder', 'start', 'recorder'),
+  buildRecorderEvent(1, 'database', 'leader', nb, { node: 'node-1', term: '3' }),
+  buildRecorderEvent(2, 'database', 'leader', nb, { node: 'node-1', term: '3' }),
+  buildRecorderEvent(60, 'node', 'kill', 'node-1'),
+  buildRecorderEvent(60.2, 'node', 'die', 'node-1'),
+  buildRecorderEvent(60.3, 'database', 'no-leader', nb, { term: '3' }),
+  buildRecorderEvent(61.5, 'database', 'leader', nb, { node: 'node-2', term: '4' }),
 ];

@@ -1,6 +1,6 @@
 import type { ExecResult } from '../../../electron/engines/node-access.ts';
 import { recipes } from '../../../electron/products/index.ts';
-import type { RunsParts } from '../../../electron/core/runs/live-runs.ts';
+import type { LiveRunsDependencies } from '../../../electron/core/runs/live-runs.ts';
 import { Runs } from '../../../electron/core/runs/runs.ts';
 import type { RunsDeps } from '../../../electron/core/runs/deps.ts';
 import { LabError } from '../../../shared/errors.ts';
@@ -9,7 +9,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';
 import type { FakeExec } from '../engines/fake-exec.ts';
-import { replicationOf } from '../shared/traits.ts';
+import { getFakeReplication } from '../shared/traits.ts';
 
 /** A token as `microovn cluster add` prints it. */
 export const secret = `eyJzZWNyZXQiOi${'J0b2tlbiI6IjEyMzQ1Njc4OTAi'.repeat(4)}`;
@@ -31,7 +31,7 @@ export class RunsOnFake {
 
   constructor() {
     this.engine.imageTags.add('quorate/ovn:1').add('quorate/microovn:1');
-    this.engine.onExec = answering((args, node) => {
+    this.engine.onExec = respondPerCommand((args, node) => {
       this.typed.push(`${node}: ${args.join(' ')}`);
       return args[2] === 'add' ? { stdout: `${secret}\n` } : {};
     });
@@ -39,7 +39,7 @@ export class RunsOnFake {
   }
 
   /** Creates a new `Runs` on the same engine, like a second backend that knows nothing of the existing runs. */
-  makeRuns(overrides: Pick<RunsParts, 'lockLab'> = {}): Runs {
+  makeRuns(overrides: Pick<LiveRunsDependencies, 'lockLab'> = {}): Runs {
     const labs: RunsDeps['labs'] = {
       find: async (lab) => {
         const found = await this.engine.list(lab);
@@ -77,7 +77,7 @@ export class RunsOnFake {
   }
 
   /** Returns the total number of containers and networks in the engine. */
-  async everything(): Promise<number> {
+  async countResources(): Promise<number> {
     const found = await this.engine.list();
     return found.nodes.length + found.networks.length;
   }
@@ -96,7 +96,7 @@ function splitCommands(command: readonly string[]): readonly (readonly string[])
  * Creates an `onExec` handler that calls `respond` for each command of an exec. For a chain, it prints the markers that
  * delimit each command's output, and stops at the first failure.
  */
-export function answering(respond: (args: readonly string[], node: string) => Partial<ExecResult>) {
+export function respondPerCommand(respond: (args: readonly string[], node: string) => Partial<ExecResult>) {
   return ({ command, node }: FakeExec): Partial<ExecResult> => {
     const commands = splitCommands(command);
     if (commands.length === 1) return respond(commands[0] ?? [], node.node);
@@ -118,7 +118,7 @@ async function buildUnformedView(engine: FakeEngine, lab: string): Promise<LabVi
   const databases = ['nb', 'sb'].map((id) => ({
     id,
     short: id,
-    ...replicationOf('ovsdb-raft'),
+    ...getFakeReplication('ovsdb-raft'),
     replicas: nodes.map(({ node }) => replica(node)),
   }));
   return {

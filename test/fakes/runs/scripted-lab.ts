@@ -1,4 +1,4 @@
-import { label, labLabels } from '../../../electron/engines/labels.ts';
+import { label, buildLabLabels } from '../../../electron/engines/labels.ts';
 import { Labs } from '../../../electron/core/labs/labs.ts';
 import type { ObserveContext, Observations } from '../../../electron/core/observers/observer.ts';
 import { defineRecipe } from '../../../electron/core/recipes/define-recipe.ts';
@@ -82,7 +82,7 @@ export class ScriptedLab {
 
   static async open(): Promise<ScriptedLab> {
     const lab = new ScriptedLab();
-    const labels = labLabels(request, { role: 'mgmt' });
+    const labels = buildLabLabels(request, { role: 'mgmt' });
     const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.9.0.0/24', internal: false, labels };
     await lab.engine.networks.create(network, neverAborted);
     for (const n of [1, 2]) await lab.engine.nodes.start(await lab.createNode(`node-${n}`, `10.9.0.1${n}`));
@@ -110,7 +110,7 @@ export class ScriptedLab {
         memoryMiB: 256,
         pids: 64,
         environment: {},
-        labels: { ...labLabels({ ...request, name: labName }, { node, role: 'node' }), ...addresses },
+        labels: { ...buildLabLabels({ ...request, name: labName }, { node, role: 'node' }), ...addresses },
       },
       neverAborted,
     );
@@ -118,7 +118,7 @@ export class ScriptedLab {
     return id;
   }
 
-  idOf(node: string): string {
+  getNodeId(node: string): string {
     const id = this.#ids.get(node);
     if (id === undefined) throw new Error(`no ${node}`);
     return id;
@@ -132,7 +132,7 @@ export class ScriptedLab {
    * Subscribes to a lab. Returns lists that collect its views and the ends of the subscription, and `undo`, which
    * unsubscribes.
    */
-  look(lab = 'a'): { readonly views: LabView[]; readonly ends: (WireError | null)[]; readonly undo: () => void } {
+  watch(lab = 'a'): { readonly views: LabView[]; readonly ends: (WireError | null)[]; readonly undo: () => void } {
     const [views, ends]: [LabView[], (WireError | null)[]] = [[], []];
     const undo = this.labs.watch(
       lab,

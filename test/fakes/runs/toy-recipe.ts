@@ -5,8 +5,8 @@ import { commandsStep, on, procedureStep } from '../../../electron/core/recipes/
 import {
   imageAndNetworkSteps,
   nodesStep,
-  requestedNodes,
-  placeOf,
+  listNodesToDeploy,
+  getNodeAddresses,
   type NodeKind,
 } from '../../../electron/core/recipes/lab-objects.ts';
 import { defineRecipe } from '../../../electron/core/recipes/define-recipe.ts';
@@ -103,7 +103,7 @@ export const toyRecipe = defineRecipe({
   upgrade: { image: 'ovn-next' },
   networks: () => nodeKind.networks,
   deploy: ({ request, subnets, found }) => {
-    const places = requestedNodes(request, found).map((node) => placeOf(node, subnets));
+    const places = listNodesToDeploy(request, found).map((node) => getNodeAddresses(node, subnets));
     return [
       ...imageAndNetworkSteps(request, subnets, 'ovn', nodeKind),
       nodesStep(request, places, nodeKind),
@@ -111,7 +111,9 @@ export const toyRecipe = defineRecipe({
     ];
   },
   addMember: ({ request, subnets, found, node }) => [
-    ...(found.nodes.some((one) => one.node === node) ? [] : [nodesStep(request, [placeOf(node, subnets)], nodeKind)]),
+    ...(found.nodes.some((one) => one.node === node)
+      ? []
+      : [nodesStep(request, [getNodeAddresses(node, subnets)], nodeKind)]),
     singleCommandStep('join', ['join', node]),
   ],
   removeMember: ({ node, force }) => [

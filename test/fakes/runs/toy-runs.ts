@@ -7,7 +7,7 @@ import type { RunView } from '../../../shared/model/run.ts';
 import { deferred } from '../../../electron/lib/deferred.ts';
 import type { ExecResult } from '../../../electron/engines/node-access.ts';
 import type { RunsDeps } from '../../../electron/core/runs/deps.ts';
-import type { RunsParts } from '../../../electron/core/runs/live-runs.ts';
+import type { LiveRunsDependencies } from '../../../electron/core/runs/live-runs.ts';
 import { Runs } from '../../../electron/core/runs/runs.ts';
 import { toyRecipe } from './toy-recipe.ts';
 
@@ -24,7 +24,7 @@ export class ToyRuns {
   closed = 0;
   /** Returns the result of each command line. Commands succeed by default. */
   answer: (commandLine: string) => Partial<ExecResult> | Promise<Partial<ExecResult>> = () => ({});
-  onRun: NonNullable<RunsParts['onRun']> = () => undefined;
+  onRun: NonNullable<LiveRunsDependencies['onRun']> = () => undefined;
   runs: Runs;
 
   constructor() {

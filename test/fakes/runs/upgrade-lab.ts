@@ -8,8 +8,8 @@ import {
   imageAndNetworkSteps,
   nodeSpec,
   nodesStep,
-  requestedNodes,
-  placeOf,
+  listNodesToDeploy,
+  getNodeAddresses,
   type NodeKind,
 } from '../../../electron/core/recipes/lab-objects.ts';
 import { defineRecipe } from '../../../electron/core/recipes/define-recipe.ts';
@@ -20,7 +20,7 @@ const info: ActionInfo = { id: 'upgrade', title: 'Upgrade', help: '', group: '',
 const dataFilePath = '/data/kept';
 
 /** Returns the kind of a node that runs this image and has its data in a volume. */
-export const kindOf = (image: string): NodeKind => ({
+export const nodeKindWithVolume = (image: string): NodeKind => ({
   image,
   needs: [],
   pids: 10,
@@ -31,7 +31,7 @@ export const kindOf = (image: string): NodeKind => ({
 const upgrade: RecipeAction = {
   info,
   plan: ({ request, subnets, image, nextImage = '', upgraded = [], again, node }) => {
-    const place = placeOf(node ?? '', subnets);
+    const place = getNodeAddresses(node ?? '', subnets);
     if (upgraded.includes(place.node)) {
       if (again === true) return [];
       throw new LabError('input/invalid', `${place.node} already has the next version.`);
@@ -44,9 +44,9 @@ const upgrade: RecipeAction = {
         timeout: 1000,
         nodes: [place.node],
         keepVolumes: true,
-        again: [nodeSpec(request, place, kindOf(image))],
+        again: [nodeSpec(request, place, nodeKindWithVolume(image))],
       },
-      nodesStep(request, [place], { ...kindOf(nextImage), takesOver: true }),
+      nodesStep(request, [place], { ...nodeKindWithVolume(nextImage), takesOver: true }),
       commandsStep('begun', 'Begun', [[on(place.node, 'begun')]]),
     ];
   },
@@ -69,12 +69,17 @@ const recipe = defineRecipe({
   },
   image: 'toy',
   upgrade: { image: 'toy-next' },
-  networks: () => kindOf('').networks,
+  networks: () => nodeKindWithVolume('').networks,
   deploy: ({ request, subnets, image, found }) => {
-    const places = requestedNodes(request, found).map((node) => placeOf(node, subnets));
-    return [...imageAndNetworkSteps(request, subnets, 'toy', kindOf(image)), nodesStep(request, places, kindOf(image))];
+    const places = listNodesToDeploy(request, found).map((node) => getNodeAddresses(node, subnets));
+    return [
+      ...imageAndNetworkSteps(request, subnets, 'toy', nodeKindWithVolume(image)),
+      nodesStep(request, places, nodeKindWithVolume(image)),
+    ];
   },
-  addMember: ({ request, subnets, image, node }) => [nodesStep(request, [placeOf(node, subnets)], kindOf(image))],
+  addMember: ({ request, subnets, image, node }) => [
+    nodesStep(request, [getNodeAddresses(node, subnets)], nodeKindWithVolume(image)),
+  ],
   removeMember: () => [],
   actions: [upgrade, note],
   observe: () => {

@@ -1,18 +1,18 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
-import type { Judged } from '../../../shared/verdict/judged.ts';
+import type { VerdictInput } from '../../../shared/verdict/verdict-types.ts';
 
 /**
  * Builds the input of a verdict: a fully deployed lab with these databases and one node for each replica.
  * @param dead the nodes that are stopped; all others are running
  */
-export function labOf(databases: readonly DatabaseView[], dead: readonly string[] = []): Judged {
+export function buildVerdictInput(databases: readonly DatabaseView[], dead: readonly string[] = []): VerdictInput {
   const names = [...new Set(databases.flatMap(({ replicas }) => replicas.map(({ node }) => node)))];
   const nodes = names.map((name) => ({ name, state: dead.includes(name) ? 'stopped' : 'running' }) as const);
   return { state: 'complete', nodes, databases };
 }
 
 /** Returns the database with overrides for some of its replicas, by node name. */
-export const withCopies = (
+export const withReplicaOverrides = (
   database: DatabaseView,
   changes: Readonly<Record<string, Partial<Replica>>>,
 ): DatabaseView => ({

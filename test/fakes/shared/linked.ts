@@ -12,21 +12,21 @@ const observed = { source: 'test', observedAt: 1000, answers: true };
  * Builds a link fault in both directions between two nodes, given by their numbers. The default fault is a cut (100%
  * loss).
  */
-export const between = (a: number, b: number, fault: Partial<LinkState> = {}): readonly LinkState[] => [
+export const linkFaultBetween = (a: number, b: number, fault: Partial<LinkState> = {}): readonly LinkState[] => [
   { from: `node-${a}`, to: `node-${b}`, delayMs: 0, loss: 100, ...fault },
   { from: `node-${b}`, to: `node-${a}`, delayMs: 0, loss: 100, ...fault },
 ];
 
 /** Builds a partition: a link fault between each node of `side` and each node of `other`. */
-export const apart = (side: readonly number[], other: readonly number[], fault: Partial<LinkState> = {}) =>
-  side.flatMap((a) => other.flatMap((b) => between(a, b, fault)));
+export const partitionFaults = (side: readonly number[], other: readonly number[], fault: Partial<LinkState> = {}) =>
+  side.flatMap((a) => other.flatMap((b) => linkFaultBetween(a, b, fault)));
 
 /**
  * Builds the view of the lab `demo`, with a running node for each replica and these link faults in its only network,
  * including the replica marks and warnings that the faults cause.
  * In the options, `entry` names a load balancer node to add, and `warnings` are the observers' warnings.
  */
-export function linkedLab(
+export function buildViewWithLinkFaults(
   databases: readonly DatabaseView[],
   links: readonly LinkState[],
   { entry, warnings = [] }: { readonly entry?: string; readonly warnings?: readonly Warning[] } = {},

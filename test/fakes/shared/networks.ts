@@ -21,7 +21,7 @@ export const chassis = (node: string) => ({ chassis: node, node, runs: true });
  * Builds the switch port of a workload (a VM or container).
  * @param node the node that it is bound to, or null for an unbound port
  */
-export function workload(name: string, ip: string, node: string | null): SwitchPort {
+export function workloadSwitchPort(name: string, ip: string, node: string | null): SwitchPort {
   const mac = '02:00:00:00:00:01';
   return {
     id: `lsp ${name}`,
@@ -39,9 +39,9 @@ export function workload(name: string, ip: string, node: string | null): SwitchP
 }
 
 /** Builds a switch port with an OVN port type, such as `router` or `localnet`. */
-export function special(name: string, type: string, peer: string | null = null): SwitchPort {
+export function typedSwitchPort(name: string, type: string, peer: string | null = null): SwitchPort {
   const options = type === 'localnet' ? { network_name: 'provider' } : {};
-  return { ...workload(name, '', null), type, addresses: [], mac: null, ips: [], options, peer, state: null };
+  return { ...workloadSwitchPort(name, '', null), type, addresses: [], mac: null, ips: [], options, peer, state: null };
 }
 
 export function routerPort(name: string, network: string, overrides: Partial<RouterPort> = {}): RouterPort {
@@ -63,12 +63,12 @@ export function routerPort(name: string, network: string, overrides: Partial<Rou
  * Returns the overrides that make a router port a gateway on these nodes, in descending priority. It is active on the
  * first.
  */
-export const gatewayOn = (...nodes: [string, ...string[]]): Partial<RouterPort> => ({
+export const gatewayOverrides = (...nodes: [string, ...string[]]): Partial<RouterPort> => ({
   gateways: nodes.map((node, index) => ({ ...chassis(node), priority: 30 - 10 * index, bfd: 'up' })),
   activeOn: chassis(nodes[0]),
 });
 
-export function switchOf(
+export function buildTestSwitch(
   name: string,
   ports: readonly SwitchPort[] = [],
   overrides: Partial<LogicalSwitch> = {},
@@ -76,7 +76,7 @@ export function switchOf(
   return { id: `ls ${name}`, name, subnets: [], ports, acls: [], loadBalancers: [], ...overrides };
 }
 
-export function routerOf(
+export function buildTestRouter(
   name: string,
   ports: readonly RouterPort[] = [],
   overrides: Partial<LogicalRouter> = {},
@@ -85,7 +85,7 @@ export function routerOf(
   return { id: `lr ${name}`, name, enabled: true, pinnedTo: null, ports, ...lists, ...overrides };
 }
 
-export function aclOf(name: string, priority: number, action: string, overrides: Partial<Acl> = {}): Acl {
+export function buildTestAcl(name: string, priority: number, action: string, overrides: Partial<Acl> = {}): Acl {
   return {
     id: `acl ${name}`,
     name,
@@ -100,7 +100,7 @@ export function aclOf(name: string, priority: number, action: string, overrides:
 }
 
 /** Builds a logical network from the given parts. All other lists are empty. */
-export function networkOf(parts: Partial<LogicalNetwork>): LogicalNetwork {
+export function buildTestNetwork(parts: Partial<LogicalNetwork>): LogicalNetwork {
   const lists = { switches: [], routers: [], portGroups: [], addressSets: [], acls: [], loadBalancers: [] };
   return { ...lists, northbound: source, southbound: source, ...parts };
 }
@@ -109,29 +109,33 @@ export function networkOf(parts: Partial<LogicalNetwork>): LogicalNetwork {
  * Builds a multi-tenant network: this many routers on one provider switch, each with four switches of ten unbound
  * ports.
  */
-export function projectsOf(routers: number): LogicalNetwork {
+export function buildMultiTenantNetwork(routers: number): LogicalNetwork {
   const numbers = Array.from({ length: routers }, (_, index) => index);
   const switchNumbers = [1, 2, 3, 4];
   const ports = (r: number, s: number) =>
-    Array.from({ length: 10 }, (_, p) => workload(`p${r}-${s}-${p + 11}`, `10.${r}.${s}.${p + 11}`, null));
-  return networkOf({
+    Array.from({ length: 10 }, (_, p) => workloadSwitchPort(`p${r}-${s}-${p + 11}`, `10.${r}.${s}.${p + 11}`, null));
+  return buildTestNetwork({
     routers: numbers.map((r) =>
-      routerOf(`r${r}`, [
+      buildTestRouter(`r${r}`, [
         ...switchNumbers.map((s) => routerPort(`r${r}-net${s}`, `10.${r}.${s}.1/24`)),
-        routerPort(`r${r}-public`, `203.0.113.${r + 10}/24`, gatewayOn('node-1', 'node-2')),
+        routerPort(`r${r}-public`, `203.0.113.${r + 10}/24`, gatewayOverrides('node-1', 'node-2')),
       ]),
     ),
     switches: [
       ...numbers.flatMap((r) =>
         switchNumbers.map((s) =>
-          switchOf(`net${r}-${s}`, [special(`net${r}-${s}-r`, 'router', `r${r}-net${s}`), ...ports(r, s)], {
-            subnets: [`10.${r}.${s}.0/24`],
-          }),
+          buildTestSwitch(
+            `net${r}-${s}`,
+            [typedSwitchPort(`net${r}-${s}-r`, 'router', `r${r}-net${s}`), ...ports(r, s)],
+            {
+              subnets: [`10.${r}.${s}.0/24`],
+            },
+          ),
         ),
       ),
-      switchOf('public', [
-        ...numbers.map((r) => special(`public-r${r}`, 'router', `r${r}-public`)),
-        special('uplink', 'localnet'),
+      buildTestSwitch('public', [
+        ...numbers.map((r) => typedSwitchPort(`public-r${r}`, 'router', `r${r}-public`)),
+        typedSwitchPort('uplink', 'localnet'),
       ]),
     ],
   });

@@ -1,5 +1,5 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
-import { replicationOf } from './traits.ts';
+import { getFakeReplication } from './traits.ts';
 
 /** Builds a replica on `node-<n>` for tests: a follower in term 3 with the server id `000<n>`, unless overridden. */
 export function replica(number: number, overrides: Partial<Replica> = {}): Replica {
@@ -35,7 +35,7 @@ export function database(replicas: readonly Replica[], overrides: Partial<Databa
     id: 'nb',
     title: 'OVN Northbound',
     short: 'OVN NB',
-    ...replicationOf(overrides.protocol ?? 'ovsdb-raft'),
+    ...getFakeReplication(overrides.protocol ?? 'ovsdb-raft'),
     electionTimer: 1000,
     replicas,
     ...overrides,

@@ -1,5 +1,5 @@
-import type { DatabaseView, Impairment, Replica, Sync } from '../../../shared/model/database.ts';
-import type { Judged } from '../../../shared/verdict/judged.ts';
+import type { DatabaseView, Impairment, Replica, ReplicaSync } from '../../../shared/model/database.ts';
+import type { VerdictInput } from '../../../shared/verdict/verdict-types.ts';
 import { activeBackup, cluster } from './replicas.ts';
 
 /** A healthy Raft database that node-1 leads. */
@@ -33,14 +33,17 @@ export const impairedBy = (cause: Impairment['cause'], message: string = cause):
 /**
  * Returns a replica override for a backup that replicates from this node, or from a virtual address if `node` is null.
  */
-export const syncFrom = (node: string | null, overrides: Partial<Sync> = {}): { readonly sync: Sync } => ({
+export const syncFrom = (
+  node: string | null,
+  overrides: Partial<ReplicaSync> = {},
+): { readonly sync: ReplicaSync } => ({
   sync: { from: `tcp:${node ?? 'virtual'}`, node, connected: true, behind: 0, exclude: [], ...overrides },
 });
 
 /** Returns the lab with overrides for some of its nodes, by name. */
-export const withNodes = <L extends Pick<Judged, 'nodes'>>(
+export const withNodes = <L extends Pick<VerdictInput, 'nodes'>>(
   lab: L,
-  changes: Readonly<Record<string, Partial<Judged['nodes'][number]>>>,
+  changes: Readonly<Record<string, Partial<VerdictInput['nodes'][number]>>>,
 ): L => ({
   ...lab,
   nodes: lab.nodes.map((one) => ({ ...one, ...changes[one.name] })),

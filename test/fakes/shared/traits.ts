@@ -1,11 +1,11 @@
-import { raftWords, type Replication } from '../../../shared/model/database.ts';
+import { raftRoleNames, type Replication } from '../../../shared/model/database.ts';
 
 // These constants duplicate the products' replication traits, because tests of shared/ and renderer/ cannot import
 // electron/. products/traits.test.ts checks that they match the originals.
 
 export const ovsdbRaft: Replication = {
   protocol: 'ovsdb-raft',
-  traits: { decides: 'majority', label: 'ovsdb raft', words: raftWords, listsVoters: true, electionSpread: 1000 },
+  traits: { decides: 'majority', label: 'ovsdb raft', words: raftRoleNames, listsVoters: true, electionSpread: 1000 },
 };
 
 export const ovsdbSync: Replication = {
@@ -23,7 +23,7 @@ export const corosync: Replication = {
   traits: {
     decides: 'majority',
     label: 'corosync',
-    words: { ...raftWords, id: 'Node ID' },
+    words: { ...raftRoleNames, id: 'Node ID' },
     startsWithAllVoters: true,
     needsAllLinks: true,
     manager: 'Pacemaker',
@@ -35,7 +35,7 @@ export const dqlite: Replication = {
   traits: {
     decides: 'majority',
     label: 'dqlite',
-    words: { ...raftWords, id: 'Raft ID' },
+    words: { ...raftRoleNames, id: 'Raft ID' },
     assignsVotes: true,
     forwardsWrites: true,
   },
@@ -59,7 +59,7 @@ export const streaming: Replication = {
 };
 
 /** Returns the replication traits of this protocol. Throws if the protocol is unknown. */
-export function replicationOf(protocol: string): Replication {
+export function getFakeReplication(protocol: string): Replication {
   const replication = [ovsdbRaft, ovsdbSync, corosync, dqlite, streaming].find((one) => one.protocol === protocol);
   if (replication === undefined) throw new Error(`No fake has the protocol ${protocol}.`);
   return replication;

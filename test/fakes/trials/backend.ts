@@ -1,15 +1,15 @@
-import type { RunsParts } from '../../../electron/core/runs/live-runs.ts';
+import type { LiveRunsDependencies } from '../../../electron/core/runs/live-runs.ts';
 import { Runs } from '../../../electron/core/runs/runs.ts';
-import { trialRules } from '../../../electron/features/trials/beside-trials.ts';
-import { OpenTrials, type RecordFiles, type TrialRecord } from '../../../electron/features/trials/open-trials.ts';
+import { createTrialRules } from '../../../electron/features/trials/trial-rules.ts';
+import { OpenTrials, type TrialRecordFiles, type TrialRecord } from '../../../electron/features/trials/open-trials.ts';
 import { Trials, type TrialStores } from '../../../electron/features/trials/trials.ts';
-import { Turns } from '../../../electron/features/trials/writing/turns.ts';
+import { WritingCoordinator } from '../../../electron/features/trials/writing/writing-coordinator.ts';
 import type { DrillView } from '../../../shared/model/drill.ts';
 import type { ExperimentReport } from '../../../shared/model/experiment.ts';
 import type { ProofView } from '../../../shared/model/proof.ts';
 
 /** An in-memory store for the records of unfinished trials, by lab. */
-export class RecordsInMemory implements RecordFiles {
+export class RecordsInMemory implements TrialRecordFiles {
   readonly byLab = new Map<string, TrialRecord>();
 
   read = async (lab: string) => this.byLab.get(lab);
@@ -32,7 +32,7 @@ export class StoresInMemory implements TrialStores {
   readonly open = new OpenTrials(this.records);
   readonly writingRecords = new RecordsInMemory();
   readonly #notices = new Map<string, unknown>();
-  readonly turns = new Turns(this.writingRecords, {
+  readonly turns = new WritingCoordinator(this.writingRecords, {
     read: async (lab) => this.#notices.get(lab),
     write: async (lab, notice) => void this.#notices.set(lab, notice),
     remove: async (lab) => void this.#notices.delete(lab),
@@ -41,14 +41,17 @@ export class StoresInMemory implements TrialStores {
   readonly reports: ExperimentReport[] = [];
   readonly proofs: ProofView[] = [];
   readonly results = {
-    keepDrill: async (drill: DrillView) => void this.drills.push(drill),
-    keepExperiment: async (report: ExperimentReport) => void this.reports.push(report),
-    keepProof: async (proof: ProofView) => void this.proofs.push(proof),
+    storeDrill: async (drill: DrillView) => void this.drills.push(drill),
+    storeExperiment: async (report: ExperimentReport) => void this.reports.push(report),
+    storeProof: async (proof: ProofView) => void this.proofs.push(proof),
   };
 }
 
 /** Creates `Runs` and `Trials`, wired together as in the workbench. */
-export function runsWithTrials(dependencies: RunsParts, stores = new StoresInMemory()): { runs: Runs; trials: Trials } {
-  const runs = new Runs({ ...dependencies, trials: trialRules(stores.open, stores.turns) });
+export function runsWithTrials(
+  dependencies: LiveRunsDependencies,
+  stores = new StoresInMemory(),
+): { runs: Runs; trials: Trials } {
+  const runs = new Runs({ ...dependencies, trials: createTrialRules(stores.open, stores.turns) });
   return { runs, trials: new Trials(runs, stores) };
 }

@@ -6,7 +6,7 @@ import type { ClientNode } from '../../../electron/core/recipes/test-client.ts';
  * Lists the socket paths that a recipe's canary client opens from its node when it connects to each of its remotes. No
  * real connection is made.
  */
-export function dialledBy({ canary }: Recipe, from: Omit<ClientNode, 'sockets' | 'exec'>): readonly string[] {
+export function listDialledPaths({ canary }: Recipe, from: Omit<ClientNode, 'sockets' | 'exec'>): readonly string[] {
   const paths: string[] = [];
   const noop = () => {};
   const open = (path: string) => {

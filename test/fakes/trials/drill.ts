@@ -1,20 +1,20 @@
 import { expect, vi } from 'vitest';
-import type { Fault } from '../../../shared/model/drill.ts';
+import type { DrillFault } from '../../../shared/model/drill.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../shared/replicas.ts';
-import type { Task } from '../../../electron/core/steps/step.ts';
-import { Drill } from '../../../electron/features/trials/drill/drill.ts';
-import { workloads } from '../../../electron/products/ovn/client/workloads.ts';
+import type { StepTaskContext } from '../../../electron/core/steps/step.ts';
+import { DrillMeasurement } from '../../../electron/features/trials/drill/drill-measurement.ts';
+import { ovnDrillWorkloads } from '../../../electron/products/ovn/client/workloads.ts';
 import type { TestServers } from './servers.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { Clients } from '../../../electron/features/trials/clients/clients.ts';
-import { Rows } from '../../../electron/features/trials/clients/rows.ts';
+import { TrialClients } from '../../../electron/features/trials/clients/trial-clients.ts';
+import { TrialRows } from '../../../electron/features/trials/clients/trial-rows.ts';
 
 /** Builds a lab view with one Raft database, in which the first voter that is up leads. */
-export const clusterView = (...conditions: Parameters<typeof cluster>[0]) => viewOf([cluster(conditions)]);
+export const clusterView = (...conditions: Parameters<typeof cluster>[0]) => buildDrillView([cluster(conditions)]);
 /** Builds a lab view with an active-backup pair, in which only the node numbered `active` responds and is active. */
 export const pairView = (active: number | null) =>
-  viewOf([
+  buildDrillView([
     database(
       [1, 2].map((n) =>
         replica(n, {
@@ -28,7 +28,7 @@ export const pairView = (active: number | null) =>
     ),
   ]);
 /** Builds a minimal view of a three-node lab with these databases. The `down` nodes are stopped. */
-export const viewOf = (databases: LabView['databases'], down: readonly string[] = []) =>
+export const buildDrillView = (databases: LabView['databases'], down: readonly string[] = []) =>
   ({
     databases,
     entities: null,
@@ -41,12 +41,12 @@ export const viewOf = (databases: LabView['databases'], down: readonly string[] 
   }) as unknown as LabView;
 
 /** Creates the clients of the trial `d1`, which connect to in-memory servers. */
-export const clientsOf = (servers: TestServers, nodes: readonly string[] = [], holder?: () => string) =>
-  new Clients({
+export const createInMemoryClients = (servers: TestServers, nodes: readonly string[] = [], holder?: () => string) =>
+  new TrialClients({
     id: 'd1',
     lab: 'a',
     nodes,
-    on: (node) => servers.client(holder, node),
+    createClient: (node) => servers.client(holder, node),
     factors: { engine: 1, links: 1 },
     release: () => undefined,
   });
@@ -60,7 +60,7 @@ export const clientsOf = (servers: TestServers, nodes: readonly string[] = [], h
 export function openDrill(
   servers: TestServers,
   before: LabView,
-  options: { fault?: Fault; target?: string; limit?: number; clients?: readonly string[] } = {},
+  options: { fault?: DrillFault; target?: string; limit?: number; clients?: readonly string[] } = {},
   holder?: () => string,
 ) {
   const { fault = 'kill', target = 'node-1', limit = 60 } = options;
@@ -68,10 +68,10 @@ export function openDrill(
   let latest = before;
   let notifyLabGone: (error: LabError) => void = () => {};
   let arrive: (name: string, node: string, at: number | null) => void = () => {};
-  const breakNode = vi.fn(() => Promise.resolve(servers.of(target).die()));
-  const clients = clientsOf(servers, options.clients, holder);
-  const rows = new Rows(clients);
-  const drill = new Drill(
+  const breakNode = vi.fn(() => Promise.resolve(servers.get(target).die()));
+  const clients = createInMemoryClients(servers, options.clients, holder);
+  const rows = new TrialRows(clients);
+  const drill = new DrillMeasurement(
     {
       lab: 'a',
       recipe: 'ovn-raft',
@@ -81,7 +81,7 @@ export function openDrill(
       from: 'node-2',
       done: `${target} killed`,
       remedy: () => [{ on: 'engine', line: `docker start a-${target}` }],
-      moves: workloads.movesFrom(before, target),
+      moves: ovnDrillWorkloads.listFailovers(before, target),
       asked: { fault, target: 'leader', restore: false, limit },
     },
     {
@@ -105,14 +105,14 @@ export function openDrill(
   );
   const notes: string[] = [];
   const abort = new AbortController();
-  const task: Task = { signal: abort.signal, note: (text) => notes.push(text), changed: () => {} };
+  const task: StepTaskContext = { signal: abort.signal, note: (text) => notes.push(text), changed: () => {} };
   return {
     drill,
     task,
     notes,
     breakNode,
-    strike: () => finish(drill.strike(task, breakNode)),
-    remove: async () => (drill.left = await finish(rows.remove(task))),
+    strike: () => advanceUntilSettled(drill.injectFault(task, breakNode)),
+    remove: async () => (drill.cleanupFailure = await advanceUntilSettled(rows.remove(task))),
     close: () => {
       drill.close();
       clients.close();
@@ -127,7 +127,7 @@ export function openDrill(
  * Advances the fake timers until `work` settles, and returns its result. Fails the test if that takes longer than
  * `timeoutMs`.
  */
-export async function finish<T>(work: Promise<T>, timeoutMs = 200_000): Promise<T> {
+export async function advanceUntilSettled<T>(work: Promise<T>, timeoutMs = 200_000): Promise<T> {
   let isSettled = false;
   const ended = work.finally(() => (isSettled = true));
   ended.catch(() => undefined);
@@ -136,6 +136,6 @@ export async function finish<T>(work: Promise<T>, timeoutMs = 200_000): Promise<
   return ended;
 }
 /** Advances the fake timers. */
-export const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
+export const advanceFakeTime = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 /** Returns the rows stored on one server. */
-export const rowsOf = (servers: TestServers, name: string) => servers.of(name).rows;
+export const getServerRows = (servers: TestServers, name: string) => servers.get(name).rows;

@@ -2,12 +2,12 @@ import { vi } from 'vitest';
 import { recipes } from '../../../electron/products/index.ts';
 import { procedureStep } from '../../../electron/core/recipes/commands.ts';
 import { acceptLosses } from '../../../electron/core/recipes/guard/accept.ts';
-import { consentTo, forceParameter } from '../../../electron/core/recipes/losses.ts';
-import { recipeOf } from '../../../electron/core/recipes/catalogue.ts';
+import { getActionConsent, forceParameter } from '../../../electron/core/recipes/losses.ts';
+import { getLabRecipe } from '../../../electron/core/recipes/catalogue.ts';
 import { defineRecipe } from '../../../electron/core/recipes/define-recipe.ts';
 import type { NodeActionRequest } from '../../../electron/core/recipes/lab.ts';
 import { nodeAction, type Recipe } from '../../../electron/core/recipes/recipe.ts';
-import { bySeries, type Connection, type TestClient } from '../../../electron/core/recipes/test-client.ts';
+import { groupBySeries, type TestConnection, type TestClient } from '../../../electron/core/recipes/test-client.ts';
 import type { Runs } from '../../../electron/core/runs/runs.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { canTalk } from '../../../shared/links/reach.ts';
@@ -105,7 +105,7 @@ export class ExperimentLab {
    * data, unless it is fenced.
    * @returns a live list of the rows that it has acknowledged
    */
-  writeAfterEachLook(node: string): readonly string[] {
+  writeAfterEachDigest(node: string): readonly string[] {
     const acknowledged: string[] = [];
     this.onDigest = (digestedNode) => {
       const { source, isHeld, rows } = this.server(node);
@@ -171,7 +171,7 @@ export class ExperimentLab {
       const missingRows = [...this.server(request.node).rows].filter((row) => !this.server(survivor).rows.has(row));
       const losses =
         missingRows.length === 0 ? [] : [{ what: `${request.node} has ${missingRows.length} rows`, instead: '' }];
-      acceptLosses(losses, consentTo('rejoin', request), null);
+      acceptLosses(losses, getActionConsent('rejoin', request), null);
       this.server(request.node).source = survivor;
     };
     const findCandidate = ({ target }: { target: string }) =>
@@ -179,11 +179,11 @@ export class ExperimentLab {
         ? (names.find((node) => node !== target) ?? null)
         : null;
     const recipe = defineRecipe({
-      ...recipeOf(recipes, { recipe: 'ovn-raft' }),
+      ...getLabRecipe(recipes, { recipe: 'ovn-raft' }),
       copies: () => ({
-        lacks: async (_operator, { source, keeper }) => {
-          const missingRows = [...this.server(source).rows].filter((row) => !this.server(keeper).rows.has(row));
-          return missingRows.length === 0 ? null : `${keeper} lacks ${missingRows.length} rows`;
+        findMissingWrites: async (_operator, { source, survivor }) => {
+          const missingRows = [...this.server(source).rows].filter((row) => !this.server(survivor).rows.has(row));
+          return missingRows.length === 0 ? null : `${survivor} lacks ${missingRows.length} rows`;
         },
       }),
       actions: [
@@ -195,7 +195,7 @@ export class ExperimentLab {
         database: 'nb',
         client: ({ node }) => this.#client(node),
         killServer: (node) => ({ node, words: [] }),
-        heir: findCandidate,
+        chooseCandidate: findCandidate,
         promote: (drill): NodeCommand[] => {
           const candidate = findCandidate(drill);
           const others = names.filter((node) => node !== candidate && node !== drill.target);
@@ -280,7 +280,7 @@ export class ExperimentLab {
     };
   }
 
-  #connection(from: string, node: string): Connection {
+  #connection(from: string, node: string): TestConnection {
     const query = async <T>(isWrite: boolean, work: (rows: Set<string>) => T): Promise<T> => {
       if (!(await this.#listReachable(from)).includes(node)) throw new LabError('source/silent', 'no answer');
       if (this.isLeaderless) {
@@ -300,7 +300,7 @@ export class ExperimentLab {
       mark: (series) => query(true, (rows) => void rows.add(`${series}/mark`)),
       write: (series, n) => query(true, (rows) => rows.has(`${series}/mark`) && rows.add(`${series}/${n}`).size > 0),
       read: (series, n) => query(false, (rows) => rows.has(`${series}/${n}`)),
-      list: () => query(false, (rows) => bySeries(records(rows).map(([series = '', n]) => [series, n]))),
+      list: () => query(false, (rows) => groupBySeries(records(rows).map(([series = '', n]) => [series, n]))),
       cleanUp: (all) =>
         query(true, (rows) => records(rows).forEach((row) => all.includes(row[0] ?? '') && rows.delete(row.join('/')))),
       close: () => undefined,

@@ -1,7 +1,7 @@
 import { vi } from 'vitest';
 import { recipes } from '../../../electron/products/index.ts';
-import { recipeOf } from '../../../electron/core/recipes/catalogue.ts';
-import type { ClientNode, Connection, TestClient } from '../../../electron/core/recipes/test-client.ts';
+import { getLabRecipe } from '../../../electron/core/recipes/catalogue.ts';
+import type { ClientNode, TestConnection, TestClient } from '../../../electron/core/recipes/test-client.ts';
 import type { RunsDeps } from '../../../electron/core/runs/deps.ts';
 import type { Runs } from '../../../electron/core/runs/runs.ts';
 import { LabError } from '../../../shared/errors.ts';
@@ -75,7 +75,7 @@ export class ProvedLab {
       client: ({ node }: ClientNode) => this.#client(node),
       killServer: (node: string) => ({ node, words: [] }),
     };
-    const testRecipes = new Map([['ovn-raft', { ...recipeOf(recipes, { recipe: 'ovn-raft' }), canary }]]);
+    const testRecipes = new Map([['ovn-raft', { ...getLabRecipe(recipes, { recipe: 'ovn-raft' }), canary }]]);
     Object.assign(
       this,
       runsWithTrials(
@@ -106,7 +106,7 @@ export class ProvedLab {
         ? new LabError('source/unreadable', 'read-only')
         : new LabError('source/silent', 'timed out');
     };
-    const connection: Connection = {
+    const connection: TestConnection = {
       mark: (series) => query(() => void rows.set(series, rows.get(series) ?? new Set())),
       write: (series, n) => query(() => rows.get(series)?.add(n) !== undefined),
       read: (series, n) => query(() => rows.get(series)?.has(n) === true),

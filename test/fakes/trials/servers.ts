@@ -29,7 +29,7 @@ export class TestServers {
     return [...this.#servers.values()];
   }
 
-  of(name: string): TestServer {
+  get(name: string): TestServer {
     const server = this.#servers.get(name);
     if (server === undefined) throw new Error(`no server ${name}`);
     return server;
@@ -46,12 +46,12 @@ export class TestServers {
         holder === undefined
           ? this.all.map(({ name }) => ({ address: name, node: name }))
           : [{ address: 'tcp:10.0.0.100:6641', node: null }],
-      connect: ({ address }, events) => connectOvsdb(address, this.of(holder?.() ?? address).connect(from), events),
+      connect: ({ address }, events) => connectOvsdb(address, this.get(holder?.() ?? address).connect(from), events),
     };
   }
 
   /** Makes this server the leader. With null, there is no leader. */
-  lead(name: string | null): void {
+  setLeader(name: string | null): void {
     for (const server of this.all) server.become(server.name === name);
   }
 }

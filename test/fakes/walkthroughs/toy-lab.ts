@@ -3,23 +3,23 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { onTestFinished } from 'vitest';
 import { FakeEngine } from '../engines/fake-engine.ts';
-import { answering } from '../runs/runs-on-fake.ts';
+import { respondPerCommand } from '../runs/runs-on-fake.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
-import type { Client } from '../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../shared/rpc/client.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
-import type { FoundNode } from '../../../electron/engines/found.ts';
+import type { FoundNode } from '../../../electron/engines/found-resources.ts';
 import { Captures } from '../../../electron/features/captures/captures.ts';
-import { createHandlers, type HandlerParts } from '../../../electron/backend/handlers.ts';
-import { labelledRequest } from '../../../electron/core/labs/lab-view.ts';
+import { createHandlers, type HandlerDependencies } from '../../../electron/backend/handlers.ts';
+import { readRequestOrGuess } from '../../../electron/core/labs/lab-view.ts';
 import { Labs } from '../../../electron/core/labs/labs.ts';
 import type { Observations, ObserveContext, Observer } from '../../../electron/core/observers/observer.ts';
 import type { Recipe } from '../../../electron/core/recipes/recipe.ts';
-import { directClient } from '../../../electron/lib/rpc/direct-client.ts';
+import { createDirectClient } from '../../../electron/lib/rpc/direct-client.ts';
 import { Runs } from '../../../electron/core/runs/runs.ts';
 import { toyRecipe } from '../runs/toy-recipe.ts';
 import type { OnTyped } from '../../../electron/features/terminals/lab-shells.ts';
 import type { CommandEnd } from '../../../electron/features/terminals/shell-commands.ts';
-import { FileStore } from '../../../electron/features/walkthroughs/storage/file-store.ts';
+import { WalkthroughFileStore } from '../../../electron/features/walkthroughs/storage/file-store.ts';
 import { ProgressStore } from '../../../electron/features/walkthroughs/storage/progress-store.ts';
 import { WalkthroughFiles } from '../../../electron/features/walkthroughs/storage/walkthrough-files.ts';
 import { Walkthroughs } from '../../../electron/features/walkthroughs/walkthroughs.ts';
@@ -39,7 +39,7 @@ export class ToyLab {
   readonly typed: string[] = [];
   /** The shell variables that the walkthrough has shared with all terminals. */
   variables: ReadonlyMap<string, string> = new Map();
-  readonly client: Pick<Client, 'call' | 'subscribe'>;
+  readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
   walkthroughs: Walkthroughs;
   /** Closes the walkthroughs and reopens them from the stored state, as a restart of Quorate does. */
   readonly restart: () => Promise<void>;
@@ -52,7 +52,7 @@ export class ToyLab {
     engine.imageTags.add('quorate/ovn:1');
     engine.onExec = (exec) => {
       const line = exec.command[0] === 'bash' ? (exec.command.at(-1) ?? '') : null;
-      if (line === null) return answering(() => ({}))(exec);
+      if (line === null) return respondPerCommand(() => ({}))(exec);
       this.typed.push(`${exec.node.node}: ${line}`);
       return this.#runToyCommand(line, exec.node);
     };
@@ -61,7 +61,7 @@ export class ToyLab {
     const labs = new Labs({ engine, recipes });
     const images = { tag: async () => 'quorate/ovn:1', ensure: async () => 'quorate/ovn:1' };
     const runs = new Runs({ engine, labs, images, recipes, closeTerminals: () => 0 });
-    this.client = directClient(() => handlers);
+    this.client = createDirectClient(() => handlers);
     this.progress = new ProgressStore(join(folder, 'walkthroughs.json'));
     const open = () =>
       new Walkthroughs({
@@ -70,19 +70,19 @@ export class ToyLab {
         recipes,
         progress: this.progress,
         files: new WalkthroughFiles(recipes, folder),
-        kept: new FileStore(join(folder, 'kept')),
+        fileStore: new WalkthroughFileStore(join(folder, 'kept')),
         terminals: {
           watch: (_lab, onTyped) => {
             this.#onTyped = onTyped;
             return () => undefined;
           },
           share: async (_lab, values) => void (this.variables = values),
-          idleOn: async () => null,
-          busyOn: () => [],
+          waitForIdleShell: async () => null,
+          listBusyTerminalKeys: () => [],
         },
-        requestOf: async (lab) => {
+        findLabRequest: async (lab) => {
           const found = await engine.list(lab);
-          return found.nodes.length === 0 ? null : labelledRequest(lab, found);
+          return found.nodes.length === 0 ? null : readRequestOrGuess(lab, found);
         },
       });
     const serve = (walkthroughs: Walkthroughs) => {
@@ -96,8 +96,8 @@ export class ToyLab {
         walkthroughs,
         captures,
         writings: { discard: () => undefined },
-      } as unknown as HandlerParts;
-      const actions = new DirectChanges(parts, { keep: () => undefined });
+      } as unknown as HandlerDependencies;
+      const actions = new DirectChanges(parts, { store: () => undefined });
       return createHandlers({ ...parts, actions, history: { watch: () => () => undefined } });
     };
     let handlers = serve((this.walkthroughs = open()));
@@ -117,7 +117,7 @@ export class ToyLab {
   }
 
   /** Waits for a view of a lab's walkthrough that satisfies `predicate`. Rejects after 5 s, quoting the last view. */
-  seen(lab: string, predicate: (view: WalkthroughView) => boolean): Promise<WalkthroughView> {
+  waitForView(lab: string, predicate: (view: WalkthroughView) => boolean): Promise<WalkthroughView> {
     return new Promise((resolve, reject) => {
       let last: WalkthroughView | null = null;
       const finish = (act: () => void) => {
@@ -147,7 +147,7 @@ export class ToyLab {
     if (verb !== 'join' && verb !== 'leave') return {};
     if (name !== undefined && name !== 'a-secret-token') return { exitCode: 1, stderr: `wrong token ${name}\n` };
     await this.engine.copyInto(node.id, [{ path: memberFile, content: verb, mode: 0o600 }]);
-    for (const observer of ToyObserver.all) observer.look();
+    for (const observer of ToyObserver.all) observer.poll();
     return {};
   }
 }
@@ -167,11 +167,11 @@ class ToyObserver implements Observer {
 
   nodes(nodes: readonly FoundNode[]): void {
     this.#nodes = nodes;
-    this.look();
+    this.poll();
   }
 
   /** Reads the membership files of all nodes, and then reports a change. */
-  look(): void {
+  poll(): void {
     const reading = this.#nodes.map(async ({ id, node }) => ({
       node,
       file: await this.engine.copyFrom(id, memberFile),

@@ -1,11 +1,11 @@
-import type { Move, Trouble, Who } from '../../../electron/core/recipes/troubles/trouble.ts';
+import type { FaultStep, Trouble, NodeSelector } from '../../../electron/core/recipes/troubles/trouble.ts';
 import { cutLinks, delayLinks } from '../../../electron/core/recipes/troubles/verdict-troubles.ts';
 
 /**
  * Builds a variation: a trouble made of fault steps that imitate something administrators do to a cluster. It need not
  * break anything, so it expects no particular headline or warning, only that the verdict is true.
  */
-export const variation = (title: string, ...stage: readonly Move[]): Trouble => ({
+export const variation = (title: string, ...stage: readonly FaultStep[]): Trouble => ({
   name: title,
   title,
   stage,
@@ -15,7 +15,8 @@ export const variation = (title: string, ...stage: readonly Move[]): Trouble => 
 });
 
 /** Builds a variation that runs one shell command on the nodes with the role `on`. */
-export const command = (title: string, on: Who, run: string): Trouble => variation(title, { on, run });
+export const commandVariation = (title: string, on: NodeSelector, run: string): Trouble =>
+  variation(title, { on, run });
 
 /**
  * Returns the network variations that apply to every product: partitions, delay and packet loss.

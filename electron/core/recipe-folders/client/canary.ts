@@ -1,27 +1,27 @@
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { on } from '../../recipes/commands.ts';
-import type { ClientSpec, DrillRequest } from '../../recipes/recipe.ts';
+import type { CanarySpec, DrillRequest } from '../../recipes/recipe.ts';
 import type { NodeCommand } from '../../steps/step.ts';
-import { mainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
-import { actionSteps } from '../plans/actions.ts';
-import { digestOf } from '../plans/copies.ts';
-import { holdOf } from '../plans/hold-writes.ts';
-import { heirsIn, mainIn } from '../plans/members.ts';
-import { scriptOn } from '../run-script.ts';
-import { scriptClient } from './script-client.ts';
+import { getMainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
+import { planDeclaredSteps } from '../plans/actions.ts';
+import { getCanaryDigest } from '../plans/replica-comparer.ts';
+import { getWriteHold } from '../plans/hold-writes.ts';
+import { listFollowersByIndex, findMainDatabaseView } from '../plans/members.ts';
+import { scriptCommand } from '../run-script.ts';
+import { createScriptClient } from './script-client.ts';
 
 /**
  * Builds, from a recipe folder's `canary` scripts, the test client and fault commands that drills, proofs and
  * experiments need. Returns null if the recipe has no canary.
  */
-export function canaryOf(file: RecipeFile): ClientSpec | null {
+export function buildCanaryClientSpec(file: RecipeFile): CanarySpec | null {
   const { canary } = file;
   if (canary === null) return null;
-  const database = mainDatabase(file);
+  const database = getMainDatabase(file);
   const promote = file.actions.find(({ id }) => id === database.promote);
   return {
     database: database.id,
-    client: (from) => scriptClient(canary, from),
+    client: (from) => createScriptClient(canary, from),
     killServer: (node) => killCommand(database, node),
     ...(promote === undefined ? {} : buildManualFailover(file, promote)),
   };
@@ -29,7 +29,7 @@ export function canaryOf(file: RecipeFile): ClientSpec | null {
 
 function killCommand({ kill, user, service }: FileDatabase, node: string): NodeCommand {
   if (kill === null) return on(node, 'systemctl', 'kill', '--signal=KILL', service ?? '');
-  return scriptOn(node, kill, user);
+  return scriptCommand(node, kill, user);
 }
 
 /**
@@ -39,18 +39,20 @@ function killCommand({ kill, user, service }: FileDatabase, node: string): NodeC
 function buildManualFailover(
   file: RecipeFile,
   promote: FileAction,
-): Pick<ClientSpec, 'heir' | 'promote' | 'rejoin' | 'byHand'> {
+): Pick<CanarySpec, 'chooseCandidate' | 'promote' | 'rejoin' | 'byHand'> {
   const follow = file.actions.find(({ repairs }) => repairs === 'old primary');
-  const holdWrites = holdOf(file);
+  const holdWrites = getWriteHold(file);
   const listActionCommands = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
     const settings = {
       force: false,
       ...Object.fromEntries(action.settings.map(({ key, default: value }) => [key, value])),
     };
-    return actionSteps(file, action, { ...drill, node, settings }, { leader }).flatMap(({ chains }) => chains.flat());
+    return planDeclaredSteps(file, action, { ...drill, node, settings }, { leader }).flatMap(({ chains }) =>
+      chains.flat(),
+    );
   };
-  const drills: Pick<ClientSpec, 'heir' | 'promote' | 'rejoin'> = {
-    heir: (drill) => findPromotionCandidate(file, drill),
+  const drills: Pick<CanarySpec, 'chooseCandidate' | 'promote' | 'rejoin'> = {
+    chooseCandidate: (drill) => findPromotionCandidate(file, drill),
     promote: (drill) => {
       const candidate = findPromotionCandidate(file, drill);
       // The view is from before the fault, so drop the commands that would run on the broken node.
@@ -69,7 +71,7 @@ function buildManualFailover(
     },
   };
   if (follow === undefined) return drills;
-  const digest = digestOf(file);
+  const digest = getCanaryDigest(file);
   return {
     ...drills,
     byHand: {
@@ -87,7 +89,7 @@ function buildManualFailover(
  * primary, or comes back by itself.
  */
 function findPromotionCandidate(file: RecipeFile, { view, target, fault }: DrillRequest): string | null {
-  const database = mainIn(file, view);
-  if (database === undefined || fault === 'process' || tallyOf(database).leader !== target) return null;
-  return heirsIn(database)[0] ?? null;
+  const database = findMainDatabaseView(file, view);
+  if (database === undefined || fault === 'process' || getTally(database).leader !== target) return null;
+  return listFollowersByIndex(database)[0] ?? null;
 }

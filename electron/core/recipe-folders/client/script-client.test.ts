@@ -4,8 +4,8 @@ import type { ExecResult } from '../../../engines/node-access.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { ClientNode } from '../../recipes/test-client.ts';
 import type { FileCanary } from '../format/recipe-file.ts';
-import { readList, scriptClient } from './script-client.ts';
-import { newSeries } from '../../recipes/series.ts';
+import { parseCanaryList, createScriptClient } from './script-client.ts';
+import { createSeriesName } from '../../recipes/series.ts';
 
 const scripts = {
   prepare: 'prepare',
@@ -37,7 +37,7 @@ function connect(result: Partial<ExecResult>, to: string | null = null, took = 0
       return { exitCode: 0, stdout: '', stderr: '', timedOut: false, ...result };
     },
   };
-  const client = scriptClient(canary, from);
+  const client = createScriptClient(canary, from);
   const remote = client.remotes.find(({ node }) => node === to) ?? expect.fail('There is no such remote.');
   const none = () => {};
   return { ran, timeouts, connection: client.connect(remote, { serves: none, arrived: none, ended: none }) };
@@ -88,12 +88,12 @@ it.each([
 });
 
 it('reads the list with each separator, and skips the rows of the user', () => {
-  expect(readList('d1/1000000007\n\nd1.2 17\r\nd1.2|18\nd2:3\norders/Big one\n17\n')).toEqual(
+  expect(parseCanaryList('d1/1000000007\n\nd1.2 17\r\nd1.2|18\nd2:3\norders/Big one\n17\n')).toEqual(
     new Map([
       ['d1', new Set()],
       ['d1.2', new Set([17, 18])],
       ['d2', new Set([3])],
     ]),
   );
-  expect(() => readList(`canary/${newSeries()}/17\n`)).toThrow('/17" instead of a drill and a number');
+  expect(() => parseCanaryList(`canary/${createSeriesName()}/17\n`)).toThrow('/17" instead of a drill and a number');
 });

@@ -1,19 +1,19 @@
 import { randomInt } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
-import { hasMachines } from '../../../../shared/model/request.ts';
+import { usesVirtualMachines } from '../../../../shared/model/request.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
 import {
-  timeoutsOf,
+  getClientTimeouts,
   type ClientNode,
-  type Connection,
-  type Remote,
+  type TestConnection,
+  type ServerEndpoint,
   type TestClient,
 } from '../../recipes/test-client.ts';
 import { isOwnSeries } from '../../recipes/series.ts';
-import type { FileCanary, Script } from '../format/recipe-file.ts';
-import { foreignText } from '../foreign-text.ts';
-import { addressOf, scriptWords, valuesOfNodes } from '../run-script.ts';
-import { causeLine } from '../../../../shared/text/cause-line.ts';
+import type { FileCanary, BashScript } from '../format/recipe-file.ts';
+import { sanitiseScriptText } from '../sanitise-script-text.ts';
+import { getFolderNodeAddress, buildScriptArgv, buildNodeListVariables } from '../run-script.ts';
+import { findCauseLine } from '../../../../shared/text/cause-line.ts';
 
 /**
  * Sequence numbers from this value on denote the marker row of a series, not a write. The marker is written more than
@@ -59,10 +59,13 @@ class AdaptiveTimeouts {
  * Creates a test client that runs the scripts of a recipe's canary. It holds no connection: each write is a process on
  * the client's node, which finds the server by itself. The replicas are only read, each by a script on its own node.
  */
-export function scriptClient(canary: FileCanary, from: ClientNode): TestClient {
-  const entry: Remote = { address: `the recipe's client on ${from.node}`, node: null };
-  const replicas = from.nodes.map((node): Remote => ({ address: addressOf(node, from.subnets), node }));
-  const timeouts = new AdaptiveTimeouts(timeoutsOf(from).request);
+export function createScriptClient(canary: FileCanary, from: ClientNode): TestClient {
+  const entry: ServerEndpoint = { address: `the recipe's client on ${from.node}`, node: null };
+  const replicas = from.nodes.map((node): ServerEndpoint => ({
+    address: getFolderNodeAddress(node, from.subnets),
+    node,
+  }));
+  const timeouts = new AdaptiveTimeouts(getClientTimeouts(from).request);
   return {
     remotes: [entry, ...replicas],
     local: entry,
@@ -74,11 +77,16 @@ export function scriptClient(canary: FileCanary, from: ClientNode): TestClient {
   };
 }
 
-function createConnection(node: string, canary: FileCanary, from: ClientNode, timeouts: AdaptiveTimeouts): Connection {
-  const run = async (script: Script, values: Record<string, string>, timeoutMs: number): Promise<ExecResult> => {
-    const environment = { ...valuesOfNodes(from.nodes, from.subnets), ...values };
+function createConnection(
+  node: string,
+  canary: FileCanary,
+  from: ClientNode,
+  timeouts: AdaptiveTimeouts,
+): TestConnection {
+  const run = async (script: BashScript, values: Record<string, string>, timeoutMs: number): Promise<ExecResult> => {
+    const environment = { ...buildNodeListVariables(from.nodes, from.subnets), ...values };
     // The caller's timeout is extended for emulated virtual machines, so extend the one inside the node as well.
-    const argv = scriptWords(script, canary.user, timeoutMs * (hasMachines(from.request) ? 10 : 1));
+    const argv = buildScriptArgv(script, canary.user, timeoutMs * (usesVirtualMachines(from.request) ? 10 : 1));
     const result = await from.exec(node, argv, { timeout: timeoutMs, environment }).catch((error: unknown) => {
       if (!(error instanceof LabError)) throw error;
       throw new LabError(error.code === 'node/not-running' ? 'source/unreadable' : 'source/silent', error.message, {
@@ -88,7 +96,7 @@ function createConnection(node: string, canary: FileCanary, from: ClientNode, ti
     if (result.timedOut) throw new LabError('source/silent', `No response within ${timeoutMs / 1000} s.`);
     return result;
   };
-  const runOrThrow = async (script: Script, values: Record<string, string>, timeoutMs = timeouts.maxMs) => {
+  const runOrThrow = async (script: BashScript, values: Record<string, string>, timeoutMs = timeouts.maxMs) => {
     const result = await run(script, values, timeoutMs);
     if (result.exitCode !== 0) throw toClientError(result, canary.refused);
     return result.stdout;
@@ -110,7 +118,7 @@ function createConnection(node: string, canary: FileCanary, from: ClientNode, ti
       if (result.exitCode !== 0 && result.stderr.trim() !== '') throw toClientError(result, []);
       return result.exitCode === 0;
     },
-    list: async () => readList(await runOrThrow(canary.list, {})),
+    list: async () => parseCanaryList(await runOrThrow(canary.list, {})),
     cleanUp: async (allSeries) => {
       for (const drill of allSeries) await runOrThrow(canary.remove, { drill });
     },
@@ -124,7 +132,7 @@ function createConnection(node: string, canary: FileCanary, from: ClientNode, ti
  */
 function toClientError({ exitCode, stdout, stderr }: ExecResult, refusals: readonly string[]): LabError {
   const refusal = `${stdout}\n${stderr}`.split('\n').findLast((line) => refusals.some((text) => line.includes(text)));
-  const reported = foreignText(refusal ?? (causeLine(stderr) || causeLine(stdout)));
+  const reported = sanitiseScriptText(refusal ?? (findCauseLine(stderr) || findCauseLine(stdout)));
   const message = reported || `The client ended with exit code ${exitCode}.`;
   return new LabError(refusal === undefined ? 'source/silent' : 'source/unreadable', message);
 }
@@ -135,7 +143,7 @@ function toClientError({ exitCode, stdout, stderr }: ExecResult, refusals: reado
  * @throws LabError 'source/unreadable' if such a line contains the name of a series, because an overlooked write would
  *   count as lost
  */
-export function readList(output: string): ReadonlyMap<string, ReadonlySet<number>> {
+export function parseCanaryList(output: string): ReadonlyMap<string, ReadonlySet<number>> {
   const numbersBySeries = new Map<string, Set<number>>();
   for (const line of output.split('\n').map((one) => one.trim())) {
     const [, drill, n] = /^([a-z0-9.]+)[\s/:|]+(\d+)$/.exec(line) ?? [];
@@ -145,7 +153,7 @@ export function readList(output: string): ReadonlyMap<string, ReadonlySet<number
     } else if (line.split(/[^0-9a-f]+/).some(isOwnSeries))
       throw new LabError(
         'source/unreadable',
-        `The canary's list printed "${foreignText(line, 80)}" instead of a drill and a number.`,
+        `The canary's list printed "${sanitiseScriptText(line, 80)}" instead of a drill and a number.`,
       );
   }
   return numbersBySeries;

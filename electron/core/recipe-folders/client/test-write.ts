@@ -1,9 +1,9 @@
-import type { Lab } from '../../recipes/lab.ts';
+import type { LabContext } from '../../recipes/lab.ts';
 import { on } from '../../recipes/commands.ts';
-import { newSeries } from '../../recipes/series.ts';
+import { createSeriesName } from '../../recipes/series.ts';
 import type { NodeCommand, Operator } from '../../steps/step.ts';
-import type { FileCanary, Script } from '../format/recipe-file.ts';
-import { scriptOn, valuesOfNodes } from '../run-script.ts';
+import type { FileCanary, BashScript } from '../format/recipe-file.ts';
+import { scriptCommand, buildNodeListVariables } from '../run-script.ts';
 
 /** A file whose modification time marks the start of a test, so that `find -newer` finds what has changed since. */
 const stampFile = '/run/quorate-stamp';
@@ -27,19 +27,19 @@ echo "$file"`;
  * recipe's canary scripts and removing it afterwards. Each method returns null if no write succeeds.
  */
 export class TestWrite {
-  readonly #series = newSeries();
+  readonly #series = createSeriesName();
   #count = 0;
 
   constructor(
     private readonly canary: FileCanary,
-    private readonly lab: Lab,
+    private readonly lab: LabContext,
   ) {}
 
   /**
    * Whether a write made on `from` reaches the replica on `node` within `seconds`. If so, that replica has all earlier
    * writes too.
    */
-  reaches(operator: Operator, from: string, node: string, seconds: number): Promise<boolean | null> {
+  isReplicated(operator: Operator, from: string, node: string, seconds: number): Promise<boolean | null> {
     return this.#withTestRows(operator, from, async () => {
       if (!(await this.#write(operator, from))) return null;
       const has = this.#command(node, this.canary.has);
@@ -49,8 +49,9 @@ export class TestWrite {
 
   /** Whether a write changes any file of a node. @param users the users who may own the files; null for root */
   changesFile(operator: Operator, node: string, users: readonly (string | null)[]): Promise<boolean | null> {
-    const isChanged = async (script: Script) => {
-      for (const user of new Set(users)) if ((await operator.run(scriptOn(node, script, user))) !== '') return true;
+    const isChanged = async (script: BashScript) => {
+      for (const user of new Set(users))
+        if ((await operator.run(scriptCommand(node, script, user))) !== '') return true;
       return false;
     };
     return this.#withTestRows(operator, node, async () => {
@@ -81,15 +82,15 @@ export class TestWrite {
   }
 
   /** Builds the command with a 20 s timeout, since a client waits forever if commits need a standby that is down. */
-  #commandWithTimeout(node: string, script: Script): NodeCommand {
+  #commandWithTimeout(node: string, script: BashScript): NodeCommand {
     const command = this.#command(node, script);
     return { ...command, words: ['timeout', '20', ...command.words] };
   }
 
-  #command(node: string, script: Script): NodeCommand {
+  #command(node: string, script: BashScript): NodeCommand {
     const { found, subnets } = this.lab;
-    const members = valuesOfNodes(found.nodes.map((one) => one.node).toSorted(), subnets);
+    const members = buildNodeListVariables(found.nodes.map((one) => one.node).toSorted(), subnets);
     const environment = { ...members, drill: this.#series, n: String(this.#count) };
-    return { ...scriptOn(node, script, this.canary.user), environment };
+    return { ...scriptCommand(node, script, this.canary.user), environment };
   }
 }

@@ -1,13 +1,13 @@
 import { forEachChild, parse, type Command, type ParameterExpansionPart, type SyntaxNode } from 'unbash';
 
 /** A piece of text in a script, with its offset. */
-export interface Placed {
+export interface ScriptFragment {
   readonly text: string;
   readonly at: number;
 }
 
 /** A place where a script reads a variable. `text` is the variable's name. */
-export interface Use extends Placed {
+export interface VariableUse extends ScriptFragment {
   /** Whether the script allows for the variable being unset, e.g. `${name:-default}`. */
   readonly guarded: boolean;
   /** Whether Bash evaluates the value as an arithmetic expression, which can run commands. */
@@ -17,18 +17,18 @@ export interface Use extends Placed {
 }
 
 /** The result of statically analysing a recipe's Bash script: what the recipe checks need to know about it. */
-export interface Outline {
-  readonly errors: readonly Placed[];
-  readonly uses: readonly Use[];
+export interface ScriptOutline {
+  readonly errors: readonly ScriptFragment[];
+  readonly uses: readonly VariableUse[];
   /** The variables that the script sets anywhere. */
   readonly sets: ReadonlySet<string>;
   /** The script's simple commands, each as its arguments with quotes removed. */
-  readonly commands: readonly (readonly Placed[])[];
+  readonly commands: readonly (readonly ScriptFragment[])[];
   /** The text of commands that is neither quoted nor in a here-document. */
-  readonly bare: readonly Placed[];
+  readonly bare: readonly ScriptFragment[];
 }
 
-interface Context extends Pick<Use, 'arithmetic' | 'into'> {
+interface Context extends Pick<VariableUse, 'arithmetic' | 'into'> {
   /**
    * The offset to report for everything inside, if the parser's own offsets refer to another text, as they do in
    * backquotes with escapes. Otherwise null.
@@ -48,12 +48,12 @@ const assigningBuiltins = 'read mapfile readarray getopts local declare typeset 
  * Parses a Bash script without running it, and collects its syntax errors, variable reads and writes, and commands.
  * @throws RangeError if it is nested too deeply
  */
-export function outlineOf(script: string): Outline {
-  const errors: Placed[] = [];
-  const uses: Use[] = [];
+export function outlineScript(script: string): ScriptOutline {
+  const errors: ScriptFragment[] = [];
+  const uses: VariableUse[] = [];
   const sets = new Set<string>();
-  const commands: Placed[][] = [];
-  const bare: Placed[] = [];
+  const commands: ScriptFragment[][] = [];
+  const bare: ScriptFragment[] = [];
   // Array indexes are evaluated as arithmetic, unless the script declares an associative array, whose keys are strings.
   const areIndexesArithmetic = !/\b(?:declare|local|typeset) +-\w*A/.test(script);
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { recipeText, said } from '../../../../test/fakes/recipe-text.ts';
+import { recipeText, formatProblemLines } from '../../../../test/fakes/recipe-text.ts';
 import { checkRecipeFile } from './check-recipe-file.ts';
 import { readRecipeFile } from './read-recipe-file.ts';
 
@@ -16,7 +16,7 @@ ${settings}`);
 
 function found(text: string): readonly string[] {
   const { problems, warnings } = checkRecipeFile(text);
-  return [...said(problems), ...said(warnings).map((one) => `warning ${one}`)];
+  return [...formatProblemLines(problems), ...formatProblemLines(warnings).map((one) => `warning ${one}`)];
 }
 
 it.each([

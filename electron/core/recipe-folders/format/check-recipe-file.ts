@@ -1,26 +1,26 @@
-import { outlineOf, type Outline } from './bash-outline.ts';
-import type { Findings } from '../../../lib/files/shape/findings.ts';
-import { readRecipeFile, type ReadOptions, type ReadRecipe } from './read-recipe-file.ts';
+import { outlineScript, type ScriptOutline } from './bash-outline.ts';
+import type { ValidationFindings } from '../../../lib/files/shape/findings.ts';
+import { readRecipeFile, type ReadRecipeOptions, type RecipeFileResult } from './read-recipe-file.ts';
 import type { RecipeFile } from './recipe-file.ts';
-import { referrer } from './references.ts';
-import { checkVariables, variablesIn } from './script-variables.ts';
-import { scriptsOf, type RecipeScript } from './scripts-of.ts';
-import { shown } from '../../../../shared/text/printable.ts';
-import { codeOf, firstHidden } from '../../../lib/files/shape/values.ts';
-import { connectVariables, variablesOf } from './variables.ts';
+import { createReferenceChecker } from './references.ts';
+import { checkScriptVariables, listScriptVariables } from './script-variables.ts';
+import { listRecipeScripts, type RecipeScript } from './recipe-scripts.ts';
+import { sanitiseInput } from '../../../../shared/text/printable.ts';
+import { formatCodePoint, findHiddenCharacter } from '../../../lib/files/shape/values.ts';
+import { connectVariables, variablesByScriptKind } from './variables.ts';
 
 /**
  * Validates a `recipe.yaml` for its author. In addition to what {@link readRecipeFile} checks, it parses the scripts
  * and warns about likely errors. It runs none of them.
  */
-export function checkRecipeFile(text: string, options: Pick<ReadOptions, 'reserved'> = {}): ReadRecipe {
+export function checkRecipeFile(text: string, options: Pick<ReadRecipeOptions, 'reserved'> = {}): RecipeFileResult {
   return readRecipeFile(text, { ...options, check: checkForAuthor });
 }
 
-function checkForAuthor(recipe: RecipeFile, findings: Findings): void {
-  const scripts = scriptsOf(recipe);
+function checkForAuthor(recipe: RecipeFile, findings: ValidationFindings): void {
+  const scripts = listRecipeScripts(recipe);
   // Cache the outlines, because YAML aliases can repeat a long script many times.
-  const outlineCache = new Map<string, Outline>();
+  const outlineCache = new Map<string, ScriptOutline>();
   const outlines = scripts.map((script) => {
     const outline = outlineCache.get(script.text) ?? parseScript(script.text);
     outlineCache.set(script.text, outline);
@@ -31,14 +31,14 @@ function checkForAuthor(recipe: RecipeFile, findings: Findings): void {
   warnAboutCausePatterns(recipe, findings);
 }
 
-function warnAboutCausePatterns({ causes }: RecipeFile, findings: Findings): void {
+function warnAboutCausePatterns({ causes }: RecipeFile, findings: ValidationFindings): void {
   for (const [index, { pattern, command }] of causes.entries()) {
     const at = (key: string) => ['causes', index, key];
     if (pattern.some((one) => /^[*\s]*$/.test(one)))
       findings.warn(at('pattern'), ['This pattern matches every line.', 'Use words of the error.']);
     else if (pattern.some((one) => /^\^|\.\*|\\[dsw]|\$$/.test(one)))
       findings.warn(at('pattern'), [
-        'A pattern is no regular expression.',
+        'A pattern is not a regular expression.',
         'Only `*` is special: it stands for any characters.',
       ]);
     if (command !== null && parseScript(command).errors.length > 0)
@@ -47,13 +47,18 @@ function warnAboutCausePatterns({ causes }: RecipeFile, findings: Findings): voi
 }
 
 /** Checks one script. Returns its outline, or null if it could not be read or parsed. */
-function checkScript(script: RecipeScript, outline: Outline, recipe: RecipeFile, findings: Findings): Outline | null {
+function checkScript(
+  script: RecipeScript,
+  outline: ScriptOutline,
+  recipe: RecipeFile,
+  findings: ValidationFindings,
+): ScriptOutline | null {
   const { path } = script;
   if (!findings.wasRead(path)) return null;
   checkYamlPitfalls(script, recipe, findings);
   const [error] = outline.errors.toSorted((a, b) => a.at - b.at);
   if (error !== undefined) {
-    const mayBeTruncated = findings.leafAt(path)?.scalar?.type === 'PLAIN';
+    const mayBeTruncated = findings.findLeaf(path)?.scalar?.type === 'PLAIN';
     const fix = mayBeTruncated
       ? 'Without quotes, YAML ends a value at ` #`, and between braces at a comma. Write `|` after the colon, and the script below it.'
       : 'Check its quotes and brackets, and that each `if`, loop and here-document is closed.';
@@ -64,14 +69,14 @@ function checkScript(script: RecipeScript, outline: Outline, recipe: RecipeFile,
     );
     return null;
   }
-  checkVariables(script, outline, recipe, findings);
+  checkScriptVariables(script, outline, recipe, findings);
   checkCommands(script, outline, recipe, findings);
   return outline;
 }
 
-function parseScript(text: string): Outline {
+function parseScript(text: string): ScriptOutline {
   try {
-    return outlineOf(text);
+    return outlineScript(text);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return { errors: [{ text: 'it is nested too deeply', at: 0 }], uses: [], sets: new Set(), commands: [], bare: [] };
@@ -82,23 +87,23 @@ function parseScript(text: string): Outline {
  * Finds places where YAML or an editor makes the script differ from what its author sees: invisible characters, a
  * dropped `!`, folded lines, and `{{name}}` placeholders, which are not substituted.
  */
-function checkYamlPitfalls(script: RecipeScript, recipe: RecipeFile, findings: Findings): void {
+function checkYamlPitfalls(script: RecipeScript, recipe: RecipeFile, findings: ValidationFindings): void {
   const { path, text } = script;
   const asBlock = 'Write `|` after the colon, and the script in the lines below it.';
-  const hidden = firstHidden(text);
+  const hidden = findHiddenCharacter(text);
   if (hidden !== -1)
     findings.refuse(
       path,
       [
-        `This script has the invisible character ${codeOf(text.charAt(hidden))}.`,
+        `This script has the invisible character ${formatCodePoint(text.charAt(hidden))}.`,
         "Remove it, or write it as an escape in `$'…'`.",
       ],
       hidden,
     );
-  const { type, tag } = findings.leafAt(path)?.scalar ?? {};
+  const { type, tag } = findings.findLeaf(path)?.scalar ?? {};
   if (tag === '!') findings.refuse(path, ['YAML drops the `!` at the start of this script.', asBlock]);
   const lines = findings
-    .sourceAt(path)
+    .getSource(path)
     .trim()
     .split(/\n\s*/)
     .slice(type === 'BLOCK_FOLDED' ? 1 : 0);
@@ -106,7 +111,7 @@ function checkYamlPitfalls(script: RecipeScript, recipe: RecipeFile, findings: F
     index > 0 && /^[\w[]/.test(line) && !/[|&;]$/.test(lines[index - 1] ?? '');
   if ((type === 'PLAIN' || type === 'BLOCK_FOLDED') && lines.some(beginsCommand))
     findings.warn(path, ['YAML joins the lines of this script into one.', asBlock]);
-  const { all } = variablesIn(script, recipe);
+  const { all } = listScriptVariables(script, recipe);
   for (const { 1: name = '', index } of text.matchAll(/\{\{ ?(\w+) ?\}\}/g))
     if (all.includes(name))
       findings.warn(path, ['Quorate never changes the text of a script.', `Write \`$${name}\`.`], index);
@@ -120,9 +125,9 @@ const installers = ['apt', 'apt-get', 'pip', 'pip3'];
  */
 function checkCommands(
   { path }: RecipeScript,
-  { commands, bare }: Outline,
+  { commands, bare }: ScriptOutline,
   recipe: RecipeFile,
-  findings: Findings,
+  findings: ValidationFindings,
 ): void {
   for (const { text, at } of bare) {
     const { 0: character, index = 0 } = /[“”„‘’‚\u00a0\u202f]|^[–—]/.exec(text) ?? {};
@@ -134,7 +139,10 @@ function checkCommands(
         : ['a quote', 'quote'];
     findings.warn(
       path,
-      [`Bash does not take ${codeOf(character)} (${character}) for ${what}.`, `Type a plain ${plain} instead.`],
+      [
+        `Bash does not take ${formatCodePoint(character)} (${character}) for ${what}.`,
+        `Type a plain ${plain} instead.`,
+      ],
       at + index,
     );
     break;
@@ -149,12 +157,12 @@ function checkCommands(
     if (name !== undefined && installers.includes(name.text) && args.some(({ text }) => text === 'install'))
       findings.warn(path, ['Nodes cannot reach the internet.', 'Install packages in the Dockerfile.'], name.at);
   }
-  const refer = referrer(recipe, findings);
+  const refer = createReferenceChecker(recipe, findings);
   for (const { name, at } of listServiceCommands(commands)) if (/^[\w-]+$/.test(name)) refer(path, name, 'service', at);
 }
 
 /** Lists each service that a `systemctl` command names, with the verb. */
-function listServiceCommands(commands: Outline['commands']) {
+function listServiceCommands(commands: ScriptOutline['commands']) {
   return commands.flatMap(([program, ...args]) => {
     const [verb, ...names] = program?.text === 'systemctl' ? args.filter(({ text }) => !text.startsWith('-')) : [];
     // Skip `kill`, whose arguments may include a signal name.
@@ -163,7 +171,11 @@ function listServiceCommands(commands: Outline['commands']) {
   });
 }
 
-function warnAboutUnusedServices(outlines: readonly Outline[], { services }: RecipeFile, findings: Findings): void {
+function warnAboutUnusedServices(
+  outlines: readonly ScriptOutline[],
+  { services }: RecipeFile,
+  findings: ValidationFindings,
+): void {
   const enabled = outlines
     .flatMap(({ commands }) => listServiceCommands(commands))
     .flatMap(({ verb, name }) => (verb === 'enable' ? name : []));
@@ -172,15 +184,15 @@ function warnAboutUnusedServices(outlines: readonly Outline[], { services }: Rec
     findings.warn(
       ['services', name],
       [
-        `No step enables the service "${shown(name)}", so it does not start with its node.`,
-        `Run \`systemctl enable --now ${shown(name)}\` in \`bootstrap\` and \`join\`.`,
+        `No step enables the service "${sanitiseInput(name)}", so it does not start with its node.`,
+        `Run \`systemctl enable --now ${sanitiseInput(name)}\` in \`bootstrap\` and \`join\`.`,
       ],
     );
 }
 
-function warnAboutConnectVariables({ connect, settings }: RecipeFile, findings: Findings): void {
+function warnAboutConnectVariables({ connect, settings }: RecipeFile, findings: ValidationFindings): void {
   const replaced: readonly string[] = connectVariables;
-  const unreplaced = ['host', ...variablesOf.step, ...settings.map(({ key }) => key)].filter(
+  const unreplaced = ['host', ...variablesByScriptKind.step, ...settings.map(({ key }) => key)].filter(
     (name) => !replaced.includes(name),
   );
   for (const [entry, { commands }] of connect.entries())

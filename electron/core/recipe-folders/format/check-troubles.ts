@@ -1,16 +1,16 @@
 import { memberActions } from '../../../../shared/model/member-actions.ts';
-import type { Findings } from '../../../lib/files/shape/findings.ts';
-import type { Path } from '../../../lib/files/shape/tree.ts';
-import type { Move, Trouble } from '../../recipes/troubles/trouble.ts';
+import type { ValidationFindings } from '../../../lib/files/shape/findings.ts';
+import type { YamlPath } from '../../../lib/files/shape/tree.ts';
+import type { FaultStep, Trouble } from '../../recipes/troubles/trouble.ts';
 import { startServicesId, type RecipeFile } from './recipe-file.ts';
-import { referrer } from './references.ts';
-import { checkSize, typedSettings } from './test-cases.ts';
+import { createReferenceChecker } from './references.ts';
+import { checkTestLabSize, convertSettingValues } from './test-cases.ts';
 
 /**
  * Checks the `causes` of a `recipe.yaml` (known errors of the product): each has at most one repair, and the recipe
  * provides it.
  */
-export function checkCauses(recipe: RecipeFile, findings: Findings): void {
+export function checkCauses(recipe: RecipeFile, findings: ValidationFindings): void {
   for (const [index, { repair, command }] of recipe.causes.entries()) {
     const at = (key: string) => ['causes', index, key];
     if (repair !== null && command !== null)
@@ -18,7 +18,7 @@ export function checkCauses(recipe: RecipeFile, findings: Findings): void {
     if (repair === memberActions.remove.id && recipe.join.length === 0 && findings.wasRead(['join']))
       findings.refuse(at('repair'), ['Without `join`, no node can be replaced.', 'Add `join`, or name an action.']);
     if (repair !== memberActions.remove.id && repair !== startServicesId)
-      referrer(recipe, findings)(at('repair'), repair, 'action');
+      createReferenceChecker(recipe, findings)(at('repair'), repair, 'action');
   }
 }
 
@@ -26,25 +26,25 @@ export function checkCauses(recipe: RecipeFile, findings: Findings): void {
  * Checks the `troubles` of a `recipe.yaml` (scripted faults) against the rest of the recipe, and returns them with
  * their setting values converted from text to the declared types.
  */
-export function checkedTroubles(recipe: RecipeFile, findings: Findings): readonly Trouble[] {
+export function validateTroubles(recipe: RecipeFile, findings: ValidationFindings): readonly Trouble[] {
   if (recipe.troubles.length > 0 && recipe.canary === null)
     findings.refuse(
       ['troubles'],
       ['Troubles are judged by writes, but the recipe has no test client.', 'Add `canary`.'],
     );
-  const validateFaultSteps = (faultSteps: readonly Move[], path: Path) =>
-    faultSteps.map((faultStep, index): Move => {
+  const validateFaultSteps = (faultSteps: readonly FaultStep[], path: YamlPath) =>
+    faultSteps.map((faultStep, index): FaultStep => {
       if (!('do' in faultStep)) return faultStep;
-      referrer(recipe, findings)([...path, index, 'do'], faultStep.do, 'action');
+      createReferenceChecker(recipe, findings)([...path, index, 'do'], faultStep.do, 'action');
       return {
         ...faultStep,
-        with: typedSettings(recipe, faultStep.do, faultStep.with ?? {}, [...path, index, 'with'], findings),
+        with: convertSettingValues(recipe, faultStep.do, faultStep.with ?? {}, [...path, index, 'with'], findings),
       };
     });
   return recipe.troubles.map((trouble) => {
     const at = (key: string) => ['troubles', trouble.name, key];
     const { nodes = null, expect = null, mend } = trouble;
-    checkSize(recipe, { nodes, expect }, at, findings);
+    checkTestLabSize(recipe, { nodes, expect }, at, findings);
     if (trouble.says === null)
       for (const key of ['about', 'says', 'quotes', 'mend', 'challenge'].filter((one) => findings.has(at(one))))
         findings.refuse(at(key), [
@@ -53,7 +53,7 @@ export function checkedTroubles(recipe: RecipeFile, findings: Findings): readonl
         ]);
     return {
       ...trouble,
-      settings: typedSettings(recipe, null, trouble.settings ?? {}, at('set'), findings),
+      settings: convertSettingValues(recipe, null, trouble.settings ?? {}, at('set'), findings),
       stage: validateFaultSteps(trouble.stage, at('stage')),
       ...(mend === undefined ? {} : { mend: validateFaultSteps(mend, at('mend')) }),
     };

@@ -1,36 +1,44 @@
 import { memoryLimits, nodeLimits } from '../../../../shared/model/request.ts';
 import { needNames } from '../privileges.ts';
 import {
-  expectation,
-  name,
-  nodeCount,
-  path,
-  port,
-  sentence,
-  texts,
-  title,
-  user,
-  values,
+  expectedVerdictShape,
+  nameShape,
+  nodeCountShape,
+  nodePathShape,
+  portShape,
+  sentenceShape,
+  textListShape,
+  titleShape,
+  userKey,
+  settingTextsShape,
   withRoleWords,
 } from './common-keys.ts';
-import { database, databaseOf } from './database-keys.ts';
-import { effects, type FileAction, type FilePort, type FileTest, type RecipeFile } from './recipe-file.ts';
-import { settings, variableName } from './settings.ts';
+import { databaseShape, toFileDatabase } from './database-keys.ts';
+import { actionEffects, type FileAction, type FilePort, type FileTest, type RecipeFile } from './recipe-file.ts';
+import { settingDeclarationsShape, variableNameShape } from './settings.ts';
 import { optional, required, section } from '../../../lib/files/shape/section.ts';
-import { listOf, mapOf, mapped, shortOrLong, type Shape } from '../../../lib/files/shape/shape.ts';
-import { integer, line, numberOr, oneOf, script, truth, word } from '../../../lib/files/shape/values.ts';
-import { causes, troubles } from './trouble-keys.ts';
-import { data, recovery, upgrade } from './operation-keys.ts';
-import { steps } from './step-keys.ts';
+import { listShape, mapShape, transformShape, shortOrLong, type YamlShape } from '../../../lib/files/shape/shape.ts';
+import {
+  integer,
+  lineShape,
+  numberOr,
+  enumShape,
+  scriptShape,
+  booleanShape,
+  wordShape,
+} from '../../../lib/files/shape/values.ts';
+import { causesShape, troublesShape } from './trouble-keys.ts';
+import { dataScriptsShape, recoveryShape, upgradeShape } from './operation-keys.ts';
+import { stepListShape } from './step-keys.ts';
 
 const service = section(
   'a service',
   {
     run: required(
-      script,
-      'Runs the server in the foreground. End with `exec PROGRAM`, so that signals reach it. `/run` is empty at each start of the node, and belongs to root, so a server with a `user` needs its sockets elsewhere.',
+      scriptShape,
+      'Runs the server in the foreground. End the script with `exec PROGRAM`, so that signals reach the server. `/run` is empty at each start of the node, and belongs to root, so a server with a `user` needs its sockets elsewhere.',
     ),
-    user: user('the server'),
+    user: userKey('the server'),
   },
   { synonyms: { command: 'run', exec: 'run', ExecStart: 'run' } },
 );
@@ -38,17 +46,20 @@ const service = section(
 const connection = section(
   'an entry of `connect`',
   {
-    title: required(line(40), 'What the client connects to.'),
-    port: required(numberOr(port, variableName), 'Its port in the nodes, or the `integer` setting that has it.'),
+    title: required(lineShape(40), 'What the client connects to.'),
+    port: required(
+      numberOr(portShape, variableNameShape),
+      'The port in the nodes, or the name of an `integer` setting that holds it.',
+    ),
     commands: required(
-      listOf(line(400), 'a list of commands', { least: 1, most: 4 }),
-      'They connect to 127.0.0.1. Quorate replaces `$port`, `$lab` and `$node`.',
+      listShape(lineShape(400), 'a list of commands', { least: 1, most: 4 }),
+      'Client commands that connect to 127.0.0.1. Quorate replaces `$port`, `$lab` and `$node`.',
     ),
   },
   { synonyms: { command: 'commands', name: 'title' } },
 );
 
-const portName = word('port', /^[1-9]\d{0,4}(?:\/(?:tcp|udp))?$/, 'a number, e.g. `8008` or `7946/udp`');
+const portName = wordShape('port', /^[1-9]\d{0,4}(?:\/(?:tcp|udp))?$/, 'a number, e.g. `8008` or `7946/udp`');
 
 const toFilePort = ([key, name]: readonly [string, string]): FilePort => ({
   port: Number.parseInt(key),
@@ -57,125 +68,159 @@ const toFilePort = ([key, name]: readonly [string, string]): FilePort => ({
 });
 
 const log = section('a log', {
-  path: required(path, 'The file in the node. It must not be a link.'),
-  user: user('the file, if nobody else may read it'),
+  path: required(nodePathShape, 'The file in the node. It must not be a link.'),
+  user: userKey('the file, if nobody else may read it'),
 });
 
 const action = section(
   'an action',
   {
-    title: required(title, 'Its entry in menus.'),
-    on: required(oneOf('lab', 'node'), 'Whether the user starts it on the whole lab or on one node.'),
-    steps: required(steps(1), 'What it runs. With `on: lab`, `node` is one working member.'),
-    help: optional(sentence, '', 'One or two sentences that explain it.'),
-    group: optional(line(24), 'Cluster', 'The heading in menus.'),
-    whichNode: optional(sentence, null, 'Which node to choose, e.g. `The replica to promote.`'),
-    settings: optional(settings, [], 'What it asks for. They are variables of its steps.'),
-    needs: optional(name, null, 'A database. Menus leave the action out while that has no quorum or no primary.'),
-    loses: optional(sentence, null, 'The data that it erases. Quorate shows this and asks before it runs.'),
-    repairs: optional(
-      oneOf('server', 'old primary', 'quorum'),
+    title: required(titleShape, 'The title of the action in menus.'),
+    on: required(enumShape('lab', 'node'), 'Whether the user starts it on the whole lab or on one node.'),
+    steps: required(
+      stepListShape(1),
+      'The steps of the action. With `on: lab`, a step with `on: node` runs on one working member.',
+    ),
+    help: optional(sentenceShape, '', 'One or two sentences that explain the action.'),
+    group: optional(lineShape(24), 'Cluster', 'The heading under which menus list the action.'),
+    whichNode: optional(sentenceShape, null, 'Tells the user which node to choose, e.g. `The replica to promote.`'),
+    settings: optional(
+      settingDeclarationsShape,
+      [],
+      'The values that the action asks the user for. Its steps get them as variables.',
+    ),
+    needs: optional(
+      nameShape,
       null,
-      'Quorate offers it as the repair of a stopped `server`, or of an `old primary`, which must follow `$leader` afterwards. A node that was away is still disconnected while its steps run. `quorum`: it lets its node form the cluster again, and is offered for the node with the highest `index`.',
+      'The id of a database that the action needs. Menus omit the action while that database has no quorum or no primary.',
+    ),
+    loses: optional(
+      sentenceShape,
+      null,
+      'Describes the data that the action erases. Quorate shows this text, and asks for confirmation before it runs the action.',
+    ),
+    repairs: optional(
+      enumShape('server', 'old primary', 'quorum'),
+      null,
+      'The problem for which Quorate offers this action as the repair. `server`: a stopped server. `old primary`: a former primary, which must follow `$leader` afterwards; a node that was down stays disconnected while the steps run. `quorum`: a lost quorum; the action lets its node form the cluster again, and is offered for the node with the highest `index`.',
     ),
     effect: optional(
-      oneOf(...effects),
+      enumShape(...actionEffects),
       null,
-      'What it does to the copies: makes its node the primary, lets the product choose a new one, erases the copy on its node, or lets a manager end a split. Quorate first checks that no write is lost. Without this key, it assumes that the action may promote any follower.',
+      'What the action does to the replicas: it makes its node the primary (`promotes node`), lets the product choose a new primary (`promotes any`), erases the replica on its node (`replaces node`), or lets a failover manager end a split brain (`ends split`). Quorate first checks that no write is lost. Without this key, it assumes that the action may promote any follower.',
     ),
-    onlyReads: optional(truth, false, 'It changes nothing, so it can also run while links are cut.'),
+    onlyReads: optional(
+      booleanShape,
+      false,
+      'Whether the action changes nothing. If so, it can run even while links are cut.',
+    ),
   },
   { synonyms: { name: 'title', description: 'help', parameters: 'settings' } },
 );
 
 const canary = section('the canary', {
   write: required(
-    script,
-    'Stores `$n` for `$drill` as a client would. It must fail unless the write was acknowledged.',
+    scriptShape,
+    'Stores the number `$n` under the name `$drill`, as a client would. It must fail unless the write was acknowledged.',
   ),
-  has: required(script, 'Succeeds if the copy on this node has `$n` for `$drill`.'),
+  has: required(scriptShape, 'Succeeds if the replica on this node has the number `$n` under the name `$drill`.'),
   list: required(
-    script,
+    scriptShape,
     'Prints a line `DRILL N` for each stored write of all drills, as a client reads them. The separator can also be `/`, `:` or `|`.',
   ),
-  remove: required(script, 'Removes the writes of `$drill`. It must also succeed if there are none.'),
-  database: optional(name, null, 'The database that it writes to. Default: the first.'),
-  failover: optional(integer(3, 600, 's'), 30, 'Writes work again within this time after the leader is lost.'),
+  remove: required(scriptShape, 'Removes the writes of `$drill`. It must also succeed if there are none.'),
+  database: optional(nameShape, null, 'The id of the database that the canary writes to. Default: the first database.'),
+  failover: optional(
+    integer(3, 600, 's'),
+    30,
+    'The time within which writes are expected to work again after the leader is lost.',
+  ),
   prepare: optional(
-    script,
+    scriptShape,
     null,
-    'Runs before the first write of each drill, e.g. to create a table. It must be repeatable.',
+    'Runs before the first write of each drill, e.g. to create a table. It must be safe to run more than once.',
   ),
   refused: optional(
-    texts,
+    textListShape,
     [],
-    'Output of a failed write that proves that it was not stored, e.g. `READONLY`. After any other failure that is unknown.',
+    'Texts in the output of a failed write that prove that it was not stored, e.g. `READONLY`. After any other failure, the outcome of the write counts as unknown.',
   ),
   probe: optional(
-    script,
+    scriptShape,
     null,
     'Succeeds if the server at the address `$server` would accept a write from this node. It must commit nothing.',
   ),
   probeFollower: optional(
-    script,
+    scriptShape,
     null,
-    'Succeeds if the follower at the address `$server` lets in a client of this node. Otherwise it could not succeed its leader.',
+    'Succeeds if the follower at the address `$server` accepts a client connection from this node. A follower that does not could not take over from its leader.',
   ),
   digest: optional(
-    script,
+    scriptShape,
     null,
-    "Where a person promotes: prints a checksum of the copy on this node, without the canary's writes. An experiment only repairs a split by itself if that is unchanged.",
+    "For manual failover: prints a checksum of the replica on this node, without the canary's writes. An experiment repairs a split brain automatically only if the checksum is unchanged.",
   ),
-  user: user('these scripts'),
+  user: userKey('these scripts'),
 });
 
-const test: Shape<FileTest> = section(
+const test: YamlShape<FileTest> = section(
   'a test',
   {
-    title: required(title, 'The state, e.g. `No replica may be promoted`.'),
+    title: required(titleShape, 'A description of the state to test, e.g. `No replica may be promoted`.'),
     expect: required(
-      expectation,
-      'The verdict in this state. A number: the lab can lose any so many nodes. `followers`: it can lose a follower, but not the leader.',
+      expectedVerdictShape,
+      'The expected verdict in this state. A number means that the lab can lose that many nodes, whichever they are. `followers` means that it can lose a follower, but not the leader.',
     ),
-    nodes: optional(nodeCount, null, 'The size of its lab. Default: that of the recipe.'),
-    set: optional(values, {}, 'Settings of its lab.'),
-    do: optional(name, null, 'An action that leads to the state.'),
-    with: optional(values, {}, 'Settings of that action.'),
-    run: optional(script, null, 'A script that leads to the state, instead of `do`.'),
+    nodes: optional(
+      nodeCountShape,
+      null,
+      'The number of nodes in the test lab. Default: the default size of the recipe.',
+    ),
+    set: optional(settingTextsShape, {}, 'The settings of the test lab.'),
+    do: optional(nameShape, null, 'The id of an action that brings the lab into this state.'),
+    with: optional(settingTextsShape, {}, 'Settings of that action.'),
+    run: optional(scriptShape, null, 'A script that brings the lab into this state. Use it instead of `do`.'),
     on: optional(
       withRoleWords('leader', 'follower', 'followers', 'all'),
       'leader',
-      'Where `run` runs, and the node of `do` and `repair` if they need one.',
+      'The nodes on which `run` runs. It is also the node for `do` and `repair` if they need one.',
     ),
-    repair: optional(name, null, 'An action that makes the lab healthy again.'),
+    repair: optional(nameShape, null, 'An action that makes the lab healthy again.'),
   },
   { synonyms: { name: 'title', settings: 'set', action: 'do' } },
 );
 
 const nodes = section('`nodes`', {
-  default: optional(nodeCount, null, 'The size of a new lab. Default: 3.'),
-  min: optional(nodeCount, nodeLimits.min, 'The smallest cluster that the product can form.'),
-  max: optional(nodeCount, nodeLimits.usual, 'The largest lab.'),
+  default: optional(nodeCountShape, null, 'The size of a new lab. Default: 3.'),
+  min: optional(
+    nodeCountShape,
+    nodeLimits.min,
+    'The smallest number of nodes with which the product can form a cluster.',
+  ),
+  max: optional(nodeCountShape, nodeLimits.usual, 'The largest number of nodes that a lab can have.'),
 });
 
-const program = word('name of a program', /^\w[\w.-]{0,39}$/, 'letters, digits, `_`, `.` and `-`');
+const program = wordShape('name of a program', /^\w[\w.-]{0,39}$/, 'letters, digits, `_`, `.` and `-`');
 
 const recipe = section(
   'a recipe',
   {
     format: required({ ...integer(1, 1), what: '`1`' }, 'The version of this format: 1.'),
-    name: required(name, 'What the command line and lab files call it.'),
+    name: required(nameShape, 'The name of the recipe on the command line and in lab files.'),
     databases: required(
-      mapOf(name, database, 'databases by id', { least: 1, most: 4 }),
+      mapShape(nameShape, databaseShape, 'databases by id', { least: 1, most: 4 }),
       'The parts of the cluster that replicate or vote, each with a status script.',
     ),
-    bootstrap: required(steps(1), 'The steps that form the cluster. Each runs on all founders at once.'),
-    title: optional(line(40), null, 'Its name on Home. Default: `name`.'),
-    summary: optional(line(200), null, 'One sentence about the cluster, for its card.'),
-    purpose: optional(line(120), null, 'What the product is for, for somebody who has never heard of it.'),
+    bootstrap: required(
+      stepListShape(1),
+      'The steps that form the cluster. Each step runs on all founders (see `founders`) in parallel.',
+    ),
+    title: optional(lineShape(40), null, 'The title of the recipe on Home. Default: `name`.'),
+    summary: optional(lineShape(200), null, 'One sentence about the cluster, for its card.'),
+    purpose: optional(lineShape(120), null, 'What the product is for, for somebody who has never heard of it.'),
     nodes: optional(
       shortOrLong(
-        mapped(nodeCount, (count) => ({ ...nodes.blank, default: count })),
+        transformShape(nodeCountShape, (count) => ({ ...nodes.blank, default: count })),
         { ...nodes, what: 'a map' },
       ),
       nodes.blank,
@@ -187,85 +232,105 @@ const recipe = section(
       'The memory limit of a node.',
     ),
     needs: optional(
-      mapOf(oneOf(...needNames), sentence, 'reasons by privilege', { most: needNames.length }),
+      mapShape(enumShape(...needNames), sentenceShape, 'reasons by privilege', { most: needNames.length }),
       [],
-      'The privileges of the nodes, each with your reason.',
+      'The privileges that the nodes need, each with your reason for it.',
     ),
-    settings: optional(settings, [], 'What the user can choose at a deploy. They are variables of all scripts.'),
+    settings: optional(
+      settingDeclarationsShape,
+      [],
+      'The values that the user can choose when deploying a lab. All scripts get them as variables.',
+    ),
     services: optional(
-      mapOf(name, service, 'services by name', { most: 12 }),
+      mapShape(nameShape, service, 'services by name', { most: 12 }),
       [],
-      'Servers. They are off until a step runs `systemctl enable --now NAME`. Then they start with the node, and again after they end.',
+      'The server processes of a node. A service is off until a step runs `systemctl enable --now NAME`. From then on it starts with the node, and is restarted whenever it exits.',
     ),
-    prepare: optional(steps(), [], 'Runs on every new node, before `bootstrap` or `join`.'),
+    prepare: optional(stepListShape(), [], 'The steps that run on every new node, before `bootstrap` or `join`.'),
     founders: optional(
-      oneOf('first', 'all'),
+      enumShape('first', 'all'),
       null,
       'The nodes of a new lab that run `bootstrap`. The others run `join`. Default: `first`, and `all` without `join`.',
     ),
-    join: optional(steps(), [], 'Adds one node to the cluster. Without it, the size of a lab is fixed.'),
-    leave: optional(steps(), [], 'Runs before a node is removed. Steps on the node itself are skipped if it is dead.'),
-    forget: optional(steps(), [], 'Runs on the remaining nodes after a node is removed.'),
-    actions: optional(
-      mapOf(name, action, 'actions by id', { most: 40 }),
+    join: optional(
+      stepListShape(),
       [],
-      'Entries for menus and the command line.',
+      'The steps that add one node to the cluster. Without this key, the size of a lab is fixed.',
+    ),
+    leave: optional(
+      stepListShape(),
+      [],
+      'The steps that run before a node is removed. Steps on the node itself are skipped if it is down.',
+    ),
+    forget: optional(stepListShape(), [], 'The steps that run on the remaining nodes after a node is removed.'),
+    actions: optional(
+      mapShape(nameShape, action, 'actions by id', { most: 40 }),
+      [],
+      'The operations that users can start from menus and the command line.',
     ),
     upgrade: optional(
-      upgrade,
+      upgradeShape,
       null,
-      'Adds the setting `version` and the action `upgrade`. The Dockerfile needs a line `ARG VERSION=current`, which is `previous` for the older image.',
+      'Adds the setting `version` and the action `upgrade`. The Dockerfile needs a line `ARG VERSION=current`. Quorate builds the older image with `VERSION=previous`.',
     ),
     recoverQuorum: optional(
-      recovery,
+      recoveryShape,
       null,
-      'Adds the action `recover-quorum`. Quorate compares the copies, and deletes all other members first.',
+      'Adds the action `recover-quorum`. It rebuilds the cluster from one surviving node. Quorate compares the replicas first, and deletes all other members.',
     ),
     data: optional(
-      data,
+      dataScriptsShape,
       null,
       'Scripts for `quorate data`. They get the path of a file as `$file`, and run on the leader.',
     ),
     canary: optional(canary, null, 'The test client. Drills, proofs, experiments and the test of the recipe need it.'),
-    tests: optional(listOf(test, 'a list of tests', { most: 30 }), [], 'More states for the test of the recipe.'),
-    causes: optional(causes, [], 'What the errors of the product mean, and what repairs them. Warnings say this.'),
-    troubles: optional(
-      troubles,
+    tests: optional(
+      listShape(test, 'a list of tests', { most: 30 }),
       [],
-      'Faults of this product, which the test of the recipe stages beside those of every recipe.',
+      'Further states that `quorate recipe test` checks.',
+    ),
+    causes: optional(
+      causesShape,
+      [],
+      'Known error messages of the product, with what they mean and what repairs them. Quorate shows this in warnings.',
+    ),
+    troubles: optional(
+      troublesShape,
+      [],
+      'Faults specific to this product. The recipe test injects them in addition to the generic ones.',
     ),
     console: optional(
-      listOf(line(300), 'a list of commands', { most: 12 }),
+      listShape(lineShape(300), 'a list of commands', { most: 12 }),
       [],
       'Commands that the side panel suggests.',
     ),
     connect: optional(
-      listOf(connection, 'a list', { most: 4 }),
+      listShape(connection, 'a list', { most: 4 }),
       [],
       "How clients on the user's machine connect to a forwarded port. The commands are shown, and never run.",
     ),
     ports: optional(
-      mapOf(portName, line(24), 'names by port', { most: 20 }),
+      mapShape(portName, lineShape(24), 'names by port', { most: 20 }),
       [],
-      'What captures call other ports than those of the databases, e.g. `8008: REST API` or `7946/udp: Gossip`.',
+      'Names for ports other than those of the databases, shown in packet captures, e.g. `8008: REST API` or `7946/udp: Gossip`.',
     ),
     logs: optional(
-      mapOf(
-        name,
+      mapShape(
+        nameShape,
         shortOrLong(
-          mapped(path, (one) => ({ path: one, user: null })),
+          transformShape(nodePathShape, (one) => ({ path: one, user: null })),
           log,
         ),
         'paths by name',
         { most: 12 },
       ),
       [],
-      'Log files. The output of each service is a log without this.',
+      'Additional log files. The output of each service is available as a log without being listed here.',
     ),
     programs: optional(
-      listOf(program, 'a list of names', { most: 30 }),
+      listShape(program, 'a list of names', { most: 30 }),
       [],
-      "The product's programs. Walkthroughs tell commands from sentences by them.",
+      "The product's programs. Walkthroughs use these names to tell commands from prose.",
     ),
   },
   {
@@ -284,11 +349,11 @@ const recipe = section(
  * keys become the reference manual. The values under `set` and `with` of tests and troubles are still texts at this
  * stage.
  */
-export const recipeShape: Shape<RecipeFile> = mapped(recipe, (written): RecipeFile => {
+export const recipeShape: YamlShape<RecipeFile> = transformShape(recipe, (written): RecipeFile => {
   const title = written.title ?? written.name;
   const findServiceNamed = (id: string) => (written.services.some(([name]) => name === id) ? id : null);
   const databases = written.databases
-    .map(databaseOf)
+    .map(toFileDatabase)
     .map((one) => ({ ...one, service: one.service ?? findServiceNamed(one.id) }));
   const { min, max } = written.nodes;
   return {

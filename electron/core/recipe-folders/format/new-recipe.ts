@@ -1,13 +1,13 @@
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { LabError } from '../../../../shared/errors.ts';
-import { plainLines } from '../../../lib/files/decode-text.ts';
+import { normaliseLineEnds } from '../../../lib/files/decode-text.ts';
 import { packageRoot } from '../../../lib/package-root.ts';
 import { namePattern, nameRule } from './common-keys.ts';
-import { shown } from '../../../../shared/text/printable.ts';
+import { sanitiseInput } from '../../../../shared/text/printable.ts';
 
 /** The folder of the template for new recipes. It is a working recipe named `example`. */
-export const templateFolder = join(packageRoot, 'resources', 'recipe-template');
+export const recipeTemplateFolder = join(packageRoot, 'resources', 'recipe-template');
 
 const files = ['recipe.yaml', 'Dockerfile'] as const;
 
@@ -35,7 +35,7 @@ export async function writeNewRecipe(path: string, reserved: readonly string[]):
   const folder = resolve(path);
   const name = basename(folder);
   refuseName(name, reserved);
-  const template = async (file: string) => plainLines(await readFile(join(templateFolder, file), 'utf8'));
+  const template = async (file: string) => normaliseLineEnds(await readFile(join(recipeTemplateFolder, file), 'utf8'));
   const schema = `# yaml-language-server: $schema=./${schemaFile}\n`;
   const texts = {
     'recipe.yaml': schema + (await template('recipe.yaml')).replace(/^name: example$/m, `name: ${quoteIfNeeded(name)}`),
@@ -76,5 +76,5 @@ function refuseName(name: string, reserved: readonly string[]): void {
   if (namePattern.test(name)) return;
   const suggestion = name.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-');
   const fix = namePattern.test(suggestion) && !reserved.includes(suggestion) ? `Use ${suggestion}` : `Use ${nameRule}.`;
-  throw invalid(`"${shown(name)}" is not a valid name of a recipe.`, fix);
+  throw invalid(`"${sanitiseInput(name)}" is not a valid name of a recipe.`, fix);
 }

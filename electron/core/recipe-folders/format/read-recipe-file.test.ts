@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Problem } from '../../../../shared/walkthrough/walkthrough.ts';
-import { recipeText, said } from '../../../../test/fakes/recipe-text.ts';
+import type { ValidationProblem } from '../../../../shared/walkthrough/walkthrough.ts';
+import { recipeText, formatProblemLines } from '../../../../test/fakes/recipe-text.ts';
 import { checkRecipeFile } from './check-recipe-file.ts';
-import { templateFolder } from './new-recipe.ts';
+import { recipeTemplateFolder } from './new-recipe.ts';
 import { readRecipeFile } from './read-recipe-file.ts';
 
 const read = (lines: string) => readRecipeFile(recipeText(lines), { reserved: ['taken'] });
-const template = readFileSync(join(templateFolder, 'recipe.yaml'), 'utf8');
+const template = readFileSync(join(recipeTemplateFolder, 'recipe.yaml'), 'utf8');
 const step = '[{ title: A, run: a }]';
 const canary = 'canary: { write: a, has: b, list: c, remove: d }\nservices: { db: { run: e } }';
 const primary = (keys: string) => `databases:\n  db: { kind: primary, status: a, ${keys} }`;
@@ -179,7 +179,7 @@ describe('names one mistake, with its place and remedy', () => {
     [`tests: [{ title: A, expect: 1 }, { title: A, expect: 0 }]\n${canary}`, '1:36 Another test has this title.'],
   ])('%#: $1', (lines, message) => {
     const { recipe, problems } = read(lines);
-    expect(said(problems)).toEqual([expect.stringContaining(message)]);
+    expect(formatProblemLines(problems)).toEqual([expect.stringContaining(message)]);
     expect(recipe).toBeNull();
   });
 
@@ -188,7 +188,7 @@ describe('names one mistake, with its place and remedy', () => {
     ['services:\n  web: { image: a }\n', 'This is not a recipe'],
     ['- a\n', 'A recipe consists of lines `key: value`.'],
   ])('for %j', (text, message) => {
-    expect(said(readRecipeFile(text).problems)).toEqual([expect.stringContaining(message)]);
+    expect(formatProblemLines(readRecipeFile(text).problems)).toEqual([expect.stringContaining(message)]);
   });
 });
 
@@ -204,7 +204,7 @@ it('finds the mistakes of keys, references and scripts at once', () => {
 
 it('finds a line of a script in the file', () => {
   const read = readRecipeFile(recipeText('join:\n  - title: A\n    run: |\n      a\n\n      b'));
-  expect(read.placeIn(['join', 0, 'run'], 3)).toEqual({ line: 6, column: 7 });
+  expect(read.locateScriptLine(['join', 0, 'run'], 3)).toEqual({ line: 6, column: 7 });
 });
 
 it('gives either a recipe or mistakes with remedies, however a file is damaged', () => {
@@ -221,7 +221,7 @@ it('gives either a recipe or mistakes with remedies, however a file is damaged',
       const { recipe, problems } = checkRecipeFile(damaged.join('\n'));
       expect(recipe === null).toBe(problems.length > 0);
       // An amount beyond its limit gets no advice: the message names the limit.
-      const lacksRemedy = ({ message, fix }: Problem) =>
+      const lacksRemedy = ({ message, fix }: ValidationProblem) =>
         fix === undefined && !/must be at (?:least|most)/.test(message);
       expect(problems.slice(0, 49).filter((one) => lacksRemedy(one) || one.line > lines.length)).toEqual([]);
     }),

@@ -1,21 +1,21 @@
 import type { DataFeature } from '../../../../shared/model/data.ts';
-import type { RoleWords } from '../../../../shared/model/database.ts';
-import type { Connection } from '../../../../shared/model/recipe.ts';
+import type { ProductRoleNames } from '../../../../shared/model/database.ts';
+import type { ConnectionTemplate } from '../../../../shared/model/recipe.ts';
 import type { Parameter, Setting } from '../../../../shared/model/request.ts';
-import type { Need } from '../../../engines/specs.ts';
-import type { Expected, Trouble } from '../../recipes/troubles/trouble.ts';
+import type { NodeCapability } from '../../../engines/specs.ts';
+import type { ExpectedVerdict, Trouble } from '../../recipes/troubles/trouble.ts';
 
 /** The accepted names of the recipe file in a recipe folder. The first is the usual one. */
 export const recipeFileNames = ['recipe.yaml', 'recipe.yml'] as const;
 
 /** The maximum size of a `recipe.yaml`. It is limited because a lab stores the file in a label. */
-export const largestRecipeFile = 48 * 1024;
+export const maxRecipeFileBytes = 48 * 1024;
 
 /**
  * A script that runs with `bash -eu -o pipefail -c` in a node. Values reach it only through the environment variables
  * listed in `variables.ts`.
  */
-export type Script = string;
+export type BashScript = string;
 
 /**
  * A validated `recipe.yaml` with all defaults filled in. The file's maps are lists here, in the order of the file.
@@ -31,13 +31,13 @@ export interface RecipeFile {
   /** The size limits of a lab. `min` applies only to labs that form a cluster. */
   readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
   readonly memoryMiB: number;
-  readonly needs: readonly { readonly need: Need; readonly reason: string }[];
+  readonly needs: readonly { readonly need: NodeCapability; readonly reason: string }[];
   readonly settings: readonly Parameter[];
   readonly services: readonly FileService[];
   /** The databases; at least one. */
   readonly databases: readonly FileDatabase[];
   /** Client commands for the shell of the user's own machine. Quorate only displays them. */
-  readonly connect: readonly Connection[];
+  readonly connect: readonly ConnectionTemplate[];
   /** The names of ports in packet captures, apart from the ports of databases. */
   readonly ports: readonly FilePort[];
   /** The log files, apart from the output of services. */
@@ -86,7 +86,7 @@ export interface FileCause {
 /** A program that the node's supervisor runs once a step has enabled it. Its output is a log of the same name. */
 export interface FileService {
   readonly name: string;
-  readonly run: Script;
+  readonly run: BashScript;
   /** The user that runs it. Null means root, here and in every other `user` field of this file. */
   readonly user: string | null;
 }
@@ -100,7 +100,7 @@ export interface FileDatabase {
   readonly label: string;
   readonly kind: 'majority' | 'primary';
   /** The script that prints the node's status line. */
-  readonly status: Script;
+  readonly status: BashScript;
   /** The user that runs `status`, `kill`, `unreplicated` and `empty`. */
   readonly user: string | null;
   /** The service that is, or starts, the database server. */
@@ -109,12 +109,12 @@ export interface FileDatabase {
    * The script that kills the server. If it is null, `service` is killed. The canary's database has at least one of the
    * two.
    */
-  readonly kill: Script | null;
+  readonly kill: BashScript | null;
   /** The data folder, and the user who owns it. */
   readonly data: { readonly path: string; readonly user: string | null } | null;
   /** The program that writes the data; see `DiskPart.writtenBy`. Set only together with `data`. */
   readonly writtenBy: string | null;
-  readonly words: RoleWords;
+  readonly words: ProductRoleNames;
   /** The TCP ports for peers and for clients, which can be the same. */
   readonly ports: { readonly peers: number; readonly clients: number | null } | null;
   /** Only for `majority`: whether the members elect no leader. */
@@ -136,18 +136,18 @@ export interface FileDatabase {
    * Only with `promote`: `holdWrites` stops a primary from acknowledging writes, and `releaseWrites` undoes that.
    * Either both are set or neither.
    */
-  readonly holdWrites: Script | null;
-  readonly releaseWrites: Script | null;
+  readonly holdWrites: BashScript | null;
+  readonly releaseWrites: BashScript | null;
   /** Only for `primary`: prints a line for each part of a node's data that is not replicated. */
-  readonly unreplicated: Script | null;
+  readonly unreplicated: BashScript | null;
   /**
    * Only for `primary`: file paths, each with the first words of a line that the file contains if persistence is on.
    */
   readonly onDisk: readonly (readonly [string, string])[] | null;
   /** Only for `primary`: succeeds if the server on a node holds no data. */
-  readonly empty: Script | null;
+  readonly empty: BashScript | null;
   /** Prints why the failover manager intends to replace the primary on this node although it is running. */
-  readonly givenUp: Script | null;
+  readonly givenUp: BashScript | null;
   /** The unit of `index` in the status line. */
   readonly indexCounts: 'bytes' | null;
   /**
@@ -181,7 +181,7 @@ export interface FileStep {
   /** Whether the step is a precondition check: it changes nothing, and its failure refuses the operation. */
   readonly check: boolean;
   readonly title: string;
-  readonly run: Script;
+  readonly run: BashScript;
   /**
    * Where the step runs:
    * - `node`: the node that the operation is about. In an action on the whole lab, that is one working member.
@@ -207,9 +207,9 @@ export interface FileStep {
 }
 
 /** The possible effects of an action on the replicas, which decide how it is checked for data loss. */
-export const effects = ['none', 'promotes node', 'promotes any', 'replaces node', 'ends split'] as const;
+export const actionEffects = ['none', 'promotes node', 'promotes any', 'replaces node', 'ends split'] as const;
 /** The effect of an action on the replicas. */
-export type Effect = (typeof effects)[number];
+export type ActionEffect = (typeof actionEffects)[number];
 
 /** One entry of `actions`: an operation that users can start on a lab or node. */
 export interface FileAction {
@@ -234,7 +234,7 @@ export interface FileAction {
   readonly repairs: 'server' | 'old primary' | 'quorum' | null;
   readonly onlyReads: boolean;
   /** The effect as written in the file. {@link getActionEffect} adds what other keys imply. */
-  readonly effect: Effect | null;
+  readonly effect: ActionEffect | null;
   /** The steps; at least one. */
   readonly steps: readonly FileStep[];
 }
@@ -247,7 +247,7 @@ export interface FileUpgrade {
   /** The prefix of `version` in the status line before the upgrade. `to` is the prefix afterwards. */
   readonly from: string;
   readonly to: string;
-  readonly install: Script;
+  readonly install: BashScript;
   readonly steps: readonly FileStep[];
   /** The reason why the leader must be upgraded last, or null if any order works. */
   readonly leaderLast: string | null;
@@ -260,17 +260,17 @@ export interface FileRecovery {
    * How to read the log of the main database, if that is of the kind `majority`. If it is null, the replicas cannot be
    * compared.
    */
-  readonly log: { readonly folder: string; readonly lastWrite: Script } | null;
+  readonly log: { readonly folder: string; readonly lastWrite: BashScript } | null;
 }
 
 /** The key `data`: the scripts that save and load the main database. See `DataScripts`. */
 export interface FileData {
   readonly accepts: readonly DataFeature[];
-  readonly save: Script;
-  readonly check: Script;
-  readonly prepare: Script | null;
-  readonly load: Script;
-  readonly discard: Script | null;
+  readonly save: BashScript;
+  readonly check: BashScript;
+  readonly prepare: BashScript | null;
+  readonly load: BashScript;
+  readonly discard: BashScript | null;
   /** The helper programs that an older image lacks, by name. This is not a key of the file. */
   readonly programs?: ReadonlyMap<string, string>;
   readonly switch: readonly FileStep[];
@@ -287,23 +287,23 @@ export interface FileCanary {
   readonly failover: number;
   readonly user: string | null;
   /** Runs before the first write of each drill. It must also succeed if it has run before. */
-  readonly prepare: Script | null;
+  readonly prepare: BashScript | null;
   /** Stores the number `$n` under the name `$drill`, as a client on this node would. It finds the server by itself. */
-  readonly write: Script;
+  readonly write: BashScript;
   /** Texts in the output of a failed write that prove that it was not stored. */
   readonly refused: readonly string[];
   /** Tests whether the replica on this node has `$n` for `$drill`. */
-  readonly has: Script;
+  readonly has: BashScript;
   /** Prints a line `DRILL N` for each stored write of all drills, as a client on this node reads them. */
-  readonly list: Script;
+  readonly list: BashScript;
   /** Removes the writes of `$drill`. It also succeeds if there are none. */
-  readonly remove: Script;
+  readonly remove: BashScript;
   /** Tests whether the server at the address `$server` would accept a write from this node. It commits nothing. */
-  readonly probe: Script | null;
+  readonly probe: BashScript | null;
   /** Tests whether the follower at `$server` accepts a client connection from this node. */
-  readonly probeFollower: Script | null;
+  readonly probeFollower: BashScript | null;
   /** Prints a checksum of the replica on this node, excluding the canary's writes. */
-  readonly digest: Script | null;
+  readonly digest: BashScript | null;
 }
 
 /**
@@ -320,19 +320,19 @@ export interface FileTest {
   readonly do: string | null;
   /** Valid values for some settings of that action. */
   readonly with: Readonly<Record<string, Setting>>;
-  readonly run: Script | null;
+  readonly run: BashScript | null;
   /** Where `run` runs, and the node for `do` and `repair` if they need one. `follower` means any one follower. */
   readonly on: 'leader' | 'follower' | 'followers' | 'all';
   /** The id of an action that makes the lab healthy again. */
   readonly repair: string | null;
-  readonly expect: Expected;
+  readonly expect: ExpectedVerdict;
 }
 
 /**
  * Returns the recipe's main database, whose leader is `$leader`: the one that the canary writes to, otherwise the
  * first.
  */
-export function mainDatabase<D extends Pick<FileDatabase, 'id'> = FileDatabase>({
+export function getMainDatabase<D extends Pick<FileDatabase, 'id'> = FileDatabase>({
   databases,
   canary,
 }: {
@@ -348,7 +348,10 @@ export function mainDatabase<D extends Pick<FileDatabase, 'id'> = FileDatabase>(
  * Returns what an action does to the replicas, from its `effect` or from what other keys imply. `unknown` means that
  * the recipe does not say, so the action may change the primary.
  */
-export function effectOf({ databases }: Pick<RecipeFile, 'databases'>, action: FileAction): Effect | 'unknown' {
+export function getActionEffect(
+  { databases }: Pick<RecipeFile, 'databases'>,
+  action: FileAction,
+): ActionEffect | 'unknown' {
   if (databases.some(({ promote }) => promote === action.id)) return 'promotes node';
   if (action.repairs === 'old primary') return 'replaces node';
   if (action.effect !== null) return action.effect;

@@ -1,19 +1,19 @@
 import { memberActions } from '../../../../shared/model/member-actions.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
-import type { Finding, Findings } from '../../../lib/files/shape/findings.ts';
+import type { FindingText, ValidationFindings } from '../../../lib/files/shape/findings.ts';
 import {
-  mainDatabase,
+  getMainDatabase,
   startServicesId,
   type FileAction,
   type FileDatabase,
   type FileStep,
   type RecipeFile,
 } from './recipe-file.ts';
-import { operationSteps, phases, scriptsOf } from './scripts-of.ts';
-import { shown } from '../../../../shared/text/printable.ts';
-import { suggest } from '../../../lib/files/shape/shape.ts';
-import type { Path } from '../../../lib/files/shape/tree.ts';
-import { variablesOf } from './variables.ts';
+import { listOperationSteps, lifecyclePhases, listRecipeScripts } from './recipe-scripts.ts';
+import { sanitiseInput } from '../../../../shared/text/printable.ts';
+import { suggestKnownWord } from '../../../lib/files/shape/shape.ts';
+import type { YamlPath } from '../../../lib/files/shape/tree.ts';
+import { variablesByScriptKind } from './variables.ts';
 import { diskFaultsKey } from '../../../../shared/model/disk.ts';
 import { recoverQuorumId, upgradeId } from '../../../../shared/model/recipe.ts';
 
@@ -23,7 +23,7 @@ const reservedActionIds = [memberActions.add.id, memberActions.remove.id, startS
  * The variable names that a setting must not have. Those that only the newer kinds of script get are left out, because
  * released recipes may already have settings with these names.
  */
-const reservedVariables: readonly string[] = Object.entries(variablesOf).flatMap(([kind, names]) =>
+const reservedVariables: readonly string[] = Object.entries(variablesByScriptKind).flatMap(([kind, names]) =>
   ['move', 'file', 'data', 'discard'].includes(kind) ? [] : names,
 );
 
@@ -32,14 +32,17 @@ const reservedVariables: readonly string[] = Object.entries(variablesOf).flatMap
  * @param offset the offset of the name within a script
  */
 type CheckReference = (
-  path: Path,
+  path: YamlPath,
   name: string | null,
   what: 'service' | 'database' | 'action' | 'setting',
   offset?: number,
 ) => void;
 
 /** Creates the function that checks a reference from one part of a recipe to another. */
-export function referrer({ services, databases, actions, settings }: RecipeFile, findings: Findings): CheckReference {
+export function createReferenceChecker(
+  { services, databases, actions, settings }: RecipeFile,
+  findings: ValidationFindings,
+): CheckReference {
   const names = {
     service: services.map(({ name }) => name),
     database: databases.map(({ id }) => id),
@@ -49,8 +52,11 @@ export function referrer({ services, databases, actions, settings }: RecipeFile,
   return (path, name, what, offset = 0) => {
     const known = names[what];
     if (name === null || known.includes(name) || !findings.wasRead([`${what}s`])) return;
-    const fix = known.length === 0 ? `Add it under \`${what}s\`.` : suggest(name, known.map(shown), `Its ${what}s`);
-    findings.refuse(path, [`The recipe has no ${what} "${shown(name)}".`, fix], offset);
+    const fix =
+      known.length === 0
+        ? `Add it under \`${what}s\`.`
+        : suggestKnownWord(name, known.map(sanitiseInput), `Its ${what}s`);
+    findings.refuse(path, [`The recipe has no ${what} "${sanitiseInput(name)}".`, fix], offset);
   };
 }
 
@@ -58,7 +64,7 @@ export function referrer({ services, databases, actions, settings }: RecipeFile,
  * Checks that the parts of a parsed `recipe.yaml` are consistent: every name refers to something that exists, and no
  * keys contradict each other. Errors are added to `findings`.
  */
-export function checkReferences(recipe: RecipeFile, findings: Findings): void {
+export function checkReferences(recipe: RecipeFile, findings: ValidationFindings): void {
   const { nodes, settings, databases, actions } = recipe;
   if ((nodes.default > nodes.max || nodes.default < nodes.min) && findings.wasRead(['nodes', 'max']))
     findings.refuse(
@@ -72,9 +78,9 @@ export function checkReferences(recipe: RecipeFile, findings: Findings): void {
   if (settings.some(({ key }) => key === 'form'))
     findings.refuse(['settings', 'form'], ['Quorate adds the setting "form" itself.', 'Choose another name.']);
   for (const database of databases) checkDatabase(database, recipe, findings);
-  for (const phase of phases) checkSteps(recipe[phase], [phase], settings, recipe, findings);
+  for (const phase of lifecyclePhases) checkSteps(recipe[phase], [phase], settings, recipe, findings);
   for (const action of actions) checkAction(action, recipe, findings);
-  for (const { path, steps } of operationSteps(recipe)) checkSteps(steps, path, settings, recipe, findings);
+  for (const { path, steps } of listOperationSteps(recipe)) checkSteps(steps, path, settings, recipe, findings);
   checkOperations(recipe, findings);
   checkMembers(recipe, findings);
   checkCanary(recipe, findings);
@@ -82,7 +88,7 @@ export function checkReferences(recipe: RecipeFile, findings: Findings): void {
   checkPortsAndLogs(recipe, findings);
 }
 
-function refuseTaken(name: string, path: Path, settings: readonly Parameter[], findings: Findings): void {
+function refuseTaken(name: string, path: YamlPath, settings: readonly Parameter[], findings: ValidationFindings): void {
   const fix = 'Choose another name.';
   if (reservedVariables.includes(name)) findings.refuse(path, [`Quorate sets the variable "${name}" itself.`, fix]);
   else if (settings.some(({ key }) => key === name)) findings.refuse(path, [`"${name}" is a setting already.`, fix]);
@@ -90,9 +96,9 @@ function refuseTaken(name: string, path: Path, settings: readonly Parameter[], f
 
 function checkNames(
   parameters: readonly Parameter[],
-  path: Path,
+  path: YamlPath,
   taken: readonly Parameter[],
-  findings: Findings,
+  findings: ValidationFindings,
 ): void {
   for (const { key } of parameters) refuseTaken(key, [...path, key], taken, findings);
 }
@@ -102,11 +108,11 @@ const keysOnlyForKind = {
   primary: ['promotedBy', 'promote', 'holdWrites', 'releaseWrites', 'unreplicated', 'onDisk', 'empty', 'givenUp'],
 } as const;
 
-function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: Findings): void {
+function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: ValidationFindings): void {
   const { databases, actions } = recipe;
   const { id, kind, service, promotedBy, promote } = database;
-  const at = (...keys: Path) => ['databases', id, ...keys];
-  const checkReference = referrer(recipe, findings);
+  const at = (...keys: YamlPath) => ['databases', id, ...keys];
+  const checkReference = createReferenceChecker(recipe, findings);
   checkReference(at('service'), service, 'service');
   if (!findings.wasRead(at('kind'))) return;
   const otherKind = kind === 'majority' ? 'primary' : 'majority';
@@ -142,7 +148,7 @@ function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: Fin
   checkHold(database, findings);
 }
 
-function checkHold(database: FileDatabase, findings: Findings): void {
+function checkHold(database: FileDatabase, findings: ValidationFindings): void {
   const keys = ['holdWrites', 'releaseWrites', 'promote'] as const;
   const given = keys.slice(0, 2).find((key) => database[key] !== null);
   const missing = keys.find((key) => database[key] === null);
@@ -162,13 +168,13 @@ const allowedTargets: Readonly<Record<string, readonly [allowed: readonly FileSt
 
 function checkSteps(
   steps: readonly FileStep[],
-  path: Path,
+  path: YamlPath,
   settings: readonly Parameter[],
   recipe: RecipeFile,
-  findings: Findings,
+  findings: ValidationFindings,
 ): void {
   const [allowed, why] = allowedTargets[path.join('.')] ?? [];
-  const main = recipe.databases.length === 0 ? null : mainDatabase(recipe);
+  const main = recipe.databases.length === 0 ? null : getMainDatabase(recipe);
   for (const [index, { on, save }] of steps.entries()) {
     const at = (key: string) => [...path, index, key];
     if (allowed?.includes(on) === false)
@@ -191,7 +197,7 @@ function checkSteps(
  * Returns why a step cannot be a check (`check: true`), or null if it can. Checks run separately from the other steps
  * of their list, and before them.
  */
-function findCheckStepError(steps: readonly FileStep[], index: number, [list]: Path): Finding | null {
+function findCheckStepError(steps: readonly FileStep[], index: number, [list]: YamlPath): FindingText | null {
   const step = steps[index];
   if (step?.check !== true) return null;
   if (list !== 'join' && list !== 'recoverQuorum' && list !== 'upgrade')
@@ -204,14 +210,14 @@ function findCheckStepError(steps: readonly FileStep[], index: number, [list]: P
   return null;
 }
 
-function checkAction(action: FileAction, recipe: RecipeFile, findings: Findings): void {
+function checkAction(action: FileAction, recipe: RecipeFile, findings: ValidationFindings): void {
   const { id, on, repairs, settings } = action;
-  const at = (...keys: Path) => ['actions', id, ...keys];
+  const at = (...keys: YamlPath) => ['actions', id, ...keys];
   if (reservedActionIds.includes(id))
     findings.refuse(at(), [`Quorate adds the action "${id}" itself.`, 'Choose another id.']);
   checkNames(settings, at('settings'), recipe.settings, findings);
   checkSteps(action.steps, at('steps'), [...recipe.settings, ...settings], recipe, findings);
-  referrer(recipe, findings)(at('needs'), action.needs, 'database');
+  createReferenceChecker(recipe, findings)(at('needs'), action.needs, 'database');
   for (const key of ['whichNode', 'repairs'] as const)
     if (action[key] !== null && on === 'lab' && findings.wasRead(at('on')))
       findings.refuse(at(key), [`\`${key}\` is only for actions on a node.`, 'Remove it, or write `on: node`.']);
@@ -226,7 +232,7 @@ function checkAction(action: FileAction, recipe: RecipeFile, findings: Findings)
   const first = recipe.actions.find((one) => one.repairs === repairs);
   if (repairs !== null && first !== action)
     findings.refuse(at('repairs'), [
-      `The action "${shown(first?.id ?? '')}" is this repair already.`,
+      `The action "${sanitiseInput(first?.id ?? '')}" is this repair already.`,
       'Remove one of them.',
     ]);
   if (action.onlyReads && (action.effect ?? 'none') !== 'none')
@@ -247,7 +253,7 @@ function checkAction(action: FileAction, recipe: RecipeFile, findings: Findings)
  */
 function checkOperations(
   { upgrade, recoverQuorum, databases, actions, settings, join }: RecipeFile,
-  findings: Findings,
+  findings: ValidationFindings,
 ): void {
   const added = [
     [upgrade !== null, 'upgrade', upgradeId, 'version'],
@@ -275,7 +281,7 @@ function checkOperations(
     findings.refuse(['recoverQuorum'], ['Without `join`, the lab could never get its members back.', 'Add `join`.']);
 }
 
-function checkMembers(recipe: RecipeFile, findings: Findings): void {
+function checkMembers(recipe: RecipeFile, findings: ValidationFindings): void {
   if (recipe.join.length > 0 || !findings.wasRead(['join'])) return;
   if (recipe.founders === 'first')
     findings.refuse(
@@ -290,10 +296,10 @@ function checkMembers(recipe: RecipeFile, findings: Findings): void {
       );
 }
 
-function checkCanary(recipe: RecipeFile, findings: Findings): void {
+function checkCanary(recipe: RecipeFile, findings: ValidationFindings): void {
   const { canary, databases } = recipe;
   if (canary === null || databases.length === 0) return;
-  referrer(recipe, findings)(['canary', 'database'], canary.database, 'database');
+  createReferenceChecker(recipe, findings)(['canary', 'database'], canary.database, 'database');
   const canaryDatabase = databases.find(({ id }) => id === canary.database);
   if (canaryDatabase?.service === null && canaryDatabase.kill === null && findings.wasRead(['services']))
     findings.refuse(
@@ -309,10 +315,10 @@ function checkCanary(recipe: RecipeFile, findings: Findings): void {
  * Checks that a recipe which runs scripts or services as another user declares the privilege for it. Nodes have no
  * capabilities by default, so even root cannot switch users.
  */
-function checkUsers(recipe: RecipeFile, findings: Findings): void {
+function checkUsers(recipe: RecipeFile, findings: ValidationFindings): void {
   const has = (name: string) => recipe.needs.some(({ need }) => need === name);
   if (has('other-users') || !findings.wasRead(['needs'])) return;
-  const nonRootScripts = scriptsOf(recipe).filter(({ user }) => user !== null);
+  const nonRootScripts = listRecipeScripts(recipe).filter(({ user }) => user !== null);
   const service = nonRootScripts.find(({ path }) => path[0] === 'services');
   const first = service ?? (has('become-users') ? undefined : nonRootScripts[0]);
   if (first === undefined) return;
@@ -320,20 +326,20 @@ function checkUsers(recipe: RecipeFile, findings: Findings): void {
   findings.refuse(
     [...first.path.slice(0, -1), 'user'],
     [
-      `To ${service === undefined ? 'run a script' : 'start and stop a service'} as "${shown(first.user ?? '')}", the nodes need the privilege \`${need}\`.`,
+      `To ${service === undefined ? 'run a script' : 'start and stop a service'} as "${sanitiseInput(first.user ?? '')}", the nodes need the privilege \`${need}\`.`,
       `Add \`needs: { ${need}: YOUR REASON }\`, or run it as root.`,
     ],
   );
 }
 
-function checkPortsAndLogs(recipe: RecipeFile, findings: Findings): void {
+function checkPortsAndLogs(recipe: RecipeFile, findings: ValidationFindings): void {
   const { ports, connect, settings, logs, services } = recipe;
   for (const { port } of ports.filter((one) => one.port > 65535))
     findings.refuse(['ports'], [`${port} is not a port.`, 'Use a number up to 65535.']);
   for (const [index, { port }] of connect.entries()) {
     if (typeof port === 'number') continue;
     const path = ['connect', index, 'port'];
-    referrer(recipe, findings)(path, port, 'setting');
+    createReferenceChecker(recipe, findings)(path, port, 'setting');
     if (settings.some(({ key, type }) => key === port && type !== 'integer'))
       findings.refuse(path, [`The setting "${port}" is not a number.`, 'Give it `type: integer`.']);
   }

@@ -1,10 +1,10 @@
 import { didYouMean } from '../../../lib/did-you-mean.ts';
-import type { Outline, Use } from './bash-outline.ts';
-import type { Finding, Findings } from '../../../lib/files/shape/findings.ts';
-import { effectOf, type FileStep, type RecipeFile } from './recipe-file.ts';
-import { operationSteps, phases, type RecipeScript } from './scripts-of.ts';
-import { shown } from '../../../../shared/text/printable.ts';
-import { variablesOf } from './variables.ts';
+import type { ScriptOutline, VariableUse } from './bash-outline.ts';
+import type { FindingText, ValidationFindings } from '../../../lib/files/shape/findings.ts';
+import { getActionEffect, type FileStep, type RecipeFile } from './recipe-file.ts';
+import { listOperationSteps, lifecyclePhases, type RecipeScript } from './recipe-scripts.ts';
+import { sanitiseInput } from '../../../../shared/text/printable.ts';
+import { variablesByScriptKind } from './variables.ts';
 
 /**
  * For a list of steps, the list that always runs before it in the same run, and whose saved values it therefore gets.
@@ -22,14 +22,14 @@ const listSavedVariables = (steps: readonly FileStep[]) => steps.flatMap(({ save
  * Lists the variables that a recipe's script gets: Quorate's own, the settings, and the values saved by earlier steps.
  * `texts` are those that can hold arbitrary text.
  */
-export function variablesIn(
+export function listScriptVariables(
   { path, kind }: RecipeScript,
   recipe: RecipeFile,
 ): { readonly all: readonly string[]; readonly texts: readonly string[] } {
   const action = recipe.actions.find(({ id }) => path[0] === 'actions' && id === path[1]);
-  const phase = phases.find((one) => one === path[0]);
+  const phase = lifecyclePhases.find((one) => one === path[0]);
   const earlier = precedingPhase[phase ?? ''];
-  const operation = operationSteps(recipe).find((one) => one.path[0] === path[0] && one.path[1] === path[1]);
+  const operation = listOperationSteps(recipe).find((one) => one.path[0] === path[0] && one.path[1] === path[1]);
   const steps = action?.steps ?? operation?.steps ?? (phase === undefined ? [] : recipe[phase]);
   const isCheck = steps[Number(path.at(-2))]?.check === true;
   const saved = listSavedVariables([
@@ -40,9 +40,9 @@ export function variablesIn(
   const getsForce =
     phase === 'leave' ||
     (path[0] === 'upgrade' && kind === 'step') ||
-    (action !== undefined && effectOf(recipe, action) !== 'none');
+    (action !== undefined && getActionEffect(recipe, action) !== 'none');
   return {
-    all: [...variablesOf[kind], ...settings.map(({ key }) => key), ...saved, ...(getsForce ? ['force'] : [])],
+    all: [...variablesByScriptKind[kind], ...settings.map(({ key }) => key), ...saved, ...(getsForce ? ['force'] : [])],
     texts: [...settings.flatMap(({ key, type }) => (type === 'text' ? key : [])), ...saved],
   };
 }
@@ -51,8 +51,13 @@ export function variablesIn(
  * Reports variables that a script reads but does not get, and arbitrary text that Bash would evaluate as arithmetic,
  * which can run commands.
  */
-export function checkVariables(script: RecipeScript, outline: Outline, recipe: RecipeFile, findings: Findings): void {
-  const { all, texts } = variablesIn(script, recipe);
+export function checkScriptVariables(
+  script: RecipeScript,
+  outline: ScriptOutline,
+  recipe: RecipeFile,
+  findings: ValidationFindings,
+): void {
+  const { all, texts } = listScriptVariables(script, recipe);
   const tainted = propagateTaint(texts, outline.uses);
   const sourcesOtherCode = outline.commands.some(([name]) => ['source', '.', 'eval'].includes(name?.text ?? ''));
   const reported = new Set<string>();
@@ -73,7 +78,7 @@ export function checkVariables(script: RecipeScript, outline: Outline, recipe: R
 }
 
 /** Returns these variables together with all that the script copies them to, directly or indirectly. */
-function propagateTaint(names: readonly string[], uses: readonly Use[]): ReadonlySet<string> {
+function propagateTaint(names: readonly string[], uses: readonly VariableUse[]): ReadonlySet<string> {
   const copies = new Map<string, string[]>();
   for (const { text, into } of uses) if (into !== null) copies.set(text, copies.get(text)?.concat(into) ?? [into]);
   const tainted = new Set(names);
@@ -82,22 +87,25 @@ function propagateTaint(names: readonly string[], uses: readonly Use[]): Readonl
   return tainted;
 }
 
-const arithmeticFinding = (name: string): Finding => [
-  `\`$${shown(name)}\` can be any text, and arithmetic would run the commands in it.`,
-  `Use a setting with \`type: integer\`, or make it a number first: \`number=$(printf %d "$${shown(name)}")\`.`,
+const arithmeticFinding = (name: string): FindingText => [
+  `\`$${sanitiseInput(name)}\` can be any text, and arithmetic would run the commands in it.`,
+  `Use a setting with \`type: integer\`, or make it a number first: \`number=$(printf %d "$${sanitiseInput(name)}")\`.`,
 ];
 
 /** Builds the error for a variable that a script does not get, with the most helpful fix. */
-function unknownVariableFinding(name: string, known: readonly string[], recipe: RecipeFile): Finding {
-  const message = `This script has no variable \`$${shown(name)}\`.`;
-  const steps = [...phases.flatMap((phase) => recipe[phase]), ...recipe.actions.flatMap((action) => action.steps)];
+function unknownVariableFinding(name: string, known: readonly string[], recipe: RecipeFile): FindingText {
+  const message = `This script has no variable \`$${sanitiseInput(name)}\`.`;
+  const steps = [
+    ...lifecyclePhases.flatMap((phase) => recipe[phase]),
+    ...recipe.actions.flatMap((action) => action.steps),
+  ];
   if (listSavedVariables(steps).includes(name))
     return [
       message,
       'A saved value only reaches the later steps of the same run. Add a step before this one that reads it from a node and saves it.',
     ];
-  if (Object.values(variablesOf).some((names: readonly string[]) => names.includes(name)))
-    return [message, `Only other scripts get it. This one has: ${known.join(', ')}.`];
+  if (Object.values(variablesByScriptKind).some((names: readonly string[]) => names.includes(name)))
+    return [message, `Only other kinds of script get it. This one gets: ${known.join(', ')}.`];
   // Make no suggestion for short names, since any two of them look similar.
   const suggestion =
     name.length > 3
@@ -109,6 +117,6 @@ function unknownVariableFinding(name: string, known: readonly string[], recipe: 
   if (suggestion !== null) return [message, `Did you mean \`$${suggestion}\`?`];
   return [
     message,
-    `If the \`$\` is for another program, write \`\\$\`. If the image sets it, write \`\${${shown(name)}:?}\`. Quorate sets: ${known.join(', ')}.`,
+    `If the \`$\` is for another program, write \`\\$\`. If the image sets it, write \`\${${sanitiseInput(name)}:?}\`. Quorate sets: ${known.join(', ')}.`,
   ];
 }

@@ -1,17 +1,32 @@
-import { readAmount } from '../../../../shared/amounts/read-amount.ts';
-import { truthIn } from '../../../lib/files/typed-values.ts';
+import { parseAmount } from '../../../../shared/amounts/parse-amount.ts';
+import { parseBooleanWord } from '../../../lib/files/typed-values.ts';
 import type { Parameter, Setting } from '../../../../shared/model/request.ts';
-import { shown } from '../../../../shared/text/printable.ts';
+import { sanitiseInput } from '../../../../shared/text/printable.ts';
 import { optional, required, section } from '../../../lib/files/shape/section.ts';
-import { mapOf, mapped, refined, refuseValue, shortOrLong, listOf, suggest } from '../../../lib/files/shape/shape.ts';
-import type { Shape, Spot } from '../../../lib/files/shape/shape.ts';
-import { firstHidden, line, oneOf, settingValue, truth, word } from '../../../lib/files/shape/values.ts';
+import {
+  mapShape,
+  transformShape,
+  refineShape,
+  refuseValue,
+  shortOrLong,
+  listShape,
+  suggestKnownWord,
+} from '../../../lib/files/shape/shape.ts';
+import type { YamlShape, ValueLocation } from '../../../lib/files/shape/shape.ts';
+import {
+  findHiddenCharacter,
+  lineShape,
+  enumShape,
+  settingValue,
+  booleanShape,
+  wordShape,
+} from '../../../lib/files/shape/values.ts';
 
 /**
  * The name of a setting or saved value, which becomes an environment variable. It must start with a lower-case letter
  * and have no `_`, so that it cannot be `PATH`, `BASH_ENV` or `http_proxy`.
  */
-export const variableName = word(
+export const variableNameShape = wordShape(
   'name of a variable',
   /^[a-z][A-Za-z0-9]{0,39}$/,
   'letters and digits, with a lower-case letter first, e.g. `electionTimeout`',
@@ -19,49 +34,49 @@ export const variableName = word(
 
 /** The largest magnitude of an integer setting. Bash computes with 64 bits, so a script can still multiply it. */
 const maxInteger = 1e12;
-const valueText = mapped(settingValue, String);
+const valueText = transformShape(settingValue, String);
 /** The shape of `min` and `max`. They stay text until the unit of their setting is known. */
 const limitShape = { ...valueText, what: 'number', schema: { type: ['integer', 'string'] } };
-const choiceValue = word('choice', /^[\w.+:/-]{1,40}$/, 'letters, digits and `_.+:/-`');
+const choiceValue = wordShape('choice', /^[\w.+:/-]{1,40}$/, 'letters, digits and `_.+:/-`');
 const choiceCountLimits = { most: 20, least: 1 } as const;
 
 const keys = section(
   'a setting',
   {
     type: required(
-      oneOf('integer', 'boolean', 'choice', 'text'),
+      enumShape('integer', 'boolean', 'choice', 'text'),
       'One of `integer`, `boolean`, `choice` and `text`. A `boolean` reaches scripts as `true` or `false`.',
     ),
     default: required(valueText, 'The value if the user sets none.'),
-    title: optional(line(60), null, 'Its label in forms. Default: its name.'),
-    help: optional(line(300), '', 'What it changes.'),
+    title: optional(lineShape(60), null, 'The label of the setting in forms. Default: its name.'),
+    help: optional(lineShape(300), '', 'Explains what the setting changes.'),
     min: optional(limitShape, null, 'For `integer`: the smallest value. Default: 0.'),
     max: optional(
       limitShape,
       null,
-      'For `integer`: the largest value, which is required. For `text`: the most characters, by default 200.',
+      'For `integer`: the largest value, which is required. For `text`: the maximum number of characters, by default 200.',
     ),
     unit: optional(
-      line(20),
+      lineShape(20),
       null,
-      'For `integer`, e.g. `ms`. With a unit of time, size or rate, its values can be written in other units, too.',
+      'For `integer`: the unit, e.g. `ms`. With a unit of time, size or rate, users can also write values in other units.',
     ),
     choices: optional(
       choicesShape(),
       null,
-      'For `choice`, which requires it: a list of values, or a map from each value to its title.',
+      'Required for `choice`: a list of values, or a map from each value to its title.',
     ),
-    required: optional(truth, null, 'For `text`: it must not be empty.'),
-    rare: optional(truth, false, 'Forms hide it at first.'),
+    required: optional(booleanShape, null, 'For `text`: whether an empty value is refused.'),
+    rare: optional(booleanShape, false, 'Whether the setting is rarely needed, so that forms hide it at first.'),
   },
   { synonyms: { description: 'help', minimum: 'min', maximum: 'max', options: 'choices', enum: 'choices' } },
 );
 
-function choicesShape(): Shape<readonly (readonly [string, string])[]> {
-  const plain = mapped(listOf(choiceValue, 'a list', choiceCountLimits), (all) =>
+function choicesShape(): YamlShape<readonly (readonly [string, string])[]> {
+  const plain = transformShape(listShape(choiceValue, 'a list', choiceCountLimits), (all) =>
     all.map((one) => [one, one] as const),
   );
-  const titled = mapOf(choiceValue, line(60), 'a list or map', choiceCountLimits);
+  const titled = mapShape(choiceValue, lineShape(60), 'a list or map', choiceCountLimits);
   return {
     ...shortOrLong(plain, titled),
     what: 'list or map',
@@ -89,11 +104,11 @@ function toParameter(key: string, written: WrittenSetting): Parameter {
   switch (type) {
     case 'integer': {
       const limits = { min: min ?? 0, max: max ?? Infinity, unit: written.unit ?? '' };
-      const read = readAmount(text, limits);
+      const read = parseAmount(text, limits);
       return { ...common, type, default: 'value' in read ? read.value : limits.min, ...limits };
     }
     case 'boolean':
-      return { ...common, type, default: truthIn(text) === true };
+      return { ...common, type, default: parseBooleanWord(text) === true };
     case 'choice':
       return {
         ...common,
@@ -106,9 +121,9 @@ function toParameter(key: string, written: WrittenSetting): Parameter {
   }
 }
 
-function checkSetting(written: WrittenSetting, { path, found }: Spot): void {
+function checkSetting(written: WrittenSetting, { path, found }: ValueLocation): void {
   const refuse = (key: string, message: string, fix: string) =>
-    found.unreadable([...path, key], found.placeOf([...path, key]), [message, fix]);
+    found.reportUnreadable([...path, key], found.getPosition([...path, key]), [message, fix]);
   const { type, min, max, choices } = written;
   for (const [key, types] of Object.entries(typesAllowingKey))
     if (written[key as keyof typeof typesAllowingKey] !== null && !types.includes(type))
@@ -121,55 +136,57 @@ function checkSetting(written: WrittenSetting, { path, found }: Spot): void {
     return refuse('max', `\`max\` is below ${min ?? 0}.`, 'Raise it, or set `min`.');
   // Allow an empty default even for a required text, since the user then has to fill it in.
   const read =
-    type === 'text' && written.default === '' ? null : settingFrom(written.default, toParameter('', written));
+    type === 'text' && written.default === '' ? null : parseSettingValue(written.default, toParameter('', written));
   if (read !== null && 'why' in read) refuse('default', `The default ${read.why}.`, read.fix);
 }
 
-const setting = refined<typeof keys.blank, WrittenSetting>(
+const setting = refineShape<typeof keys.blank, WrittenSetting>(
   keys,
   { ...keys.blank, min: null, max: null },
   (typed, spot) => {
     const readLimit = (key: 'min' | 'max') => {
       const [text, path] = [typed[key], [...spot.path, key]];
       if (text === null || !spot.found.wasRead(path)) return null;
-      const read = readAmount(text, { unit: typed.unit ?? '', min: -maxInteger, max: maxInteger });
+      const read = parseAmount(text, { unit: typed.unit ?? '', min: -maxInteger, max: maxInteger });
       if ('value' in read) return read.value;
-      refuseValue({ ...spot, path }, spot.found.placeOfValue(path), read.why, read.fix);
+      refuseValue({ ...spot, path }, spot.found.getValuePosition(path), read.why, read.fix);
       return null;
     };
     const written = { ...typed, min: readLimit('min'), max: readLimit('max') };
-    if (spot.found.isWhole(spot.path)) checkSetting(written, spot);
+    if (spot.found.wasFullyRead(spot.path)) checkSetting(written, spot);
     return written;
   },
 );
 
 /** The schema of the key `settings` of a recipe or an action. */
-export const settings: Shape<readonly Parameter[]> = mapped(
-  mapOf(variableName, setting, 'settings by name', { most: 30 }),
+export const settingDeclarationsShape: YamlShape<readonly Parameter[]> = transformShape(
+  mapShape(variableNameShape, setting, 'settings by name', { most: 30 }),
   (all) => all.map(([key, written]) => toParameter(key, written)),
 );
 
 /** Parses a text as the value of a setting. Returns the value, or why it is invalid and how to fix it. */
-export function settingFrom(
+export function parseSettingValue(
   text: string,
   parameter: Parameter,
 ): { readonly value: Setting } | { readonly why: string; readonly fix: string } {
-  const mustBe = (what: string, fix: string) => ({ why: `must be ${what}, not "${shown(text)}"`, fix });
+  const mustBe = (what: string, fix: string) => ({ why: `must be ${what}, not "${sanitiseInput(text)}"`, fix });
   switch (parameter.type) {
     case 'integer': {
-      const read = readAmount(text, parameter);
+      const read = parseAmount(text, parameter);
       return 'value' in read ? read : { fix: 'Change it, or `min` and `max` of the setting.', ...read };
     }
     case 'boolean': {
-      const value = truthIn(text);
+      const value = parseBooleanWord(text);
       return value === undefined ? mustBe('true or false', 'Write `true` or `false`.') : { value };
     }
     case 'choice': {
       const values = parameter.choices.map(({ value }) => value);
-      return values.includes(text) ? { value: text } : mustBe('one of the choices', suggest(text, values, 'They are'));
+      return values.includes(text)
+        ? { value: text }
+        : mustBe('one of the choices', suggestKnownWord(text, values, 'They are'));
     }
     case 'text':
-      if (/[\t\n]/.test(text) || firstHidden(text) !== -1)
+      if (/[\t\n]/.test(text) || findHiddenCharacter(text) !== -1)
         return mustBe('one line without control characters', 'Remove them: they could break a configuration file.');
       if (text === '' && parameter.required) return mustBe('a text', 'The setting is `required`.');
       return text.length > parameter.max

@@ -1,17 +1,17 @@
 import type { Setting } from '../../../../shared/model/request.ts';
-import type { Findings } from '../../../lib/files/shape/findings.ts';
+import type { ValidationFindings } from '../../../lib/files/shape/findings.ts';
 import type { FileTest, RecipeFile } from './recipe-file.ts';
-import { referrer } from './references.ts';
-import { settingFrom } from './settings.ts';
-import { shown } from '../../../../shared/text/printable.ts';
-import { suggest } from '../../../lib/files/shape/shape.ts';
-import type { Path } from '../../../lib/files/shape/tree.ts';
+import { createReferenceChecker } from './references.ts';
+import { parseSettingValue } from './settings.ts';
+import { sanitiseInput } from '../../../../shared/text/printable.ts';
+import { suggestKnownWord } from '../../../lib/files/shape/shape.ts';
+import type { YamlPath } from '../../../lib/files/shape/tree.ts';
 
 /**
  * Checks the `tests` of a `recipe.yaml` against the rest of the recipe, and returns them with their setting values
  * converted from text to the declared types.
  */
-export function checkedTests(recipe: RecipeFile, findings: Findings): readonly FileTest[] {
+export function validateTests(recipe: RecipeFile, findings: ValidationFindings): readonly FileTest[] {
   const { tests } = recipe;
   if (tests.length > 0 && recipe.canary === null)
     findings.refuse(
@@ -25,7 +25,7 @@ export function checkedTests(recipe: RecipeFile, findings: Findings): readonly F
         'Another test has this title.',
         'Choose another one: results are listed by title.',
       ]);
-    checkSize(recipe, test, at, findings);
+    checkTestLabSize(recipe, test, at, findings);
     if (test.do !== null && test.run !== null)
       findings.refuse(at('run'), ['A test has `do` or `run`, not both.', 'Remove one of them.']);
     if (test.do === null && findings.has(at('with')))
@@ -33,11 +33,11 @@ export function checkedTests(recipe: RecipeFile, findings: Findings): readonly F
         '`with` has the settings of an action, but there is no `do`.',
         'For settings of the lab, use `set`.',
       ]);
-    for (const key of ['do', 'repair'] as const) referrer(recipe, findings)(at(key), test[key], 'action');
+    for (const key of ['do', 'repair'] as const) createReferenceChecker(recipe, findings)(at(key), test[key], 'action');
     return {
       ...test,
-      set: typedSettings(recipe, null, test.set, at('set'), findings),
-      with: test.do === null ? {} : typedSettings(recipe, test.do, test.with, at('with'), findings),
+      set: convertSettingValues(recipe, null, test.set, at('set'), findings),
+      with: test.do === null ? {} : convertSettingValues(recipe, test.do, test.with, at('with'), findings),
     };
   });
 }
@@ -46,11 +46,11 @@ export function checkedTests(recipe: RecipeFile, findings: Findings): readonly F
  * Checks that the lab size of a test or trouble is within the recipe's limits, and larger than the number of nodes that
  * it is expected to be able to lose.
  */
-export function checkSize(
+export function checkTestLabSize(
   { nodes }: RecipeFile,
   test: { readonly nodes: number | null; readonly expect: FileTest['expect'] | null },
-  at: (key: string) => Path,
-  findings: Findings,
+  at: (key: string) => YamlPath,
+  findings: ValidationFindings,
 ): void {
   const size = test.nodes ?? nodes.default;
   if (test.nodes !== null && (size > nodes.max || size < nodes.min) && findings.wasRead(['nodes', 'max']))
@@ -69,12 +69,12 @@ export function checkSize(
  * Converts setting values from text to their declared types, and reports unknown settings and invalid values.
  * @param actionId the id of the action that declares the settings; null for those of the recipe
  */
-export function typedSettings(
+export function convertSettingValues(
   recipe: RecipeFile,
   actionId: string | null,
   values: FileTest['set'],
-  path: Path,
-  findings: Findings,
+  path: YamlPath,
+  findings: ValidationFindings,
 ): FileTest['set'] {
   const parameters = actionId === null ? recipe.settings : recipe.actions.find(({ id }) => id === actionId)?.settings;
   if (parameters === undefined) return {};
@@ -85,11 +85,13 @@ export function typedSettings(
     const parameter = declared.parameters.find((one) => one.key === key);
     if (parameter === undefined) {
       const fix =
-        keys.length === 0 ? `Add it under \`${declared.path.join('.')}\`.` : suggest(key, keys, 'The settings');
-      findings.refuse([...path, key], [`There is no setting "${shown(key)}".`, fix]);
+        keys.length === 0
+          ? `Add it under \`${declared.path.join('.')}\`.`
+          : suggestKnownWord(key, keys, 'The settings');
+      findings.refuse([...path, key], [`There is no setting "${sanitiseInput(key)}".`, fix]);
       return [];
     }
-    const setting = settingFrom(String(text), parameter);
+    const setting = parseSettingValue(String(text), parameter);
     if ('value' in setting) return [[key, setting.value]];
     findings.refuse([...path, key], [`\`${key}\` ${setting.why}.`, setting.fix]);
     return [];

@@ -5,7 +5,7 @@ const clientVariables = [...nodeVariables, 'addresses', 'members'] as const;
  * The environment variables that Quorate sets for each kind of script in a `recipe.yaml`. All scripts also get the
  * recipe's settings. Steps also get the values that earlier steps have saved, and the settings of their action.
  */
-export const variablesOf = {
+export const variablesByScriptKind = {
   /** For services, the scripts of a database and the canary's `digest`, which get only the node's own environment. */
   node: nodeVariables,
   /** For steps, and the `run` script of a test. */
@@ -28,7 +28,7 @@ export const variablesOf = {
 } as const;
 
 /** A kind of script, which determines the variables that it gets. */
-export type ScriptKind = keyof typeof variablesOf;
+export type ScriptKind = keyof typeof variablesByScriptKind;
 
 /** The placeholders that Quorate replaces in the commands under `connect`. */
 export const connectVariables = ['port', 'lab', 'node'] as const;

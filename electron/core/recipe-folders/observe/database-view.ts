@@ -1,5 +1,5 @@
 import {
-  replicaWith,
+  createReplica,
   type DatabaseView,
   type KnownServer,
   type Replica,
@@ -7,22 +7,22 @@ import {
 } from '../../../../shared/model/database.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
 import { nodeLimits } from '../../../../shared/model/request.ts';
-import { withoutForeign } from '../../../../shared/verdict/foreign.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
-import { observedBy, type Seen } from '../../observers/poll-nodes.ts';
-import { databaseInfo } from '../database-info.ts';
+import { markForeignReplicas } from '../../../../shared/verdict/foreign.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { toObserved, type NodePollResult } from '../../observers/poll-nodes.ts';
+import { toDatabaseInfo } from '../database-info.ts';
 import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
-import type { StatusFailure } from './ask-status.ts';
-import { foreignText } from '../foreign-text.ts';
-import type { Status } from './status-line.ts';
-import { inSync } from '../../../../shared/verdict/activity.ts';
-import { copyWords } from '../../../../shared/verdict/copy-words.ts';
+import type { StatusFailure } from './query-status.ts';
+import { sanitiseScriptText } from '../sanitise-script-text.ts';
+import type { StatusLine } from './status-line.ts';
+import { listReplicatingBackups } from '../../../../shared/verdict/activity.ts';
+import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 
 /**
  * What is known about one database on one node: the last output of its status script (`report`), and the state of its
  * service.
  */
-export interface NodeReport extends Seen<Status> {
+export interface NodeStatusReport extends NodePollResult<StatusLine> {
   readonly address: string;
   readonly failure: StatusFailure | null;
   /** The line from the service's log that best explains why the server is stopped or unresponsive. */
@@ -37,15 +37,15 @@ export interface NodeReport extends Seen<Status> {
 }
 
 /** Combines the status lines of all nodes into the view of one database of a recipe folder. */
-export function databaseView(
+export function buildFolderDatabaseView(
   file: Pick<RecipeFile, 'databases' | 'founders'>,
   database: FileDatabase,
-  nodeReports: readonly NodeReport[],
+  nodeReports: readonly NodeStatusReport[],
 ): DatabaseView {
   const { promotedBy, withoutQuorum } = database;
   const reports = database.kind === 'majority' ? treatJoiningAsCandidates(nodeReports) : nodeReports;
-  const view = withoutForeign({
-    ...databaseInfo(database, file),
+  const view = markForeignReplicas({
+    ...toDatabaseInfo(database, file),
     electionTimer: null,
     ...(withoutQuorum === null ? {} : { withoutQuorum }),
     ...(promotedBy === null ? {} : { promotedBy: promotedBy.title, promotionNeeds: [promotedBy.needs ?? []].flat() }),
@@ -60,7 +60,7 @@ export function databaseView(
     view,
   );
   const withQuorumSize = needed === 0 || database.kind !== 'majority' ? view : { ...view, needed };
-  const { leader, voting } = tallyOf(withQuorumSize);
+  const { leader, voting } = getTally(withQuorumSize);
   const writers = statuses.filter(({ name }) => (database.leaderless ? voting.includes(name) : name === leader));
   const outage = writers.every((one) => one.outage !== undefined) ? writers[0]?.outage : undefined;
   const followersNeeded = database.kind === 'primary' ? (writers[0]?.needsFollowers ?? 0) : 0;
@@ -82,7 +82,7 @@ export function databaseView(
  * can never decide but still votes, so the quorum must be large enough to include one of the others.
  */
 function computeQuorumSize(reported: readonly number[], view: DatabaseView): number {
-  const attainable = reported.filter((votes) => votes <= tallyOf(view).voters);
+  const attainable = reported.filter((votes) => votes <= getTally(view).voters);
   return attainable.length === 0
     ? Math.max(0, ...reported)
     : Math.max(...attainable, reported.length - attainable.length + 1);
@@ -92,15 +92,15 @@ function computeQuorumSize(reported: readonly number[], view: DatabaseView): num
  * Marks each standby that would refuse writes after a promotion, because it is configured to need more followers than
  * the current primary does, and more than it would have.
  */
-function markStricterStandbys(view: DatabaseView, reports: readonly NodeReport[]): DatabaseView {
-  const followersAfterPromotion = inSync(view).length - 1;
+function markStricterStandbys(view: DatabaseView, reports: readonly NodeStatusReport[]): DatabaseView {
+  const followersAfterPromotion = listReplicatingBackups(view).length - 1;
   const replicas = view.replicas.map((replica) => {
     const { node, kind } = replica;
     const followersNeeded = reports.find(({ name }) => name === node)?.report?.needsFollowers ?? 0;
     if (kind !== 'standby' || followersNeeded <= Math.max(followersAfterPromotion, view.needsFollowers?.count ?? 0))
       return replica;
     return {
-      refusesClients: `${node} would refuse writes without ${copyWords(view).backups(followersNeeded)}`,
+      refusesClients: `${node} would refuse writes without ${getRolePhrases(view).backups(followersNeeded)}`,
       ...replica,
     };
   });
@@ -111,7 +111,7 @@ function markStricterStandbys(view: DatabaseView, reports: readonly NodeReport[]
  * If no member is a leader or follower, treats established members that report `joining` as candidates: they have lost
  * their quorum. A joining member lacks a vote only while there is a group to join.
  */
-function treatJoiningAsCandidates(reports: readonly NodeReport[]): readonly NodeReport[] {
+function treatJoiningAsCandidates(reports: readonly NodeStatusReport[]): readonly NodeStatusReport[] {
   if (
     reports.some(
       ({ asking, answers, report }) => asking || (answers && ['leader', 'follower'].includes(report?.role ?? '')),
@@ -130,20 +130,24 @@ function withoutRefusal(replica: Replica): Replica {
   return refusesClients === undefined ? replica : otherFields;
 }
 
-function buildReplica(database: FileDatabase, nodeReport: NodeReport, reports: readonly NodeReport[]): Replica {
+function buildReplica(
+  database: FileDatabase,
+  nodeReport: NodeStatusReport,
+  reports: readonly NodeStatusReport[],
+): Replica {
   const { name: node, report: status } = nodeReport;
   const base = {
-    ...observedBy('status script', nodeReport),
+    ...toObserved('status script', nodeReport),
     node,
     address: database.ports === null ? nodeReport.address : `${nodeReport.address}:${database.ports.peers}`,
     ...(nodeReport.detached.length > 0 ? { cut: true as const } : {}),
   };
   if (!nodeReport.answers || status === null || status.role === 'stopped' || nodeReport.isCrashing)
-    return replicaWith({ ...base, ...describeAbsentReplica(database, nodeReport, reports), answers: false });
-  if (status.role === 'none') return replicaWith({ ...base, kind: 'none', votes: false });
+    return createReplica({ ...base, ...describeAbsentReplica(database, nodeReport, reports), answers: false });
+  if (status.role === 'none') return createReplica({ ...base, kind: 'none', votes: false });
   const { role, word, outage, facts } = status;
   const roleName = role === 'leader' || role === 'follower' ? database.words[role] : role;
-  return replicaWith({
+  return createReplica({
     ...base,
     // Product-independent code recognises a candidate by exactly this role name, so the product's own word goes into
     // `status`.
@@ -170,8 +174,8 @@ function buildReplica(database: FileDatabase, nodeReport: NodeReport, reports: r
  */
 function describeAbsentReplica(
   database: FileDatabase,
-  nodeReport: NodeReport,
-  reports: readonly NodeReport[],
+  nodeReport: NodeStatusReport,
+  reports: readonly NodeStatusReport[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
   const { state, report: last, failure, logged } = nodeReport;
   const isStopped = nodeReport.answers || nodeReport.isCrashing;
@@ -188,7 +192,7 @@ function describeAbsentReplica(
       answers && report?.connected === true && findLeaderNode(report, reports) === nodeReport.name,
   );
   const wasLeader = last === null || last.role === 'stopped' ? null : last.role === 'leader';
-  const line = logged === null ? '' : `. Its log: ${foreignText(logged.text)}`;
+  const line = logged === null ? '' : `. Its log: ${sanitiseScriptText(logged.text)}`;
   const why =
     failure === null ? null : `the status script ${failure.problem}${failure.error === '' ? '' : `: ${failure.error}`}`;
   return {
@@ -208,7 +212,12 @@ function describeAbsentReplica(
 }
 
 /** Returns the replica fields of a responding server in a `majority` database. */
-function describeVoter({ leaderless }: FileDatabase, node: string, status: Status, reports: readonly NodeReport[]) {
+function describeVoter(
+  { leaderless }: FileDatabase,
+  node: string,
+  status: StatusLine,
+  reports: readonly NodeStatusReport[],
+) {
   const { role, members = [] } = status;
   const votes = role !== 'joining' && role !== 'learner';
   const servers = members.map((member): KnownServer => {
@@ -243,8 +252,8 @@ function describeVoter({ leaderless }: FileDatabase, node: string, status: Statu
 /** Returns the replica fields of a responding server in a `primary` database. */
 function describePrimaryOrStandby(
   node: string,
-  status: Status,
-  reports: readonly NodeReport[],
+  status: StatusLine,
+  reports: readonly NodeStatusReport[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
   const { role, connected = null } = status;
   if (role === 'leader') return { kind: 'active', leader: node };
@@ -268,11 +277,11 @@ function describePrimaryOrStandby(
 }
 
 /** Finds the node that last reported this server id as its own. */
-const findNodeById = (id: string | undefined, reports: readonly NodeReport[]): string | null =>
+const findNodeById = (id: string | undefined, reports: readonly NodeStatusReport[]): string | null =>
   reports.find(({ report }) => id !== undefined && report?.id === id)?.name ?? null;
 
 /** Finds the node that a status names as its leader, by server id or by address. */
-function findLeaderNode({ leader, members = [] }: Status, reports: readonly NodeReport[]): string | null {
+function findLeaderNode({ leader, members = [] }: StatusLine, reports: readonly NodeStatusReport[]): string | null {
   if (leader === undefined) return null;
   const listed = members.find(({ id }) => id === leader);
   return findNodeById(leader, reports) ?? findNodeByAddress(listed?.address ?? leader, reports);
@@ -282,7 +291,7 @@ function findLeaderNode({ leader, members = [] }: Status, reports: readonly Node
  * Finds the node in an address such as `172.28.31.12`, `http://172.28.31.12:2380` or `node-2:7000`. This works even if
  * the node's container is gone, because the last byte of an address is 10 + the number of the node.
  */
-function findNodeByAddress(address: string, reports: readonly NodeReport[]): string | null {
+function findNodeByAddress(address: string, reports: readonly NodeStatusReport[]): string | null {
   const [, subnet, last, name] = /(?<![\w.])(?:(\d+\.\d+\.\d+)\.(\d+)(?![\d.])|(node-\d+)\b)/.exec(address) ?? [];
   if (name !== undefined) return name;
   const number = Number(last) - 10;

@@ -1,8 +1,13 @@
 import { expect, it, vi } from 'vitest';
-import { commandOf } from '../../../../shared/verdict/remedy.ts';
-import { repairsOf } from '../../../../shared/verdict/repairs.ts';
-import { verdictOf } from '../../../../shared/verdict/verdict.ts';
-import { copyLine, fileWith, raftLine, StatusLab } from '../../../../test/fakes/recipe-folders/status-lab.ts';
+import { formatRemedyCommand } from '../../../../shared/verdict/remedy.ts';
+import { listRepairs } from '../../../../shared/verdict/repairs.ts';
+import { computeVerdict } from '../../../../shared/verdict/verdict.ts';
+import {
+  buildReplicaStatus,
+  parseTestRecipeFile,
+  buildRaftStatus,
+  StatusLab,
+} from '../../../../test/fakes/recipe-folders/status-lab.ts';
 
 const rest = `join: [{ title: Join, run: join }]
 actions:
@@ -14,11 +19,11 @@ causes:
   - { pattern: NOAUTH, sentence: It needs a password }`;
 
 const raft = (more = '') =>
-  fileWith(
+  parseTestRecipeFile(
     `services: { raft: { run: exec server } }\ndatabases: { raft: { kind: majority, status: raft${more} } }\n${rest}`,
   );
 
-const managed = fileWith(`services: { db: { run: exec server } }
+const managed = parseTestRecipeFile(`services: { db: { run: exec server } }
 databases:
   db: { kind: primary, status: db, promotedBy: { title: Manager, needs: raft, choosesNewest: true } }
   raft: { kind: majority, status: raft }
@@ -29,23 +34,23 @@ const logged = (text: string, ago = 0) => `${new Date(Date.now() - ago).toISOStr
 /** What a lab shows once its problems have lasted. */
 async function shown(lab: StatusLab) {
   await lab.start();
-  for (let round = 0; round < 16; round++) await lab.now(500);
-  const { view } = await lab.now();
-  const { text, detail, mark, healthy } = verdictOf(view, 0);
-  const repairs = repairsOf(view, lab.recipe.info.actions).map((remedy) => commandOf('a', remedy));
+  for (let round = 0; round < 16; round++) await lab.readState(500);
+  const { view } = await lab.readState();
+  const { text, detail, mark, healthy } = computeVerdict(view, 0);
+  const repairs = listRepairs(view, lab.recipe.info.actions).map((remedy) => formatRemedyCommand('a', remedy));
   return { text, detail, mark, healthy, warnings: view.warnings, repairs, view };
 }
 
 it('reads no log of a healthy lab', async () => {
   const lab = new StatusLab(raft());
-  lab.says = (_, n) => raftLine(n, 1);
+  lab.says = (_, n) => buildRaftStatus(n, 1);
   expect(await shown(lab)).toMatchObject({ healthy: true, warnings: [] });
   expect(lab.looks).toBe(0);
 });
 
 it('says that a server keeps crashing, quotes the line before its stack, and does not offer a start', async () => {
   const lab = new StatusLab(raft());
-  lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : raftLine(n, 1));
+  lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : buildRaftStatus(n, 1));
   lab.services = 'down: /etc/service/raft: 1s, normally up, want up; run: log: (pid 9) 50s';
   lab.log = ['panic: tocommit(9) is out of range', 'goroutine 1 [running]:', '\t/src/raft.go:12']
     .map((line) => logged(line))
@@ -68,7 +73,7 @@ it.each([
   [1000, 'It has lost its data.'],
 ])('goes by the order of the causes only for lines that belong together: %i ms apart', async (ms, fix) => {
   const lab = new StatusLab(raft());
-  lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : raftLine(n, 1));
+  lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : buildRaftStatus(n, 1));
   lab.services = 'down: /etc/service/raft: 1s, normally up, want up';
   lab.log = logged('out of range: log 7 was removed', ms) + logged('panic: out of range');
   expect((await shown(lab)).warnings[0]?.fix).toContain(fix);
@@ -77,7 +82,8 @@ it.each([
 it('explains a follower that does not replicate by its log, but not by a line from before its start', async () => {
   const fixAfter = async (seconds: number) => {
     const lab = new StatusLab(managed);
-    lab.says = (id, n) => (id === 'raft' ? raftLine(n, 1) : { ...copyLine(n), ...(n === 2 && { connected: false }) });
+    lab.says = (id, n) =>
+      id === 'raft' ? buildRaftStatus(n, 1) : { ...buildReplicaStatus(n), ...(n === 2 && { connected: false }) };
     lab.services = `run: /etc/service/db: (pid 7) ${seconds}s`;
     lab.log = logged('the log 0007 was removed', 60_000);
     return (await shown(lab)).warnings.map(({ fix }) => fix);
@@ -96,7 +102,7 @@ it('counts a refusal as a response, and offers no restart for it', async () => {
 
 it('does not count a voter whose index stands still', async () => {
   const lab = new StatusLab(raft());
-  lab.says = (_, n) => ({ ...raftLine(n, 1), index: n === 3 ? 9 : 44 });
+  lab.says = (_, n) => ({ ...buildRaftStatus(n, 1), index: n === 3 ? 9 : 44 });
   expect(await shown(lab)).toMatchObject({
     text: 'Cannot lose another node',
     warnings: [{ code: 'replica/behind', node: 'node-3' }],
@@ -106,16 +112,16 @@ it('does not count a voter whose index stands still', async () => {
 it('cannot lose the leader if no other voter can be elected, and is red without it', async () => {
   const lab = new StatusLab(raft());
   const passedOver = 'Its priority is 0.';
-  lab.says = (_, n) => ({ ...raftLine(n, 1), ...(n > 1 && { passedOver }) });
+  lab.says = (_, n) => ({ ...buildRaftStatus(n, 1), ...(n > 1 && { passedOver }) });
   expect((await shown(lab)).text).toBe('Can lose only node-2 or node-3');
   const leaderless = new StatusLab(raft());
-  leaderless.says = (_, n) => (n === 1 ? { role: 'stopped' } : { ...raftLine(n, null), passedOver });
+  leaderless.says = (_, n) => (n === 1 ? { role: 'stopped' } : { ...buildRaftStatus(n, null), passedOver });
   expect(await shown(leaderless)).toMatchObject({ mark: 'danger', detail: 'No voter of raft can become its leader' });
 });
 
 it('reports a field that the kind ignores, and stays healthy', async () => {
   const lab = new StatusLab(raft());
-  lab.says = (_, n) => ({ ...raftLine(n, 1), needsFollowers: 1 });
+  lab.says = (_, n) => ({ ...buildRaftStatus(n, 1), needsFollowers: 1 });
   expect(await shown(lab)).toMatchObject({ healthy: true, mark: 'ok', warnings: [{ code: 'status/ignored' }] });
 });
 
@@ -124,8 +130,8 @@ it.each(['joining', 'candidate'])('names a node that is %s beside a group that h
   lab.says = (_, n) =>
     n === 1 ? { role } : { role: 'follower', members: [{ address: 'node-2' }, { address: 'node-3' }] };
   await lab.start();
-  expect(verdictOf((await lab.now(100)).view, 0).healthy).toBe(false);
-  expect((await lab.now(3000)).view.warnings).toMatchObject([{ code: 'replica/outside', node: 'node-1' }]);
+  expect(computeVerdict((await lab.readState(100)).view, 0).healthy).toBe(false);
+  expect((await lab.readState(3000)).view.warnings).toMatchObject([{ code: 'replica/outside', node: 'node-1' }]);
 });
 
 it('offers the repair of a lost quorum on the newest copy, and refuses it on an older one', async () => {
@@ -135,7 +141,7 @@ it('offers the repair of a lost quorum on the newest copy, and refuses it on an 
     detail: '0 of 3 are in a group, 2 are needed',
     repairs: ['quorate do a force node-2'],
   });
-  const now = await lab.now();
+  const now = await lab.readState();
   const plan = (node: string, force = false) =>
     lab.recipe.actions.find(({ info }) => info.id === 'force')?.plan({ ...now, node, settings: { force } });
   expect(() => plan('node-1')).toThrow('node-2 is at index 8 of raft, and node-1 only at 7');
@@ -144,7 +150,7 @@ it('offers the repair of a lost quorum on the newest copy, and refuses it on an 
 
 it("goes on writing while the manager's database refuses writes, but cannot lose the primary", async () => {
   const lab = new StatusLab(managed);
-  lab.says = (id, n) => (id === 'raft' ? { ...raftLine(n, 1), outage: 'It is corrupt' } : copyLine(n));
+  lab.says = (id, n) => (id === 'raft' ? { ...buildRaftStatus(n, 1), outage: 'It is corrupt' } : buildReplicaStatus(n));
   expect(await shown(lab)).toMatchObject({
     text: 'Can lose only node-2 or node-3',
     detail: 'raft refuses writes, so Manager can promote nothing',
@@ -156,16 +162,16 @@ it.each([
   [{ 2: { needsFollowers: 2 } }, 'node-2 would refuse writes without 2 replicas'],
 ])('cannot lose the primary with %j', async (more: Record<number, object>, detail) => {
   const lab = new StatusLab(managed);
-  lab.says = (id, n) => (id === 'raft' ? raftLine(n, 1) : { ...copyLine(n), ...more[n] });
+  lab.says = (id, n) => (id === 'raft' ? buildRaftStatus(n, 1) : { ...buildReplicaStatus(n), ...more[n] });
   expect(await shown(lab)).toMatchObject({ text: 'Can lose only node-2 or node-3', detail });
 });
 
 it('stops reading the logs of a node that works again', async () => {
   const lab = new StatusLab(raft());
-  lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : raftLine(n, 1));
+  lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : buildRaftStatus(n, 1));
   await shown(lab);
-  lab.says = (_, n) => raftLine(n, 1);
-  for (let round = 0; round < 8; round++) await lab.now(2000);
+  lab.says = (_, n) => buildRaftStatus(n, 1);
+  for (let round = 0; round < 8; round++) await lab.readState(2000);
   const { looks } = lab;
   await vi.advanceTimersByTimeAsync(60_000);
   expect([looks > 0, lab.looks]).toEqual([true, looks]);
@@ -173,7 +179,7 @@ it('stops reading the logs of a node that works again', async () => {
 
 it('advises nothing that needs a quorum or a container, if the containers of the majority are gone', async () => {
   const lab = new StatusLab(raft(), 1);
-  lab.says = (_, n) => raftLine(n, null);
+  lab.says = (_, n) => buildRaftStatus(n, null);
   const { text, repairs, warnings } = await shown(lab);
   expect(text).toBe('raft has no quorum');
   expect(JSON.stringify([repairs, warnings])).not.toMatch(/member re|Restart/);

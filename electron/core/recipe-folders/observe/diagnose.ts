@@ -1,13 +1,13 @@
 import type { LogLine } from '../../../../shared/model/logs.ts';
 import { memberActions } from '../../../../shared/model/member-actions.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
-import { causeIndex } from '../../../../shared/text/cause-line.ts';
-import { matches } from '../../../../shared/text/matches.ts';
+import { findCauseLineIndex } from '../../../../shared/text/cause-line.ts';
+import { containsPattern } from '../../../../shared/text/matches.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { quoteOf, unknownCause } from '../../recipes/causes.ts';
-import { foreignText } from '../foreign-text.ts';
+import { quoteLogLine, unknownCause } from '../../recipes/causes.ts';
+import { sanitiseScriptText } from '../sanitise-script-text.ts';
 import { startServicesId, type FileCause, type RecipeFile } from '../format/recipe-file.ts';
-import type { Look } from '../../recipes/service-looks.ts';
+import type { ServiceReport } from '../../recipes/service-poller.ts';
 
 /** The maximum age of a log line that can explain a problem. */
 const maxLogAgeMs = 120_000;
@@ -19,7 +19,7 @@ const exitReasonWindowMs = 3000;
 const sameReportWindowMs = 200;
 
 /** A problem of one node, with the evidence that may explain it. */
-export interface Symptom {
+export interface NodeSymptom {
   readonly node: string;
   /**
    * The service that the problem concerns. Log lines from before its last start are ignored, unless it keeps crashing.
@@ -27,16 +27,16 @@ export interface Symptom {
   readonly service: string | null;
   /** The error that a client or the status script received. */
   readonly error?: Quote | null;
-  readonly look: Look | null;
+  readonly look: ServiceReport | null;
   /** When the node was last seen without a problem, or null if it never was. */
-  readonly fineAt: number | null;
+  readonly lastHealthyAt: number | null;
 }
 
 /**
  * Explains the problems of a lab by matching errors and log lines against the `causes` table of its recipe folder, and
  * offers the repairs that the table names.
  */
-export class Diagnosis {
+export class CauseMatcher {
   constructor(
     private readonly lab: string,
     private readonly file: RecipeFile,
@@ -46,42 +46,42 @@ export class Diagnosis {
    * Returns the advice of the known cause that matches the symptom's error, or else the newest matching report in the
    * node's logs. Returns null if nothing matches.
    */
-  known(symptom: Symptom): Advice | null {
+  findKnownAdvice(symptom: NodeSymptom): Advice | null {
     const { node, error = null } = symptom;
     const adviceForError = error === null ? null : this.#adviseOnFirstMatch([error], node);
     if (adviceForError !== null) return adviceForError;
     const lines = listRecentLines(symptom).toReversed();
-    const newest = lines.find((line) => this.causeOf(quoteOf(line).text) !== undefined);
+    const newest = lines.find((line) => this.findCause(quoteLogLine(line).text) !== undefined);
     if (newest === undefined) return null;
     const report = lines.filter(({ file, at }) => file === newest.file && newest.at - at <= sameReportWindowMs);
-    return this.#adviseOnFirstMatch(report.map(quoteOf), node);
+    return this.#adviseOnFirstMatch(report.map(quoteLogLine), node);
   }
 
   /**
    * Returns the advice of the known cause that matches the `outage` or `warning` text of a status line, without a
    * quote. Returns null if none matches.
    */
-  ofSentence(sentence: string, node: string): Advice | null {
-    const cause = this.causeOf(sentence);
+  findAdviceForText(sentence: string, node: string): Advice | null {
+    const cause = this.findCause(sentence);
     return cause === undefined ? null : this.#buildAdvice(cause, node);
   }
 
-  causeOf(text: string): FileCause | undefined {
+  findCause(text: string): FileCause | undefined {
     return this.file.causes.find((cause) => matchesCause(cause, text));
   }
 
   /**
    * Like {@link findKnownAdvice}, but falls back to saying that the cause is unknown, with the most relevant log line.
    */
-  advice(symptom: Symptom): Advice {
-    const quote = symptom.error ?? bestLine(symptom);
-    return this.known(symptom) ?? { ...unknownCause(), ...(quote === null ? {} : { quote }) };
+  getAdvice(symptom: NodeSymptom): Advice {
+    const quote = symptom.error ?? findRelevantLogLine(symptom);
+    return this.findKnownAdvice(symptom) ?? { ...unknownCause(), ...(quote === null ? {} : { quote }) };
   }
 
   /**
    * Returns the advice, with its button, for the repair with this id. Returns null if the recipe has no such repair.
    */
-  repair(id: string | null | undefined, node: string): Advice | null {
+  findRepairAdvice(id: string | null | undefined, node: string): Advice | null {
     const { lab, file } = this;
     if (id === memberActions.remove.id && file.join.length > 0)
       return advise(lab, `Replace ${node}`, { do: 'replace-member', node });
@@ -101,21 +101,21 @@ export class Diagnosis {
 
   #buildAdvice({ sentence, repair, command }: FileCause, node: string): Advice {
     const button =
-      command === null ? this.repair(repair, node) : advise(this.lab, 'Run', { do: 'type', node, command });
-    const explanation = foreignText(sentence).replace(/\.?$/, '.');
+      command === null ? this.findRepairAdvice(repair, node) : advise(this.lab, 'Run', { do: 'type', node, command });
+    const explanation = sanitiseScriptText(sentence).replace(/\.?$/, '.');
     return { ...button, fix: button === null ? explanation : `${explanation} ${button.fix}` };
   }
 }
 
-const matchesCause = ({ pattern }: FileCause, text: string) => pattern.some((one) => matches(text, one));
+const matchesCause = ({ pattern }: FileCause, text: string) => pattern.some((one) => containsPattern(text, one));
 
-function listRecentLines({ look, service, fineAt }: Symptom): readonly LogLine[] {
+function listRecentLines({ look, service, lastHealthyAt }: NodeSymptom): readonly LogLine[] {
   if (look === null) return [];
   const state = look.services.get(service ?? '');
   const startedAt =
     state === undefined || state.pid === null || state.isCrashing ? 0 : look.at - (state.seconds + 1) * 1000;
   // Look back 5 s before the node was last fine, since a problem is logged a moment before a status shows it.
-  const since = Math.max(look.at - maxLogAgeMs, startedAt, (fineAt ?? 0) - 5000);
+  const since = Math.max(look.at - maxLogAgeMs, startedAt, (lastHealthyAt ?? 0) - 5000);
   return look.lines.filter(({ at }) => at >= since);
 }
 
@@ -123,17 +123,17 @@ function listRecentLines({ look, service, fineAt }: Symptom): readonly LogLine[]
  * Finds the log line that says why a service has exited, or else the most recent error in any log. Returns null if all
  * lines are merely informational.
  */
-export function bestLine(symptom: Symptom): Quote | null {
+export function findRelevantLogLine(symptom: NodeSymptom): Quote | null {
   const { look, service } = symptom;
   const state = look?.services.get(service ?? '');
   const hasExited = state !== undefined && (state.pid === null || state.isCrashing);
   const serviceLines = look?.lines.filter(({ file }) => file === service) ?? [];
   const finalLines = serviceLines.filter(({ at }) => (serviceLines.at(-1)?.at ?? 0) - at <= exitReasonWindowMs);
-  const last = hasExited ? finalLines[causeIndex(finalLines.map(({ text }) => text))] : undefined;
+  const last = hasExited ? finalLines[findCauseLineIndex(finalLines.map(({ text }) => text))] : undefined;
   const line =
     (hasExited ? finalLines : listRecentLines(symptom)).findLast(({ level }) => level === 'error') ??
     (last === undefined || /\b(?:info|notice)\b/i.test(last.text) ? undefined : last);
-  return line === undefined ? null : simplifyJsonQuote(quoteOf(line));
+  return line === undefined ? null : simplifyJsonQuote(quoteLogLine(line));
 }
 
 /** Reduces a JSON log line to its message and error, since the rest can be a whole stack trace. */

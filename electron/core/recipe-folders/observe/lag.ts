@@ -1,7 +1,7 @@
 import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
-import { followingOf } from '../../../../shared/verdict/activity.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
 
 /** How long a follower may take to reach an index that its leader has reported. */
 const maxLagMs = 5000;
@@ -17,7 +17,7 @@ interface Goal {
  * every follower appears to be behind. A follower counts as lagging only if it fails to reach, within `maxLagMs`, an
  * index that its leader had.
  */
-export class Lag {
+export class LagDetector {
   #leader: string | null = null;
   #goals: ReadonlyMap<string, Goal> = new Map();
   /** The followers that have reached or missed a goal at least once, so that their state is known. */
@@ -26,17 +26,17 @@ export class Lag {
   /**
    * The followers that have been seen behind for the first time, and for which it is still undecided whether they lag.
    */
-  get open(): readonly string[] {
+  get undecided(): readonly string[] {
     return [...this.#goals.keys()].filter((node) => !this.#decided.has(node));
   }
 
-  get isOpen(): boolean {
-    return this.open.length > 0;
+  get hasUndecided(): boolean {
+    return this.undecided.length > 0;
   }
 
   /** Call this with each new view of the database. @returns the view with its lagging followers marked as impaired */
   mark(database: DatabaseView): DatabaseView {
-    const { leader } = tallyOf(database);
+    const { leader } = getTally(database);
     const previousGoals = leader === this.#leader ? this.#goals : new Map<string, Goal>();
     const { index: leaderIndex = null, observedAt = null } =
       database.replicas.find(({ node }) => node === leader) ?? {};
@@ -45,7 +45,7 @@ export class Lag {
       const { node, index } = replica;
       const follows = hasVotes(database)
         ? replica.kind === 'voter' && replica.answers && replica.cut !== true
-        : followingOf(replica, database)?.state === 'follows';
+        : getReplicationStatus(replica, database)?.state === 'follows';
       if (!follows || index === null || index < 0 || leaderIndex === null || observedAt === null) return replica;
       const previousGoal = previousGoals.get(node);
       // Keep the previous goal until it is reached, unless the leader's index has fallen below it: a primary that

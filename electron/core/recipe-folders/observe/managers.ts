@@ -1,25 +1,28 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
-import type { NodeReport } from './database-view.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import type { NodeStatusReport } from './database-view.ts';
 
 /** The view of a database, and the status lines from which it was built. */
 interface ReportedDatabase {
   readonly view: DatabaseView;
-  readonly reports: readonly NodeReport[];
+  readonly reports: readonly NodeStatusReport[];
 }
 
 /**
  * Adjusts the view of a database for its relation to a failover manager's coordination store (such as Patroni's etcd),
  * which is another database of the lab. The database may be that store, or may depend on it for promotions.
  */
-export function withManagers(database: ReportedDatabase, allDatabases: readonly ReportedDatabase[]): DatabaseView {
+export function applyManagerDependencies(
+  database: ReportedDatabase,
+  allDatabases: readonly ReportedDatabase[],
+): DatabaseView {
   const view = applyFailsafeMode(database, allDatabases);
   const { outage, ...withoutOutage } = view;
   // An outage of the store is not a client outage, since clients do not write to it. The managed primary reports its
   // own outage.
   const isCoordinationStore = allDatabases.some((other) => other.view.promotionNeeds?.includes(view.id) === true);
   if (isCoordinationStore && outage !== undefined) return withoutOutage;
-  const { leader } = tallyOf(view);
+  const { leader } = getTally(view);
   const failingStore = allDatabases.find(
     (other) => view.promotionNeeds?.includes(other.view.id) && other.view.outage !== undefined,
   );
@@ -33,7 +36,7 @@ export function withManagers(database: ReportedDatabase, allDatabases: readonly 
  * (`promotedBy.needs`) only stops promotions, and the primary needs to reach every node instead.
  */
 function applyFailsafeMode({ view }: ReportedDatabase, allDatabases: readonly ReportedDatabase[]): DatabaseView {
-  const isLost = (id: string) => allDatabases.some((one) => one.view.id === id && tallyOf(one.view).state === 'lost');
+  const isLost = (id: string) => allDatabases.some((one) => one.view.id === id && getTally(one.view).state === 'lost');
   const inFailsafe = allDatabases
     .filter((one) => one.view.promotionNeeds?.some(isLost) === true && isInFailsafe(one))
     .map((one) => one.view);
@@ -45,6 +48,6 @@ function applyFailsafeMode({ view }: ReportedDatabase, allDatabases: readonly Re
 }
 
 function isInFailsafe({ view, reports }: ReportedDatabase): boolean {
-  const { leader } = tallyOf(view);
+  const { leader } = getTally(view);
   return reports.some(({ name, answers, report }) => name === leader && answers && report?.failsafe === true);
 }

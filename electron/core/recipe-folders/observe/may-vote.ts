@@ -1,13 +1,17 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
-import type { Lasts } from '../../observers/lasting.ts';
-import type { NodeReport } from './database-view.ts';
-import { delays } from './server-warnings.ts';
+import type { HasPersisted } from '../../observers/problem-debouncer.ts';
+import type { NodeStatusReport } from './database-view.ts';
+import { warningDelaysMs } from './server-warnings.ts';
 
 /**
  * Sets `mayVote` on the voters whose status script keeps failing, unless another server reports them as unreachable
  * too. The fault may be in the script alone, so the server may still be voting.
  */
-export function markMayVote(database: DatabaseView, reports: readonly NodeReport[], hasPersisted: Lasts): DatabaseView {
+export function markMayVote(
+  database: DatabaseView,
+  reports: readonly NodeStatusReport[],
+  hasPersisted: HasPersisted,
+): DatabaseView {
   const unreachable = database.replicas.flatMap(({ servers, peers }) =>
     servers.filter(({ id }) => peers?.includes(id) === false).map(({ node }) => node),
   );
@@ -20,7 +24,9 @@ export function markMayVote(database: DatabaseView, reports: readonly NodeReport
       kind === 'unknown' && reports.some(({ name, failure }) => name === node && failure !== null);
     const mayVote = isScriptFailing && votes === true && cut !== true && !unreachable.includes(node);
     // Debounce this: right after a crash, the others still name the server as their leader.
-    return mayVote && hasPersisted(`${database.id} fails ${node}`, delays.server) ? { ...replica, mayVote } : replica;
+    return mayVote && hasPersisted(`${database.id} fails ${node}`, warningDelaysMs.server)
+      ? { ...replica, mayVote }
+      : replica;
   });
   return { ...database, replicas };
 }

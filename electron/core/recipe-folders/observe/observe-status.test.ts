@@ -1,24 +1,24 @@
 import { describe, expect, it, vi } from 'vitest';
-import { repairsOf } from '../../../../shared/verdict/repairs.ts';
-import { verdictOf } from '../../../../shared/verdict/verdict.ts';
+import { listRepairs } from '../../../../shared/verdict/repairs.ts';
+import { computeVerdict } from '../../../../shared/verdict/verdict.ts';
 import {
-  copyLine,
-  fileWith,
-  healthyRaft,
+  buildReplicaStatus,
+  parseTestRecipeFile,
+  startHealthyRaftLab,
   raftFile,
-  raftLine,
+  buildRaftStatus,
   StatusLab,
 } from '../../../../test/fakes/recipe-folders/status-lab.ts';
 
 it('asks no node after the close', async () => {
-  const lab = await healthyRaft();
+  const lab = await startHealthyRaftLab();
   lab.close();
   await vi.advanceTimersByTimeAsync(10_000);
   expect(lab.asked).toHaveLength(3);
 });
 
 it('asks the nodes of a calm lab every 2 s, and in turns', async () => {
-  const lab = await healthyRaft();
+  const lab = await startHealthyRaftLab();
   await vi.advanceTimersByTimeAsync(4000);
   lab.asked = [];
   for (let third = 0; third < 30; third++) {
@@ -29,18 +29,18 @@ it('asks the nodes of a calm lab every 2 s, and in turns', async () => {
 });
 
 it.each([0, 400, 800, 1200, 1600])('shows a new leader of a calm lab within a third of a round: %d', async (later) => {
-  const lab = await healthyRaft();
+  const lab = await startHealthyRaftLab();
   await vi.advanceTimersByTimeAsync(20_000 + later);
-  lab.says = (_, n) => raftLine(n, 2);
-  const { view } = await lab.now(700);
+  lab.says = (_, n) => buildRaftStatus(n, 2);
+  const { view } = await lab.readState(700);
   expect(view.databases[0]?.replicas.map(({ leader }) => leader)).toEqual(['node-2', 'node-2', 'node-2']);
 });
 
 it('asks the others at once when the engine reports a change, and slows down again', async () => {
-  const lab = await healthyRaft();
-  await lab.engine.nodes.kill(await lab.idOf(1));
+  const lab = await startHealthyRaftLab();
+  await lab.engine.nodes.kill(await lab.getNodeId(1));
   lab.asked = [];
-  await lab.follow();
+  await lab.syncObserver();
   expect(lab.asked).toEqual(['raft node-2', 'raft node-3']);
   await vi.advanceTimersByTimeAsync(5000);
   lab.asked = [];
@@ -54,32 +54,33 @@ it('asks the others at once when the engine reports a change, and slows down aga
 
 it('shows the version of the main database, not that of its store', async () => {
   const lab = new StatusLab(
-    fileWith(`databases:
+    parseTestRecipeFile(`databases:
   copies: { kind: primary, status: copies, promotedBy: { title: Manager, needs: raft } }
   raft: { kind: majority, status: raft }`),
   );
-  lab.says = (id, n) => (id === 'raft' ? { ...raftLine(n, 1), version: '3.5' } : { ...copyLine(n, 1), version: '4.0' });
-  expect((await (await lab.start()).now()).view.nodes[0]?.versions).toEqual({ copies: '4.0' });
+  lab.says = (id, n) =>
+    id === 'raft' ? { ...buildRaftStatus(n, 1), version: '3.5' } : { ...buildReplicaStatus(n, 1), version: '4.0' };
+  expect((await (await lab.start()).readState()).view.nodes[0]?.versions).toEqual({ copies: '4.0' });
 });
 
 it('quotes the log of a stopped server, and offers to start it', async () => {
-  const lab = await healthyRaft();
-  lab.says = (_, n) => (n === 2 ? { role: 'stopped' } : raftLine(n, 1));
+  const lab = await startHealthyRaftLab();
+  lab.says = (_, n) => (n === 2 ? { role: 'stopped' } : buildRaftStatus(n, 1));
   lab.services = 'down: /etc/service/raft: 9s, normally up';
   lab.log = '2026-12-26T16:20:08.12345 {"level":"fatal","msg":"no room"}\n2026-12-26T16:20:08.22345 bye\n';
-  await lab.now(2000);
-  const { view } = await lab.now(2000);
+  await lab.readState(2000);
+  const { view } = await lab.readState(2000);
   const quote = { text: 'no room', log: { file: 'raft' } };
   expect(view.warnings).toMatchObject([{ code: 'replica/stopped', node: 'node-2', quote }]);
-  expect(repairsOf(view, lab.recipe.info.actions)).toEqual([
+  expect(listRepairs(view, lab.recipe.info.actions)).toEqual([
     { do: 'action', action: 'start-services', node: 'node-2' },
   ]);
 });
 
 it('shows an outage of all nodes once, with the action that the script names', async () => {
-  const lab = await healthyRaft();
-  lab.says = (_, n) => ({ ...raftLine(n, 1), outage: 'It is full.', repair: 'clean' });
-  const { view } = await lab.now(2000);
+  const lab = await startHealthyRaftLab();
+  lab.says = (_, n) => ({ ...buildRaftStatus(n, 1), outage: 'It is full.', repair: 'clean' });
+  const { view } = await lab.readState(2000);
   expect(view.warnings).toMatchObject([
     {
       code: 'status/outage',
@@ -90,11 +91,11 @@ it('shows an outage of all nodes once, with the action that the script names', a
 });
 
 it('advises replacing a node that the cluster has removed, and one that it counts without a container', async () => {
-  const lab = await healthyRaft();
-  lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : raftLine(n, 1, [1, 2, 4]));
-  await lab.now(2000);
-  await lab.now(2000);
-  const { view } = await lab.now(2000);
+  const lab = await startHealthyRaftLab();
+  lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : buildRaftStatus(n, 1, [1, 2, 4]));
+  await lab.readState(2000);
+  await lab.readState(2000);
+  const { view } = await lab.readState(2000);
   expect(view.warnings.map(({ code, remedies }) => [code, remedies])).toEqual([
     [
       'member/no-container',
@@ -108,25 +109,25 @@ it('advises replacing a node that the cluster has removed, and one that it count
 });
 
 it('shows a lab as incomplete while a node lacks its mark', async () => {
-  const lab = await healthyRaft();
+  const lab = await startHealthyRaftLab();
   lab.unmarked = [3];
-  const { view } = await lab.now(2000);
+  const { view } = await lab.readState(2000);
   expect([view.state, view.nodes.map(({ unfinished }) => unfinished)]).toEqual([
     'incomplete',
     [undefined, undefined, true],
   ]);
-  expect(repairsOf(view, [])).toEqual([{ do: 'finish' }]);
+  expect(listRepairs(view, [])).toEqual([{ do: 'finish' }]);
 });
 
 it('shows no split during a handover, although the nodes are asked at different times', async () => {
-  const lab = new StatusLab(fileWith('databases: { copies: { kind: primary, status: copies } }'));
-  lab.says = (_, n) => copyLine(n, 3);
+  const lab = new StatusLab(parseTestRecipeFile('databases: { copies: { kind: primary, status: copies } }'));
+  lab.says = (_, n) => buildReplicaStatus(n, 3);
   await lab.start();
   const shown = new Set<number>();
   lab.onChange.mockImplementation(() =>
     shown.add(lab.observer.current().databases[0]?.replicas.filter(({ leads }) => leads).length ?? 0),
   );
-  lab.says = (_, n) => copyLine(n, 1);
+  lab.says = (_, n) => buildReplicaStatus(n, 1);
   await vi.advanceTimersByTimeAsync(2000);
   expect([...shown]).toEqual([1]);
 });
@@ -138,16 +139,16 @@ it.each([
   { voting: 3, failsafe: [1], text: 'Can lose any 1 node', expendable: ['node-1', 'node-2', 'node-3'] },
 ])('with $voting voters and failsafe mode on $failsafe: $text', async ({ voting, failsafe, ...verdict }) => {
   const lab = new StatusLab(
-    fileWith(`databases:
+    parseTestRecipeFile(`databases:
   copies: { kind: primary, status: copies, promotedBy: { title: Manager, needs: raft } }
   raft: { kind: majority, status: raft }`),
   );
   lab.says = (database, n) => {
-    if (database === 'copies') return { ...copyLine(n), failsafe: failsafe.includes(n) };
-    return n > voting ? { role: 'stopped' } : raftLine(n, voting > 1 ? 1 : null);
+    if (database === 'copies') return { ...buildReplicaStatus(n), failsafe: failsafe.includes(n) };
+    return n > voting ? { role: 'stopped' } : buildRaftStatus(n, voting > 1 ? 1 : null);
   };
-  const { view } = await (await lab.start()).now(3000);
-  expect(verdictOf(view, 0)).toMatchObject(verdict);
+  const { view } = await (await lab.start()).readState(3000);
+  expect(computeVerdict(view, 0)).toMatchObject(verdict);
   expect(JSON.stringify(view.warnings).includes('In failsafe mode, writes go on')).toBe(
     verdict.text.startsWith('Cannot'),
   );
@@ -156,48 +157,48 @@ it.each([
 describe('a follower of a primary under load', () => {
   /** @param indexAt the index of node-2, from that of the others */
   async function labWith(indexAt: (newest: number) => number) {
-    const lab = new StatusLab(fileWith('databases: { copies: { kind: primary, status: copies } }'));
+    const lab = new StatusLab(parseTestRecipeFile('databases: { copies: { kind: primary, status: copies } }'));
     const began = Date.now();
     const newest = () => 100_000 + Date.now() - began;
-    lab.says = (_, n) => ({ ...copyLine(n), index: n === 2 ? indexAt(newest()) : newest() });
+    lab.says = (_, n) => ({ ...buildReplicaStatus(n), index: n === 2 ? indexAt(newest()) : newest() });
     lab.onChange.mockImplementation(() => void lab.observer.current());
     return lab.start();
   }
 
   it('is not behind if it gets each write a second later, and `inspect` only waits for that once', async () => {
     const lab = await labWith((newest) => newest - 1000);
-    const { view } = await lab.now(30_000);
+    const { view } = await lab.readState(30_000);
     expect([view.warnings, lab.observer.awaitsWarnings?.()]).toEqual([[], false]);
   });
 
   it('is not behind a primary whose index has started again', async () => {
     const lab = await labWith((newest) => newest - 1000);
-    lab.says = (_, n) => ({ ...copyLine(n), index: 3 });
-    expect((await lab.now(10_000)).view.warnings).toEqual([]);
+    lab.says = (_, n) => ({ ...buildReplicaStatus(n), index: 3 });
+    expect((await lab.readState(10_000)).view.warnings).toEqual([]);
   });
 
   it('is behind until it catches up', async () => {
     let isStuck = true;
     const lab = await labWith((newest) => (isStuck ? 5 : newest));
-    await lab.now(2000);
+    await lab.readState(2000);
     expect([lab.observer.awaitsWarnings?.(), lab.observer.settled()]).toEqual([true, false]);
-    const { view } = await lab.now(5000);
+    const { view } = await lab.readState(5000);
     expect(view.warnings).toMatchObject([{ code: 'replica/behind', node: 'node-2' }]);
-    expect(verdictOf(view, 0)).toMatchObject({ mark: 'warn', healthy: false });
+    expect(computeVerdict(view, 0)).toMatchObject({ mark: 'warn', healthy: false });
     isStuck = false;
-    expect((await lab.now(2000)).view.warnings).toEqual([]);
+    expect((await lab.readState(2000)).view.warnings).toEqual([]);
   });
 });
 
 it.each([false, true])('says once why the probe fails from other nodes, forwardsWrites: %s', async (forwards) => {
   const lab = new StatusLab(
-    fileWith(`databases: { raft: { kind: majority, status: raft, kill: k, forwardsWrites: ${forwards} } }
+    parseTestRecipeFile(`databases: { raft: { kind: majority, status: raft, kill: k, forwardsWrites: ${forwards} } }
 canary: { write: 'w $drill $n', has: 'h $drill $n', list: l, remove: 'r $drill', probe: 'probe $server' }`),
   );
-  lab.says = (script, n) => (script === 'raft' ? raftLine(n, 1) : { exitCode: 1, stderr: 'permission denied' });
-  await (await lab.start()).now(100);
-  const { view } = await lab.now(5000);
-  expect(verdictOf(view, 0)).toMatchObject({
+  lab.says = (script, n) => (script === 'raft' ? buildRaftStatus(n, 1) : { exitCode: 1, stderr: 'permission denied' });
+  await (await lab.start()).readState(100);
+  const { view } = await lab.readState(5000);
+  expect(computeVerdict(view, 0)).toMatchObject({
     text: 'Clients cannot write to raft',
     detail: 'node-1 refuses clients: permission denied',
   });
@@ -206,30 +207,30 @@ canary: { write: 'w $drill $n', has: 'h $drill $n', list: l, remove: 'r $drill',
 
 it('cannot lose a leader whose followers let no client in', async () => {
   const lab = new StatusLab(
-    fileWith(`databases: { raft: { kind: majority, status: raft, kill: k } }
+    parseTestRecipeFile(`databases: { raft: { kind: majority, status: raft, kill: k } }
 canary: { write: 'w $drill $n', has: 'h $drill $n', list: l, remove: 'r $drill', probe: 'p $server', probeFollower: 'f $server' }`),
   );
   lab.says = (script, n) =>
-    script === 'raft' ? raftLine(n, 1) : { exitCode: script === 'f $server' ? 1 : 0, stderr: 'denied' };
-  await (await lab.start()).now(100);
-  const { view } = await lab.now(5000);
-  expect(verdictOf(view, 0).expendable).not.toContain('node-1');
+    script === 'raft' ? buildRaftStatus(n, 1) : { exitCode: script === 'f $server' ? 1 : 0, stderr: 'denied' };
+  await (await lab.start()).readState(100);
+  const { view } = await lab.readState(5000);
+  expect(computeVerdict(view, 0).expendable).not.toContain('node-1');
   expect(view.warnings.map(({ node, quote }) => `${node} ${quote?.text}`)).toEqual(['node-2 denied', 'node-3 denied']);
 });
 
 describe('a follower that its leader does not hear', () => {
   const unheardBy = (witness: number) => (_: string, n: number) => {
-    const line = raftLine(n, 1);
+    const line = buildRaftStatus(n, 1);
     return { ...line, members: line.members.map((one) => ({ ...one, reachable: n !== witness || one.id !== 'id3' })) };
   };
 
   it('loses its vote after a while, until it is heard again', async () => {
-    const lab = await healthyRaft();
-    await lab.now(100);
+    const lab = await startHealthyRaftLab();
+    await lab.readState(100);
     lab.says = unheardBy(1);
-    expect(verdictOf((await lab.now(3000)).view, 0)).toMatchObject({ margin: 1, healthy: true });
-    const { view } = await lab.now(7000);
-    expect(verdictOf(view, 0)).toMatchObject({ margin: 0, healthy: false });
+    expect(computeVerdict((await lab.readState(3000)).view, 0)).toMatchObject({ margin: 1, healthy: true });
+    const { view } = await lab.readState(7000);
+    expect(computeVerdict(view, 0)).toMatchObject({ margin: 0, healthy: false });
     expect(view.warnings).toMatchObject([
       {
         code: 'replica/unreachable',
@@ -237,8 +238,8 @@ describe('a follower that its leader does not hear', () => {
         message: 'node-1 gets no messages from node-3. Its vote does not count.',
       },
     ]);
-    lab.says = (_, n) => raftLine(n, 1);
-    expect(verdictOf((await lab.now(3000)).view, 0)).toMatchObject({ margin: 1, healthy: true });
+    lab.says = (_, n) => buildRaftStatus(n, 1);
+    expect(computeVerdict((await lab.readState(3000)).view, 0)).toMatchObject({ margin: 1, healthy: true });
   });
 
   it.each([
@@ -247,8 +248,8 @@ describe('a follower that its leader does not hear', () => {
   ])('is judged by the leader alone, and `inspect` waits for that: node-%d says so', async (witness, margin) => {
     const lab = new StatusLab(raftFile);
     lab.says = unheardBy(witness);
-    await (await lab.start()).now(500);
+    await (await lab.start()).readState(500);
     expect(lab.observer.awaitsWarnings?.()).toBe(margin === 0);
-    expect(verdictOf((await lab.now(6000)).view, 0)).toMatchObject({ margin });
+    expect(computeVerdict((await lab.readState(6000)).view, 0)).toMatchObject({ margin });
   });
 });

@@ -1,29 +1,29 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
-import { addressOn } from '../../../engines/nodes/addresses.ts';
-import type { Lasts } from '../../observers/lasting.ts';
-import { Leaderless } from '../../observers/leaderless.ts';
+import { findNodeAddress } from '../../../engines/nodes/addresses.ts';
+import type { HasPersisted } from '../../observers/problem-debouncer.ts';
+import { LeaderlessTimer } from '../../observers/leaderless.ts';
 import type { NodeSources, WatchedNode } from '../../observers/node-sources.ts';
 import { observeWith } from '../../observers/life-cycle.ts';
-import type { ObservedLab, Watch } from '../../observers/observed-lab.ts';
+import type { ObservedLab, ProductWatch } from '../../observers/observed-lab.ts';
 import type { Observations, ObserveContext, Observer } from '../../observers/observer.ts';
-import { observedBy } from '../../observers/poll-nodes.ts';
-import { mainDatabase, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
-import { logsOf } from '../logs.ts';
-import { forms } from '../plans/nodes.ts';
-import { network } from '../run-script.ts';
-import { askStatus, type StatusFailure } from './ask-status.ts';
-import { databaseView, type NodeReport } from './database-view.ts';
-import { bestLine, Diagnosis, type Symptom } from './diagnose.ts';
-import { withManagers } from './managers.ts';
+import { toObserved } from '../../observers/poll-nodes.ts';
+import { getMainDatabase, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
+import { listRecipeLogs } from '../logs.ts';
+import { shouldFormCluster } from '../plans/nodes.ts';
+import { folderLabNetwork } from '../run-script.ts';
+import { queryStatus, type StatusFailure } from './query-status.ts';
+import { buildFolderDatabaseView, type NodeStatusReport } from './database-view.ts';
+import { findRelevantLogLine, CauseMatcher, type NodeSymptom } from './diagnose.ts';
+import { applyManagerDependencies } from './managers.ts';
 import { markMayVote } from './may-vote.ts';
-import { ServiceLooks } from '../../recipes/service-looks.ts';
-import { Lag } from './lag.ts';
+import { ServicePoller } from '../../recipes/service-poller.ts';
+import { LagDetector } from './lag.ts';
 import { StatusSource } from './status-source.ts';
-import { markUnheard } from './unheard.ts';
-import { databaseWarnings, nodeWarnings } from './warnings.ts';
-import { probeWith } from './probe.ts';
+import { markUnreachableVoters } from './unreachable-voters.ts';
+import { listFolderDatabaseWarnings, listUnfinishedNodeWarnings } from './warnings.ts';
+import { createCanaryProber } from './probe.ts';
 import { StatusShell } from './status-shell.ts';
 
 /**
@@ -36,16 +36,16 @@ const roleChangeRoundMs = 300;
  * Creates the observer of a recipe folder, which runs the recipe's status scripts in each node and turns their output
  * into database views and warnings.
  */
-export const observeStatus = (file: RecipeFile): ((context: ObserveContext) => Observer) =>
+export const createStatusObserver = (file: RecipeFile): ((context: ObserveContext) => Observer) =>
   observeWith((lab) => new StatusWatch(file, lab), {
     probesPeers: file.needs.some(({ need }) => need === 'net-admin'),
   });
 
-class StatusWatch implements Watch {
+class StatusWatch implements ProductWatch {
   readonly #databases;
   readonly #applyProbes;
-  readonly #serviceInspections: ServiceLooks;
-  readonly #diagnosis: Diagnosis;
+  readonly #serviceInspections: ServicePoller;
+  readonly #diagnosis: CauseMatcher;
   #topologyJson: string | null = null;
   #endRound: (() => void) | null = null;
 
@@ -56,13 +56,13 @@ class StatusWatch implements Watch {
     this.#databases = file.databases.map((database) => ({
       database,
       sources: lab.sources((_options, node) => this.#openSource(database, node)),
-      leaderless: new Leaderless(),
-      lag: new Lag(),
+      leaderless: new LeaderlessTimer(),
+      lag: new LagDetector(),
     }));
-    this.#serviceInspections = lab.add(new ServiceLooks(lab, logsOf(file)));
-    this.#diagnosis = new Diagnosis(lab.request.name, file);
-    this.#applyProbes = probeWith(file, lab, ({ node, quote }) =>
-      this.#diagnosis.advice({ ...this.#symptom(mainDatabase(file), node), error: quote }),
+    this.#serviceInspections = lab.add(new ServicePoller(lab, listRecipeLogs(file)));
+    this.#diagnosis = new CauseMatcher(lab.request.name, file);
+    this.#applyProbes = createCanaryProber(file, lab, ({ node, quote }) =>
+      this.#diagnosis.getAdvice({ ...this.#symptom(getMainDatabase(file), node), error: quote }),
     );
   }
 
@@ -72,12 +72,12 @@ class StatusWatch implements Watch {
    */
   get settled(): boolean {
     return !this.#databases.some(
-      ({ database, lag }) => database.kind === 'primary' && database.promotedBy === null && lag.isOpen,
+      ({ database, lag }) => database.kind === 'primary' && database.promotedBy === null && lag.hasUndecided,
     );
   }
 
   get waiting(): boolean {
-    return this.#databases.some(({ lag }) => lag.isOpen);
+    return this.#databases.some(({ lag }) => lag.hasUndecided);
   }
 
   follow(nodes: readonly WatchedNode[]): void {
@@ -90,33 +90,33 @@ class StatusWatch implements Watch {
     this.#endRound?.();
   }
 
-  current(hasPersisted: Lasts): Observations {
+  current(hasPersisted: HasPersisted): Observations {
     const { file, lab } = this;
     const reported = this.#databases.map(({ database, sources, leaderless, lag }) => {
       const reports = sources.nodes.map((node) => this.#buildReport(database, node, sources));
-      const reportedView = markMayVote(databaseView(file, database, reports), reports, hasPersisted);
-      const view = markUnheard(lag.mark(reportedView), hasPersisted);
-      for (const node of lag.open) sources.of(node)?.askOnceMore();
+      const reportedView = markMayVote(buildFolderDatabaseView(file, database, reports), reports, hasPersisted);
+      const view = markUnreachableVoters(lag.mark(reportedView), hasPersisted);
+      for (const node of lag.undecided) sources.of(node)?.pollOnceMore();
       return { database, leaderless, reports, view };
     });
     const observed = reported.map((one) => {
       const { database, leaderless, reports } = one;
-      const managedView = withManagers(one, reported);
-      leaderless.see(database.leaderless || tallyOf(managedView).leaders.length > 0, lab.now());
+      const managedView = applyManagerDependencies(one, reported);
+      leaderless.record(database.leaderless || getTally(managedView).leaders.length > 0, lab.now());
       const { since } = leaderless;
       const { database: view, warnings } = this.#applyProbes(
         since === null ? managedView : { ...managedView, leaderlessSince: since },
       );
       const symptom = (node: string) => this.#symptom(database, node);
       const facts = { lab: lab.request.name, file, view, reports, diagnosis: this.#diagnosis, symptom };
-      return { database, view, reports, warnings: [...databaseWarnings(facts, hasPersisted), ...warnings] };
+      return { database, view, reports, warnings: [...listFolderDatabaseWarnings(facts, hasPersisted), ...warnings] };
     });
     const names = this.#databases[0]?.sources.nodes.map(({ name }) => name) ?? [];
     const listNodeReports = (node: string) =>
       observed.flatMap(({ reports }) => reports.filter(({ name }) => name === node));
     const isUnmarked = (node: string) =>
       listNodeReports(node).findLast(({ isMarked }) => isMarked !== null)?.isMarked === false;
-    const unfinished = new Set(forms(lab.request) ? names.filter(isUnmarked) : []);
+    const unfinished = new Set(shouldFormCluster(lab.request) ? names.filter(isUnmarked) : []);
     const listServices = (node: string) =>
       observed.flatMap(({ database, view }) =>
         view.replicas.some((one) => one.node === node && one.answers && one.kind !== 'none')
@@ -125,7 +125,7 @@ class StatusWatch implements Watch {
       );
     // With an `upgrade`, all databases share one version. Without one they may be different products, so report only
     // the main database's version.
-    const versioned = observed.filter(({ database }) => file.upgrade !== null || database === mainDatabase(file));
+    const versioned = observed.filter(({ database }) => file.upgrade !== null || database === getMainDatabase(file));
     return {
       databases: observed.map(({ view }) => view),
       services: new Map(names.map((node) => [node, [...new Set(listServices(node))]])),
@@ -143,25 +143,28 @@ class StatusWatch implements Watch {
       answers: new Map(names.map((node) => [node, combineResponses(listNodeReports(node))])),
       otherMembers: observed.flatMap(({ view }) => listUnlistedMembers(view)),
       unfinished,
-      warnings: [...nodeWarnings(lab.request.name, unfinished), ...observed.flatMap(({ warnings }) => warnings)],
+      warnings: [
+        ...listUnfinishedNodeWarnings(lab.request.name, unfinished),
+        ...observed.flatMap(({ warnings }) => warnings),
+      ],
     };
   }
 
-  #buildReport(database: FileDatabase, node: WatchedNode, sources: NodeSources<StatusSource>): NodeReport {
+  #buildReport(database: FileDatabase, node: WatchedNode, sources: NodeSources<StatusSource>): NodeStatusReport {
     const { name } = node;
     const source = sources.of(name);
     const isRunning = node.state === 'running';
-    const look = this.#serviceInspections.known(name);
+    const look = this.#serviceInspections.getLatest(name);
     const { service } = database;
     return {
       ...node,
-      address: addressOn(this.lab.nodes.named(name), network.role) ?? '',
+      address: findNodeAddress(this.lab.nodes.findByName(name), folderLabNetwork.role) ?? '',
       answers: isRunning && source?.answers === true,
       asking: sources.asking(name),
       lastAnswerAt: source?.lastAnswerAt ?? null,
       report: source?.status ?? null,
       failure: isRunning ? this.#markRefusal(source?.failure ?? null) : null,
-      logged: bestLine({ node: name, service, look, fineAt: source?.fineAt ?? null }),
+      logged: findRelevantLogLine({ node: name, service, look, lastHealthyAt: source?.lastHealthyAt ?? null }),
       isCrashing: look?.services.get(service ?? '')?.isCrashing === true,
       isMarked: source?.isMarked ?? null,
       hasWorked: source?.hasWorked === true && source.isMarked !== false,
@@ -169,13 +172,18 @@ class StatusWatch implements Watch {
   }
 
   #markRefusal(failure: StatusFailure | null): StatusFailure | null {
-    const isKnown = this.#diagnosis.causeOf(failure?.error ?? '') !== undefined;
-    return failure !== null && failure.isLate !== true && isKnown ? { ...failure, isRefusal: true } : failure;
+    const isKnown = this.#diagnosis.findCause(failure?.error ?? '') !== undefined;
+    return failure !== null && failure.hasTimedOut !== true && isKnown ? { ...failure, isRefusal: true } : failure;
   }
 
-  #symptom({ id, service }: FileDatabase, node: string): Symptom {
+  #symptom({ id, service }: FileDatabase, node: string): NodeSymptom {
     const source = this.#databases.find(({ database }) => database.id === id)?.sources.of(node);
-    return { node, service, look: this.#serviceInspections.want(node), fineAt: source?.fineAt ?? null };
+    return {
+      node,
+      service,
+      look: this.#serviceInspections.request(node),
+      lastHealthyAt: source?.lastHealthyAt ?? null,
+    };
   }
 
   #sources(): readonly StatusSource[] {
@@ -184,14 +192,14 @@ class StatusWatch implements Watch {
 
   #openSource(database: FileDatabase, { id, name }: WatchedNode): StatusSource {
     const { lab } = this;
-    const timeoutFactor = lab.nodes.named(name)?.timeoutFactor ?? 1;
+    const timeoutFactor = lab.nodes.findByName(name)?.timeoutFactor ?? 1;
     const shell = new StatusShell(lab.engine, id, database);
     const source: StatusSource = new StatusSource({
       now: lab.now,
-      ask: () => askStatus(shell, timeoutFactor),
+      query: () => queryStatus(shell, timeoutFactor),
       onClose: () => shell.close(),
-      turn: () => Math.max(0, lab.nodes.names.indexOf(name)) / Math.max(1, lab.nodes.names.length),
-      onAnswer: (news) => this.#onResponse(source, news),
+      getRoundOffset: () => Math.max(0, lab.nodes.names.indexOf(name)) / Math.max(1, lab.nodes.names.length),
+      onResponse: (news) => this.#onResponse(source, news),
     });
     return source;
   }
@@ -227,10 +235,10 @@ function listUnlistedMembers({ replicas, traits }: DatabaseView): readonly strin
 }
 
 /** Combines the reports of one node: it counts as responding if any of its status scripts does. */
-function combineResponses(reports: readonly NodeReport[]) {
+function combineResponses(reports: readonly NodeStatusReport[]) {
   const times = reports.flatMap(({ lastAnswerAt }) => lastAnswerAt ?? []);
   const answers = reports.some((one) => one.answers);
-  return observedBy('status script', {
+  return toObserved('status script', {
     answers,
     asking: !answers && reports.some(({ asking }) => asking),
     lastAnswerAt: times.length === 0 ? null : Math.max(...times),

@@ -1,48 +1,52 @@
 import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { memberActions } from '../../../../shared/model/member-actions.ts';
-import { followingOf } from '../../../../shared/verdict/activity.ts';
-import { copyWords } from '../../../../shared/verdict/copy-words.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { actionRemedy, advise, quoted, type Advice } from '../../../../shared/verdict/remedy.ts';
-import type { Lasts } from '../../observers/lasting.ts';
-import { foreignWarning } from '../../observers/quorum-remedies.ts';
-import { replicaOn } from '../../recipes/promote-by-hand.ts';
+import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
+import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import { actionRemedy, advise, quoteRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
+import type { HasPersisted } from '../../observers/problem-debouncer.ts';
+import { foreignWarning } from '../../observers/quorum-warnings.ts';
+import { findReplica } from '../../recipes/manual-promotion.ts';
 import { startServicesId, type RecipeFile } from '../format/recipe-file.ts';
-import type { StatusFailure } from './ask-status.ts';
-import type { NodeReport } from './database-view.ts';
-import { bestLine, type Diagnosis, type Symptom } from './diagnose.ts';
+import type { StatusFailure } from './query-status.ts';
+import type { NodeStatusReport } from './database-view.ts';
+import { findRelevantLogLine, type CauseMatcher, type NodeSymptom } from './diagnose.ts';
 
 /**
  * How long a problem must persist before it causes a warning. Short ones are normal: nodes are polled at different
  * times (`role`), a supervisor restarts a server (`server`), and a follower reconnects (`connection`).
  */
-export const delays = { role: 1200, server: 2000, connection: 6000 } as const;
+export const warningDelaysMs = { role: 1200, server: 2000, connection: 6000 } as const;
 
 /** The observations from which the warnings about one database are derived. */
-export interface WarningFacts {
+export interface DatabaseWarningFacts {
   readonly lab: string;
   readonly file: RecipeFile;
   readonly view: DatabaseView;
-  readonly reports: readonly NodeReport[];
-  readonly diagnosis: Diagnosis;
+  readonly reports: readonly NodeStatusReport[];
+  readonly diagnosis: CauseMatcher;
   /**
    * Collects the evidence about a node. Call it only for a node with a problem, because it starts polling the node's
    * logs.
    */
-  symptom(node: string): Symptom;
+  symptom(node: string): NodeSymptom;
 }
 
 type WarningDraft = Pick<Warning, 'code' | 'message' | 'peers'> & Advice;
 
 /** Returns the warning about the database server on one node of a recipe folder's lab, or none if it has no problem. */
-export function serverWarnings(facts: WarningFacts, report: NodeReport, hasPersisted: Lasts): readonly Warning[] {
+export function listServerWarnings(
+  facts: DatabaseWarningFacts,
+  report: NodeStatusReport,
+  hasPersisted: HasPersisted,
+): readonly Warning[] {
   const { name: node } = report;
-  const replica = replicaOn(facts.view, node);
+  const replica = findReplica(facts.view, node);
   if (replica === undefined || report.state !== 'running' || report.asking) return [];
   if (!replica.answers) facts.symptom(node);
   // A server that keeps crashing alternates between its down states, so they share one delay.
-  if (!replica.answers && !hasPersisted(`down ${node}`, delays.server)) return [];
+  if (!replica.answers && !hasPersisted(`down ${node}`, warningDelaysMs.server)) return [];
   const draft =
     diagnoseMembership(facts, report, replica, hasPersisted) ??
     (replica.answers
@@ -59,24 +63,24 @@ export function serverWarnings(facts: WarningFacts, report: NodeReport, hasPersi
  * database.
  */
 function diagnoseMembership(
-  facts: WarningFacts,
-  { isMarked }: NodeReport,
+  facts: DatabaseWarningFacts,
+  { isMarked }: NodeStatusReport,
   replica: Replica,
-  hasPersisted: Lasts,
+  hasPersisted: HasPersisted,
 ): WarningDraft | null {
   const { lab, file, view, diagnosis } = facts;
   const { node } = replica;
   const manualAdvice = { fix: 'Save what you need from it. Then erase its data, and let it join again.' };
-  const replace = diagnosis.repair(memberActions.remove.id, node) ?? manualAdvice;
+  const replace = diagnosis.findRepairAdvice(memberActions.remove.id, node) ?? manualAdvice;
   if (replica.foreign === true) {
     const { code, message, ...advice } = foreignWarning(lab, view, replica);
     return { code, message, ...(file.join.length === 0 ? manualAdvice : advice) };
   }
-  if (isMarked !== false && isRemoved(view, replica) && hasPersisted(`removed ${node}`, delays.server))
+  if (isMarked !== false && isRemoved(view, replica) && hasPersisted(`removed ${node}`, warningDelaysMs.server))
     return { code: 'node/removed', message: `${view.short} no longer counts ${node} as a member.`, ...replace };
   if (isMarked !== true || replica.kind !== 'none') return null;
-  const knownAdvice = diagnosis.known(facts.symptom(node));
-  if (!hasPersisted(`none ${node}`, delays.server)) return null;
+  const knownAdvice = diagnosis.findKnownAdvice(facts.symptom(node));
+  if (!hasPersisted(`none ${node}`, warningDelaysMs.server)) return null;
   return {
     code: 'replica/lost',
     message: `${view.short} is no longer set up on ${node}.`,
@@ -86,8 +90,8 @@ function diagnoseMembership(
 
 /** Diagnoses a server that does not respond: it keeps crashing, its status script fails, or it is stopped. */
 function diagnoseUnresponsive(
-  facts: WarningFacts,
-  { name: node, failure, isCrashing }: NodeReport,
+  facts: DatabaseWarningFacts,
+  { name: node, failure, isCrashing }: NodeStatusReport,
   replica: Replica,
 ): WarningDraft | null {
   const { lab, file, view, diagnosis } = facts;
@@ -96,28 +100,28 @@ function diagnoseUnresponsive(
     return {
       code: 'replica/crashing',
       message: `${view.short} keeps crashing on ${node}.`,
-      ...diagnosis.advice(symptom),
+      ...diagnosis.getAdvice(symptom),
     };
   if (failure !== null) return diagnoseScriptFailure(facts, symptom, failure);
   if (replica.kind !== 'stopped') return null;
   const message = `${view.short} is stopped on ${node}.`;
   // If the service is running, it is already trying to start the server, so look for a known cause of its failure.
   const isServiceRunning = (symptom.look?.services.get(symptom.service ?? '')?.pid ?? null) !== null;
-  const knownAdvice = isServiceRunning ? diagnosis.known(symptom) : null;
-  const quote = bestLine(symptom);
+  const knownAdvice = isServiceRunning ? diagnosis.findKnownAdvice(symptom) : null;
+  const quote = findRelevantLogLine(symptom);
   const start = file.services.length === 0 ? {} : advise(lab, 'Start it', startRemedy(file, node));
   return { code: 'replica/stopped', message, ...(knownAdvice ?? { ...start, ...(quote === null ? {} : { quote }) }) };
 }
 
 /** Diagnoses a failing status script. */
 function diagnoseScriptFailure(
-  { lab, file, view, diagnosis }: WarningFacts,
-  symptom: Symptom,
+  { lab, file, view, diagnosis }: DatabaseWarningFacts,
+  symptom: NodeSymptom,
   failure: StatusFailure,
 ): WarningDraft {
   const { node } = symptom;
   const error = failure.error === '' ? null : { node, text: failure.error };
-  const knownAdvice = diagnosis.known({ ...symptom, error });
+  const knownAdvice = diagnosis.findKnownAdvice({ ...symptom, error });
   if (failure.isRefusal === true)
     return { code: 'status/refused', message: `${view.short} on ${node} refuses to report its state.`, ...knownAdvice };
   // If the script fails on all nodes, the script itself is the likelier cause.
@@ -129,15 +133,15 @@ function diagnoseScriptFailure(
   const message = `The state of ${view.short} on ${node} is unknown: ${why}.`;
   if (knownAdvice !== null) return { code: 'status/failed', message, ...knownAdvice };
   const run = { do: 'type', node, command: `node-status ${view.id}` } as const;
-  const mayHang = file.services.length > 0 && (failure.isLate === true || worksElsewhere);
+  const mayHang = file.services.length > 0 && (failure.hasTimedOut === true || worksElsewhere);
   const restart = startRemedy(file, node);
-  const quote = error ?? bestLine(symptom);
+  const quote = error ?? findRelevantLogLine(symptom);
   return {
     code: 'status/failed',
     message,
     fix: mayHang
-      ? `If the server hangs, restart it: ${quoted(lab, restart)}. To see what the script says: ${quoted(lab, run)}`
-      : `Either the server does not respond, or the script has a mistake. To run it: ${quoted(lab, run)}`,
+      ? `If the server hangs, restart it: ${quoteRemedy(lab, restart)}. To see what the script says: ${quoteRemedy(lab, run)}`
+      : `Either the server does not respond, or the script has a mistake. To run it: ${quoteRemedy(lab, run)}`,
     remedies: mayHang ? [restart, run] : [run],
     ...(quote === null ? {} : { quote }),
   };
@@ -148,22 +152,22 @@ const startRemedy = ({ actions }: RecipeFile, node: string) =>
 
 /** Diagnoses a server that responds but does not take part in replication or voting as it should. */
 function diagnoseReplication(
-  facts: WarningFacts,
-  { report, isMarked }: NodeReport,
+  facts: DatabaseWarningFacts,
+  { report, isMarked }: NodeStatusReport,
   replica: Replica,
-  hasPersisted: Lasts,
+  hasPersisted: HasPersisted,
 ): WarningDraft | null {
   const { view, diagnosis } = facts;
   const { node } = replica;
-  const { state, leader } = quorumOf(view);
+  const { state, leader } = getQuorum(view);
   const warnIfPersistent = (code: WarningDraft['code'], message: string, delayMs: number): WarningDraft | null => {
     const symptom = facts.symptom(node);
     if (!hasPersisted(`${code} ${node}`, delayMs)) return null;
     // If the status line has a `warning`, that becomes a warning of its own, which already carries the advice.
-    return { code, message, peers: [], ...(report?.warning === undefined ? diagnosis.advice(symptom) : {}) };
+    return { code, message, peers: [], ...(report?.warning === undefined ? diagnosis.getAdvice(symptom) : {}) };
   };
   if (hasVotes(view) && report?.role === 'learner')
-    return hasPersisted(`learner ${node}`, delays.server)
+    return hasPersisted(`learner ${node}`, warningDelaysMs.server)
       ? {
           code: 'replica/learner',
           message: `${node} is a ${replica.role} of ${view.short}: it copies the data, but has no vote.`,
@@ -178,20 +182,20 @@ function diagnoseReplication(
   if (state !== 'quorum' || replica.cut === true) return null;
   if (isMarked === true && (report?.role === 'candidate' || report?.role === 'joining')) {
     // Warn at once in a leaderless group: it forgets an absent member, so nothing else shows that the node is missing.
-    const delayMs = view.traits.leaderless === true ? 0 : delays.connection;
+    const delayMs = view.traits.leaderless === true ? 0 : warningDelaysMs.connection;
     const group =
       leader === null ? `is outside the group of ${view.short}` : `does not follow ${leader} in ${view.short}`;
     return warnIfPersistent('replica/outside', `${node} ${group}: it is ${replica.status ?? replica.role}.`, delayMs);
   }
-  const following = followingOf(replica, view);
+  const following = getReplicationStatus(replica, view);
   if (following?.state !== 'outOfSync') return null;
-  const message = `The ${copyWords(view).backup} on ${node} does not replicate: ${following.why}.`;
-  return warnIfPersistent('replica/not-in-sync', message, delays.connection);
+  const message = `The ${getRolePhrases(view).backup} on ${node} does not replicate: ${following.why}.`;
+  return warnIfPersistent('replica/not-in-sync', message, warningDelaysMs.connection);
 }
 
 /** Whether the node has a replica that the leader does not list as a member. */
 function isRemoved(view: DatabaseView, { node, kind }: Replica): boolean {
-  const servers = replicaOn(view, quorumOf(view).leader ?? '')?.servers ?? [];
+  const servers = findReplica(view, getQuorum(view).leader ?? '')?.servers ?? [];
   return (
     kind !== 'none' &&
     kind !== 'joining' &&

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { readStatusLine } from './status-line.ts';
+import { parseStatusLine } from './status-line.ts';
 
 it('reads an object on several lines after other output, and takes null and empty strings for missing', () => {
   expect(
-    readStatusLine('active\n{\n "role": "leader",\r\n "id": "", "term": null, "facts": {"a": null, "b": 1}\n}\n'),
+    parseStatusLine('active\n{\n "role": "leader",\r\n "id": "", "term": null, "facts": {"a": null, "b": 1}\n}\n'),
   ).toEqual({
     status: { role: 'leader', facts: { b: 1 } },
   });
@@ -14,7 +14,7 @@ it.each([
   ['leader\n', 'printed no JSON object: leader'],
   [
     '{"role":"leader"}\n{"role":"follower"}',
-    'printed something else than one JSON object: {"role":"leader"} {"role":"follower"}',
+    'printed something other than one JSON object: {"role":"leader"} {"role":"follower"}',
   ],
   ['{}', 'printed an invalid line: "role" is missing'],
   ['{"role":"follower","conected":true}', 'printed an invalid line: there is no field "conected"'],
@@ -28,12 +28,12 @@ it.each([
   ['{"role":"leader","needed":0}', 'printed an invalid line: "needed" must be a whole number from 1 on'],
 ])('says what is wrong with %j', (output, problem) => {
   const isInvalid = problem.startsWith('printed an invalid line') || undefined;
-  expect(readStatusLine(output)).toEqual({ problem, isInvalid });
+  expect(parseStatusLine(output)).toEqual({ problem, isInvalid });
 });
 
 it('leaves nothing in a text that a terminal would obey, or the app would make a button of', () => {
   const line = { role: 'leader', word: 'x'.repeat(99), warning: '\u001b[2Jrun\n`quorate kill a node-1`\u202e.' };
-  expect(readStatusLine(JSON.stringify(line))).toEqual({
+  expect(parseStatusLine(JSON.stringify(line))).toEqual({
     status: { role: 'leader', word: `${'x'.repeat(29)}…`, warning: "\\u001b[2Jrun 'quorate kill a node-1'\\u202e" },
   });
 });

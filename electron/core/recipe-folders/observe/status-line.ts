@@ -1,9 +1,9 @@
 import * as v from 'valibot';
-import { foreignText } from '../foreign-text.ts';
+import { sanitiseScriptText } from '../sanitise-script-text.ts';
 import type { FileDatabase } from '../format/recipe-file.ts';
 
 /** The maximum number of characters that a status script may print. */
-export const longestStatus = 64 * 1024;
+export const maxStatusChars = 64 * 1024;
 
 /** The values that `role` can have in a status line. */
 export const statusRoles = ['none', 'stopped', 'joining', 'learner', 'candidate', 'follower', 'leader'] as const;
@@ -11,7 +11,7 @@ export const statusRoles = ['none', 'stopped', 'joining', 'learner', 'candidate'
 const text = (maxChars: number) =>
   v.pipe(
     v.string('must be a string'),
-    v.transform((value) => foreignText(value, maxChars)),
+    v.transform((value) => sanitiseScriptText(value, maxChars)),
   );
 /** A server or cluster id. It must be a string: JSON numbers lose digits above 2^53, so two ids could become equal. */
 const id = v.pipe(v.string('must be a string; use `tostring` in jq'), text(80));
@@ -66,7 +66,7 @@ const schema = v.strictObject({
  * The status line of a database: the JSON object that the recipe's status script printed on one node. Its texts are
  * sanitised for display, and its sentences have no full stop.
  */
-export type Status = v.InferOutput<typeof schema>;
+export type StatusLine = v.InferOutput<typeof schema>;
 
 /** The names of all fields that a status line can have. */
 export const statusFieldNames: readonly string[] = Object.keys(schema.entries);
@@ -77,20 +77,20 @@ export const statusFieldNames: readonly string[] = Object.keys(schema.entries);
  * @returns the status, or a `problem` that continues "The status script…" and has no full stop. `isInvalid` means that
  *   the JSON object is not a valid status
  */
-export function readStatusLine(
+export function parseStatusLine(
   output: string,
-): { readonly status: Status } | { readonly problem: string; readonly isInvalid?: true } {
-  if (output.length > longestStatus) return { problem: 'printed more than 64 KiB' };
+): { readonly status: StatusLine } | { readonly problem: string; readonly isInvalid?: true } {
+  if (output.length > maxStatusChars) return { problem: 'printed more than 64 KiB' };
   const start = output.search(/^[ \t]*\{/m);
   if (start < 0)
     return {
-      problem: output.trim() === '' ? 'printed nothing' : `printed no JSON object: ${foreignText(output, 100)}`,
+      problem: output.trim() === '' ? 'printed nothing' : `printed no JSON object: ${sanitiseScriptText(output, 100)}`,
     };
   let value: unknown;
   try {
     value = JSON.parse(output.slice(start), (_key, one: unknown) => (one === null || one === '' ? undefined : one));
   } catch {
-    return { problem: `printed something else than one JSON object: ${foreignText(output.slice(start), 100)}` };
+    return { problem: `printed something other than one JSON object: ${sanitiseScriptText(output.slice(start), 100)}` };
   }
   const result = v.safeParse(schema, value, { abortEarly: true });
   return result.success
@@ -105,16 +105,16 @@ const ignoredByKind = {
 } as const;
 
 /** Lists, each in quotes, the fields of a status line that have no meaning for its kind of database. */
-export const ignoredFields = (
+export const listIgnoredFields = (
   { kind, leaderless }: Pick<FileDatabase, 'kind' | 'leaderless'>,
-  status: Status,
+  status: StatusLine,
 ): readonly string[] =>
   ignoredByKind[leaderless ? 'leaderless' : kind]
     .filter((field) => status[field] !== undefined)
     .map((field) => `"${field}"`);
 
 function describeIssue(issue: v.BaseIssue<unknown>): string {
-  const path = `"${foreignText(v.getDotPath(issue) ?? '', 60)}"`;
+  const path = `"${sanitiseScriptText(v.getDotPath(issue) ?? '', 60)}"`;
   if (issue.type === 'record') return `${path} must be an object`;
   if (issue.type !== 'strict_object') return `${path} ${issue.message}`;
   if (issue.expected === 'never') return `there is no field ${path}`;

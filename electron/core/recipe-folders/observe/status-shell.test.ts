@@ -2,15 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync, chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { localNode } from '../../../../test/fakes/engines/local-node.ts';
+import { startLocalNode } from '../../../../test/fakes/engines/local-node.ts';
 import { packageRoot } from '../../../lib/package-root.ts';
-import { scriptWords } from '../run-script.ts';
+import { buildScriptArgv } from '../run-script.ts';
 import { StatusShell } from './status-shell.ts';
 
 const it = test.runIf(process.platform === 'linux');
 
 async function shellFor(script: (folder: string) => string, user: string | null = null) {
-  const node = await localNode();
+  const node = await startLocalNode();
   const shell = new StatusShell(node.engine, node.id, { status: script(node.folder), user });
   onTestFinished(async () => {
     shell.close();
@@ -37,7 +37,7 @@ it.each([
   'env | grep -c QUORATE_STATUS',
 ])('runs %j as a shell of its own would, each time', async (script) => {
   const { run, programs } = await shellFor(() => script);
-  const [bash = '', ...words] = scriptWords(script, null, 0);
+  const [bash = '', ...words] = buildScriptArgv(script, null, 0);
   const { status: end, stdout, stderr } = spawnSync(bash, words, { encoding: 'utf8', stdio: ['ignore'] });
   const expected = { end, stdout, stderr, isMarked: false };
   expect([await run(), await run(), programs.started]).toEqual([expected, expected, 1]);

@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
 import { LabError } from '../../../../shared/errors.ts';
-import { killedCode, type Attached, type NodeAccess } from '../../../engines/node-access.ts';
+import { sigkillExitCode, type AttachedProcess, type NodeAccess } from '../../../engines/node-access.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import type { FileDatabase } from '../format/recipe-file.ts';
-import { markFile } from '../plans/nodes.ts';
-import { longestStatus } from './status-line.ts';
+import { memberMarkerFile } from '../plans/nodes.ts';
+import { maxStatusChars } from './status-line.ts';
 
 /** The time between SIGTERM and SIGKILL for a script that has timed out. */
 const killGraceSeconds = 2;
@@ -13,15 +13,15 @@ const killGraceSeconds = 2;
  * The environment variable that passes the status script to the shell. Passed as an argument, the script would match
  * its own `pgrep -f`.
  */
-export const scriptVariable = 'QUORATE_STATUS';
+export const statusScriptVariable = 'QUORATE_STATUS';
 
 /**
  * The marker that ends each run of the script, on both stdout and stderr. On stdout it is followed by a line with the
  * exit code and whether the node is marked as a member.
  */
-export const endOfRun = '\0quorate-status\0';
+export const statusRunEndMarker = '\0quorate-status\0';
 
-const endFormat = endOfRun.replaceAll('\0', '\\000');
+const endFormat = statusRunEndMarker.replaceAll('\0', '\\000');
 
 /**
  * Shell code that reads the script's exit code, `stays` or `runs` into `_code`. At the timeout it sets `late`, and
@@ -50,9 +50,9 @@ const findSoleProgram = (script: string): string | undefined =>
 const buildLoop = (mayStay: boolean): string =>
   [
     // Only this shell can write to the pipe, so a resident program sees EOF and exits when the shell does.
-    `set +p; export -n ${scriptVariable}; exec <&3 3>&1 4>&2 2>/dev/null 7<> <(:) 6</dev/fd/7;`,
+    `set +p; export -n ${statusScriptVariable}; exec <&3 3>&1 4>&2 2>/dev/null 7<> <(:) 6</dev/fd/7;`,
     'while read -r _limit; do',
-    `_mark=unmarked; [ ! -e ${markFile} ] || _mark=marked;`,
+    `_mark=unmarked; [ ! -e ${memberMarkerFile} ] || _mark=marked;`,
     `if [ "$_code" = stays ]; then echo >&7; ${awaitResult} fi;`,
     // Drain the line that a killed program left in the pipe, or the next one would take it for a request.
     'if [ "$_code" != runs ]; then ! read -t 0 -u 6 || read -r -t 1 -u 6;',
@@ -60,10 +60,10 @@ const buildLoop = (mayStay: boolean): string =>
     'exec 5< <(exec 7>&-; set -m; (set +m; SECONDS=0; echo $BASHPID >&5;',
     mayStay ? 'QUORATE_MAY_STAY="$BASHPID $QUORATE_MAY_STAY";' : 'exec 5>&- 6<&-;',
     '[ ! -r "$BASH_ENV" ] || . "$BASH_ENV"; set -eu -o pipefail;',
-    `eval "$${scriptVariable}") </dev/null 5>&1 >&3 2>&4 3>&- 4>&- & set +m; wait $!; echo $?);`,
+    `eval "$${statusScriptVariable}") </dev/null 5>&1 >&3 2>&4 3>&- 4>&- & set +m; wait $!; echo $?);`,
     `read -r -u 5 _pid; fi; ${awaitResult}`,
     // If the script was killed, exit with the same code, so that the agent reports whether the OOM killer did it.
-    `[ "$_code" != ${killedCode} ] || exit ${killedCode};`,
+    `[ "$_code" != ${sigkillExitCode} ] || exit ${sigkillExitCode};`,
     `printf '${endFormat}' >&4; printf '${endFormat}%s\\n' "\${_code/stays/0} $_mark";`,
     // Resume a stopped program, or it would never see the end of the pipe.
     'done; [ "$_code" != stays ] || kill -CONT "$_pid"',
@@ -73,7 +73,7 @@ const buildLoop = (mayStay: boolean): string =>
 const keepInput = ['sh', '-c', 'exec "$@" 3<&0', 'sh'];
 
 /** The raw result of one run of a status script. */
-export interface StatusRun {
+export interface StatusScriptRun {
   /** The script's exit code, or why it was killed: `late` for a timeout, `flood` for too much output. */
   readonly end: number | 'late' | 'flood';
   readonly stdout: string;
@@ -90,10 +90,10 @@ export interface StatusRun {
  * poll would cost as much as most scripts do.
  */
 export class StatusShell {
-  #shell: Attached | null = null;
+  #shell: AttachedProcess | null = null;
   #output = { stdout: '', stderr: '' };
   /** Resolves the current run. It gets null if the node has stopped. */
-  #onRun: (run: StatusRun | null) => void = () => {};
+  #onRun: (run: StatusScriptRun | null) => void = () => {};
   #isClosed = false;
 
   constructor(
@@ -106,8 +106,8 @@ export class StatusShell {
    * Runs the script once, starting the shell if necessary. Only one run may be in progress at a time.
    * @throws LabError 'node/not-running' | 'engine/*'
    */
-  async run(timeoutMs: number): Promise<StatusRun> {
-    const ended = new Promise<StatusRun | null>((resolve) => (this.#onRun = resolve));
+  async run(timeoutMs: number): Promise<StatusScriptRun> {
+    const ended = new Promise<StatusScriptRun | null>((resolve) => (this.#onRun = resolve));
     this.#output = { stdout: '', stderr: '' };
     const shell = this.#shell ?? (await this.#start());
     shell.write(Buffer.from(`${timeoutMs / 1000}\n`));
@@ -126,7 +126,7 @@ export class StatusShell {
     this.#releaseShell(null);
   }
 
-  async #start(): Promise<Attached> {
+  async #start(): Promise<AttachedProcess> {
     const { status, user } = this.database;
     const program = findSoleProgram(status);
     // With -p the shell itself does not read BASH_ENV. Each run does, because its result can change.
@@ -138,7 +138,10 @@ export class StatusShell {
       '-c',
       buildLoop(program !== undefined),
     ];
-    const environment = { [scriptVariable]: status, ...(program && { QUORATE_MAY_STAY: posix.basename(program) }) };
+    const environment = {
+      [statusScriptVariable]: status,
+      ...(program && { QUORATE_MAY_STAY: posix.basename(program) }),
+    };
     const shell = (this.#shell = await this.engine.attach(this.nodeId, argv, { tty: false, environment }));
     const reader =
       (stream: 'stdout' | 'stderr', decoder = new TextDecoder()) =>
@@ -154,9 +157,9 @@ export class StatusShell {
   }
 
   #parseOutput(): void {
-    if (this.#output.stdout.length + this.#output.stderr.length > 4 * longestStatus) return this.#kill('flood');
-    const [stdout = '', trailer = ''] = this.#output.stdout.split(endOfRun);
-    const [stderr = '', afterMarker] = this.#output.stderr.split(endOfRun);
+    if (this.#output.stdout.length + this.#output.stderr.length > 4 * maxStatusChars) return this.#kill('flood');
+    const [stdout = '', trailer = ''] = this.#output.stdout.split(statusRunEndMarker);
+    const [stderr = '', afterMarker] = this.#output.stderr.split(statusRunEndMarker);
     const [, code, mark] = /^(\d+|late) (\w+)\n/.exec(trailer) ?? [];
     if (code === undefined || afterMarker === undefined) return;
     this.#onRun({ end: code === 'late' ? code : Number(code), stdout, stderr, isMarked: mark === 'marked' });
@@ -171,7 +174,7 @@ export class StatusShell {
   }
 
   /** Forgets the shell and resolves the current run. The next run starts a new shell. */
-  #releaseShell(end: StatusRun['end'] | null): void {
+  #releaseShell(end: StatusScriptRun['end'] | null): void {
     this.#shell = null;
     this.#onRun(end === null ? null : { ...this.#output, end, isMarked: null });
   }

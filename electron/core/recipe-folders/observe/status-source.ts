@@ -1,8 +1,8 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { PolledSource } from '../../observers/polled-source.ts';
-import type { Answer, StatusFailure } from './ask-status.ts';
-import type { Status } from './status-line.ts';
+import type { StatusResponse, StatusFailure } from './query-status.ts';
+import type { StatusLine } from './status-line.ts';
 
 /**
  * The polling intervals: `quick` right after a change, `usual` for a while afterwards, and `calm` when nothing is
@@ -17,44 +17,44 @@ const pollIntervalsMs = { quick: 200, usual: 1000, calm: 2000 } as const;
 const afterChangeMs = { quick: 3000, open: 20_000, calm: 15_000 } as const;
 
 /** The clock, the query and the callbacks of a `StatusSource`. */
-export interface StatusOptions {
+export interface StatusSourceOptions {
   readonly now: () => Millis;
   /** Runs the status script once. @throws LabError if the node cannot be reached */
-  readonly ask: () => Promise<Answer>;
+  readonly query: () => Promise<StatusResponse>;
   readonly onClose: () => void;
   /**
    * Returns this node's offset within each calm polling round, from 0 to below 1, so that the nodes are polled at
    * different times.
    */
-  readonly turn: () => number;
+  readonly getRoundOffset: () => number;
   /**
    * Called after each poll with what has changed. `roles`: the other nodes' reports have probably changed too.
    * `details`: only other fields have changed.
    */
-  readonly onAnswer: (news: 'roles' | 'details' | null) => void;
+  readonly onResponse: (news: 'roles' | 'details' | null) => void;
 }
 
-const isWorking = (status: Status | null): boolean =>
+const isWorking = (status: StatusLine | null): boolean =>
   status?.role === 'leader' || (status?.role === 'follower' && status.connected !== false);
 
 /** Polls the status script of one database in one node, more often after a change, and holds the latest result. */
 export class StatusSource extends PolledSource {
   /** The last valid status. It is current only while `answers` is true. */
-  status: Status | null = null;
+  status: StatusLine | null = null;
   /** Why the script fails, or null while it does not. */
   failure: StatusFailure | null = null;
   isMarked: boolean | null = null;
   /** Whether the server has ever been seen as a leader or a connected follower. */
   hasWorked = false;
   /** When the server was last seen working without a warning or outage. */
-  fineAt: Millis | null = null;
+  lastHealthyAt: Millis | null = null;
   #rolesJson: string | null = null;
   #changedAt: Millis;
   #isHurried = false;
   #hasPolledOnceMore = false;
   #lastDurationMs = 0;
 
-  constructor(private readonly options: StatusOptions) {
+  constructor(private readonly options: StatusSourceOptions) {
     super(options.now);
     this.#changedAt = options.now();
     void this.poll();
@@ -62,11 +62,11 @@ export class StatusSource extends PolledSource {
 
   /** A timeout is not conclusive at first: on a busy machine, the next response may arrive in time. */
   override get settled(): boolean {
-    return !this.asking && !(this.failure?.isLate === true && this.mayBeSlow);
+    return !this.asking && !(this.failure?.hasTimedOut === true && this.mayBeSlow);
   }
 
   get isBusy(): boolean {
-    return this.underWay;
+    return this.isPollInProgress;
   }
 
   /** Polls at once, and more often for a while, because something has changed elsewhere in the lab. */
@@ -79,7 +79,7 @@ export class StatusSource extends PolledSource {
    * Polls a second time at once, for a one-off inspection that needs two responses and should not wait for the next
    * round. Only the first call has an effect.
    */
-  askOnceMore(): void {
+  pollOnceMore(): void {
     if (this.#hasPolledOnceMore) return;
     this.#hasPolledOnceMore = true;
     void this.poll();
@@ -90,11 +90,11 @@ export class StatusSource extends PolledSource {
     this.options.onClose();
   }
 
-  protected async ask(): Promise<void> {
-    const { now, ask } = this.options;
+  protected async pollOnce(): Promise<void> {
+    const { now, query } = this.options;
     const startedAt = now();
     try {
-      const response = await ask();
+      const response = await query();
       // Ignore the result if the source was closed: a script that was killed or frozen together with its node has not
       // failed.
       if (!this.open) return;
@@ -104,30 +104,30 @@ export class StatusSource extends PolledSource {
         this.status = response.status;
         this.hasWorked ||= isWorking(response.status);
         const { warning, outage } = response.status;
-        if (isWorking(response.status) && (warning ?? outage) === undefined) this.fineAt = startedAt;
-        this.heard();
-      } else this.silent();
+        if (isWorking(response.status) && (warning ?? outage) === undefined) this.lastHealthyAt = startedAt;
+        this.recordResponse();
+      } else this.recordNoResponse();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.failure = null;
-      this.silent();
+      this.recordNoResponse();
     } finally {
       this.#lastDurationMs = now() - startedAt;
     }
   }
 
-  protected asked(): void {
+  protected afterPoll(): void {
     const { answers, status, isMarked } = this;
     const roles = JSON.stringify([answers, isMarked, status?.role, status?.leader, status?.connected, status?.members]);
     const haveChanged = this.#rolesJson !== null && this.#rolesJson !== roles;
     this.#rolesJson = roles;
     if (haveChanged) this.#hurry();
-    const isNews = this.isNews(roles, status, this.failure);
-    this.options.onAnswer(haveChanged ? 'roles' : isNews ? 'details' : null);
+    const isNews = this.hasResultChanged(roles, status, this.failure);
+    this.options.onResponse(haveChanged ? 'roles' : isNews ? 'details' : null);
   }
 
-  protected pause(): number {
-    const { now, turn } = this.options;
+  protected getPollIntervalMs(): number {
+    const { now, getRoundOffset } = this.options;
     const sinceChangeMs = now() - this.#changedAt;
     const isNotWorking = !this.answers || !isWorking(this.status);
     const isQuick =
@@ -138,7 +138,7 @@ export class StatusSource extends PolledSource {
     // Stagger the nodes. The first one that reports a new leader wakes the others.
     return Math.max(
       pollIntervalsMs.usual,
-      pollIntervalsMs.calm - ((now() + Math.round(turn() * pollIntervalsMs.calm)) % pollIntervalsMs.calm),
+      pollIntervalsMs.calm - ((now() + Math.round(getRoundOffset() * pollIntervalsMs.calm)) % pollIntervalsMs.calm),
     );
   }
 

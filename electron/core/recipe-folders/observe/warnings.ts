@@ -1,14 +1,14 @@
 import { hasVotes } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import type { WarningCodes } from '../../../../shared/model/warning-codes.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { copyWords } from '../../../../shared/verdict/copy-words.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { actionRemedy, advise, quoted, type Advice } from '../../../../shared/verdict/remedy.ts';
-import type { Lasts } from '../../observers/lasting.ts';
-import { disagreement, remedies } from '../../observers/quorum-remedies.ts';
-import { delays, serverWarnings, type WarningFacts } from './server-warnings.ts';
-import { ignoredFields } from './status-line.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import { actionRemedy, advise, quoteRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
+import type { HasPersisted } from '../../observers/problem-debouncer.ts';
+import { disagreementWarnings, describeMissingVoterRepairs } from '../../observers/quorum-warnings.ts';
+import { warningDelaysMs, listServerWarnings, type DatabaseWarningFacts } from './server-warnings.ts';
+import { listIgnoredFields } from './status-line.ts';
 
 /** The warning codes that only labs of recipe folders have, each with its description for the manual. */
 export const folderWarnings: WarningCodes = {
@@ -24,7 +24,7 @@ export const folderWarnings: WarningCodes = {
 };
 
 /** Builds a warning for each node that has not run all the setup steps of its recipe. */
-export const nodeWarnings = (lab: string, unfinished: ReadonlySet<string>): readonly Warning[] =>
+export const listUnfinishedNodeWarnings = (lab: string, unfinished: ReadonlySet<string>): readonly Warning[] =>
   [...unfinished].map((node) => ({
     code: 'node/unfinished',
     message: `${node} has not run all steps of the recipe.`,
@@ -37,33 +37,36 @@ export const nodeWarnings = (lab: string, unfinished: ReadonlySet<string>): read
  * Lists all warnings about one database of a recipe folder's lab: about its quorum or primary, what its status scripts
  * report, and each of its servers.
  */
-export function databaseWarnings(facts: WarningFacts, hasPersistedInLab: Lasts): readonly Warning[] {
+export function listFolderDatabaseWarnings(
+  facts: DatabaseWarningFacts,
+  hasPersistedInLab: HasPersisted,
+): readonly Warning[] {
   const { view, reports } = facts;
-  const hasPersisted: Lasts = (key, ms) => hasPersistedInLab(`${view.id} ${key}`, ms);
+  const hasPersisted: HasPersisted = (key, ms) => hasPersistedInLab(`${view.id} ${key}`, ms);
   return [
     ...(hasVotes(view)
-      ? [...listQuorumWarnings(facts, hasPersisted), ...disagreement(view, hasPersisted)]
+      ? [...listQuorumWarnings(facts, hasPersisted), ...disagreementWarnings(view, hasPersisted)]
       : listPrimaryWarnings(facts, hasPersisted)),
     ...listReportedWarnings(facts),
-    ...reports.flatMap((report) => serverWarnings(facts, report, hasPersisted)),
+    ...reports.flatMap((report) => listServerWarnings(facts, report, hasPersisted)),
     ...listIgnoredFieldWarnings(facts),
   ].map((warning) => ({ ...warning, database: view.id }));
 }
 
 /** Describes the consequence of a database having no quorum. */
-function describeQuorumLoss({ file, view }: WarningFacts): string {
+function describeQuorumLoss({ file, view }: DatabaseWarningFacts): string {
   if (view.withoutQuorum === undefined) return 'Writes fail.';
   const alwaysFreezes = file.databases.some(({ id, withoutQuorum }) => id === view.id && withoutQuorum !== null);
   return `${alwaysFreezes ? '' : 'In failsafe mode, writes go on while every node responds. '}Nothing can be promoted.`;
 }
 
-function listQuorumWarnings(facts: WarningFacts, hasPersisted: Lasts): readonly Warning[] {
+function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const { lab, view, reports } = facts;
-  const quorum = quorumOf(view);
+  const quorum = getQuorum(view);
   const { state, voters, answering, needed, members } = quorum;
   const { short } = view;
   const warnings: Warning[] = [];
-  if (state === 'lost' && hasPersisted('lost', delays.role)) {
+  if (state === 'lost' && hasPersisted('lost', warningDelaysMs.role)) {
     const counted =
       view.traits.leaderless === true
         ? `${plural(answering, 'is', 'are')} in a group`
@@ -71,11 +74,11 @@ function listQuorumWarnings(facts: WarningFacts, hasPersisted: Lasts): readonly 
     warnings.push({
       code: 'database/no-quorum',
       message: `${short} has no quorum. ${answering} of ${voters} ${counted}, ${needed} are needed. ${describeQuorumLoss(facts)}`,
-      ...quorumAdvice(facts, remedies(view, quorum)),
+      ...quorumAdvice(facts, describeMissingVoterRepairs(view, quorum)),
     });
   }
   for (const node of new Set(members))
-    if (!reports.some(({ name }) => name === node) && hasPersisted(`gone ${node}`, delays.server))
+    if (!reports.some(({ name }) => name === node) && hasPersisted(`gone ${node}`, warningDelaysMs.server))
       warnings.push({
         code: 'member/no-container',
         message: `${short} counts ${node} as a member, but its container is gone.`,
@@ -94,7 +97,7 @@ function listQuorumWarnings(facts: WarningFacts, hasPersisted: Lasts): readonly 
   if (areAllNodesMembers && voters > 2 && strict[0] !== undefined)
     warnings.push({
       code: 'lab/at-risk',
-      message: `${short} on ${listed(strict)} needs all ${voters} votes.`,
+      message: `${short} on ${formatList(strict)} needs all ${voters} votes.`,
       fix: 'Lower the quorum there, or add a node.',
       ...(strict.length === 1 ? { node: strict[0] } : {}),
     });
@@ -106,7 +109,7 @@ function listQuorumWarnings(facts: WarningFacts, hasPersisted: Lasts): readonly 
  * newest data.
  * @param returnAdvice how to bring the missing voters back; can be empty
  */
-function quorumAdvice({ lab, file, view }: WarningFacts, returnAdvice: string): Advice {
+function quorumAdvice({ lab, file, view }: DatabaseWarningFacts, returnAdvice: string): Advice {
   const action = file.actions.find(({ repairs }) => repairs === 'quorum');
   const replicas = view.replicas.filter(({ kind }) => kind !== 'none');
   const running = replicas.filter(({ kind }) => !['gone', 'frozen', 'unknown'].includes(kind));
@@ -115,7 +118,7 @@ function quorumAdvice({ lab, file, view }: WarningFacts, returnAdvice: string): 
   const remedy = { do: 'action', action: action.id, node: newest.node } as const;
   const unknown = replicas.filter(({ index }) => index === null).map(({ node }) => node);
   if (unknown.length === 0) return advise(lab, `No copy is newer than that on ${newest.node}. ${action.title}`, remedy);
-  const caution = `The position of ${listed(unknown)} is not known. Writes that ${newest.node} lacks would be lost.`;
+  const caution = `The position of ${formatList(unknown)} is not known. Writes that ${newest.node} lacks would be lost.`;
   return advise(lab, `${returnAdvice === '' ? '' : `${returnAdvice}. Otherwise: `}${action.title}`, {
     ...remedy,
     caution,
@@ -123,21 +126,26 @@ function quorumAdvice({ lab, file, view }: WarningFacts, returnAdvice: string): 
 }
 
 /** Warns if the status script prints fields that have no meaning for the kind of database. */
-function listIgnoredFieldWarnings({ file, view, reports }: WarningFacts): readonly Warning[] {
+function listIgnoredFieldWarnings({ file, view, reports }: DatabaseWarningFacts): readonly Warning[] {
   const database = file.databases.find(({ id }) => id === view.id);
-  const fields = new Set(reports.flatMap(({ report }) => (database && report ? ignoredFields(database, report) : [])));
+  const fields = new Set(
+    reports.flatMap(({ report }) => (database && report ? listIgnoredFields(database, report) : [])),
+  );
   if (database === undefined || fields.size === 0) return [];
   const kind = database.leaderless ? 'leaderless' : database.kind;
-  const message = `The status script of ${view.short} prints ${listed([...fields])}, which a ${kind} database ignores.`;
+  const message = `The status script of ${view.short} prints ${formatList([...fields])}, which a ${kind} database ignores.`;
   return [{ code: 'status/ignored', message, fix: 'Remove that from the recipe, or change its kind.' }];
 }
 
 /** Lists the warnings about a `primary` database that has several primaries, or no reachable one. */
-function listPrimaryWarnings({ lab, file, view, reports }: WarningFacts, hasPersisted: Lasts): readonly Warning[] {
-  const { state, leaders } = quorumOf(view);
+function listPrimaryWarnings(
+  { lab, file, view, reports }: DatabaseWarningFacts,
+  hasPersisted: HasPersisted,
+): readonly Warning[] {
+  const { state, leaders } = getQuorum(view);
   const { short, promotedBy, replicas } = view;
-  const words = copyWords(view);
-  if (state === 'split' && hasPersisted('split', delays.role)) {
+  const words = getRolePhrases(view);
+  if (state === 'split' && hasPersisted('split', warningDelaysMs.role)) {
     const follow = file.actions.find(({ repairs }) => repairs === 'old primary')?.id;
     // A failover manager may already have chosen a side. The losing primary then names the repair in its status, and
     // only that node is offered.
@@ -147,16 +155,16 @@ function listPrimaryWarnings({ lab, file, view, reports }: WarningFacts, hasPers
     const commands =
       follow === undefined
         ? []
-        : (losers.length > 0 ? losers : leaders).map((node) => quoted(lab, actionRemedy(follow, node)));
+        : (losers.length > 0 ? losers : leaders).map((node) => quoteRemedy(lab, actionRemedy(follow, node)));
     return [
       {
         code: 'database/split',
-        message: `${short} is split: ${listed(leaders)} take writes.`,
+        message: `${short} is split: ${formatList(leaders)} take writes.`,
         fix: `Only the writes of one can be kept.${commands.length === 0 ? '' : ` Give up those of a node: ${commands.join(' or ')}`}`,
       },
     ];
   }
-  if (state !== 'no-leader' || !hasPersisted('none', delays.role)) return [];
+  if (state !== 'no-leader' || !hasPersisted('none', warningDelaysMs.role)) return [];
   const promote = file.databases.find(({ id }) => id === view.id)?.promote ?? null;
   const standbys = replicas.filter(({ kind, answers, cut }) => kind === 'standby' && answers && cut !== true);
   const [candidate] = standbys.toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
@@ -188,21 +196,21 @@ function listPrimaryWarnings({ lab, file, view, reports }: WarningFacts, hasPers
  * Turns the `outage` and `warning` fields of status lines into warnings. The same sentence from several nodes becomes
  * one warning.
  */
-function listReportedWarnings(facts: WarningFacts): readonly Warning[] {
+function listReportedWarnings(facts: DatabaseWarningFacts): readonly Warning[] {
   const { reports, diagnosis } = facts;
   return (['outage', 'warning'] as const).flatMap((field) => {
     const reporting = reports.filter(({ answers, report }) => answers && report?.[field] !== undefined);
     return [...new Set(reporting.map(({ report }) => report?.[field]))].map((sentence): Warning => {
       const same = reporting.filter(({ report }) => report?.[field] === sentence);
       const node = same[0]?.name ?? '';
-      const fromLog = diagnosis.known(facts.symptom(node));
-      const fromSentence = diagnosis.ofSentence(sentence ?? '', node);
+      const fromLog = diagnosis.findKnownAdvice(facts.symptom(node));
+      const fromSentence = diagnosis.findAdviceForText(sentence ?? '', node);
       // Quote a log line only if it has the same cause as the reported sentence.
       const knownAdvice = fromSentence === null || fromSentence.fix === fromLog?.fix ? fromLog : fromSentence;
-      const repair = diagnosis.repair(same[0]?.report?.repair, node);
+      const repair = diagnosis.findRepairAdvice(same[0]?.report?.repair, node);
       return {
         code: `status/${field}`,
-        message: `${listed(same.map(({ name }) => name))}: ${sentence}.`,
+        message: `${formatList(same.map(({ name }) => name))}: ${sentence}.`,
         ...(fromSentence === null ? (repair ?? knownAdvice) : knownAdvice),
         ...(same.length === 1 ? { node } : {}),
       };
@@ -214,7 +222,7 @@ function replaceOrRemove(lab: string, node: string): Advice {
   const replace = { do: 'replace-member', node } as const;
   const remove = { do: 'remove-member', node } as const;
   return {
-    fix: `Replace it: ${quoted(lab, replace)}. Or go on without it: ${quoted(lab, remove)}`,
+    fix: `Replace it: ${quoteRemedy(lab, replace)}. Or go on without it: ${quoteRemedy(lab, remove)}`,
     remedies: [replace, remove],
   };
 }

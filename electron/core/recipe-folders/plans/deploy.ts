@@ -1,18 +1,24 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { quoted } from '../../../../shared/verdict/remedy.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import { commandsStep } from '../../recipes/commands.ts';
-import { imageAndNetworkSteps, nodesStep, placeOf, requestedNodes } from '../../recipes/lab-objects.ts';
-import type { Lab } from '../../recipes/lab.ts';
+import { imageAndNetworkSteps, nodesStep, getNodeAddresses, listNodesToDeploy } from '../../recipes/lab-objects.ts';
+import type { LabContext } from '../../recipes/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
 import type { RecipeFile } from '../format/recipe-file.ts';
-import { FileSteps } from './file-steps.ts';
-import { membersIn, withMember, type Members } from './members.ts';
-import { forms, installStep, mark, nodeKind, unmark } from './nodes.ts';
-import { refuseUnfinished } from './refusals.ts';
-import { discardSteps, leaveSettings } from './remove.ts';
-import { joinedStep } from './waits.ts';
+import { FileStepPlanner } from './file-steps.ts';
+import { getStepMembers, withMember, type StepMembers } from './members.ts';
+import {
+  shouldFormCluster,
+  installScriptsStep,
+  markMemberCommand,
+  buildFolderNodeKind,
+  unmarkMemberCommand,
+} from './nodes.ts';
+import { refuseWhileNodeUnfinished } from './refusals.ts';
+import { planDiscardPartialMembers, getLeaveSettings } from './remove.ts';
+import { waitForMembersStep } from './waits.ts';
 
 /**
  * Plans the deploy of a lab from a recipe folder, or the completion of an interrupted one. A node gets a marker file
@@ -22,17 +28,18 @@ import { joinedStep } from './waits.ts';
  * @param image see `Recipe.image`
  * @throws LabError 'input/invalid' if that could lose data, or cannot make a node a member
  */
-export function deploySteps(file: RecipeFile, lab: Lab, image: string): readonly Step[] {
+export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: string): readonly Step[] {
   const { request, subnets, found, view } = lab;
-  const nodes = requestedNodes(request, found);
+  const nodes = listNodesToDeploy(request, found);
   const hasRun = (node: string) => found.nodes.some((one) => one.node === node && one.state !== 'created');
   // A node that does not report whether it has the marker counts as marked, so that it is never erased.
   const unfinishedNodes = nodes.filter(
     (node) => !hasRun(node) || view?.nodes.some((one) => one.name === node && one.unfinished),
   );
-  const start = imageAndNetworkSteps(request, subnets, image, nodeKind(file, lab));
+  const start = imageAndNetworkSteps(request, subnets, image, buildFolderNodeKind(file, lab));
   const plan = new NodeSetupPlanner(file, lab);
-  if (!forms(request)) return [...start, plan.start(nodes), ...plan.prepare(nodes, getFoundingMembers(nodes))];
+  if (!shouldFormCluster(request))
+    return [...start, plan.start(nodes), ...plan.prepare(nodes, getFoundingMembers(nodes))];
   // Without `join`, every node is a founder, so unmarked nodes resume `bootstrap`. If others are marked, they have run
   // all steps, or are about to.
   if (unfinishedNodes.length === nodes.length || (unfinishedNodes.length > 0 && file.join.length === 0)) {
@@ -48,8 +55,8 @@ export function deploySteps(file: RecipeFile, lab: Lab, image: string): readonly
   refuseRemoved(lab, unfinishedNodes);
   // Nodes join one after the other, so only the first unfinished one can have begun without leaving a trace.
   const partlyJoined = unfinishedNodes.filter((node, index) => hasRun(node) && (index === 0 || hasTrace(view, node)));
-  const members = membersIn(file, view);
-  const { before, after } = discardSteps(file, lab, partlyJoined);
+  const members = getStepMembers(file, view);
+  const { before, after } = planDiscardPartialMembers(file, lab, partlyJoined);
   return [
     ...start,
     ...before,
@@ -57,7 +64,7 @@ export function deploySteps(file: RecipeFile, lab: Lab, image: string): readonly
     ...after,
     ...plan.prepare(unfinishedNodes, { ...members, all: nodes }),
     ...plan.join(unfinishedNodes, members),
-    joinedStep('healthy', nodes, {
+    waitForMembersStep('healthy', nodes, {
       before: null,
       size: nodes.length,
       old: nodes.filter((node) => !unfinishedNodes.includes(node)),
@@ -69,10 +76,10 @@ export function deploySteps(file: RecipeFile, lab: Lab, image: string): readonly
  * Plans adding a node to a lab from a recipe folder.
  * @throws LabError 'input/invalid' if the cluster cannot accept a member now
  */
-export function addSteps(file: RecipeFile, lab: Lab & { readonly node: string }): readonly Step[] {
+export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readonly node: string }): readonly Step[] {
   const { node, found, view } = lab;
   const plan = new NodeSetupPlanner(file, lab);
-  if (!forms(lab.request)) {
+  if (!shouldFormCluster(lab.request)) {
     const all = [...new Set([...found.nodes.map((one) => one.node), node])].toSorted();
     return [plan.start([node]), ...plan.prepare([node], getFoundingMembers(all))];
   }
@@ -80,14 +87,14 @@ export function addSteps(file: RecipeFile, lab: Lab & { readonly node: string })
   const hasRun = found.nodes.some((one) => one.node === node && one.state !== 'created');
   const existingNode = hasRun ? view?.nodes.find(({ name }) => name === node) : undefined;
   if (existingNode !== undefined && existingNode.unfinished !== true)
-    return [joinedStep(`joined:${node}`, [node], { before: view, size: found.nodes.length })];
-  refuseUnfinished(lab, node);
-  const members = membersIn(file, view);
+    return [waitForMembersStep(`joined:${node}`, [node], { before: view, size: found.nodes.length })];
+  refuseWhileNodeUnfinished(lab, node);
+  const members = getStepMembers(file, view);
   const replaces = existingNode === undefined ? [] : [node];
-  const { before, after } = discardSteps(file, lab, replaces);
+  const { before, after } = planDiscardPartialMembers(file, lab, replaces);
   const checks = file.join.filter(({ check }) => check);
   return [
-    ...new FileSteps(lab).of({ id: 'check', steps: checks, nodes: [node], members, isAway: true }),
+    ...new FileStepPlanner(lab).plan({ id: 'check', steps: checks, nodes: [node], members, isNodeDown: true }),
     ...before,
     { ...plan.start([node]), replaces, afterUndo: plan.commands('forget', node, members) },
     ...after,
@@ -103,42 +110,42 @@ const hasTrace = (view: LabView | null, node: string): boolean =>
     .some((one) => (one.node === node && one.kind !== 'none') || one.servers.some((server) => server.node === node));
 
 /** Returns the members of a cluster that is being founded. Until it exists, the first node counts as its leader. */
-const getFoundingMembers = (nodes: readonly string[]): Members => ({
+const getFoundingMembers = (nodes: readonly string[]): StepMembers => ({
   all: nodes,
   usable: nodes,
   leader: nodes[0] ?? null,
 });
 
-function refuseRemoved({ request, view }: Lab, unfinishedNodes: readonly string[]): void {
+function refuseRemoved({ request, view }: LabContext, unfinishedNodes: readonly string[]): void {
   const removed = view?.nodes.find(({ name, outside }) => outside === true && !unfinishedNodes.includes(name));
   if (removed === undefined) return;
   throw new LabError('input/invalid', `${removed.name} was a member, and cannot join again with its old data.`, {
     field: 'lab',
-    fix: `Replace it: ${quoted(request.name, { do: 'replace-member', node: removed.name })}`,
+    fix: `Replace it: ${quoteRemedy(request.name, { do: 'replace-member', node: removed.name })}`,
   });
 }
 
 /** Builds the phases of one plan that adds nodes: start, prepare, bootstrap and join. */
 class NodeSetupPlanner {
-  readonly #steps: FileSteps;
+  readonly #steps: FileStepPlanner;
 
   constructor(
     private readonly file: RecipeFile,
-    private readonly lab: Lab,
+    private readonly lab: LabContext,
   ) {
-    this.#steps = new FileSteps(lab);
+    this.#steps = new FileStepPlanner(lab);
   }
 
   start(nodes: readonly string[]): StepOf<'nodes'> {
     const { file, lab } = this;
-    const places = nodes.map((node) => placeOf(node, lab.subnets));
-    return nodesStep(lab.request, places, nodeKind(file, lab));
+    const places = nodes.map((node) => getNodeAddresses(node, lab.subnets));
+    return nodesStep(lab.request, places, buildFolderNodeKind(file, lab));
   }
 
-  prepare(nodes: readonly string[], members: Members): readonly Step[] {
+  prepare(nodes: readonly string[], members: StepMembers): readonly Step[] {
     if (nodes.length === 0) return [];
-    const steps = this.#steps.of({ id: 'prepare', steps: this.file.prepare, nodes, members, once: 'prepare' });
-    return [installStep(this.file, nodes), ...steps];
+    const steps = this.#steps.plan({ id: 'prepare', steps: this.file.prepare, nodes, members, once: 'prepare' });
+    return [installScriptsStep(this.file, nodes), ...steps];
   }
 
   bootstrap(nodes: readonly string[]): readonly Step[] {
@@ -146,9 +153,9 @@ class NodeSetupPlanner {
     return [
       ...this.#steps
         .branch()
-        .of({ id: 'bootstrap', steps, nodes, members: getFoundingMembers(nodes), once: 'bootstrap' }),
+        .plan({ id: 'bootstrap', steps, nodes, members: getFoundingMembers(nodes), once: 'bootstrap' }),
       markStep('mark', nodes),
-      joinedStep('formed', nodes, { before: null, size: nodes.length }),
+      waitForMembersStep('formed', nodes, { before: null, size: nodes.length }),
     ];
   }
 
@@ -157,15 +164,15 @@ class NodeSetupPlanner {
    * @param leavesOnUndo whether an undo runs the recipe's `leave` steps, which is needed if the other members remain
    *   after a cancellation
    */
-  join(nodes: readonly string[], before: Members, leavesOnUndo = false): readonly Step[] {
+  join(nodes: readonly string[], before: StepMembers, leavesOnUndo = false): readonly Step[] {
     return nodes.flatMap((node, index) => {
       const joined = nodes.slice(0, index + 1);
       const members = joined.reduce(withMember, before);
       const id = `join:${node}`;
       const [first, ...laterSteps] = this.#steps
         .branch()
-        .of({ id, steps: this.file.join.filter(({ check }) => !check), nodes: [node], members, label: node });
-      const undo = leavesOnUndo ? [unmark(node), ...this.commands('leave', node, members)] : [];
+        .plan({ id, steps: this.file.join.filter(({ check }) => !check), nodes: [node], members, label: node });
+      const undo = leavesOnUndo ? [unmarkMemberCommand(node), ...this.commands('leave', node, members)] : [];
       // In an existing lab, wait for the new nodes only. Earlier members are waited for only if they were working
       // before.
       const waitedFor = this.lab.view === null ? members.all : joined;
@@ -174,7 +181,7 @@ class NodeSetupPlanner {
         ...laterSteps,
         markStep(`mark:${node}`, [node]),
         {
-          ...joinedStep(`joined:${node}`, waitedFor, { before: this.lab.view, size: members.all.length }),
+          ...waitForMembersStep(`joined:${node}`, waitedFor, { before: this.lab.view, size: members.all.length }),
           title: `Wait until ${node} is a working member`,
         },
       ];
@@ -182,14 +189,14 @@ class NodeSetupPlanner {
   }
 
   /** Returns the recipe's `leave` or `forget` steps as a flat list of commands, for an undo. */
-  commands(id: 'leave' | 'forget', node: string, members: Members): readonly NodeCommand[] {
-    const steps = new FileSteps(this.lab).of({
+  commands(id: 'leave' | 'forget', node: string, members: StepMembers): readonly NodeCommand[] {
+    const steps = new FileStepPlanner(this.lab).plan({
       id,
       steps: this.file[id],
       nodes: [node],
       members,
-      settings: leaveSettings(this.file, false),
-      isAway: id === 'forget',
+      settings: getLeaveSettings(this.file, false),
+      isNodeDown: id === 'forget',
     });
     return steps.flatMap(({ chains }) => chains.flat());
   }
@@ -198,6 +205,6 @@ class NodeSetupPlanner {
 const markStep = (id: string, nodes: readonly string[]): StepOf<'commands'> =>
   commandsStep(
     id,
-    `Mark ${nodes.length > 3 ? 'the nodes' : listed(nodes)} as set up`,
-    nodes.map((node) => [mark(node)]),
+    `Mark ${nodes.length > 3 ? 'the nodes' : formatList(nodes)} as set up`,
+    nodes.map((node) => [markMemberCommand(node)]),
   );

@@ -1,32 +1,32 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasMachines, type Setting } from '../../../../shared/model/request.ts';
+import { usesVirtualMachines, type Setting } from '../../../../shared/model/request.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
-import type { Lab } from '../../recipes/lab.ts';
+import type { LabContext } from '../../recipes/lab.ts';
 import { isSecret } from '../../../lib/secrets/is-secret.ts';
-import type { NodeCommand, StepOf, Word } from '../../steps/step.ts';
+import type { NodeCommand, StepOf, CommandArgument } from '../../steps/step.ts';
 import type { FileStep } from '../format/recipe-file.ts';
-import { foreignText } from '../foreign-text.ts';
-import { addressOf, mentions } from '../run-script.ts';
-import { stepValues, type Members } from './members.ts';
-import { causeLine } from '../../../../shared/text/cause-line.ts';
+import { sanitiseScriptText } from '../sanitise-script-text.ts';
+import { getFolderNodeAddress, mentionsVariable } from '../run-script.ts';
+import { buildStepVariables, type StepMembers } from './members.ts';
+import { findCauseLine } from '../../../../shared/text/cause-line.ts';
 
 /**
  * One list of steps from a `recipe.yaml` (such as `join`, or those of an action), and the nodes for which it is to be
  * run.
  */
-export interface Part {
+export interface StepListRequest {
   /** The prefix of the ids of the planned steps, unique in the plan, e.g. `join:node-2`. */
   readonly id: string;
   readonly steps: readonly FileStep[];
   /** The nodes that the steps are about. Each step runs for all of them in parallel. */
   readonly nodes: readonly string[];
-  readonly members: Members;
+  readonly members: StepMembers;
   /** A text appended to the title of each step, e.g. `node-2`. */
   readonly label?: string;
   /** The settings of an action, which its steps get as variables. */
   readonly settings?: Readonly<Record<string, Setting>>;
   /** Set if the nodes in `nodes` are down or gone. Steps that would run on them are omitted. */
-  readonly isAway?: boolean;
+  readonly isNodeDown?: boolean;
   /**
    * For `prepare` and `bootstrap`: the nodes remember each step that has succeeded, and do not run it again. A
    * `bootstrap` step that does not have `on: node` runs once for all founders.
@@ -35,7 +35,7 @@ export interface Part {
   /**
    * Set if the steps perform a switchover. A cancellation then waits for their end, since they may have stopped writes.
    */
-  readonly handsOver?: boolean;
+  readonly isSwitchover?: boolean;
   /**
    * Set if the leader is known only while the plan runs. It is then read from the captured values in
    * {@link leaderCaptureNames}.
@@ -44,23 +44,23 @@ export interface Part {
 }
 
 /** The names under which an earlier wait captures the new leader, for {@link StepListRequest.isLeaderLater}. */
-export const laterLeader = { leader: 'new-leader', leaderAddress: 'new-leader-address' } as const;
+export const leaderCaptureNames = { leader: 'new-leader', leaderAddress: 'new-leader-address' } as const;
 
 /**
  * Converts the steps of a `recipe.yaml` to plan steps that run their scripts in nodes. It tracks the values that
  * earlier steps save, so each plan needs its own instance.
  */
-export class FileSteps {
+export class FileStepPlanner {
   /** For each saved variable, a function that returns the name of its captured value for a given node. */
   #saved = new Map<string, (node: string) => string>();
 
-  constructor(private readonly lab: Pick<Lab, 'request' | 'subnets'>) {}
+  constructor(private readonly lab: Pick<LabContext, 'request' | 'subnets'>) {}
 
   /**
    * Returns a copy for steps that get the values saved so far, but whose own saved values must not reach other steps.
    */
-  branch(): FileSteps {
-    const branch = new FileSteps(this.lab);
+  branch(): FileStepPlanner {
+    const branch = new FileStepPlanner(this.lab);
     branch.#saved = new Map(this.#saved);
     return branch;
   }
@@ -69,7 +69,7 @@ export class FileSteps {
    * Plans one list of steps.
    * @throws LabError 'input/invalid' if a step needs a member or a leader, and there is none
    */
-  of(request: Part): readonly StepOf<'commands'>[] {
+  plan(request: StepListRequest): readonly StepOf<'commands'>[] {
     return request.steps.flatMap((step, index) => {
       const [first = ''] = request.nodes;
       const isShared = request.once === 'bootstrap' && step.on !== 'node';
@@ -80,7 +80,7 @@ export class FileSteps {
           const isOnce = request.once === 'bootstrap' || (request.once === 'prepare' && target === node);
           return {
             node: target,
-            ...(step.on === 'leader' && request.isLeaderLater === true ? { nodeFrom: laterLeader.leader } : {}),
+            ...(step.on === 'leader' && request.isLeaderLater === true ? { nodeFrom: leaderCaptureNames.leader } : {}),
             environment: this.#buildEnvironment(step, request, node, target),
             words: this.#buildArgv(step, isOnce ? `${request.once}-${index + 1}` : null),
             stdin: [step.run],
@@ -97,7 +97,7 @@ export class FileSteps {
         timeout: step.timeout * 1000,
         ...(step.check && { isCheck: true }),
         // If the step fails, its own script is responsible for rolling back.
-        ...(request.handsOver === true && !step.check
+        ...(request.isSwitchover === true && !step.check
           ? { noWayBack: { mustFinish: true, hadNoEffect: on(first, 'true') } }
           : {}),
         explain: (output, { node }, timedOut) => explainFailure(step, output, node, timedOut),
@@ -109,24 +109,29 @@ export class FileSteps {
    * Returns the environment of a step. It has only the variables that the script mentions, so that the history is short
    * and still shows everything that the script got.
    */
-  #buildEnvironment({ run }: FileStep, request: Part, node: string, target: string): Record<string, Word> {
-    const later = Object.entries(request.isLeaderLater === true ? laterLeader : {});
-    const values: readonly (readonly [string, Word])[] = [
-      ...Object.entries(stepValues(request.members, this.lab)),
+  #buildEnvironment(
+    { run }: FileStep,
+    request: StepListRequest,
+    node: string,
+    target: string,
+  ): Record<string, CommandArgument> {
+    const later = Object.entries(request.isLeaderLater === true ? leaderCaptureNames : {});
+    const values: readonly (readonly [string, CommandArgument])[] = [
+      ...Object.entries(buildStepVariables(request.members, this.lab)),
       ...later.map(([name, captured]) => [name, { captured }] as const),
       ...Object.entries(request.settings ?? {}).map(([name, value]) => [name, String(value)] as const),
       ...[...this.#saved].map(([name, getCaptureName]) => [name, { captured: getCaptureName(node) }] as const),
     ];
     return {
-      ...(target === node ? {} : { node, address: addressOf(node, this.lab.subnets) }),
-      ...Object.fromEntries(values.filter(([name]) => mentions(run, name))),
+      ...(target === node ? {} : { node, address: getFolderNodeAddress(node, this.lab.subnets) }),
+      ...Object.fromEntries(values.filter(([name]) => mentionsVariable(run, name))),
     };
   }
 
   /** Builds the argv of `run-script`; see `resources/images/node/root/usr/local/bin/run-script`. */
   #buildArgv({ user, retry, timeout, save }: FileStep, once: string | null): readonly string[] {
     // Emulated virtual machines are slow. Their engine gives a step more time, so extend the retries as well.
-    const seconds = hasMachines(this.lab.request) ? timeout * 10 : timeout;
+    const seconds = usesVirtualMachines(this.lab.request) ? timeout * 10 : timeout;
     return [
       'run-script',
       ...(user === null ? [] : ['--user', user]),
@@ -141,10 +146,10 @@ export class FileSteps {
 function listTargetNodes(
   { on, title }: FileStep,
   node: string,
-  { members, isAway, once, isLeaderLater }: Part,
+  { members, isNodeDown, once, isLeaderLater }: StepListRequest,
 ): readonly string[] {
   const others = members.usable.filter((one) => one !== node);
-  const self = isAway === true ? [] : [node];
+  const self = isNodeDown === true ? [] : [node];
   if (on === 'node') return self;
   if (on === 'others' || on === 'all') return [...others, ...(on === 'all' ? self : [])].toSorted();
   const peer = once === 'bootstrap' ? node : (others[0] ?? self[0]);
@@ -159,7 +164,7 @@ function listTargetNodes(
 
 /** Builds the message for a failed step, with the line of its output that best explains the failure. */
 function explainFailure({ title, timeout, check }: FileStep, output: string, node: string, timedOut: boolean) {
-  const reason = foreignText(causeLine(output));
+  const reason = sanitiseScriptText(findCauseLine(output));
   if (check && !timedOut && reason !== '') return { message: `Refused by the check on ${node}: ${reason}` };
   const what = timedOut ? `did not end within ${timeout} s` : 'failed';
   return {

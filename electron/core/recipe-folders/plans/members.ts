@@ -1,15 +1,15 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { followers } from '../../../../shared/verdict/activity.ts';
-import { writingNode } from '../../../../shared/verdict/roles.ts';
-import { bestLinked } from '../../recipes/across-cuts.ts';
-import { replicaOn } from '../../recipes/promote-by-hand.ts';
-import type { Lab } from '../../recipes/lab.ts';
-import { mainDatabase, type RecipeFile } from '../format/recipe-file.ts';
-import { addressOf, valuesOfNodes } from '../run-script.ts';
+import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
+import { findWritingNode } from '../../../../shared/verdict/roles.ts';
+import { sortByConnectivity } from '../../recipes/across-cuts.ts';
+import { findReplica } from '../../recipes/manual-promotion.ts';
+import type { LabContext } from '../../recipes/lab.ts';
+import { getMainDatabase, type RecipeFile } from '../format/recipe-file.ts';
+import { getFolderNodeAddress, buildNodeListVariables } from '../run-script.ts';
 
 /** The membership of a cluster, as the steps of a recipe folder see it. */
-export interface Members {
+export interface StepMembers {
   /** All members, for the variables `$addresses` and `$members`. */
   readonly all: readonly string[];
   /** The members in which commands can run, the healthiest first. */
@@ -19,56 +19,57 @@ export interface Members {
 }
 
 /** Whether a server is the leader, or follows its leader. */
-export function works(replica: Replica | undefined): boolean {
+export function isReplicaWorking(replica: Replica | undefined): boolean {
   if (replica?.answers !== true || replica.cut === true) return false;
   return replica.kind === 'standby' ? replica.connected === true : ['leader', 'voter', 'active'].includes(replica.kind);
 }
 
 /** Finds the view of the recipe's main database in a lab's view. */
-export const mainIn = (file: RecipeFile, view: LabView | null): DatabaseView | undefined =>
-  view?.databases.find(({ id }) => id === mainDatabase(file).id);
+export const findMainDatabaseView = (file: RecipeFile, view: LabView | null): DatabaseView | undefined =>
+  view?.databases.find(({ id }) => id === getMainDatabase(file).id);
 
 /**
  * Finds the single leader of the main database or, in a leaderless group, any server that accepts writes. Returns null
  * if there is none.
  */
-export function leaderIn(file: RecipeFile, view: LabView | null): string | null {
-  const main = mainIn(file, view);
-  return view === null || main === undefined ? null : writingNode(view, main);
+export function findMainLeader(file: RecipeFile, view: LabView | null): string | null {
+  const main = findMainDatabaseView(file, view);
+  return view === null || main === undefined ? null : findWritingNode(view, main);
 }
 
 /** Lists the followers that can be promoted, the one with the newest data first. */
-export function heirsIn(database: DatabaseView): readonly string[] {
-  const getIndex = (node: string) => replicaOn(database, node)?.index ?? 0;
-  return followers(database).toSorted((a, b) => getIndex(b) - getIndex(a));
+export function listFollowersByIndex(database: DatabaseView): readonly string[] {
+  const getIndex = (node: string) => findReplica(database, node)?.index ?? 0;
+  return listFailoverReadyNodes(database).toSorted((a, b) => getIndex(b) - getIndex(a));
 }
 
 /** Returns the members of a lab's cluster: the nodes that have joined and were not removed from it. */
-export function membersIn(file: RecipeFile, view: LabView | null): Members {
+export function getStepMembers(file: RecipeFile, view: LabView | null): StepMembers {
   const nodes = (view?.nodes ?? []).filter(
     ({ state, outside, unfinished }) => state !== 'created' && outside !== true && unfinished !== true,
   );
-  const countFaults = (node: string) => view?.databases.filter((one) => !works(replicaOn(one, node))).length ?? 0;
+  const countFaults = (node: string) =>
+    view?.databases.filter((one) => !isReplicaWorking(findReplica(one, node))).length ?? 0;
   const running = nodes.filter(({ state, cut }) => state === 'running' && !cut).map(({ name }) => name);
   return {
     all: nodes.map(({ name }) => name),
-    usable: bestLinked(
+    usable: sortByConnectivity(
       view,
       running.toSorted((a, b) => countFaults(a) - countFaults(b)),
     ),
-    leader: leaderIn(file, view),
+    leader: findMainLeader(file, view),
   };
 }
 
 /** Returns the members with this node added. */
-export const withMember = (members: Members, node: string): Members => ({
+export const withMember = (members: StepMembers, node: string): StepMembers => ({
   ...members,
   all: [...new Set([...members.all, node])].toSorted(),
   usable: [...new Set([...members.usable, node])],
 });
 
 /** Returns the members with this node removed. */
-export const withoutMember = ({ all, usable, leader }: Members, node: string): Members => ({
+export const withoutMember = ({ all, usable, leader }: StepMembers, node: string): StepMembers => ({
   all: all.filter((one) => one !== node),
   usable: usable.filter((one) => one !== node),
   leader: leader === node ? null : leader,
@@ -78,8 +79,11 @@ export const withoutMember = ({ all, usable, leader }: Members, node: string): M
  * Builds the script variables `$addresses`, `$members`, `$leader` and `$leaderAddress`. The last two are empty if there
  * is no leader.
  */
-export const stepValues = ({ all, leader }: Members, { subnets }: Pick<Lab, 'subnets'>): Record<string, string> => ({
-  ...valuesOfNodes(all, subnets),
+export const buildStepVariables = (
+  { all, leader }: StepMembers,
+  { subnets }: Pick<LabContext, 'subnets'>,
+): Record<string, string> => ({
+  ...buildNodeListVariables(all, subnets),
   leader: leader ?? '',
-  leaderAddress: leader === null ? '' : addressOf(leader, subnets),
+  leaderAddress: leader === null ? '' : getFolderNodeAddress(leader, subnets),
 });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { Operator } from '../../steps/step.ts';
-import { whyNotOnDisk } from './on-disk.ts';
+import { explainMissingPersistence } from './on-disk.ts';
 
 /** @param files the text of the settings by node. Those of other nodes cannot be read */
 function why(files: Readonly<Record<string, string | null>>) {
@@ -12,7 +12,7 @@ function why(files: Readonly<Record<string, string | null>>) {
     return text;
   };
   const database = activeBackup(['dead', 'backup']);
-  return whyNotOnDisk({ file } as Operator, { onDisk: [['/etc/a', 'log yes']] }, database, 'node-1');
+  return explainMissingPersistence({ file } as Operator, { onDisk: [['/etc/a', 'log yes']] }, database, 'node-1');
 }
 
 it.each(['log yes', 'log no\n  log   yes always\nlogs no\n'])('accepts %j', async (text) => {

@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { fileIfReadable } from '../../recipes/losses.ts';
+import { tryReadNodeFile } from '../../recipes/losses.ts';
 import type { Operator } from '../../steps/step.ts';
 import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
 
@@ -7,7 +7,7 @@ import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
 export const canStartEmpty = ({ databases }: RecipeFile): boolean => databases.some(({ onDisk }) => onDisk !== null);
 
 /** Whether a recipe declares any way in which starting a server can lose writes. */
-export const canStartLose = (file: RecipeFile): boolean =>
+export const canStartLoseWrites = (file: RecipeFile): boolean =>
   canStartEmpty(file) || file.databases.some(({ givenUp }) => givenUp !== null);
 
 /**
@@ -15,7 +15,7 @@ export const canStartLose = (file: RecipeFile): boolean =>
  * it would not. Not every engine can read the files of a stopped node, so the first other replica whose files can be
  * read stands in for it: a recipe configures them all alike.
  */
-export async function whyNotOnDisk(
+export async function explainMissingPersistence(
   operator: Operator,
   { onDisk }: Pick<FileDatabase, 'onDisk'>,
   { short, replicas }: DatabaseView,
@@ -24,7 +24,7 @@ export async function whyNotOnDisk(
   const others = replicas.filter((one) => one.node !== node && one.answers && one.kind !== 'none');
   for (const [path, line] of onDisk ?? [])
     for (const sourceNode of [node, ...others.map((other) => other.node)]) {
-      const text = await fileIfReadable(operator, sourceNode, path);
+      const text = await tryReadNodeFile(operator, sourceNode, path);
       if (text === undefined) continue;
       if (text !== null && hasSetting(text, line)) break;
       const file = sourceNode === node ? path : `${path} on ${sourceNode}`;

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { copyLine, fileWith, raftLine, StatusLab } from '../../../../test/fakes/recipe-folders/status-lab.ts';
-import { commandLine } from '../../steps/command-line.ts';
+import {
+  buildReplicaStatus,
+  parseTestRecipeFile,
+  buildRaftStatus,
+  StatusLab,
+} from '../../../../test/fakes/recipe-folders/status-lab.ts';
+import { formatCommandLine } from '../../steps/command-line.ts';
 import type { NodeCommand, Step } from '../../steps/step.ts';
 
 const steps = `prepare: [{ title: Configure, run: 'configure $addresses' }]
@@ -10,11 +15,11 @@ join:
   - { title: Join, run: 'join "$token" $leaderAddress' }
 leave: [{ title: Stop, run: stop }, { title: Kick, on: peer, run: 'kick $address' }]
 forget: [{ title: Forget, on: leader, run: 'forget $node $leader' }]`;
-const raft = fileWith(`${steps}\ndatabases: { raft: { kind: majority, status: raft } }`);
-const managed = fileWith(
+const raft = parseTestRecipeFile(`${steps}\ndatabases: { raft: { kind: majority, status: raft } }`);
+const managed = parseTestRecipeFile(
   `${steps}\ndatabases: { copies: { kind: primary, status: copies, promotedBy: { title: Manager } } }`,
 );
-const byHand = fileWith(`${steps}
+const byHand = parseTestRecipeFile(`${steps}
 databases: { copies: { kind: primary, status: copies, promote: promote } }
 actions:
   promote: { title: Promote, on: node, steps: [{ title: Promote, run: promote }, { title: Repoint, on: others, run: repoint }] }
@@ -22,7 +27,7 @@ actions:
 
 const ids = (plan: readonly Step[]) => plan.map(({ id }) => id).join(' ');
 const typed = (commands: readonly NodeCommand[] = []) =>
-  commands.map((command) => `${command.node}$ ${commandLine(command).split(' <<')[0]}`);
+  commands.map((command) => `${command.node}$ ${formatCommandLine(command).split(' <<')[0]}`);
 function step<K extends Step['kind']>(plan: readonly Step[], kind: K, id: string) {
   const found = plan.find((one): one is Extract<Step, { kind: K }> => one.kind === kind && one.id === id);
   return found ?? expect.fail(`There is no step ${id} in ${ids(plan)}.`);
@@ -35,7 +40,7 @@ async function labOf(
   { killed = [] as number[], unmarked = [] as number[] } = {},
 ) {
   const lab = Object.assign(new StatusLab(file), { says, unmarked });
-  const now = await (await lab.start(...killed)).now();
+  const now = await (await lab.start(...killed)).readState();
   const remove = (node: string, force = false) => lab.recipe.removeMember({ ...now, node, force });
   return {
     lab,
@@ -45,7 +50,7 @@ async function labOf(
     add: () => lab.recipe.addMember({ ...now, node: 'node-4' }),
   };
 }
-const led = (_: string, n: number) => raftLine(n, 1);
+const led = (_: string, n: number) => buildRaftStatus(n, 1);
 
 describe('a deploy', () => {
   it('forms the cluster on the first node, and lets the others join one by one', () => {
@@ -72,7 +77,9 @@ describe('a deploy', () => {
 
   it('runs a step of all founders on a peer once, and gives its value to each', () => {
     const lab = new StatusLab(
-      fileWith("bootstrap: [{ title: Make, on: peer, run: make, save: name }, { title: Use, run: 'use $name' }]"),
+      parseTestRecipeFile(
+        "bootstrap: [{ title: Make, on: peer, run: make, save: name }, { title: Use, run: 'use $name' }]",
+      ),
       2,
     );
     const plan = lab.recipe.deploy(lab.empty);
@@ -84,7 +91,7 @@ describe('a deploy', () => {
   });
 
   it('passes settings only as variables of the nodes', () => {
-    const file = fileWith(
+    const file = parseTestRecipeFile(
       'settings: { motd: { title: A, help: B, type: text, default: a } }\nbootstrap: [{ title: S, run: \'echo "$motd"\' }]',
     );
     const lab = new StatusLab(file, 1, { motd: '$(reboot)' });
@@ -99,7 +106,7 @@ describe('a deploy', () => {
   });
 
   it('only prepares the nodes with form=false, and needs the least size only otherwise', () => {
-    const lab = new StatusLab(fileWith(`${steps}\nnodes: { min: 3 }`), 2, { form: false });
+    const lab = new StatusLab(parseTestRecipeFile(`${steps}\nnodes: { min: 3 }`), 2, { form: false });
     expect(ids(lab.recipe.deploy(lab.empty))).toBe('image networks nodes install prepare:1');
     lab.recipe.check?.(lab.request);
     expect(() => lab.recipe.check?.({ ...lab.request, settings: {} })).toThrow('needs at least 3 nodes');
@@ -108,7 +115,7 @@ describe('a deploy', () => {
 
 describe('finish', () => {
   it('erases nothing while no node is marked', async () => {
-    const { finish, lab } = await labOf(raft, (_, n) => (n === 1 ? raftLine(1, 1, [1]) : { role: 'none' }), {
+    const { finish, lab } = await labOf(raft, (_, n) => (n === 1 ? buildRaftStatus(1, 1, [1]) : { role: 'none' }), {
       unmarked: [1, 2, 3],
     });
     expect(ids(finish())).toBe(ids(lab.recipe.deploy(lab.empty)));
@@ -123,30 +130,32 @@ describe('finish', () => {
   });
 
   it('replaces a half-joined follower that does not replicate yet', async () => {
-    const { finish } = await labOf(byHand, (_, n) => ({ ...copyLine(n), connected: n !== 3 }), { unmarked: [3] });
+    const { finish } = await labOf(byHand, (_, n) => ({ ...buildReplicaStatus(n), connected: n !== 3 }), {
+      unmarked: [3],
+    });
     expect(ids(finish())).toContain('join:node-3:1');
   });
 
   it('keeps a node whose turn to join had not come', async () => {
-    const says = (_: string, n: number) => (n === 1 ? raftLine(1, 1, [1]) : { role: 'none' });
+    const says = (_: string, n: number) => (n === 1 ? buildRaftStatus(1, 1, [1]) : { role: 'none' });
     const { finish } = await labOf(raft, says, { unmarked: [2, 3] });
     expect(step(finish(), 'nodes', 'nodes').replaces).toEqual(['node-2']);
   });
 
   it('does not erase a node that says nothing about its mark', async () => {
-    const { finish } = await labOf(raft, (_, n) => (n === 3 ? 'hangs' : raftLine(n, 1)), { unmarked: [3] });
+    const { finish } = await labOf(raft, (_, n) => (n === 3 ? 'hangs' : buildRaftStatus(n, 1)), { unmarked: [3] });
     expect(ids(finish())).toBe('image networks nodes healthy');
   });
 
   it('does not erase a marked node that the cluster has removed', async () => {
-    const { finish } = await labOf(raft, (_, n) => (n === 3 ? { role: 'stopped' } : raftLine(n, 1, [1, 2])));
+    const { finish } = await labOf(raft, (_, n) => (n === 3 ? { role: 'stopped' } : buildRaftStatus(n, 1, [1, 2])));
     expect(finish).toThrow('node-3 was a member, and cannot join again');
   });
 });
 
 describe('adding a node', () => {
   it('asks a member that works, and can be undone', async () => {
-    const plan = (await labOf(raft, (_, n) => raftLine(n, 3), { killed: [1] })).add();
+    const plan = (await labOf(raft, (_, n) => buildRaftStatus(n, 3), { killed: [1] })).add();
     expect(lines(plan, 'join:node-4:1')[0]).toMatch(/^node-2\$/);
     expect(
       typed([
@@ -182,18 +191,18 @@ describe('removing a node', () => {
     const { lab, now, remove } = await labOf(raft, led);
     const { unmet } = step(remove('node-3'), 'wait', 'left');
     expect(unmet(now.view)).toBe('raft on node-1 still lists node-3');
-    lab.says = (_, n) => raftLine(n, 1, [1, 2]);
-    expect(unmet((await lab.now(1000)).view)).toBeNull();
+    lab.says = (_, n) => buildRaftStatus(n, 1, [1, 2]);
+    expect(unmet((await lab.readState(1000)).view)).toBeNull();
   });
 
   it('finds the new leader for the steps after the old one is gone', async () => {
     const { lab, remove } = await labOf(raft, led);
     const plan = remove('node-1');
-    lab.says = (_, n) => raftLine(n, 3, [2, 3]);
-    const captured = step(plan, 'wait', 'new-leader').captures?.((await lab.now(1000)).view) ?? {};
+    lab.says = (_, n) => buildRaftStatus(n, 3, [2, 3]);
+    const captured = step(plan, 'wait', 'new-leader').captures?.((await lab.readState(1000)).view) ?? {};
     const [forget] = step(plan, 'commands', 'forget:node-1:1').chains.flat();
     expect(captured[forget?.nodeFrom ?? '']).toBe('node-3');
-    expect(forget && commandLine(forget, new Map(Object.entries(captured)))).toContain(' leader=node-3 ');
+    expect(forget && formatCommandLine(forget, new Map(Object.entries(captured)))).toContain(' leader=node-3 ');
   });
 
   it('is refused if the quorum would be lost, also with force', async () => {
@@ -202,23 +211,23 @@ describe('removing a node', () => {
   });
 
   it('keeps the container of a primary until another node has taken over', async () => {
-    const { now, remove } = await labOf(managed, (_, n) => copyLine(n));
+    const { now, remove } = await labOf(managed, (_, n) => buildReplicaStatus(n));
     const plan = remove('node-1');
     expect(ids(plan)).toMatch(
       /^guard:node-1 unmark:node-1 leave:node-1:1 leave:node-1:2 successor:copies remove:node-1/,
     );
-    expect(step(plan, 'wait', 'successor:copies').unmet(now.view)).toBe('node-1 has not handed over');
+    expect(step(plan, 'wait', 'successor:copies').unmet(now.view)).toBe('node-1 has not switched over');
   });
 
   it('is refused for a primary that nothing replaces, and for a follower that writes need', async () => {
-    const { remove } = await labOf(byHand, (_, n) => ({ ...copyLine(n), needsFollowers: 2 }));
+    const { remove } = await labOf(byHand, (_, n) => ({ ...buildReplicaStatus(n), needsFollowers: 2 }));
     expect(() => remove('node-1')).toThrow('node-1 is the primary of copies.');
     expect(() => remove('node-2')).toThrow('would have too few replicas');
   });
 });
 
 it('lets an old primary follow the other one of a split', async () => {
-  const { lab, now } = await labOf(byHand, (_, n) => copyLine(n, n === 1 ? 1 : 2));
+  const { lab, now } = await labOf(byHand, (_, n) => buildReplicaStatus(n, n === 1 ? 1 : 2));
   const follow = lab.recipe.actions.find(({ info }) => info.id === 'follow');
   expect(lines(follow?.plan({ ...now, node: 'node-1', settings: {} }) ?? [], 'follow:1')).toEqual([
     'node-1$ env leader=node-2 run-script',
@@ -226,28 +235,28 @@ it('lets an old primary follow the other one of a split', async () => {
 });
 
 it.each([
-  ['promote', 'node-3', 'node-3 is still replica', (n: number) => copyLine(n, 3)],
-  ['follow', 'node-1', 'node-1 is still primary', (n: number) => copyLine(n, 2)],
+  ['promote', 'node-3', 'node-3 is still replica', (n: number) => buildReplicaStatus(n, 3)],
+  ['follow', 'node-1', 'node-1 is still primary', (n: number) => buildReplicaStatus(n, 2)],
 ])('ends the action %s when the new role is observed', async (id, node, before, line) => {
-  const { lab, now } = await labOf(byHand, (_, n) => copyLine(n, n === 1 ? 1 : 2));
+  const { lab, now } = await labOf(byHand, (_, n) => buildReplicaStatus(n, n === 1 ? 1 : 2));
   const plan = lab.recipe.actions.find(({ info }) => info.id === id)?.plan({ ...now, node, settings: {} }) ?? [];
   const { unmet } = step(plan, 'wait', 'role');
   expect(unmet(now.view)).toBe(before);
   lab.says = (_, n) => line(n);
-  expect(unmet((await lab.now(2000)).view)).toBeNull();
+  expect(unmet((await lab.readState(2000)).view)).toBeNull();
 });
 
 it('promotes on one side of a partition, and says what that causes', async () => {
-  const { lab } = await labOf(byHand, (_, n) => copyLine(n));
+  const { lab } = await labOf(byHand, (_, n) => buildReplicaStatus(n));
   lab.links = ['node-2', 'node-3'].map((to) => ({ from: 'node-1', to, delayMs: 0, loss: 100 }));
   const promote = lab.recipe.actions.find(({ info }) => info.id === 'promote');
-  const plan = promote?.plan({ ...(await lab.now()), node: 'node-2', settings: {} }) ?? [];
+  const plan = promote?.plan({ ...(await lab.readState()), node: 'node-2', settings: {} }) ?? [];
   expect(plan[1]?.title).toBe('Leave node-1 beyond the cut');
   expect(lines(plan, 'promote:2')).toEqual(['node-3$ env node=node-2 address=10.0.1.12 run-script']);
 });
 
 it('advises promoting the newest copy before the primary is removed', async () => {
-  const { remove } = await labOf(byHand, (_, n) => ({ ...copyLine(n), index: n === 2 ? 71 : 72 }));
+  const { remove } = await labOf(byHand, (_, n) => ({ ...buildReplicaStatus(n), index: n === 2 ? 71 : 72 }));
   expect(() => remove('node-1')).toThrow(expect.objectContaining({ fix: expect.stringContaining('promote node-3') }));
 });
 
@@ -255,12 +264,12 @@ it('gives up a deploy whose status line stays invalid', async () => {
   const { lab, now } = await labOf(raft, () => ({ role: 'primary' }));
   const { unmet } = step(lab.recipe.deploy(lab.empty), 'wait', 'formed');
   expect(unmet(now.view)).toContain('printed an invalid line');
-  const { view } = await lab.now(16_000);
+  const { view } = await lab.readState(16_000);
   expect(() => unmet(view)).toThrow('"role" must be one of');
 });
 
 it('tells the user to stop the clients before an old primary rejoins without `holdWrites`', async () => {
-  const { lab, now } = await labOf(byHand, (_, n) => copyLine(n));
+  const { lab, now } = await labOf(byHand, (_, n) => buildReplicaStatus(n));
   const warning = lab.recipe.actions.filter(({ info }) => info.warns);
   expect(warning.map(({ info }) => info.id)).toEqual(['follow']);
   expect(warning[0]?.caution?.({ ...now, node: 'node-2', settings: {} })).toMatch(

@@ -1,29 +1,29 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { commandsStep } from '../../recipes/commands.ts';
-import { viewOf } from '../../recipes/lab-objects.ts';
-import { replicaOn } from '../../recipes/promote-by-hand.ts';
-import type { Lab } from '../../recipes/lab.ts';
+import { requireView } from '../../recipes/lab-objects.ts';
+import { findReplica } from '../../recipes/manual-promotion.ts';
+import type { LabContext } from '../../recipes/lab.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
 import type { RecipeFile } from '../format/recipe-file.ts';
-import { addressOf, mentions } from '../run-script.ts';
-import { FileSteps, laterLeader } from './file-steps.ts';
-import { refuseRemoval, isOnlyPrimary, type Removal } from './refusals.ts';
-import { removalGuard } from './guarded.ts';
-import { leaderIn, membersIn, withMember, withoutMember } from './members.ts';
-import { forms, mark, unmark } from './nodes.ts';
-import { awaitedMembers, formTimeout, missingIn } from './waits.ts';
-import { isPutOut } from '../../recipes/removal.ts';
+import { getFolderNodeAddress, mentionsVariable } from '../run-script.ts';
+import { FileStepPlanner, leaderCaptureNames } from './file-steps.ts';
+import { refuseUnsafeRemoval, isOnlyPrimary, type MemberRemoval } from './refusals.ts';
+import { buildRemovalGuard } from './guards.ts';
+import { findMainLeader, getStepMembers, withMember, withoutMember } from './members.ts';
+import { shouldFormCluster, markMemberCommand, unmarkMemberCommand } from './nodes.ts';
+import { listAwaitedMembers, clusterFormTimeoutMs, describeUnformedDatabase } from './waits.ts';
+import { needsForcedRemoval } from '../../recipes/removal.ts';
 
 /**
  * Plans the removal of a node from a lab of a recipe folder: the guard, the recipe's `leave` steps, the removal of the
  * container, and its `forget` steps.
  * @throws LabError 'input/invalid' if the cluster could not continue without the node
  */
-export function removeSteps(file: RecipeFile, lab: Removal): readonly Step[] {
+export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): readonly Step[] {
   const { node, request, found } = lab;
   if (found.nodes.every((one) => one.node === node))
     throw new LabError('input/invalid', `${node} is the only node.`, {
@@ -31,21 +31,22 @@ export function removeSteps(file: RecipeFile, lab: Removal): readonly Step[] {
       fix: `Destroy ${request.name} instead.`,
     });
   if (isUntouched(lab, node)) return [removeContainerStep(node)];
-  refuseRemoval(file, lab);
+  refuseUnsafeRemoval(file, lab);
   const plan = new LeavePlanner(file, lab, [node]);
   // Remove the member marker first, so that `quorate finish` replaces the node if its removal is interrupted.
-  const unmarking = commandsStep(`unmark:${node}`, `Mark ${node} as leaving`, [[unmark(node)]], {
-    undo: [mark(node)],
+  const unmarking = commandsStep(`unmark:${node}`, `Mark ${node} as leaving`, [[unmarkMemberCommand(node)]], {
+    undo: [markMemberCommand(node)],
     undoAtOnce: true,
   });
-  const isMarked = forms(request) && viewOf(lab).nodes.some(({ name, unfinished }) => name === node && !unfinished);
+  const isMarked =
+    shouldFormCluster(request) && requireView(lab).nodes.some(({ name, unfinished }) => name === node && !unfinished);
   return [
     // Guard only the databases without voting. Those with voting are guarded in the same way for every recipe
     // (`recipes/guard/foreign-voter.ts`).
-    ...removalGuard(
+    ...buildRemovalGuard(
       file,
       lab,
-      viewOf(lab).databases.filter((one) => !hasVotes(one)),
+      requireView(lab).databases.filter((one) => !hasVotes(one)),
     ),
     ...(isMarked && !plan.skipsNode(node) ? [unmarking] : []),
     ...plan.before(),
@@ -59,29 +60,29 @@ export function removeSteps(file: RecipeFile, lab: Removal): readonly Step[] {
  * replaced.
  * @throws LabError 'input/invalid' as {@link planFolderRemoveMember} does without `force`
  */
-export function discardSteps(
+export function planDiscardPartialMembers(
   file: RecipeFile,
-  lab: Lab,
+  lab: LabContext,
   nodes: readonly string[],
 ): Readonly<Record<'before' | 'after', readonly Step[]>> {
   if (nodes.length === 0) return { before: [], after: [] };
   const removals = nodes.map((node) => ({ ...lab, node, force: false }));
-  for (const one of removals) refuseRemoval(file, one);
-  const guards = removals.flatMap((one) => removalGuard(file, one, viewOf(lab).databases));
+  for (const one of removals) refuseUnsafeRemoval(file, one);
+  const guards = removals.flatMap((one) => buildRemovalGuard(file, one, requireView(lab).databases));
   const plan = new LeavePlanner(file, { ...lab, force: false }, nodes);
   return { before: [...guards, ...plan.before()], after: plan.after() };
 }
 
 /** Plans only the recipe's `leave` steps for a node, without removing its container. */
-export const leaveSteps = (file: RecipeFile, lab: Removal): readonly Step[] =>
+export const planRecipeLeaveSteps = (file: RecipeFile, lab: MemberRemoval): readonly Step[] =>
   new LeavePlanner(file, lab, [lab.node]).leave(lab.node);
 
 /** Returns the variable `$force` for the `leave` steps, unless the recipe has a setting of that name. */
-export const leaveSettings = ({ settings }: RecipeFile, force: boolean): { readonly force?: boolean } =>
+export const getLeaveSettings = ({ settings }: RecipeFile, force: boolean): { readonly force?: boolean } =>
   settings.some(({ key }) => key === 'force') ? {} : { force };
 
 /** Whether a node can simply be deleted, because it was never started or no cluster was formed at all. */
-function isUntouched({ found, view }: Lab, node: string): boolean {
+function isUntouched({ found, view }: LabContext, node: string): boolean {
   if (found.nodes.some((one) => one.node === node && one.state === 'created')) return true;
   const allReplicas = view?.databases.flatMap(({ replicas }) => replicas) ?? [];
   return allReplicas.length > 0 && allReplicas.every(({ kind }) => kind === 'none');
@@ -99,23 +100,23 @@ const waitStep = (id: string, title: string, unmet: StepOf<'wait'>['unmet']): St
   kind: 'wait',
   id,
   title,
-  timeout: formTimeout,
+  timeout: clusterFormTimeoutMs,
   unmet,
   script: [],
 });
 
 /** Builds the steps by which nodes leave the cluster, before and after their containers are removed. */
 class LeavePlanner {
-  readonly #steps: FileSteps;
+  readonly #steps: FileStepPlanner;
   readonly #view: LabView;
 
   constructor(
     private readonly file: RecipeFile,
-    private readonly lab: Omit<Removal, 'node'>,
+    private readonly lab: Omit<MemberRemoval, 'node'>,
     private readonly nodes: readonly string[],
   ) {
-    this.#steps = new FileSteps(lab);
-    this.#view = viewOf(lab);
+    this.#steps = new FileStepPlanner(lab);
+    this.#view = requireView(lab);
   }
 
   /** Returns the steps that run while the nodes' containers still exist. */
@@ -127,7 +128,7 @@ class LeavePlanner {
     const { nodes } = this;
     return [
       ...this.#planForget(),
-      waitStep('left', `Wait until the others work without ${listed(nodes)}`, (view) => this.#describeUnmet(view)),
+      waitStep('left', `Wait until the others work without ${formatList(nodes)}`, (view) => this.#describeUnmet(view)),
     ];
   }
 
@@ -139,22 +140,22 @@ class LeavePlanner {
     const nodeView = this.#view.nodes.find(({ name }) => name === node);
     if (nodeView?.state !== 'running' || nodeView.cut) return true;
     const needsSwitchover = (one: DatabaseView) =>
-      isOnlyPrimary(one, node) && replicaOn(one, node)?.cutFrom === undefined;
-    return isPutOut({ ...this.lab, node }) && !this.#view.databases.some(needsSwitchover);
+      isOnlyPrimary(one, node) && findReplica(one, node)?.cutFrom === undefined;
+    return needsForcedRemoval({ ...this.lab, node }) && !this.#view.databases.some(needsSwitchover);
   }
 
   leave(node: string): readonly Step[] {
-    const members = withMember(membersIn(this.file, this.#view), node);
+    const members = withMember(getStepMembers(this.file, this.#view), node);
     const { leave: steps } = this.file;
-    return this.#steps.of({
+    return this.#steps.plan({
       id: `leave:${node}`,
       steps,
       nodes: [node],
       members,
       label: node,
-      settings: leaveSettings(this.file, this.lab.force),
-      isAway: this.skipsNode(node),
-      handsOver: this.#view.databases.some((database) => isOnlyPrimary(database, node)),
+      settings: getLeaveSettings(this.file, this.lab.force),
+      isNodeDown: this.skipsNode(node),
+      isSwitchover: this.#view.databases.some((database) => isOnlyPrimary(database, node)),
     });
   }
 
@@ -164,34 +165,37 @@ class LeavePlanner {
       .filter((database) => isOnlyPrimary(database, node))
       .map(({ id, short, traits: { words } }) =>
         waitStep(`successor:${id}`, `Wait until another node is the ${words.leader} of ${short}`, ({ databases }) => {
-          const leaders = databases.flatMap((one) => (one.id === id ? tallyOf(one).leaders : []));
+          const leaders = databases.flatMap((one) => (one.id === id ? getTally(one).leaders : []));
           if (leaders.some((one) => one !== node)) return null;
-          return leaders.length === 0 ? `${short} has no ${words.leader}` : `${node} has not handed over`;
+          return leaders.length === 0 ? `${short} has no ${words.leader}` : `${node} has not switched over`;
         }),
       );
   }
 
   #planForget(): readonly Step[] {
     const { file, nodes, lab } = this;
-    const members = nodes.reduce(withoutMember, membersIn(file, this.#view));
+    const members = nodes.reduce(withoutMember, getStepMembers(file, this.#view));
     const needsLeader = file.forget.some(
-      ({ on, run }) => on === 'leader' || mentions(run, 'leader') || mentions(run, 'leaderAddress'),
+      ({ on, run }) => on === 'leader' || mentionsVariable(run, 'leader') || mentionsVariable(run, 'leaderAddress'),
     );
     const isLeaderLater = needsLeader && members.leader === null;
     const elected: Step = {
       ...waitStep('new-leader', 'Wait for a leader', (view) =>
-        leaderIn(file, view) === null ? 'there is none' : null,
+        findMainLeader(file, view) === null ? 'there is none' : null,
       ),
       captures: (view) => {
-        const leader = leaderIn(file, view) ?? '';
-        return { [laterLeader.leader]: leader, [laterLeader.leaderAddress]: addressOf(leader, lab.subnets) };
+        const leader = findMainLeader(file, view) ?? '';
+        return {
+          [leaderCaptureNames.leader]: leader,
+          [leaderCaptureNames.leaderAddress]: getFolderNodeAddress(leader, lab.subnets),
+        };
       },
     };
     const request = { steps: file.forget, members, isLeaderLater };
     return [
       ...(isLeaderLater ? [elected] : []),
       ...nodes.flatMap((node) =>
-        this.#steps.of({ ...request, id: `forget:${node}`, nodes: [node], label: node, isAway: true }),
+        this.#steps.plan({ ...request, id: `forget:${node}`, nodes: [node], label: node, isNodeDown: true }),
       ),
     ];
   }
@@ -201,12 +205,12 @@ class LeavePlanner {
    * not waited for.
    */
   #describeUnmet({ databases }: LabView): string | null {
-    const worked = this.#view.databases.filter((one) => tallyOf(one).state === 'quorum');
+    const worked = this.#view.databases.filter((one) => getTally(one).state === 'quorum');
     for (const { id } of worked) {
       const current = databases.find((one) => one.id === id);
       if (current === undefined) return 'no response yet';
-      const staying = awaitedMembers(this.#view, id).filter((node) => !this.nodes.includes(node));
-      const missing = missingIn(current, staying, this.nodes);
+      const staying = listAwaitedMembers(this.#view, id).filter((node) => !this.nodes.includes(node));
+      const missing = describeUnformedDatabase(current, staying, this.nodes);
       if (missing !== null) return missing;
     }
     return null;

@@ -1,29 +1,29 @@
 import { hasVotes } from '../../../../shared/model/database.ts';
 import { upgradeId } from '../../../../shared/model/recipe.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { commandsStep } from '../../recipes/commands.ts';
-import type { Change } from '../../recipes/guard/changes.ts';
+import type { GuardedChange } from '../../recipes/guard/changes.ts';
 import { guardSteps } from '../../recipes/guard/guard.ts';
-import { viewOf } from '../../recipes/lab-objects.ts';
-import { consentTo } from '../../recipes/losses.ts';
-import { refuseRestart, upgradedStep } from '../../recipes/upgrade.ts';
-import type { Versions } from '../../recipes/versions.ts';
+import { requireView } from '../../recipes/lab-objects.ts';
+import { getActionConsent } from '../../recipes/losses.ts';
+import { refuseUnsafeRestart, waitForUpgradeStep } from '../../recipes/upgrade.ts';
+import type { ProductVersions } from '../../recipes/versions.ts';
 import type { FileUpgrade, RecipeFile } from '../format/recipe-file.ts';
-import { foreignText } from '../foreign-text.ts';
-import { scriptOn } from '../run-script.ts';
-import { FolderCopies } from './copies.ts';
-import { FileSteps } from './file-steps.ts';
-import { heirsIn, leaderIn, membersIn, withMember } from './members.ts';
+import { sanitiseScriptText } from '../sanitise-script-text.ts';
+import { scriptCommand } from '../run-script.ts';
+import { FolderReplicaComparer } from './replica-comparer.ts';
+import { FileStepPlanner } from './file-steps.ts';
+import { listFollowersByIndex, findMainLeader, getStepMembers, withMember } from './members.ts';
 import { isOnlyPrimary } from './refusals.ts';
-import { isCheck } from '../../steps/step.ts';
+import { isCheckStep } from '../../steps/step.ts';
 
 /**
  * Implements the setting `version` and the action `upgrade` for a recipe folder, from its key `upgrade`.
  * @param image the name of the image with the older version
  */
-export function versionsOf(file: RecipeFile, upgrade: FileUpgrade, image: string): Versions {
+export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, image: string): ProductVersions {
   const { from, to, leaderLast } = upgrade;
-  const install = (node: string) => [scriptOn(node, upgrade.install, null)];
+  const install = (node: string) => [scriptCommand(node, upgrade.install, null)];
   return {
     product: file.databases[0]?.title ?? file.title,
     previous: from,
@@ -33,34 +33,38 @@ export function versionsOf(file: RecipeFile, upgrade: FileUpgrade, image: string
     install,
     caution: ({ view, node }, older) => {
       const others = older.filter((one) => one !== node);
-      if (leaderLast === null || others.length === 0 || leaderIn(file, view) !== node) return null;
-      return `${node} leads, and ${listed(others)} still ${plural(others.length, 'has', 'have')} ${from}. ${foreignText(leaderLast)}`;
+      if (leaderLast === null || others.length === 0 || findMainLeader(file, view) !== node) return null;
+      return `${node} leads, and ${formatList(others)} still ${plural(others.length, 'has', 'have')} ${from}. ${sanitiseScriptText(leaderLast)}`;
     },
     steps: (request) => {
-      refuseRestart(request);
+      refuseUnsafeRestart(request);
       const { node, settings } = request;
-      const view = viewOf(request);
+      const view = requireView(request);
       const ledDatabases = view.databases.filter((database) => !hasVotes(database) && isOnlyPrimary(database, node));
-      const changes = ledDatabases.flatMap((database): readonly Change[] => [
+      const changes = ledDatabases.flatMap((database): readonly GuardedChange[] => [
         { does: 'promote', database },
-        ...(heirsIn(database).length === 0 ? [{ does: 'stop', database, nodes: [node] } as const] : []),
+        ...(listFollowersByIndex(database).length === 0 ? [{ does: 'stop', database, nodes: [node] } as const] : []),
       ]);
-      const members = withMember(membersIn(file, view), node);
-      const guarded = { changes, copies: new FolderCopies(file, request), consent: consentTo(upgradeId, request) };
-      const steps = new FileSteps(request).of({
+      const members = withMember(getStepMembers(file, view), node);
+      const guarded = {
+        changes,
+        copies: new FolderReplicaComparer(file, request),
+        consent: getActionConsent(upgradeId, request),
+      };
+      const steps = new FileStepPlanner(request).plan({
         id: 'upgrade',
         steps: upgrade.steps,
         nodes: [node],
         members,
         settings,
-        handsOver: ledDatabases.length > 0,
+        isSwitchover: ledDatabases.length > 0,
       });
       return [
-        ...steps.filter(isCheck),
+        ...steps.filter(isCheckStep),
         ...guardSteps('guard', guarded),
         commandsStep('install', `Install ${to} on ${node}`, [install(node)], { timeout: 300_000 }),
-        ...steps.filter((step) => !isCheck(step)),
-        upgradedStep(request, to),
+        ...steps.filter((step) => !isCheckStep(step)),
+        waitForUpgradeStep(request, to),
       ];
     },
   };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Replica } from '../../../../shared/model/database.ts';
 import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
-import { awaitedMembers, missingIn } from './waits.ts';
+import { listAwaitedMembers, describeUnformedDatabase } from './waits.ts';
 
 const sync = { from: '', node: 'node-1', connected: true, behind: 0, exclude: [] };
 
@@ -15,6 +15,6 @@ test.each<[string, boolean, Partial<Replica>]>([
   const healthy = activeBackup(['active', 'backup']);
   const replicas = healthy.replicas.map((one) => (one.leads === true ? one : { ...one, connected: true, ...facts }));
   const database = { ...healthy, replicas };
-  const awaited = awaitedMembers({ databases: [database] }, database.id);
-  expect([awaited.includes('node-2'), missingIn(database, awaited)]).toEqual([isAwaited, null]);
+  const awaited = listAwaitedMembers({ databases: [database] }, database.id);
+  expect([awaited.includes('node-2'), describeUnformedDatabase(database, awaited)]).toEqual([isAwaited, null]);
 });

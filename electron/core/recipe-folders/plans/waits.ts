@@ -2,19 +2,19 @@ import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import type { WarningCode } from '../../../../shared/model/warning-codes.ts';
-import { followingOf } from '../../../../shared/verdict/activity.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
-import { workingNodes } from '../../../../shared/verdict/working.ts';
+import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { listWorkingNodes } from '../../../../shared/verdict/working.ts';
 import { on } from '../../recipes/commands.ts';
-import { replicaOn } from '../../recipes/promote-by-hand.ts';
+import { findReplica } from '../../recipes/manual-promotion.ts';
 import type { StepOf } from '../../steps/step.ts';
 import type { FileDatabase } from '../format/recipe-file.ts';
-import { works } from './members.ts';
+import { isReplicaWorking } from './members.ts';
 
 /** How long a cluster may take to form. Some products first copy all data to a new member. */
-export const formTimeout = 180_000;
+export const clusterFormTimeoutMs = 180_000;
 
 /** How long a status line may be invalid before a wait fails, e.g. while its server starts. */
 const invalidStatusToleranceMs = 15_000;
@@ -30,7 +30,7 @@ const reconnectTimeoutMs = 30_000;
  * accepts writes, each of these nodes leads or follows in it, and their member lists agree.
  * @param gone the removed nodes, which none of them may still list
  */
-export function missingIn(
+export function describeUnformedDatabase(
   database: DatabaseView,
   nodes: readonly string[],
   gone: readonly string[] = [],
@@ -40,27 +40,27 @@ export function missingIn(
     const why = explainNotWorking(database, node);
     if (why !== null) return `${short} on ${node}: ${why}`;
   }
-  const { state, leaders, disagreement } = tallyOf(database);
-  if (state === 'split') return `${short} is split: ${listed(leaders)} take writes`;
+  const { state, leaders, disagreement } = getTally(database);
+  if (state === 'split') return `${short} is split: ${formatList(leaders)} take writes`;
   if (state !== 'quorum') return `${short} has no ${state === 'lost' ? 'quorum' : traits.words.leader} yet`;
   if (!hasVotes(database)) return null;
   for (const node of nodes) {
-    const servers = replicaOn(database, node)?.servers ?? [];
+    const servers = findReplica(database, node)?.servers ?? [];
     const lacking = nodes.filter((one) => !servers.some((server) => server.node === one && server.role === 'voter'));
     if (servers.length > 0 && lacking.length > 0)
-      return `${short} on ${node} does not list ${listed(lacking)} as a voter`;
+      return `${short} on ${node} does not list ${formatList(lacking)} as a voter`;
     const stillListed = gone.filter((one) => servers.some((server) => server.node === one));
-    if (stillListed.length > 0) return `${short} on ${node} still lists ${listed(stillListed)}`;
+    if (stillListed.length > 0) return `${short} on ${node} still lists ${formatList(stillListed)}`;
   }
   return disagreement;
 }
 
 function explainNotWorking(database: DatabaseView, node: string): string | null {
-  const replica = replicaOn(database, node);
+  const replica = findReplica(database, node);
   if (replica?.answers !== true) return replica?.status ?? 'no response yet';
   if (replica.kind === 'none') return 'not set up';
-  const following = followingOf(replica, database);
-  if (following === null) return works(replica) ? null : (replica.role ?? replica.kind);
+  const following = getReplicationStatus(replica, database);
+  if (following === null) return isReplicaWorking(replica) ? null : (replica.role ?? replica.kind);
   if (replica.connected === null) return 'its status does not say whether it is `connected`';
   return following.state === 'follows' ? null : following.why;
 }
@@ -69,16 +69,16 @@ function explainNotWorking(database: DatabaseView, node: string): string | null 
  * The step that waits until a node has the role that an action was meant to give it. Otherwise the next change would be
  * planned with the old role.
  */
-export function roleStep(database: FileDatabase, node: string, role: 'leader' | 'follower'): StepOf<'wait'> {
+export function waitForRoleStep(database: FileDatabase, node: string, role: 'leader' | 'follower'): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'role',
     title: `Wait until ${node} is ${role === 'leader' ? 'the' : 'a working'} ${database.words[role]}`,
     node,
-    timeout: formTimeout,
+    timeout: clusterFormTimeoutMs,
     unmet: ({ databases }) => {
       const current = databases.find(({ id }) => id === database.id);
-      const replica = replicaOn(current, node);
+      const replica = findReplica(current, node);
       if (current === undefined || replica?.answers !== true) return replica?.status ?? 'no response yet';
       if (replica.leads !== (role === 'leader')) return `${node} is still ${replica.role ?? replica.kind}`;
       return role === 'leader' ? null : explainNotWorking(current, node);
@@ -91,11 +91,11 @@ export function roleStep(database: FileDatabase, node: string, role: 'leader' | 
  * Lists the members that a change waits for: those that were working before it, and already met the condition of
  * {@link describeUnformedDatabase}. A member that was broken or held back on purpose might never meet it.
  */
-export function awaitedMembers(before: Pick<LabView, 'databases'> | null, databaseId: string): readonly string[] {
+export function listAwaitedMembers(before: Pick<LabView, 'databases'> | null, databaseId: string): readonly string[] {
   const database = before?.databases.find(({ id }) => id === databaseId);
   return database === undefined
     ? []
-    : workingNodes(database).filter((node) => explainNotWorking(database, node) === null);
+    : listWorkingNodes(database).filter((node) => explainNotWorking(database, node) === null);
 }
 
 /**
@@ -120,7 +120,10 @@ function createPersistenceCheck(
  * nodes keeps crashing.
  * @param otherCodes further warnings that will not go away by waiting
  */
-export function crashWatch(nodes: readonly string[], otherCodes: readonly WarningCode[] = []): (view: LabView) => void {
+export function createCrashCheck(
+  nodes: readonly string[],
+  otherCodes: readonly WarningCode[] = [],
+): (view: LabView) => void {
   const codes = ['replica/crashing', ...otherCodes];
   const refuse = createPersistenceCheck(crashToleranceMs);
   return ({ at, warnings }) => {
@@ -145,10 +148,11 @@ function findInvalidStatus({ databases }: LabView, nodes: readonly string[]) {
 /** Finds a follower that runs beside a primary without replicating from it. */
 function findNonReplicatingFollower({ databases }: LabView, nodes: readonly string[]) {
   const [broken] = databases
-    .filter((database) => tallyOf(database).leader !== null)
+    .filter((database) => getTally(database).leader !== null)
     .flatMap((database) =>
       database.replicas.flatMap((replica) => {
-        const following = nodes.includes(replica.node) && replica.answers ? followingOf(replica, database) : null;
+        const following =
+          nodes.includes(replica.node) && replica.answers ? getReplicationStatus(replica, database) : null;
         if (following?.state !== 'outOfSync') return [];
         return {
           message: `${database.short} on ${replica.node} does not replicate: ${following.why}.`,
@@ -165,7 +169,7 @@ function findNonReplicatingFollower({ databases }: LabView, nodes: readonly stri
  * @param size the size of the cluster, for an exported script
  * @param old those of the nodes that this plan has not set up. They have their data, and only need to reconnect
  */
-export function joinedStep(
+export function waitForMembersStep(
   id: string,
   nodes: readonly string[],
   {
@@ -179,24 +183,28 @@ export function joinedStep(
     createPersistenceCheck(invalidStatusToleranceMs),
     createPersistenceCheck(reconnectTimeoutMs),
   ];
-  const refuseCrashing = crashWatch(nodes);
+  const refuseCrashing = createCrashCheck(nodes);
   return {
     kind: 'wait',
     id,
     title: other === undefined ? `Wait until ${one} is a working member` : 'Wait until all members work',
-    timeout: formTimeout,
+    timeout: clusterFormTimeoutMs,
     unmet: (view) => {
       if (view.databases.length === 0) return 'no response yet';
       refuseInvalid(view.at, findInvalidStatus(view, nodes));
       refuseCrashing(view);
       refuseBroken(view.at, findNonReplicatingFollower(view, old));
       for (const database of view.databases) {
-        const missing = missingIn(database, [...new Set([...nodes, ...awaitedMembers(before, database.id)])]);
+        const missing = describeUnformedDatabase(database, [
+          ...new Set([...nodes, ...listAwaitedMembers(before, database.id)]),
+        ]);
         if (missing !== null) return missing;
       }
       const unmarked = view.nodes.find(({ name, unfinished }) => nodes.includes(name) && unfinished === true);
       return unmarked === undefined ? null : `${unmarked.name} is not marked as a member yet`;
     },
-    script: nodes.map((node) => on(node, 'timeout', String(formTimeout / 1000), 'node-status', '--wait', String(size))),
+    script: nodes.map((node) =>
+      on(node, 'timeout', String(clusterFormTimeoutMs / 1000), 'node-status', '--wait', String(size)),
+    ),
   };
 }

@@ -6,16 +6,16 @@ import { LabError } from '../../../../shared/errors.ts';
 import { recipeHash, recipeTestResult } from '../../../../shared/model/recipe-folder.ts';
 import type { TarFile } from '../../../lib/tar.ts';
 import { withProcessLock } from '../../../lib/state/process-lock.mjs';
-import { parsed, StateFile, textAt } from '../../../lib/state/state-file.ts';
+import { tryParseJson, StateFile, tryReadTextSync } from '../../../lib/state/state-file.ts';
 import { writeFolder } from '../../../lib/state/write-folder.ts';
 import { recipeFileNames } from '../format/recipe-file.ts';
-import { readFolder } from './folder-files.ts';
-import { carriedOf, digests, hashOf, type Carried } from './version.ts';
+import { readRecipeFolder } from './folder-files.ts';
+import { buildRecipeManifest, folderDigestsSchema, computeVersionHash, type RecipeManifest } from './version.ts';
 
 const approval = v.looseObject({
   hash: recipeHash,
   name: v.string(),
-  ...digests.entries,
+  ...folderDigestsSchema.entries,
   /** The folder from which the version was last read. */
   folder: v.optional(v.string()),
   /** The needs that weaken host isolation and that the user has explicitly allowed. */
@@ -28,7 +28,7 @@ const approval = v.looseObject({
   partial: v.optional(v.literal(true)),
 });
 /** The user's approval of one version of a recipe folder. */
-export type Approval = v.InferOutput<typeof approval>;
+export type StoredApproval = v.InferOutput<typeof approval>;
 
 const trust = v.looseObject({
   folder: v.string(),
@@ -37,14 +37,14 @@ const trust = v.looseObject({
   allowed: v.array(v.string()),
 });
 /** A trusted folder: new versions in it need no approval as long as they keep the name and add no needs. */
-export type Trust = v.InferOutput<typeof trust>;
+export type TrustedFolder = v.InferOutput<typeof trust>;
 
 const test = v.object({ hash: recipeHash, result: recipeTestResult });
 
 /** The content of `recipes.json`. Each list has its oldest entry first. */
-export interface Records {
-  readonly approvals: readonly Approval[];
-  readonly trusted: readonly Trust[];
+export interface ApprovalRecords {
+  readonly approvals: readonly StoredApproval[];
+  readonly trusted: readonly TrustedFolder[];
   /** The results of `quorate recipe test` that earlier releases stored here. */
   readonly tests: readonly v.InferOutput<typeof test>[];
 }
@@ -59,15 +59,15 @@ const lockTimeoutMs = 60_000;
  */
 export class ApprovalStore {
   readonly #file: StateFile;
-  #last: { readonly text: string | null; readonly records: Records } | undefined;
+  #last: { readonly text: string | null; readonly records: ApprovalRecords } | undefined;
 
   constructor(private readonly folder: string) {
     this.#file = new StateFile(join(folder, 'recipes.json'));
   }
 
   /** Returns the current records, whichever process has written them. An entry that cannot be read approves nothing. */
-  records(): Records {
-    const text = textAt(this.#file.path);
+  records(): ApprovalRecords {
+    const text = tryReadTextSync(this.#file.path);
     if (this.#last?.text !== text) this.#last = { text, records: readRecords(text).records };
     return this.#last.records;
   }
@@ -78,20 +78,20 @@ export class ApprovalStore {
   }
 
   /** Reads only the recipe.yaml of a stored copy. Returns null if it is missing or does not match the hash. */
-  carried({ hash, build, other }: Approval): Carried | null {
+  readManifest({ hash, build, other }: StoredApproval): RecipeManifest | null {
     const candidates = recipeFileNames.map((name) => ({
       build,
       other,
-      text: textAt(join(this.folder, hash, name)) ?? '',
+      text: tryReadTextSync(join(this.folder, hash, name)) ?? '',
     }));
-    return candidates.find((one) => hashOf(one) === hash) ?? null;
+    return candidates.find((one) => computeVersionHash(one) === hash) ?? null;
   }
 
   /** Reads all files of a stored copy. Returns null if the copy is missing or does not match the hash. */
   files(hash: string): readonly TarFile[] | null {
-    if (recipeFileNames.every((name) => textAt(join(this.folder, hash, name)) === null)) return null;
-    const { files, problems } = readFolder(realpathSync.native(join(this.folder, hash)));
-    return problems.length === 0 && hashOf(carriedOf(files)) === hash ? files : null;
+    if (recipeFileNames.every((name) => tryReadTextSync(join(this.folder, hash, name)) === null)) return null;
+    const { files, problems } = readRecipeFolder(realpathSync.native(join(this.folder, hash)));
+    return problems.length === 0 && computeVersionHash(buildRecipeManifest(files)) === hash ? files : null;
   }
 
   /**
@@ -101,7 +101,7 @@ export class ApprovalStore {
    * @throws LabError 'input/invalid' if the state folder cannot be written, or the error of `change`
    */
   async change(
-    change: (records: Records) => Records,
+    change: (records: ApprovalRecords) => ApprovalRecords,
     copy?: { readonly hash: string; readonly files: readonly TarFile[] },
   ): Promise<void> {
     const work = async () => {
@@ -120,7 +120,7 @@ export class ApprovalStore {
     const tooLong = () => new Error(`another process has been writing there for ${lockTimeoutMs / 1000} s`);
     await withProcessLock(this.folder, work, { limit: lockTimeoutMs, tooLong }).catch((cause: Error) => {
       if (cause instanceof LabError) throw cause;
-      throw new LabError('input/invalid', `Recipes cannot be kept in ${this.folder}: ${cause.message}.`, { cause });
+      throw new LabError('input/invalid', `Recipes cannot be stored in ${this.folder}: ${cause.message}.`, { cause });
     });
   }
 
@@ -135,10 +135,13 @@ export class ApprovalStore {
  * Parses `recipes.json`, keeping the entries that are valid. `state` tells whether any were dropped, or a newer Quorate
  * wrote the file.
  */
-function readRecords(text: string | null): { readonly records: Records; readonly state: 'good' | 'damaged' | 'newer' } {
+function readRecords(text: string | null): {
+  readonly records: ApprovalRecords;
+  readonly state: 'good' | 'damaged' | 'newer';
+} {
   const none = { approvals: [], trusted: [], tests: [] };
   if (text === null) return { records: none, state: 'good' };
-  const value = parsed(text.replace(/^\ufeff/, ''));
+  const value = tryParseJson(text.replace(/^\ufeff/, ''));
   if (v.is(v.object({ format: v.pipe(v.number(), v.gtValue(format)) }), value))
     return { records: none, state: 'newer' };
   const list = v.array(v.unknown());

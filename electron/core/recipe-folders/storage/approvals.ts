@@ -1,20 +1,20 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { shortHash, type RecipeApproval } from '../../../../shared/model/recipe-folder.ts';
-import { hasMachines, type LabRequest } from '../../../../shared/model/request.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
+import { usesVirtualMachines, type LabRequest } from '../../../../shared/model/request.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import { label } from '../../../engines/labels.ts';
-import { currentOwner } from '../../../engines/owner.ts';
+import { getCurrentOwner } from '../../../engines/owner.ts';
 import type { NodeSpec } from '../../../engines/specs.ts';
 import type { TarFile } from '../../../lib/tar.ts';
-import type { Carriers } from '../../recipes/catalogue.ts';
-import { reachesHost } from '../privileges.ts';
-import type { Version } from './compile.ts';
-import { withApproval, withoutRecipe } from './records.ts';
-import { readCarried } from './version.ts';
-import type { Versions } from './versions.ts';
+import type { RecipeNetworks } from '../../recipes/catalogue.ts';
+import { weakensHostIsolation } from '../privileges.ts';
+import type { CompiledVersion } from './compile.ts';
+import { addApprovalRecord, removeRecipeRecords } from './records.ts';
+import { parseRecipeManifest } from './version.ts';
+import type { RecipeFolderVersions } from './versions.ts';
 
 /** What the user's approvals allow a version of a recipe folder to do. */
-export interface Granted {
+export interface RecipePermissions {
   /**
    * The extent of the approval. `nodes` allows only creating nodes from an existing image, since the user has not seen
    * the Dockerfile.
@@ -29,57 +29,60 @@ export interface Granted {
   readonly isUnrecorded?: boolean;
 }
 
-const listNeeds = ({ file }: Version) => file.needs.map(({ need }) => need);
+const listNeeds = ({ file }: CompiledVersion) => file.needs.map(({ need }) => need);
 
 /**
  * Decides which versions of recipe folders may run. A folder contains untrusted code, so it needs the user's approval,
  * unless it is shipped with Quorate or is in a folder that the user trusts.
  */
-export class Approvals {
-  constructor(private readonly versions: Versions) {}
+export class RecipeApprovals {
+  constructor(private readonly versions: RecipeFolderVersions) {}
 
-  of(version: Version): Granted {
+  getPermissions(version: CompiledVersion): RecipePermissions {
     const needs = listNeeds(version);
     if (this.versions.isShipped(version)) return { may: 'all', allowed: needs };
-    const { approvals, trusted } = this.versions.kept.records();
+    const { approvals, trusted } = this.versions.approvalStore.records();
     const approval = approvals.find(({ hash }) => hash === version.hash);
     const trust = trusted.find(
       (one) =>
-        one.folder === this.versions.seenIn(version) &&
+        one.folder === this.versions.findFolder(version) &&
         one.name === version.file.name &&
         needs.every((need) => one.needs.includes(need)),
     );
     const allowed = [...(approval?.allowed ?? []), ...(trust?.allowed ?? [])];
-    const isMoved = (this.versions.seenIn(version) ?? approval?.folder) !== approval?.folder;
+    const isMoved = (this.versions.findFolder(version) ?? approval?.folder) !== approval?.folder;
     if (approval !== undefined && approval.partial !== true) return { may: 'all', allowed, isUnrecorded: isMoved };
     if (trust !== undefined) return { may: 'all', allowed, isUnrecorded: true };
     return { may: approval === undefined || this.versions.wasRead(version) ? 'nothing' : 'nodes', allowed };
   }
 
   /** Stores the user's approval of a version, and a copy of its files. @throws LabError 'input/invalid' */
-  async approve(version: Version, { add, trustFolder, allow = [] }: Omit<RecipeApproval, 'hash'>): Promise<void> {
+  async approve(
+    version: CompiledVersion,
+    { add, trustFolder, allow = [] }: Omit<RecipeApproval, 'hash'>,
+  ): Promise<void> {
     const { hash, carried, file } = version;
     const refuse = (field: string, message: string, fix: string) =>
       new LabError('input/invalid', message, { field, fix });
-    const hostNeeds: readonly string[] = listNeeds(version).filter(reachesHost);
+    const hostNeeds: readonly string[] = listNeeds(version).filter(weakensHostIsolation);
     const unknownNeed = allow.find((need) => !hostNeeds.includes(need));
     if (unknownNeed !== undefined)
       throw refuse(
         'allow',
         `${file.name} has no need "${unknownNeed}" that has to be allowed.`,
-        hostNeeds.length === 0 ? 'Leave it out.' : `It has ${listed(hostNeeds)}.`,
+        hostNeeds.length === 0 ? 'Leave it out.' : `It has ${formatList(hostNeeds)}.`,
       );
     if (
       add === true &&
       this.versions.shippedNames().includes(file.name) &&
-      this.versions.named(file.name) === this.versions.shipped(file.name)
+      this.versions.findByName(file.name) === this.versions.shipped(file.name)
     )
       throw refuse(
         'name',
         `Quorate has a recipe "${file.name}" itself.`,
         'Change `name` in recipe.yaml, or deploy the folder without adding it.',
       );
-    const folder = this.versions.seenIn(version);
+    const folder = this.versions.findFolder(version);
     if (trustFolder === true && folder === undefined)
       throw refuse(
         'trustFolder',
@@ -93,7 +96,9 @@ export class Approvals {
         `The files of this version of ${file.name} have changed or are gone.`,
         'Open its folder again.',
       );
-    const allowed = [...new Set([...this.of(version).allowed, ...allow])].filter((need) => hostNeeds.includes(need));
+    const allowed = [...new Set([...this.getPermissions(version).allowed, ...allow])].filter((need) =>
+      hostNeeds.includes(need),
+    );
     const approval = {
       hash,
       name: file.name,
@@ -108,17 +113,17 @@ export class Approvals {
       trustFolder === true && folder !== undefined
         ? { folder, name: file.name, needs: listNeeds(version), allowed }
         : undefined;
-    await this.versions.kept.change(
-      (records) => withApproval(records, approval, trust),
+    await this.versions.approvalStore.change(
+      (records) => addApprovalRecord(records, approval, trust),
       files === null ? undefined : { hash, files },
     );
   }
 
   /** Revokes all approvals of a recipe. @throws LabError 'input/unknown' if it has none */
   async remove(name: string): Promise<void> {
-    await this.versions.kept.change((records) => {
+    await this.versions.approvalStore.change((records) => {
       const names = [...new Set([...records.approvals, ...records.trusted].map((one) => one.name))];
-      if (names.includes(name)) return withoutRecipe(records, name);
+      if (names.includes(name)) return removeRecipeRecords(records, name);
       throw new LabError('input/unknown', `You have no recipe "${name}" of your own.`, {
         field: 'name',
         fix: names.length === 0 ? 'Those of Quorate cannot be removed.' : `Yours: ${names.toSorted().join(', ')}.`,
@@ -130,24 +135,25 @@ export class Approvals {
    * Refuses to create these nodes unless their recipe version and its privileges are approved; see
    * `RecipeFolders.refuseUnapproved`.
    */
-  async refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], carriers: Carriers): Promise<void> {
+  async refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], carriers: RecipeNetworks): Promise<void> {
     const hash = request.recipeVersion ?? '';
     // In the user's own lab, the approval given for the deploy holds for as long as the lab or one of its snapshots
     // exists.
     const isOwnLab = carriers.some(
-      ({ labels }) => labels[label.owner] === currentOwner() && readCarried(labels[label.recipeFile], hash) !== null,
+      ({ labels }) =>
+        labels[label.owner] === getCurrentOwner() && parseRecipeManifest(labels[label.recipeFile], hash) !== null,
     );
     if (isOwnLab) return;
-    const version = this.versions.ofLab(request.recipe, hash, carriers);
-    const { may, allowed, isUnrecorded } = this.of(version);
+    const version = this.versions.getLabVersion(request.recipe, hash, carriers);
+    const { may, allowed, isUnrecorded } = this.getPermissions(version);
     if (may === 'nothing') throw unapprovedError(version);
-    const isVirtual = (node: NodeSpec) => hasMachines(request) && (request.on === 'vm' || node.vm === true);
+    const isVirtual = (node: NodeSpec) => usesVirtualMachines(request) && (request.on === 'vm' || node.vm === true);
     const needs = nodes.flatMap((node) => (isVirtual(node) ? [] : node.needs));
-    const missing = [...new Set(needs)].filter((need) => reachesHost(need) && !allowed.includes(need));
+    const missing = [...new Set(needs)].filter((need) => weakensHostIsolation(need) && !allowed.includes(need));
     if (missing.length > 0)
       throw new LabError(
         'input/unapproved',
-        `${version.file.name} needs ${listed(missing)}, which weakens what separates its nodes from this machine.`,
+        `${version.file.name} needs ${formatList(missing)}, which weakens the isolation of its nodes from this machine.`,
         {
           field: 'recipe',
           fix: `Deploy it on virtual machines (\`--on vm\`), or allow it: \`${missing.map((need) => `--allow ${need}`).join(' ')}\``,
@@ -164,13 +170,15 @@ export class Approvals {
    * ever built.
    * @throws LabError 'image/unavailable'
    */
-  filesToBuild(name: string, build: string): readonly TarFile[] {
-    const { kept } = this.versions;
+  getFilesToBuild(name: string, build: string): readonly TarFile[] {
+    const { approvalStore } = this.versions;
     const shipped = this.versions.shipped(name);
-    const matchingApprovals = kept.records().approvals.filter((one) => one.build === build && one.partial !== true);
+    const matchingApprovals = approvalStore
+      .records()
+      .approvals.filter((one) => one.build === build && one.partial !== true);
     let files = shipped?.carried.build === build ? this.versions.files(shipped) : null;
     for (const { hash } of matchingApprovals) {
-      const version = this.versions.byHash(hash);
+      const version = this.versions.findByHash(hash);
       files ??= version === undefined ? null : this.versions.files(version);
     }
     if (files !== null) return files;
@@ -184,7 +192,7 @@ export class Approvals {
   }
 }
 
-const unapprovedError = ({ hash, file }: Version) =>
+const unapprovedError = ({ hash, file }: CompiledVersion) =>
   new LabError('input/unapproved', `You have not approved version ${shortHash(hash)} of the recipe ${file.name}.`, {
     field: 'recipe',
     fix: 'Nothing of it has run. Add its folder, which first shows what it does.',

@@ -2,30 +2,30 @@ import type { FolderProblem } from '../../../../shared/model/recipe-folder.ts';
 import { label } from '../../../engines/labels.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import type { Step } from '../../steps/step.ts';
-import type { ReadRecipe } from '../format/read-recipe-file.ts';
+import type { RecipeFileResult } from '../format/read-recipe-file.ts';
 import type { RecipeFile } from '../format/recipe-file.ts';
 import { toRecipe } from '../to-recipe.ts';
 import { checkDockerfile, hasVersionLine } from './dockerfile.ts';
-import { isRecipeFile, problemIn, textOf, type FolderFiles } from './folder-files.ts';
+import { isRecipeYamlPath, createFileProblem, decodeUtf8Text, type FolderFiles } from './folder-files.ts';
 import { readRecipeCached } from './read-cached.ts';
-import { imageName } from './recipe-images.ts';
-import { carriedOf, hashOf, type Carried } from './version.ts';
+import { getRecipeImageName } from './recipe-images.ts';
+import { buildRecipeManifest, computeVersionHash, type RecipeManifest } from './version.ts';
 
 /**
  * One valid version of a recipe folder: its hash, the manifest that labs store, the parsed file, and the `Recipe` made
  * from it.
  */
-export interface Version {
+export interface CompiledVersion {
   readonly hash: string;
-  readonly carried: Carried;
+  readonly carried: RecipeManifest;
   readonly file: RecipeFile;
   readonly recipe: Recipe;
 }
 
 /** The result of compiling a recipe folder. */
-export interface Compiled {
+export interface CompileResult {
   /** The version, or null if there are problems. */
-  readonly version: Version | null;
+  readonly version: CompiledVersion | null;
   readonly problems: readonly FolderProblem[];
   readonly warnings: readonly FolderProblem[];
 }
@@ -34,42 +34,47 @@ export interface Compiled {
  * A function that reads a recipe.yaml. Only new versions get the full checks, so that a stricter check never breaks an
  * existing lab.
  */
-export type ReadText = (text: string) => Omit<ReadRecipe, 'placeIn'>;
+export type RecipeTextReader = (text: string) => Omit<RecipeFileResult, 'locateScriptLine'>;
 
 /** Compiles the text of a recipe.yaml into a recipe whose deploy stores the manifest in the lab's labels. */
-export function compile(carried: Carried, readText: ReadText = readRecipeCached, fileName = 'recipe.yaml'): Compiled {
+export function compileRecipe(
+  carried: RecipeManifest,
+  readText: RecipeTextReader = readRecipeCached,
+  fileName = 'recipe.yaml',
+): CompileResult {
   const read = readText(carried.text);
   const [problems = [], warnings = []] = [read.problems, read.warnings].map((all) =>
     all.map((one) => ({ ...one, file: fileName })),
   );
   if (read.recipe === null) return { version: null, problems, warnings };
-  const hash = hashOf(carried);
-  const baseRecipe = toRecipe(read.recipe, { image: imageName(read.recipe.name, carried.build) });
+  const hash = computeVersionHash(carried);
+  const baseRecipe = toRecipe(read.recipe, { image: getRecipeImageName(read.recipe.name, carried.build) });
   const deploy: Recipe['deploy'] = (lab) => baseRecipe.deploy(lab).map((step) => withLabel(step, carried));
   const recipe = { ...baseRecipe, version: hash, deploy };
   return { version: { hash, carried, file: read.recipe, recipe }, problems, warnings };
 }
 
 /** Compiles a whole recipe folder, and reports all problems of its recipe.yaml, Dockerfile and other files. */
-export function compileFolder({ files, problems }: FolderFiles, readText?: ReadText): Compiled {
-  const [recipeFile, duplicate] = files.filter(({ path }) => isRecipeFile(path));
+export function compileFolder({ files, problems }: FolderFiles, readText?: RecipeTextReader): CompileResult {
+  const [recipeFile, duplicate] = files.filter(({ path }) => isRecipeYamlPath(path));
   const dockerfile = files.find(({ path }) => path === 'Dockerfile');
   // A file that was rejected is missing here too, so report a missing file only if there are no other problems.
-  const missing = (file: string, fix?: string) => (problems.length > 0 ? [] : [problemIn(file, 'It is missing.', fix)]);
-  const read = recipeFile === undefined ? null : compile(carriedOf(files), readText, recipeFile.path);
+  const missing = (file: string, fix?: string) =>
+    problems.length > 0 ? [] : [createFileProblem(file, 'It is missing.', fix)];
+  const read = recipeFile === undefined ? null : compileRecipe(buildRecipeManifest(files), readText, recipeFile.path);
   const allProblems = [
     ...(read?.problems ?? missing('recipe.yaml')),
     ...(duplicate === undefined
       ? []
-      : [problemIn(duplicate.path, `The folder also has ${recipeFile?.path}.`, 'Remove one.')]),
+      : [createFileProblem(duplicate.path, `The folder also has ${recipeFile?.path}.`, 'Remove one.')]),
     ...(dockerfile === undefined
       ? missing('Dockerfile', 'The smallest has one line: `FROM quorate/node`.')
-      : checkDockerfile(textOf(dockerfile.content) ?? '')),
+      : checkDockerfile(decodeUtf8Text(dockerfile.content) ?? '')),
     ...(read?.version?.file.upgrade != null &&
     dockerfile !== undefined &&
-    !hasVersionLine(textOf(dockerfile.content) ?? '')
+    !hasVersionLine(decodeUtf8Text(dockerfile.content) ?? '')
       ? [
-          problemIn(
+          createFileProblem(
             'Dockerfile',
             '`upgrade` needs an image with the older version.',
             'Add `ARG VERSION=current`, and install the older version if it is `previous`.',
@@ -89,7 +94,7 @@ export function compileFolder({ files, problems }: FolderFiles, readText?: ReadT
  * Adds the manifest as a label to the networks that a step creates. Only networks store it: they are created first, and
  * stay while nodes come and go.
  */
-function withLabel(step: Step, carried: Carried): Step {
+function withLabel(step: Step, carried: RecipeManifest): Step {
   if (step.kind !== 'networks') return step;
   const manifestLabel = { [label.recipeFile]: JSON.stringify(carried) };
   return { ...step, networks: step.networks.map((one) => ({ ...one, labels: { ...one.labels, ...manifestLabel } })) };

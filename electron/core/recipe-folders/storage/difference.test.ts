@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { differenceOf } from './difference.ts';
+import { diffLines } from './difference.ts';
 
 it('shows changed lines with two lines around them', () => {
-  const difference = differenceOf([...'abcdefghijkl'].join('\n'), [...'aBcdefghijxkl'].join('\n'));
+  const difference = diffLines([...'abcdefghijkl'].join('\n'), [...'aBcdefghijxkl'].join('\n'));
   expect(difference.join('|')).toBe('@ line 1| a|-b|+B| c| d|@ line 9| i| j|+x| k| l');
 });
 
@@ -13,7 +13,7 @@ it('hides no change: the old text and the difference make the new one', () => {
     fc.property(lines, lines, (before, after) => {
       const patched: string[] = [...before];
       let at = 0;
-      for (const line of differenceOf(before.join('\n'), after.join('\n'))) {
+      for (const line of diffLines(before.join('\n'), after.join('\n'))) {
         if (line.startsWith('@')) at = Number(line.slice('@ line '.length)) - 1;
         else if (line.startsWith('-')) patched.splice(at, 1);
         else if (line.startsWith('+')) patched.splice(at++, 0, line.slice(1));

@@ -10,7 +10,7 @@ const maxLinePairs = 4_000_000;
  * Computes a line diff of two texts with context, in the form of `ReviewedFile.difference`, for the review of a changed
  * recipe.
  */
-export function differenceOf(before: string, after: string): readonly string[] {
+export function diffLines(before: string, after: string): readonly string[] {
   const marked = markLines(before.split('\n'), after.split('\n'));
   const isShown = (index: number) =>
     marked.slice(Math.max(0, index - contextLines), index + contextLines + 1).some((line) => !line.startsWith(' '));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkDockerfile, withParent } from './dockerfile.ts';
+import { checkDockerfile, setParentImageTag } from './dockerfile.ts';
 
 const said = (text: string) => checkDockerfile(text).map(({ line, message }) => `${line}: ${message}`);
 
@@ -40,7 +40,7 @@ it('takes other stages, variables in values, and a user for a part of the build'
     'USER root',
   ].join('\n');
   expect(said(text)).toEqual([]);
-  expect(withParent(text, 'quorate/node:1').split('\n')[2]).toBe('from quorate/node:1 as node');
+  expect(setParentImageTag(text, 'quorate/node:1').split('\n')[2]).toBe('from quorate/node:1 as node');
 });
 
 it('refuses a file without FROM', () => {

@@ -1,6 +1,6 @@
 import type { FolderProblem } from '../../../../shared/model/recipe-folder.ts';
-import { largestRecipeFile } from '../format/recipe-file.ts';
-import { problemIn } from './folder-files.ts';
+import { maxRecipeFileBytes } from '../format/recipe-file.ts';
+import { createFileProblem } from './folder-files.ts';
 
 /** The base image of the nodes of all recipe folders. It is the name of a folder in `resources/images`. */
 export const parentImage = 'node';
@@ -19,7 +19,7 @@ interface Instruction {
 type Refusal = readonly [message: string, fix: string];
 
 /** Returns the Dockerfile with `FROM quorate/node` replaced by the tag that the base image has in the engine. */
-export const withParent = (text: string, tag: string): string => text.replaceAll(fromParent, `$1${tag}`);
+export const setParentImageTag = (text: string, tag: string): string => text.replaceAll(fromParent, `$1${tag}`);
 
 const versionLine = /^([ \t]*ARG[ \t]+VERSION=)current(?=[ \t\r]*$)/gm;
 
@@ -29,7 +29,7 @@ const versionLine = /^([ \t]*ARG[ \t]+VERSION=)current(?=[ \t\r]*$)/gm;
 export const hasVersionLine = (text: string): boolean => text.search(versionLine) !== -1;
 
 /** Returns the Dockerfile for the older image (`VERSION=previous`) if `isPrevious`, otherwise unchanged. */
-export const inVersion = (text: string, isPrevious: boolean): string =>
+export const selectDockerfileVersion = (text: string, isPrevious: boolean): string =>
   isPrevious ? text.replaceAll(versionLine, '$1previous') : text;
 
 /**
@@ -38,9 +38,13 @@ export const inVersion = (text: string, isPrevious: boolean): string =>
  */
 export function checkDockerfile(text: string): readonly FolderProblem[] {
   // The size is limited because the whole Dockerfile is shown before an approval.
-  if (Buffer.byteLength(text) > largestRecipeFile)
+  if (Buffer.byteLength(text) > maxRecipeFileBytes)
     return [
-      problemIn('Dockerfile', `It has more than ${largestRecipeFile / 1024} KiB.`, 'Move long commands to scripts.'),
+      createFileProblem(
+        'Dockerfile',
+        `It has more than ${maxRecipeFileBytes / 1024} KiB.`,
+        'Move long commands to scripts.',
+      ),
     ];
   const lines = text.split('\n');
   const instructions = parseInstructions(lines);
@@ -57,7 +61,7 @@ export function checkDockerfile(text: string): readonly FolderProblem[] {
   if (user !== undefined && !/^(root|0)(:(root|0))?$/.test(user.rest))
     refusals.push([user.line, ['A node has to start as root.', 'Give the service a `user` in recipe.yaml instead.']]);
   return refusals
-    .flatMap(([line, refusal]) => (refusal === null ? [] : [{ ...problemIn('Dockerfile', ...refusal), line }]))
+    .flatMap(([line, refusal]) => (refusal === null ? [] : [{ ...createFileProblem('Dockerfile', ...refusal), line }]))
     .toSorted((a, b) => a.line - b.line);
 }
 

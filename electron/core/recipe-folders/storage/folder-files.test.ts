@@ -3,11 +3,17 @@ import { symlinkSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { folderLimits } from '../../../../shared/model/recipe-folder.ts';
-import { folderWith, mine, writeFiles } from '../../../../test/fakes/own-recipes.ts';
-import { readFolder, readUpload, recipeFolder, stampOf, type FolderFiles } from './folder-files.ts';
-import { carriedOf, hashOf, readCarried } from './version.ts';
+import { createFolderWithFiles, buildMinimalRecipeFiles, writeFiles } from '../../../../test/fakes/own-recipes.ts';
+import {
+  readRecipeFolder,
+  readUpload,
+  resolveRecipeFolder,
+  fingerprintFolder,
+  type FolderFiles,
+} from './folder-files.ts';
+import { buildRecipeManifest, computeVersionHash, parseRecipeManifest } from './version.ts';
 
-const hash = ({ files }: FolderFiles) => hashOf(carriedOf(files));
+const hash = ({ files }: FolderFiles) => computeVersionHash(buildRecipeManifest(files));
 const said = ({ problems }: FolderFiles) => problems.map(({ file, message }) => `${file}: ${message}`);
 const upload = (files: Readonly<Record<string, string>>) =>
   readUpload(Object.entries(files).map(([path, text]) => ({ path, base64: Buffer.from(text).toString('base64') })));
@@ -21,15 +27,15 @@ it('has the same hash however it is saved and sent', () => {
   const windows = Object.entries(files).map(
     ([path, text]) => [path, `\ufeff${text.replaceAll('\n', '\r\n')}`] as const,
   );
-  const folder = folderWith({
+  const folder = createFolderWithFiles({
     ...Object.fromEntries(windows),
     Dockerfile: Buffer.from('\ufeffFROM x\r\n', 'utf16le'),
     '.git/config': 'x',
     '.env': 'x',
     'bin/run~': 'x',
   });
-  expect(readFolder(folder)).toEqual(upload(files));
-  expect(readFolder(folder).files.map(({ path, mode }) => `${path} ${mode.toString(8)}`)).toEqual([
+  expect(readRecipeFolder(folder)).toEqual(upload(files));
+  expect(readRecipeFolder(folder).files.map(({ path, mode }) => `${path} ${mode.toString(8)}`)).toEqual([
     'Dockerfile 644',
     'README.md 644',
     'bin/run 755',
@@ -41,13 +47,19 @@ it('gets another hash from every file and name, and another image only from thos
   const { 'bin/run': script, ...others } = files;
   const changed = [...Object.keys(files).map((path) => ({ ...files, [path]: 'new' })), { ...others, 'bin/go': script }];
   expect(new Set([files, ...changed].map((one) => hash(upload(one)))).size).toBe(6);
-  const { build } = carriedOf(upload(files).files);
-  expect(changed.map((one) => carriedOf(upload(one).files).build === build)).toEqual([true, false, false, true, false]);
+  const { build } = buildRecipeManifest(upload(files).files);
+  expect(changed.map((one) => buildRecipeManifest(upload(one).files).build === build)).toEqual([
+    true,
+    false,
+    false,
+    true,
+    false,
+  ]);
 });
 
 it('takes a label only for the version that it describes', () => {
-  const carried = carriedOf(upload(files).files);
-  const read = (label: object) => readCarried(JSON.stringify(label), hashOf(carried));
+  const carried = buildRecipeManifest(upload(files).files);
+  const read = (label: object) => parseRecipeManifest(JSON.stringify(label), computeVersionHash(carried));
   expect(read(carried)).toEqual(carried);
   expect([read({ ...carried, text: 'a: 2\n' }), read({ ...carried, build: carried.other }), read([])]).toEqual([
     null,
@@ -58,13 +70,15 @@ it('takes a label only for the version that it describes', () => {
 
 it('leaves binary files as they are', () => {
   const program = Buffer.from('\x7fELF\0\r\n', 'latin1');
-  expect(readFolder(folderWith({ tool: program })).files).toEqual([{ path: 'tool', content: program, mode: 0o755 }]);
+  expect(readRecipeFolder(createFolderWithFiles({ tool: program })).files).toEqual([
+    { path: 'tool', content: program, mode: 0o755 },
+  ]);
 });
 
 it('only reads regular files within the folder', ({ skip }) => {
   skip(process.platform === 'win32', 'links need a privilege there, and there are no named pipes in folders');
-  const folder = folderWith({ ...mine(), '.env': 'secret', 'sub/a': 'a' });
-  const outside = folderWith({ key: 'secret' });
+  const folder = createFolderWithFiles({ ...buildMinimalRecipeFiles(), '.env': 'secret', 'sub/a': 'a' });
+  const outside = createFolderWithFiles({ key: 'secret' });
   const links = {
     away: join(outside, 'key'),
     folder: 'sub',
@@ -75,7 +89,7 @@ it('only reads regular files within the folder', ({ skip }) => {
   };
   for (const [name, target] of Object.entries(links)) symlinkSync(target, join(folder, name));
   execFileSync('mkfifo', [join(folder, 'pipe')]);
-  const read = readFolder(folder);
+  const read = readRecipeFolder(folder);
   expect(read.files.map(({ path }) => path)).toEqual(['Dockerfile', 'inside', 'recipe.yaml', 'sub/a']);
   expect(said(read).map((line) => line.replace('It cannot be part of a recipe: ', ''))).toEqual([
     'away: it is a link that leaves the folder.',
@@ -88,9 +102,9 @@ it('only reads regular files within the folder', ({ skip }) => {
 });
 
 it('stops at its limits', () => {
-  const folder = folderWith({ large: '' });
+  const folder = createFolderWithFiles({ large: '' });
   truncateSync(join(folder, 'large'), folderLimits.bytes + 1);
-  expect(said(readFolder(folder))).toEqual(['large: A recipe can have at most 128 MiB.']);
+  expect(said(readRecipeFolder(folder))).toEqual(['large: A recipe can have at most 128 MiB.']);
   const many = Array.from({ length: folderLimits.files + 5 }, (_, index) => [`f${index}`, ''] as const);
   expect(said(upload(Object.fromEntries(many)))).toEqual(['f1000: A recipe can have at most 1000 files and folders.']);
 });
@@ -101,21 +115,21 @@ it.each(['../up', '/root', 'a//b', 'a\\b', 'c:d', 'a\u001bb', 'a\u202eb', 'DOCKE
 );
 
 it('finds the folder of a recipe.yaml, and says why something else is none', () => {
-  const folder = folderWith({ ...mine(), 'sub/a': '' });
-  expect(recipeFolder(join(folder, 'recipe.yaml'))).toBe(folder);
-  expect(() => recipeFolder(join(folder, 'sub'))).toThrow('it has no recipe.yaml');
-  expect(() => recipeFolder(join(folder, 'Dockerfile'))).toThrow('it is no folder');
-  expect(() => recipeFolder(join(folder, 'none'))).toThrow('it does not exist');
+  const folder = createFolderWithFiles({ ...buildMinimalRecipeFiles(), 'sub/a': '' });
+  expect(resolveRecipeFolder(join(folder, 'recipe.yaml'))).toBe(folder);
+  expect(() => resolveRecipeFolder(join(folder, 'sub'))).toThrow('it has no recipe.yaml');
+  expect(() => resolveRecipeFolder(join(folder, 'Dockerfile'))).toThrow('it is not a folder');
+  expect(() => resolveRecipeFolder(join(folder, 'none'))).toThrow('it does not exist');
 });
 
 it('has a stamp that changes with its files', () => {
-  const folder = folderWith({ ...mine(), 'sub/a': 'a' });
-  const before = stampOf(folder);
-  expect(stampOf(folder)).toBe(before);
+  const folder = createFolderWithFiles({ ...buildMinimalRecipeFiles(), 'sub/a': 'a' });
+  const before = fingerprintFolder(folder);
+  expect(fingerprintFolder(folder)).toBe(before);
   writeFiles(folder, { 'sub/a': 'ab' });
-  expect([stampOf(folder) === before, stampOf(join(folder, 'sub')), stampOf(join(folder, 'none'))]).toEqual([
-    false,
-    null,
-    null,
-  ]);
+  expect([
+    fingerprintFolder(folder) === before,
+    fingerprintFolder(join(folder, 'sub')),
+    fingerprintFolder(join(folder, 'none')),
+  ]).toEqual([false, null, null]);
 });

@@ -12,8 +12,8 @@ import {
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { LabError } from '../../../../shared/errors.ts';
-import { folderLimits, isLeftOut, type FolderProblem } from '../../../../shared/model/recipe-folder.ts';
-import { printable } from '../../../../shared/text/printable.ts';
+import { folderLimits, isIgnoredRecipeFile, type FolderProblem } from '../../../../shared/model/recipe-folder.ts';
+import { escapeControlCharacters } from '../../../../shared/text/printable.ts';
 import { decodeText } from '../../../lib/files/decode-text.ts';
 import type { TarFile } from '../../../lib/tar.ts';
 import { recipeFileNames } from '../format/recipe-file.ts';
@@ -31,11 +31,11 @@ export interface FolderFiles {
 const maxDepth = 16;
 
 /** Whether a path within a recipe folder is its recipe.yaml. */
-export const isRecipeFile = (path: string): boolean => recipeFileNames.some((name) => name === path);
+export const isRecipeYamlPath = (path: string): boolean => recipeFileNames.some((name) => name === path);
 
 /** Creates a problem that concerns a whole file, not a position in it. */
-export const problemIn = (file: string, message: string, fix?: string): FolderProblem => ({
-  file: printable(file).replaceAll('\n', '\\n'),
+export const createFileProblem = (file: string, message: string, fix?: string): FolderProblem => ({
+  file: escapeControlCharacters(file).replaceAll('\n', '\\n'),
   line: 1,
   column: 1,
   message,
@@ -47,16 +47,16 @@ export const problemIn = (file: string, message: string, fix?: string): FolderPr
  * @param path the folder, or its recipe.yaml
  * @throws LabError 'input/invalid' if it is neither
  */
-export function recipeFolder(path: string): string {
+export function resolveRecipeFolder(path: string): string {
   const refuse = (why: string, fix = 'A recipe is a folder with a recipe.yaml and a Dockerfile.') =>
     new LabError('input/invalid', `${path} is not a recipe: ${why}.`, { field: 'recipe', fix });
   if (!isAbsolute(path)) throw refuse('the path is not absolute', 'Pass the whole path.');
   try {
     const isFolder = statSync(path).isDirectory();
-    if (!isFolder && !isRecipeFile(basename(path))) throw refuse('it is no folder');
+    if (!isFolder && !isRecipeYamlPath(basename(path))) throw refuse('it is not a folder');
     const folder = realpathSync.native(isFolder ? path : dirname(path));
     // Check this before reading anything else, since the path could be any folder.
-    if (!readdirSync(folder).some(isRecipeFile)) throw refuse('it has no recipe.yaml');
+    if (!readdirSync(folder).some(isRecipeYamlPath)) throw refuse('it has no recipe.yaml');
     return folder;
   } catch (error) {
     throw error instanceof LabError ? error : refuse(describeFileError(error), 'Check the path.');
@@ -67,12 +67,12 @@ export function recipeFolder(path: string): string {
  * Reads the files of a recipe folder. It reads only regular files inside the folder, and stops at the size limits.
  * @param folder the folder's real path
  */
-export function readFolder(folder: string): FolderFiles {
+export function readRecipeFolder(folder: string): FolderFiles {
   const collector = new FileCollector();
   const walk = (below: readonly string[]) => {
     for (const entry of readdirSync(join(folder, ...below), { withFileTypes: true })) {
       const parts = [...below, entry.name];
-      if (isLeftOut(entry.name) || !collector.takes(parts)) continue;
+      if (isIgnoredRecipeFile(entry.name) || !collector.takes(parts)) continue;
       try {
         if (entry.isDirectory()) walk(parts);
         else collector.add(parts.join('/'), readWithin(folder, parts, collector.bytesLeft));
@@ -93,11 +93,11 @@ export function readFolder(folder: string): FolderFiles {
  * Returns a fingerprint that changes whenever the files of a recipe folder do, without reading their contents. Returns
  * null if its recipe.yaml is gone.
  */
-export function stampOf(folder: string): string | null {
+export function fingerprintFolder(folder: string): string | null {
   const stamps: string[] = [];
   const walk = (path: string) => {
     for (const entry of readdirSync(path, { withFileTypes: true })) {
-      if (isLeftOut(entry.name) || stamps.length > folderLimits.files) continue;
+      if (isIgnoredRecipeFile(entry.name) || stamps.length > folderLimits.files) continue;
       const below = join(path, entry.name);
       const stats = lstatSync(below, { bigint: true });
       stamps.push(`${below} ${stats.size} ${stats.ctimeNs}`);
@@ -105,7 +105,7 @@ export function stampOf(folder: string): string | null {
     }
   };
   try {
-    if (!readdirSync(folder).some(isRecipeFile)) return null;
+    if (!readdirSync(folder).some(isRecipeYamlPath)) return null;
     walk(folder);
   } catch (error) {
     if (stamps.length === 0) return null;
@@ -120,14 +120,15 @@ export function readUpload(files: readonly { readonly path: string; readonly bas
   for (const { path, base64 } of files) {
     const parts = path.split('/');
     if (parts.some((part) => ['', '.', '..'].includes(part)))
-      collector.refuse(path, 'This is no path within the folder.');
-    else if (!parts.some(isLeftOut) && collector.takes(parts)) collector.add(path, Buffer.from(base64, 'base64'));
+      collector.refuse(path, 'This is not a path within the folder.');
+    else if (!parts.some(isIgnoredRecipeFile) && collector.takes(parts))
+      collector.add(path, Buffer.from(base64, 'base64'));
   }
   return collector.all();
 }
 
 /** Decodes a file as text. Returns null if it is binary, or not UTF-8. */
-export function textOf(content: Uint8Array): string | null {
+export function decodeUtf8Text(content: Uint8Array): string | null {
   return content.includes(0) || !isUtf8(content) ? null : Buffer.from(content).toString();
 }
 
@@ -139,7 +140,7 @@ function readWithin(folder: string, parts: readonly string[], maxBytes: number):
   const real = realpathSync.native(join(folder, ...parts));
   const within = relative(folder, real);
   if (isAbsolute(within) || within.split(sep)[0] === '..') throw new Error('it is a link that leaves the folder');
-  if (within.split(sep).some(isLeftOut)) throw new Error('it is a link to a hidden file');
+  if (within.split(sep).some(isIgnoredRecipeFile)) throw new Error('it is a link to a hidden file');
   const refuseOthers = (stats: { isFile(): boolean; isDirectory(): boolean }) => {
     if (stats.isDirectory()) throw new Error('it is a link to a folder');
     if (!stats.isFile()) throw new Error('it is a pipe, a socket or a device');
@@ -180,7 +181,7 @@ class FileCollector {
   #isFull = false;
 
   refuse(path: string, message: string, fix?: string): void {
-    this.#problems.push(problemIn(path, message, fix));
+    this.#problems.push(createFileProblem(path, message, fix));
   }
 
   /** Whether a file or folder with this path is to be read. If not, the reason is recorded as a problem. */
@@ -232,7 +233,7 @@ class FileCollector {
  * files are unchanged.
  */
 function normaliseText(path: string, bytes: Uint8Array): Uint8Array {
-  if (isRecipeFile(path) || path === 'Dockerfile') return Buffer.from(decodeText(bytes).text);
-  const text = textOf(bytes);
+  if (isRecipeYamlPath(path) || path === 'Dockerfile') return Buffer.from(decodeText(bytes).text);
+  const text = decodeUtf8Text(bytes);
   return text === null ? bytes : Buffer.from(text.replace(/^\ufeff+/, '').replaceAll(/(?<!\r)\r+\n/g, '\n'));
 }

@@ -1,13 +1,13 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { cacheFile, checksum, readCached, writeCached } from '../../../lib/cache-file.ts';
-import { readRecipeFile, type ReadRecipe } from '../format/read-recipe-file.ts';
+import { getCacheFilePath, checksumCacheSource, readCached, writeCached } from '../../../lib/cache-file.ts';
+import { readRecipeFile, type RecipeFileResult } from '../format/read-recipe-file.ts';
 
 /** The number of cache files. A text's slot is its length modulo this prime. */
 const cacheSlots = 251;
 
-type CachedResult = Omit<ReadRecipe, 'placeIn'>;
+type CachedResult = Omit<RecipeFileResult, 'locateScriptLine'>;
 
 /**
  * Like `readRecipeFile`, but with a cache on disk. Every command needs the recipes of all labs, and parsing them would
@@ -16,14 +16,14 @@ type CachedResult = Omit<ReadRecipe, 'placeIn'>;
  *   nothing is cached
  */
 export function readRecipeCached(text: string, build = getBuildId()): CachedResult {
-  const file = build === null ? null : cacheFile(`recipe-${text.length % cacheSlots}`);
+  const file = build === null ? null : getCacheFilePath(`recipe-${text.length % cacheSlots}`);
   if (build === null || file === null) return readRecipeFile(text);
-  const bytes = readCached(file, checksum(build));
+  const bytes = readCached(file, checksumCacheSource(build));
   const cached = bytes === null ? null : (deserialize(bytes) as CachedResult & { readonly text: string });
   // Compare the whole text, not a checksum, since its scripts are what the user has approved.
   if (cached?.text === text) return cached;
   const { recipe, problems, warnings } = readRecipeFile(text);
-  writeCached(file, checksum(build), serialize({ text, recipe, problems, warnings }));
+  writeCached(file, checksumCacheSource(build), serialize({ text, recipe, problems, warnings }));
   return { recipe, problems, warnings };
 }
 

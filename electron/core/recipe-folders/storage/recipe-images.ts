@@ -1,25 +1,25 @@
 import { createHash } from 'node:crypto';
 import type { BuildSource } from '../../../engines/images/build-source.ts';
 import { packTar, type TarFile } from '../../../lib/tar.ts';
-import { inVersion, parentImage, withParent } from './dockerfile.ts';
+import { selectDockerfileVersion, parentImage, setParentImageTag } from './dockerfile.ts';
 import { isBuildFile } from './version.ts';
-import { runnable } from './windows-scripts.ts';
+import { convertWindowsScript } from './windows-scripts.ts';
 
 /**
  * Returns the name by which `Images` knows the image of a recipe folder.
  * @param build the digest of the files from which it is built
  */
-export const imageName = (recipe: string, build: string): string => `own-${recipe}@${build}`;
+export const getRecipeImageName = (recipe: string, build: string): string => `own-${recipe}@${build}`;
 
 /** Returns the name of the same image with the product's older version. */
-export const previousImage = (image: string): string => `${image}@previous`;
+export const getPreviousImageName = (image: string): string => `${image}@previous`;
 
 /**
  * Resolves an image name from {@link getRecipeImageName} to the source from which it is built. Returns undefined for
  * any other name.
  * @param getFiles returns the files with this digest. It is called only for a build
  */
-export function recipeImage(
+export function findRecipeImageSource(
   name: string,
   getFiles: (recipe: string, build: string) => readonly TarFile[],
 ): BuildSource | undefined {
@@ -39,10 +39,13 @@ export function recipeImage(
               ? {
                   ...file,
                   content: Buffer.from(
-                    withParent(inVersion(Buffer.from(file.content).toString(), previous !== ''), parent),
+                    setParentImageTag(
+                      selectDockerfileVersion(Buffer.from(file.content).toString(), previous !== ''),
+                      parent,
+                    ),
                   ),
                 }
-              : runnable(file),
+              : convertWindowsScript(file),
           ),
       ),
   };

@@ -1,4 +1,4 @@
-import type { Approval, Records, Trust } from './approval-store.ts';
+import type { StoredApproval, ApprovalRecords, TrustedFolder } from './approval-store.ts';
 
 /**
  * How many approved versions of one recipe are retained, apart from the added one. An author produces many while
@@ -10,18 +10,22 @@ const maxVersionsPerRecipe = 20;
  * Returns the approval records with this approval added, and the oldest versions beyond the limit dropped. Whatever an
  * earlier approval of the same version granted is preserved.
  */
-export function withApproval(records: Records, approval: Approval, trust?: Trust): Records {
+export function addApprovalRecord(
+  records: ApprovalRecords,
+  approval: StoredApproval,
+  trust?: TrustedFolder,
+): ApprovalRecords {
   const before = records.approvals.find(({ hash }) => hash === approval.hash);
   const { partial, ...merged } = { ...before, ...approval };
   const isPartial = approval.partial === true && (before === undefined || before.partial === true);
-  const next: Approval = {
+  const next: StoredApproval = {
     ...merged,
     allowed: [...new Set([...(before?.allowed ?? []), ...approval.allowed])],
     ...(isPartial ? { partial } : {}),
   };
   const others = records.approvals
     .filter((one) => one !== before)
-    .map((one): Approval => (approval.added && one.name === approval.name ? { ...one, added: undefined } : one));
+    .map((one): StoredApproval => (approval.added && one.name === approval.name ? { ...one, added: undefined } : one));
   const overLimit = others
     .filter(({ name, added }) => name === approval.name && !added)
     .slice(0, 1 - maxVersionsPerRecipe);
@@ -33,7 +37,7 @@ export function withApproval(records: Records, approval: Approval, trust?: Trust
 }
 
 /** Returns the approval records without the approvals and trusted folders of a recipe. */
-export const withoutRecipe = (records: Records, recipe: string): Records => ({
+export const removeRecipeRecords = (records: ApprovalRecords, recipe: string): ApprovalRecords => ({
   ...records,
   approvals: records.approvals.filter(({ name }) => name !== recipe),
   trusted: records.trusted.filter(({ name }) => name !== recipe),

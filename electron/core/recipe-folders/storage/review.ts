@@ -1,13 +1,13 @@
 import type { RecipeReview, ReviewedFile } from '../../../../shared/model/recipe-folder.ts';
 import type { TarFile } from '../../../lib/tar.ts';
 import { explainNeeds } from '../privileges.ts';
-import type { Approvals } from './approvals.ts';
-import type { Version } from './compile.ts';
-import { differenceOf } from './difference.ts';
-import { isRecipeFile, textOf } from './folder-files.ts';
+import type { RecipeApprovals } from './approvals.ts';
+import type { CompiledVersion } from './compile.ts';
+import { diffLines } from './difference.ts';
+import { isRecipeYamlPath, decodeUtf8Text } from './folder-files.ts';
 import { isBuildFile } from './version.ts';
-import type { Versions } from './versions.ts';
-import { runnable } from './windows-scripts.ts';
+import type { RecipeFolderVersions } from './versions.ts';
+import { convertWindowsScript } from './windows-scripts.ts';
 
 /**
  * The maximum size of one file's text in a review, and of all texts together. The Dockerfile and recipe.yaml are always
@@ -19,13 +19,19 @@ const maxShownBytes = { file: 128 * 1024, all: 512 * 1024 } as const;
  * Builds the review that the user sees before approving a version of a recipe folder: its files, its privileges, and
  * what has changed since the last approved version.
  */
-export function reviewOf(version: Version, versions: Versions, approvals: Approvals): RecipeReview {
+export function buildRecipeReview(
+  version: CompiledVersion,
+  versions: RecipeFolderVersions,
+  approvals: RecipeApprovals,
+): RecipeReview {
   const { hash, file, carried } = version;
-  const getFiles = (one: Version) => versions.files(one)?.map(runnable) ?? null;
+  const getFiles = (one: CompiledVersion) => versions.files(one)?.map(convertWindowsScript) ?? null;
   const files = getFiles(version);
-  const { may, allowed } = approvals.of(version);
-  const otherApprovals = versions.kept.records().approvals.filter((one) => one.name === file.name && one.hash !== hash);
-  const earlier = versions.byHash(otherApprovals.findLast(({ partial }) => !partial)?.hash ?? '');
+  const { may, allowed } = approvals.getPermissions(version);
+  const otherApprovals = versions.approvalStore
+    .records()
+    .approvals.filter((one) => one.name === file.name && one.hash !== hash);
+  const earlier = versions.findByHash(otherApprovals.findLast(({ partial }) => !partial)?.hash ?? '');
   const earlierFiles = files === null || earlier === undefined ? null : getFiles(earlier);
   const replaces = otherApprovals.find(({ added }) => added)?.hash;
   const removedFiles = earlierFiles?.map(({ path }) => path).filter((path) => !files?.some((one) => one.path === path));
@@ -55,7 +61,7 @@ export function reviewOf(version: Version, versions: Versions, approvals: Approv
  * Ranks a file for the review. Files that run come first, so that a long README cannot push them beyond the size limit.
  */
 const getRank = (file: TarFile) =>
-  [file.path === 'Dockerfile', isRecipeFile(file.path), file.mode === 0o755, isBuildFile(file), true].indexOf(true);
+  [file.path === 'Dockerfile', isRecipeYamlPath(file.path), file.mode === 0o755, isBuildFile(file), true].indexOf(true);
 
 function reviewFiles(files: readonly TarFile[], before: readonly TarFile[] | null): readonly ReviewedFile[] {
   let remainingBytes: number = maxShownBytes.all;
@@ -74,7 +80,7 @@ function reviewFiles(files: readonly TarFile[], before: readonly TarFile[] | nul
       if (old === undefined) return { ...shown, change: 'new' };
       if (Buffer.compare(old, content) === 0) return { ...shown, change: 'same' };
       const oldText = text === null || old.length > maxShownBytes.file ? null : toDisplayText(old);
-      const difference = text === null || oldText === null ? {} : { difference: differenceOf(oldText, text) };
+      const difference = text === null || oldText === null ? {} : { difference: diffLines(oldText, text) };
       return { ...shown, change: 'changed', ...difference };
     });
 }
@@ -86,7 +92,7 @@ function reviewFiles(files: readonly TarFile[], before: readonly TarFile[] | nul
 function toDisplayText(content: Uint8Array): string | null {
   // Show a script even if it contains binary data, since a shell would run it all the same.
   const isScript = content[0] === 0x23 && content[1] === 0x21;
-  const text = isScript ? Buffer.from(content).toString() : textOf(content);
+  const text = isScript ? Buffer.from(content).toString() : decodeUtf8Text(content);
   const escape = (letter: string) => `\\u${(letter.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`;
   return text?.replaceAll(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, escape) ?? null;
 }

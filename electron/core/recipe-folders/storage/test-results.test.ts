@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { RecipeTestResult } from '../../../../shared/model/recipe-folder.ts';
-import { TestResults } from './test-results.ts';
+import { RecipeTestResults } from './test-results.ts';
 
 const hash = 'a'.repeat(64);
 const resultOf = (passed: boolean, scope: RecipeTestResult['scope']) => ({
@@ -16,11 +16,11 @@ const resultOf = (passed: boolean, scope: RecipeTestResult['scope']) => ({
 });
 
 /** @param released what a released version has stored with the approvals */
-function open(...released: RecipeTestResult[]): TestResults {
+function open(...released: RecipeTestResult[]): RecipeTestResults {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-tests-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const records = { approvals: [], trusted: [], tests: released.map((result) => ({ hash, result })) };
-  return new TestResults(join(folder, 'drills.jsonl'), { records: () => records });
+  return new RecipeTestResults(join(folder, 'drills.jsonl'), { records: () => records });
 }
 
 it.for([
@@ -30,9 +30,9 @@ it.for([
   [false, 'quick', true, 'full', 'true full'],
 ] as const)('after %s %s, %s %s leaves %s', async ([passed, scope, passedNow, scopeNow, kept]) => {
   const own = open();
-  await own.keep(hash, resultOf(passed, scope));
+  await own.store(hash, resultOf(passed, scope));
   for (const results of [own, open(resultOf(passed, scope))]) {
-    await results.keep(hash, resultOf(passedNow, scopeNow));
-    expect(`${results.of(hash)?.passed} ${results.of(hash)?.scope}`).toBe(kept);
+    await results.store(hash, resultOf(passedNow, scopeNow));
+    expect(`${results.find(hash)?.passed} ${results.find(hash)?.scope}`).toBe(kept);
   }
 });

@@ -14,10 +14,10 @@ const scopes = ['part', 'quick', 'full'] as const;
  * Stores the latest result of `quorate recipe test` for each version of a recipe, alongside the results of the other
  * trials.
  */
-export class TestResults {
+export class RecipeTestResults {
   readonly #lines: ResultLines<v.InferOutput<typeof storedTest>>;
 
-  /** @param file see `resultsFile` @param approvals the store in which earlier releases saved these results */
+  /** @param file see `getResultsFilePath` @param approvals the store in which earlier releases saved these results */
   constructor(
     file: string,
     private readonly approvals: Pick<ApprovalStore, 'records'>,
@@ -25,7 +25,7 @@ export class TestResults {
     this.#lines = new ResultLines(file, { schema: storedTest, most: maxTestResults, keyOf: ({ hash }) => hash });
   }
 
-  of(hash: string): RecipeTestResult | undefined {
+  find(hash: string): RecipeTestResult | undefined {
     return [...this.#lines.list(), ...this.approvals.records().tests].find((one) => one.hash === hash)?.result;
   }
 
@@ -34,8 +34,8 @@ export class TestResults {
    * large.
    * @throws Error of the file system
    */
-  async keep(hash: string, result: RecipeTestResult): Promise<void> {
-    const before = this.of(hash);
+  async store(hash: string, result: RecipeTestResult): Promise<void> {
+    const before = this.find(hash);
     if (before && result.passed && scopes.indexOf(result.scope) < scopes.indexOf(before.scope)) return;
     await this.#lines.add({ hash, at: result.endedAt, result });
   }

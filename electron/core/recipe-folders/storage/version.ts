@@ -2,29 +2,29 @@ import { createHash } from 'node:crypto';
 import * as v from 'valibot';
 import { recipeHash } from '../../../../shared/model/recipe-folder.ts';
 import type { TarFile } from '../../../lib/tar.ts';
-import { parsed } from '../../../lib/state/state-file.ts';
-import { isRecipeFile } from './folder-files.ts';
+import { tryParseJson } from '../../../lib/state/state-file.ts';
+import { isRecipeYamlPath } from './folder-files.ts';
 
 /**
  * The SHA-256 digests of a recipe folder: `build` covers the files from which the image is built, and `other` the rest,
  * apart from recipe.yaml.
  */
-export const digests = v.object({ build: recipeHash, other: recipeHash });
+export const folderDigestsSchema = v.object({ build: recipeHash, other: recipeHash });
 
-const manifestSchema = v.object({ ...digests.entries, text: v.string() });
+const manifestSchema = v.object({ ...folderDigestsSchema.entries, text: v.string() });
 
 /**
  * The manifest of a recipe folder, which a lab stores in a label: the text of recipe.yaml, and the digests of the other
  * files. The version's hash is computed from it, so a label cannot pass for another version, and the image's tag is
  * known without the files.
  */
-export type Carried = v.InferOutput<typeof manifestSchema>;
+export type RecipeManifest = v.InferOutput<typeof manifestSchema>;
 
 /**
  * Whether a file affects the image. A change to recipe.yaml, a README, a walkthrough or a lab file needs no new image.
  */
 export const isBuildFile = ({ path }: TarFile): boolean =>
-  !isRecipeFile(path) && !/^[^/]+\.(md|quorate\.ya?ml)$/i.test(path);
+  !isRecipeYamlPath(path) && !/^[^/]+\.(md|quorate\.ya?ml)$/i.test(path);
 
 const sha256 = (content: string | Uint8Array) => createHash('sha256').update(content).digest('hex');
 
@@ -36,8 +36,8 @@ const hashFiles = (files: readonly TarFile[]) =>
   sha256(files.map(({ path, content }) => `${sha256(content)}  ${path}\n`).join(''));
 
 /** Builds the manifest of a recipe folder. @param files the folder's files, sorted by path */
-export function carriedOf(files: readonly TarFile[]): Carried {
-  const recipeFile = files.find(({ path }) => isRecipeFile(path));
+export function buildRecipeManifest(files: readonly TarFile[]): RecipeManifest {
+  const recipeFile = files.find(({ path }) => isRecipeYamlPath(path));
   return {
     build: hashFiles(files.filter(isBuildFile)),
     other: hashFiles(files.filter((file) => file !== recipeFile && !isBuildFile(file))),
@@ -46,10 +46,11 @@ export function carriedOf(files: readonly TarFile[]): Carried {
 }
 
 /** Computes the hash that identifies a version. Labs store it, so the algorithm must never change. */
-export const hashOf = ({ text, build, other }: Carried): string => sha256(`${sha256(text)}\n${build}\n${other}\n`);
+export const computeVersionHash = ({ text, build, other }: RecipeManifest): string =>
+  sha256(`${sha256(text)}\n${build}\n${other}\n`);
 
 /** Parses the manifest in a lab's label. Returns null if it is damaged, or belongs to another version. */
-export function readCarried(label: string | undefined, hash: string): Carried | null {
-  const result = v.safeParse(manifestSchema, parsed(label ?? ''));
-  return result.success && hashOf(result.output) === hash ? result.output : null;
+export function parseRecipeManifest(label: string | undefined, hash: string): RecipeManifest | null {
+  const result = v.safeParse(manifestSchema, tryParseJson(label ?? ''));
+  return result.success && computeVersionHash(result.output) === hash ? result.output : null;
 }

@@ -2,18 +2,30 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { LabError } from '../../../../shared/errors.ts';
 import { shortHash, type FolderProblem, type RecipeVersion } from '../../../../shared/model/recipe-folder.ts';
-import { shellLine } from '../../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { label } from '../../../engines/labels.ts';
 import type { TarFile } from '../../../lib/tar.ts';
-import type { Carriers } from '../../recipes/catalogue.ts';
+import type { RecipeNetworks } from '../../recipes/catalogue.ts';
 import { checkRecipeFile } from '../format/check-recipe-file.ts';
 import { readRecipeCached } from './read-cached.ts';
-import { compile, compileFolder, type Compiled, type ReadText, type Version } from './compile.ts';
-import { readFolder, readUpload, recipeFolder, stampOf, type FolderFiles } from './folder-files.ts';
+import {
+  compileRecipe,
+  compileFolder,
+  type CompileResult,
+  type RecipeTextReader,
+  type CompiledVersion,
+} from './compile.ts';
+import {
+  readRecipeFolder,
+  readUpload,
+  resolveRecipeFolder,
+  fingerprintFolder,
+  type FolderFiles,
+} from './folder-files.ts';
 import type { ApprovalStore } from './approval-store.ts';
-import { mendedHashes, onOldImage, programsOf } from './mended.ts';
-import { carriedOf, hashOf, readCarried, type Carried } from './version.ts';
-import type { TestResults } from './test-results.ts';
+import { supersededVersionHashes, adaptRecipeToOldImage, readHelperPrograms } from './superseded-versions.ts';
+import { buildRecipeManifest, computeVersionHash, parseRecipeManifest, type RecipeManifest } from './version.ts';
+import type { RecipeTestResults } from './test-results.ts';
 
 /** The maximum number of uploaded recipes that are held in memory while they await approval. */
 const maxPendingUploads = 8;
@@ -22,10 +34,10 @@ const maxPendingUploads = 8;
  * Finds the versions of recipe folders by name, hash or path, wherever they are: shipped with Quorate, approved and
  * stored, in a folder, uploaded, or in the labels of a lab. Files are read lazily, and none of their code runs.
  */
-export class Versions {
+export class RecipeFolderVersions {
   /** One object for each hash, so that callers can compare recipes by identity. */
-  readonly #known = new Map<string, Version>();
-  readonly #shipped = new Map<string, Version>();
+  readonly #known = new Map<string, CompiledVersion>();
+  readonly #shipped = new Map<string, CompiledVersion>();
   /** The folder in which this process last saw each version, by hash. */
   readonly #folders = new Map<string, string>();
   readonly #uploads = new Map<string, readonly TarFile[]>();
@@ -40,8 +52,8 @@ export class Versions {
   constructor(
     private readonly reserved: readonly string[],
     private readonly resources: string | null,
-    readonly kept: ApprovalStore,
-    private readonly tests: Pick<TestResults, 'of'>,
+    readonly approvalStore: ApprovalStore,
+    private readonly tests: Pick<RecipeTestResults, 'find'>,
   ) {}
 
   shippedNames(): readonly string[] {
@@ -51,7 +63,7 @@ export class Versions {
 
   /** Lists the names of the shipped recipe folders, followed by those that the user has added. */
   names(): readonly string[] {
-    const added = this.kept.records().approvals.flatMap(({ name, added: isAdded }) => (isAdded ? name : []));
+    const added = this.approvalStore.records().approvals.flatMap(({ name, added: isAdded }) => (isAdded ? name : []));
     return [...new Set([...this.shippedNames(), ...added.toSorted()])].filter((name) => !this.reserved.includes(name));
   }
 
@@ -59,54 +71,56 @@ export class Versions {
    * Returns the version that a new lab of this name gets. An added recipe takes precedence if a later Quorate ships one
    * of the same name.
    */
-  named(name: string): Version | undefined {
-    const added = this.kept.records().approvals.find((one) => one.added && one.name === name);
-    return added === undefined ? this.shipped(name) : this.byHash(added.hash);
+  findByName(name: string): CompiledVersion | undefined {
+    const added = this.approvalStore.records().approvals.find((one) => one.added && one.name === name);
+    return added === undefined ? this.shipped(name) : this.findByHash(added.hash);
   }
 
   /** Returns the shipped version of a recipe, if there is one. @throws LabError 'internal' if it is invalid */
-  shipped(name: string): Version | undefined {
+  shipped(name: string): CompiledVersion | undefined {
     if (this.resources === null || !this.shippedNames().includes(name)) return undefined;
     const known = this.#shipped.get(name);
     if (known !== undefined) return known;
-    const { version, problems } = this.#remember(compileFolder(readFolder(recipeFolder(join(this.resources, name)))));
+    const { version, problems } = this.#remember(
+      compileFolder(readRecipeFolder(resolveRecipeFolder(join(this.resources, name)))),
+    );
     if (version === null)
       throw new LabError('internal', `Quorate's recipe ${name} is damaged: ${problems.map(formatProblem).join(' ')}`);
     this.#shipped.set(name, version);
     return version;
   }
 
-  isShipped({ hash, file }: Version): boolean {
+  isShipped({ hash, file }: CompiledVersion): boolean {
     return this.shipped(file.name)?.hash === hash;
   }
 
   /** Finds a version that this process has seen, or that is stored with an approval. */
-  byHash(hash: string): Version | undefined {
+  findByHash(hash: string): CompiledVersion | undefined {
     const known = this.#known.get(hash);
     if (known !== undefined) return known;
-    const approval = this.kept.records().approvals.find((one) => one.hash === hash);
-    const carried = approval === undefined ? null : this.kept.carried(approval);
+    const approval = this.approvalStore.records().approvals.find((one) => one.hash === hash);
+    const carried = approval === undefined ? null : this.approvalStore.readManifest(approval);
     if (approval === undefined || carried === null) return undefined;
-    return this.#remember(compile(carried, this.#chooseReader(approval.name, carried))).version ?? undefined;
+    return this.#remember(compileRecipe(carried, this.#chooseReader(approval.name, carried))).version ?? undefined;
   }
 
   /**
    * Returns the version that a lab was deployed with, from its labels or from another source with the same hash.
    * @throws LabError 'source/unreadable'
    */
-  ofLab(name: string, hash: string, carriers: Carriers): Version {
+  getLabVersion(name: string, hash: string, carriers: RecipeNetworks): CompiledVersion {
     const refuse = (why: string, fix: string) =>
       new LabError('source/unreadable', `The lab's recipe ${name} cannot be read: ${why}`, {
         fix: `${fix} Terminals, faults and destroy still work.`,
       });
     let version = this.#known.get(hash);
     if (version === undefined) {
-      const carried = carriers.map(({ labels }) => readCarried(labels[label.recipeFile], hash)).find(Boolean);
-      const read = carried ? this.#remember(compile(carried, this.#chooseReader(name, carried))) : null;
+      const carried = carriers.map(({ labels }) => parseRecipeManifest(labels[label.recipeFile], hash)).find(Boolean);
+      const read = carried ? this.#remember(compileRecipe(carried, this.#chooseReader(name, carried))) : null;
       const [problem] = read?.problems ?? [];
       if (problem !== undefined)
         throw refuse(formatProblem(problem), 'Another version of Quorate may have deployed it.');
-      version = read?.version ?? this.byHash(hash) ?? this.shipped(name);
+      version = read?.version ?? this.findByHash(hash) ?? this.shipped(name);
     }
     if (version?.hash === hash && version.file.name === name) return version;
     throw refuse(
@@ -120,9 +134,9 @@ export class Versions {
    * @param path an absolute path
    * @throws LabError 'input/invalid' if it is not a recipe at all
    */
-  inFolder(path: string): Compiled {
-    const folder = recipeFolder(path);
-    const read = this.#compileWithAllChecks(readFolder(folder));
+  loadFolder(path: string): CompileResult {
+    const folder = resolveRecipeFolder(path);
+    const read = this.#compileWithAllChecks(readRecipeFolder(folder));
     if (read.version !== null) this.#folders.set(read.version.hash, folder);
     return read;
   }
@@ -131,18 +145,18 @@ export class Versions {
    * Like {@link loadFolder}, but returns only a valid version.
    * @throws LabError 'input/invalid', also for validation errors
    */
-  needInFolder(path: string): Version {
-    const { version, problems } = this.inFolder(path);
+  requireValidFolder(path: string): CompiledVersion {
+    const { version, problems } = this.loadFolder(path);
     if (version !== null) return version;
     const [first, ...more] = problems.map(formatProblem);
     throw new LabError('input/invalid', `The recipe in ${path} has a mistake: ${first}`, {
       field: 'recipe',
       ...(more.length === 0 ? {} : { detail: more.join('\n') }),
-      fix: `\`${shellLine(['quorate', 'validate', path])}\` explains all of them.`,
+      fix: `\`${formatShellLine(['quorate', 'validate', path])}\` explains all of them.`,
     });
   }
 
-  uploaded(files: Parameters<typeof readUpload>[0]): Compiled {
+  loadUpload(files: Parameters<typeof readUpload>[0]): CompileResult {
     const found = readUpload(files);
     const read = this.#compileWithAllChecks(found);
     if (read.version === null) return read;
@@ -153,72 +167,73 @@ export class Versions {
   }
 
   /** Returns the folder in which this process has seen a version, if any. */
-  seenIn({ hash }: Version): string | undefined {
+  findFolder({ hash }: CompiledVersion): string | undefined {
     return this.#folders.get(hash);
   }
 
   /** Whether this process has seen the version's files, and not just the manifest in a lab's labels. */
-  wasRead({ hash }: Version): boolean {
+  wasRead({ hash }: CompiledVersion): boolean {
     return this.#folders.has(hash) || this.#uploads.has(hash);
   }
 
   /**
    * Returns exactly the files of this version, or null if they are not available, e.g. because its folder has changed.
    */
-  files(version: Version): readonly TarFile[] | null {
+  files(version: CompiledVersion): readonly TarFile[] | null {
     const { hash, file } = version;
     const isShipped = this.resources !== null && this.isShipped(version);
-    const files = this.#uploads.get(hash) ?? this.kept.files(hash);
-    const folder = isShipped ? recipeFolder(join(this.resources, file.name)) : this.seenIn(version);
+    const files = this.#uploads.get(hash) ?? this.approvalStore.files(hash);
+    const folder = isShipped ? resolveRecipeFolder(join(this.resources, file.name)) : this.findFolder(version);
     if (files !== null || folder === undefined) return files;
-    const currentFiles = readFolder(folder).files;
-    return hashOf(carriedOf(currentFiles)) === hash ? currentFiles : null;
+    const currentFiles = readRecipeFolder(folder).files;
+    return computeVersionHash(buildRecipeManifest(currentFiles)) === hash ? currentFiles : null;
   }
 
   /** Returns the hash of a folder's current content, even if that is invalid. Returns null if the folder is gone. */
-  hashIn(folder: string): string | null {
-    const stamp = stampOf(folder);
+  hashFolder(folder: string): string | null {
+    const stamp = fingerprintFolder(folder);
     if (stamp === null) return null;
     const known = this.#hashes.get(folder);
-    const hash = known?.stamp === stamp ? known.hash : hashOf(carriedOf(readFolder(folder).files));
+    const hash =
+      known?.stamp === stamp ? known.hash : computeVersionHash(buildRecipeManifest(readRecipeFolder(folder).files));
     this.#hashes.set(folder, { stamp, hash });
     return hash;
   }
 
   /** Describes where a version comes from, and the result of its last test. */
-  describe(version: Version): RecipeVersion {
+  describe(version: CompiledVersion): RecipeVersion {
     const { hash } = version;
-    const { approvals } = this.kept.records();
+    const { approvals } = this.approvalStore.records();
     const approval = approvals.find((one) => one.hash === hash);
-    const test = this.tests.of(hash);
+    const test = this.tests.find(hash);
     const tested = test === undefined ? {} : { test };
     if (this.isShipped(version)) return { hash, origin: 'shipped', ...tested };
-    const folder = this.seenIn(version) ?? approval?.folder;
+    const folder = this.findFolder(version) ?? approval?.folder;
     const hasFiles = this.wasRead(version) || (approval !== undefined && approval.partial !== true);
     const origin = approval?.added ? 'added' : hasFiles ? 'folder' : 'lab';
     return { hash, origin, ...(folder === undefined ? {} : { folder }), ...tested };
   }
 
   /**
-   * Chooses how to read a version's recipe.yaml. A lab of a superseded version (see `mended.ts`) gets the current
-   * scripts.
+   * Chooses how to read a version's recipe.yaml. A lab of a superseded version (see `superseded-versions.ts`) gets the
+   * current scripts.
    */
-  #chooseReader(name: string, carried: Carried): ReadText {
+  #chooseReader(name: string, carried: RecipeManifest): RecipeTextReader {
     const { resources } = this;
-    const current = mendedHashes.includes(hashOf(carried)) ? this.shipped(name) : undefined;
+    const current = supersededVersionHashes.includes(computeVersionHash(carried)) ? this.shipped(name) : undefined;
     if (current === undefined || resources === null) return readRecipeCached;
     return (text) => {
       const old = readRecipeCached(text);
-      const programs = programsOf(name, resources);
-      return { ...old, recipe: old.recipe && onOldImage(current.file, old.recipe, programs) };
+      const programs = readHelperPrograms(name, resources);
+      return { ...old, recipe: old.recipe && adaptRecipeToOldImage(current.file, old.recipe, programs) };
     };
   }
 
-  #compileWithAllChecks(files: FolderFiles): Compiled {
+  #compileWithAllChecks(files: FolderFiles): CompileResult {
     return this.#remember(compileFolder(files, (text) => checkRecipeFile(text, { reserved: this.reserved })));
   }
 
-  #remember(read: Compiled): Compiled {
+  #remember(read: CompileResult): CompileResult {
     if (read.version === null) return read;
     const version = this.#known.get(read.version.hash) ?? read.version;
     this.#known.set(version.hash, version);

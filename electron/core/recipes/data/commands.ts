@@ -1,18 +1,21 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { inputWords } from '../../../../shared/model/data.ts';
-import { causeLine } from '../../../../shared/text/cause-line.ts';
-import { shownUpTo } from '../../../../shared/text/printable.ts';
-import type { Printed } from '../../steps/step.ts';
+import { formatInputNames } from '../../../../shared/model/data.ts';
+import { findCauseLine } from '../../../../shared/text/cause-line.ts';
+import { sanitiseAndTruncate } from '../../../../shared/text/printable.ts';
+import type { NodeCommandResult } from '../../steps/step.ts';
 import { on } from '../commands.ts';
 import type { DataServer } from './data.ts';
-import { progressReader, readDescription, type DataDescription } from './description.ts';
+import { createProgressListener, parseDataDescription, type DataDescription } from './description.ts';
 
 /** The exit code of bash for a program that does not exist. Higher codes stand for signals. */
-export const notFoundCode = 127;
+export const commandNotFoundExitCode = 127;
 
 /** Returns a sentence that says why a command failed: the most relevant line of its output, or else its exit code. */
-export const failureReason = ({ exitCode, stdout, stderr }: Printed): string =>
-  (shownUpTo(causeLine(stderr) || causeLine(stdout), 600) || describeExitCode(exitCode)).replace(/\.?$/, '.');
+export const describeCommandFailure = ({ exitCode, stdout, stderr }: NodeCommandResult): string =>
+  (sanitiseAndTruncate(findCauseLine(stderr) || findCauseLine(stdout), 600) || describeExitCode(exitCode)).replace(
+    /\.?$/,
+    '.',
+  );
 
 const describeExitCode = (exitCode: number): string =>
   exitCode === 137 ? 'the program was killed, together with its node or for lack of memory' : `exit code ${exitCode}`;
@@ -21,20 +24,24 @@ const describeExitCode = (exitCode: number): string =>
  * Parses the description that a check command printed about the user's data files.
  * @throws LabError 'input/invalid' if the command rejected the files
  */
-export function descriptionOrRefusal(printed: Printed, name: string, node: string): DataDescription {
-  const description = readDescription(printed.stdout);
+export function requireDataDescription(printed: NodeCommandResult, name: string, node: string): DataDescription {
+  const description = parseDataDescription(printed.stdout);
   if (printed.exitCode === 0) return description;
-  if (printed.exitCode === notFoundCode)
-    throw new LabError('input/invalid', `${node} lacks a program for this: ${failureReason(printed)}`, {
+  if (printed.exitCode === commandNotFoundExitCode)
+    throw new LabError('input/invalid', `${node} lacks a program for this: ${describeCommandFailure(printed)}`, {
       field: 'lab',
       fix: 'If an earlier Quorate has deployed this lab, deploy a new one.',
     });
-  if (printed.exitCode > notFoundCode && printed.stderr.trim() === '')
+  if (printed.exitCode > commandNotFoundExitCode && printed.stderr.trim() === '')
     throw new LabError('command/failed', `The program that read ${name} on ${node} was killed. Nothing was changed.`);
-  throw new LabError('input/invalid', `${name} cannot be loaded: ${failureReason(printed)} Nothing was changed.`, {
-    field: 'file',
-    ...(description.fix !== null && { fix: description.fix }),
-  });
+  throw new LabError(
+    'input/invalid',
+    `${name} cannot be loaded: ${describeCommandFailure(printed)} Nothing was changed.`,
+    {
+      field: 'file',
+      ...(description.fix !== null && { fix: description.fix }),
+    },
+  );
 }
 
 /**
@@ -42,12 +49,12 @@ export function descriptionOrRefusal(printed: Printed, name: string, node: strin
  * arguments of its scripts.
  * @throws LabError 'input/invalid'
  */
-export async function placeFiles(
+export async function unpackWorkspaceFiles(
   { workspace, operator, note }: DataServer,
   names: readonly string[],
   { unpacks }: { readonly unpacks: boolean },
 ): Promise<DataDescription> {
   const command = on(workspace.node, ...workspace.unpackCommand(names, unpacks));
-  const printed = await operator.attempt(command, progressReader(note));
-  return descriptionOrRefusal(printed, inputWords(names), workspace.node);
+  const printed = await operator.attempt(command, createProgressListener(note));
+  return requireDataDescription(printed, formatInputNames(names), workspace.node);
 }

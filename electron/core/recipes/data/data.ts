@@ -1,9 +1,9 @@
 import type { DataContents, DataFeature } from '../../../../shared/model/data.ts';
 import type { DataWorkspace, WorkspaceSetup } from '../../../engines/nodes/data-workspace.ts';
 import type { ByteChunks } from '../../../engines/nodes/stream-file.ts';
-import type { NodeCommand, Operator, Step, Task } from '../../steps/step.ts';
+import type { NodeCommand, Operator, Step, StepTaskContext } from '../../steps/step.ts';
 import type { DataDescription } from './description.ts';
-import type { Lab } from '../lab.ts';
+import type { LabContext } from '../lab.ts';
 
 /** How the contents of a database are saved and loaded in the product's own format. The key `data` of a recipe. */
 export interface RecipeData {
@@ -22,12 +22,12 @@ export interface RecipeData {
    */
   check(on: DataServer, input: DataInput): Promise<CheckedData>;
   /** Returns the steps that complete a load that was interrupted after {@link LoadContext.noteSwitch}. */
-  readonly switchOver?: (lab: Lab) => readonly Step[];
+  readonly switchOver?: (lab: LabContext) => readonly Step[];
 }
 
 /** A workspace (temporary folder) on the server that accepts writes, and the means to run commands there. */
-export interface DataServer extends Pick<Task, 'signal' | 'note'> {
-  readonly lab: Lab;
+export interface DataServer extends Pick<StepTaskContext, 'signal' | 'note'> {
+  readonly lab: LabContext;
   readonly workspace: DataWorkspace;
   readonly operator: Operator;
 }
@@ -54,7 +54,7 @@ export interface CheckedData {
 
 /** The lab when a load begins, and what the backend provides for it. */
 export interface LoadContext {
-  readonly lab: Lab;
+  readonly lab: LabContext;
   /** The node that accepts writes. */
   readonly writer: string;
   /**
@@ -98,7 +98,7 @@ export const dataTimeoutMs = 2 * 60 * 60_000;
  * Wraps a load command in a lock, so that it waits for an earlier load in the same node. A load keeps running if
  * Quorate is killed.
  */
-export const oneLoadAtATime = (command: NodeCommand): NodeCommand => ({
+export const withLoadLock = (command: NodeCommand): NodeCommand => ({
   ...command,
   words: ['flock', '--close', '/var/tmp', ...command.words],
 });

@@ -1,5 +1,5 @@
 import type { DataCount, DataError, DataPreview } from '../../../../shared/model/data.ts';
-import { shownUpTo } from '../../../../shared/text/printable.ts';
+import { sanitiseAndTruncate } from '../../../../shared/text/printable.ts';
 
 /** What a recipe has found out about a file. */
 export interface DataDescription extends Omit<DataPreview, 'database'> {
@@ -18,10 +18,10 @@ const maxValueLength = 600;
  * note SENTENCE
  * ```
  */
-export function readDescription(output: string): DataDescription {
+export function parseDataDescription(output: string): DataDescription {
   const lines = output.split('\n').flatMap((line) => {
     const [, key, value = ''] = /^([a-z-]+) (.*)/s.exec(line) ?? [];
-    return key === undefined ? [] : [{ key, value: shownUpTo(value.trim(), maxValueLength) }];
+    return key === undefined ? [] : [{ key, value: sanitiseAndTruncate(value.trim(), maxValueLength) }];
   });
   const getValues = (wantedKey: string) => lines.flatMap(({ key, value }) => (key === wantedKey ? [value] : []));
   const getNumber = (key: string) => Number.parseInt(getValues(key)[0] ?? '0') || 0;
@@ -50,13 +50,13 @@ export const withFindings = <T extends Omit<DataPreview, 'database'>>(first: T, 
 });
 
 /** Returns a listener for the output of a script, which passes on the text of each line `progress TEXT`. */
-export function progressReader(onProgress: (text: string) => void): (output: string) => void {
+export function createProgressListener(onProgress: (text: string) => void): (output: string) => void {
   let unfinished = '';
   return (output) => {
     const lines = (unfinished + output).split('\n');
     unfinished = lines.pop()?.slice(0, maxValueLength) ?? '';
     const last = lines.findLast((line) => line.startsWith('progress '));
-    if (last !== undefined) onProgress(shownUpTo(last.slice('progress '.length), maxValueLength));
+    if (last !== undefined) onProgress(sanitiseAndTruncate(last.slice('progress '.length), maxValueLength));
   };
 }
 

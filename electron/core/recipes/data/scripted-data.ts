@@ -1,8 +1,8 @@
-import { descriptionOrRefusal } from './commands.ts';
+import { requireDataDescription } from './commands.ts';
 import type { RecipeData } from './data.ts';
-import { readDescription } from './description.ts';
+import { parseDataDescription } from './description.ts';
 import { planScriptedLoad, requireAllMembers } from './scripted-load.ts';
-import { attemptScript, requireSuccess, scriptFile, type DataScripts } from './scripts.ts';
+import { attemptScript, requireSuccess, getScriptFilePath, type DataScripts } from './scripts.ts';
 
 /**
  * Implements `quorate data` (saving and loading a database) with a recipe's bash scripts, which call the product's own
@@ -16,14 +16,19 @@ export function scriptedData(scripts: DataScripts): RecipeData {
     workspace: scripts,
     ...(switchOver && { switchOver }),
     save: async (server) => {
-      const file = scriptFile(server, 'save');
+      const file = getScriptFilePath(server, 'save');
       const failurePrefix = 'The data could not be saved';
       const content = server.workspace.read(`cat ${file}`, server.signal);
       const output = requireSuccess(await attemptScript(scripts, server, { script: 'save' }), failurePrefix, server);
-      if (/^format /m.test(output)) return { ...readDescription(output), content };
+      if (/^format /m.test(output)) return { ...parseDataDescription(output), content };
       const checked = await attemptScript(scripts, server, { script: 'check', input: file });
       // The saved file is complete, so drop the check's remarks about what a load would leave out.
-      return { ...readDescription(requireSuccess(checked, failurePrefix, server)), leftOut: [], notes: [], content };
+      return {
+        ...parseDataDescription(requireSuccess(checked, failurePrefix, server)),
+        leftOut: [],
+        notes: [],
+        content,
+      };
     },
     check: async (server, { name, add, requireMemory }) => {
       if (switchOver !== undefined) requireAllMembers(server.lab);
@@ -31,8 +36,8 @@ export function scriptedData(scripts: DataScripts): RecipeData {
       const environment = add ? { add: 'true' } : {};
       const printed = await attemptScript(scripts, server, { script: 'check', environment });
       // A check that runs out of memory fails, and can still estimate how much it needs.
-      if (printed.exitCode !== 0) requireMemory(readDescription(printed.stdout).memoryMiB);
-      const description = descriptionOrRefusal(printed, name, workspace.node);
+      if (printed.exitCode !== 0) requireMemory(parseDataDescription(printed.stdout).memoryMiB);
+      const description = requireDataDescription(printed, name, workspace.node);
       const checked = { name, workspace, environment, has: description.has };
       return { description, plan: (context) => planScriptedLoad(scripts, checked, context) };
     },

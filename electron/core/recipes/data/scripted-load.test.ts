@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { rollbackStepId } from '../../../../shared/model/data.ts';
 import type { NodeView } from '../../../../shared/model/node.ts';
-import { labOf, running } from '../../../../test/fakes/products/plans.ts';
-import { linkedLab } from '../../../../test/fakes/shared/linked.ts';
+import { buildSamplePlanInput, runningSampleListing } from '../../../../test/fakes/products/plans.ts';
+import { buildViewWithLinkFaults } from '../../../../test/fakes/shared/linked.ts';
 import { cluster } from '../../../../test/fakes/shared/replicas.ts';
 import type { DataWorkspace } from '../../../engines/nodes/data-workspace.ts';
-import type { NodeCommand, Operator, Task } from '../../steps/step.ts';
+import type { NodeCommand, Operator, StepTaskContext } from '../../steps/step.ts';
 import { procedureStep } from '../commands.ts';
-import type { Lab } from '../lab.ts';
+import type { LabContext } from '../lab.ts';
 import { scriptedData } from './scripted-data.ts';
 import type { DataScripts } from './scripts.ts';
 
@@ -23,7 +23,7 @@ const onAllMembers: DataScripts = {
   ...onWriter,
   switchOver: () => [procedureStep('restart', 'Restart', () => Promise.reject(new Error('The switch failed.')))],
 };
-const task = { signal: new AbortController().signal, note: () => {} } as unknown as Task;
+const task = { signal: new AbortController().signal, note: () => {} } as unknown as StepTaskContext;
 const ignore = async () => {};
 
 const workspaceOn = (node: string) =>
@@ -45,10 +45,10 @@ const operatorWith = (loadExitCode: number) =>
     }),
   }) as unknown as Operator;
 
-function labWith(third: Partial<NodeView> = {}): Lab {
-  const view = linkedLab([cluster(['up', 'up', 'up'])], []);
+function labWith(third: Partial<NodeView> = {}): LabContext {
+  const view = buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], []);
   const nodes = view.nodes.map((one) => (one.name === 'node-3' ? { ...one, ...third } : one));
-  return labOf('ovn-raft', { found: running, view: { ...view, nodes } });
+  return buildSamplePlanInput('ovn-raft', { found: runningSampleListing, view: { ...view, nodes } });
 }
 
 const check = (scripts: DataScripts, lab = labWith()) =>

@@ -1,20 +1,20 @@
 import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
-import { countWords, rollbackStepId, type DataCount } from '../../../../shared/model/data.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { allResults } from '../../../lib/all-ended.ts';
+import { formatDataCounts, rollbackStepId, type DataCount } from '../../../../shared/model/data.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import { waitForAllResults } from '../../../lib/wait-for-all.ts';
 import type { DataWorkspace } from '../../../engines/nodes/data-workspace.ts';
 import type { Step } from '../../steps/step.ts';
-import { viewOf } from '../lab-objects.ts';
-import type { Lab } from '../lab.ts';
-import { notFoundCode, placeFiles } from './commands.ts';
+import { requireView } from '../lab-objects.ts';
+import type { LabContext } from '../lab.ts';
+import { commandNotFoundExitCode, unpackWorkspaceFiles } from './commands.ts';
 import { dataTimeoutMs, type DataLoad, type DataServer, type LoadContext } from './data.ts';
-import { readDescription } from './description.ts';
+import { parseDataDescription } from './description.ts';
 import {
   attemptScript,
   readsVariable,
   requireSuccess,
-  scriptFile,
+  getScriptFilePath,
   type DataScripts,
   type ScriptCall,
 } from './scripts.ts';
@@ -71,34 +71,34 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
       const target = { ...server, workspace: targetWorkspace };
       const printed = await attemptScript(scripts, target, { ...call, ...input });
       // A script that exits with an error has changed nothing, but one killed by a signal may have replaced the data.
-      if (printed.exitCode > 0 && printed.exitCode <= notFoundCode) mayBeReplaced = wasReplaced;
+      if (printed.exitCode > 0 && printed.exitCode <= commandNotFoundExitCode) mayBeReplaced = wasReplaced;
       return requireSuccess(printed, failurePrefix, target);
     };
-    const [output = ''] = await allResults(targets.map(loadOn));
+    const [output = ''] = await waitForAllResults(targets.map(loadOn));
     mayBeReplaced = true;
     if (members !== null) await context.noteSwitch(true);
     return output;
   };
 
   const prepare = step('prepare', `Prepare ${name} beside the present data`, async (server) =>
-    context.report(readDescription(await run(server, { script: 'prepare', environment }, notLoaded))),
+    context.report(parseDataDescription(await run(server, { script: 'prepare', environment }, notLoaded))),
   );
   const backUp = step('keep', 'Save the present data', async (server) => {
     await distribute(server);
     await run(server, { script: 'save', environment }, 'The present data could not be saved');
     server.note('Copying it to this computer');
-    await earlierData.write(workspace.read(`cat ${scriptFile(server, 'save')}`, server.signal));
+    await earlierData.write(workspace.read(`cat ${getScriptFilePath(server, 'save')}`, server.signal));
   });
   const replace = step('load', members === null ? `Load ${name}` : `Prepare ${name} on each member`, async (server) => {
-    context.report(readDescription(await load(server, environment, notLoaded)));
-    return countWords(has);
+    context.report(parseDataDescription(await load(server, environment, notLoaded)));
+    return formatDataCounts(has);
   });
   const rollBack = (node: string) =>
     step(rollbackStepId, 'Restore the earlier data', async (originalServer) => {
       const failurePrefix = 'The earlier data could not be loaded';
       const server = { ...originalServer, workspace: await context.openWorkspace(node) };
       await server.workspace.receive(earlierData.read());
-      await placeFiles(server, ['earlier-data'], { unpacks: scripts.accepts.includes('archives') });
+      await unpackWorkspaceFiles(server, ['earlier-data'], { unpacks: scripts.accepts.includes('archives') });
       if (loadDependsOnCheck(scripts))
         refuseIncomplete(await run(server, { script: 'check' }, failurePrefix), failurePrefix);
       if (scripts.prepare !== null)
@@ -127,7 +127,7 @@ function copyToMembers(
   const source = server.workspace;
   const input = `"$(ls -d ${source.folder}/own/work/prepared 2>/dev/null || echo "$1")"`;
   server.note('Copying the file to each member');
-  return allResults(
+  return waitForAllResults(
     members.map(async (member): Promise<LoadTarget> => {
       if (member === source.node) return { workspace: source, input };
       const workspace = await context.openWorkspace(member);
@@ -146,7 +146,7 @@ const loadDependsOnCheck = ({ accepts, prepare, check }: DataScripts): boolean =
 
 /** Fails a rollback that loses data. If it counted as done, the only complete backup would be removed. */
 function refuseIncomplete(output: string, failurePrefix: string): void {
-  const loss = readDescription(output).errors.find(({ losesData }) => losesData);
+  const loss = parseDataDescription(output).errors.find(({ losesData }) => losesData);
   if (loss !== undefined) throw new LabError('command/failed', `${failurePrefix} completely: ${loss.message}`);
 }
 
@@ -155,13 +155,15 @@ function refuseIncomplete(output: string, failurePrefix: string): void {
  * @throws LabError 'input/invalid' if one is down or disconnected: it would come back with the old data, as another
  *   cluster
  */
-export function requireAllMembers(lab: Lab): readonly string[] {
-  const members = viewOf(lab).nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
+export function requireAllMembers(lab: LabContext): readonly string[] {
+  const members = requireView(lab).nodes.filter(
+    ({ auxiliary, outside }) => auxiliary === undefined && outside !== true,
+  );
   const unavailable = members.filter(({ state, cut }) => state !== 'running' || cut).map(({ name }) => name);
   if (unavailable.length === 0) return members.map(({ name }) => name);
   throw new LabError(
     'input/invalid',
-    `Every member has to load the file, but ${listed(unavailable)} ${plural(unavailable.length, 'is', 'are')} away. Nothing was changed.`,
-    { field: 'lab', fix: `Bring ${listed(unavailable)} back first.` },
+    `Every member has to load the file, but ${formatList(unavailable)} ${plural(unavailable.length, 'is', 'are')} away. Nothing was changed.`,
+    { field: 'lab', fix: `Bring ${formatList(unavailable)} back first.` },
   );
 }

@@ -1,11 +1,11 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { WorkspaceSetup } from '../../../engines/nodes/data-workspace.ts';
-import type { Printed } from '../../steps/step.ts';
+import type { NodeCommandResult } from '../../steps/step.ts';
 import { on } from '../commands.ts';
-import type { Lab } from '../lab.ts';
-import { failureReason } from './commands.ts';
-import { oneLoadAtATime, type DataServer, type RecipeData } from './data.ts';
-import { progressReader, readDescription } from './description.ts';
+import type { LabContext } from '../lab.ts';
+import { describeCommandFailure } from './commands.ts';
+import { withLoadLock, type DataServer, type RecipeData } from './data.ts';
+import { createProgressListener, parseDataDescription } from './description.ts';
 
 /**
  * The bash scripts with which a recipe saves and loads data. They run on the server that accepts writes, get the user's
@@ -24,7 +24,7 @@ export interface DataScripts extends Pick<RecipeData, 'database' | 'accepts' | '
    * only stages the data for the switchover.
    */
   readonly load: string;
-  readonly variables?: (lab: Lab) => Readonly<Record<string, string>>;
+  readonly variables?: (lab: LabContext) => Readonly<Record<string, string>>;
 }
 
 /** One run of a script. */
@@ -42,7 +42,7 @@ export interface ScriptCall {
  * Returns the path of a script's `$file`, which is where `save` writes. Each script has a folder of its own for it,
  * since it may put other files beside it.
  */
-export const scriptFile = ({ workspace }: DataServer, script: ScriptCall['script']): string =>
+export const getScriptFilePath = ({ workspace }: DataServer, script: ScriptCall['script']): string =>
   `${workspace.folder}/own/${script}/file`;
 
 /** Whether the text of a script has `$name` or `${name}`. */
@@ -53,7 +53,7 @@ export const readsVariable = (script: string, name: 'file' | 'work'): boolean =>
  * Runs a script and shows its progress. A non-zero exit code is returned, not thrown.
  * @throws LabError 'command/timeout' | 'cancelled'
  */
-export function attemptScript(scripts: DataScripts, server: DataServer, call: ScriptCall): Promise<Printed> {
+export function attemptScript(scripts: DataScripts, server: DataServer, call: ScriptCall): Promise<NodeCommandResult> {
   const { workspace, operator, lab, note } = server;
   const text = scripts[call.script] ?? '';
   const variables = Object.entries(scripts.variables?.(lab) ?? {}).filter(([name]) => text.includes(name));
@@ -63,7 +63,7 @@ export function attemptScript(scripts: DataScripts, server: DataServer, call: Sc
     ...on(workspace.node, ...workspace.scriptCommand(isLoad ? 'complete' : 'run', script)),
     environment: { ...Object.fromEntries(variables), ...call.environment },
   };
-  return operator.attempt(isLoad ? oneLoadAtATime(command) : command, progressReader(note));
+  return operator.attempt(isLoad ? withLoadLock(command) : command, createProgressListener(note));
 }
 
 /**
@@ -71,10 +71,10 @@ export function attemptScript(scripts: DataScripts, server: DataServer, call: Sc
  * @param failurePrefix the beginning of the error message, e.g. `shop.sql could not be loaded`
  * @throws LabError 'command/failed'
  */
-export function requireSuccess(printed: Printed, failurePrefix: string, { workspace }: DataServer): string {
+export function requireSuccess(printed: NodeCommandResult, failurePrefix: string, { workspace }: DataServer): string {
   if (printed.exitCode === 0) return printed.stdout;
-  const { fix } = readDescription(printed.stdout);
-  throw new LabError('command/failed', `${failurePrefix} on ${workspace.node}: ${failureReason(printed)}`, {
+  const { fix } = parseDataDescription(printed.stdout);
+  throw new LabError('command/failed', `${failurePrefix} on ${workspace.node}: ${describeCommandFailure(printed)}`, {
     ...(printed.stderr.trim().includes('\n') && { detail: printed.stderr }),
     ...(fix !== null && { fix }),
   });
@@ -86,7 +86,7 @@ export function requireSuccess(printed: Printed, failurePrefix: string, { worksp
  */
 function buildPreamble(scripts: DataScripts, server: DataServer, { script, input }: ScriptCall): readonly string[] {
   const setArguments = input === undefined ? [] : [`set -- ${input}`];
-  const file = `export file=${scriptFile(server, script)}; mkdir "\${file%/*}"`;
+  const file = `export file=${getScriptFilePath(server, script)}; mkdir "\${file%/*}"`;
   if (script === 'save') return [file];
   const needsFile = scripts.accepts.length === 0 || readsVariable(scripts[script] ?? '', 'file');
   return needsFile ? [...setArguments, `${file}; cp -r "$1" "$file"`] : setArguments;

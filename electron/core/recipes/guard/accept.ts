@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Consent } from '../losses.ts';
-import type { Loss } from './copies.ts';
+import type { LossConsent } from '../losses.ts';
+import type { DataLoss } from './replica-comparer.ts';
 
 /**
  * Applies the guard's rule for all recipes: acknowledged writes are only erased with `force`, and never without
@@ -10,8 +10,8 @@ import type { Loss } from './copies.ts';
  * @throws LabError 'input/invalid' if something is lost without consent
  */
 export function acceptLosses(
-  losses: readonly Loss[],
-  { force, howToForce }: Consent,
+  losses: readonly DataLoss[],
+  { force, howToForce }: LossConsent,
   instead: string | null,
 ): string | null {
   if (losses.length === 0) return null;

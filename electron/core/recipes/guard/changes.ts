@@ -1,11 +1,11 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import type { Pair } from './copies.ts';
+import type { ReplicaPair } from './replica-comparer.ts';
 
 /**
  * What a command is about to do to the replicas of a database. The guard checks each change for acknowledged writes
  * that it would lose.
  */
-export type Change = DatabaseChange | NodeRemoval;
+export type GuardedChange = DatabaseChange | NodeRemoval;
 
 /** A node is removed, along with the data that only it stores outside the databases, e.g. LXD instances. */
 type NodeRemoval = { readonly does: 'remove'; readonly node: string };
@@ -15,7 +15,7 @@ type DatabaseChange = { readonly database: DatabaseView } & (
       /** Another replica becomes the primary. */
       readonly does: 'promote';
       /** The node to promote. If missing, it can be any that the failover manager or the administrator chooses. */
-      readonly heir?: string;
+      readonly candidate?: string;
       /** Nodes that keep their replica and role, because they are on the other side of a partition. */
       readonly except?: readonly string[];
       /** Set if faults can take the best replica away first, so every other one has to be up to date, too. */
@@ -51,8 +51,8 @@ type DatabaseChange = { readonly database: DatabaseView } & (
    * The replica of `source` is replaced by that of `survivor`. For a product that chooses the replicas itself, because
    * it stops the writes and compares again. The two need not be connected then.
    */
-  | ({ readonly does: 'replace' } & Pair)
+  | ({ readonly does: 'replace' } & ReplicaPair)
 );
 
 /** The member of {@link GuardedChange} with this value of `does`. */
-export type ChangeOf<D extends Change['does']> = Extract<Change, { readonly does: D }>;
+export type GuardedChangeOfKind<D extends GuardedChange['does']> = Extract<GuardedChange, { readonly does: D }>;

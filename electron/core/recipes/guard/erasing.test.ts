@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
-import { loses, refusalOf, staleOn } from '../../../../test/fakes/guard.ts';
-import { notReplicating, withCopies } from '../../../../test/fakes/shared/judged.ts';
+import { stubDataLoss, findGuardRefusal, stubStaleReplicas } from '../../../../test/fakes/guard.ts';
+import { notReplicating, withReplicaOverrides } from '../../../../test/fakes/shared/judged.ts';
 import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
 import {
   byPacemaker,
@@ -11,12 +11,12 @@ import {
   threeVoters,
   twoBackups,
 } from '../../../../test/fakes/shared/states.ts';
-import type { Copies } from './copies.ts';
+import type { ReplicaComparer } from './replica-comparer.ts';
 
-const erase = (database: DatabaseView, copies: Partial<Copies> = staleOn('node-1'), isNew = false) =>
-  refusalOf({ does: 'erase', database, node: 'node-2', isNew }, copies);
+const erase = (database: DatabaseView, copies: Partial<ReplicaComparer> = stubStaleReplicas('node-1'), isNew = false) =>
+  findGuardRefusal({ does: 'erase', database, node: 'node-2', isNew }, copies);
 const detached = (own: Partial<Replica>, primary: Partial<Replica> = {}, facts: Partial<DatabaseView> = {}) =>
-  withCopies(twoBackups(facts), { 'node-1': primary, 'node-2': { ...notReplicating, ...own } });
+  withReplicaOverrides(twoBackups(facts), { 'node-1': primary, 'node-2': { ...notReplicating, ...own } });
 
 it.for<[string, DatabaseView]>([
   ['is not listed', activeBackup(['active'])],
@@ -38,23 +38,23 @@ it.for<[string, DatabaseView]>([
   ['reports no cluster id', detached({}, { clusterId: 'a' })],
 ])('compares a node that %s with the primary', async ([, database]) => {
   expect(await erase(database)).toContain('node-1 lacks rows of node-2. Save what you need from node-2 first.');
-  expect(await erase(database, staleOn())).toBeNull();
+  expect(await erase(database, stubStaleReplicas())).toBeNull();
 });
 
 it.for<[string, DatabaseView]>([
   ['node-2 is in another cluster', detached({ clusterId: 'b' }, { clusterId: 'a' })],
-  ['node-2 is in another cluster', withCopies(threeVoters(), { 'node-2': { clusterId: 'b' } })],
+  ['node-2 is in another cluster', withReplicaOverrides(threeVoters(), { 'node-2': { clusterId: 'b' } })],
   ['is split, so node-2 may have the newest copy. Repair the cluster', activeBackup(['active', 'backup', 'active'])],
   ['No other node is the active server', activeBackup(['backup', 'active'], 2)],
   ['node-2 is not running', detached({ ...frozen, leads: true })],
   ['node-2 does not respond', detached({ ...hanging, leads: null })],
   ['Bring node-2 back first.', activeBackup(['active', 'dead'])],
 ])('refuses whatever a comparison would say: %s', async ([why, database]) => {
-  expect(await erase(database, staleOn())).toContain(why);
+  expect(await erase(database, stubStaleReplicas())).toContain(why);
 });
 
 it('expects no data on a new member, unless it has become a primary', async () => {
-  const copies = { ...staleOn('node-1'), unreplicated: loses('has a table') };
+  const copies = { ...stubStaleReplicas('node-1'), findUnreplicatedData: stubDataLoss('has a table') };
   expect(await erase(detached({}), copies, true)).toBeNull();
   expect(await erase(twoBackups(), copies)).toContain('node-2 has a table');
   expect(await erase(activeBackup(['active', 'active']), copies, true)).toContain('rows of node-2. node-2 has a table');

@@ -1,24 +1,24 @@
 import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
-import { inSync } from '../../../../shared/verdict/activity.ts';
-import { copyWords } from '../../../../shared/verdict/copy-words.ts';
-import { foreignIn } from '../../../../shared/verdict/foreign.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import { listReplicatingBackups } from '../../../../shared/verdict/activity.ts';
+import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
+import { listForeignReplicas } from '../../../../shared/verdict/foreign.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
 import type { Operator } from '../../steps/step.ts';
-import { replicaOn } from '../promote-by-hand.ts';
-import type { ChangeOf } from './changes.ts';
-import type { Copies, Loss, Pair } from './copies.ts';
+import { findReplica } from '../manual-promotion.ts';
+import type { GuardedChangeOfKind } from './changes.ts';
+import type { ReplicaComparer, DataLoss, ReplicaPair } from './replica-comparer.ts';
 import { wasPrimary } from './promotion.ts';
 
 /**
  * Returns the data that would be lost if the replica on one node were erased. A replica that cannot be compared with
  * another counts as a loss.
  */
-export async function lossesOfErasing(
+export async function findEraseLosses(
   operator: Operator,
-  { database, node, isNew = false }: ChangeOf<'erase'>,
-  comparer: Copies,
-): Promise<readonly Loss[]> {
-  const replica = replicaOn(database, node);
+  { database, node, isNew = false }: GuardedChangeOfKind<'erase'>,
+  comparer: ReplicaComparer,
+): Promise<readonly DataLoss[]> {
+  const replica = findReplica(database, node);
   if (replica === undefined || replica.kind === 'none') return [];
   const { short } = database;
   const saveAdvice = `Save what you need from ${node} first.`;
@@ -26,13 +26,17 @@ export async function lossesOfErasing(
   const foreignClusterMessage = `${node} is in another cluster of ${short} than the other nodes, which lack all its writes`;
   // In a quorum-based database the majority has every acknowledged write, unless this replica belongs to another
   // cluster.
-  if (hasVotes(database)) return foreignIn(database).includes(replica) ? loss(foreignClusterMessage) : [];
-  const primaries = tallyOf(database).leaders.flatMap((one) => (one === node ? [] : (replicaOn(database, one) ?? [])));
+  if (hasVotes(database)) return listForeignReplicas(database).includes(replica) ? loss(foreignClusterMessage) : [];
+  const primaries = getTally(database).leaders.flatMap((one) =>
+    one === node ? [] : (findReplica(database, one) ?? []),
+  );
   const [primary] = primaries;
   // This recipe can only compare a replica with the primary, so there must be exactly one.
   if (comparer.compares === undefined && primaries.length !== 1) {
     const why =
-      primary === undefined ? `No other node is ${copyWords(database).theActive} of ${short}` : `${short} is split`;
+      primary === undefined
+        ? `No other node is ${getRolePhrases(database).theActive} of ${short}`
+        : `${short} is split`;
     return loss(`${why}, so ${node} may have the newest copy`, 'Repair the cluster first.');
   }
   if (replica.clusterId !== null && primary?.clusterId != null && replica.clusterId !== primary.clusterId)
@@ -42,7 +46,7 @@ export async function lossesOfErasing(
     ? replica.kind === 'active' || (replica.kind === 'standby' && !isNew)
     : wasPrimary(database, replica);
   const unreplicated = [
-    (mayHaveUnreplicatedData ? await comparer.unreplicated?.(operator, database, node) : null) ?? [],
+    (mayHaveUnreplicatedData ? await comparer.findUnreplicatedData?.(operator, database, node) : null) ?? [],
   ].flat();
   if (replica.leads !== true && isNew) return unreplicated;
   if (await hasNoUniqueWrites(operator, database, replica, primary, comparer)) return unreplicated;
@@ -64,7 +68,7 @@ export async function lossesOfErasing(
       ),
       ...unreplicated,
     ];
-  const missingWrites = await lackedByAll(operator, { database, source: node }, survivors, comparer);
+  const missingWrites = await findWritesMissingFromAll(operator, { database, source: node }, survivors, comparer);
   return [...(missingWrites === null ? [] : loss(missingWrites)), ...unreplicated];
 }
 
@@ -72,15 +76,15 @@ export async function lossesOfErasing(
  * Compares the source with each survivor. Returns null if any of them has all its writes, and otherwise what the first
  * one is missing.
  */
-export async function lackedByAll(
+export async function findWritesMissingFromAll(
   operator: Operator,
-  from: Omit<Pair, 'keeper'>,
+  from: Omit<ReplicaPair, 'survivor'>,
   survivors: readonly string[],
-  comparer: Copies,
+  comparer: ReplicaComparer,
 ): Promise<string | null> {
   let firstMissing: string | null = null;
   for (const survivor of survivors) {
-    const missingWrites = await comparer.lacks(operator, { ...from, keeper: survivor });
+    const missingWrites = await comparer.findMissingWrites(operator, { ...from, survivor });
     if (missingWrites === null) return null;
     firstMissing ??= missingWrites;
   }
@@ -93,10 +97,10 @@ async function hasNoUniqueWrites(
   database: DatabaseView,
   replica: Replica,
   primary: Replica | undefined,
-  comparer: Copies,
+  comparer: ReplicaComparer,
 ): Promise<boolean> {
-  if (replica.answers && inSync(database).includes(replica)) return true;
-  if (comparer.hasNothingOwn !== undefined) return comparer.hasNothingOwn(operator, database, replica, primary);
+  if (replica.answers && listReplicatingBackups(database).includes(replica)) return true;
+  if (comparer.hasNoUniqueWrites !== undefined) return comparer.hasNoUniqueWrites(operator, database, replica, primary);
   return replica.leads !== true && primary !== undefined && !mayHaveOwnWrites(database, replica, primary);
 }
 

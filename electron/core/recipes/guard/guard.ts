@@ -1,33 +1,33 @@
 import { assertNever } from '../../../../shared/errors.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import type { Operator, StepOf } from '../../steps/step.ts';
 import { procedureStep } from '../commands.ts';
-import type { Consent } from '../losses.ts';
+import type { LossConsent } from '../losses.ts';
 import { acceptLosses } from './accept.ts';
-import type { Change } from './changes.ts';
-import type { Copies, Loss } from './copies.ts';
-import { lossesOfErasing } from './erasing.ts';
-import { lossesOfPromotion } from './promotion.ts';
-import { lossesOfStart, lossesOfTakeover } from './starting.ts';
-import { lossesOfStop } from './stopping.ts';
+import type { GuardedChange } from './changes.ts';
+import type { ReplicaComparer, DataLoss } from './replica-comparer.ts';
+import { findEraseLosses } from './erasing.ts';
+import { findPromotionLosses } from './promotion.ts';
+import { findStartLosses, findTakeoverLosses } from './starting.ts';
+import { findStopLosses } from './stopping.ts';
 
 /** The input of the guard: the planned changes, and whether the user accepts losses. */
-export interface Guarded {
-  readonly changes: readonly Change[];
+export interface GuardRequest {
+  readonly changes: readonly GuardedChange[];
   /** The recipe's comparer. If there is none, no replica counts as up to date. */
-  readonly copies: Copies | undefined;
-  readonly consent: Consent;
+  readonly copies: ReplicaComparer | undefined;
+  readonly consent: LossConsent;
   /**
    * A sentence that says how to keep the writes, if the recipe has better advice than the guard. A function gets the
    * changes that would lose data.
    */
-  readonly instead?: string | ((losing: readonly Change[]) => string | null);
+  readonly instead?: string | ((losing: readonly GuardedChange[]) => string | null);
 }
 
 /** The comparer for recipes that cannot compare replicas. It reports every pair as possibly different. */
-export const uncompared: Copies = {
-  lacks: (_operator, { source, keeper }) =>
-    Promise.resolve(`It is unknown whether ${keeper} has the writes of ${source}`),
+export const fallbackComparer: ReplicaComparer = {
+  findMissingWrites: (_operator, { source, survivor }) =>
+    Promise.resolve(`It is unknown whether ${survivor} has the writes of ${source}`),
 };
 
 /**
@@ -36,14 +36,14 @@ export const uncompared: Copies = {
  * @returns the sentences about what is lost by force, or null if nothing is
  * @throws LabError 'input/invalid' if something would be lost without consent
  */
-export async function guard(
+export async function runGuard(
   operator: Operator,
-  { changes, copies, consent, instead }: Guarded,
+  { changes, copies, consent, instead }: GuardRequest,
 ): Promise<string | null> {
-  const losses: Loss[] = [];
-  const losing: Change[] = [];
+  const losses: DataLoss[] = [];
+  const losing: GuardedChange[] = [];
   for (const change of changes) {
-    const changeLosses = await findLosses(operator, change, copies ?? uncompared);
+    const changeLosses = await findLosses(operator, change, copies ?? fallbackComparer);
     losses.push(...changeLosses);
     if (changeLosses.length > 0) losing.push(change);
   }
@@ -56,47 +56,51 @@ export type GuardStep = StepOf<'procedure'>;
 /** Wraps {@link runGuard} in a step of a plan. Returns no step if there are no changes. */
 export function guardSteps(
   id: string,
-  request: Guarded,
+  request: GuardRequest,
   title = buildStepTitle(request.changes),
 ): readonly GuardStep[] {
   if (request.changes.length === 0) return [];
-  return [procedureStep(id, title, async (operator) => (await guard(operator, request)) ?? 'No write is at risk.')];
+  return [procedureStep(id, title, async (operator) => (await runGuard(operator, request)) ?? 'No write is at risk.')];
 }
 
-function buildStepTitle(changes: readonly Change[]): string {
+function buildStepTitle(changes: readonly GuardedChange[]): string {
   const candidates = changes.flatMap((one) =>
-    one.does === 'promote' ? [one.heir] : one.does === 'replace' ? [one.keeper] : [],
+    one.does === 'promote' ? [one.candidate] : one.does === 'replace' ? [one.survivor] : [],
   );
   const [candidate, another] = new Set(candidates);
   if (candidates.length > 0)
     return `Check that ${candidate === undefined || another !== undefined ? 'each successor' : candidate} has every write`;
-  return `Check what only ${listed([...new Set(changes.flatMap((one) => ('node' in one ? one.node : [])))])} has`;
+  return `Check what only ${formatList([...new Set(changes.flatMap((one) => ('node' in one ? one.node : [])))])} has`;
 }
 
-async function findLosses(operator: Operator, change: Change, comparer: Copies): Promise<readonly Loss[]> {
+async function findLosses(
+  operator: Operator,
+  change: GuardedChange,
+  comparer: ReplicaComparer,
+): Promise<readonly DataLoss[]> {
   switch (change.does) {
     case 'promote':
-      return lossesOfPromotion(operator, change, comparer);
+      return findPromotionLosses(operator, change, comparer);
     case 'erase':
-      return lossesOfErasing(operator, change, comparer);
+      return findEraseLosses(operator, change, comparer);
     case 'start':
-      return lossesOfStart(operator, change, comparer);
+      return findStartLosses(operator, change, comparer);
     case 'reunite':
-      return lossesOfTakeover(operator, change, comparer);
+      return findTakeoverLosses(operator, change, comparer);
     case 'stop':
-      return lossesOfStop(operator, change, comparer);
+      return findStopLosses(operator, change, comparer);
     case 'demote':
-      return [(await comparer.unreplicated?.(operator, change.database, change.node)) ?? []].flat();
+      return [(await comparer.findUnreplicatedData?.(operator, change.database, change.node)) ?? []].flat();
     case 'remove':
-      return [(await comparer.stored?.(operator, change.node)) ?? []].flat();
+      return [(await comparer.findNodeLocalData?.(operator, change.node)) ?? []].flat();
     case 'crash': {
       const { database, node, returnsAsItWas } = change;
-      const unreplicated = await comparer.unreplicated?.(operator, database, node);
-      const unsaved = returnsAsItWas ? await comparer.unsaved?.(operator, database, node) : null;
+      const unreplicated = await comparer.findUnreplicatedData?.(operator, database, node);
+      const unsaved = returnsAsItWas ? await comparer.findUnsavedData?.(operator, database, node) : null;
       return [unreplicated ?? [], unsaved ?? []].flat();
     }
     case 'replace': {
-      const missingWrites = await comparer.lacks(operator, change);
+      const missingWrites = await comparer.findMissingWrites(operator, change);
       return missingWrites === null ? [] : [{ what: missingWrites, instead: `Save them on ${change.source} first.` }];
     }
     default:

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { withCopies } from '../../../../test/fakes/shared/judged.ts';
+import { withReplicaOverrides } from '../../../../test/fakes/shared/judged.ts';
 import { activeBackup, cluster, dqlite } from '../../../../test/fakes/shared/replicas.ts';
 import { byPacemaker, membership, noReplica, threeVoters, twoBackups } from '../../../../test/fakes/shared/states.ts';
-import { refuseJoin, whyCannotLeave, whyNoJoin, whyStillNeeded } from './membership.ts';
+import { refuseJoin, explainLeaveRefusal, explainJoinRefusal, explainWhyNodeIsNeeded } from './membership.ts';
 
-const unformed = withCopies(cluster(['up']), { 'node-1': noReplica });
+const unformed = withReplicaOverrides(cluster(['up']), { 'node-1': noReplica });
 
 it('lets a node join if each database works, or has not formed yet', () => {
   const view = { databases: [cluster(['up', 'up', 'silent']), twoBackups(), unformed] };
-  expect(whyNoJoin(view)).toBeNull();
+  expect(explainJoinRefusal(view)).toBeNull();
   expect(() => refuseJoin(view)).not.toThrow();
 });
 
@@ -19,7 +19,7 @@ it.for<[string, string, DatabaseView]>([
   [
     'has no active copy',
     'Promote a backup',
-    withCopies(activeBackup(['dead', 'backup', 'backup']), { 'node-3': noReplica }),
+    withReplicaOverrides(activeBackup(['dead', 'backup', 'backup']), { 'node-3': noReplica }),
   ],
   ['has no active copy', 'Wait until Pacemaker has promoted', activeBackup(['dead', 'backup'], 1, byPacemaker)],
   ['has no leader', 'Wait until one is elected', cluster(['up', 'up'], false)],
@@ -28,7 +28,7 @@ it.for<[string, string, DatabaseView]>([
 ])('refuses a join if a database %s: %s', ([why, advice, database]) => {
   const view = { databases: [membership(), database] };
   const message = `No node can join, because OVN NB ${why}.`;
-  expect(whyNoJoin(view)).toBe(`OVN NB ${why}`);
+  expect(explainJoinRefusal(view)).toBe(`OVN NB ${why}`);
   expect(() => refuseJoin(view)).toThrow(
     expect.objectContaining({ code: 'input/invalid', field: 'node', message, fix: expect.stringContaining(advice) }),
   );
@@ -43,7 +43,7 @@ it.for<[string, DatabaseView, erase: string | null, leave: string | null]>([
   ['one of the last two of three voters', cluster(['up', 'up', 'silent']), vote, vote],
   ['the voter that is down', cluster(['up', 'silent', 'up']), null, null],
   ['a stand-by without a quorum', dqlite(['up', 'up', 'gone'], false, ['voter', 'stand-by']), null, null],
-  ['without a replica', withCopies(cluster(['silent', 'up']), { 'node-2': noReplica }), null, null],
+  ['without a replica', withReplicaOverrides(cluster(['silent', 'up']), { 'node-2': noReplica }), null, null],
   [
     'not observed',
     cluster(['silent', 'silent']),
@@ -59,5 +59,5 @@ it.for<[string, DatabaseView, erase: string | null, leave: string | null]>([
   ],
 ])('decides whether a new node can be erased, or can leave, if it is %s', ([, database, erase, leave]) => {
   const view = { databases: [database] };
-  expect([whyStillNeeded(view, 'node-2'), whyCannotLeave(view, 'node-2')]).toEqual([erase, leave]);
+  expect([explainWhyNodeIsNeeded(view, 'node-2'), explainLeaveRefusal(view, 'node-2')]).toEqual([erase, leave]);
 });

@@ -2,10 +2,10 @@ import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { plural } from '../../../../shared/text/sentences.ts';
-import { copyWords } from '../../../../shared/verdict/copy-words.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
-import { replicaOn } from '../promote-by-hand.ts';
-import { afterLeaving } from '../../../../shared/verdict/resizing.ts';
+import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { findReplica } from '../manual-promotion.ts';
+import { getQuorumAfterLeave } from '../../../../shared/verdict/resizing.ts';
 
 /** Lists the databases that exist on at least one node. */
 const listFormedDatabases = ({ databases }: Pick<LabView, 'databases'>) =>
@@ -27,19 +27,19 @@ export function refuseJoin(view: Pick<LabView, 'databases'>): void {
 }
 
 /** Returns why {@link refuseJoin} would refuse, or null if it would not. */
-export function whyNoJoin(view: Pick<LabView, 'databases'>): string | null {
+export function explainJoinRefusal(view: Pick<LabView, 'databases'>): string | null {
   const database = listFormedDatabases(view).find((one) => findJoinObstacle(one) !== null);
   return database === undefined ? null : `${database.short} ${findJoinObstacle(database)?.[0]}`;
 }
 
 /** Returns why a database cannot accept a new member, and how to repair that. Null if it can. */
 function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: string] | null {
-  const { state, answering, voters, needed } = tallyOf(database);
+  const { state, answering, voters, needed } = getTally(database);
   if (state === 'quorum') return null;
   if (state === 'split') return ['is split', 'Repair the cluster first.'];
   if (state === 'unknown') return ['does not respond', 'Start its nodes, or try again in a few seconds.'];
   if (!hasVotes(database)) {
-    const { missing, backup } = copyWords(database);
+    const { missing, backup } = getRolePhrases(database);
     const { promotedBy } = database;
     const wait = `Wait until ${promotedBy} has promoted a ${backup}. Repair it first if it cannot.`;
     return [`has no ${missing}`, promotedBy === undefined ? `Promote a ${backup} first.` : wait];
@@ -56,13 +56,13 @@ function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: s
  * finished.
  * @returns why the cluster may not work without this node's disk, or null
  */
-export function whyStillNeeded(view: Pick<LabView, 'databases'>, node: string): string | null {
+export function explainWhyNodeIsNeeded(view: Pick<LabView, 'databases'>, node: string): string | null {
   for (const database of listFormedDatabases(view)) {
-    if (replicaOn(database, node)?.kind === 'none') continue;
-    const { state, members, voting, needed, leader } = tallyOf(database);
+    if (findReplica(database, node)?.kind === 'none') continue;
+    const { state, members, voting, needed, leader } = getTally(database);
     if (state === 'unknown') return `${node} is kept, because it is unknown whether ${database.short} needs it`;
     if (!hasVotes(database) && leader === node)
-      return `${node} is kept, because it is ${copyWords(database).theActive} of ${database.short}`;
+      return `${node} is kept, because it is ${getRolePhrases(database).theActive} of ${database.short}`;
     if (hasVotes(database) && members.includes(node) && voting.filter((one) => one !== node).length < needed)
       return `${node} is kept, because ${database.short} has no quorum without its vote`;
   }
@@ -73,10 +73,10 @@ export function whyStillNeeded(view: Pick<LabView, 'databases'>, node: string): 
  * The check before an undo makes a new node leave the cluster.
  * @returns why the remaining voters would have no quorum, or null
  */
-export function whyCannotLeave({ databases }: Pick<LabView, 'databases'>, node: string): string | null {
+export function explainLeaveRefusal({ databases }: Pick<LabView, 'databases'>, node: string): string | null {
   const database = databases.filter(hasVotes).find((one) => {
-    const tally = tallyOf(one);
-    return tally.state !== 'unknown' && tally.members.includes(node) && !afterLeaving(tally, node).hasQuorum;
+    const tally = getTally(one);
+    return tally.state !== 'unknown' && tally.members.includes(node) && !getQuorumAfterLeave(tally, node).hasQuorum;
   });
   return database === undefined ? null : `${node} is kept, because ${database.short} has no quorum without its vote`;
 }

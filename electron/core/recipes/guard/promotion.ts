@@ -1,37 +1,37 @@
 import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { followingOf, promotable } from '../../../../shared/verdict/activity.ts';
-import { copyWords } from '../../../../shared/verdict/copy-words.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
-import { returnsLeading } from '../../../../shared/verdict/second-primary.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { getReplicationStatus, listPromotableReplicas } from '../../../../shared/verdict/activity.ts';
+import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { willReturnAsPrimary } from '../../../../shared/verdict/second-primary.ts';
 import type { Operator } from '../../steps/step.ts';
-import type { ChangeOf } from './changes.ts';
-import type { Copies, Loss } from './copies.ts';
+import type { GuardedChangeOfKind } from './changes.ts';
+import type { ReplicaComparer, DataLoss } from './replica-comparer.ts';
 
-type Promotion = ChangeOf<'promote'>;
+type Promotion = GuardedChangeOfKind<'promote'>;
 
 /**
  * Returns the data that would be lost if another replica became the primary. Nothing is lost in a quorum-based
  * database, because a majority only elects a server that has every acknowledged write.
  */
-export async function lossesOfPromotion(
+export async function findPromotionLosses(
   operator: Operator,
   change: Promotion,
-  comparer: Copies,
-): Promise<readonly Loss[]> {
-  const { database, heir: requestedNode, except = [], afterFaults } = change;
+  comparer: ReplicaComparer,
+): Promise<readonly DataLoss[]> {
+  const { database, candidate: requestedNode, except = [], afterFaults } = change;
   if (hasVotes(database)) return [];
   const reachable = database.replicas.filter(({ node }) => !except.includes(node));
-  const primaries = tallyOf(database).leaders.filter((node) => node !== requestedNode && !except.includes(node));
+  const primaries = getTally(database).leaders.filter((node) => node !== requestedNode && !except.includes(node));
   const candidates =
     requestedNode === undefined
-      ? promotable(database)
+      ? listPromotableReplicas(database)
       : reachable.filter(({ node, leads }) => node === requestedNode && leads !== true);
   if (candidates.length === 0) return [];
-  const lossesByCandidate: (readonly Loss[])[] = [];
+  const lossesByCandidate: (readonly DataLoss[])[] = [];
   for (const one of candidates)
     lossesByCandidate.push(
-      await findCandidateLosses(operator, change, { heir: one, near: reachable, primaries }, comparer),
+      await findCandidateLosses(operator, change, { candidate: one, reachable, primaries }, comparer),
     );
   // A manager that only promotes replicas in sync needs just one safe candidate. Otherwise any can be chosen.
   const choosesInSync = database.promotesInSync === true && afterFaults !== true;
@@ -41,7 +41,7 @@ export async function lossesOfPromotion(
       : lossesByCandidate.flat();
   const unresponsive = reachable.filter((one) => !one.answers && wasPrimary(database, one)).map(({ node }) => node);
   for (const node of primaries.length > 0 ? primaries : unresponsive)
-    losses.push(...[(await comparer.unreplicated?.(operator, database, node)) ?? []].flat());
+    losses.push(...[(await comparer.findUnreplicatedData?.(operator, database, node)) ?? []].flat());
   return [...losses, ...(primaries.length === 0 ? findUnresponsivePrimaryLosses(database, reachable, candidates) : [])];
 }
 
@@ -50,22 +50,22 @@ export async function lossesOfPromotion(
  * primary if a follower still names it as its source.
  */
 export const wasPrimary = ({ replicas }: DatabaseView, replica: Replica): boolean =>
-  returnsLeading(replica) ?? replicas.some(({ sync }) => sync?.node === replica.node);
+  willReturnAsPrimary(replica) ?? replicas.some(({ sync }) => sync?.node === replica.node);
 
 interface PromotionRoles {
-  readonly heir: Replica;
+  readonly candidate: Replica;
   /** The replicas on the candidate's side of any partition, which follow it afterwards. */
-  readonly near: readonly Replica[];
+  readonly reachable: readonly Replica[];
   readonly primaries: readonly string[];
 }
 
 /** Returns the data that would be lost if this one candidate were promoted. */
 async function findCandidateLosses(
   operator: Operator,
-  { database, heir: requestedNode }: Promotion,
-  { heir: candidate, near: reachable, primaries }: PromotionRoles,
-  comparer: Copies,
-): Promise<readonly Loss[]> {
+  { database, candidate: requestedNode }: Promotion,
+  { candidate, reachable, primaries }: PromotionRoles,
+  comparer: ReplicaComparer,
+): Promise<readonly DataLoss[]> {
   const { node: survivor } = candidate;
   const repair =
     requestedNode === undefined && database.promotedBy !== undefined
@@ -83,9 +83,9 @@ async function findCandidateLosses(
   const otherStandbys = reachable
     .filter((one) => one !== candidate && one.answers && one.kind === 'standby')
     .map(({ node }) => node);
-  const losses: Loss[] = [];
+  const losses: DataLoss[] = [];
   for (const source of primaries.length > 0 ? primaries : otherStandbys) {
-    const what = await comparer.lacks(operator, { database, source, keeper: survivor });
+    const what = await comparer.findMissingWrites(operator, { database, source, survivor });
     if (what !== null)
       losses.push({ what, instead: primaries.length > 0 ? repair : `Promote the node with the newest copy.` });
   }
@@ -98,7 +98,7 @@ async function findCandidateLosses(
 
 /** Returns why new writes are not known to reach a replica, or null if they do. */
 function explainNotReplicating(replica: Replica, database: DatabaseView): string | null {
-  const following = followingOf(replica, database);
+  const following = getReplicationStatus(replica, database);
   if (following === null) return `it is ${replica.role ?? replica.kind}`;
   if (following.state === 'follows' || following.state === 'behind') return null;
   return following.why || 'its source is unknown';
@@ -113,7 +113,7 @@ function findUnresponsivePrimaryLosses(
   database: DatabaseView,
   reachable: readonly Replica[],
   candidates: readonly Replica[],
-): readonly Loss[] {
+): readonly DataLoss[] {
   const { promotedBy, short } = database;
   const unresponsive = reachable.filter(({ answers, kind, leads }) => !answers && kind !== 'none' && leads !== false);
   if (promotedBy === undefined || unresponsive.length === 0) return [];
@@ -121,14 +121,14 @@ function findUnresponsivePrimaryLosses(
     ({ node, leads }) => leads === true || reachable.some(({ sync }) => sync?.node === node),
   );
   const nodes = (followed.length > 0 ? followed : unresponsive).map(({ node }) => node);
-  const candidateNames = listed(
+  const candidateNames = formatList(
     candidates.map(({ node }) => node),
     'or',
   );
   return [
     {
-      what: `${copyWords(database).theActive.replace('t', 'T')} of ${short} does not respond, so it is unknown which of its last writes ${candidateNames} lacks. ${promotedBy} erases them when it is back`,
-      instead: `Bring ${listed(nodes)} back first.`,
+      what: `${getRolePhrases(database).theActive.replace('t', 'T')} of ${short} does not respond, so it is unknown which of its last writes ${candidateNames} lacks. ${promotedBy} erases them when it is back`,
+      instead: `Bring ${formatList(nodes)} back first.`,
     },
   ];
 }

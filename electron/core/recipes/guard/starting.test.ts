@@ -1,15 +1,20 @@
 import { expect, it } from 'vitest';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { refusalOf } from '../../../../test/fakes/guard.ts';
-import { withCopies } from '../../../../test/fakes/shared/judged.ts';
+import { findGuardRefusal } from '../../../../test/fakes/guard.ts';
+import { withReplicaOverrides } from '../../../../test/fakes/shared/judged.ts';
 import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
 import { noReplica, syncFrom } from '../../../../test/fakes/shared/states.ts';
 
 const start = (database: DatabaseView) =>
-  refusalOf({ does: 'start', database, node: 'node-1' }, { startsEmpty: async (_, __, node) => `${node} is empty` });
+  findGuardRefusal(
+    { does: 'start', database, node: 'node-1' },
+    { explainEmptyStart: async (_, __, node) => `${node} is empty` },
+  );
 
 it('names only the backups that would copy an empty primary', async () => {
-  const database = withCopies(activeBackup(['dead', 'backup', 'silent', 'active']), { 'node-4': syncFrom('node-1') });
+  const database = withReplicaOverrides(activeBackup(['dead', 'backup', 'silent', 'active']), {
+    'node-4': syncFrom('node-1'),
+  });
   expect(await start(database)).toContain('so node-2 would lose all rows. Promote a backup instead.');
 });
 
@@ -20,8 +25,11 @@ it('protects the memory of a server that hangs', async () => {
 it.for<[string, DatabaseView]>([
   ['another node is the primary', activeBackup(['dead', 'silent', 'active'])],
   ['a backup names another primary', activeBackup(['dead', 'silent', 'backup'], 2)],
-  ['it starts as a backup', withCopies(activeBackup(['dead', 'silent']), { 'node-1': { startsLeading: false } })],
-  ['no other node has a replica', withCopies(activeBackup(['dead', 'silent']), { 'node-2': noReplica })],
+  [
+    'it starts as a backup',
+    withReplicaOverrides(activeBackup(['dead', 'silent']), { 'node-1': { startsLeading: false } }),
+  ],
+  ['no other node has a replica', withReplicaOverrides(activeBackup(['dead', 'silent']), { 'node-2': noReplica })],
 ])('starts an empty server if %s', async ([, database]) => {
   expect(await start(database)).toBeNull();
 });
@@ -34,6 +42,9 @@ it('does not mind that a manager has given up the node itself, or a primary that
     ['silent', 'dead'],
   ] as const)
     expect(
-      await refusalOf({ does: 'start', database: activeBackup(conditions), node: 'node-1' }, { givenUp }),
+      await findGuardRefusal(
+        { does: 'start', database: activeBackup(conditions), node: 'node-1' },
+        { explainPendingFailover: givenUp },
+      ),
     ).toBeNull();
 });

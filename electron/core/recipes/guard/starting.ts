@@ -1,25 +1,29 @@
 import { hasVotes, type Replica } from '../../../../shared/model/database.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { copyWords } from '../../../../shared/verdict/copy-words.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
-import { returnsLeading } from '../../../../shared/verdict/second-primary.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { willReturnAsPrimary } from '../../../../shared/verdict/second-primary.ts';
 import type { Operator } from '../../steps/step.ts';
-import { replicaOn } from '../promote-by-hand.ts';
-import type { ChangeOf } from './changes.ts';
-import type { Copies, Loss } from './copies.ts';
+import { findReplica } from '../manual-promotion.ts';
+import type { GuardedChangeOfKind } from './changes.ts';
+import type { ReplicaComparer, DataLoss } from './replica-comparer.ts';
 
-type Start = ChangeOf<'start'>;
+type Start = GuardedChangeOfKind<'start'>;
 
 /**
  * Returns the data that would be lost if a server started with fewer writes than the others, and they then replicated
  * from it. Nothing is lost in a quorum-based database, because a majority never follows such a server.
  */
-export async function lossesOfStart(operator: Operator, change: Start, comparer: Copies): Promise<readonly Loss[]> {
+export async function findStartLosses(
+  operator: Operator,
+  change: Start,
+  comparer: ReplicaComparer,
+): Promise<readonly DataLoss[]> {
   const { database, node, keepsMemory } = change;
   if (hasVotes(database)) return [];
-  const { leaders } = tallyOf(database);
-  const takeoverLosses = await lossesOfTakeover(operator, change, comparer);
-  const replica = replicaOn(database, node);
+  const { leaders } = getTally(database);
+  const takeoverLosses = await findTakeoverLosses(operator, change, comparer);
+  const replica = findReplica(database, node);
   const emptyStartLoss =
     keepsMemory === true || replica === undefined
       ? null
@@ -40,29 +44,29 @@ export async function lossesOfStart(operator: Operator, change: Start, comparer:
 async function findPendingFailoverLoss(
   operator: Operator,
   { database, node }: Start,
-  comparer: Copies,
-): Promise<Loss | null> {
+  comparer: ReplicaComparer,
+): Promise<DataLoss | null> {
   const primary = database.replicas.find(({ answers, leads, cut }) => answers && leads && cut !== true)?.node;
   if (primary === undefined || primary === node) return null;
-  const why = (await comparer.givenUp?.(operator, database, primary)) ?? null;
+  const why = (await comparer.explainPendingFailover?.(operator, database, primary)) ?? null;
   if (why === null) return null;
   return {
-    what: `${primary} is ${copyWords(database).theActive}, but ${why}. ${node} could be promoted without the writes that it has missed`,
+    what: `${primary} is ${getRolePhrases(database).theActive}, but ${why}. ${node} could be promoted without the writes that it has missed`,
     instead: `Repair ${primary} first.`,
   };
 }
 
 /** Returns the data that would be lost if the failover manager promoted a node as soon as it is reachable again. */
-export async function lossesOfTakeover(
+export async function findTakeoverLosses(
   operator: Operator,
-  { database, node: returningNode, after }: Omit<ChangeOf<'reunite'>, 'does'>,
-  comparer: Copies,
-): Promise<readonly Loss[]> {
+  { database, node: returningNode, after }: Omit<GuardedChangeOfKind<'reunite'>, 'does'>,
+  comparer: ReplicaComparer,
+): Promise<readonly DataLoss[]> {
   if (hasVotes(database)) return [];
   const findLossAgainst = async (source: string) =>
-    (await comparer.takesOver?.(operator, { database, source, keeper: returningNode })) ?? null;
+    (await comparer.findTakeoverLoss?.(operator, { database, source, survivor: returningNode })) ?? null;
   if (after !== undefined) {
-    const lossesBySource: (Loss | null)[] = [];
+    const lossesBySource: (DataLoss | null)[] = [];
     for (const source of after) lossesBySource.push(await findLossAgainst(source));
     const [firstLoss] = lossesBySource;
     // The manager promotes its best candidate meanwhile. The returning node only displaces that one if it would
@@ -72,7 +76,7 @@ export async function lossesOfTakeover(
       { ...firstLoss, what: `${returningNode} can lose its role, and would come back by itself. ${firstLoss.what}` },
     ];
   }
-  const { leaders } = tallyOf(database);
+  const { leaders } = getTally(database);
   const source = leaders.find((one) => one !== returningNode);
   if (leaders.length > 0) return source === undefined ? [] : [(await findLossAgainst(source)) ?? []].flat();
   // There is no primary, so compare with the node that the manager promoted last.
@@ -87,9 +91,13 @@ export async function lossesOfTakeover(
 }
 
 /** Returns what a running primary would lose by restarting, because it has not stored its writes on disk. */
-async function findRestartLoss(operator: Operator, { database, node }: Start, comparer: Copies): Promise<Loss | null> {
-  const why = (await comparer.startsEmpty?.(operator, database, node)) ?? null;
-  if (why === null) return (await comparer.unsaved?.(operator, database, node)) ?? null;
+async function findRestartLoss(
+  operator: Operator,
+  { database, node }: Start,
+  comparer: ReplicaComparer,
+): Promise<DataLoss | null> {
+  const why = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
+  if (why === null) return (await comparer.findUnsavedData?.(operator, database, node)) ?? null;
   return { what: `${why}, so it would start again without its writes`, instead: 'Let it store them on disk first.' };
 }
 
@@ -101,25 +109,25 @@ async function findFollowerLoss(
   operator: Operator,
   change: Start,
   replica: Replica,
-  comparer: Copies,
-): Promise<Loss | null> {
+  comparer: ReplicaComparer,
+): Promise<DataLoss | null> {
   const { database, node } = change;
   const others = database.replicas.filter((one) => one !== replica && one.kind !== 'none');
   const followers = others.filter(({ answers, leads, sync }) => answers && leads === false && sync?.node === node);
   // The node may come back as the primary if no other responding server leads or follows another.
   const mayBecomePrimary =
-    returnsLeading(replica) !== false &&
+    willReturnAsPrimary(replica) !== false &&
     !others.some(({ answers, leads, sync }) => answers && (leads === true || sync?.node != null));
   if (followers.length === 0 && !mayBecomePrimary) return null;
-  const formatNodes = (replicas: readonly Replica[]) => listed(replicas.map((one) => one.node));
+  const formatNodes = (replicas: readonly Replica[]) => formatList(replicas.map((one) => one.node));
   if (change.isImplied && comparer.isDiskUnknown && database.promotesInSync !== true && followers.length > 0)
     return {
       what: `The recipe does not say whether ${node} starts with its writes (\`onDisk\`). If it does not, ${formatNodes(followers)} would lose all rows`,
       instead: `If you know that it does, start ${node} first.`,
     };
-  const why = (await comparer.startsEmpty?.(operator, database, node)) ?? null;
+  const why = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
   if (why === null) return null;
-  const { backup, theActive } = copyWords(database);
+  const { backup, theActive } = getRolePhrases(database);
   if (followers.length > 0)
     return {
       what: `${why}, so ${formatNodes(followers)} would lose all rows`,
@@ -143,12 +151,12 @@ async function listReplicasWithData(
   operator: Operator,
   { database }: Start,
   replicas: readonly Replica[],
-  comparer: Copies,
+  comparer: ReplicaComparer,
 ): Promise<readonly Replica[]> {
   const holders: Replica[] = [];
   for (const one of replicas.filter(({ answers }) => !answers)) {
     const hasExited = one.kind === 'gone' || one.kind === 'stopped';
-    if (!hasExited || (await comparer.startsEmpty?.(operator, database, one.node)) == null) holders.push(one);
+    if (!hasExited || (await comparer.explainEmptyStart?.(operator, database, one.node)) == null) holders.push(one);
   }
   return holders;
 }

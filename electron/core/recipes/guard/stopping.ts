@@ -1,13 +1,13 @@
 import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
-import { promotable } from '../../../../shared/verdict/activity.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import { listPromotableReplicas } from '../../../../shared/verdict/activity.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
 import type { Operator } from '../../steps/step.ts';
-import type { ChangeOf } from './changes.ts';
-import type { Copies, Loss } from './copies.ts';
-import { lackedByAll } from './erasing.ts';
-import { lossesOfPromotion, wasPrimary } from './promotion.ts';
+import type { GuardedChangeOfKind } from './changes.ts';
+import type { ReplicaComparer, DataLoss } from './replica-comparer.ts';
+import { findWritesMissingFromAll } from './erasing.ts';
+import { findPromotionLosses, wasPrimary } from './promotion.ts';
 
-type Stop = ChangeOf<'stop'>;
+type Stop = GuardedChangeOfKind<'stop'>;
 
 const hasExited = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped';
 
@@ -15,7 +15,11 @@ const hasExited = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped';
  * Returns the data that would be lost by shutting down servers whose writes are only in memory. Nothing is lost if a
  * replica that keeps running has them all.
  */
-export async function lossesOfStop(operator: Operator, change: Stop, comparer: Copies): Promise<readonly Loss[]> {
+export async function findStopLosses(
+  operator: Operator,
+  change: Stop,
+  comparer: ReplicaComparer,
+): Promise<readonly DataLoss[]> {
   const { database } = change;
   if (hasVotes(database)) return [];
   for (const replica of await listNewestReplicas(operator, change, comparer)) {
@@ -36,15 +40,15 @@ export async function lossesOfStop(operator: Operator, change: Stop, comparer: C
 async function listNewestReplicas(
   operator: Operator,
   { database, nodes }: Stop,
-  comparer: Copies,
+  comparer: ReplicaComparer,
 ): Promise<readonly Replica[]> {
-  const { leaders } = tallyOf(database);
+  const { leaders } = getTally(database);
   const stopping = database.replicas.filter(
     (one) => nodes.includes(one.node) && one.kind !== 'none' && !hasExited(one),
   );
   if (leaders.length > 0) return stopping.filter(({ node }) => leaders.includes(node));
   for (const one of database.replicas.filter((one) => hasExited(one) && wasPrimary(database, one)))
-    if ((await comparer.startsEmpty?.(operator, database, one.node)) == null) return [];
+    if ((await comparer.explainEmptyStart?.(operator, database, one.node)) == null) return [];
   return stopping;
 }
 
@@ -53,14 +57,14 @@ async function findMemoryOnlyData(
   operator: Operator,
   database: DatabaseView,
   replica: Replica,
-  comparer: Copies,
-): Promise<Loss | null> {
-  const why = (await comparer.startsEmpty?.(operator, database, replica.node)) ?? null;
+  comparer: ReplicaComparer,
+): Promise<DataLoss | null> {
+  const why = (await comparer.explainEmptyStart?.(operator, database, replica.node)) ?? null;
   if (why !== null) return { what: `${why}, so they end with it`, instead: 'Let it store them on disk first.' };
   // Persistence can be turned off at runtime without changing any file. Only a test write, and so only a primary,
   // reveals that.
   return replica.answers && replica.leads === true
-    ? ((await comparer.unsaved?.(operator, database, replica.node)) ?? null)
+    ? ((await comparer.findUnsavedData?.(operator, database, replica.node)) ?? null)
     : null;
 }
 
@@ -69,23 +73,23 @@ async function findLossesOnSurvivors(
   operator: Operator,
   { database, nodes }: Stop,
   replica: Replica,
-  comparer: Copies,
-): Promise<readonly Loss[] | null> {
+  comparer: ReplicaComparer,
+): Promise<readonly DataLoss[] | null> {
   const survivors = database.replicas.filter((one) => !nodes.includes(one.node) && one.answers && one.leads !== null);
   if (survivors.length === 0) return null;
   if (!replica.answers) {
     const what = `It does not respond, so it is unknown which of its writes the others lack`;
     return wasPrimary(database, replica) ? [{ what, instead: `Bring ${replica.node} back first.` }] : [];
   }
-  const candidates = promotable(database).filter(({ node }) => !nodes.includes(node));
+  const candidates = listPromotableReplicas(database).filter(({ node }) => !nodes.includes(node));
   if (replica.leads === true && database.promotedBy !== undefined && candidates.length > 0) {
     // A failover manager that only promotes replicas in sync must choose among those that keep running.
     const replicas = database.replicas.map((one) =>
       database.promotesInSync === true && nodes.includes(one.node) ? { ...one, passedOver: `${one.node} stops` } : one,
     );
-    return lossesOfPromotion(operator, { does: 'promote', database: { ...database, replicas } }, comparer);
+    return findPromotionLosses(operator, { does: 'promote', database: { ...database, replicas } }, comparer);
   }
   const names = survivors.map(({ node }) => node);
-  const what = await lackedByAll(operator, { database, source: replica.node }, names, comparer);
+  const what = await findWritesMissingFromAll(operator, { database, source: replica.node }, names, comparer);
   return what === null ? [] : [{ what, instead: 'Or repair the replication.' }];
 }

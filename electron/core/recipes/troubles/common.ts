@@ -1,4 +1,4 @@
-import type { RoleWords } from '../../../../shared/model/database.ts';
+import type { ProductRoleNames } from '../../../../shared/model/database.ts';
 import type { Trouble } from './trouble.ts';
 
 /** The node actions that take a node away, each with the resulting state. */
@@ -12,7 +12,7 @@ export const nodeLosses = [
  * Builds the troubles that apply to every recipe: the leader's node is killed, paused or disconnected.
  * @param roleNames null if no node leads; a follower is used then
  */
-export function nodeTroubles(roleNames: Pick<RoleWords, 'leader'> | null): readonly Trouble[] {
+export function nodeTroubles(roleNames: Pick<ProductRoleNames, 'leader'> | null): readonly Trouble[] {
   const on = roleNames === null ? 'follower' : 'leader';
   return nodeLosses.map(([act, state]) => ({
     name: `node-${state}`,
@@ -26,10 +26,10 @@ export function nodeTroubles(roleNames: Pick<RoleWords, 'leader'> | null): reado
 }
 
 /** Returns a shell expression for a client script's timeout in seconds, scaled by `$slowdown`. @see Trouble.slowdown */
-export const clientTimeout = (seconds: number): string => `$((${seconds} * \${slowdown:-1}))`;
+export const clientTimeoutExpression = (seconds: number): string => `$((${seconds} * \${slowdown:-1}))`;
 
 /** A daemon that runs in each node. */
-export interface Service {
+export interface TroubleService {
   /** The prefix of the names of its troubles. */
   readonly name: string;
   /** A script that stops the daemon in the usual way. */
@@ -39,7 +39,7 @@ export interface Service {
 }
 
 /** Builds the troubles that apply to any daemon: on a follower, it is stopped or hangs. */
-export const serviceTroubles = ({ name, stop, freeze }: Service): readonly Trouble[] =>
+export const serviceTroubles = ({ name, stop, freeze }: TroubleService): readonly Trouble[] =>
   [
     {
       name: `${name}-stopped`,

@@ -13,17 +13,17 @@ type Settings = Readonly<Record<string, Setting>>;
  * Selects nodes by the roles that they had before the first fault step. `follower` and `other` are the first two
  * followers, and `entry` is the node through which all clients connect.
  */
-export type Who = 'leader' | 'follower' | 'other' | 'followers' | 'all' | 'entry' | `node-${number}`;
+export type NodeSelector = 'leader' | 'follower' | 'other' | 'followers' | 'all' | 'entry' | `node-${number}`;
 
 /** The exit code by which a script says that its trouble cannot be staged in this lab. */
-export const cannotStage = 77;
+export const cannotStageExitCode = 77;
 
 /**
  * One step of staging or repairing a trouble: a script, a node action, an action of the recipe, a remedy or a link
  * fault.
  */
-export type Move = {
-  readonly on: Who;
+export type FaultStep = {
+  readonly on: NodeSelector;
   /** If set, Quorate must refuse the step with a message that contains this text. */
   readonly refused?: string;
 } & (
@@ -50,7 +50,7 @@ export type Move = {
   | { readonly partition: 'ring' }
   | {
       /** Applies `fault` to the links to these nodes, in both directions. */
-      readonly linkTo: Who;
+      readonly linkTo: NodeSelector;
       readonly fault: Pick<LinkInput, 'delayMs' | 'loss' | 'port' | 'network'>;
       /** Only affects packets sent to the nodes of `linkTo`. */
       readonly oneWay?: true;
@@ -63,10 +63,10 @@ export type Move = {
 
 /** A step that runs after a trouble is staged, to check that the verdict was true. */
 export type SequelStep =
-  | Move
+  | FaultStep
   | {
       /** Kills a node while a client writes. Here, `leader` is the node that leads now. */
-      readonly kill: Who;
+      readonly kill: NodeSelector;
       /**
        * Whether writes must continue, as the verdict must have predicted. If unset, the verdict only must not promise
        * too much.
@@ -78,20 +78,20 @@ export type SequelStep =
        * Checks that the clients on these nodes can write, and that the first one that can list the earlier writes finds
        * them.
        */
-      readonly writeOn: readonly Who[];
-      readonly failOn?: readonly Who[];
+      readonly writeOn: readonly NodeSelector[];
+      readonly failOn?: readonly NodeSelector[];
     };
 
 /** An assertion about what Quorate shows. `claims.ts` has the usual ones. */
-export interface Claim {
+export interface TroubleClaim {
   readonly text: string;
-  holds(view: LabView, nodes: (who: Who) => readonly string[]): boolean;
+  holds(view: LabView, nodes: (who: NodeSelector) => readonly string[]): boolean;
 }
 
 /** The warning that a trouble must cause. Its texts are patterns for `shared/text/matches.ts`. */
-export interface Says {
+export interface ExpectedWarning {
   /** The node that the warning names. If several are selected, each must have such a warning. */
-  readonly about?: Who;
+  readonly about?: NodeSelector;
   readonly code?: WarningCode;
   /** Patterns that must each occur in the warning's message or advice. */
   readonly texts?: readonly string[];
@@ -103,13 +103,13 @@ export interface Says {
  * The verdict that a trouble must cause. A number: the lab can lose any that many nodes. `followers`: it can lose a
  * follower, but not the leader.
  */
-export type Expected = number | 'followers' | 'no-writes' | 'split';
+export type ExpectedVerdict = number | 'followers' | 'no-writes' | 'split';
 
 /**
  * How a trouble is presented as a challenge. In its texts, `$leader`, `$follower` and `$other` become the names of
  * these nodes.
  */
-export interface AsChallenge {
+export interface ChallengeSpec {
   /** `medium` if the trouble survives a restart of all nodes. */
   readonly level: 'easy' | 'medium';
   /** The symptom that a user would report. Default: what clients experience. */
@@ -134,19 +134,19 @@ export interface Trouble {
   readonly nodes?: number | null;
   readonly settings?: Settings;
   /** The steps that cause the trouble. */
-  readonly stage: readonly Move[];
+  readonly stage: readonly FaultStep[];
   /** The expected warning. Null if the trouble does no harm, so that the lab has to stay healthy. */
-  readonly says: Says | null;
+  readonly says: ExpectedWarning | null;
   /** Set if the product may be unharmed, or may repair itself. `says` then only applies if the lab is not healthy. */
   readonly mayHeal?: true;
   /**
    * The expected verdict; missing if it depends on the product. In any case, the headline is compared with real writes.
    */
-  readonly expect?: Expected | null;
+  readonly expect?: ExpectedVerdict | null;
   /** Further assertions that must eventually hold. */
-  readonly claims?: readonly Claim[];
+  readonly claims?: readonly TroubleClaim[];
   /** Assertions that must hold all the time, even before the trouble is noticed. */
-  readonly invariants?: readonly Claim[];
+  readonly invariants?: readonly TroubleClaim[];
   /** Once all expectations are met, they must stay met for this long. */
   readonly stableMs?: number;
   /** The factor by which the trouble slows writes down. The client's scripts get it as `$slowdown`. */
@@ -154,11 +154,11 @@ export interface Trouble {
   /** Steps that check the verdict. They run instead of the repair. */
   readonly sequel?: readonly SequelStep[];
   /** The steps that a user takes if the advice is text instead of a button. Any buttons are followed afterwards. */
-  readonly mend?: readonly Move[];
+  readonly mend?: readonly FaultStep[];
   /** Set if the repair discards writes, so the guard may refuse it without `force`. */
   readonly loses?: true;
   /** Missing if the trouble is unsuitable as a challenge, e.g. because only a guess could find it. */
-  readonly challenge?: AsChallenge;
+  readonly challenge?: ChallengeSpec;
   /** Set if the repair restores the lab completely, so the next case can reuse it. */
   readonly leavesNoTrace?: true;
 }

@@ -2,33 +2,33 @@ import type { WarningCode } from '../../../../shared/model/warning-codes.ts';
 import {
   canLose,
   cannotLose,
-  copiesInSync,
+  replicasInSync,
   headlineHas,
   noOtherCause,
   noRestartForLinks,
   noServerWarning,
   onlyWarnings,
 } from './claims.ts';
-import type { Move, Trouble, Who } from './trouble.ts';
+import type { FaultStep, Trouble, NodeSelector } from './trouble.ts';
 
 // Building blocks for troubles that test the verdict rather than the advice. Instead of being repaired, they run a
 // `sequel` of further kills that confirms what the verdict predicted.
 
 /** The verdict that a trouble must cause, and the kills that confirm it. */
-export type Margin = Pick<Trouble, 'expect' | 'claims' | 'stableMs' | 'sequel'>;
+export type MarginExpectation = Pick<Trouble, 'expect' | 'claims' | 'stableMs' | 'sequel'>;
 
 /** Writes survive the loss of any node. */
-export const anyNode: Margin = { expect: 1, sequel: [{ kill: 'leader', survives: true }] };
+export const survivesAnyNode: MarginExpectation = { expect: 1, sequel: [{ kill: 'leader', survives: true }] };
 
 /** Writes only survive the loss of a follower. */
-export const onlyFollowers: Margin = {
+export const survivesOnlyFollowers: MarginExpectation = {
   expect: 'followers',
   claims: [canLose('followers')],
   sequel: [{ kill: 'leader', survives: false }],
 };
 
 /** Writes work, but would stop with the loss of any of these nodes. */
-export const needs = (...remaining: readonly Who[]): Margin => ({
+export const dependsOnNodes = (...remaining: readonly NodeSelector[]): MarginExpectation => ({
   expect: 0,
   claims: [cannotLose(...remaining)],
   // If only the leader is left, killing it would leave no node for the client to run on.
@@ -36,15 +36,19 @@ export const needs = (...remaining: readonly Who[]): Margin => ({
 });
 
 /** Writes fail already. */
-export const outage: Margin = { expect: 'no-writes', sequel: [] };
+export const expectsOutage: MarginExpectation = { expect: 'no-writes', sequel: [] };
 
 /**
  * For manual promotion: writes stop when the primary is lost, and resume without data loss once the script `promote`
  * has run on `other`.
  */
-export const afterPromotion = (promote: string, inSync: number, followerIs: 'running' | 'lost'): Margin => ({
+export const resumesAfterPromotion = (
+  promote: string,
+  inSync: number,
+  followerIs: 'running' | 'lost',
+): MarginExpectation => ({
   expect: 'followers',
-  claims: [copiesInSync(inSync), canLose('other')],
+  claims: [replicasInSync(inSync), canLose('other')],
   sequel: [
     ...(followerIs === 'running' ? [{ kill: 'follower', survives: true } as const] : []),
     { kill: 'leader', survives: false },
@@ -56,7 +60,7 @@ export const afterPromotion = (promote: string, inSync: number, followerIs: 'run
 type Staging = Pick<Trouble, 'name' | 'title' | 'nodes' | 'settings' | 'stage'>;
 
 interface MarginTrouble extends Staging {
-  readonly margin: Margin;
+  readonly margin: MarginExpectation;
   /** The warning that names the cause. If unset, no warning may blame a server. */
   readonly warning?: WarningCode;
   /** Other warnings that are allowed, because they are true at least for a moment. */
@@ -71,7 +75,7 @@ export function marginTrouble({ margin, warning, also = [], ...staging }: Margin
   return { ...staging, ...margin, invariants, claims, says: {}, mayHeal: true };
 }
 
-interface ExactTrouble extends Staging, Margin, Pick<Trouble, 'slowdown'> {
+interface ExactTrouble extends Staging, MarginExpectation, Pick<Trouble, 'slowdown'> {
   readonly headline: string;
   /** The complete list of expected warnings. The default is `link/cut`. */
   readonly warnings?: readonly WarningCode[];
@@ -100,25 +104,29 @@ export function exactTrouble({
   };
 }
 
-type LinkFaultStep = Extract<Move, { linkTo: Who }>;
+type LinkFaultStep = Extract<FaultStep, { linkTo: NodeSelector }>;
 
 /** Cuts the links between two sides, or only a port or a network of them. */
-export const cutLinks = (on: Who, linkTo: Who, fault: Partial<LinkFaultStep['fault']> = {}): LinkFaultStep => ({
+export const cutLinks = (
+  on: NodeSelector,
+  linkTo: NodeSelector,
+  fault: Partial<LinkFaultStep['fault']> = {},
+): LinkFaultStep => ({
   on,
   linkTo,
   fault: { delayMs: 0, loss: 100, ...fault },
 });
 
 /** Delays the packets between all members. */
-export const delayLinks = (delayMs: number): Move => cutLinks('all', 'all', { delayMs, loss: 0 });
+export const delayLinks = (delayMs: number): FaultStep => cutLinks('all', 'all', { delayMs, loss: 0 });
 
-const blackholeRoutes = (verb: 'add' | 'del'): Move => ({
+const blackholeRoutes = (verb: 'add' | 'del'): FaultStep => ({
   on: 'follower',
   run: `for peer in $leaderAddress $otherAddress; do ip route ${verb} blackhole "$peer"; done`,
 });
 
 /** Blocks a follower's routes to its peers. Unlike a cut link, Quorate can only learn of this by observing the lab. */
-export const dropRoutes: Move = blackholeRoutes('add');
+export const dropRoutes: FaultStep = blackholeRoutes('add');
 
 /** Undoes {@link dropRoutes}. */
-export const restoreRoutes: Move = blackholeRoutes('del');
+export const restoreRoutes: FaultStep = blackholeRoutes('del');

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { diskSize } from '../../../../shared/text/disk-size.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
+import { formatDiskSize } from '../../../../shared/text/disk-size.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import { on } from '../../recipes/commands.ts';
 import type { Operator } from '../../steps/step.ts';
 
@@ -41,7 +41,7 @@ export function refuseFullDisk(name: string, bytesPerNode: number, disks: readon
     if (needed <= freeBytes) continue;
     throw new LabError(
       'input/invalid',
-      `Loading ${name} needs about ${diskSize(needed)} on the disk of ${listed(nodes)}, which has ${diskSize(freeBytes)} free. Nothing was changed.`,
+      `Loading ${name} needs about ${formatDiskSize(needed)} on the disk of ${formatList(nodes)}, which has ${formatDiskSize(freeBytes)} free. Nothing was changed.`,
       { field: 'file', fix: 'Free some disk space on the engine, or load less.' },
     );
   }

@@ -1,17 +1,17 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { requestOf } from '../../labs/request-of.ts';
-import { recipeOf } from '../../recipes/catalogue.ts';
+import { readLabRequest } from '../../labs/read-lab-request.ts';
+import { getLabRecipe } from '../../recipes/catalogue.ts';
 import type { RecipeData } from '../../recipes/data/data.ts';
-import { viewOf } from '../../recipes/lab-objects.ts';
-import type { Lab } from '../../recipes/lab.ts';
+import { requireView } from '../../recipes/lab-objects.ts';
+import type { LabContext } from '../../recipes/lab.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import type { RunsDeps } from '../deps.ts';
 import { readLab } from '../read-lab.ts';
-import { dataOf, requireWriter } from './refusals.ts';
+import { requireDataSupport, requireWriter } from './refusals.ts';
 
 /** The database of a lab that `quorate data` saves and loads, as it was just observed. */
 export interface LabDatabase {
-  readonly lab: Lab;
+  readonly lab: LabContext;
   readonly data: RecipeData;
   readonly title: string;
   /** The node that accepts the database's writes. */
@@ -29,11 +29,11 @@ export async function findDatabase(
   checkRecipe?: (recipe: Recipe) => void,
 ): Promise<LabDatabase> {
   const found = await deps.labs.find(name);
-  const recipe = recipeOf(deps.recipes, requestOf(name, found), found);
-  const data = dataOf(recipe, name);
+  const recipe = getLabRecipe(deps.recipes, readLabRequest(name, found), found);
+  const data = requireDataSupport(recipe, name);
   checkRecipe?.(recipe);
   const title = recipe.info.databases.find(({ id }) => id === data.database)?.title;
   if (title === undefined) throw new LabError('internal', `${recipe.info.kind} has no database ${data.database}.`);
   const lab = await readLab(deps, name);
-  return { lab, data, title, writer: requireWriter(viewOf(lab), data.database) };
+  return { lab, data, title, writer: requireWriter(requireView(lab), data.database) };
 }

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { LabError } from '../../../../shared/errors.ts';
-import { linkedLab } from '../../../../test/fakes/shared/linked.ts';
+import { buildViewWithLinkFaults } from '../../../../test/fakes/shared/linked.ts';
 import { cluster } from '../../../../test/fakes/shared/replicas.ts';
 import type { Step } from '../../steps/step.ts';
-import { EarlierData, removeEarlierData } from './earlier-data.ts';
+import { DataBackup, removeDataBackups } from './data-backup.ts';
 import { loadOrRollBack } from './load.ts';
 
 const steps = (...ids: string[]) => ids.map((id) => ({ id }) as Step);
@@ -29,7 +29,7 @@ it.for([
   [/^replace|^writer/, 'replace writer:1', false, ['previous', 'replaced']],
 ] as const)('if the steps %s fail, a cancel waits for "%s"', async ([failing, uninterrupted, isBack, files]) => {
   const { state, kept } = stateWith({ 'a-1.db': 'previous' });
-  const earlier = new EarlierData(state, 'a');
+  const earlier = new DataBackup(state, 'a');
   const load = {
     prepare: steps('prepare', 'keep'),
     replace: steps('replace'),
@@ -48,18 +48,18 @@ it.for([
     finished.push(...all.map(({ id }) => id));
     return run(all);
   };
-  const conducted = loadOrRollBack(load, 'nb', linkedLab([cluster(['up', 'up', 'up'])], []), earlier);
+  const conducted = loadOrRollBack(load, 'nb', buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], []), earlier);
   const error = await conducted.conduct({ run, finish }).then(
     () => '',
     ({ message }: Error) => message,
   );
   expect(error).toMatch(failing);
-  expect([finished.join(' '), conducted.isBack(), kept()]).toEqual([uninterrupted, isBack, files]);
+  expect([finished.join(' '), conducted.isRestored(), kept()]).toEqual([uninterrupted, isBack, files]);
 });
 
 it('keeps nothing of a file whose stream breaks', async () => {
   const { state, kept } = stateWith({});
-  const earlier = new EarlierData(state, 'a');
+  const earlier = new DataBackup(state, 'a');
   function* broken() {
     yield Buffer.from('half');
     throw new LabError('node/not-running', 'node-1 has stopped.');
@@ -70,14 +70,14 @@ it('keeps nothing of a file whose stream breaks', async () => {
 
 it('does not remove the files of a lab whose name begins alike', async () => {
   const { state, kept } = stateWith({ 'pg-1700000000000.db': 'pg', 'pg-1-1700000000000.db': 'pg-1' });
-  await removeEarlierData(state, 'pg');
+  await removeDataBackups(state, 'pg');
   expect(kept()).toEqual(['pg-1']);
 });
 
 it('does not take an observation from before the switch as proof that the lab works', async () => {
   const database = cluster(['up', 'up', 'up']);
   const seenAt = (observedAt: number) =>
-    linkedLab([{ ...database, replicas: database.replicas.map((one) => ({ ...one, observedAt })) }], []);
+    buildViewWithLinkFaults([{ ...database, replicas: database.replicas.map((one) => ({ ...one, observedAt })) }], []);
   const before = seenAt(Date.now());
   const missing: (string | null)[] = [];
   const run = async (all: readonly Step[]) => {
@@ -85,7 +85,7 @@ it('does not take an observation from before the switch as proof that the lab wo
       if (step.kind === 'wait') missing.push(step.unmet(before), step.unmet(seenAt(Date.now() + 1)));
   };
   const load = { prepare: [], replace: [], confirm: [], rollBack: () => [] };
-  await loadOrRollBack(load, database.id, before, new EarlierData(stateWith({}).state, 'a')).conduct({
+  await loadOrRollBack(load, database.id, before, new DataBackup(stateWith({}).state, 'a')).conduct({
     run,
     finish: run,
   });

@@ -1,11 +1,11 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { inSync } from '../../../../shared/verdict/activity.ts';
+import { listReplicatingBackups } from '../../../../shared/verdict/activity.ts';
 import type { DataLoad } from '../../recipes/data/data.ts';
 import type { Step } from '../../steps/step.ts';
-import type { Conducted, Conductor } from '../run-plan.ts';
-import { missingAfterSnapshotRestore, settledIn } from '../snapshots/settled.ts';
-import type { EarlierData } from './earlier-data.ts';
+import type { ConductedRun, StepConductor } from '../run-plan.ts';
+import { describeUnsettledState, captureSettledState } from '../snapshots/settled.ts';
+import type { DataBackup } from './data-backup.ts';
 import { findWriter } from './refusals.ts';
 
 /**
@@ -24,11 +24,11 @@ const maxRollbackAttempts = 3;
  * @param earlier the backup of the earlier contents. It is retained after a successful load, after a failed rollback,
  *   and if this process is killed
  */
-export function loadOrRollBack(load: DataLoad, database: string, before: LabView, earlier: EarlierData): Conducted {
+export function loadOrRollBack(load: DataLoad, database: string, before: LabView, earlier: DataBackup): ConductedRun {
   let isRestored = true;
   return {
-    isBack: () => isRestored,
-    wayBack: `Repair the lab, then load its earlier data from \`${earlier.path}\`.`,
+    isRestored: () => isRestored,
+    recoveryAdvice: `Repair the lab, then load its earlier data from \`${earlier.path}\`.`,
     conduct: async (conductor) => {
       try {
         await conductor.run(load.prepare);
@@ -53,7 +53,7 @@ export function loadOrRollBack(load: DataLoad, database: string, before: LabView
  * Restores the earlier data, in several attempts. The load may have failed because its server did, so each attempt
  * first finds the node that currently accepts writes.
  */
-async function rollBack(conductor: Conductor, load: DataLoad, database: string, attempt = 1): Promise<void> {
+async function rollBack(conductor: StepConductor, load: DataLoad, database: string, attempt = 1): Promise<void> {
   if (load.rollBack('').length === 0) return;
   const startedAt = Date.now();
   let writer = '';
@@ -67,7 +67,7 @@ async function rollBack(conductor: Conductor, load: DataLoad, database: string, 
   };
   const run = (steps: readonly Step[]) =>
     conductor.finish(steps.map((step) => ({ ...step, id: `${step.id}:${attempt}` })));
-  const title = 'Find the server that takes the writes';
+  const title = 'Find the server that accepts writes';
   await run([{ kind: 'wait', id: 'writer', title, timeout: settleTimeoutMs, unmet, script: [] }]);
   await run(load.rollBack(writer)).catch((error: unknown) => {
     if (attempt === maxRollbackAttempts) throw error;
@@ -78,10 +78,12 @@ async function rollBack(conductor: Conductor, load: DataLoad, database: string, 
 /** The step that waits until the lab is as healthy as in `before`, with as many replicas in sync. */
 function settleStep(before: LabView, database: string): Step {
   const startedAt = Date.now();
-  const settled = settledIn(before);
+  const settled = captureSettledState(before);
   const findLaggingDatabase = (view: LabView) =>
     view.databases.find((current) =>
-      before.databases.some((old) => old.id === current.id && inSync(current).length < inSync(old).length),
+      before.databases.some(
+        (old) => old.id === current.id && listReplicatingBackups(current).length < listReplicatingBackups(old).length,
+      ),
     );
   return {
     kind: 'wait',
@@ -95,7 +97,7 @@ function settleStep(before: LabView, database: string): Step {
       if (stale !== undefined) return `${stale.node} has not responded since the load`;
       const lagging = findLaggingDatabase(view);
       const lagMessage = lagging === undefined ? null : `not all copies of ${lagging.short} are in sync yet`;
-      return missingAfterSnapshotRestore(settled, view) ?? lagMessage;
+      return describeUnsettledState(settled, view) ?? lagMessage;
     },
     script: [],
   };

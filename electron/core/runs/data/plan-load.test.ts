@@ -4,9 +4,9 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { polledLabs } from '../../../../test/fakes/runs/polled-labs.ts';
 import { toyRecipe } from '../../../../test/fakes/runs/toy-recipe.ts';
 import { ToyRuns } from '../../../../test/fakes/runs/toy-runs.ts';
-import { linkedLab } from '../../../../test/fakes/shared/linked.ts';
+import { buildViewWithLinkFaults } from '../../../../test/fakes/shared/linked.ts';
 import { cluster } from '../../../../test/fakes/shared/replicas.ts';
-import { readDescription } from '../../recipes/data/description.ts';
+import { parseDataDescription } from '../../recipes/data/description.ts';
 import { scriptedData } from '../../recipes/data/scripted-data.ts';
 import type { RunsDeps } from '../deps.ts';
 import { planLoad } from './plan-load.ts';
@@ -29,7 +29,7 @@ async function backendWith(database: DatabaseView): Promise<RunsDeps> {
   };
   return {
     engine: toy.engine,
-    labs: polledLabs(toy.engine, async () => linkedLab([database], [])),
+    labs: polledLabs(toy.engine, async () => buildViewWithLinkFaults([database], [])),
     images: { tag, ensure: tag },
     recipes: new Map([['toy', { ...toyRecipe, info: { ...toyRecipe.info, databases: [database] }, data }]]),
     closeTerminals: () => 0,
@@ -44,7 +44,7 @@ it('takes no file for a lab whose clients cannot write, but still opens it for a
 });
 
 it('refuses a checked file if the lab has become unwritable since the check', async () => {
-  const checked = { preview: readDescription(''), plan: () => ({}) };
+  const checked = { preview: parseDataDescription(''), plan: () => ({}) };
   const load = async (database: DatabaseView) => {
     const transfer = { name: 'shop.db', request, checked } as unknown as DataTransfer;
     return planLoad(await backendWith(database), transfer, { ignoreErrors: false, stateFolder: 'unused' });

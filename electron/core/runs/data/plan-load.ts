@@ -1,22 +1,22 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LoadResult } from '../../../../shared/model/data.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import { withFindings } from '../../recipes/data/description.ts';
-import { viewOf } from '../../recipes/lab-objects.ts';
+import { requireView } from '../../recipes/lab-objects.ts';
 import type { Step } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
 import { readLab } from '../read-lab.ts';
-import { containersOf } from '../recovery/open-changes.ts';
-import type { Conducted, RunPlan } from '../run-plan.ts';
-import { EarlierData } from './earlier-data.ts';
+import { listContainerIds } from '../recovery/open-changes.ts';
+import type { ConductedRun, RunPlan } from '../run-plan.ts';
+import { DataBackup } from './data-backup.ts';
 import { findDatabase } from './find-database.ts';
 import { loadOrRollBack } from './load.ts';
-import { dataOf, findWriter, refuseDataLoss, refuseUnwritable } from './refusals.ts';
-import { required, type DataTransfer } from './transfer.ts';
+import { requireDataSupport, findWriter, refuseDataLoss, refuseUnwritable } from './refusals.ts';
+import { requireEarlierResult, type DataTransfer } from './transfer.ts';
 
 /** Returns the kind and title of the run that loads the files of this transfer. */
-export const loadRun = ({ name, request: { lab, add } }: DataTransfer) =>
+export const describeLoadRun = ({ name, request: { lab, add } }: DataTransfer) =>
   ({ kind: 'load-data', lab, title: add ? `Add ${name} to ${lab}` : `Load ${name} into ${lab}` }) as const;
 
 /**
@@ -28,13 +28,13 @@ export async function planLoad(
   transfer: DataTransfer,
   { ignoreErrors, stateFolder }: { readonly ignoreErrors: boolean; readonly stateFolder: string },
 ): Promise<RunPlan> {
-  const run = loadRun(transfer);
-  const checked = required(transfer.checked);
+  const run = describeLoadRun(transfer);
+  const checked = requireEarlierResult(transfer.checked);
   if (!ignoreErrors) refuseDataLoss(transfer.name, checked.preview);
   const { lab, data, writer } = await findDatabase(deps, run.lab);
-  refuseUnwritable(viewOf(lab));
-  const earlierData = new EarlierData(stateFolder, run.lab);
-  const openChange = { title: run.title, containers: containersOf(lab.found), rest: { do: 'load-data' } } as const;
+  refuseUnwritable(requireView(lab));
+  const earlierData = new DataBackup(stateFolder, run.lab);
+  const openChange = { title: run.title, containers: listContainerIds(lab.found), rest: { do: 'load-data' } } as const;
   let result: LoadResult = { ...checked.preview, earlierData: earlierData.path };
   const load = checked.plan({
     lab,
@@ -46,17 +46,17 @@ export async function planLoad(
       result = withFindings(result, findings);
     },
     noteSwitch: async (hasBegun) =>
-      hasBegun ? deps.openChanges?.note(run.lab, openChange) : deps.openChanges?.forget(run.lab),
+      hasBegun ? deps.openChanges?.store(run.lab, openChange) : deps.openChanges?.forget(run.lab),
   });
   transfer.checked = null;
-  const conducted = loadOrRollBack(load, data.database, viewOf(lab), earlierData);
+  const conducted = loadOrRollBack(load, data.database, requireView(lab), earlierData);
   let isLoaded = false;
-  const conduct: Conducted['conduct'] = async (conductor) => {
+  const conduct: ConductedRun['conduct'] = async (conductor) => {
     try {
       await conducted.conduct(conductor);
       isLoaded = true;
     } finally {
-      if (conducted.isBack()) await deps.openChanges?.forget(run.lab);
+      if (conducted.isRestored()) await deps.openChanges?.forget(run.lab);
       // The clean-up must end while this run has the lab's lock. `data.close` reports its failure, which does not undo
       // the load.
       await transfer.close().catch(() => undefined);
@@ -76,9 +76,9 @@ export async function planLoad(
 export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string): Promise<RunPlan> {
   const { recipe, ...labState } = await readLab(deps, lab);
   const notRunning = labState.found.nodes.filter(({ state }) => state !== 'running').map(({ node }) => node);
-  const { database, switchOver } = dataOf(recipe, lab);
+  const { database, switchOver } = requireDataSupport(recipe, lab);
   if (switchOver !== undefined && notRunning.length > 0)
-    throw new LabError('input/invalid', `The load needs all nodes, also ${listed(notRunning)}.`, {
+    throw new LabError('input/invalid', `The load needs all nodes, including ${formatList(notRunning)}.`, {
       fix: 'Start or resume them first.',
     });
   const unmet = (view: LabView) => (findWriter(view, database) === null ? 'no single server takes writes' : null);

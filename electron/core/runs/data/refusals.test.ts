@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
 import { toWireError } from '../../../../shared/errors.ts';
 import { toyRecipe } from '../../../../test/fakes/runs/toy-recipe.ts';
-import { linkedLab } from '../../../../test/fakes/shared/linked.ts';
+import { buildViewWithLinkFaults } from '../../../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../../../test/fakes/shared/replicas.ts';
 import type { RecipeData } from '../../recipes/data/data.ts';
-import { readDescription } from '../../recipes/data/description.ts';
+import { parseDataDescription } from '../../recipes/data/description.ts';
 import { readDisks, refuseFullDisk } from './disk-space.ts';
 import {
-  dataOf,
+  requireDataSupport,
   refuseDataLoss,
-  refuseTooLarge,
-  refuseUnsupported,
+  refuseOversizedLoad,
+  refuseUnsupportedLoad,
   refuseUnwritable,
   requireWriter,
 } from './refusals.ts';
@@ -27,10 +27,11 @@ function refusalOf(work: () => unknown) {
 const saying = (part: string) => ({ code: 'input/invalid', message: expect.stringContaining(part) });
 
 it('says why a recipe without the part cannot save or load', () => {
-  expect(refusalOf(() => dataOf(toyRecipe, 'a'))).toMatchObject(saying('its recipe toy does not say how'));
+  expect(refusalOf(() => requireDataSupport(toyRecipe, 'a'))).toMatchObject(saying('its recipe toy does not say how'));
 });
 
-const writerOf = (database: ReturnType<typeof cluster>) => requireWriter(linkedLab([database], []), database.id);
+const writerOf = (database: ReturnType<typeof cluster>) =>
+  requireWriter(buildViewWithLinkFaults([database], []), database.id);
 
 it('uses any voting member of a leaderless database', () => {
   const database = cluster(['silent', 'up', 'up'], false);
@@ -44,14 +45,16 @@ it.for([
 ] as const)('refuses what needs the feature %s, unless the recipe has it', ([feature, folders, add, why]) => {
   const request = { lab: 'a', bytes: 0, add, inputs: folders.map((isFolder) => ({ name: 'x', isFolder })) };
   const accepting = (accepts: RecipeData['accepts']) =>
-    refusalOf(() => refuseUnsupported({ ...toyRecipe, data: { accepts } as RecipeData }, request));
+    refusalOf(() => refuseUnsupportedLoad({ ...toyRecipe, data: { accepts } as RecipeData }, request));
   expect([accepting([]), accepting([feature])]).toMatchObject([saying(why), null]);
 });
 
 it('refuses only the errors that lose data, and lists them with their lines', () => {
   const harmless = 'error a.sql:1: no such table\n';
-  expect(refusalOf(() => refuseDataLoss('a.sql', readDescription(harmless)))).toBeNull();
-  const found = readDescription(`${harmless}loss a: b.sql:7: bad value: 1:2: x\nloss c.dump:0: cut\nfix Use both.`);
+  expect(refusalOf(() => refuseDataLoss('a.sql', parseDataDescription(harmless)))).toBeNull();
+  const found = parseDataDescription(
+    `${harmless}loss a: b.sql:7: bad value: 1:2: x\nloss c.dump:0: cut\nfix Use both.`,
+  );
   expect(found.errors[1]).toEqual({ file: 'a: b.sql', line: 7, message: 'bad value: 1:2: x', losesData: true });
   expect(refusalOf(() => refuseDataLoss('a.sql', found))).toMatchObject({
     ...saying('2 errors that lose data'),
@@ -80,14 +83,15 @@ it('uses the only server that takes writes', () => {
 
 it('refuses a load while another database of the lab cannot pass it on', () => {
   const withSecond = (...second: Parameters<typeof cluster>[0]) =>
-    linkedLab([cluster(['up', 'up', 'up']), cluster(second, true, { id: 'sb', short: 'OVN SB' })], []);
+    buildViewWithLinkFaults([cluster(['up', 'up', 'up']), cluster(second, true, { id: 'sb', short: 'OVN SB' })], []);
   expect(refusalOf(() => refuseUnwritable(withSecond('up', 'up', 'silent')))).toBeNull();
   expect(refusalOf(() => refuseUnwritable(withSecond('up', 'silent', 'silent')))).toMatchObject(saying('OVN SB'));
 });
 
 it('names the memory that would do, and ignores nodes without a database', () => {
   const nodes = [{ memoryLimitMiB: 256 }, { memoryLimitMiB: 128, auxiliary: 'balancer' }];
-  const needing = (miB: number) => refusalOf(() => refuseTooLarge('nb.db', miB, { name: 'a', recipe: 'toy' }, nodes));
+  const needing = (miB: number) =>
+    refusalOf(() => refuseOversizedLoad('nb.db', miB, { name: 'a', recipe: 'toy' }, nodes));
   expect(needing(256)).toBeNull();
   expect(needing(257)).toMatchObject({
     ...saying('nb.db needs about 257 MiB of memory in each node, and those of a have 256 MiB'),

@@ -1,10 +1,15 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { errorCountWords, errorWords, type DataPreview, type DataRequest } from '../../../../shared/model/data.ts';
+import {
+  formatDataErrorCount,
+  formatDataError,
+  type DataPreview,
+  type DataRequest,
+} from '../../../../shared/model/data.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { memoryLimits, type LabRequest } from '../../../../shared/model/request.ts';
 import { canWrite } from '../../../../shared/verdict/can-write.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
-import { writingNode } from '../../../../shared/verdict/roles.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { findWritingNode } from '../../../../shared/verdict/roles.ts';
 import type { RecipeData } from '../../recipes/data/data.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 
@@ -17,7 +22,7 @@ const memoryStepMiB = 128;
 const headroomFactor = 1.5;
 
 /** Returns the recipe's support for saving and loading data. @throws LabError 'input/invalid' if it has none */
-export function dataOf({ info, data }: Pick<Recipe, 'info' | 'data'>, lab: string): RecipeData {
+export function requireDataSupport({ info, data }: Pick<Recipe, 'info' | 'data'>, lab: string): RecipeData {
   if (data !== undefined) return data;
   throw new LabError(
     'input/invalid',
@@ -34,8 +39,8 @@ export function dataOf({ info, data }: Pick<Recipe, 'info' | 'data'>, lab: strin
  * @throws LabError 'input/invalid' if it cannot load several files, load a folder, or add to its existing data, and the
  *   request needs that
  */
-export function refuseUnsupported(recipe: Pick<Recipe, 'info' | 'data'>, { lab, inputs, add }: DataRequest): void {
-  const { accepts } = dataOf(recipe, lab);
+export function refuseUnsupportedLoad(recipe: Pick<Recipe, 'info' | 'data'>, { lab, inputs, add }: DataRequest): void {
+  const { accepts } = requireDataSupport(recipe, lab);
   const refusal = (why: string, fix: string) =>
     new LabError('input/invalid', `The recipe ${recipe.info.kind} ${why}. Nothing was changed.`, {
       field: 'file',
@@ -58,10 +63,10 @@ export function refuseDataLoss(name: string, { errors, fix }: Pick<DataPreview, 
   if (losses.length === 0) return;
   throw new LabError(
     'input/invalid',
-    `Reading ${name} gave ${errorCountWords(losses.length, true)}. Nothing was changed.`,
+    `Reading ${name} gave ${formatDataErrorCount(losses.length, true)}. Nothing was changed.`,
     {
       field: 'file',
-      detail: losses.map(errorWords).join('\n'),
+      detail: losses.map(formatDataError).join('\n'),
       fix: `${fix ?? 'Correct the file.'} To load the rest anyway, add \`--ignore-errors\`.`,
     },
   );
@@ -75,8 +80,8 @@ export function findWriter(view: LabView, id: string): string | null {
   const database = view.databases.find((one) => one.id === id);
   if (database === undefined) return null;
   // A leader that cannot commit still has the newest data, which is worth saving.
-  const [leader = null, secondLeader] = tallyOf(database).leaders;
-  return writingNode(view, database) ?? (secondLeader === undefined ? leader : null);
+  const [leader = null, secondLeader] = getTally(database).leaders;
+  return findWritingNode(view, database) ?? (secondLeader === undefined ? leader : null);
 }
 
 /**
@@ -87,7 +92,7 @@ export function requireWriter(view: LabView, id: string): string {
   const writer = findWriter(view, id);
   if (writer !== null) return writer;
   const [lab, database] = [view.name, view.databases.find((one) => one.id === id)];
-  const leaders = database === undefined ? [] : tallyOf(database).leaders;
+  const leaders = database === undefined ? [] : getTally(database).leaders;
   const servers = leaders.length > 1 ? 'Several servers' : 'No server';
   throw new LabError(
     'input/invalid',
@@ -114,7 +119,7 @@ export function refuseUnwritable(view: LabView): void {
  * @param neededMiB the memory that each node needs
  * @throws LabError 'input/invalid', with a sufficient `--memory` value in the fix
  */
-export function refuseTooLarge(
+export function refuseOversizedLoad(
   file: string,
   neededMiB: number,
   { name, recipe }: Pick<LabRequest, 'name' | 'recipe'>,

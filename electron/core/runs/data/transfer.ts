@@ -1,26 +1,26 @@
 import { LabError } from '../../../../shared/errors.ts';
 import {
-  inputWords,
+  formatInputNames,
   type DataPart,
   type DataPreview,
   type DataRequest,
   type SavedData,
 } from '../../../../shared/model/data.ts';
 import { uploadLimits } from '../../../../shared/model/upload.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
-import { copyFrame } from '../../../engines/nodes/copy-frames.ts';
-import { CopyIn } from '../../../engines/nodes/copy-in.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
+import { encodeCopyFrame } from '../../../engines/nodes/copy-frames.ts';
+import { InboundCopy } from '../../../engines/nodes/inbound-copy.ts';
 import { DataWorkspace } from '../../../engines/nodes/data-workspace.ts';
 import type { ByteChunks } from '../../../engines/nodes/stream-file.ts';
-import { placeFiles } from '../../recipes/data/commands.ts';
+import { unpackWorkspaceFiles } from '../../recipes/data/commands.ts';
 import { dataTimeoutMs, type CheckedData, type DataServer } from '../../recipes/data/data.ts';
 import { withFindings } from '../../recipes/data/description.ts';
-import { viewOf } from '../../recipes/lab-objects.ts';
-import { plainOperator } from '../../steps/plain-operator.ts';
+import { requireView } from '../../recipes/lab-objects.ts';
+import { createUnrecordedOperator } from '../../steps/unrecorded-operator.ts';
 import type { RunsDeps } from '../deps.ts';
 import { readDisks, refuseFullDisk } from './disk-space.ts';
 import { findDatabase, type LabDatabase } from './find-database.ts';
-import { refuseTooLarge, refuseUnsupported, refuseUnwritable } from './refusals.ts';
+import { refuseOversizedLoad, refuseUnsupportedLoad, refuseUnwritable } from './refusals.ts';
 
 /**
  * One save or load of a lab's data (`quorate data`), from the first byte to the removal of its workspaces (temporary
@@ -36,7 +36,7 @@ export class DataTransfer {
   readonly #listeners = new Set<(text: string) => void>();
   readonly #closing = new AbortController();
   #server!: DataServer;
-  #copy: CopyIn | null = null;
+  #copy: InboundCopy | null = null;
   #saved: AsyncGenerator<string> | null = null;
   #closed: Promise<void> | null = null;
 
@@ -45,7 +45,7 @@ export class DataTransfer {
     private readonly database: LabDatabase,
     readonly request: DataRequest,
   ) {
-    this.name = inputWords(request.inputs.map(({ name }) => name));
+    this.name = formatInputNames(request.inputs.map(({ name }) => name));
   }
 
   /**
@@ -53,7 +53,7 @@ export class DataTransfer {
    * @throws LabError 'input/*' for every problem that can be detected before the files are sent
    */
   static async open(deps: RunsDeps, request: DataRequest): Promise<DataTransfer> {
-    const database = await findDatabase(deps, request.lab, (recipe) => refuseUnsupported(recipe, request));
+    const database = await findDatabase(deps, request.lab, (recipe) => refuseUnsupportedLoad(recipe, request));
     const transfer = new DataTransfer(deps, database, request);
     try {
       await transfer.#start();
@@ -75,12 +75,12 @@ export class DataTransfer {
 
   /** Streams one part of the user's files into the node. Resolves when the node is ready for more. @throws LabError */
   async write({ entry, base64 }: DataPart): Promise<void> {
-    const copy = required(this.#copy);
+    const copy = requireEarlierResult(this.#copy);
     if (entry !== undefined) {
       const path = Buffer.from(entry.path);
-      await copy.send(entry.isFolder ? copyFrame('D', 0o755, path) : copyFrame('F', 0o644, path));
+      await copy.send(entry.isFolder ? encodeCopyFrame('D', 0o755, path) : encodeCopyFrame('F', 0o644, path));
     }
-    if (base64 !== '') await copy.send(copyFrame('B', 0, Buffer.from(base64, 'base64')));
+    if (base64 !== '') await copy.send(encodeCopyFrame('B', 0, Buffer.from(base64, 'base64')));
   }
 
   /**
@@ -92,12 +92,12 @@ export class DataTransfer {
     const { data, lab, title } = this.database;
     const server = this.#server;
     server.note(`Checking ${name}`);
-    await required(this.#copy).end();
+    await requireEarlierResult(this.#copy).end();
     this.#copy = null;
     const names = request.inputs.map((input) => input.name);
-    const unpacked = await placeFiles(server, names, { unpacks: data.accepts.includes('archives') });
-    const { nodes } = viewOf(lab);
-    const requireMemory = (memoryMiB: number) => refuseTooLarge(name, memoryMiB, lab.request, nodes);
+    const unpacked = await unpackWorkspaceFiles(server, names, { unpacks: data.accepts.includes('archives') });
+    const { nodes } = requireView(lab);
+    const requireMemory = (memoryMiB: number) => refuseOversizedLoad(name, memoryMiB, lab.request, nodes);
     const checked = await data.check(server, { name, add: request.add, requireMemory });
     const { diskMiB, ...description } = withFindings(checked.description, unpacked);
     requireMemory(description.memoryMiB);
@@ -125,7 +125,7 @@ export class DataTransfer {
 
   /** Returns the next part of the saved file in Base64, or null at its end. @throws LabError */
   async read(): Promise<string | null> {
-    const next = await required(this.#saved).next();
+    const next = await requireEarlierResult(this.#saved).next();
     return next.done === true ? null : next.value;
   }
 
@@ -146,7 +146,7 @@ export class DataTransfer {
     const close = async () => {
       this.#closing.abort();
       await this.#copy?.cancel();
-      await allEnded(this.#workspaces.map((workspace) => workspace.close()));
+      await waitForAll(this.#workspaces.map((workspace) => workspace.close()));
     };
     return (this.#closed ??= close());
   }
@@ -154,16 +154,16 @@ export class DataTransfer {
   async #start(): Promise<void> {
     const { lab, writer } = this.database;
     const isLoad = this.request.inputs.length > 0;
-    if (isLoad) refuseUnwritable(viewOf(lab));
+    if (isLoad) refuseUnwritable(requireView(lab));
     const workspace = await this.openWorkspace(writer);
     const { signal } = this.#closing;
-    const operator = plainOperator(this.deps.engine, lab.found, signal, dataTimeoutMs);
+    const operator = createUnrecordedOperator(this.deps.engine, lab.found, signal, dataTimeoutMs);
     const note = (text: string) => this.#listeners.forEach((listener) => listener(text));
     this.#server = { lab, workspace, operator, signal, note };
     if (!isLoad) return;
     refuseFullDisk(this.name, this.request.bytes, [{ nodes: [writer], freeBytes: workspace.freeBytes }]);
-    this.#copy = await CopyIn.start(workspace.place, { path: `${workspace.folder}/in`, name: '.' });
-    await this.#copy.send(copyFrame('D', 0o755));
+    this.#copy = await InboundCopy.start(workspace.place, { path: `${workspace.folder}/in`, name: '.' });
+    await this.#copy.send(encodeCopyFrame('D', 0o755));
   }
 }
 
@@ -171,7 +171,7 @@ export class DataTransfer {
  * Returns a value that an earlier call on a transfer must have produced.
  * @throws LabError 'input/invalid' if it is null, which means that the client has not made that call
  */
-export function required<T>(value: T | null): T {
+export function requireEarlierResult<T>(value: T | null): T {
   if (value === null) throw new LabError('input/invalid', 'The calls of this transfer are out of order.');
   return value;
 }

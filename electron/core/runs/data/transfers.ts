@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
 import type { DataRequest } from '../../../../shared/model/data.ts';
 import type { Runs } from '../runs.ts';
-import { loadRun, planLoad } from './plan-load.ts';
+import { describeLoadRun, planLoad } from './plan-load.ts';
 import { DataTransfer } from './transfer.ts';
 
 /**
@@ -25,7 +25,7 @@ export class DataTransfers {
   readonly #open = new Map<string, OpenTransfer>();
 
   constructor(
-    private readonly runs: Pick<Runs, 'depsOf' | 'change' | 'watch' | 'refuseBusy'>,
+    private readonly runs: Pick<Runs, 'getLabDeps' | 'change' | 'watch' | 'refuseBusy'>,
     private readonly stateFolder: string,
   ) {}
 
@@ -33,7 +33,7 @@ export class DataTransfers {
   async open(request: DataRequest, signal: AbortSignal): Promise<string> {
     if (request.inputs.length > 0) this.runs.refuseBusy(request.lab);
     const id = randomUUID();
-    this.#open.set(id, { transfer: await DataTransfer.open(await this.runs.depsOf(request.lab), request) });
+    this.#open.set(id, { transfer: await DataTransfer.open(await this.runs.getLabDeps(request.lab), request) });
     return this.use(id, signal, async () => id);
   }
 
@@ -71,7 +71,7 @@ export class DataTransfers {
     const open = this.#find(id);
     const { transfer } = open;
     const options = { ignoreErrors, stateFolder: this.stateFolder };
-    const starting = this.runs.change(loadRun(transfer), (_plans, deps) => planLoad(deps, transfer, options));
+    const starting = this.runs.change(describeLoadRun(transfer), (_plans, deps) => planLoad(deps, transfer, options));
     open.loaded = starting.then(
       (runId) => this.#whenEnded(runId),
       // The caller gets this error through `starting`.

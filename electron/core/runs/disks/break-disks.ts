@@ -1,26 +1,26 @@
 import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
-import { diskFaultsKey, diskTitle, type DiskFault } from '../../../../shared/model/disk.ts';
-import { hasMachines, type LabRequest } from '../../../../shared/model/request.ts';
-import { nodeLines } from '../../../../shared/node-lines.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import type { FoundNode } from '../../../engines/found.ts';
-import { auxiliaryRole } from '../../../engines/labels.ts';
-import { requestOf } from '../../labs/request-of.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
-import { unknownNode } from '../../../lib/unknown.ts';
-import { diskFiles, faultWords } from '../../../engines/nodes/disk-files.ts';
-import { recipeOf } from '../../recipes/catalogue.ts';
+import { diskFaultsKey, formatDiskFaultTitle, type DiskFault } from '../../../../shared/model/disk.ts';
+import { usesVirtualMachines, type LabRequest } from '../../../../shared/model/request.ts';
+import { fillNodeCommandTemplates } from '../../../../shared/node-lines.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import { getAuxiliaryRole } from '../../../engines/labels.ts';
+import { readLabRequest } from '../../labs/read-lab-request.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
+import { unknownNode } from '../../../lib/unknown-errors.ts';
+import { diskFaultFiles, formatDiskFaultArgs } from '../../../engines/nodes/disk-files.ts';
+import { getLabRecipe } from '../../recipes/catalogue.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
-import { canFail, hasDiskFaults, type Disk } from '../../recipes/disk.ts';
+import { supportsDiskFaults, hasDiskFaults, type DiskSpec } from '../../recipes/disk.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import type { Step } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
 import { readLab } from '../read-lab.ts';
-import { wipeSteps } from './wipe.ts';
+import { buildWipeSteps } from './wipe.ts';
 
 /** A request to inject a disk fault into some nodes. */
-export interface DiskBreak {
+export interface DiskFaultRequest {
   readonly nodes: readonly string[];
   readonly fault: DiskFault;
   readonly force?: boolean | undefined;
@@ -31,18 +31,22 @@ export interface DiskBreak {
  * @returns the recipe's description of where its servers store data
  * @throws LabError 'input/invalid' if the fault would not be realistic
  */
-export function diskFor({ info, disk }: Pick<Recipe, 'info' | 'disk'>, request: LabRequest, { is }: DiskFault): Disk {
+export function requireFaultableDisk(
+  { info, disk }: Pick<Recipe, 'info' | 'disk'>,
+  request: LabRequest,
+  { is }: DiskFault,
+): DiskSpec {
   const refusal = (message: string, fix?: string) =>
     new LabError('input/invalid', message, { field: 'lab', ...(fix && { fix }) });
   // A virtual machine that is killed loses its page cache, so it needs no fault injection.
-  if (is === 'power' && hasMachines(request)) return disk ?? { parts: [] };
+  if (is === 'power' && usesVirtualMachines(request)) return disk ?? { parts: [] };
   if (disk === undefined)
     throw refusal(
       `The recipe ${info.kind} does not say where its servers keep their data.`,
       'Give a database `data` in recipe.yaml.',
     );
   if (is === 'wipe') return disk;
-  if (!canFail(disk))
+  if (!supportsDiskFaults(disk))
     throw refusal(
       `This fault would not be real for ${info.title}: ${disk.whyNotReal ?? 'its recipe does not name the program that writes the data (`writtenBy`)'}.`,
       is === 'power' ? 'In a lab of virtual machines (`--vm`), each kill is a power failure.' : undefined,
@@ -59,30 +63,30 @@ export function diskFor({ info, disk }: Pick<Recipe, 'info' | 'disk'>, request: 
  * Builds the steps that inject a disk fault: a power cut, a wipe or a failing disk.
  * @throws LabError 'input/*' before anything is changed
  */
-export async function breakSteps(
+export async function buildDiskFaultSteps(
   deps: RunsDeps,
   lab: string,
-  { nodes, fault, force }: DiskBreak,
+  { nodes, fault, force }: DiskFaultRequest,
 ): Promise<readonly Step[]> {
   const found = await deps.labs.find(lab);
-  const request = requestOf(lab, found);
-  const disk = diskFor(recipeOf(deps.recipes, request, found), request, fault);
+  const request = readLabRequest(lab, found);
+  const disk = requireFaultableDisk(getLabRecipe(deps.recipes, request, found), request, fault);
   const targets = nodes.map((name) => {
     const node = found.nodes.find((one) => one.node === name);
     if (node === undefined) throw unknownNode(lab, name, found.nodes);
     return node;
   });
-  if (fault.is === 'power') return [powerStep(deps, targets, hasMachines(request))];
+  if (fault.is === 'power') return [powerStep(deps, targets, usesVirtualMachines(request))];
   for (const { node, state, labels } of targets) {
-    if (auxiliaryRole(labels) !== null)
+    if (getAuxiliaryRole(labels) !== null)
       throw new LabError('input/invalid', `${node} stores no data.`, { field: 'node' });
     if (state !== 'running') throw new LabError('input/invalid', `${node} is not running.`, { field: 'node' });
   }
-  if (fault.is !== 'bad') return wipeSteps(await readLab(deps, lab), disk, nodes, force === true);
-  if (faultWords(fault).length === 0)
+  if (fault.is !== 'bad') return buildWipeSteps(await readLab(deps, lab), disk, nodes, force === true);
+  if (formatDiskFaultArgs(fault).length === 0)
     throw new LabError('input/invalid', 'No fault of the disk is named.', { field: 'fault' });
-  const chains = nodes.map((node) => [on(node, 'with-faults', '--add', ...faultWords(fault))]);
-  return [commandsStep('disk', diskTitle(fault, listed(nodes)), chains)];
+  const chains = nodes.map((node) => [on(node, 'with-faults', '--add', ...formatDiskFaultArgs(fault))]);
+  return [commandsStep('disk', formatDiskFaultTitle(fault, formatList(nodes)), chains)];
 }
 
 /**
@@ -96,18 +100,19 @@ function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], isVm: bo
   return {
     kind: 'work',
     id: 'power',
-    title: diskTitle({ is: 'power' }, listed(targets.map(({ node }) => node))),
+    title: formatDiskFaultTitle({ is: 'power' }, formatList(targets.map(({ node }) => node))),
     timeout: 60_000,
     lines: [],
     run: async (task, onCommand) => {
       const cutting = up.map(async ({ id, name, labels }) => {
         const killing = engine.nodes.kill(id);
-        for (const line of nodeLines(engine.traits.lines.actions, 'kill', name, [])) onCommand(line, killing);
+        for (const line of fillNodeCommandTemplates(engine.traits.lines.actions, 'kill', name, []))
+          onCommand(line, killing);
         await killing;
-        if (!isVm && auxiliaryRole(labels) === null)
-          await engine.copyInto(id, [{ path: diskFiles.power, content: randomUUID(), mode: 0o644 }]);
+        if (!isVm && getAuxiliaryRole(labels) === null)
+          await engine.copyInto(id, [{ path: diskFaultFiles.power, content: randomUUID(), mode: 0o644 }]);
       });
-      await allEnded(cutting);
+      await waitForAll(cutting);
       task.note(up.length === 0 ? 'none was running' : 'what was not synced is lost');
     },
   };

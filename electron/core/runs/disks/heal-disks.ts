@@ -1,6 +1,6 @@
-import { labelledRequest } from '../../labs/lab-view.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
-import { diskFiles, readFaults } from '../../../engines/nodes/disk-files.ts';
+import { readRequestOrGuess } from '../../labs/lab-view.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
+import { diskFaultFiles, parseDiskFaults } from '../../../engines/nodes/disk-files.ts';
 import { hasDiskFaults } from '../../recipes/disk.ts';
 import type { RunsDeps } from '../deps.ts';
 
@@ -17,16 +17,16 @@ export async function healDisks(
   only?: readonly string[],
 ): Promise<readonly string[]> {
   const found = await labs.find(lab);
-  if (!hasDiskFaults(labelledRequest(lab, found))) return [];
+  if (!hasDiskFaults(readRequestOrGuess(lab, found))) return [];
   const healed: string[] = [];
   const healing = found.nodes
     .filter(({ node }) => only?.includes(node) !== false)
     .map(async ({ id, node }) => {
-      const file = await engine.copyFrom(id, diskFiles.faults);
-      if (file === null || readFaults(Buffer.from(file).toString()) === null) return;
-      await engine.copyInto(id, [{ path: diskFiles.faults, content: '', mode: 0o644 }]);
+      const file = await engine.copyFrom(id, diskFaultFiles.faults);
+      if (file === null || parseDiskFaults(Buffer.from(file).toString()) === null) return;
+      await engine.copyInto(id, [{ path: diskFaultFiles.faults, content: '', mode: 0o644 }]);
       healed.push(node);
     });
-  await allEnded(healing);
+  await waitForAll(healing);
   return healed.toSorted();
 }

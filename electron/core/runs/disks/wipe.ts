@@ -1,13 +1,13 @@
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { copyWords } from '../../../../shared/verdict/copy-words.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
-import type { Disk } from '../../recipes/disk.ts';
+import type { DiskSpec } from '../../recipes/disk.ts';
 import { acceptLosses } from '../../recipes/guard/accept.ts';
-import type { Loss } from '../../recipes/guard/copies.ts';
+import type { DataLoss } from '../../recipes/guard/replica-comparer.ts';
 import { guardSteps } from '../../recipes/guard/guard.ts';
-import { viewOf } from '../../recipes/lab-objects.ts';
+import { requireView } from '../../recipes/lab-objects.ts';
 import type { Step } from '../../steps/step.ts';
 import type { LabWithRecipe } from '../read-lab.ts';
 
@@ -16,12 +16,17 @@ import type { LabWithRecipe } from '../read-lab.ts';
  * folders.
  * @throws LabError 'input/invalid' if that would lose writes and `force` is not set
  */
-export function wipeSteps(lab: LabWithRecipe, disk: Disk, nodes: readonly string[], force: boolean): readonly Step[] {
+export function buildWipeSteps(
+  lab: LabWithRecipe,
+  disk: DiskSpec,
+  nodes: readonly string[],
+  force: boolean,
+): readonly Step[] {
   const { request, recipe } = lab;
-  const { databases } = viewOf(lab);
+  const { databases } = requireView(lab);
   const consent = { force, howToForce: `\`quorate disk ${request.name} ${nodes.join(' ')} --wipe --force\`` };
   acceptLosses(
-    databases.flatMap((database) => lossesOf(database, nodes)),
+    databases.flatMap((database) => listWipeLosses(database, nodes)),
     consent,
     null,
   );
@@ -47,7 +52,7 @@ export function wipeSteps(lab: LabWithRecipe, disk: Disk, nodes: readonly string
   return [
     ...guardSteps('compare', { changes, copies: recipe.copies?.(lab), consent }),
     ...nodes.flatMap((node) => disk.beforeWipe?.({ ...lab, node, force }, consent) ?? []),
-    commandsStep('wipe', `Erase the data of ${listed(nodes)}`, nodes.map(buildEraseCommands), {
+    commandsStep('wipe', `Erase the data of ${formatList(nodes)}`, nodes.map(buildEraseCommands), {
       noWayBack: { mustFinish: true },
     }),
     ...buildNodeSteps('kill', 'Kill'),
@@ -59,15 +64,15 @@ export function wipeSteps(lab: LabWithRecipe, disk: Disk, nodes: readonly string
  * Lists what a database would lose if these nodes were wiped: the primary's latest writes, or a majority of its
  * replicas. Unlike a removal, a wipe performs no switchover, and the cluster continues to count the node as a member.
  */
-export function lossesOf(database: DatabaseView, nodes: readonly string[]): readonly Loss[] {
+export function listWipeLosses(database: DatabaseView, nodes: readonly string[]): readonly DataLoss[] {
   const { short, withoutQuorum } = database;
-  const { members, voting, leaders, needed } = quorumOf(database);
+  const { members, voting, leaders, needed } = getQuorum(database);
   if (!hasVotes(database))
     return leaders
       .filter((node) => nodes.includes(node))
       .map((node) => ({
-        what: `${node} is ${copyWords(database).theActive} of ${short}, so its last writes are on no other node, and the others may copy it when it is empty`,
-        instead: `Wipe a ${copyWords(database).backup} instead.`,
+        what: `${node} is ${getRolePhrases(database).theActive} of ${short}, so its last writes are on no other node, and the others may copy it when it is empty`,
+        instead: `Wipe a ${getRolePhrases(database).backup} instead.`,
       }));
   const intactVoters = voting.filter((node) => !nodes.includes(node)).length;
   if (withoutQuorum !== undefined || intactVoters >= needed || !members.some((node) => nodes.includes(node))) return [];

@@ -1,23 +1,23 @@
 import type { LinksChanged } from '../../../../shared/model/link.ts';
-import { nodeLines } from '../../../../shared/node-lines.ts';
+import { fillNodeCommandTemplates } from '../../../../shared/node-lines.ts';
 import { nodeVerbs } from '../../../../shared/text/node-verbs.ts';
 import type { CallInput } from '../../../../shared/rpc/rpc.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
-import { actOnLab, actOnNode, type NodeActionDeps } from '../../../engines/node-actions.ts';
+import { actOnLab, actOnNode, type NodeActionDependencies } from '../../../engines/node-actions.ts';
 import type { Engines } from '../../../engines/engine.ts';
 import type { LinkEdit } from '../../../engines/links.ts';
 import {
   healLinks,
-  keepLinks,
+  makeLinkFaultsPermanent,
   partitionLab,
   setLinks,
   type LinkDeps,
-  type LinkOptions,
+  type LinkChangeHooks,
 } from '../../links/change-links.ts';
-import type { History } from './history.ts';
+import type { CommandHistory } from './history.ts';
 import { DirectEntry } from './direct-entry.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { diskFiles } from '../../../engines/nodes/disk-files.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import { diskFaultFiles } from '../../../engines/nodes/disk-files.ts';
 import { healDisks } from '../disks/heal-disks.ts';
 
 /** The checks that can refuse a change of link faults. Each refuses by throwing a LabError. */
@@ -35,7 +35,7 @@ interface LinkChecks {
 export class DirectChanges {
   constructor(
     private readonly deps: { readonly engine: Engines } & Omit<LinkDeps, 'engine'>,
-    private readonly history: Pick<History, 'keep'>,
+    private readonly history: Pick<CommandHistory, 'store'>,
     private readonly checks?: LinkChecks,
   ) {}
 
@@ -67,13 +67,13 @@ export class DirectChanges {
   async heal(input: CallInput<'links.heal'>, signal: AbortSignal): Promise<LinksChanged> {
     const { lab } = input;
     await this.checks?.refuseDuringTrial(lab);
-    const engine = await this.deps.engine.of(lab);
+    const engine = await this.deps.engine.getForLab(lab);
     const disks = await healDisks({ engine, labs: this.deps.labs }, lab);
-    const title = `Heal the ${plural(disks.length, 'disk', 'disks')} of ${listed(disks)}`;
+    const title = `Heal the ${plural(disks.length, 'disk', 'disks')} of ${formatList(disks)}`;
     if (disks.length > 0) {
-      const entry = new DirectEntry(title, (next) => this.history.keep(lab, next));
-      for (const node of disks) entry.add([`# ${node}: ${diskFiles.faults} is emptied`], Promise.resolve());
-      await entry.until(Promise.resolve());
+      const entry = new DirectEntry(title, (next) => this.history.store(lab, next));
+      for (const node of disks) entry.add([`# ${node}: ${diskFaultFiles.faults} is emptied`], Promise.resolve());
+      await entry.completeWith(Promise.resolve());
     }
     const changed = await this.#changeLinks(input, `\`quorate heal ${lab} --force\``, signal, (deps, options) =>
       healLinks(deps, lab, options),
@@ -81,16 +81,16 @@ export class DirectChanges {
     return disks.length === 0 ? changed : { ...changed, disks };
   }
 
-  /** Makes timed link faults permanent; see {@link keepLinks}. */
+  /** Makes timed link faults permanent; see {@link makeLinkFaultsPermanent}. */
   keepLinks(lab: string, signal: AbortSignal): Promise<LinksChanged> {
-    return this.#withEntry(lab, { signal }, (deps, options) => keepLinks(deps, lab, options));
+    return this.#withEntry(lab, { signal }, (deps, options) => makeLinkFaultsPermanent(deps, lab, options));
   }
 
   async #changeLinks(
     { lab, force }: CallInput<'links.heal'>,
     forceCommand: string,
     signal: AbortSignal,
-    work: (deps: LinkDeps, options: LinkOptions) => Promise<LinksChanged>,
+    work: (deps: LinkDeps, options: LinkChangeHooks) => Promise<LinksChanged>,
   ): Promise<LinksChanged> {
     const { checks } = this;
     await checks?.refuseDuringTrial(lab);
@@ -105,29 +105,33 @@ export class DirectChanges {
 
   async #withEntry(
     lab: string,
-    options: LinkOptions,
-    work: (deps: LinkDeps, options: LinkOptions) => Promise<LinksChanged>,
+    options: LinkChangeHooks,
+    work: (deps: LinkDeps, options: LinkChangeHooks) => Promise<LinksChanged>,
   ): Promise<LinksChanged> {
     const { labs, images } = this.deps;
-    const deps = { engine: await this.deps.engine.of(lab), labs, images };
-    const entry = new DirectEntry('', (next) => this.history.keep(lab, next));
+    const deps = { engine: await this.deps.engine.getForLab(lab), labs, images };
+    const entry = new DirectEntry('', (next) => this.history.store(lab, next));
     const onCommand = (line: string, done: Promise<unknown>) => entry.add([line], done);
-    return entry.until(work(deps, { ...options, onCommand, onTitle: (title) => entry.rename(title) }));
+    return entry.completeWith(work(deps, { ...options, onCommand, onTitle: (title) => entry.rename(title) }));
   }
 
-  async #runNodeAction(lab: string, title: string, work: (deps: NodeActionDeps) => Promise<void>): Promise<void> {
+  async #runNodeAction(
+    lab: string,
+    title: string,
+    work: (deps: NodeActionDependencies) => Promise<void>,
+  ): Promise<void> {
     const { engine, labs } = this.deps;
     const found = await labs.find(lab);
-    const { traits, nodes, snapshots } = await engine.of(lab);
-    const entry = new DirectEntry(title, (next) => this.history.keep(lab, next));
+    const { traits, nodes, snapshots } = await engine.getForLab(lab);
+    const entry = new DirectEntry(title, (next) => this.history.store(lab, next));
     /** Records an engine call that is in progress, with the equivalent command line, and returns its promise. */
     const recordCall = (action: NodeAction, id: string, pending: Promise<void>, network = '', address = '') => {
       const name = found.nodes.find((node) => node.id === id)?.name ?? id;
       const endpoints = [{ network, address, connected: action === 'cut' }];
-      entry.add(nodeLines(traits.lines.actions, action, name, endpoints), pending);
+      entry.add(fillNodeCommandTemplates(traits.lines.actions, action, name, endpoints), pending);
       return pending;
     };
-    const recordingNodes: NodeActionDeps['engine']['nodes'] = {
+    const recordingNodes: NodeActionDependencies['engine']['nodes'] = {
       start: (id) =>
         recordCall(
           'start',
@@ -142,7 +146,7 @@ export class DirectChanges {
         recordCall('reconnect', id, nodes.connect(id, network, address), network, address),
       disconnect: (id, network) => recordCall('cut', id, nodes.disconnect(id, network), network),
     };
-    await entry.until(
+    await entry.completeWith(
       work({ engine: { nodes: recordingNodes, snapshots }, labs: { find: () => Promise.resolve(found) } }),
     );
   }

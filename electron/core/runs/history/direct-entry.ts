@@ -39,7 +39,7 @@ export class DirectEntry {
   }
 
   /** Awaits `work`, then marks the entry as done or failed. */
-  async until<T>(work: Promise<T>): Promise<T> {
+  async completeWith<T>(work: Promise<T>): Promise<T> {
     try {
       const result = await work;
       this.#update({ state: 'done', endedAt: Date.now() });

@@ -1,7 +1,7 @@
 import { uptime } from 'node:os';
 import * as v from 'valibot';
 import { historyEntry, maxHistoryEntries, type HistoryEntry } from '../../../../shared/model/history.ts';
-import { linesOf, parsed } from '../../../lib/state/state-file.ts';
+import { splitNonEmptyLines, tryParseJson } from '../../../lib/state/state-file.ts';
 
 /** One line of a lab's history file (JSON Lines). `pid` is the process that made the change. */
 const storedEntry = v.object({ ...historyEntry.entries, version: v.literal(1), pid: v.number() });
@@ -11,9 +11,9 @@ type StoredEntry = v.InferOutput<typeof storedEntry>;
  * Parses a history file into its entries, oldest first. Unreadable lines are skipped, and a running entry whose process
  * has exited is reported as interrupted.
  */
-export function entriesOf(text: string | null): readonly HistoryEntry[] {
-  return linesOf(text)
-    .map(parsed)
+export function parseHistoryFile(text: string | null): readonly HistoryEntry[] {
+  return splitNonEmptyLines(text)
+    .map(tryParseJson)
     .filter((line) => v.is(storedEntry, line))
     .map((stored) => v.parse(historyEntry, isAbandoned(stored) ? markInterrupted(stored) : stored))
     .toSorted((a, b) => a.startedAt - b.startedAt);
@@ -24,8 +24,8 @@ export function entriesOf(text: string | null): readonly HistoryEntry[] {
  * since they belong to an earlier lab of the same name. Lines written by later versions of Quorate are preserved.
  * `isDamaged` reports that unreadable lines were dropped.
  */
-export function withEntry(text: string | null, entry: HistoryEntry): { text: string; isDamaged: boolean } {
-  const lines = linesOf(text).map((line) => ({ line, value: parsed(line) }));
+export function upsertHistoryEntry(text: string | null, entry: HistoryEntry): { text: string; isDamaged: boolean } {
+  const lines = splitNonEmptyLines(text).map((line) => ({ line, value: tryParseJson(line) }));
   const readable = lines.filter(({ value }) => value !== undefined);
   const current = readable.filter(({ value }) => {
     if (!v.is(storedEntry, value)) return true;

@@ -6,26 +6,26 @@ import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { maxHistoryEntries, type HistoryEntry, type LabHistory } from '../../../../shared/model/history.ts';
 import type { Step } from '../../steps/step.ts';
-import { damagedFiles } from '../../../lib/state/damaged-files.ts';
+import { listDamagedFiles } from '../../../lib/state/damaged-files.ts';
 import { LiveRun } from '../live-run.ts';
 import type { RunPlan } from '../run-plan.ts';
 import { ToyRuns } from '../../../../test/fakes/runs/toy-runs.ts';
-import { entriesOf, withEntry } from './history-file.ts';
-import { History } from './history.ts';
+import { parseHistoryFile, upsertHistoryEntry } from './history-file.ts';
+import { CommandHistory } from './history.ts';
 import { DirectChanges } from './direct-changes.ts';
-import { keepRun } from './run-entries.ts';
+import { recordRunInHistory } from './run-entries.ts';
 
 let folder = '';
 let toy: ToyRuns;
-let history: History;
+let history: CommandHistory;
 let actions: DirectChanges;
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'quorate-history-'));
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   toy = new ToyRuns();
-  history = new History(folder);
-  toy.onRun = (run) => keepRun(history, toy.engine, run);
+  history = new CommandHistory(folder);
+  toy.onRun = (run) => recordRunInHistory(history, toy.engine, run);
   const labs = {
     find: (lab: string) => toy.engine.list(lab),
     inspect: () => Promise.reject(new Error('Not observed.')),
@@ -40,9 +40,9 @@ afterEach(async () => {
 });
 
 /** A run reports its end in the next turn of the event loop. */
-const written = () => setImmediate().then(() => history.written());
+const written = () => setImmediate().then(() => history.flush());
 /** What a process that starts later reads. */
-const entries = () => written().then(async () => (await new History(folder).read('a')).entries);
+const entries = () => written().then(async () => (await new CommandHistory(folder).read('a')).entries);
 const linesOf = (entry?: HistoryEntry) => entry?.rows.flatMap(({ lines }) => lines);
 const entry = (id: string, more: Partial<HistoryEntry> = {}): HistoryEntry => ({
   id,
@@ -61,7 +61,7 @@ async function run(kind: RunPlan['kind'], title: string, steps: readonly Step[],
   const unused = () => Promise.reject(new Error('Not used.'));
   const deps = { engine: toy.engine, images: { ensure: unused }, labs: { waitFor: unused }, record: () => undefined };
   const live = new LiveRun(title, plan, deps);
-  keepRun(history, toy.engine, live);
+  recordRunInHistory(history, toy.engine, live);
   await live.run();
 }
 
@@ -108,7 +108,7 @@ it('is removed with its lab, also if the deploy is undone', async () => {
 });
 
 it('does not show a new lab what an earlier one of its name did', async () => {
-  history.keep('a', entry('earlier', { startedAt: 1 }));
+  history.store('a', entry('earlier', { startedAt: 1 }));
   await toy.deploy();
   expect((await entries()).map(({ title }) => title)).toEqual(['Deploy a']);
 });
@@ -143,8 +143,8 @@ it('shows what another process does, and that it was killed', async () => {
   const seen: LabHistory[] = [];
   const stop = history.watch('a', (value) => seen.push(value));
   await expect.poll(() => seen).toEqual([{ entries: [] }]);
-  const other = new History(folder);
-  other.keep('a', entry('theirs'));
+  const other = new CommandHistory(folder);
+  other.store('a', entry('theirs'));
   await expect.poll(() => seen.at(-1)?.entries).toMatchObject([{ id: 'theirs' }]);
   const { pid } = spawnSync(process.execPath, ['--version']);
   const row = { on: 'engine', lines: ['x'], state: 'running', startedAt: 1, endedAt: null } as const;
@@ -161,20 +161,20 @@ it('keeps lines of a later version, and a damaged file aside', async () => {
   await toy.deploy();
   expect(await entries()).toHaveLength(1);
   expect(await readFile(join(folder, 'a.jsonl'), 'utf8')).toMatch(/^\{"version":2\}\n/);
-  expect(await damagedFiles(folder)).toHaveLength(1);
+  expect(await listDamagedFiles(folder)).toHaveLength(1);
 });
 
 it('keeps the deploy and the newest changes', () => {
   const line = (one: HistoryEntry) => JSON.stringify({ ...one, version: 1, pid: 1 });
   const changes = Array.from({ length: maxHistoryEntries }, (_, index) => entry(String(index), { startedAt: index }));
   const text = [entry('deploy', { kind: 'deploy', startedAt: -1 }), ...changes].map(line).join('\n');
-  const ids = entriesOf(withEntry(text, entry('new')).text).map(({ id }) => id);
+  const ids = parseHistoryFile(upsertHistoryEntry(text, entry('new')).text).map(({ id }) => id);
   expect([ids.length, ...ids.slice(0, 2), ids.at(-1)]).toEqual([maxHistoryEntries + 1, 'deploy', '1', 'new']);
 });
 
 it('does not fail a change whose history cannot be written, and says so', async () => {
   await writeFile(join(folder, 'file'), '');
-  history = new History(join(folder, 'file'));
+  history = new CommandHistory(join(folder, 'file'));
   expect((await toy.deploy()).state).toBe('done');
   await written();
   expect(process.stderr.write).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('could not be written'));
@@ -183,6 +183,9 @@ it('does not fail a change whose history cannot be written, and says so', async 
 
 it('keeps the order of changes that started in the same millisecond', () => {
   const [first, second] = [entry('first', { state: 'running', startedAt: 1 }), entry('second', { startedAt: 1 })];
-  const { text } = withEntry(withEntry(withEntry(null, first).text, second).text, { ...first, state: 'done' });
-  expect(entriesOf(text).map(({ id }) => id)).toEqual(['first', 'second']);
+  const { text } = upsertHistoryEntry(upsertHistoryEntry(upsertHistoryEntry(null, first).text, second).text, {
+    ...first,
+    state: 'done',
+  });
+  expect(parseHistoryFile(text).map(({ id }) => id)).toEqual(['first', 'second']);
 });

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { toWireError, type WireError } from '../../../../shared/errors.ts';
 import type { HistoryEntry, LabHistory } from '../../../../shared/model/history.ts';
 import { StateFile } from '../../../lib/state/state-file.ts';
-import { entriesOf, withEntry } from './history-file.ts';
+import { parseHistoryFile, upsertHistoryEntry } from './history-file.ts';
 
 /** How long updates to a running entry are batched before they are written. The final update is written at once. */
 const progressDelayMs = 500;
@@ -11,7 +11,7 @@ const progressDelayMs = 500;
 const livenessPollIntervalMs = 2000;
 
 /** The command history of all labs: one file per lab, in a folder that all of the user's Quorate processes share. */
-export class History {
+export class CommandHistory {
   /** The entries that are not written yet, by id. */
   readonly #pending = new Map<string, { readonly lab: string; readonly entry: HistoryEntry }>();
   readonly #errors = new Map<string, WireError>();
@@ -26,31 +26,31 @@ export class History {
    * Adds an entry, or replaces the one with the same id. Never throws: a change must not fail because its history
    * cannot be written.
    */
-  keep(lab: string, entry: HistoryEntry): void {
+  store(lab: string, entry: HistoryEntry): void {
     this.#pending.set(entry.id, { lab, entry });
-    if (entry.state !== 'running') void this.written();
-    else this.#timer ??= setTimeout(() => void this.written(), progressDelayMs).unref();
+    if (entry.state !== 'running') void this.flush();
+    else this.#timer ??= setTimeout(() => void this.flush(), progressDelayMs).unref();
   }
 
   /** Removes the history of a lab if `isGone` confirms that the lab no longer exists. */
   forget(lab: string, isGone: () => Promise<boolean>): void {
-    void this.written();
+    void this.flush();
     this.#queue(lab, async (file) => ((await isGone()) ? file.remove() : undefined));
   }
 
   /** Writes the pending entries, and resolves when all writes have finished. */
-  written(): Promise<void> {
+  flush(): Promise<void> {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     for (const { lab, entry } of this.#pending.values())
-      this.#queue(lab, (file) => file.change((text) => withEntry(text, entry)));
+      this.#queue(lab, (file) => file.change((text) => upsertHistoryEntry(text, entry)));
     this.#pending.clear();
     return this.#writing;
   }
 
   async read(lab: string): Promise<LabHistory> {
     try {
-      const entries = entriesOf(await this.#file(lab).read());
+      const entries = parseHistoryFile(await this.#file(lab).read());
       const error = this.#errors.get(lab);
       return error === undefined ? { entries } : { entries, error };
     } catch (thrown) {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { HistoryEntry } from '../../../../shared/model/history.ts';
-import { keepRun } from './run-entries.ts';
+import { recordRunInHistory } from './run-entries.ts';
 
 it.for([
   [['failed', 'undoing', 'undone'], 'quorate finish LAB'],
@@ -13,6 +13,10 @@ it.for([
     for (const state of states)
       see({ kind: 'finish', state, steps: [], ...(state === 'failed' && { error: { code: 'command/failed' } }) });
   };
-  keepRun(history as never, {} as never, { asRemedy: { do: 'finish' }, record: { steps: [] }, watch } as never);
+  recordRunInHistory(
+    history as never,
+    {} as never,
+    { asRemedy: { do: 'finish' }, record: { steps: [] }, watch } as never,
+  );
   expect(kept.at(-1)?.failedRepair).toBe(repair);
 });

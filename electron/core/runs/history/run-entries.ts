@@ -1,17 +1,17 @@
 import type { HistoryEntry, HistoryRow, HistoryState } from '../../../../shared/model/history.ts';
 import {
-  publicKind,
+  toPublicRunKind,
   type CommandView,
   type RunState,
   type RunView,
   type StepView,
 } from '../../../../shared/model/run.ts';
-import { stepOfSnapshot } from '../../../../shared/model/snapshot.ts';
+import { parseSnapshotStep } from '../../../../shared/model/snapshot.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import type { Step } from '../../steps/step.ts';
 import type { LiveRun } from '../live-run.ts';
-import type { History } from './history.ts';
-import { repairKey } from '../../../../shared/verdict/remedy.ts';
+import type { CommandHistory } from './history.ts';
+import { getRepairKey } from '../../../../shared/verdict/remedy.ts';
 
 /**
  * The kinds of step whose lines describe a single operation with one duration, and so become one row of the history.
@@ -32,8 +32,8 @@ const historyStates: Readonly<Record<RunState, HistoryState>> = {
  * Records a run in the command history of its lab as it progresses. Removes that history if the lab no longer exists
  * after the run.
  */
-export function keepRun(history: History, engine: Pick<Engine, 'list'>, run: LiveRun): void {
-  if (run.kind === 'take-snapshot' && stepOfSnapshot(run.view().snapshot ?? '') !== null) return;
+export function recordRunInHistory(history: CommandHistory, engine: Pick<Engine, 'list'>, run: LiveRun): void {
+  if (run.kind === 'take-snapshot' && parseSnapshotStep(run.view().snapshot ?? '') !== null) return;
   const isGone = async () => {
     // If the engine does not respond, assume that the lab still exists.
     const found = await engine.list(run.lab).catch(() => null);
@@ -49,8 +49,8 @@ export function keepRun(history: History, engine: Pick<Engine, 'list'>, run: Liv
     // so keep the earlier value then.
     if (view.state !== 'undoing' && view.state !== 'undone')
       hasFailed = view.error !== undefined && !view.error.code.startsWith('input/');
-    const repair = hasFailed && run.asRemedy !== undefined ? { failedRepair: repairKey(run.asRemedy) } : {};
-    history.keep(view.lab, { ...toHistoryEntry(view, singleRowStepIds), ...repair });
+    const repair = hasFailed && run.asRemedy !== undefined ? { failedRepair: getRepairKey(run.asRemedy) } : {};
+    history.store(view.lab, { ...toHistoryEntry(view, singleRowStepIds), ...repair });
     if (view.state === 'undone') history.forget(view.lab, isGone);
   });
 }
@@ -62,7 +62,7 @@ function toHistoryEntry(view: RunView, singleRowStepIds: readonly string[]): His
   const sorted = rows.toSorted((a, b) => a.startedAt - b.startedAt);
   return {
     id,
-    kind: publicKind(kind),
+    kind: toPublicRunKind(kind),
     title,
     state: historyStates[state],
     startedAt,

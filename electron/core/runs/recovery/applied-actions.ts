@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { settingsInput, type NextAction } from '../../../../shared/model/request.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import { readNewest, writeEverywhere } from './node-records.ts';
+import { readNewestNodeRecord, writeNodeRecord } from './node-records.ts';
 
 /**
  * The file on each node that records the actions which `quorate apply` has run in addition to those in the lab's
@@ -16,7 +16,7 @@ const schema = v.object({
 });
 
 /** The record of the actions that `quorate apply` has run on a lab. */
-export interface Applied {
+export interface AppliedActions {
   /** A sequence number that increases with each change. */
   readonly seq: number;
   readonly actions: readonly NextAction[];
@@ -25,23 +25,29 @@ export interface Applied {
 }
 
 /** Reads the newest record from the lab's nodes. Returns an empty record if none has one. */
-export async function readApplied(engine: Pick<Engine, 'list' | 'copyFrom'>, lab: string): Promise<Applied> {
-  return (await readNewest(engine, await engine.list(lab), path, schema)) ?? { seq: 0, actions: [] };
+export async function readAppliedActions(
+  engine: Pick<Engine, 'list' | 'copyFrom'>,
+  lab: string,
+): Promise<AppliedActions> {
+  return (await readNewestNodeRecord(engine, await engine.list(lab), path, schema)) ?? { seq: 0, actions: [] };
 }
 
 /** Writes the record to every node of the lab. @throws LabError if no node can store it */
-export const writeApplied = (engine: Pick<Engine, 'list' | 'copyInto'>, lab: string, applied: Applied): Promise<void> =>
-  writeEverywhere(engine, lab, path, applied);
+export const writeAppliedActions = (
+  engine: Pick<Engine, 'list' | 'copyInto'>,
+  lab: string,
+  applied: AppliedActions,
+): Promise<void> => writeNodeRecord(engine, lab, path, applied);
 
 /**
  * Reads the record before a run creates containers. New containers start without it, and the nodes that have it may
  * later be replaced or removed.
  * @returns a function that writes the record to all nodes
  */
-export async function preserveApplied(
+export async function preserveAppliedActions(
   engine: Pick<Engine, 'list' | 'copyFrom' | 'copyInto'>,
   lab: string,
 ): Promise<() => Promise<void>> {
-  const applied = await readApplied(engine, lab);
-  return () => (applied.seq === 0 ? Promise.resolve() : writeApplied(engine, lab, applied));
+  const applied = await readAppliedActions(engine, lab);
+  return () => (applied.seq === 0 ? Promise.resolve() : writeAppliedActions(engine, lab, applied));
 }

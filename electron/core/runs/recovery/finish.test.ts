@@ -4,7 +4,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../shared/model/node.ts';
 import type { Labs } from '../../labs/labs.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
-import { whenNodesRespond } from './finish.ts';
+import { waitForNodesToRespond } from './finish.ts';
 
 /** The time limit of each wait, in milliseconds. */
 let waits: number[];
@@ -32,7 +32,7 @@ function labs(views: readonly (readonly NodeView[])[], outcome: LabError | null 
 
 /** Whether each node responds in the returned view. */
 const responses = async (fake: Pick<Labs, 'inspect' | 'waitFor'>, recipe: Pick<Recipe, 'respondsUnformed'> = {}) =>
-  (await whenNodesRespond(fake, 'a', recipe)).nodes.map(({ answers }) => answers.answers);
+  (await waitForNodesToRespond(fake, 'a', recipe)).nodes.map(({ answers }) => answers.answers);
 const timeout = new LabError('step/timeout', 'Timed out after 1 s');
 
 describe('waiting for the nodes of a lab', () => {

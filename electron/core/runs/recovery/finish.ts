@@ -1,21 +1,21 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../shared/model/node.ts';
-import type { Found } from '../../../engines/found.ts';
+import type { FoundResources } from '../../../engines/found-resources.ts';
 import type { Step } from '../../steps/step.ts';
-import { countedNodes } from '../../labs/lost-containers.ts';
+import { listCountedNodes } from '../../labs/lost-containers.ts';
 import type { Labs } from '../../labs/labs.ts';
-import { requestOf } from '../../labs/request-of.ts';
-import { subnetsOf } from '../../../engines/subnets.ts';
+import { readLabRequest } from '../../labs/read-lab-request.ts';
+import { deriveLabSubnets } from '../../../engines/subnets.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
-import { guardReturn } from '../guard-nodes.ts';
-import { imageTags, inspectTimeout, networkRoles } from '../read-lab.ts';
-import { imagesOf, keptImage } from '../node-images.ts';
+import { guardNodeReturn } from '../guard-nodes.ts';
+import { resolveImageTags, planInspectTimeoutMs, listNetworkRoles } from '../read-lab.ts';
+import { getLabImages, findImageInUse } from '../node-images.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { SubnetChoice } from '../subnet-choice.ts';
 import { needsRecreation, recreateNodes, reuseVolumes } from './recreate-nodes.ts';
 import { refuseSecondActive } from './second-active.ts';
-import { recipeOf } from '../../recipes/catalogue.ts';
+import { getLabRecipe } from '../../recipes/catalogue.ts';
 
 /**
  * Plans how to complete a lab whose deploy, or another change, was interrupted. This is what happens after a `kill -9`
@@ -24,8 +24,8 @@ import { recipeOf } from '../../recipes/catalogue.ts';
  * 1. Nothing, until the user asks for it. The labels in the engine record what exists, so the next backend shows the
  *    lab as incomplete. `quorate finish` and the Finish button start a run.
  * 2. The run waits until the commands that the killed backend started have exited (`running-commands.ts`).
- * 3. After an interrupted trial the run restores the lab (`trials/end-trial.ts`), and after an interrupted restore it
- *    repeats the restore (`way-back.ts`). In both cases it ends there.
+ * 3. After an interrupted trial the run restores the lab (`trials/trial-cleanup.ts`), and after an interrupted restore
+ *    it repeats the restore (`snapshot-rollback.ts`). In both cases it ends there.
  * 4. It starts stopped nodes, unless that would cause a split brain or empty a database (`second-active.ts`,
  *    `guard-nodes.ts`), and recreates missing nodes whose data still exists (`recreate-nodes.ts`).
  * 5. It waits for the nodes to respond, because only they know the cluster's membership.
@@ -37,7 +37,7 @@ import { recipeOf } from '../../recipes/catalogue.ts';
  * This function performs steps 4 to 6. It is also used when a user retries a failed deploy.
  * @param reused see {@link reuseVolumes}
  */
-export async function finishSteps(
+export async function planFinishSteps(
   deps: RunsDeps,
   subnetChoice: SubnetChoice,
   lab: string,
@@ -45,17 +45,17 @@ export async function finishSteps(
 ): Promise<readonly Step[]> {
   const { engine, images, labs, recipes } = deps;
   await startStopped(deps, lab);
-  await recreateMissing(deps, lab);
+  await recreateMissingNodes(deps, lab);
   // This changes no fault, but removes sidecars that apply none, such as those left by an interrupted change.
   await engine.links.change(lab, (links) => links, { signal: new AbortController().signal });
   const [found, volumes] = await Promise.all([engine.list(lab), engine.volumes.list(lab)]);
-  const request = requestOf(lab, found);
-  const recipe = recipeOf(recipes, request, found);
-  const view = hasRunningNode(found) ? await whenNodesRespond(labs, lab, recipe) : null;
-  const roles = networkRoles(recipe, request);
-  const subnets = subnetsOf(found, roles) ?? (await subnetChoice.choose(lab, roles, []));
-  const labState = { request, subnets, found, view, ...(await imageTags(images, recipe, request)) };
-  const imageInUse = await keptImage(engine, recipe, labState);
+  const request = readLabRequest(lab, found);
+  const recipe = getLabRecipe(recipes, request, found);
+  const view = hasRunningNode(found) ? await waitForNodesToRespond(labs, lab, recipe) : null;
+  const roles = listNetworkRoles(recipe, request);
+  const subnets = deriveLabSubnets(found, roles) ?? (await subnetChoice.choose(lab, roles, []));
+  const labState = { request, subnets, found, view, ...(await resolveImageTags(images, recipe, request)) };
+  const imageInUse = await findImageInUse(engine, recipe, labState);
   const plan =
     imageInUse === null
       ? recipe.deploy(labState)
@@ -63,7 +63,7 @@ export async function finishSteps(
   const steps = reuseVolumes(plan, { found, volumes }, reused);
   // In the middle of an upgrade the lab cannot become healthy, because upgraded nodes wait for the others. So only
   // create the nodes.
-  const { upgraded } = await imagesOf(deps, recipe, { request, found });
+  const { upgraded } = await getLabImages(deps, recipe, { request, found });
   const hasMixedVersions = upgraded.length > 0 && upgraded.length < found.nodes.length;
   return hasMixedVersions ? steps.filter(({ kind }) => kind === 'nodes') : steps;
 }
@@ -73,12 +73,12 @@ async function startStopped(deps: RunsDeps, lab: string): Promise<void> {
   const found = await labs.find(lab);
   const stopped = found.nodes.filter(({ state }) => state === 'stopped');
   if (stopped.length === 0) return;
-  const recipe = recipeOf(recipes, requestOf(lab, found), found);
+  const recipe = getLabRecipe(recipes, readLabRequest(lab, found), found);
   if (recipe.startsActive !== undefined) {
-    const view = hasRunningNode(found) ? await labs.inspect(lab, { timeout: inspectTimeout }) : null;
+    const view = hasRunningNode(found) ? await labs.inspect(lab, { timeout: planInspectTimeoutMs }) : null;
     await refuseSecondActive(engine, { lab, recipe, nodes: found.nodes, view });
   }
-  await guardReturn(
+  await guardNodeReturn(
     deps,
     lab,
     'start',
@@ -89,23 +89,23 @@ async function startStopped(deps: RunsDeps, lab: string): Promise<void> {
 }
 
 /** Recreates and starts missing nodes whose data still exists. */
-export async function recreateMissing(deps: RunsDeps, lab: string): Promise<void> {
+export async function recreateMissingNodes(deps: RunsDeps, lab: string): Promise<void> {
   const [found, volumes] = await Promise.all([deps.labs.find(lab), deps.engine.volumes.list(lab)]);
   if (volumes.length === 0) return;
-  const request = requestOf(lab, found);
-  const recipe = recipeOf(deps.recipes, request, found);
-  const subnets = subnetsOf(found, networkRoles(recipe, request));
+  const request = readLabRequest(lab, found);
+  const recipe = getLabRecipe(deps.recipes, request, found);
+  const subnets = deriveLabSubnets(found, listNetworkRoles(recipe, request));
   if (recipe.upgrade === undefined || subnets === null) return;
-  const images = await imagesOf(deps, recipe, { request, found });
+  const images = await getLabImages(deps, recipe, { request, found });
   const remains = { recipe, request, subnets, found, volumes, images };
   if (!needsRecreation(remains)) return;
-  const view = hasRunningNode(found) ? await whenNodesRespond(deps.labs, lab, recipe) : null;
+  const view = hasRunningNode(found) ? await waitForNodesToRespond(deps.labs, lab, recipe) : null;
   const responds = view?.nodes.some(({ answers }) => answers.answers) === true;
-  const members = responds ? countedNodes(view, subnets) : null;
+  const members = responds ? listCountedNodes(view, subnets) : null;
   await recreateNodes(deps, { ...remains, members: found.nodes.length === 0 ? [] : members });
 }
 
-const hasRunningNode = ({ nodes }: Found): boolean => nodes.some(({ state }) => state === 'running');
+const hasRunningNode = ({ nodes }: FoundResources): boolean => nodes.some(({ state }) => state === 'running');
 
 /**
  * How long a node may take to respond once its daemons listen, and how long after its start the daemons may take to
@@ -119,18 +119,18 @@ const responseTimeoutMs = 10_000;
  * recipe always listen (`respondsUnformed`). What an unresponsive node means is left to the recipe.
  * @throws LabError 'input/unknown' | 'engine/unreachable'
  */
-export async function whenNodesRespond(
+export async function waitForNodesToRespond(
   labs: Pick<Labs, 'inspect' | 'waitFor'>,
   lab: string,
   recipe: Pick<Recipe, 'respondsUnformed'>,
 ): Promise<LabView> {
-  const deadlineAt = Date.now() + inspectTimeout;
+  const deadlineAt = Date.now() + planInspectTimeoutMs;
   const unmet = (current: LabView) => {
     const names = listUnresponsiveNodes(current).map(({ name }) => name);
     return names.length === 0 ? null : `${names.join(', ')} not responding`;
   };
   for (;;) {
-    const view = await labs.inspect(lab, { timeout: inspectTimeout });
+    const view = await labs.inspect(lab, { timeout: planInspectTimeoutMs });
     const longestWaitMs = Math.max(0, ...listUnresponsiveNodes(view).map((node) => getRemainingWaitMs(node, recipe)));
     const timeoutMs = Math.min(longestWaitMs, deadlineAt - Date.now());
     if (timeoutMs <= 0) return view;
@@ -138,7 +138,7 @@ export async function whenNodesRespond(
       await labs.waitFor(lab, unmet, { timeout: timeoutMs, signal: new AbortController().signal });
     } catch (error) {
       if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
-      return labs.inspect(lab, { timeout: inspectTimeout });
+      return labs.inspect(lab, { timeout: planInspectTimeoutMs });
     }
     // Inspect again: on a busy machine, a node that has just responded can be late with its next response.
   }

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
-import { actionsToFollow } from '../../../../shared/model/member-actions.ts';
-import { quoted } from '../../../../shared/verdict/remedy.ts';
+import { listLabFileActions } from '../../../../shared/model/member-actions.ts';
+import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import {
   followUpStates,
   type FollowUp,
@@ -9,13 +9,13 @@ import {
   type LabRequest,
 } from '../../../../shared/model/request.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import type { Found } from '../../../engines/found.ts';
+import type { FoundResources } from '../../../engines/found-resources.ts';
 import { label } from '../../../engines/labels.ts';
-import { requestOf } from '../../labs/request-of.ts';
+import { readLabRequest } from '../../labs/read-lab-request.ts';
 import type { RunsDeps } from '../deps.ts';
-import { nodesWithImage } from '../node-images.ts';
-import { readNewest, writeEverywhere } from './node-records.ts';
-import { knownRecipeOf } from '../../recipes/catalogue.ts';
+import { listNodesWithImage } from '../node-images.ts';
+import { readNewestNodeRecord, writeNodeRecord } from './node-records.ts';
+import { findLabRecipe } from '../../recipes/catalogue.ts';
 
 /**
  * The file on every node that records which follow-up actions (those after a deploy) have run. A label of the lab lists
@@ -51,13 +51,13 @@ export async function readFollowUps(
   lab: string,
 ): Promise<FollowUpList> {
   const found = await labs.find(lab);
-  const request = requestOf(lab, found);
+  const request = readLabRequest(lab, found);
   const { then: actions = [] } = request;
   if (actions.length === 0) return { request, actions: [], seq: 0 };
-  const recipe = knownRecipeOf(recipes, request, found);
-  const stored = await readNewest(engine, found, path, schema);
+  const recipe = findLabRecipe(recipes, request, found);
+  const stored = await readNewestNodeRecord(engine, found, path, schema);
   const isUnknown = stored === null && (await couldHaveStarted({ labs, engine }, lab, found, recipe?.upgrade?.image));
-  const knownActions = recipe === undefined ? [] : actionsToFollow(recipe.info);
+  const knownActions = recipe === undefined ? [] : listLabFileActions(recipe.info);
   const states = actions.map((action, index) => ({
     ...action,
     title: knownActions.find(({ id }) => id === action.do)?.title ?? action.do,
@@ -67,32 +67,35 @@ export async function readFollowUps(
 }
 
 /** Returns the follow-up actions of a lab that does not exist yet, all in the state 'todo'. */
-export function newFollowUps(request: LabRequest): FollowUpList {
+export function createFollowUpList(request: LabRequest): FollowUpList {
   const actions = (request.then ?? []).map((action) => ({ ...action, title: action.do, state: 'todo' as const }));
   return { request, actions, seq: 0 };
 }
 
 /** Stores the states on every node of a lab. @throws LabError if this fails on all nodes */
-export async function writeStates(
+export async function writeFollowUpStates(
   engine: Pick<Engine, 'list' | 'copyInto'>,
   lab: string,
   states: { readonly seq: number; readonly states: readonly FollowUpState[] },
 ): Promise<void> {
-  await writeEverywhere(engine, lab, path, states);
+  await writeNodeRecord(engine, lab, path, states);
 }
 
 /**
  * Reads the states before a container is replaced, since it could be the last one that has them.
  * @returns a function that writes them to all nodes afterwards. If that fails on all nodes, the states are lost
  */
-export async function preserveStates(
+export async function preserveFollowUpStates(
   engine: Pick<Engine, 'list' | 'copyFrom' | 'copyInto'>,
   lab: string,
 ): Promise<() => Promise<void>> {
   const found = await engine.list(lab);
-  const stored = (requestOf(lab, found).then ?? []).length === 0 ? null : await readNewest(engine, found, path, schema);
+  const stored =
+    (readLabRequest(lab, found).then ?? []).length === 0
+      ? null
+      : await readNewestNodeRecord(engine, found, path, schema);
   return async () => {
-    if (stored !== null) await writeStates(engine, lab, stored).catch(() => undefined);
+    if (stored !== null) await writeFollowUpStates(engine, lab, stored).catch(() => undefined);
   };
 }
 
@@ -103,14 +106,14 @@ export async function preserveStates(
 async function couldHaveStarted(
   { labs, engine }: Pick<RunsDeps, 'labs' | 'engine'>,
   lab: string,
-  { nodes }: Found,
+  { nodes }: FoundResources,
   nextImage: string | undefined,
 ): Promise<boolean> {
   if (nodes.length === 0) return (await engine.volumes.list(lab)).length > 0;
   // An interrupted upgrade can have removed the only container with the states.
   if (nextImage !== undefined) {
     const next = { folder: nextImage, tag: `quorate/${nextImage}:any` };
-    if (nodesWithImage(nodes, await engine.images.list(), next).length > 0) return true;
+    if (listNodesWithImage(nodes, await engine.images.list(), next).length > 0) return true;
   }
   // The node was recreated by a run that was killed before it could write the states.
   if (nodes.some(({ labels }) => labels[label.again] !== undefined)) return true;
@@ -125,10 +128,10 @@ async function couldHaveStarted(
  * @throws LabError 'input/invalid' with field `from` if there is no such action, or if the user must choose one because
  *   an action was interrupted or the states are unknown
  */
-export function firstToRun({ request, actions }: FollowUpList, from: number | undefined): number {
+export function findFirstFollowUpToRun({ request, actions }: FollowUpList, from: number | undefined): number {
   const refuse = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'from', fix });
   const count = actions.length;
-  const finishCommand = (at: number) => quoted(request.name, { do: 'finish', from: at });
+  const finishCommand = (at: number) => quoteRemedy(request.name, { do: 'finish', from: at });
   if (from !== undefined) {
     if (from >= 1 && from <= count + 1) return from - 1;
     throw count === 0

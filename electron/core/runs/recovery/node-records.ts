@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { Engine } from '../../../engines/engine.ts';
-import type { Found } from '../../../engines/found.ts';
+import type { FoundResources } from '../../../engines/found-resources.ts';
 
 /**
  * Mutable state of a lab. Labels cannot be changed, so such state is stored as a JSON file on every node. `seq`
@@ -11,7 +11,7 @@ interface NodeRecord {
 }
 
 /** Writes a record to `path` on every node of the lab. @throws LabError only if this fails on all nodes */
-export async function writeEverywhere(
+export async function writeNodeRecord(
   engine: Pick<Engine, 'list' | 'copyInto'>,
   lab: string,
   path: string,
@@ -29,9 +29,9 @@ export async function writeEverywhere(
 /**
  * Reads a record from all nodes that can be read, and returns the one with the highest `seq`, or null if there is none.
  */
-export async function readNewest<T extends NodeRecord>(
+export async function readNewestNodeRecord<T extends NodeRecord>(
   engine: Pick<Engine, 'copyFrom'>,
-  { nodes }: Pick<Found, 'nodes'>,
+  { nodes }: Pick<FoundResources, 'nodes'>,
   path: string,
   schema: v.GenericSchema<unknown, T>,
 ): Promise<T | null> {

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
-import type { Found, FoundNode } from '../../../engines/found.ts';
-import { labRecordFiles, type LabRecords } from '../../../lib/state/lab-records.ts';
+import type { FoundResources, FoundNode } from '../../../engines/found-resources.ts';
+import { createLabRecordFiles, type LabRecords } from '../../../lib/state/lab-records.ts';
 
 const names = v.pipe(v.array(v.string()), v.readonly());
 
@@ -41,17 +41,19 @@ const openChangeSchema = v.object({
 export type OpenChange = v.InferOutput<typeof openChangeSchema>;
 
 /** Lists the sorted ids of a lab's containers, leaving out those of the nodes in `without`. */
-export const containersOf = ({ nodes }: Pick<Found, 'nodes'>, without: readonly string[] = []): readonly string[] =>
-  nodes.flatMap(({ node, id }) => (without.includes(node) ? [] : id)).toSorted();
+export const listContainerIds = (
+  { nodes }: Pick<FoundResources, 'nodes'>,
+  without: readonly string[] = [],
+): readonly string[] => nodes.flatMap(({ node, id }) => (without.includes(node) ? [] : id)).toSorted();
 
 /** Returns a timestamp that changes with each start of a node, or null if the engine reports none. */
-export const changedAt = ({ since, lastStartedAt }: FoundNode): number | null => since ?? lastStartedAt ?? null;
+export const getNodeChangeTime = ({ since, lastStartedAt }: FoundNode): number | null => since ?? lastStartedAt ?? null;
 
 /** Whether the change has yet to delete this container, or has created it. */
 function isAffectedByChange({ retained = [], rest }: OpenChange, found: FoundNode): boolean {
   const { id, node } = found;
   if (rest.do === 'replace-member') return node === rest.node && rest.old !== undefined && id !== rest.old;
-  return retained.some((one) => one.id === id && one.since === changedAt(found));
+  return retained.some((one) => one.id === id && one.since === getNodeChangeTime(found));
 }
 
 /**
@@ -63,11 +65,11 @@ export class OpenChanges {
 
   /** @param stateFolder the user's state folder */
   constructor(stateFolder: string) {
-    this.#records = labRecordFiles(join(stateFolder, 'changes'));
+    this.#records = createLabRecordFiles(join(stateFolder, 'changes'));
   }
 
   /** Returns the stored record of a lab, whether or not it still applies, or null if there is none. */
-  async stored(lab: string): Promise<OpenChange | null> {
+  async readStored(lab: string): Promise<OpenChange | null> {
     const parsed = v.safeParse(openChangeSchema, await this.#records.read(lab));
     return parsed.success ? parsed.output : null;
   }
@@ -76,25 +78,25 @@ export class OpenChanges {
    * Returns the lab's unfinished change if it is past its point of no return, otherwise null.
    * @param find lists the lab's nodes. It is called only if there is a record
    */
-  async of(lab: string, find: () => Promise<Pick<Found, 'nodes'>>): Promise<OpenChange | null> {
-    const change = await this.stored(lab);
+  async findApplicable(lab: string, find: () => Promise<Pick<FoundResources, 'nodes'>>): Promise<OpenChange | null> {
+    const change = await this.readStored(lab);
     if (change === null) return null;
     const nodes = (await find()).nodes.filter((node) => !isAffectedByChange(change, node));
-    return containersOf({ nodes }).join() === change.containers.join() ? change : null;
+    return listContainerIds({ nodes }).join() === change.containers.join() ? change : null;
   }
 
   /**
    * Returns the node of a replacement that was interrupted before the old container was removed, or null. That node may
    * already have left its cluster.
    */
-  async notYetRemoved(lab: string, find: () => Promise<Pick<Found, 'nodes'>>): Promise<string | null> {
-    const rest = (await this.stored(lab))?.rest;
+  async findHalfRemovedNode(lab: string, find: () => Promise<Pick<FoundResources, 'nodes'>>): Promise<string | null> {
+    const rest = (await this.readStored(lab))?.rest;
     if (rest?.do !== 'replace-member') return null;
     return (await find()).nodes.some(({ id }) => id === rest.old) ? rest.node : null;
   }
 
   /** Stores the record of a lab's change. @throws Error of the file system */
-  note(lab: string, change: OpenChange): Promise<void> {
+  store(lab: string, change: OpenChange): Promise<void> {
     return this.#records.write(lab, change);
   }
 
@@ -104,7 +106,7 @@ export class OpenChanges {
 }
 
 /** Builds the warning about an unfinished change that no process is running any more. */
-export const interruptedWarning = (lab: string, { title }: OpenChange): Warning => ({
+export const interruptedChangeWarning = (lab: string, { title }: OpenChange): Warning => ({
   code: 'change/interrupted',
   message: `"${title}" has not run to its end.`,
   ...advise(lab, 'Complete it', { do: 'finish' }),

@@ -1,18 +1,24 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { FakeEngine } from '../../../../test/fakes/engines/fake-engine.ts';
-import type { Found, FoundNode } from '../../../engines/found.ts';
+import type { FoundResources, FoundNode } from '../../../engines/found-resources.ts';
 import { lxd } from '../../../products/lxd/lxd.ts';
 import { ovnRaft } from '../../../products/ovn/raft/ovn-raft.ts';
-import { missingNodes, needsRecreation, recreateNodes, reuseVolumes, type Remains } from './recreate-nodes.ts';
+import {
+  listNodesToRecreate,
+  needsRecreation,
+  recreateNodes,
+  reuseVolumes,
+  type LabRemains,
+} from './recreate-nodes.ts';
 
 const lxdNext = { folder: 'lxd-next', tag: 'quorate/lxd-next:1' };
-const found = (nodes: Readonly<Record<string, FoundNode['state']>>): Found => ({
+const found = (nodes: Readonly<Record<string, FoundNode['state']>>): FoundResources => ({
   nodes: Object.entries(nodes).map(([node, state]) => ({ node, state, labels: {} }) as unknown as FoundNode),
   networks: [],
   missing: [],
 });
 
-function remains(nodes: Readonly<Record<string, FoundNode['state']>>, volumes: readonly number[]): Remains {
+function remains(nodes: Readonly<Record<string, FoundNode['state']>>, volumes: readonly number[]): LabRemains {
   return {
     recipe: lxd,
     request: { name: 'a', recipe: 'lxd', nodes: 3, memoryMiB: 256, settings: {} },
@@ -24,28 +30,28 @@ function remains(nodes: Readonly<Record<string, FoundNode['state']>>, volumes: r
   };
 }
 /** The nodes whose containers are created. */
-const missing = (...of: Parameters<typeof remains>) => missingNodes(remains(...of)).map(({ node }) => node);
+const missing = (...of: Parameters<typeof remains>) => listNodesToRecreate(remains(...of)).map(({ node }) => node);
 
 it('recreates only nodes whose data exists', () => {
   expect(missing({ 'node-1': 'running', 'node-3': 'stopped' }, [1, 2, 3])).toEqual(['node-2']);
   // A node that was added after the deploy.
   expect(missing({ 'node-1': 'running' }, [1, 5])).toEqual(['node-5']);
   expect(missing({ 'node-1': 'running' }, [1])).toEqual([]);
-  const [spec] = missingNodes(remains({ 'node-1': 'running' }, [1, 2]));
+  const [spec] = listNodesToRecreate(remains({ 'node-1': 'running' }, [1, 2]));
   expect(spec).toMatchObject({ name: 'a-node-2', image: 'quorate/lxd:1', takesOver: true });
   expect(spec?.networks).toEqual([{ name: 'a-mgmt', address: '172.28.0.12' }]);
 });
 
 it('does not recreate a node that the cluster no longer lists, because its removal was interrupted', () => {
   const of = remains({ 'node-1': 'running' }, [1, 2, 3]);
-  expect(missingNodes({ ...of, members: ['node-1', 'node-3'] }).map(({ node }) => node)).toEqual(['node-3']);
+  expect(listNodesToRecreate({ ...of, members: ['node-1', 'node-3'] }).map(({ node }) => node)).toEqual(['node-3']);
 });
 
 it('recreates nothing if no node responds, except in the middle of an upgrade', () => {
   const silent = { ...remains({ 'node-1': 'running' }, [1, 2]), members: null };
-  expect(missingNodes(silent)).toEqual([]);
+  expect(listNodesToRecreate(silent)).toEqual([]);
   const mixed = { ...silent, images: { ...silent.images, upgraded: ['node-1'] } };
-  expect(missingNodes(mixed).map(({ node }) => node)).toEqual(['node-2']);
+  expect(listNodesToRecreate(mixed).map(({ node }) => node)).toEqual(['node-2']);
 });
 
 it('recreates all missing nodes if none has ever run, but data of a missing one exists', () => {
@@ -53,7 +59,7 @@ it('recreates all missing nodes if none has ever run, but data of a missing one 
   expect(missing({ 'node-1': 'created' }, [1, 2])).toEqual(['node-2', 'node-3']);
   // The members are unknown.
   const of = { ...remains({ 'node-1': 'created' }, [1, 5]), members: null };
-  expect(missingNodes(of).map(({ node }) => node)).toEqual(['node-2', 'node-3', 'node-5']);
+  expect(listNodesToRecreate(of).map(({ node }) => node)).toEqual(['node-2', 'node-3', 'node-5']);
 });
 
 it('reuses volumes that existed at any plan of the run, and no others', () => {
@@ -80,7 +86,7 @@ it('recreates all nodes of the deploy if no container is left', () => {
 
 it('recreates nothing for a recipe without volumes', () => {
   const of = { ...remains({ 'node-1': 'running' }, [1, 2]), recipe: ovnRaft };
-  expect(missingNodes({ ...of, subnets: { mgmt: '172.28.0', underlay: '172.28.1' } })).toEqual([]);
+  expect(listNodesToRecreate({ ...of, subnets: { mgmt: '172.28.0', underlay: '172.28.1' } })).toEqual([]);
 });
 
 describe('recreated nodes', () => {
@@ -94,7 +100,7 @@ describe('recreated nodes', () => {
     await engine.networks.create(network, new AbortController().signal);
     engine.calls.length = 0;
   });
-  const make = (of: Remains) =>
+  const make = (of: LabRemains) =>
     recreateNodes(
       {
         engine,
@@ -111,7 +117,7 @@ describe('recreated nodes', () => {
   };
   /** Creates the data of a node without its container. `text` is in its database. */
   async function createData(number: number, text: string): Promise<void> {
-    const specs = missingNodes(remains({}, [1, 2, 3]));
+    const specs = listNodesToRecreate(remains({}, [1, 2, 3]));
     const spec = specs.find(({ node }) => node === `node-${number}`);
     if (spec === undefined) throw new Error(`no node-${number}`);
     const id = await engine.nodes.create(spec, new AbortController().signal);
@@ -164,10 +170,10 @@ describe('recreated nodes', () => {
 
   it('replace containers of the older version that never ran if the next version has used their data', async () => {
     for (const number of [1, 2]) await createData(number, 'storage_delete_old_snapshot_records');
-    const [first, second] = missingNodes(remains({}, [1, 2]));
+    const [first, second] = listNodesToRecreate(remains({}, [1, 2]));
     if (first === undefined || second === undefined) throw new Error('none waits');
     await engine.nodes.create(first, new AbortController().signal);
-    const left = async (): Promise<Remains> => ({
+    const left = async (): Promise<LabRemains> => ({
       ...remains({}, [1, 2]),
       request: { ...remains({}, []).request, nodes: 2 },
       found: await engine.list('a'),
@@ -183,7 +189,7 @@ describe('recreated nodes', () => {
   });
 
   it('are started if an earlier attempt was killed before it could do that, but not other nodes that never ran', async () => {
-    for (const spec of missingNodes(remains({}, [1, 2])).slice(0, 2))
+    for (const spec of listNodesToRecreate(remains({}, [1, 2])).slice(0, 2))
       await engine.nodes.create(
         { ...spec, labels: spec.node === 'node-1' ? spec.labels : {} },
         AbortSignal.timeout(1000),

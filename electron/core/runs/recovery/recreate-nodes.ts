@@ -1,14 +1,14 @@
 import { nodeLimits, type LabRequest } from '../../../../shared/model/request.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import type { Found } from '../../../engines/found.ts';
+import type { FoundResources } from '../../../engines/found-resources.ts';
 import type { NodeSpec } from '../../../engines/specs.ts';
 import { label } from '../../../engines/labels.ts';
 import type { Step } from '../../steps/step.ts';
 import type { Images } from '../../../engines/images/images.ts';
 import { prepareImage } from '../../../engines/images/prepare-image.ts';
-import type { Subnets } from '../../../engines/subnets.ts';
+import type { LabSubnets } from '../../../engines/subnets.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
-import type { Inventory } from '../lab-inventory.ts';
+import type { LabInventory } from '../lab-inventory.ts';
 import { emptyLab } from '../read-lab.ts';
 import type { LabImages, NodeImage } from '../node-images.ts';
 
@@ -17,11 +17,11 @@ import type { LabImages, NodeImage } from '../node-images.ts';
  * missing because an upgrade was interrupted between removing one and creating its successor, or because a user removed
  * them.
  */
-export interface Remains {
+export interface LabRemains {
   readonly recipe: Pick<Recipe, 'deploy' | 'upgrade'>;
   readonly request: LabRequest;
-  readonly subnets: Subnets;
-  readonly found: Found;
+  readonly subnets: LabSubnets;
+  readonly found: FoundResources;
   /** The names of the lab's volumes. */
   readonly volumes: readonly string[];
   readonly images: LabImages;
@@ -30,7 +30,7 @@ export interface Remains {
 }
 
 /** `LabRemains` before any node has been queried for the membership. */
-type UnqueriedRemains = Omit<Remains, 'members'> & Partial<Pick<Remains, 'members'>>;
+type UnqueriedRemains = Omit<LabRemains, 'members'> & Partial<Pick<LabRemains, 'members'>>;
 
 /** A container that has never run, and its specification. */
 interface NewNode {
@@ -45,7 +45,7 @@ interface NewNode {
  * - If no node responds, the membership is unknown, and only the containers of an interrupted upgrade are created.
  * - If no container has ever run, an earlier recreation was interrupted, and all missing containers are created.
  */
-export function missingNodes(remains: UnqueriedRemains): readonly NodeSpec[] {
+export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpec[] {
   const { request, found, volumes, images, members } = remains;
   const existing = new Set(found.nodes.map(({ node }) => node));
   const hasRun = found.nodes.some(({ state }) => state !== 'created');
@@ -106,7 +106,7 @@ const listRecreatedNodes = ({ found }: UnqueriedRemains) =>
 
 /** Whether {@link recreateNodes} might have something to do. Queries no node. */
 export const needsRecreation = (remains: UnqueriedRemains): boolean =>
-  missingNodes(remains).length + listUnstartedNodes(remains).length + listRecreatedNodes(remains).length > 0;
+  listNodesToRecreate(remains).length + listUnstartedNodes(remains).length + listRecreatedNodes(remains).length > 0;
 
 /**
  * Creates and starts the missing containers, so that the nodes can report what their data contains. If this fails
@@ -115,9 +115,9 @@ export const needsRecreation = (remains: UnqueriedRemains): boolean =>
  */
 export async function recreateNodes(
   { engine, images }: { readonly engine: Engine; readonly images: Pick<Images, 'ensure'> },
-  remains: Remains,
+  remains: LabRemains,
 ): Promise<void> {
-  const missing = missingNodes(remains);
+  const missing = listNodesToRecreate(remains);
   const unstarted = listUnstartedNodes(remains);
   const toStart = new Set(listRecreatedNodes(remains).map(({ id }) => id));
   if (missing.length + unstarted.length + toStart.size === 0) return;
@@ -165,7 +165,7 @@ export async function recreateNodes(
  */
 async function findNodesWithNewerData(
   engine: Pick<Engine, 'copyFrom'>,
-  { recipe, found, images }: Pick<Remains, 'recipe' | 'found' | 'images'>,
+  { recipe, found, images }: Pick<LabRemains, 'recipe' | 'found' | 'images'>,
   nodes: readonly NewNode[],
 ): Promise<readonly NewNode[]> {
   const trace = recipe.upgrade?.trace;
@@ -194,7 +194,7 @@ async function findNodesWithNewerData(
  */
 export function reuseVolumes(
   steps: readonly Step[],
-  { found, volumes }: Pick<Inventory, 'found' | 'volumes'>,
+  { found, volumes }: Pick<LabInventory, 'found' | 'volumes'>,
   reused: Set<string>,
 ): readonly Step[] {
   const existing = new Set(found.nodes.map(({ node }) => node));

@@ -1,7 +1,7 @@
 import { assertNever } from '../../../../shared/errors.ts';
 import { planRestOfLoad } from '../data/plan-load.ts';
 import type { RunsDeps } from '../deps.ts';
-import type { Plans } from '../plans.ts';
+import type { RunPlanner } from '../plans.ts';
 import { planReplace, planRestOfReplace } from '../replace-member.ts';
 import type { RunPlan } from '../run-plan.ts';
 import { inspectLab } from '../read-lab.ts';
@@ -10,17 +10,17 @@ import { inspectLab } from '../read-lab.ts';
  * Stores the plan's record of an unfinished change, if it has one, before the run starts. Otherwise removes a stored
  * record that does not apply now, since this run could make it apply by chance.
  */
-export async function noteOpenChange({ openChanges, labs }: RunsDeps, lab: string, { open }: RunPlan): Promise<void> {
-  if (open !== undefined) await openChanges?.note(lab, open);
-  else if ((await openChanges?.of(lab, () => labs.find(lab))) === null) await openChanges?.forget(lab);
+export async function recordOpenChange({ openChanges, labs }: RunsDeps, lab: string, { open }: RunPlan): Promise<void> {
+  if (open !== undefined) await openChanges?.store(lab, open);
+  else if ((await openChanges?.findApplicable(lab, () => labs.find(lab))) === null) await openChanges?.forget(lab);
 }
 
 /**
  * Plans what `quorate finish` does to complete a change that was interrupted past its point of no return. Returns null
  * if there is no such change.
  */
-export async function planRest(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null> {
-  const { rest, title = '' } = (await deps.openChanges?.of(lab, () => deps.labs.find(lab))) ?? {};
+export async function planRestOfChange(deps: RunsDeps, plans: RunPlanner, lab: string): Promise<RunPlan | null> {
+  const { rest, title = '' } = (await deps.openChanges?.findApplicable(lab, () => deps.labs.find(lab))) ?? {};
   switch (rest?.do) {
     case undefined:
       return planHalfRemoved(deps, plans, lab);
@@ -40,8 +40,8 @@ export async function planRest(deps: RunsDeps, plans: Plans, lab: string): Promi
  * Such a node cannot rejoin with its data, so the replacement is planned again, including its guard. Returns null if
  * the node is still a member.
  */
-async function planHalfRemoved(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null> {
-  const node = (await deps.openChanges?.notYetRemoved(lab, () => deps.labs.find(lab))) ?? null;
+async function planHalfRemoved(deps: RunsDeps, plans: RunPlanner, lab: string): Promise<RunPlan | null> {
+  const node = (await deps.openChanges?.findHalfRemovedNode(lab, () => deps.labs.find(lab))) ?? null;
   if (node === null) return null;
   const { view } = await inspectLab(deps, lab);
   const hasLeft = view?.databases.some(({ replicas }) =>

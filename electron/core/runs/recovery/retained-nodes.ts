@@ -1,14 +1,14 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes } from '../../../../shared/model/database.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { quoted } from '../../../../shared/verdict/remedy.ts';
-import { replicaOn } from '../../recipes/promote-by-hand.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
+import { findReplica } from '../../recipes/manual-promotion.ts';
 import type { ActionRequest } from '../../recipes/lab.ts';
-import type { ActionInput } from '../../requests/read-next.ts';
-import { isCheck, type Step } from '../../steps/step.ts';
+import type { ActionInput } from '../../requests/read-actions.ts';
+import { isCheckStep, type Step } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
-import { inspectTimeout } from '../read-lab.ts';
-import { changedAt, containersOf } from './open-changes.ts';
+import { planInspectTimeoutMs } from '../read-lab.ts';
+import { getNodeChangeTime, listContainerIds } from './open-changes.ts';
 
 // A quorum recovery rebuilds a cluster from one survivor, and deletes the lost nodes last. Until then these nodes are
 // "retained", and the recovery's record keeps them from coming back as a second cluster.
@@ -17,7 +17,7 @@ type Deps = Pick<RunsDeps, 'labs' | 'openChanges'>;
 
 /** Returns the lab's unfinished recovery, with the abandoned nodes that still exist, or null if there is none. */
 async function findOpenRecovery({ labs, openChanges }: Deps, lab: string) {
-  const recovery = await openChanges?.of(lab, () => labs.find(lab));
+  const recovery = await openChanges?.findApplicable(lab, () => labs.find(lab));
   if (recovery?.rest.do !== 'action') return null;
   const { nodes } = await labs.find(lab);
   const retained = recovery.rest.gaveUp.filter((name) => nodes.some(({ node }) => node === name));
@@ -28,7 +28,11 @@ async function findOpenRecovery({ labs, openChanges }: Deps, lab: string) {
  * If an interrupted run of the same action exists, returns the nodes that it has abandoned (`gaveUp`), so that the new
  * run resumes it.
  */
-export async function resumed(deps: Deps, lab: string, input: ActionInput): Promise<Pick<ActionRequest, 'gaveUp'>> {
+export async function findResumedRecovery(
+  deps: Deps,
+  lab: string,
+  input: ActionInput,
+): Promise<Pick<ActionRequest, 'gaveUp'>> {
   const recovery = await findOpenRecovery(deps, lab);
   return recovery?.action === input.action && recovery.node === (input.node ?? null) ? { gaveUp: recovery.gaveUp } : {};
 }
@@ -50,16 +54,16 @@ export function withRecoveryRecord(
   if (gaveUp === undefined) return steps;
   const run = async () => {
     const found = await engine.list(lab);
-    await openChanges?.note(lab, {
+    await openChanges?.store(lab, {
       title,
-      containers: containersOf(found, gaveUp),
+      containers: listContainerIds(found, gaveUp),
       retained: found.nodes
         .filter((one) => gaveUp.includes(one.node))
-        .map((one) => ({ id: one.id, since: changedAt(one) })),
+        .map((one) => ({ id: one.id, since: getNodeChangeTime(one) })),
       rest: { do: 'action', action, node: node ?? null, gaveUp, settings },
     });
   };
-  const firstChangeIndex = steps.findIndex((step) => step.kind === 'commands' && !isCheck(step));
+  const firstChangeIndex = steps.findIndex((step) => step.kind === 'commands' && !isCheckStep(step));
   return steps.toSpliced(firstChangeIndex, 0, {
     kind: 'work',
     id: 'record',
@@ -71,11 +75,11 @@ export function withRecoveryRecord(
 }
 
 /** Returns the advice after a failed recovery, or null if none is in progress; see `RunPlan.advice`. */
-export async function recoveryAdvice(deps: Deps, lab: string): Promise<string | null> {
+export async function getRecoveryAdvice(deps: Deps, lab: string): Promise<string | null> {
   const { retained } = (await findOpenRecovery(deps, lab)) ?? {};
   if (retained === undefined) return null;
-  const retainedText = `${listed(retained)} still ${plural(retained.length, 'has its disk', 'have their disks')}. `;
-  return `${retained.length === 0 ? '' : retainedText}Once the cause is repaired, ${quoted(lab, { do: 'finish' })} completes the recovery.`;
+  const retainedText = `${formatList(retained)} still ${plural(retained.length, 'has its disk', 'have their disks')}. `;
+  return `${retained.length === 0 ? '' : retainedText}Once the cause is repaired, ${quoteRemedy(lab, { do: 'finish' })} completes the recovery.`;
 }
 
 /**
@@ -87,7 +91,7 @@ export async function refuseDuringRecovery(deps: Deps, lab: string): Promise<voi
   if (recovery === null || recovery.retained.length === 0) return;
   throw new LabError('input/invalid', `No node can join, because "${recovery.title}" has not run to its end.`, {
     field: 'node',
-    fix: `Complete it first: ${quoted(lab, { do: 'finish' })}`,
+    fix: `Complete it first: ${quoteRemedy(lab, { do: 'finish' })}`,
   });
 }
 
@@ -106,9 +110,9 @@ export async function refuseSecondCluster(
   const nodes = returning.filter((node) => recovery?.retained.includes(node));
   const survivor = recovery?.node ?? null;
   if (survivor === null || nodes.length === 0) return;
-  const { databases } = await deps.labs.inspect(lab, { timeout: inspectTimeout });
+  const { databases } = await deps.labs.inspect(lab, { timeout: planInspectTimeoutMs });
   const separate = databases.find((database) => {
-    const replica = replicaOn(database, survivor);
+    const replica = findReplica(database, survivor);
     return (
       replica?.answers === true && (replica.leads === true || (hasVotes(database) && replica.servers.length === 1))
     );
@@ -116,11 +120,11 @@ export async function refuseSecondCluster(
   if (separate === undefined) return;
   throw new LabError(
     'input/invalid',
-    `${survivor} already runs ${separate.short} alone, so ${listed(nodes)} could form a second cluster.`,
+    `${survivor} already runs ${separate.short} alone, so ${formatList(nodes)} could form a second cluster.`,
     {
       field: 'node',
       reason: 'loses-data',
-      fix: `Complete the recovery: ${quoted(lab, { do: 'finish' })}. To return to the old cluster instead, run ${howToForce}, and then replace ${survivor}.`,
+      fix: `Complete the recovery: ${quoteRemedy(lab, { do: 'finish' })}. To return to the old cluster instead, run ${howToForce}, and then replace ${survivor}.`,
     },
   );
 }

@@ -4,7 +4,13 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { deferred } from '../../../lib/deferred.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../../recipes/lab-objects.ts';
+import {
+  imageAndNetworkSteps,
+  nodesStep,
+  listNodesToDeploy,
+  getNodeAddresses,
+  type NodeKind,
+} from '../../recipes/lab-objects.ts';
 import { microovn } from '../../../products/ovn/microovn/microovn.ts';
 import { ovnPacemaker } from '../../../products/ovn/pacemaker/ovn-pacemaker.ts';
 import { defineRecipe } from '../../recipes/define-recipe.ts';
@@ -47,7 +53,7 @@ const recipe = defineRecipe({
   networks: () => kind.networks,
   deploy: ({ request, subnets, image, found }) => {
     log.push('plan');
-    const places = requestedNodes(request, found).map((node) => placeOf(node, subnets));
+    const places = listNodesToDeploy(request, found).map((node) => getNodeAddresses(node, subnets));
     return [...imageAndNetworkSteps(request, subnets, 'toy', kind), nodesStep(request, places, { ...kind, image })];
   },
   addMember: plan,

@@ -1,15 +1,15 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import type { Found } from '../../../engines/found.ts';
-import { auxiliaryRole } from '../../../engines/labels.ts';
-import { known, type StepOf } from '../../steps/step.ts';
-import { labelledRequest } from '../../labs/lab-view.ts';
+import type { FoundResources } from '../../../engines/found-resources.ts';
+import { getAuxiliaryRole } from '../../../engines/labels.ts';
+import { resolveArguments, type StepOf } from '../../steps/step.ts';
+import { readRequestOrGuess } from '../../labs/lab-view.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import type { RunPlan } from '../run-plan.ts';
 import type { RunsDeps } from '../deps.ts';
-import { knownRecipeOf } from '../../recipes/catalogue.ts';
+import { findLabRecipe } from '../../recipes/catalogue.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
-import { dataTimeoutMs, oneLoadAtATime } from '../../recipes/data/data.ts';
+import { dataTimeoutMs, withLoadLock } from '../../recipes/data/data.ts';
 
 /**
  * How long an idle node may take to confirm that it is idle, even on a busy machine. A node that takes longer counts as
@@ -32,8 +32,12 @@ export async function planWhenIdle(
   plan: () => Promise<RunPlan>,
 ): Promise<RunPlan> {
   const found = await labs.find(run.lab);
-  const step = await planWaitForCommands(engine, knownRecipeOf(recipes, labelledRequest(run.lab, found), found), found);
-  const openChange = await openChanges?.of(run.lab, () => Promise.resolve(found));
+  const step = await planWaitForCommands(
+    engine,
+    findLabRecipe(recipes, readRequestOrGuess(run.lab, found), found),
+    found,
+  );
+  const openChange = await openChanges?.findApplicable(run.lab, () => Promise.resolve(found));
   const steps = [
     ...(openChange?.rest.do === 'load-data' ? [waitForLoadStep(found)] : []),
     ...(step === null ? [] : [step]),
@@ -42,8 +46,8 @@ export async function planWhenIdle(
   return { ...run, steps, replan: () => Promise.resolve(steps), becomes: plan, closeTerminals: () => 0 };
 }
 
-function waitForLoadStep({ nodes }: Pick<Found, 'nodes'>): StepOf<'commands'> {
-  const chains = nodes.filter(({ state }) => state === 'running').map(({ node }) => [oneLoadAtATime(on(node, 'true'))]);
+function waitForLoadStep({ nodes }: Pick<FoundResources, 'nodes'>): StepOf<'commands'> {
+  const chains = nodes.filter(({ state }) => state === 'running').map(({ node }) => [withLoadLock(on(node, 'true'))]);
   return commandsStep('rest-of-load', 'Wait for the end of the interrupted load', chains, {
     timeout: dataTimeoutMs,
     note: 'It replaces everything or nothing. Look at the data to see which.',
@@ -57,14 +61,14 @@ function waitForLoadStep({ nodes }: Pick<Found, 'nodes'>): StepOf<'commands'> {
 async function planWaitForCommands(
   engine: Pick<Engine, 'exec'>,
   recipe: Pick<Recipe, 'waitUntilIdle'> | undefined,
-  { nodes }: Pick<Found, 'nodes'>,
+  { nodes }: Pick<FoundResources, 'nodes'>,
 ): Promise<StepOf<'commands'> | null> {
   if (recipe?.waitUntilIdle === undefined) return null;
   const { waitUntilIdle } = recipe;
-  const members = nodes.filter(({ state, labels }) => state === 'running' && auxiliaryRole(labels) === null);
+  const members = nodes.filter(({ state, labels }) => state === 'running' && getAuxiliaryRole(labels) === null);
   const checks = members.map(async ({ id, node }) => {
     try {
-      const argv = known(waitUntilIdle(node).words, new Map());
+      const argv = resolveArguments(waitUntilIdle(node).words, new Map());
       return (await engine.exec(id, argv, { timeout: idleTimeoutMs })).timedOut ? [node] : [];
     } catch (error) {
       if (!(error instanceof LabError)) throw error;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { LabError } from '../../../../shared/errors.ts';
-import { replicaWith } from '../../../../shared/model/database.ts';
+import { createReplica } from '../../../../shared/model/database.ts';
 import { streaming } from '../../../../test/fakes/shared/traits.ts';
 import { refuseSecondActive } from './second-active.ts';
 import type { ActionInfo } from '../../../../shared/model/recipe.ts';
@@ -23,7 +23,7 @@ function checkWith(readsFiles: boolean, all: readonly string[]): Promise<void> {
     };
   });
   const replicas = nodes.map(({ node, id, state }) =>
-    replicaWith({
+    createReplica({
       node,
       kind: state === 'stopped' ? 'gone' : id === 'primary' ? 'active' : 'standby',
       leads: state === 'running' ? id === 'primary' : null,

@@ -1,17 +1,17 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes, type DatabaseInfo } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { quoted, type Remedy } from '../../../../shared/verdict/remedy.ts';
-import type { FoundNode } from '../../../engines/found.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { quoteRemedy, type Remedy } from '../../../../shared/verdict/remedy.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
 import type { NodeAccess } from '../../../engines/node-access.ts';
-import { activeByFiles } from '../../recipes/active-by-files.ts';
-import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
+import { readDatabasesActiveOnStart } from '../../recipes/active-on-start.ts';
+import { findReplica, respondsWithRole } from '../../recipes/manual-promotion.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
-import { bringBack } from '../../../../shared/verdict/second-primary.ts';
+import { findRejoinRemedy } from '../../../../shared/verdict/second-primary.ts';
 
 /** A lab whose stopped nodes are about to be started. */
-export interface BeforeStart {
+export interface LabBeforeStart {
   readonly lab: string;
   readonly recipe: Pick<Recipe, 'startsActive'> & { readonly info: Pick<Recipe['info'], 'databases' | 'actions'> };
   readonly nodes: readonly Pick<FoundNode, 'id' | 'node' | 'state'>[];
@@ -24,13 +24,15 @@ export interface BeforeStart {
  * another node was promoted in its place.
  * @throws LabError 'input/invalid' with field `lab`
  */
-export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, before: BeforeStart): Promise<void> {
+export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, before: LabBeforeStart): Promise<void> {
   const { lab, recipe, view } = before;
   const nodes = before.nodes
     .filter(({ state }) => state !== 'created')
     .toSorted((a, b) => a.node.localeCompare(b.node, 'en', { numeric: true }));
   const stopped = nodes.filter(({ state }) => state === 'stopped').map(({ node }) => node);
-  const activeDatabasesByNode = await Promise.all(nodes.map(({ id }) => activeByFiles(engine, recipe, id)));
+  const activeDatabasesByNode = await Promise.all(
+    nodes.map(({ id }) => readDatabasesActiveOnStart(engine, recipe, id)),
+  );
   for (const info of recipe.info.databases) {
     const database = view?.databases.find(({ id }) => id === info.id);
     const hasManualFailover = database !== undefined && !hasVotes(database) && database.promotedBy === undefined;
@@ -38,8 +40,8 @@ export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, b
     // is unknown.
     const knownActive = hasManualFailover && recipe.startsActive === undefined ? [] : activeDatabasesByNode;
     const claims = nodes.map(({ node }, index) => {
-      const replica = replicaOn(database, node);
-      const isActive = responds(database, node) ? replica?.leads : knownActive[index]?.includes(info.id);
+      const replica = findReplica(database, node);
+      const isActive = respondsWithRole(database, node) ? replica?.leads : knownActive[index]?.includes(info.id);
       return { node, isActive, wasPromoted: index > 0 || (replica?.term ?? 1) > 1 };
     });
     const active = claims.filter(({ isActive }) => isActive === true);
@@ -53,7 +55,7 @@ export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, b
     if (second === undefined || possiblyActive.length < 2) continue;
     const others = active.map(({ node }) => node).filter((node) => node !== second);
     const conflict = { second, others, isCertain: active.some(({ node }) => node === second) };
-    throw secondActiveError(lab, info, conflict, view && bringBack(view, conflict.second, recipe.info.actions));
+    throw secondActiveError(lab, info, conflict, view && findRejoinRemedy(view, conflict.second, recipe.info.actions));
   }
 }
 
@@ -70,7 +72,7 @@ function secondActiveError(
   safeRemedy: Remedy | null,
 ): LabError {
   const role = words.leaders === undefined ? `${words.leader} server` : words.leader;
-  const beside = others.length === 0 ? '' : `, beside ${listed(others)}`;
+  const beside = others.length === 0 ? '' : `, beside ${formatList(others)}`;
   return new LabError(
     'input/invalid',
     `${second} ${isCertain ? 'would' : 'may'} start as a second ${role} of ${short}${beside}. Nothing was started.`,
@@ -78,8 +80,8 @@ function secondActiveError(
       field: 'lab',
       fix:
         safeRemedy !== null
-          ? `Bring it back as a ${words.follower} (${quoted(lab, safeRemedy)}), and then finish the lab.`
-          : `While no client writes, start it yourself (${quoted(lab, { do: 'start', nodes: [second] })}), make the older of the two a ${words.follower}, and then finish the lab.`,
+          ? `Bring it back as a ${words.follower} (${quoteRemedy(lab, safeRemedy)}), and then finish the lab.`
+          : `While no client writes, start it yourself (${quoteRemedy(lab, { do: 'start', nodes: [second] })}), make the older of the two a ${words.follower}, and then finish the lab.`,
     },
   );
 }

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import { requestOf } from '../../labs/request-of.ts';
-import { nodeSpec, placeOf } from '../../recipes/lab-objects.ts';
-import { kindOf, UpgradeLab } from '../../../../test/fakes/runs/upgrade-lab.ts';
+import { readLabRequest } from '../../labs/read-lab-request.ts';
+import { nodeSpec, getNodeAddresses } from '../../recipes/lab-objects.ts';
+import { nodeKindWithVolume, UpgradeLab } from '../../../../test/fakes/runs/upgrade-lab.ts';
 
 let lab: UpgradeLab;
 beforeEach(async () => {
@@ -47,11 +47,11 @@ describe('finishing a lab after an upgrade was interrupted', () => {
   });
 
   it('does not change the request in the labels', async () => {
-    const request = requestOf('a', await lab.engine.list('a'));
+    const request = readLabRequest('a', await lab.engine.list('a'));
     await lab.removeContainer('node-1');
     expect(await finish()).toBe('done');
     expect(request.nodes).toBe(2);
-    expect(requestOf('a', await lab.engine.list('a'))).toEqual(request);
+    expect(readLabRequest('a', await lab.engine.list('a'))).toEqual(request);
   });
 });
 
@@ -76,7 +76,7 @@ describe('finishing a lab without containers', () => {
     const [first] = (await lab.engine.list('a')).nodes;
     await removeAll();
     const request: LabRequest = { recipe: 'toy', name: 'a', nodes: 2, memoryMiB: 256, settings: {} };
-    const spec = nodeSpec(request, placeOf('node-1', {}), kindOf('quorate/toy:1'));
+    const spec = nodeSpec(request, getNodeAddresses('node-1', {}), nodeKindWithVolume('quorate/toy:1'));
     const node = { ...spec, networks, labels: first?.labels ?? {}, takesOver: true };
     await lab.engine.nodes.create(node, new AbortController().signal);
     expect(await lab.nodes()).toEqual(['node-1 toy created']);

@@ -4,8 +4,8 @@ import type { LabLink } from '../../../../shared/model/link.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { SnapshotNode } from '../../../../shared/model/snapshot.ts';
 import type { NetworkSpec, NodeSpec } from '../../../engines/specs.ts';
-import type { Settled } from './settled.ts';
-import type { Owner } from '../../../lib/is-alive.ts';
+import type { SettledState } from './settled.ts';
+import type { OwnerProcess } from '../../../lib/process-liveness.ts';
 
 /**
  * Everything needed to restore a lab, apart from its disks. It is stored with the snapshot as JSON. Later versions of
@@ -25,12 +25,12 @@ export interface SnapshotRecord {
   readonly takenAt: number;
   readonly request: LabRequest;
   readonly networks: readonly NetworkSpec[];
-  readonly nodes: readonly SavedNode[];
-  readonly settled: Settled;
+  readonly nodes: readonly SnapshotNodeRecord[];
+  readonly settled: SettledState;
   /** The link faults without an expiry that the lab had. Absent if there were none. */
   readonly links?: readonly LabLink[];
   /** The process that paused the nodes to take the snapshot. Absent in snapshots from earlier versions. */
-  readonly taker?: Owner;
+  readonly taker?: OwnerProcess;
   /**
    * The process whose proof took the snapshot, and removes it when the proof ends. With `notesKills`, `quorate finish`
    * can undo a kill without restoring the snapshot.
@@ -39,7 +39,7 @@ export interface SnapshotRecord {
 }
 
 /** A node as it was when the snapshot was taken. */
-export interface SavedNode {
+export interface SnapshotNodeRecord {
   readonly spec: NodeSpec;
   readonly state: SnapshotNode['state'];
   /** The full names of the networks that the node was disconnected from. */
@@ -60,7 +60,7 @@ const recordSchema = v.object({
  * Parses a snapshot's record. Returns null if there is none, because taking the snapshot was interrupted, or if it has
  * an unknown version.
  */
-export function parseRecord(text: string | null): SnapshotRecord | null {
+export function parseSnapshotRecord(text: string | null): SnapshotRecord | null {
   if (text === null) return null;
   try {
     const value: unknown = JSON.parse(text);
@@ -74,8 +74,8 @@ export function parseRecord(text: string | null): SnapshotRecord | null {
  * Like `parseSnapshotRecord`, but throws instead of returning null.
  * @throws LabError 'source/unreadable' if this version of Quorate cannot read the record
  */
-export function readRecord(lab: string, name: string, text: string | null): SnapshotRecord {
-  const record = parseRecord(text);
+export function requireSnapshotRecord(lab: string, name: string, text: string | null): SnapshotRecord {
+  const record = parseSnapshotRecord(text);
   if (record !== null) return record;
   throw new LabError('source/unreadable', `The description of snapshot ${name} of ${lab} cannot be read.`, {
     fix: 'A newer version of Quorate may have taken it. Update Quorate, or remove the snapshot.',

@@ -1,13 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { quoted } from '../../../../shared/verdict/remedy.ts';
-import type { SnapshotId } from '../../../engines/found.ts';
+import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
+import type { SnapshotId } from '../../../engines/found-resources.ts';
 import { label } from '../../../engines/labels.ts';
 import type { Step } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { LabWithRecipe } from '../read-lab.ts';
-import { parseRecord, type SnapshotRecord } from './record.ts';
-import { isComplete } from './snapshot-store.ts';
-import { linesOf, recordOf } from './take.ts';
+import { parseSnapshotRecord, type SnapshotRecord } from './record.ts';
+import { isSnapshotComplete } from './snapshot-store.ts';
+import { listSnapshotCommands, buildSnapshotRecord } from './take.ts';
 
 // `member replace` retains the old node's disk until the new node works. The new node needs the old one's name and
 // addresses, so the old container cannot stay, and its disk is saved as a snapshot of that one node.
@@ -19,13 +19,13 @@ const copyTimeoutMs = 900_000;
  * Builds the steps that save the disk of a node before a replacement removes its container. Returns none if the node
  * has never run, or its host is unreachable.
  */
-export function keepDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, node: string): readonly Step[] {
+export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, node: string): readonly Step[] {
   const oldNode = lab.found.nodes.find((one) => one.node === node);
   if (oldNode === undefined || !['running', 'paused', 'stopped'].includes(oldNode.state)) return [];
   // The name includes the container's creation time: a second attempt replaces another container, and must not
   // overwrite the first disk.
   const snapshot = { lab: lab.request.name, name: `old-${node}-${Math.round(oldNode.createdAt / 1000).toString(36)}` };
-  const { nodes, ...labRecord } = recordOf(lab, Date.now());
+  const { nodes, ...labRecord } = buildSnapshotRecord(lab, Date.now());
   const savedNodes = nodes
     .filter(({ spec }) => spec.node === node)
     .map(({ spec }) => ({ spec, state: 'stopped' as const, cut: [] }));
@@ -47,16 +47,16 @@ export function keepDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, node: st
       id: 'keep-disk',
       title: `Keep the disk of ${node} until the new node works`,
       timeout: copyTimeoutMs,
-      lines: linesOf(stopped, snapshot.name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
+      lines: listSnapshotCommands(stopped, snapshot.name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
       run: async ({ signal }) => {
         await engine.snapshots.remove(snapshot);
         await engine.snapshots.begin(snapshot, JSON.stringify(record));
         // The marker tells a destroy that the engine may still be saving on behalf of a killed process.
-        await engine.snapshots.note(snapshot, 'take');
+        await engine.snapshots.markOperation(snapshot, 'take');
         try {
           await engine.snapshots.save(oldNode.id, snapshot, signal);
         } finally {
-          await engine.snapshots.note(snapshot, null);
+          await engine.snapshots.markOperation(snapshot, null);
         }
       },
     },
@@ -72,20 +72,20 @@ export async function endReplacements({ engine, openChanges }: RunsDeps, lab: st
   const isReplacementPresent = (name?: string) =>
     found.nodes.some(({ node }) => node === name && node === (only ?? node));
   for (const snapshot of await engine.snapshots.list(lab, { onlyRecords: true }))
-    if (isReplacementPresent(parseRecord(snapshot.record)?.replaced)) await engine.snapshots.remove(snapshot);
-  const openChange = await openChanges?.stored(lab);
+    if (isReplacementPresent(parseSnapshotRecord(snapshot.record)?.replaced)) await engine.snapshots.remove(snapshot);
+  const openChange = await openChanges?.readStored(lab);
   if (openChange?.rest.do === 'replace-member' && isReplacementPresent(openChange.rest.node))
     await openChanges?.forget(lab);
 }
 
 /** Returns the advice after a failed replacement, or null if no disk was retained; see `RunPlan.advice`. */
-export async function replacementAdvice({ engine }: RunsDeps, lab: string, node: string): Promise<string | null> {
+export async function getReplacementAdvice({ engine }: RunsDeps, lab: string, node: string): Promise<string | null> {
   const retained = (await engine.snapshots.list(lab)).filter(
-    (one) => parseRecord(one.record)?.replaced === node && isComplete(one),
+    (one) => parseSnapshotRecord(one.record)?.replaced === node && isSnapshotComplete(one),
   );
   const [oldest] = retained.map(({ name }) => name).toSorted();
   if (oldest === undefined) return null;
-  return `The old disk of ${node} is kept as the snapshot ${oldest}. Once the cause is repaired, ${quoted(lab, { do: 'finish' })} completes the replacement.`;
+  return `The old disk of ${node} is kept as the snapshot ${oldest}. Once the cause is repaired, ${quoteRemedy(lab, { do: 'finish' })} completes the replacement.`;
 }
 
 /**
@@ -93,7 +93,7 @@ export async function replacementAdvice({ engine }: RunsDeps, lab: string, node:
  * it later goes through the guard.
  * @throws LabError 'input/invalid' while the lab has a node of that name, which may be a voter
  */
-export async function restoreDiskSteps(
+export async function buildRestoreDiskSteps(
   { engine, openChanges }: RunsDeps,
   { lab, name }: SnapshotId,
   { replaced: node = '', nodes, networks }: SnapshotRecord,
@@ -104,7 +104,7 @@ export async function restoreDiskSteps(
       `The snapshot ${name} only has the old ${node}, and ${lab} has a node of that name.`,
       {
         field: 'name',
-        fix: `Remove that first: ${quoted(lab, { do: 'remove-member', node })}`,
+        fix: `Remove that first: ${quoteRemedy(lab, { do: 'remove-member', node })}`,
       },
     );
   return [
@@ -115,7 +115,7 @@ export async function restoreDiskSteps(
       timeout: 30_000,
       lines: [],
       run: async () => {
-        const openChange = await openChanges?.stored(lab);
+        const openChange = await openChanges?.readStored(lab);
         if (openChange?.rest.do === 'replace-member' && openChange.rest.node === node) await openChanges?.forget(lab);
       },
     },

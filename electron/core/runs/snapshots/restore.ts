@@ -1,24 +1,24 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { nodeLines } from '../../../../shared/node-lines.ts';
+import { fillNodeCommandTemplates } from '../../../../shared/node-lines.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
-import { restoreTitle } from '../../../../shared/model/snapshot.ts';
+import { restoreSnapshotTitle } from '../../../../shared/model/snapshot.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import type { SnapshotId } from '../../../engines/found.ts';
+import type { SnapshotId } from '../../../engines/found-resources.ts';
 import type { NetworkSpec } from '../../../engines/specs.ts';
 import { label } from '../../../engines/labels.ts';
-import { snapshotNote } from '../../../engines/snapshot-names.ts';
+import { getSnapshotMarkerName } from '../../../engines/snapshot-names.ts';
 import { netImage } from '../../../engines/images/images.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
-import { overlaps } from '../../../engines/subnets.ts';
+import { overlapsAnySubnet } from '../../../engines/subnets.ts';
 import type { RunsDeps } from '../deps.ts';
-import { takeInventory, type Inventory } from '../lab-inventory.ts';
+import { takeInventory, type LabInventory } from '../lab-inventory.ts';
 import type { RunPlan } from '../run-plan.ts';
-import { clearInterrupted, findSnapshot } from './snapshot-store.ts';
-import { isOfProof } from './of-proofs.ts';
-import { readRecord, type SavedNode, type SnapshotRecord } from './record.ts';
-import { missingAfterSnapshotRestore } from './settled.ts';
-import { restoreDiskSteps } from './replaced-disks.ts';
+import { cleanUpInterruptedSnapshots, findSnapshot } from './snapshot-store.ts';
+import { isProofSnapshot } from './proof-snapshots.ts';
+import { requireSnapshotRecord, type SnapshotNodeRecord, type SnapshotRecord } from './record.ts';
+import { describeUnsettledState } from './settled.ts';
+import { buildRestoreDiskSteps } from './replaced-disks.ts';
 
 /** How long creating and starting the nodes may take, including copying back the data of LXD's nodes. */
 const nodesTimeoutMs = 900_000;
@@ -36,20 +36,20 @@ const settleTimeoutMs = 300_000;
 export async function planRestore(deps: RunsDeps, lab: string, name: string): Promise<RunPlan> {
   const { engine } = deps;
   const plan = async (): Promise<readonly Step[]> => {
-    const steps = await stepsToRestore(deps, { lab, name });
-    const record = readRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
-    if (record.replaced !== undefined) return restoreDiskSteps(deps, { lab, name }, record);
+    const steps = await planRestoreSteps(deps, { lab, name });
+    const record = requireSnapshotRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
+    if (record.replaced !== undefined) return buildRestoreDiskSteps(deps, { lab, name }, record);
     // Remove the snapshots of unfinished proofs, or a later `quorate finish` would roll the lab back to one of them.
-    const proofSnapshots = (await engine.snapshots.list(lab)).filter(isOfProof);
+    const proofSnapshots = (await engine.snapshots.list(lab)).filter(isProofSnapshot);
     return [
       ...steps,
-      ...proofSnapshots.map((snapshot) => removeStep(engine, snapshot)),
+      ...proofSnapshots.map((snapshot) => removeProofSnapshotStep(engine, snapshot)),
       {
         kind: 'wait',
         id: 'settled',
         title: 'Wait until everything works as before',
         timeout: settleTimeoutMs,
-        unmet: (view) => missingAfterSnapshotRestore(record.settled, view),
+        unmet: (view) => describeUnsettledState(record.settled, view),
         script: [],
       },
     ];
@@ -57,7 +57,7 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
   return {
     kind: 'restore-snapshot',
     lab,
-    title: restoreTitle(lab, name),
+    title: restoreSnapshotTitle(lab, name),
     snapshot: name,
     steps: await plan(),
     replan: plan,
@@ -70,12 +70,12 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
  * Checks that a snapshot can be restored, and builds the steps of the restore up to the point where its nodes run.
  * @throws LabError as {@link planRestore}
  */
-export async function stepsToRestore(
+export async function planRestoreSteps(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   { lab, name }: SnapshotId,
 ): Promise<readonly Step[]> {
   const found = await findSnapshot(engine, lab, name);
-  const record = readRecord(lab, name, found.record);
+  const record = requireSnapshotRecord(lab, name, found.record);
   const lost = record.nodes
     .map(({ spec }) => spec.node)
     .filter((node) => !found.saved.some((one) => one.node === node));
@@ -94,7 +94,7 @@ export async function stepsToRestore(
 }
 
 /** The step that removes the snapshot of a proof, even if taking it was interrupted. */
-export function removeStep(engine: Engine, { lab, name }: SnapshotId): StepOf<'work'> {
+export function removeProofSnapshotStep(engine: Engine, { lab, name }: SnapshotId): StepOf<'work'> {
   return {
     kind: 'work',
     id: `remove-snapshot:${name}`,
@@ -102,7 +102,7 @@ export function removeStep(engine: Engine, { lab, name }: SnapshotId): StepOf<'w
     timeout: 120_000,
     lines: [],
     run: async () => {
-      await clearInterrupted(engine, lab);
+      await cleanUpInterruptedSnapshots(engine, lab);
       await engine.snapshots.remove({ lab, name });
     },
   };
@@ -112,7 +112,7 @@ function buildRestoreSteps(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   { lab, name }: SnapshotId,
   record: SnapshotRecord,
-  { found }: Inventory,
+  { found }: LabInventory,
 ): readonly Step[] {
   const currentNodes = found.nodes.map(({ node }) => node);
   const networksToRemove = listChangedNetworks(record.networks, found.networks);
@@ -158,26 +158,26 @@ function buildRestoreSteps(
 }
 
 function markRestoreStartStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
-  const line = engine.traits.lines.record('create', snapshotNote(snapshot.lab));
+  const line = engine.traits.lines.record('create', getSnapshotMarkerName(snapshot.lab));
   return {
     kind: 'work',
     id: 'begin',
     title: 'Record the start of the restore',
     timeout: 30_000,
     lines: [{ on: 'engine', line }],
-    run: () => engine.snapshots.note(snapshot, 'restore'),
+    run: () => engine.snapshots.markOperation(snapshot, 'restore'),
   };
 }
 
 function markRestoreEndStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
-  const line = engine.traits.lines.record('remove', snapshotNote(snapshot.lab));
+  const line = engine.traits.lines.record('remove', getSnapshotMarkerName(snapshot.lab));
   return {
     kind: 'work',
     id: 'end',
     title: 'Record the end of the restore',
     timeout: 30_000,
     lines: [{ on: 'engine', line }],
-    run: () => engine.snapshots.note(snapshot, null),
+    run: () => engine.snapshots.markOperation(snapshot, null),
   };
 }
 
@@ -211,17 +211,17 @@ function linkSteps(
 /**
  * Builds the step that disconnects and pauses the nodes that were disconnected or paused when the snapshot was taken.
  */
-function faultSteps(engine: Engine, nodes: readonly SavedNode[]): readonly Step[] {
+function faultSteps(engine: Engine, nodes: readonly SnapshotNodeRecord[]): readonly Step[] {
   const broken = nodes.filter(({ state, cut }) => state === 'paused' || cut.length > 0);
   if (broken.length === 0) return [];
   const lines = broken.flatMap(({ spec, state, cut }) => [
-    ...nodeLines(
+    ...fillNodeCommandTemplates(
       engine.traits.lines.actions,
       'cut',
       spec.name,
       cut.map((network) => ({ network, address: '', connected: true })),
     ),
-    ...(state === 'paused' ? nodeLines(engine.traits.lines.actions, 'pause', spec.name) : []),
+    ...(state === 'paused' ? fillNodeCommandTemplates(engine.traits.lines.actions, 'pause', spec.name) : []),
   ]);
   return [
     {
@@ -237,7 +237,7 @@ function faultSteps(engine: Engine, nodes: readonly SavedNode[]): readonly Step[
           for (const network of cut) await engine.nodes.disconnect(id, network);
           if (state === 'paused') await engine.nodes.pause(id);
         });
-        await allEnded(breaking);
+        await waitForAll(breaking);
       },
     },
   ];
@@ -249,7 +249,7 @@ function faultSteps(engine: Engine, nodes: readonly SavedNode[]): readonly Step[
  */
 const listChangedNetworks = (
   saved: readonly NetworkSpec[],
-  existing: Inventory['found']['networks'],
+  existing: LabInventory['found']['networks'],
 ): readonly string[] =>
   existing
     .filter(({ name, subnet }) => saved.find((one) => one.name === name)?.subnet !== subnet)
@@ -259,12 +259,16 @@ const listChangedNetworks = (
  * Checks that the lab's original subnets are free. The restore needs them, because the databases store the addresses of
  * their servers.
  */
-async function refuseTakenSubnets(engine: Engine, saved: readonly NetworkSpec[], { found }: Inventory): Promise<void> {
+async function refuseTakenSubnets(
+  engine: Engine,
+  saved: readonly NetworkSpec[],
+  { found }: LabInventory,
+): Promise<void> {
   const others = (await engine.networks.subnets()).filter(
     ({ name }) => !found.networks.some((network) => network.name === name),
   );
   for (const { subnet } of saved) {
-    const conflicting = others.find((other) => overlaps(subnet, [other.subnet]));
+    const conflicting = others.find((other) => overlapsAnySubnet(subnet, [other.subnet]));
     if (conflicting === undefined) continue;
     throw new LabError(
       'engine/subnet-taken',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { missingAfterSnapshotRestore, settledIn } from './settled.ts';
+import { describeUnsettledState, captureSettledState } from './settled.ts';
 
 const view = (...connected: string[]) => {
   const chassis = ['node-1', 'node-2', 'node-3'].map((name) => ({ name, connected: connected.includes(name) }));
@@ -8,11 +8,11 @@ const view = (...connected: string[]) => {
 };
 
 test('a restore waits for the chassis that were connected', () => {
-  const settled = settledIn(view('node-1', 'node-2'));
-  expect(missingAfterSnapshotRestore(settled, view('node-1'))).toBe('the chassis is not connected yet on node-2');
-  expect(missingAfterSnapshotRestore(settled, view('node-1', 'node-2'))).toBeNull();
+  const settled = captureSettledState(view('node-1', 'node-2'));
+  expect(describeUnsettledState(settled, view('node-1'))).toBe('the chassis is not connected yet on node-2');
+  expect(describeUnsettledState(settled, view('node-1', 'node-2'))).toBeNull();
 });
 
 test('a snapshot of an earlier version names no chassis', () => {
-  expect(missingAfterSnapshotRestore({ leading: [], answering: {}, members: {} }, view())).toBeNull();
+  expect(describeUnsettledState({ leading: [], answering: {}, members: {} }, view())).toBeNull();
 });

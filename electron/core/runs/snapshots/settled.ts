@@ -1,11 +1,11 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 
 /**
  * What was working in a lab when a snapshot was taken. It is stored with the snapshot, and a restore waits until all of
  * it works again.
  */
-export interface Settled {
+export interface SettledState {
   /** The ids of the databases that had a leader, or a primary in the case of a database without voting. */
   readonly leading: readonly string[];
   /** The number of servers that responded, by the id of their database. */
@@ -17,8 +17,8 @@ export interface Settled {
 }
 
 /** Captures from a view what is currently working in a lab. */
-export function settledIn(view: LabView): Settled {
-  const quorums = view.databases.map((database) => [database.id, quorumOf(database)] as const);
+export function captureSettledState(view: LabView): SettledState {
+  const quorums = view.databases.map((database) => [database.id, getQuorum(database)] as const);
   // Ignore members whose node is not running or is disconnected: a restore does not wait for the product to notice that
   // they are gone.
   const unavailableNodes = view.nodes.filter(({ state, cut }) => state !== 'running' || cut).map(({ name }) => name);
@@ -40,10 +40,10 @@ const listConnectedChassis = ({ logical }: LabView) =>
  * Describes the first thing that worked when the snapshot was taken and does not work yet. Returns null once everything
  * does.
  */
-export function missingAfterSnapshotRestore(settled: Settled, view: LabView): string | null {
+export function describeUnsettledState(settled: SettledState, view: LabView): string | null {
   const { leading, answering, members, chassis = [] } = settled;
   for (const database of view.databases) {
-    const quorum = quorumOf(database);
+    const quorum = getQuorum(database);
     if (leading.includes(database.id) && quorum.leader === null) return `${database.short} has no leader yet`;
     const before = answering[database.id] ?? 0;
     if (quorum.answering < before) return `${database.short}: ${quorum.answering} of ${before} servers respond`;

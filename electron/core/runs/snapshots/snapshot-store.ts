@@ -1,20 +1,20 @@
 import { compareNames } from '../../../../shared/text/name-order.ts';
-import { totalBytes } from '../../../../shared/text/disk-size.ts';
-import { LabError, suggesting } from '../../../../shared/errors.ts';
+import { sumDiskBytes } from '../../../../shared/text/disk-size.ts';
+import { LabError, suggestValue } from '../../../../shared/errors.ts';
 import type { Snapshot } from '../../../../shared/model/snapshot.ts';
 import type { Engine, Engines } from '../../../engines/engine.ts';
-import type { FoundSnapshot } from '../../../engines/found.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
+import type { FoundSnapshot } from '../../../engines/found-resources.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
-import { freeName, suggestName, invalidNameReason } from '../../../lib/names.ts';
-import { isOfProof } from './of-proofs.ts';
-import { parseRecord } from './record.ts';
-import { knownRecipeOf, type Catalogue } from '../../recipes/catalogue.ts';
+import { findFreeName, suggestName, describeInvalidName } from '../../../lib/names.ts';
+import { isProofSnapshot } from './proof-snapshots.ts';
+import { parseSnapshotRecord } from './record.ts';
+import { findLabRecipe, type Catalogue } from '../../recipes/catalogue.ts';
 
 type SnapshotEngine = Pick<Engines, 'snapshots'>;
 
 /** Lists the snapshots of one lab or of all labs, newest first. */
-export async function listSnapshots(
+export async function listLabSnapshots(
   engine: SnapshotEngine,
   recipes: Catalogue,
   lab?: string,
@@ -26,25 +26,25 @@ export async function listSnapshots(
 }
 
 function toSnapshot(found: FoundSnapshot, recipes: Catalogue): Snapshot {
-  const record = parseRecord(found.record);
+  const record = parseSnapshotRecord(found.record);
   const recipe = record?.request.recipe ?? '';
   return {
     lab: found.lab,
     name: found.name,
     takenAt: record?.takenAt ?? 0,
     recipe,
-    recipeTitle: (record && knownRecipeOf(recipes, record.request, record))?.info.title ?? recipe,
+    recipeTitle: (record && findLabRecipe(recipes, record.request, record))?.info.title ?? recipe,
     nodes: (record?.nodes ?? []).map(({ spec, state, cut }) => ({ name: spec.node, state, cut: cut.length > 0 })),
-    bytes: totalBytes(found.saved.map(({ bytes, unmeasured }) => ({ bytes: unmeasured ? null : bytes }))),
-    complete: isComplete(found),
+    bytes: sumDiskBytes(found.saved.map(({ bytes, unmeasured }) => ({ bytes: unmeasured ? null : bytes }))),
+    complete: isSnapshotComplete(found),
     ...(found.underWay === 'restore' ? { restoring: true } : {}),
-    ...(isOfProof(found) ? { proof: true } : {}),
+    ...(isProofSnapshot(found) ? { proof: true } : {}),
   };
 }
 
 /** Whether the snapshot contains all its nodes. It does not if taking it was interrupted. */
-export function isComplete({ record, saved }: FoundSnapshot): boolean {
-  const nodes = parseRecord(record)?.nodes;
+export function isSnapshotComplete({ record, saved }: FoundSnapshot): boolean {
+  const nodes = parseSnapshotRecord(record)?.nodes;
   return nodes !== undefined && nodes.every(({ spec }) => saved.some(({ node }) => node === spec.node));
 }
 
@@ -69,15 +69,15 @@ export async function findSnapshot(engine: SnapshotEngine, lab: string, name: st
  * Chooses the name of a new snapshot: the requested one after validating it, otherwise the next free one.
  * @throws LabError 'input/invalid' | 'input/taken'
  */
-export async function nameOfNew(engine: SnapshotEngine, lab: string, requested?: string): Promise<string> {
+export async function chooseSnapshotName(engine: SnapshotEngine, lab: string, requested?: string): Promise<string> {
   const taken = (await engine.snapshots.list(lab)).map(({ name }) => name);
-  if (requested === undefined) return freeName('snapshot', taken);
-  const why = invalidNameReason(requested);
+  if (requested === undefined) return findFreeName('snapshot', taken);
+  const why = describeInvalidName(requested);
   if (why !== null) {
     const suggestion = suggestName(requested);
     throw new LabError('input/invalid', `"${requested}" cannot be the name of a snapshot: ${why}.`, {
       field: 'name',
-      ...(suggestion === null ? {} : suggesting(suggestion)),
+      ...(suggestion === null ? {} : suggestValue(suggestion)),
     });
   }
   if (taken.includes(requested))
@@ -92,29 +92,29 @@ export async function nameOfNew(engine: SnapshotEngine, lab: string, requested?:
  * Clears the marker of an interrupted restore. Called when the user changes the lab, because a later `quorate finish`
  * must not then restore the snapshot over that change.
  */
-export async function forgetRestore(engine: Pick<Engine, 'snapshots'>, lab: string): Promise<void> {
+export async function clearRestoreMarker(engine: Pick<Engine, 'snapshots'>, lab: string): Promise<void> {
   for (const snapshot of await engine.snapshots.list(lab))
-    if (snapshot.underWay === 'restore') await engine.snapshots.note(snapshot, null);
+    if (snapshot.underWay === 'restore') await engine.snapshots.markOperation(snapshot, null);
 }
 
 /**
  * Cleans up after a backend that was killed while taking a snapshot: resumes the nodes that it had paused, and removes
  * incomplete snapshots.
  */
-export async function clearInterrupted(
+export async function cleanUpInterruptedSnapshots(
   engine: Pick<Engine, 'snapshots' | 'list' | 'nodes'>,
   lab: string,
 ): Promise<void> {
   for (const snapshot of await engine.snapshots.list(lab)) {
     if (snapshot.underWay === 'take') {
-      const saved = parseRecord(snapshot.record)?.nodes ?? [];
+      const saved = parseSnapshotRecord(snapshot.record)?.nodes ?? [];
       const wereRunning = saved.filter(({ state }) => state === 'running').map(({ spec }) => spec.node);
       const paused = (await engine.list(lab)).nodes.filter(
         ({ node, state }) => state === 'paused' && wereRunning.includes(node),
       );
-      await allEnded(paused.map(({ id }) => engine.nodes.unpause(id)));
-      await engine.snapshots.note(snapshot, null);
+      await waitForAll(paused.map(({ id }) => engine.nodes.unpause(id)));
+      await engine.snapshots.markOperation(snapshot, null);
     }
-    if (!isComplete(snapshot)) await engine.snapshots.remove(snapshot);
+    if (!isSnapshotComplete(snapshot)) await engine.snapshots.remove(snapshot);
   }
 }

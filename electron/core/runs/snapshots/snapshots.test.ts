@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { deferred } from '../../../lib/deferred.ts';
 import { RunsOnFake } from '../../../../test/fakes/runs/runs-on-fake.ts';
 import { actOnNode } from '../../../engines/node-actions.ts';
-import { linksFound } from '../../../engines/links.ts';
+import { listFoundLinks } from '../../../engines/links.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
 import type { RunView } from '../../../../shared/model/run.ts';
 
@@ -154,7 +154,7 @@ describe('restoring a snapshot', () => {
     const before = (await fake.engine.list('a')).networks.map(({ name, subnet }) => ({ name, subnet }));
     const destroyed = await fake.runs.destroy('a', true);
     expect((await fake.runs.done(destroyed.runId)).receipt).toMatchObject({ remained: [] });
-    expect(await fake.everything()).toBe(0);
+    expect(await fake.countResources()).toBe(0);
     expect((await restore('one')).state).toBe('done');
     expect((await fake.engine.list('a')).networks.map(({ name, subnet }) => ({ name, subnet }))).toEqual(before);
     expect(await read()).toEqual(['then', 'then', 'then']);
@@ -186,7 +186,7 @@ describe('restoring a snapshot', () => {
       expect((await restore('one')).state).toBe('done');
       await killedIn(method, () => fake.runs.restoreSnapshot('a', 'one'));
       await fake.runs.done((await fake.runs.destroy('a')).runId);
-      expect([await fake.everything(), await fake.runs.snapshots()]).toEqual([0, []]);
+      expect([await fake.countResources(), await fake.runs.snapshots()]).toEqual([0, []]);
     },
   );
 
@@ -234,7 +234,7 @@ it('a restore brings back exactly the lasting faults of links that the snapshot 
   await take('split');
   await set({ ...cut, from: 'node-3' });
   await restore('split');
-  expect(linksFound(await fake.engine.list('a'))).toEqual([cut]);
+  expect(listFoundLinks(await fake.engine.list('a'))).toEqual([cut]);
   await restore('whole');
-  expect(linksFound(await fake.engine.list('a'))).toEqual([]);
+  expect(listFoundLinks(await fake.engine.list('a'))).toEqual([]);
 });

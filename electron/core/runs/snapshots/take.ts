@@ -1,26 +1,26 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { nodeLines } from '../../../../shared/node-lines.ts';
-import { takeTitle } from '../../../../shared/model/snapshot.ts';
+import { fillNodeCommandTemplates } from '../../../../shared/node-lines.ts';
+import { takeSnapshotTitle } from '../../../../shared/model/snapshot.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import type { FoundNode } from '../../../engines/found.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
 import type { NetworkSpec, NodeSpec } from '../../../engines/specs.ts';
-import type { EngineLines } from '../../../engines/traits.ts';
+import type { EngineCommandLines } from '../../../engines/traits.ts';
 import { label } from '../../../engines/labels.ts';
-import { refuseLacking } from '../../../engines/lacks.ts';
-import { recordVolume, savedVolume } from '../../../engines/snapshot-names.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
-import { guard, uncompared } from '../../recipes/guard/guard.ts';
-import { plainOperator } from '../../steps/plain-operator.ts';
+import { assertEngineSupports } from '../../../engines/unsupported-features.ts';
+import { getRecordVolumeName, getSavedVolumeName } from '../../../engines/snapshot-names.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
+import { runGuard, fallbackComparer } from '../../recipes/guard/guard.ts';
+import { createUnrecordedOperator } from '../../steps/unrecorded-operator.ts';
 import type { StepOf } from '../../steps/step.ts';
-import { linksFound } from '../../../engines/links.ts';
-import { labelledAddresses } from '../../../engines/nodes/addresses.ts';
+import { listFoundLinks } from '../../../engines/links.ts';
+import { getLabelledAddresses } from '../../../engines/nodes/addresses.ts';
 import type { RunsDeps } from '../deps.ts';
 import { readLab, type LabWithRecipe } from '../read-lab.ts';
 import type { RunPlan } from '../run-plan.ts';
-import type { SavedNode, SnapshotRecord } from './record.ts';
-import { settledIn } from './settled.ts';
-import { ownerOf } from '../../../engines/owner.ts';
-import { thisProcess } from '../../../lib/is-alive.ts';
+import type { SnapshotNodeRecord, SnapshotRecord } from './record.ts';
+import { captureSettledState } from './settled.ts';
+import { readLabOwner } from '../../../engines/owner.ts';
+import { thisProcess } from '../../../lib/process-liveness.ts';
 
 /** How long saving all nodes may take. The data of LXD's nodes can contain instances and images. */
 const saveTimeoutMs = 900_000;
@@ -29,19 +29,19 @@ const saveTimeoutMs = 900_000;
  * Plans the run that takes a snapshot. It pauses all nodes of the lab, so that they are saved at the same moment.
  * @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if the nodes cannot be paused
  */
-export async function planTake(deps: RunsDeps, lab: string, name: string, force: boolean): Promise<RunPlan> {
+export async function planTakeSnapshot(deps: RunsDeps, lab: string, name: string, force: boolean): Promise<RunPlan> {
   const plan = async () => {
     // Observe the lab briefly first, since the state of an OVN chassis is known only a moment after observation starts.
     await deps.labs.inspect(lab, { timeout: 1500, warnings: true });
     const labState = await readLab(deps, lab);
-    const step = saveStep(deps, labState, name);
+    const step = takeSnapshotStep(deps, labState, name);
     if (!force) await refuseUnpersistedWrites(deps, labState, name);
     return [step];
   };
   return {
     kind: 'take-snapshot',
     lab,
-    title: takeTitle(lab, name),
+    title: takeSnapshotTitle(lab, name),
     snapshot: name,
     steps: await plan(),
     replan: plan,
@@ -55,13 +55,13 @@ export async function planTake(deps: RunsDeps, lab: string, name: string, force:
  */
 async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe, name: string): Promise<void> {
   // Run only this one of the guard's checks for a start. The others would write to the lab that is about to be saved.
-  const startsEmpty = lab.recipe.copies?.(lab).startsEmpty;
+  const startsEmpty = lab.recipe.copies?.(lab).explainEmptyStart;
   if (startsEmpty === undefined) return;
-  await guard(plainOperator(engine, lab.found), {
+  await runGuard(createUnrecordedOperator(engine, lab.found), {
     changes: (lab.view?.databases ?? []).flatMap((database) =>
       database.replicas.map(({ node }) => ({ does: 'start', database, node }) as const),
     ),
-    copies: { ...uncompared, startsEmpty },
+    copies: { ...fallbackComparer, explainEmptyStart: startsEmpty },
     consent: { force: false, howToForce: `\`quorate snapshot take ${lab.request.name} ${name} --force\` in a shell` },
     instead: 'A snapshot only holds files, so store the writes on disk first.',
   });
@@ -80,11 +80,11 @@ export function refuseUnsaveable(engine: Pick<Engine, 'traits'>, lab: string, no
       fix: `Finish it first: \`quorate finish ${lab}\``,
     });
   }
-  if (nodes.some(({ state }) => state === 'running')) refuseLacking(engine, ['pause']);
+  if (nodes.some(({ state }) => state === 'running')) assertEngineSupports(engine, ['pause']);
 }
 
 /** The step that takes a snapshot. @throws LabError as {@link refuseUnsaveable} */
-export function saveStep(
+export function takeSnapshotStep(
   { engine }: RunsDeps,
   lab: LabWithRecipe,
   name: string,
@@ -99,43 +99,47 @@ export function saveStep(
     id: 'save',
     title: nodes.length === 1 ? 'Save the node' : `Pause and save ${nodes.length} nodes`,
     timeout: saveTimeoutMs,
-    lines: linesOf(lab, name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
+    lines: listSnapshotCommands(lab, name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
     run: async ({ signal, note }) => {
       await engine.snapshots.begin(
         snapshot,
-        JSON.stringify({ ...recordOf(lab, Date.now()), taker: thisProcess(), proof }),
+        JSON.stringify({ ...buildSnapshotRecord(lab, Date.now()), taker: thisProcess(), proof }),
       );
-      await engine.snapshots.note(snapshot, 'take');
+      await engine.snapshots.markOperation(snapshot, 'take');
       const pausedAt = performance.now();
       try {
-        await allEnded(running.map(({ id }) => engine.nodes.pause(id)));
-        await allEnded(nodes.map(({ id }) => engine.snapshots.save(id, snapshot, signal)));
+        await waitForAll(running.map(({ id }) => engine.nodes.pause(id)));
+        await waitForAll(nodes.map(({ id }) => engine.snapshots.save(id, snapshot, signal)));
       } finally {
-        await allEnded(running.map(({ id }) => engine.nodes.unpause(id)));
+        await waitForAll(running.map(({ id }) => engine.nodes.unpause(id)));
       }
-      await engine.snapshots.note(snapshot, null);
+      await engine.snapshots.markOperation(snapshot, null);
       const seconds = ((performance.now() - pausedAt) / 1000).toFixed(1);
       if (running.length > 0) note(`paused for ${seconds} s`);
     },
     undo: async () => {
-      await engine.snapshots.note(snapshot, null);
+      await engine.snapshots.markOperation(snapshot, null);
       await engine.snapshots.remove(snapshot);
     },
   };
 }
 
 /** Lists the commands that a user would type to take the same snapshot. */
-export function linesOf({ found, request, image }: LabWithRecipe, name: string, lines: EngineLines): readonly string[] {
+export function listSnapshotCommands(
+  { found, request, image }: LabWithRecipe,
+  name: string,
+  lines: EngineCommandLines,
+): readonly string[] {
   const snapshot = { lab: request.name, name };
   const { nodes } = found;
   const running = nodes.filter(({ state }) => state === 'running').map((node) => node.name);
   const linesForRunning = (verb: 'pause' | 'resume') =>
-    running.length === 0 ? [] : nodeLines(lines.actions, verb, running.join(' '));
+    running.length === 0 ? [] : fillNodeCommandTemplates(lines.actions, verb, running.join(' '));
   return [
-    lines.record('create', recordVolume(snapshot)),
+    lines.record('create', getRecordVolumeName(snapshot)),
     ...linesForRunning('pause'),
     ...nodes.flatMap((node) => [
-      ...listVolumes(node).map((volume) => lines.copyVolume(volume, savedVolume(volume, snapshot), image)),
+      ...listVolumes(node).map((volume) => lines.copyVolume(volume, getSavedVolumeName(volume, snapshot), image)),
       lines.saveDisk(node, snapshot),
     ]),
     ...linesForRunning('resume'),
@@ -145,14 +149,14 @@ export function linesOf({ found, request, image }: LabWithRecipe, name: string, 
 const listVolumes = ({ labels }: FoundNode): readonly string[] => JSON.parse(labels[label.volumes] ?? '[]') as string[];
 
 /** Builds the record that is stored with a snapshot of all nodes. */
-export function recordOf({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotRecord {
+export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotRecord {
   const { request, found, view } = lab;
   // Pretend that no node was ever started. The deploy plan then creates all nodes, and so yields the specifications of
   // the nodes, networks and volumes.
   const unstarted = found.nodes.map((node) => ({ ...node, state: 'created' as const }));
   const plan = recipe.deploy({ ...lab, image: '', found: { ...found, nodes: unstarted }, view: null });
   // Preserve the owner label: a recipe folder needs no approval in the user's own labs, even after they were destroyed.
-  const owner = ownerOf(found).owner?.name;
+  const owner = readLabOwner(found).owner?.name;
   const withOwner = (network: NetworkSpec) =>
     owner === undefined ? network : { ...network, labels: { ...network.labels, [label.owner]: owner } };
   const specs = new Map<string, NodeSpec>();
@@ -161,19 +165,19 @@ export function recordOf({ recipe, ...lab }: LabWithRecipe, takenAt: number): Sn
     if (step.kind === 'nodes') for (const spec of step.nodes) specs.set(spec.node, spec);
     if (step.kind === 'networks') networks.push(...step.networks.map(withOwner));
   }
-  const nodes = found.nodes.map((node): SavedNode => {
+  const nodes = found.nodes.map((node): SnapshotNodeRecord => {
     const spec = specs.get(node.node);
     if (spec === undefined) throw new LabError('internal', `The plan of ${request.name} does not know ${node.node}.`);
     const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => key !== label.idle));
     return {
       spec: { ...spec, labels },
       state: node.state === 'running' || node.state === 'paused' ? node.state : 'stopped',
-      cut: [...labelledAddresses(node).keys()].filter(
+      cut: [...getLabelledAddresses(node).keys()].filter(
         (network) => !node.attached.some((attached) => attached.network === network),
       ),
     };
   });
-  const settled = view === null ? { leading: [], answering: {}, members: {} } : settledIn(view);
-  const links = linksFound(found).filter(({ until }) => until === undefined);
+  const settled = view === null ? { leading: [], answering: {}, members: {} } : captureSettledState(view);
+  const links = listFoundLinks(found).filter(({ until }) => until === undefined);
   return { version: 1, takenAt, request, networks, nodes, settled, ...(links.length === 0 ? {} : { links }) };
 }

@@ -19,7 +19,7 @@ export async function checkKernel(api: DockerApi, kind: 'docker' | 'podman', ima
     const { attached } = await startSidecar(api, kind, {
       name: `quorate-check-${randomUUID().slice(0, 6)}`,
       node: { id: '', name: '', lab: '', node: '' },
-      isApart: true,
+      isIsolated: true,
       purpose: 'check',
       image,
       command: ['quorate-links', '--check'],
@@ -38,14 +38,14 @@ export async function checkKernel(api: DockerApi, kind: 'docker' | 'podman', ima
       return run(['net-admin', 'net-raw']);
     throw error;
   });
-  return readCheck(output);
+  return parseKernelCheck(output);
 }
 
 /**
  * Parses the output of `quorate-links --check`.
  * @param output one line per feature, e.g. `drop ok` or `delay nft: Could not process rule`
  */
-export const readCheck = (output: string): KernelCheck[] =>
+export const parseKernelCheck = (output: string): KernelCheck[] =>
   kernelAbilities.map((ability) => {
     const [, result = `no result: ${output.trim()}`] = new RegExp(`^${ability} (.*)$`, 'm').exec(output) ?? [];
     return result === 'ok' ? { ability, works: true } : { ability, works: false, why: result.trim() };

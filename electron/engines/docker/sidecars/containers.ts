@@ -1,10 +1,10 @@
 import type { ContainerCreateOptions } from 'dockerode';
 import { LabError } from '../../../../shared/errors.ts';
-import { shellLine } from '../../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { label } from '../../labels.ts';
 import type { SidecarSpec } from '../../specs.ts';
 import type { DockerApi } from '../api.ts';
-import { limit, needsConfig, needsWords } from '../needs.ts';
+import { buildUlimit, buildCapabilityConfig, buildCapabilityArgs } from '../needs.ts';
 
 /** A sidecar (a helper container in a node's network namespace) as the engine lists it. */
 export interface ListedSidecar {
@@ -20,7 +20,7 @@ export interface ListedSidecar {
 export interface NamedSidecar extends SidecarSpec {
   readonly name: string;
   /** Whether the sidecar gets its own network namespace, with only `lo`, instead of joining the node's. */
-  readonly isApart?: boolean;
+  readonly isIsolated?: boolean;
   /**
    * Whether the sidecar joins the node's network namespace by its path. Podman refuses to start a container that
    * depends on a paused one.
@@ -31,7 +31,7 @@ export interface NamedSidecar extends SidecarSpec {
 /** Lists the sidecars of one lab or all labs, in any state. */
 export async function listSidecars(api: DockerApi, lab?: string): Promise<readonly ListedSidecar[]> {
   const filters = { label: [lab === undefined ? label.sidecarOf : `${label.sidecarOf}=${lab}`] };
-  const containers = await api.ask({ what: 'list sidecars' }, (docker) =>
+  const containers = await api.withClient({ what: 'list sidecars' }, (docker) =>
     docker.listContainers({ all: true, filters }),
   );
   return containers.map(({ Id: id, Names: [name = ''], Labels: labels }) => ({
@@ -62,35 +62,43 @@ export async function createSidecar(api: DockerApi, kind: 'docker' | 'podman', s
     AttachStdin: true,
     HostConfig: {
       NetworkMode: await getNetworkMode(api, spec),
-      ...needsConfig(spec.needs, kind),
+      ...buildCapabilityConfig(spec.needs, kind),
       Init: true,
       AutoRemove: true,
-      Ulimits: [limit('nofile'), ...(kind === 'podman' ? [limit('nproc')] : [])],
+      Ulimits: [buildUlimit('nofile'), ...(kind === 'podman' ? [buildUlimit('nproc')] : [])],
       LogConfig: { Type: 'none', Config: {} },
     },
   };
   // This call takes no signal: the engine would create the container anyway, and nobody would remove it.
-  const container = await api.ask({ what: `create ${spec.name}`, timeout: 60_000 }, (docker) =>
+  const container = await api.withClient({ what: `create ${spec.name}`, timeout: 60_000 }, (docker) =>
     docker.createContainer(body),
   );
   return container.id;
 }
 
-async function getNetworkMode(api: DockerApi, { node, isApart, joinsByPath }: NamedSidecar): Promise<string> {
-  if (isApart === true) return 'none';
+async function getNetworkMode(api: DockerApi, { node, isIsolated, joinsByPath }: NamedSidecar): Promise<string> {
+  if (isIsolated === true) return 'none';
   if (joinsByPath !== true) return `container:${node.id}`;
-  const inspected = await api.ask({ what: 'inspect the node' }, (docker) => docker.getContainer(node.id).inspect());
+  const inspected = await api.withClient({ what: 'inspect the node' }, (docker) =>
+    docker.getContainer(node.id).inspect(),
+  );
   return `ns:${inspected.NetworkSettings.SandboxKey}`;
 }
 
 /** Formats the shell command that creates a sidecar and, unless it is isolated, starts it. */
-export function sidecarLine(cli: string, spec: NamedSidecar): string {
-  const { node, isApart = false, joinsByPath = false } = spec;
-  const path = `ns:"$(${cli} ${shellLine(['inspect', '--format', '{{.NetworkSettings.SandboxKey}}', node.name])})"`;
-  const network = joinsByPath ? path : shellLine([isApart ? 'none' : `container:${node.name}`]);
-  const start = shellLine([...(isApart ? ['create'] : ['run', '--detach']), '--rm', '--init', '--name', spec.name]);
-  const trailingArgs = shellLine([
-    ...needsWords(spec.needs, cli),
+export function formatSidecarCommand(cli: string, spec: NamedSidecar): string {
+  const { node, isIsolated = false, joinsByPath = false } = spec;
+  const path = `ns:"$(${cli} ${formatShellLine(['inspect', '--format', '{{.NetworkSettings.SandboxKey}}', node.name])})"`;
+  const network = joinsByPath ? path : formatShellLine([isIsolated ? 'none' : `container:${node.name}`]);
+  const start = formatShellLine([
+    ...(isIsolated ? ['create'] : ['run', '--detach']),
+    '--rm',
+    '--init',
+    '--name',
+    spec.name,
+  ]);
+  const trailingArgs = formatShellLine([
+    ...buildCapabilityArgs(spec.needs, cli),
     ...Object.entries(buildSidecarLabels(spec)).flatMap(([key, value]) => ['--label', `${key}=${value}`]),
     spec.image,
     ...spec.command,
@@ -105,22 +113,22 @@ export function sidecarLine(cli: string, spec: NamedSidecar): string {
 export async function removeSidecar(api: DockerApi, id: string): Promise<void> {
   const options = { what: 'remove a sidecar', accept: [404], timeout: 60_000 };
   try {
-    await api.ask(options, (docker) => docker.getContainer(id).remove({ force: true }));
+    await api.withClient(options, (docker) => docker.getContainer(id).remove({ force: true }));
   } catch (error) {
     if (!(error instanceof LabError) || (error.code !== 'engine/conflict' && error.code !== 'node/not-running'))
       throw error;
-    await api.ask(options, (docker) => docker.getContainer(id).wait({ condition: 'removed' }));
+    await api.withClient(options, (docker) => docker.getContainer(id).wait({ condition: 'removed' }));
   }
 }
 
 /** How long a sidecar has to clean up after SIGTERM. */
-export const sidecarGrace = 2;
+export const sidecarGraceSeconds = 2;
 
 /** Stops a sidecar gracefully, then removes it with {@link removeSidecar}. */
-export async function endSidecar(api: DockerApi, id: string): Promise<void> {
+export async function stopSidecar(api: DockerApi, id: string): Promise<void> {
   try {
-    await api.ask({ what: 'stop a sidecar', accept: [304, 404] }, (docker) =>
-      docker.getContainer(id).stop({ t: sidecarGrace }),
+    await api.withClient({ what: 'stop a sidecar', accept: [304, 404] }, (docker) =>
+      docker.getContainer(id).stop({ t: sidecarGraceSeconds }),
     );
   } catch (error) {
     // Podman refuses to stop a container that is paused or already exiting. Removal works in any state.

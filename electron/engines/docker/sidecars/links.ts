@@ -1,29 +1,36 @@
 import pLimit from 'p-limit';
-import { sortedLinks } from '../../../../shared/links/change.ts';
+import { normaliseLinks } from '../../../../shared/links/change.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
-import type { FoundNode } from '../../found.ts';
-import { refuseLacking } from '../../lacks.ts';
-import { linksInTurn, type EngineLinks, type LinkWork } from '../../links.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
+import type { FoundNode } from '../../found-resources.ts';
+import { assertEngineSupports } from '../../unsupported-features.ts';
+import { withLinksLock, type EngineLinks, type LinkChangeOptions } from '../../links.ts';
 import type { EngineTraits } from '../../traits.ts';
 import type { DockerApi } from '../api.ts';
 import { inspectNode, listNodes } from '../list.ts';
-import { kill } from '../nodes.ts';
+import { killDockerNode } from '../nodes.ts';
 import { listNetworks } from '../networks.ts';
 import { checkKernel } from './check-kernel.ts';
 import {
   createSidecar,
-  endSidecar,
+  stopSidecar,
   listSidecars,
   removeSidecar,
-  sidecarGrace,
-  sidecarLine,
+  sidecarGraceSeconds,
+  formatSidecarCommand,
   type ListedSidecar,
   type NamedSidecar,
 } from './containers.ts';
-import { hasLinks, readHeld } from './held-links.ts';
-import { lasting, untilReady } from '../../link-program.ts';
-import { heldBy, linksOf, plan, sidecarFor, type LabFaults, type Replacement } from './plan.ts';
+import { isLinkSidecar, readSidecarFaults } from './sidecar-faults.ts';
+import { filterUnexpiredLinks, waitForLinkProgram } from '../../link-program.ts';
+import {
+  findNodeFaults,
+  listLabFaults,
+  planSidecarReplacements,
+  buildLinkSidecar,
+  type LabFaults,
+  type SidecarReplacement,
+} from './plan.ts';
 import { startSidecar } from './run.ts';
 
 /** How many nodes have their sidecars replaced concurrently. */
@@ -42,18 +49,22 @@ export class SidecarLinks implements EngineLinks {
 
   readonly change: EngineLinks['change'] = async (lab, edit, work) => {
     // Fast path without the lock, since most labs never have a fault.
-    if (edit([]).length === 0 && !(await listSidecars(this.api, lab)).some(hasLinks)) return [];
+    if (edit([]).length === 0 && !(await listSidecars(this.api, lab)).some(isLinkSidecar)) return [];
     // Get the image before taking the lock, since a build can take minutes.
     const image = edit([]).length === 0 ? undefined : await work.image?.();
-    return linksInTurn(lab, work.signal, async () => {
+    return withLinksLock(lab, work.signal, async () => {
       const before = await this.#read(lab);
-      const desired = sortedLinks(edit(linksOf(before)));
+      const desired = normaliseLinks(edit(listLabFaults(before)));
       try {
-        await this.#replaceAll(plan(before, desired, image), work.onCommand);
+        await this.#replaceAll(planSidecarReplacements(before, desired, image), work.onCommand);
       } catch (error) {
         // Roll back, because a half-applied partition is a different fault from the requested one. If that fails too,
         // the listing shows what is in effect.
-        const undo = async () => this.#replaceAll(plan(await this.#read(lab), linksOf(before), image), work.onCommand);
+        const undo = async () =>
+          this.#replaceAll(
+            planSidecarReplacements(await this.#read(lab), listLabFaults(before), image),
+            work.onCommand,
+          );
         if (desired.length > 0) await undo().catch(() => undefined);
         throw error;
       }
@@ -61,26 +72,33 @@ export class SidecarLinks implements EngineLinks {
     });
   };
 
-  readonly lines: EngineLinks['lines'] = async (lab, edit, image) => {
+  readonly previewCommands: EngineLinks['previewCommands'] = async (lab, edit, image) => {
     const before = await this.#read(lab);
     const { cli } = this.traits();
-    return plan(before, sortedLinks(edit(linksOf(before))), image).flatMap(({ next, old }) => [
-      ...(next === null ? [] : [sidecarLine(cli, next)]),
-      ...old.map(({ name }) => formatStopCommand(cli, name)),
-    ]);
+    return planSidecarReplacements(before, normaliseLinks(edit(listLabFaults(before))), image).flatMap(
+      ({ next, old }) => [
+        ...(next === null ? [] : [formatSidecarCommand(cli, next)]),
+        ...old.map(({ name }) => formatStopCommand(cli, name)),
+      ],
+    );
   };
 
   readonly check: NonNullable<EngineLinks['check']> = (image) => checkKernel(this.api, this.kind, image);
 
   /** Starts a node, and reapplies its link faults in its new network namespace. */
-  async startNode(id: string, start: () => Promise<void>, onCommand?: LinkWork['onCommand']): Promise<void> {
-    const node = await this.#findNodeWithSidecar(id, hasLinks);
+  async startNode(id: string, start: () => Promise<void>, onCommand?: LinkChangeOptions['onCommand']): Promise<void> {
+    const node = await this.#findNodeWithSidecar(id, isLinkSidecar);
     if (node === null) return start();
-    await linksInTurn(node.lab, null, async () => {
-      const nodeFaults = heldBy(await this.#read(node.lab), node.node);
+    await withLinksLock(node.lab, null, async () => {
+      const nodeFaults = findNodeFaults(await this.#read(node.lab), node.node);
       await start();
       const afterStart = await this.#read(node.lab);
-      const replacements = plan(afterStart, lasting(nodeFaults?.links ?? []), nodeFaults?.image, node.node);
+      const replacements = planSidecarReplacements(
+        afterStart,
+        filterUnexpiredLinks(nodeFaults?.links ?? []),
+        nodeFaults?.image,
+        node.node,
+      );
       await this.#replaceAll(replacements, onCommand);
     });
   }
@@ -93,16 +111,19 @@ export class SidecarLinks implements EngineLinks {
   async releaseNode(id: string, keepsFaults: boolean): Promise<void> {
     const node = await this.#findNodeWithSidecar(id, () => true);
     if (node === null) return;
-    await linksInTurn(node.lab, null, async () => {
+    await withLinksLock(node.lab, null, async () => {
       const old = (await listSidecars(this.api, node.lab)).filter((sidecar) => sidecar.node === node.node);
       const lab = keepsFaults ? await this.#read(node.lab) : null;
-      const nodeFaults = lab === null ? undefined : heldBy(lab, node.node);
-      const links = lasting(nodeFaults?.links ?? []);
+      const nodeFaults = lab === null ? undefined : findNodeFaults(lab, node.node);
+      const links = filterUnexpiredLinks(nodeFaults?.links ?? []);
       if (lab !== null && nodeFaults !== undefined && links.length > 0)
-        await createSidecar(this.api, this.kind, { ...sidecarFor(lab, node, links, nodeFaults.image), isApart: true });
+        await createSidecar(this.api, this.kind, {
+          ...buildLinkSidecar(lab, node, links, nodeFaults.image),
+          isIsolated: true,
+        });
       // Kill the node first, or its servers would briefly reach the other side of a cut.
-      if (node.state === 'running') await kill(this.api, id);
-      await allEnded(old.map((sidecar) => removeSidecar(this.api, sidecar.id)));
+      if (node.state === 'running') await killDockerNode(this.api, id);
+      await waitForAll(old.map((sidecar) => removeSidecar(this.api, sidecar.id)));
     });
   }
 
@@ -127,14 +148,17 @@ export class SidecarLinks implements EngineLinks {
       kind: this.kind,
       nodes,
       networks,
-      sidecars: allSidecars.filter(hasLinks),
-      held: await readHeld(api, allSidecars, nodes),
+      sidecars: allSidecars.filter(isLinkSidecar),
+      held: await readSidecarFaults(api, allSidecars, nodes),
     };
   }
 
-  async #replaceAll(replacements: readonly Replacement[], onCommand?: LinkWork['onCommand']): Promise<void> {
+  async #replaceAll(
+    replacements: readonly SidecarReplacement[],
+    onCommand?: LinkChangeOptions['onCommand'],
+  ): Promise<void> {
     const traits = this.traits();
-    refuseLacking(
+    assertEngineSupports(
       { traits },
       replacements.flatMap(({ next }) => next?.needs ?? []),
     );
@@ -142,22 +166,22 @@ export class SidecarLinks implements EngineLinks {
       onCommand?.(line, calling);
       return calling;
     };
-    const replace = async ({ next, links, old }: Replacement) => {
+    const replace = async ({ next, links, old }: SidecarReplacement) => {
       // Start the new sidecar before stopping the old one, so that unchanged faults are never interrupted.
-      if (next !== null) await reportCall(sidecarLine(traits.cli, next), this.#apply(next, links));
+      if (next !== null) await reportCall(formatSidecarCommand(traits.cli, next), this.#apply(next, links));
       await Promise.all(
-        old.map(({ id, name }) => reportCall(formatStopCommand(traits.cli, name), endSidecar(this.api, id))),
+        old.map(({ id, name }) => reportCall(formatStopCommand(traits.cli, name), stopSidecar(this.api, id))),
       );
     };
     const limit = pLimit(maxConcurrentNodes);
-    await allEnded(replacements.map((one) => limit(() => replace(one))));
+    await waitForAll(replacements.map((one) => limit(() => replace(one))));
   }
 
   async #apply(spec: NamedSidecar, links: readonly LabLink[]): Promise<void> {
-    if (spec.isApart === true) return void (await createSidecar(this.api, this.kind, spec));
+    if (spec.isIsolated === true) return void (await createSidecar(this.api, this.kind, spec));
     const sidecar = await startSidecar(this.api, this.kind, spec);
     try {
-      await untilReady(sidecar.attached, spec.node.node, links);
+      await waitForLinkProgram(sidecar.attached, spec.node.node, links);
     } catch (error) {
       await sidecar.attached.kill();
       throw error;
@@ -167,4 +191,4 @@ export class SidecarLinks implements EngineLinks {
   }
 }
 
-const formatStopCommand = (cli: string, name: string) => `${cli} stop -t ${sidecarGrace} ${name}`;
+const formatStopCommand = (cli: string, name: string) => `${cli} stop -t ${sidecarGraceSeconds} ${name}`;

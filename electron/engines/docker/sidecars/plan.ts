@@ -1,21 +1,21 @@
-import { sortedLinks } from '../../../../shared/links/change.ts';
+import { normaliseLinks } from '../../../../shared/links/change.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
-import type { Found, FoundNode } from '../../found.ts';
+import type { FoundResources, FoundNode } from '../../found-resources.ts';
 import { label } from '../../labels.ts';
 import type { ListedSidecar, NamedSidecar } from './containers.ts';
-import type { Held } from './held-links.ts';
-import { holderOf, lasting, linkProgram, linksPurpose } from '../../link-program.ts';
+import type { SidecarFaults } from './sidecar-faults.ts';
+import { getFaultHolder, filterUnexpiredLinks, buildLinkProgram, linksPurpose } from '../../link-program.ts';
 
 /** A lab's nodes and networks, together with the sidecars that apply its link faults. */
-export interface LabFaults extends Omit<Found, 'missing'> {
+export interface LabFaults extends Omit<FoundResources, 'missing'> {
   readonly kind: 'docker' | 'podman';
   /** All link fault sidecars, including stale ones. */
   readonly sidecars: readonly ListedSidecar[];
-  readonly held: readonly Held[];
+  readonly held: readonly SidecarFaults[];
 }
 
 /** The change for one node: start the sidecar `next` with the faults `links`, then remove the sidecars in `old`. */
-export interface Replacement {
+export interface SidecarReplacement {
   /** The new sidecar, or null if the node needs none. */
   readonly next: NamedSidecar | null;
   readonly links: readonly LabLink[];
@@ -23,10 +23,10 @@ export interface Replacement {
 }
 
 /** Finds the current sidecar of a node, with its faults. */
-export const heldBy = ({ held }: LabFaults, node: string) => held.find(({ sidecar }) => sidecar.node === node);
+export const findNodeFaults = ({ held }: LabFaults, node: string) => held.find(({ sidecar }) => sidecar.node === node);
 
 /** Lists the lab's unexpired faults, both those in effect and those waiting for their node to start. */
-export const linksOf = ({ held }: LabFaults) => lasting(held.flatMap(({ links }) => links));
+export const listLabFaults = ({ held }: LabFaults) => filterUnexpiredLinks(held.flatMap(({ links }) => links));
 
 /**
  * Plans which sidecars to start and remove so that exactly the desired faults are in effect. Faults that involve a node
@@ -35,25 +35,26 @@ export const linksOf = ({ held }: LabFaults) => lasting(held.flatMap(({ links })
  *   used
  * @param only restricts the plan to this node
  */
-export function plan(
+export function planSidecarReplacements(
   lab: LabFaults,
   desired: readonly LabLink[],
   image: string | undefined,
   only?: string,
-): Replacement[] {
+): SidecarReplacement[] {
   const exists = (name: string) => lab.nodes.some(({ node }) => node === name);
   const names =
-    only === undefined ? new Set([...desired.map(holderOf), ...lab.sidecars.map(({ node }) => node)]) : [only];
-  return [...names].flatMap((name): Replacement[] => {
-    const links = desired.filter((link) => holderOf(link) === name && exists(link.from) && exists(link.to));
-    const held = heldBy(lab, name);
+    only === undefined ? new Set([...desired.map(getFaultHolder), ...lab.sidecars.map(({ node }) => node)]) : [only];
+  return [...names].flatMap((name): SidecarReplacement[] => {
+    const links = desired.filter((link) => getFaultHolder(link) === name && exists(link.from) && exists(link.to));
+    const held = findNodeFaults(lab, name);
     const existing = lab.sidecars.filter(({ node }) => node === name);
     const node = lab.nodes.find((one) => one.node === name);
     const tag = image ?? held?.image ?? lab.held[0]?.image;
     if (node === undefined || links.length === 0 || tag === undefined) return [{ next: null, links, old: existing }];
-    const isSame = JSON.stringify(sortedLinks(links)) === JSON.stringify(sortedLinks(lasting(held?.links ?? [])));
+    const isSame =
+      JSON.stringify(normaliseLinks(links)) === JSON.stringify(normaliseLinks(filterUnexpiredLinks(held?.links ?? [])));
     if (isSame) return [{ next: null, links, old: existing.filter(({ id }) => id !== held?.sidecar.id) }];
-    return [{ next: sidecarFor(lab, node, links, tag), links, old: existing }];
+    return [{ next: buildLinkSidecar(lab, node, links, tag), links, old: existing }];
   });
 }
 
@@ -61,7 +62,12 @@ export function plan(
  * Builds the specification of a node's next sidecar, numbered after its existing ones.
  * @throws LabError 'input/invalid' if a peer has no address
  */
-export function sidecarFor(lab: LabFaults, node: FoundNode, links: readonly LabLink[], image: string): NamedSidecar {
+export function buildLinkSidecar(
+  lab: LabFaults,
+  node: FoundNode,
+  links: readonly LabLink[],
+  image: string,
+): NamedSidecar {
   const numbers = lab.sidecars
     .filter((one) => one.node === node.node)
     .map(({ name }) => Number(/\d+$/.exec(name) ?? 0));
@@ -70,9 +76,9 @@ export function sidecarFor(lab: LabFaults, node: FoundNode, links: readonly LabL
     node,
     purpose: linksPurpose,
     image,
-    ...linkProgram(links, lab),
+    ...buildLinkProgram(links, lab),
     labels: { [label.links]: JSON.stringify(links) },
-    isApart: node.state !== 'running' && node.state !== 'paused',
+    isIsolated: node.state !== 'running' && node.state !== 'paused',
     joinsByPath: lab.kind === 'podman' && node.state === 'paused',
   };
 }

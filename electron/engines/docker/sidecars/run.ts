@@ -3,14 +3,14 @@ import type { Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { LabError } from '../../../../shared/errors.ts';
 import { AttachedStream } from '../../commands/attached-stream.ts';
-import type { Attached } from '../../node-access.ts';
+import type { AttachedProcess } from '../../node-access.ts';
 import type { DockerApi } from '../api.ts';
-import { endWithCommand } from '../sessions.ts';
+import { closeStreamOnExit } from '../sessions.ts';
 import { createSidecar, removeSidecar, type NamedSidecar } from './containers.ts';
 
 /** A running sidecar (a helper container in a node's network namespace) with its streams. */
 export interface StartedSidecar {
-  readonly attached: Attached;
+  readonly attached: AttachedProcess;
   /** Closes the streams and leaves the sidecar running. */
   detach(): void;
 }
@@ -46,8 +46,8 @@ export async function startSidecar(
     let isRunning = true;
     const code = readExitCode(waitResponse).finally(() => (isRunning = false));
     const attached = new AttachedStream(socket, false, { kill: () => removeSidecar(api, id), exitCode: () => code });
-    await api.ask({ what }, (docker) => docker.getContainer(id).start());
-    if (api.isPipe) void endWithCommand(socket, () => Promise.resolve({ running: isRunning, code: null }));
+    await api.withClient({ what }, (docker) => docker.getContainer(id).start());
+    if (api.isPipe) void closeStreamOnExit(socket, () => Promise.resolve({ running: isRunning, code: null }));
     return { attached, detach };
   } catch (error) {
     detach();

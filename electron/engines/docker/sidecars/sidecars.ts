@@ -10,7 +10,7 @@ import { startSidecar } from './run.ts';
  * Creates the `EngineSidecars` of Docker and Podman, which runs helper programs such as packet captures in containers
  * that share a node's network namespace. Each is removed when its command exits or the caller's signal aborts.
  */
-export const dockerSidecars = (api: DockerApi, kind: 'docker' | 'podman'): EngineSidecars => ({
+export const createDockerSidecars = (api: DockerApi, kind: 'docker' | 'podman'): EngineSidecars => ({
   run: async (spec, signal) => {
     // Check the state first, because Podman would start a stopped node for its sidecar.
     const state = (await inspectNode(api, spec.node.id))?.state;

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { Agent } from './agent.ts';
-import { openKeys } from './keys.ts';
+import { MachineAgent } from './agent.ts';
+import { loadOrCreateAgentKeys } from './keys.ts';
 
 /** An agent whose serial port is a server that says nothing. */
 async function openAgent() {
@@ -15,7 +15,10 @@ async function openAgent() {
   const port = createServer();
   await once(port.listen(join(folder, 'port')), 'listening');
   onTestFinished(() => void port.close());
-  const agent = new Agent(join(folder, 'port'), (await openKeys(join(folder, 'keys.json'))).private);
+  const agent = new MachineAgent(
+    join(folder, 'port'),
+    (await loadOrCreateAgentKeys(join(folder, 'keys.json'))).private,
+  );
   const connection = async () => ((await once(port, 'connection')) as [Socket])[0];
   return { agent, connection };
 }

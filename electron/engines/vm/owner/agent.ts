@@ -4,8 +4,8 @@ import type { Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { Client, type ClientChannel } from 'ssh2';
-import { shellLine } from '../../../../shared/text/shell-line.ts';
-import { Refusal } from './refusal.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
+import { Refusal } from './api-error.ts';
 
 /** The timeout of one connection attempt. The agent responds once the node has booted. */
 const attemptTimeoutMs = 30_000;
@@ -18,7 +18,7 @@ const resumedTimeoutMs = 5000;
 const maxCommandLineChars = 8_900;
 
 /** A command to run in a virtual machine. */
-export interface AgentCommand {
+export interface MachineCommand {
   readonly words: readonly string[];
   /** `NAME=VALUE` */
   readonly environment: readonly string[];
@@ -29,7 +29,7 @@ export interface AgentCommand {
  * The client of the agent in a virtual machine, an SSH server (Dropbear) on a serial port. It therefore runs commands
  * even while the machine has no network. Reconnects when the connection breaks.
  */
-export class Agent {
+export class MachineAgent {
   #client: Promise<Client> | null = null;
   #isClosed = false;
   #resuming: Promise<unknown> | null = null;
@@ -54,12 +54,12 @@ export class Agent {
     await this.#connected();
   }
 
-  async start(command: AgentCommand): Promise<ClientChannel> {
+  async start(command: MachineCommand): Promise<ClientChannel> {
     const { tty } = command;
     const lines = buildScript(command);
     // `node-sessions.ts` can only find and kill a command whose parent is the agent, so the intermediate shell must
     // `exec`.
-    const line = shellLine(['exec', '/lib/modules/quorate/exec', ...(tty ? [lines] : [])]);
+    const line = formatShellLine(['exec', '/lib/modules/quorate/exec', ...(tty ? [lines] : [])]);
     if (line.length > maxCommandLineChars)
       throw new Refusal(400, 'The command is too long for a terminal of a virtual machine.');
     const channel = await this.#open(line, tty);
@@ -174,10 +174,10 @@ export class Agent {
 }
 
 /** Builds the shell script that `resources/vm/exec` evaluates: the environment, then the arguments. */
-function buildScript({ words: argv, environment }: AgentCommand): string {
+function buildScript({ words: argv, environment }: MachineCommand): string {
   const variables = environment.map((one) => {
     const at = one.indexOf('=');
-    return `export ${one.slice(0, at)}=${shellLine([one.slice(at + 1)])}\n`;
+    return `export ${one.slice(0, at)}=${formatShellLine([one.slice(at + 1)])}\n`;
   });
-  return `${variables.join('')}set -- ${shellLine(argv)}\n`;
+  return `${variables.join('')}set -- ${formatShellLine(argv)}\n`;
 }

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { ClientChannel } from 'ssh2';
-import type { Node } from './node.ts';
-import { Refusal } from './refusal.ts';
+import type { MachineNode } from './node.ts';
+import { Refusal } from './api-error.ts';
 
 /** How many commands are remembered, so that the exit codes of finished ones can still be queried. */
 const maxRememberedCommands = 1000;
@@ -10,7 +10,7 @@ const maxRememberedCommands = 1000;
 const machineExitedCode = 137;
 
 /** Body of `POST /containers/{id}/exec`. */
-export interface CommandBody {
+export interface ExecCreateBody {
   readonly Cmd: readonly string[];
   readonly Tty?: boolean;
   readonly AttachStdin?: boolean;
@@ -18,8 +18,8 @@ export interface CommandBody {
 }
 
 interface Command {
-  readonly node: Node;
-  readonly body: CommandBody;
+  readonly node: MachineNode;
+  readonly body: ExecCreateBody;
   channel: ClientChannel | null;
   /** The exit code; null until the command has exited. */
   code: number | null;
@@ -28,10 +28,10 @@ interface Command {
 /**
  * Implements the Docker exec API for virtual machines: a command is first created, and then started with its streams.
  */
-export class Commands {
+export class ExecRegistry {
   readonly #commands = new Map<string, Command>();
 
-  create(node: Node, body: CommandBody): { readonly Id: string } {
+  create(node: MachineNode, body: ExecCreateBody): { readonly Id: string } {
     requireRunningMachine(node);
     const id = randomUUID().replaceAll('-', '');
     this.#commands.set(id, { node, body, channel: null, code: null });
@@ -88,7 +88,7 @@ export class Commands {
  * Returns the machine of a running node.
  * @throws OwnerApiError 409 with a message that `docker/errors.ts` recognises
  */
-function requireRunningMachine(node: Node): NonNullable<Node['machine']> {
+function requireRunningMachine(node: MachineNode): NonNullable<MachineNode['machine']> {
   if (node.status === 'paused') throw new Refusal(409, `Container ${node.stored.name} is paused, unpause it first`);
   if (node.machine === null) throw new Refusal(409, `Container ${node.id} is not running`);
   return node.machine;

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { addLayer, diskFrom, diskFromSaved, shareFiles, topLayer } from './disk.ts';
+import { addLayer, createDiskFromImage, createDiskFromSaved, linkFolderFiles, getTopLayer } from './disk.ts';
 
 const hasQemu = process.env['PATH']
   ?.split(':')
@@ -23,15 +23,15 @@ const has = (file: string, text: string) =>
 test.runIf(hasQemu)('a saved disk keeps its contents, and both disks continue from there', async () => {
   execFileSync('qemu-img', ['create', '-q', '-f', 'qcow2', at('image'), '16G']);
   write(at('image'), '1');
-  await diskFrom(at('image'), at('node'));
-  expect(has(await topLayer(at('node')), '1')).toBe(true);
-  write(await topLayer(at('node')), '2');
+  await createDiskFromImage(at('image'), at('node'));
+  expect(has(await getTopLayer(at('node')), '1')).toBe(true);
+  write(await getTopLayer(at('node')), '2');
 
-  await shareFiles(at('node'), at('saved'));
+  await linkFolderFiles(at('node'), at('saved'));
   write(await addLayer(at('node')), '3');
-  await diskFromSaved(at('saved'), at('restored'));
+  await createDiskFromSaved(at('saved'), at('restored'));
   rmSync(at('saved'), { recursive: true });
   rmSync(at('image'));
-  expect([has(await topLayer(at('node')), '3'), has(await topLayer(at('restored')), '2')]).toEqual([true, true]);
+  expect([has(await getTopLayer(at('node')), '3'), has(await getTopLayer(at('restored')), '2')]).toEqual([true, true]);
   expect([readdirSync(at('node')).length, readdirSync(at('restored')).length]).toEqual([3, 3]);
 });

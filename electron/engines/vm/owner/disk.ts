@@ -22,18 +22,18 @@ async function listLayers(disk: string): Promise<readonly string[]> {
 }
 
 /** Returns the path of a disk's writable layer. */
-export async function topLayer(disk: string): Promise<string> {
+export async function getTopLayer(disk: string): Promise<string> {
   return join(disk, (await listLayers(disk)).at(-1) ?? layerName(0));
 }
 
 /** Creates a disk whose base layer is an image file, which is never written. */
-export function diskFrom(file: string, disk: string): Promise<void> {
-  return createAtomically(disk, (folder) => share(file, join(folder, layerName(0))));
+export function createDiskFromImage(file: string, disk: string): Promise<void> {
+  return createAtomically(disk, (folder) => linkOrCopyFile(file, join(folder, layerName(0))));
 }
 
 /** Creates a disk on top of the layers of a saved disk, which are never written again. */
-export function diskFromSaved(saved: string, disk: string): Promise<void> {
-  return createAtomically(disk, (folder) => shareFiles(saved, folder));
+export function createDiskFromSaved(saved: string, disk: string): Promise<void> {
+  return createAtomically(disk, (folder) => linkFolderFiles(saved, folder));
 }
 
 /**
@@ -50,9 +50,9 @@ async function createAtomically(disk: string, fill: (folder: string) => Promise<
 }
 
 /** Hard-links all files of a folder into another one. */
-export async function shareFiles(from: string, to: string): Promise<void> {
+export async function linkFolderFiles(from: string, to: string): Promise<void> {
   await mkdir(to, { recursive: true });
-  for (const name of await readdir(from)) await share(join(from, name), join(to, name));
+  for (const name of await readdir(from)) await linkOrCopyFile(join(from, name), join(to, name));
 }
 
 /** Adds an empty writable layer. The previous layer must not be written any more. @returns its path */
@@ -78,12 +78,12 @@ export async function addLayer(disk: string): Promise<string> {
 }
 
 /** Returns the bytes that the last layer occupies: what a node changed since it was created or last saved. */
-export async function topLayerBytes(disk: string): Promise<number> {
-  return (await stat(await topLayer(disk))).blocks * 512;
+export async function measureTopLayer(disk: string): Promise<number> {
+  return (await stat(await getTopLayer(disk))).blocks * 512;
 }
 
 /** Hard-links a file, or copies it if the paths are on different file systems. */
-export async function share(from: string, to: string): Promise<void> {
+export async function linkOrCopyFile(from: string, to: string): Promise<void> {
   try {
     await link(from, to);
   } catch (error) {

@@ -12,7 +12,7 @@ export interface OwnerEvent {
  * Implements the Docker API's `/events` for virtual machines: sends one line of JSON per event to every subscribed
  * client.
  */
-export class Events {
+export class OwnerEventStream {
   readonly #followers = new Set<ServerResponse>();
 
   follow(response: ServerResponse): void {

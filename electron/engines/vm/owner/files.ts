@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import type { Writable } from 'node:stream';
-import type { Agent } from './agent.ts';
-import type { Node } from './node.ts';
-import { Refusal } from './refusal.ts';
+import type { MachineAgent } from './agent.ts';
+import type { MachineNode } from './node.ts';
+import { Refusal } from './api-error.ts';
 import type { StoppedFiles } from './stopped-files.ts';
 
 const tar = '/lib/modules/quorate/bin/tar';
@@ -11,11 +11,11 @@ const tar = '/lib/modules/quorate/bin/tar';
  * Implements the Docker archive API for virtual machines: files travel as tar archives, which are packed and unpacked
  * in the guest.
  */
-export class Files {
+export class MachineFileAccess {
   constructor(private readonly stopped: StoppedFiles) {}
 
   /** Unpacks an archive in a node. @param folder the absolute path of the destination folder */
-  async write(node: Node, folder: string, archive: Buffer): Promise<void> {
+  async write(node: MachineNode, folder: string, archive: Buffer): Promise<void> {
     await this.#withAgent(node, true, async (agent) => {
       // Sync, so that as in a container the files survive if the node is killed right afterwards.
       const { code, stderr } = await agent.run(['sh', '-c', '"$0" -x -f - -C "$1" && sync', tar, folder], archive);
@@ -27,7 +27,7 @@ export class Files {
    * Streams the tar of a path to `to`, with backpressure, and closes it.
    * @throws OwnerApiError 404 if there is no such file
    */
-  read(node: Node, path: string, to: Writable): Promise<void> {
+  read(node: MachineNode, path: string, to: Writable): Promise<void> {
     return this.#withAgent(node, false, async (agent) => {
       const script = '[ -e "$1/$2" ] || exit 44; exec "$0" -c -f - -C "$1" "$2"';
       const argv = ['sh', '-c', script, tar, posix.dirname(path), posix.basename(path)];
@@ -38,7 +38,7 @@ export class Files {
     });
   }
 
-  #withAgent<T>(node: Node, writes: boolean, act: (agent: Agent) => Promise<T>): Promise<T> {
+  #withAgent<T>(node: MachineNode, writes: boolean, act: (agent: MachineAgent) => Promise<T>): Promise<T> {
     if (node.status === 'paused') throw new Refusal(409, `Container ${node.stored.name} is paused, unpause it first`);
     return node.machine === null ? this.stopped.use(node, writes, act) : act(node.machine.agent);
   }

@@ -4,16 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { DockerApi } from '../../docker/api.ts';
-import { serveApi } from './http-server.ts';
-import { Refusal } from './refusal.ts';
+import { createOwnerApiServer } from './http-server.ts';
+import { Refusal } from './api-error.ts';
 
 /** Called as Quorate calls it, through the client for Docker. */
 let folder = '';
 let api: DockerApi;
-let server: ReturnType<typeof serveApi>;
+let server: ReturnType<typeof createOwnerApiServer>;
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'quorate-http-'));
-  server = serveApi(
+  server = createOwnerApiServer(
     {
       'POST /containers/:id/exec': ({ parameters, query, body }) => ({
         parameters,

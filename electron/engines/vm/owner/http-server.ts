@@ -1,10 +1,10 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { Refusal } from './refusal.ts';
+import { Refusal } from './api-error.ts';
 
 /** One request to the owner process's API, as a route handler sees it. */
-export interface Call {
+export interface OwnerApiRequest {
   /** The parameters in the path, e.g. `id`. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
@@ -18,16 +18,16 @@ export interface Call {
  * Handlers by method and path. `:id` matches one path segment, and `*id` one or more. A handler returns the response as
  * bytes or as a value to encode as JSON, or writes the response itself.
  */
-export type Routes = Readonly<Record<string, (call: Call) => unknown>>;
+export type OwnerApiRoutes = Readonly<Record<string, (call: OwnerApiRequest) => unknown>>;
 
 /**
  * Takes over the connection of an `/exec/ID/start` request for the command's streams. `accept` sends the upgrade
  * response.
  */
-export type Upgrade = (id: string, socket: Socket, accept: () => void) => Promise<void>;
+export type ExecUpgradeHandler = (id: string, socket: Socket, accept: () => void) => Promise<void>;
 
 /** Creates the HTTP server for the Docker-compatible API of the owner process, which runs all virtual machines. */
-export function serveApi(routes: Routes, upgrade: Upgrade): Server {
+export function createOwnerApiServer(routes: OwnerApiRoutes, upgrade: ExecUpgradeHandler): Server {
   const table = Object.entries(routes).map(([route, handle]) => {
     const [method = '', path = ''] = route.split(' ');
     const pattern = path.replaceAll(/:(\w+)/g, '(?<$1>[^/]+)').replaceAll(/\*(\w+)/g, '(?<$1>.+)');

@@ -1,29 +1,29 @@
 import { rm, stat } from 'node:fs/promises';
-import { damagedFiles } from '../../../lib/state/damaged-files.ts';
+import { listDamagedFiles } from '../../../lib/state/damaged-files.ts';
 import { StateFile } from '../../../lib/state/state-file.ts';
 
 /**
  * Opens a state file in the folder of a virtual machine, volume or the like. Writing it never recreates a folder that
  * was removed.
  */
-export const machineFile = (path: string): StateFile => new StateFile(path, { needsFolder: true });
+export const openMachineStateFile = (path: string): StateFile => new StateFile(path, { needsFolder: true });
 
 /** Replaces a JSON file atomically, so that a killed process leaves either the old or the new content. */
-export function writeJson(path: string, value: unknown): Promise<void> {
-  return machineFile(path).write(`${JSON.stringify(value, null, 2)}\n`);
+export function writeMachineJson(path: string, value: unknown): Promise<void> {
+  return openMachineStateFile(path).write(`${JSON.stringify(value, null, 2)}\n`);
 }
 
 /** Reads a JSON file. Returns null if it does not exist, or if it was corrupt and has been moved aside. */
-export async function readJson<T>(path: string): Promise<T | null> {
-  return ((await machineFile(path).readJson()) as T | undefined) ?? null;
+export async function readMachineJson<T>(path: string): Promise<T | null> {
+  return ((await openMachineStateFile(path).readJson()) as T | undefined) ?? null;
 }
 
 /**
  * Removes a folder without a metadata file, which a killed process has left behind. If the metadata was corrupt
  * instead, the folder and its disks stay for as long as the copy that was moved aside does.
  */
-export async function removeUnfinished(folder: string): Promise<void> {
-  if ((await damagedFiles(folder)).length === 0) await rm(folder, { recursive: true });
+export async function removeUnfinishedFolder(folder: string): Promise<void> {
+  if ((await listDamagedFiles(folder)).length === 0) await rm(folder, { recursive: true });
 }
 
 /** Checks whether a path exists. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { utils } from 'ssh2';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { openKeys } from './keys.ts';
+import { loadOrCreateAgentKeys } from './keys.ts';
 
 const unreadable = { private: 'cut short', public: 'cut short' };
 let file = '';
@@ -14,15 +14,15 @@ afterEach(() => {
 });
 
 it('returns the same keys each time', async () => {
-  expect(await openKeys(file)).toEqual(await openKeys(file));
+  expect(await loadOrCreateAgentKeys(file)).toEqual(await loadOrCreateAgentKeys(file));
 });
 
 it('makes other keys if the new ones cannot be read', async () => {
   vi.spyOn(utils, 'generateKeyPairSync').mockReturnValueOnce(unreadable);
-  expect(utils.parseKey((await openKeys(file)).private)).toMatchObject({ type: 'ssh-ed25519' });
+  expect(utils.parseKey((await loadOrCreateAgentKeys(file)).private)).toMatchObject({ type: 'ssh-ed25519' });
 });
 
 it('replaces stored keys that cannot be read', async () => {
   writeFileSync(file, JSON.stringify(unreadable));
-  expect(utils.parseKey((await openKeys(file)).private)).toMatchObject({ type: 'ssh-ed25519' });
+  expect(utils.parseKey((await loadOrCreateAgentKeys(file)).private)).toMatchObject({ type: 'ssh-ed25519' });
 });

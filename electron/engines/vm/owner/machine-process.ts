@@ -1,13 +1,13 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { setTimeout } from 'node:timers/promises';
-import { statOf } from '../../../lib/process-stat.ts';
+import { readProcessStat } from '../../../lib/process-stat.ts';
 
 /**
  * Finds the QEMU process of a node by the node's id in its command line. A stored process id would not do, since ids
  * are reused and other programs start QEMU too.
  * @returns its process id, or null if it is not running
  */
-export async function machineProcess(id: string): Promise<number | null> {
+export async function findMachinePid(id: string): Promise<number | null> {
   for (const pid of await readdir('/proc'))
     if (/^\d+$/.test(pid) && (await isMachine(Number(pid), id))) return Number(pid);
   return null;
@@ -26,7 +26,7 @@ async function isMachine(pid: number, id: string): Promise<boolean> {
 /** Kills the QEMU process of a node, if it still runs, and resolves when it has exited. */
 export async function killMachine(id: string): Promise<void> {
   const deadlineAt = Date.now() + 10_000;
-  for (let pid = await machineProcess(id); pid !== null; pid = (await isMachine(pid, id)) ? pid : null) {
+  for (let pid = await findMachinePid(id); pid !== null; pid = (await isMachine(pid, id)) ? pid : null) {
     if (Date.now() > deadlineAt) throw new Error(`Process ${pid} does not end.`);
     process.kill(pid, 'SIGKILL');
     await setTimeout(10);
@@ -37,7 +37,7 @@ export async function killMachine(id: string): Promise<void> {
  * Reads the CPU time that a process has used, in nanoseconds, and its current memory in bytes. Returns null if it has
  * exited.
  */
-export function usageOf(pid: number): { readonly nanos: number; readonly bytes: number } | null {
-  const stat = statOf(pid);
+export function readProcessUsage(pid: number): { readonly nanos: number; readonly bytes: number } | null {
+  const stat = readProcessStat(pid);
   return stat && { nanos: stat.ticks * 1e7, bytes: stat.pages * 4096 };
 }

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { machineSettings } from './machine-settings.ts';
+import { formatMachineSettings } from './machine-settings.ts';
 import type { StoredNode } from './stored-node.ts';
 
 export const node: StoredNode = {
@@ -29,7 +29,7 @@ export const node: StoredNode = {
 
 /** Runs a line of shell after the settings, as the machine does. */
 function inShell(line: string, withCommand = true): string {
-  const settings = machineSettings(node, { key: 'ssh-ed25519 AAAA quorate', withCommand });
+  const settings = formatMachineSettings(node, { key: 'ssh-ed25519 AAAA quorate', withCommand });
   return execFileSync('sh', ['-c', `${settings}\n${line}`], { encoding: 'utf8' });
 }
 

@@ -1,7 +1,7 @@
-import { shellLine } from '../../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import type { StoredNode } from './stored-node.ts';
 
-export interface SettingsOptions {
+export interface MachineSettingsOptions {
   /** The public key that the machine's SSH agent accepts. */
   readonly key: string;
   /** Whether to run the node's main program. Without it, the machine only gives access to the node's files. */
@@ -9,10 +9,10 @@ export interface SettingsOptions {
 }
 
 /** Formats a node's settings as shell assignments, which `resources/vm/init` reads when the virtual machine boots. */
-export function machineSettings(node: StoredNode, { key, withCommand }: SettingsOptions): string {
+export function formatMachineSettings(node: StoredNode, { key, withCommand }: MachineSettingsOptions): string {
   const variables = node.environment.map((one) => {
     const at = one.indexOf('=');
-    return `export ${one.slice(0, at)}=${shellLine([one.slice(at + 1)])}`;
+    return `export ${one.slice(0, at)}=${formatShellLine([one.slice(at + 1)])}`;
   });
   const values = {
     hostname: node.hostname,
@@ -21,15 +21,15 @@ export function machineSettings(node: StoredNode, { key, withCommand }: Settings
       ...node.interfaces.slice(0, 1).map(({ cidr }) => `${cidr.replace(/\/.*/, '')} ${node.hostname}`),
       ...(node.hosts ?? []).map((host) => host.replace(/^(.*?):(.*)$/, '$2 $1')),
     ].join('\n'),
-    environment: [...variables, `directory=${shellLine([node.directory])}`].join('\n'),
-    volumes: node.volumes.map(({ path }, index) => `${volumeSerial(index)} ${path}`).join('\n'),
-    command: withCommand ? shellLine(node.command) : '',
+    environment: [...variables, `directory=${formatShellLine([node.directory])}`].join('\n'),
+    volumes: node.volumes.map(({ path }, index) => `${getVolumeSerial(index)} ${path}`).join('\n'),
+    command: withCommand ? formatShellLine(node.command) : '',
     key,
   };
   return Object.entries(values)
-    .map(([name, value]) => `${name}=${shellLine([value])}\n`)
+    .map(([name, value]) => `${name}=${formatShellLine([value])}\n`)
     .join('');
 }
 
 /** Returns the serial number by which a machine recognises the disk of a volume. */
-export const volumeSerial = (index: number) => `volume${index}`;
+export const getVolumeSerial = (index: number) => `volume${index}`;

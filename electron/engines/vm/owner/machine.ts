@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writeJson } from './json-file.ts';
+import { writeMachineJson } from './json-file.ts';
 import { setTimeout } from 'node:timers/promises';
-import { Agent } from './agent.ts';
-import { killMachine, machineProcess } from './machine-process.ts';
-import { machineFiles } from './machine-words.ts';
-import { connected, Qmp } from './qmp.ts';
-import { Refusal } from './refusal.ts';
+import { MachineAgent } from './agent.ts';
+import { killMachine, findMachinePid } from './machine-process.ts';
+import { machineFiles } from './qemu-args.ts';
+import { connectToQemuSocket, Qmp } from './qmp.ts';
+import { Refusal } from './api-error.ts';
 import { Port } from './switch.ts';
 
 /** The device through which a machine reports its memory (qemu.org, "Memory statistics with virtio-balloon"). */
@@ -33,11 +33,11 @@ export interface MachineOptions {
  * A running QEMU process with the connections to it: QMP for control, the SSH agent, and a switch port per network
  * interface. QEMU outlives this process, whose successor finds it again by the id of its node.
  */
-export class Machine {
+export class QemuMachine {
   private constructor(
     readonly pid: number,
     readonly qmp: Qmp,
-    readonly agent: Agent,
+    readonly agent: MachineAgent,
     readonly ports: readonly Port[],
     private readonly id: string,
   ) {
@@ -45,10 +45,10 @@ export class Machine {
   }
 
   /** Starts QEMU and connects to it. @throws with the output of QEMU if it does not start */
-  static async start(options: MachineOptions, qemuArgs: readonly string[]): Promise<Machine> {
+  static async start(options: MachineOptions, qemuArgs: readonly string[]): Promise<QemuMachine> {
     const { folder } = options;
     const path = join(folder, 'qemu.log');
-    await writeJson(join(folder, 'words.json'), qemuArgs);
+    await writeMachineJson(join(folder, 'words.json'), qemuArgs);
     const log = await open(path, 'w');
     try {
       const child = spawn('qemu-system-x86_64', qemuArgs, {
@@ -61,20 +61,20 @@ export class Machine {
         child.once('exit', () => reject(new Error('QEMU has ended.')));
       });
       child.unref();
-      return await Promise.race([exited, Machine.#connect(options, child.pid ?? 0)]);
+      return await Promise.race([exited, QemuMachine.#connect(options, child.pid ?? 0)]);
     } finally {
       await log.close();
     }
   }
 
   /** Connects to the already running machine of a node. Returns null if there is none. */
-  static async find(options: MachineOptions): Promise<Machine | null> {
-    const pid = await machineProcess(options.id);
-    return pid === null ? null : Machine.#connect(options, pid);
+  static async find(options: MachineOptions): Promise<QemuMachine | null> {
+    const pid = await findMachinePid(options.id);
+    return pid === null ? null : QemuMachine.#connect(options, pid);
   }
 
-  static async #connect({ folder, id, node, cards, key }: MachineOptions, pid: number): Promise<Machine> {
-    const isRunning = async () => (await machineProcess(id)) !== null;
+  static async #connect({ folder, id, node, cards, key }: MachineOptions, pid: number): Promise<QemuMachine> {
+    const isRunning = async () => (await findMachinePid(id)) !== null;
     const pathTo = (name: string) => join(folder, name);
     const qmp = await Qmp.open(pathTo(machineFiles.control), isRunning);
     await qmp.run('qom-set', {
@@ -83,10 +83,10 @@ export class Machine {
       value: memoryReportIntervalSeconds,
     });
     const sockets = Array.from({ length: cards }, (_, index) =>
-      connected(pathTo(machineFiles.network(index)), isRunning),
+      connectToQemuSocket(pathTo(machineFiles.network(index)), isRunning),
     );
     const ports = (await Promise.all(sockets)).map((socket) => new Port(node, socket));
-    return new Machine(pid, qmp, new Agent(pathTo(machineFiles.agent), key), ports, id);
+    return new QemuMachine(pid, qmp, new MachineAgent(pathTo(machineFiles.agent), key), ports, id);
   }
 
   /** Resolves when QEMU has exited. */

@@ -1,18 +1,18 @@
 import { rmSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { findAccelerator, type Accelerator } from '../accelerator.ts';
-import { imageFolder, imagesWithDisks, kitFolder, socketName } from '../folders.ts';
-import { Commands } from './commands.ts';
-import { Events } from './events.ts';
-import { Files } from './files.ts';
-import { serveApi } from './http-server.ts';
-import { openKeys } from './keys.ts';
-import { Networks } from './networks.ts';
-import { Nodes } from './nodes.ts';
-import { routesOf } from './routes.ts';
+import { getImageDiskFolder, listImagesWithDisks, getKitFolder, ownerSocketName } from '../folders.ts';
+import { ExecRegistry } from './commands.ts';
+import { OwnerEventStream } from './events.ts';
+import { MachineFileAccess } from './files.ts';
+import { createOwnerApiServer } from './http-server.ts';
+import { loadOrCreateAgentKeys } from './keys.ts';
+import { MachineNetworks } from './networks.ts';
+import { MachineNodes } from './nodes.ts';
+import { buildOwnerRoutes } from './routes.ts';
 import { SavedNodes } from './saved-nodes.ts';
 import { StoppedFiles } from './stopped-files.ts';
-import { Volumes } from './volumes.ts';
+import { MachineVolumes } from './volumes.ts';
 
 /**
  * The entry point of the owner process, the daemon that runs all virtual machines:
@@ -30,33 +30,33 @@ await mkdir(state, { recursive: true });
 process.chdir(state);
 
 const folders = { state, cache };
-const kit = kitFolder(folders);
+const kit = getKitFolder(folders);
 let accelerator: Promise<Accelerator> | null = null;
-const events = new Events();
+const events = new OwnerEventStream();
 const saved = new SavedNodes();
-const networks: Networks = new Networks(events, (network) => listNodeNames((node) => node.uses(network)));
-const volumes: Volumes = new Volumes((volume) =>
+const networks: MachineNetworks = new MachineNetworks(events, (network) => listNodeNames((node) => node.uses(network)));
+const volumes: MachineVolumes = new MachineVolumes((volume) =>
   listNodeNames(({ stored }) => stored.volumes.some(({ name }) => name === volume)),
 );
-const nodes = new Nodes({
+const nodes = new MachineNodes({
   events,
   networks,
   volumes,
   saved,
   kit,
-  keys: await openKeys('keys.json'),
+  keys: await loadOrCreateAgentKeys('keys.json'),
   accelerator: () => (accelerator ??= findAccelerator(kit)),
-  imageFolder: (tag) => imageFolder(folders, tag),
+  imageFolder: (tag) => getImageDiskFolder(folders, tag),
 });
-const listNodeNames = (isUser: (node: Nodes['all'][number]) => boolean) =>
+const listNodeNames = (isUser: (node: MachineNodes['all'][number]) => boolean) =>
   nodes.all.filter(isUser).map(({ stored }) => stored.name);
 
 await Promise.all([networks.open(), volumes.open(), saved.open()]);
 await nodes.open();
 
-const commands = new Commands();
-const files = new Files(new StoppedFiles());
-const routes = routesOf({
+const commands = new ExecRegistry();
+const files = new MachineFileAccess(new StoppedFiles());
+const routes = buildOwnerRoutes({
   commands,
   events,
   files,
@@ -64,13 +64,13 @@ const routes = routesOf({
   nodes,
   saved,
   volumes,
-  imageTags: () => imagesWithDisks(folders),
+  imageTags: () => listImagesWithDisks(folders),
   version: { build, builtAt: Number(builtAt) },
   quit,
 });
-const server = serveApi(routes, (id, socket, accept) => commands.start(id, socket, accept));
-await rm(socketName, { force: true });
-server.listen(socketName);
+const server = createOwnerApiServer(routes, (id, socket, accept) => commands.start(id, socket, accept));
+await rm(ownerSocketName, { force: true });
+server.listen(ownerSocketName);
 
 setInterval(() => {
   server.getConnections((_error, count) => {
@@ -79,6 +79,6 @@ setInterval(() => {
 }, idleCheckIntervalMs);
 
 function quit(): void {
-  rmSync(socketName, { force: true });
+  rmSync(ownerSocketName, { force: true });
   process.exit(0);
 }

@@ -4,7 +4,7 @@ import { open, rm } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import { connected, type Qmp } from './qmp.ts';
+import { connectToQemuSocket, type Qmp } from './qmp.ts';
 
 interface Migration {
   readonly status?: string;
@@ -35,7 +35,7 @@ export async function saveMemory(qmp: Qmp, folder: string, file: string): Promis
 export async function loadMemory(qmp: Qmp, folder: string, file: string): Promise<void> {
   const name = 'load.sock';
   await qmp.run('migrate-incoming', { uri: `unix:${name}` });
-  const socket = await connected(`${folder}/${name}`, () => Promise.resolve(true));
+  const socket = await connectToQemuSocket(`${folder}/${name}`, () => Promise.resolve(true));
   await copy(socket, 'from', file);
   await waitForMigration(qmp);
   await rm(`${folder}/${name}`, { force: true });

@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { BlockList } from 'node:net';
 import type { LinkState } from '../../../../shared/model/link.ts';
-import type { Events } from './events.ts';
-import { readJson, writeJson } from './json-file.ts';
-import type { Listed } from './listed.ts';
-import { Refusal } from './refusal.ts';
-import { Switch } from './switch.ts';
+import type { OwnerEventStream } from './events.ts';
+import { readMachineJson, writeMachineJson } from './json-file.ts';
+import type { DockerListEntry } from './list-entry.ts';
+import { Refusal } from './api-error.ts';
+import { EthernetSwitch } from './switch.ts';
 
 const folder = 'networks';
 
@@ -26,21 +26,21 @@ interface StoredNetwork {
  * Implements the Docker networks API for virtual machines. Each network is a software Ethernet switch, and is stored as
  * a JSON file.
  */
-export class Networks {
-  readonly #networks = new Map<string, { readonly stored: StoredNetwork; readonly switch: Switch }>();
+export class MachineNetworks {
+  readonly #networks = new Map<string, { readonly stored: StoredNetwork; readonly switch: EthernetSwitch }>();
 
   /** @param usersOf lists the names of the running nodes that are connected to a network */
   constructor(
-    private readonly events: Events,
+    private readonly events: OwnerEventStream,
     private readonly usersOf: (network: string) => readonly string[],
   ) {}
 
   async open(): Promise<void> {
     await mkdir(folder, { recursive: true });
     for (const file of await readdir(folder)) {
-      const stored = file.endsWith('.json') ? await readJson<StoredNetwork>(`${folder}/${file}`) : null;
+      const stored = file.endsWith('.json') ? await readMachineJson<StoredNetwork>(`${folder}/${file}`) : null;
       if (stored === null) continue;
-      const networkSwitch = new Switch();
+      const networkSwitch = new EthernetSwitch();
       networkSwitch.links = stored.links;
       this.#networks.set(stored.name, { stored, switch: networkSwitch });
     }
@@ -66,8 +66,8 @@ export class Networks {
       labels: labels ?? {},
       links: [],
     };
-    this.#networks.set(name, { stored, switch: new Switch() });
-    await writeJson(getFilePath(name), stored);
+    this.#networks.set(name, { stored, switch: new EthernetSwitch() });
+    await writeMachineJson(getFilePath(name), stored);
     this.events.send({ type: 'network', action: 'create', id: stored.id, attributes: { name } });
     return { Id: stored.id };
   }
@@ -90,11 +90,11 @@ export class Networks {
     const stored = { ...network.stored, links };
     this.#networks.set(stored.name, { stored, switch: network.switch });
     network.switch.links = links;
-    await writeJson(getFilePath(stored.name), stored);
+    await writeMachineJson(getFilePath(stored.name), stored);
     this.events.send({ type: 'network', action: 'links', id: stored.id, attributes: { name: stored.name } });
   }
 
-  list(): readonly Listed[] {
+  list(): readonly DockerListEntry[] {
     return [...this.#networks.values()].map(({ stored: { id, name, subnet, internal, labels, links } }) => ({
       Id: id,
       Name: name,
@@ -107,7 +107,7 @@ export class Networks {
   }
 
   /** Returns a network by name or id. @throws OwnerApiError 404 */
-  need(name: string): { readonly id: string; readonly name: string; readonly prefix: string; readonly switch: Switch } {
+  require(name: string): { readonly id: string; readonly name: string; readonly prefix: string; readonly switch: EthernetSwitch } {
     const network = this.#find(name);
     if (network === undefined) throw new Refusal(404, `network ${name} not found`);
     const { id, name: fullName, subnet } = network.stored;

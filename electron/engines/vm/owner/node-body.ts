@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { Hardware, StoredNode } from './stored-node.ts';
+import type { MachineHardware, StoredNode } from './stored-node.ts';
 
 /**
  * The parts of the body of `POST /containers/create` that matter for a virtual machine (`docker/nodes.ts` sends it).
@@ -38,11 +38,11 @@ const defaultMemoryBytes = 256 * 1024 * 1024;
  * Builds the stored description of a new node, without network interfaces.
  * @param source the image's configuration, or the saved node that is being restored
  */
-export function newNode(
+export function buildStoredNode(
   name: string,
   body: NodeBody,
   source:
-    | { readonly config: ImageConfig; readonly hardware: Hardware }
+    | { readonly config: ImageConfig; readonly hardware: MachineHardware }
     | { readonly saved: StoredNode; readonly labels: StoredNode['labels'] },
 ): StoredNode {
   const nodeEnvironment = body.Env ?? [];

@@ -1,45 +1,45 @@
 import { readFile, rm, stat } from 'node:fs/promises';
-import { killedCode } from '../../node-access.ts';
+import { sigkillExitCode } from '../../node-access.ts';
 import pLimit from 'p-limit';
-import { macOf } from '../../../../shared/network/mac-address.ts';
+import { deriveMacAddress } from '../../../../shared/network/mac-address.ts';
 import { label } from '../../labels.ts';
-import { withWaitingClock, type Accelerator } from '../accelerator.ts';
-import { topLayer } from './disk.ts';
-import type { Events } from './events.ts';
-import { exists, machineFile, writeJson } from './json-file.ts';
-import type { Keys } from './keys.ts';
+import { addInstructionClock, type Accelerator } from '../accelerator.ts';
+import { getTopLayer } from './disk.ts';
+import type { OwnerEventStream } from './events.ts';
+import { exists, openMachineStateFile, writeMachineJson } from './json-file.ts';
+import type { AgentKeyPair } from './keys.ts';
 import { killMachine } from './machine-process.ts';
-import { machineSettings } from './machine-settings.ts';
-import { machineFiles, machineWords, type MachineDisks } from './machine-words.ts';
-import { Machine } from './machine.ts';
+import { formatMachineSettings } from './machine-settings.ts';
+import { machineFiles, buildQemuArgs, type MachineDisks } from './qemu-args.ts';
+import { QemuMachine } from './machine.ts';
 import { loadMemory } from './memory-file.ts';
-import type { Networks } from './networks.ts';
-import { Refusal } from './refusal.ts';
+import type { MachineNetworks } from './networks.ts';
+import { Refusal } from './api-error.ts';
 import type { StoredNode } from './stored-node.ts';
 import { volumeDisk } from './volumes.ts';
 
-export interface NodeDeps {
+export interface MachineNodeDependencies {
   readonly accelerator: () => Promise<Accelerator>;
-  readonly events: Events;
-  readonly networks: Networks;
-  readonly keys: Keys;
+  readonly events: OwnerEventStream;
+  readonly networks: MachineNetworks;
+  readonly keys: AgentKeyPair;
 }
 
 /**
  * A node in the owner process, which the Docker API presents as a container: its stored description, its disks and,
  * while it runs, its QEMU machine.
  */
-export class Node {
-  #machine: Machine | null = null;
+export class MachineNode {
+  #machine: QemuMachine | null = null;
   #isPaused = false;
   /** Resolves when the exit of the most recent machine has been recorded. */
   #exitRecorded: Promise<void> = Promise.resolve();
   /** A mutex that serialises starting, stopping and saving. */
-  readonly inTurn = pLimit(1);
+  readonly runExclusively = pLimit(1);
   readonly #writes = pLimit(1);
 
   constructor(
-    private readonly deps: NodeDeps,
+    private readonly deps: MachineNodeDependencies,
     private description: StoredNode,
   ) {}
 
@@ -56,7 +56,7 @@ export class Node {
     return `nodes/${this.id}`;
   }
 
-  get machine(): Machine | null {
+  get machine(): QemuMachine | null {
     return this.#machine;
   }
 
@@ -76,7 +76,7 @@ export class Node {
     const { started, finished } = this.description;
     if (started === null || finished !== null) return killMachine(this.id);
     try {
-      const machine = await Machine.find(this.#machineOptions());
+      const machine = await QemuMachine.find(this.#machineOptions());
       if (machine === null) return await this.#recordExit(await this.#estimateExitedAt());
       this.#follow(machine);
       this.#isPaused = await machine.isPaused();
@@ -92,9 +92,9 @@ export class Node {
 
   /** Starts the node, and resolves when its agent responds. @returns false if it was already running */
   start(): Promise<boolean> {
-    return this.inTurn(async () => {
+    return this.runExclusively(async () => {
       if (this.#machine !== null) return false;
-      for (const { network } of this.description.interfaces) this.deps.networks.need(network);
+      for (const { network } of this.description.interfaces) this.deps.networks.require(network);
       const resumes = await exists(`${this.folder}/${machineFiles.memory}`);
       await this.#store({ started: new Date().toISOString(), finished: null, exitCode: null });
       const machine = await this.launch({ withCommand: true, resumes }).catch(async (error: unknown) => {
@@ -114,7 +114,7 @@ export class Node {
 
   /** Sends SIGTERM to the node's main program, and kills QEMU after the grace period. */
   async stop(graceSeconds: number): Promise<void> {
-    await this.inTurn(async () => {
+    await this.runExclusively(async () => {
       const machine = this.#machine;
       if (machine === null) return;
       if (this.#isPaused) await this.unpause();
@@ -158,12 +158,12 @@ export class Node {
   }
 
   async connect(network: string, address: string): Promise<void> {
-    const { name, prefix, switch: networkSwitch } = this.deps.networks.need(network);
+    const { name, prefix, switch: networkSwitch } = this.deps.networks.require(network);
     const { interfaces, cut, started } = this.description;
     const index = interfaces.findIndex((one) => one.network === name);
     if (index === -1) {
       if (started !== null) throw new Refusal(501, `A virtual machine cannot get a network card for ${name} later.`);
-      const added = { network: name, cidr: `${address}/${prefix}`, mac: macOf(address) };
+      const added = { network: name, cidr: `${address}/${prefix}`, mac: deriveMacAddress(address) };
       return this.#store({ interfaces: [...interfaces, added] });
     }
     if (!cut.includes(name)) throw new Refusal(403, `endpoint already exists in network ${name}`);
@@ -174,7 +174,7 @@ export class Node {
   }
 
   async disconnect(network: string): Promise<void> {
-    const { name } = this.deps.networks.need(network);
+    const { name } = this.deps.networks.require(network);
     const { interfaces, cut } = this.description;
     const index = interfaces.findIndex((one) => one.network === name);
     if (index === -1 || cut.includes(name)) throw new Refusal(500, `the node is not connected to network ${name}`);
@@ -187,7 +187,7 @@ export class Node {
   /** Kills the node's machine and removes its folder. */
   async remove(): Promise<void> {
     await this.kill();
-    await this.inTurn(async () => {
+    await this.runExclusively(async () => {
       await killMachine(this.id);
       await rm(this.folder, { recursive: true, force: true });
     });
@@ -198,26 +198,26 @@ export class Node {
   async launch(
     { withCommand, resumes }: { readonly withCommand: boolean; readonly resumes: boolean },
     disks?: MachineDisks,
-  ): Promise<Machine> {
+  ): Promise<QemuMachine> {
     const { keys } = this.deps;
-    const accelerator = withWaitingClock(await this.deps.accelerator());
-    const settings = machineSettings(this.description, { key: keys.public, withCommand });
-    await machineFile(`${this.folder}/${machineFiles.settings}`).write(settings);
+    const accelerator = addInstructionClock(await this.deps.accelerator());
+    const settings = formatMachineSettings(this.description, { key: keys.public, withCommand });
+    await openMachineStateFile(`${this.folder}/${machineFiles.settings}`).write(settings);
     await rm(`${this.folder}/${machineFiles.end}`, { force: true });
-    const qemuArgs = machineWords(this.description, this.folder, disks ?? (await this.#disks()), accelerator, resumes);
-    return Machine.start(this.#machineOptions(), qemuArgs).catch(async (error: unknown) => {
+    const qemuArgs = buildQemuArgs(this.description, this.folder, disks ?? (await this.#disks()), accelerator, resumes);
+    return QemuMachine.start(this.#machineOptions(), qemuArgs).catch(async (error: unknown) => {
       const log = await readFile(`${this.folder}/qemu.log`, 'utf8').catch(() => '');
       throw new Refusal(500, `QEMU does not start: ${log.trim() || String(error)}`);
     });
   }
 
   /** Returns the running machine. @throws OwnerApiError 409 with a message that `docker/errors.ts` recognises */
-  #requireMachine(what: string): Machine {
+  #requireMachine(what: string): QemuMachine {
     if (this.#machine === null) throw new Refusal(409, `Container ${this.id} is not running: cannot ${what}`);
     return this.#machine;
   }
 
-  async #resume(machine: Machine): Promise<void> {
+  async #resume(machine: QemuMachine): Promise<void> {
     const memory = `${this.folder}/${machineFiles.memory}`;
     try {
       await loadMemory(machine.qmp, this.folder, memory);
@@ -236,15 +236,15 @@ export class Node {
   }
 
   /** Plugs the machine's interfaces into their switches, except for networks from which the node is disconnected. */
-  async #plugAll(machine: Machine): Promise<void> {
+  async #plugAll(machine: QemuMachine): Promise<void> {
     for (const [index, { network }] of this.description.interfaces.entries()) {
       const isCut = this.description.cut.includes(network);
-      machine.ports[index]?.plugInto(isCut ? null : this.deps.networks.need(network).switch);
+      machine.ports[index]?.plugInto(isCut ? null : this.deps.networks.require(network).switch);
       await machine.setLink(index, !isCut);
     }
   }
 
-  #follow(machine: Machine): void {
+  #follow(machine: QemuMachine): void {
     this.#machine = machine;
     this.#isPaused = false;
     this.#exitRecorded = machine.ended.then(() => this.#recordExit(Date.now()));
@@ -252,7 +252,7 @@ export class Node {
 
   async #recordExit(at: number): Promise<void> {
     const text = await readFile(`${this.folder}/${machineFiles.end}`, 'utf8').catch(() => '');
-    const exitCode = /^\d+\s*$/.test(text) ? Number(text) : killedCode;
+    const exitCode = /^\d+\s*$/.test(text) ? Number(text) : sigkillExitCode;
     await this.#store({ finished: new Date(at).toISOString(), exitCode });
     this.#machine = null;
     this.#isPaused = false;
@@ -261,17 +261,17 @@ export class Node {
 
   /** Estimates when an unobserved machine exited, from the time at which its disk was last written. */
   async #estimateExitedAt(): Promise<number> {
-    return (await stat(await topLayer(`${this.folder}/root`))).mtimeMs;
+    return (await stat(await getTopLayer(`${this.folder}/root`))).mtimeMs;
   }
 
   async #store(change: Partial<StoredNode>): Promise<void> {
     this.description = { ...this.description, ...change };
-    await this.#writes(() => writeJson(`${this.folder}/node.json`, this.description));
+    await this.#writes(() => writeMachineJson(`${this.folder}/node.json`, this.description));
   }
 
   async #disks(): Promise<MachineDisks> {
-    const volumes = this.description.volumes.map(({ name }) => topLayer(volumeDisk(name)));
-    return { root: await topLayer(`${this.folder}/root`), volumes: await Promise.all(volumes) };
+    const volumes = this.description.volumes.map(({ name }) => getTopLayer(volumeDisk(name)));
+    return { root: await getTopLayer(`${this.folder}/root`), volumes: await Promise.all(volumes) };
   }
 
   #machineOptions() {

@@ -1,20 +1,20 @@
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { label } from '../../labels.ts';
-import { diskFrom, diskFromSaved, share, shareFiles } from './disk.ts';
-import { exists, readJson, removeUnfinished, writeJson } from './json-file.ts';
-import { refuseTooLarge } from './memory-room.ts';
-import { machineFiles } from './machine-words.ts';
-import { newNode, type ImageConfig, type NodeBody } from './node-body.ts';
-import { Node, type NodeDeps } from './node.ts';
-import { Refusal } from './refusal.ts';
+import { createDiskFromImage, createDiskFromSaved, linkOrCopyFile, linkFolderFiles } from './disk.ts';
+import { exists, readMachineJson, removeUnfinishedFolder, writeMachineJson } from './json-file.ts';
+import { assertMachinesFitInMemory } from './memory-check.ts';
+import { machineFiles } from './qemu-args.ts';
+import { buildStoredNode, type ImageConfig, type NodeBody } from './node-body.ts';
+import { MachineNode, type MachineNodeDependencies } from './node.ts';
+import { Refusal } from './api-error.ts';
 import { savedFiles, type SavedNodes } from './saved-nodes.ts';
-import { newHardware, type StoredNode } from './stored-node.ts';
-import type { Volumes } from './volumes.ts';
+import { chooseMachineHardware, type StoredNode } from './stored-node.ts';
+import type { MachineVolumes } from './volumes.ts';
 
 const folder = 'nodes';
 
-export interface NodesDeps extends NodeDeps {
-  readonly volumes: Volumes;
+export interface MachineNodesDependencies extends MachineNodeDependencies {
+  readonly volumes: MachineVolumes;
   readonly saved: SavedNodes;
   /** The absolute path of the boot kit (kernel and agent) for new nodes. */
   readonly kit: string;
@@ -26,44 +26,44 @@ export interface NodesDeps extends NodeDeps {
  * The registry of all virtual machine nodes in the owner process, running or not. It creates and removes them, and
  * loads them from disk at startup.
  */
-export class Nodes {
-  readonly #all = new Map<string, Node>();
+export class MachineNodes {
+  readonly #all = new Map<string, MachineNode>();
   /** The nodes that are being created, by name. The value is null until the node's description is known. */
   readonly #beingCreated = new Map<string, StoredNode | null>();
 
-  constructor(private readonly deps: NodesDeps) {}
+  constructor(private readonly deps: MachineNodesDependencies) {}
 
   async open(): Promise<void> {
     await mkdir(folder, { recursive: true });
     for (const name of await readdir(folder)) {
-      const stored = name.endsWith('.next') ? null : await readJson<StoredNode>(`${folder}/${name}/node.json`);
-      if (stored === null) await removeUnfinished(`${folder}/${name}`);
-      else this.#all.set(stored.id, new Node(this.deps, stored));
+      const stored = name.endsWith('.next') ? null : await readMachineJson<StoredNode>(`${folder}/${name}/node.json`);
+      if (stored === null) await removeUnfinishedFolder(`${folder}/${name}`);
+      else this.#all.set(stored.id, new MachineNode(this.deps, stored));
     }
     await Promise.all([...this.#all.values()].map((node) => node.open()));
   }
 
-  get all(): readonly Node[] {
+  get all(): readonly MachineNode[] {
     return [...this.#all.values()];
   }
 
   /** Returns a node. @param name its id or name @throws OwnerApiError 404 */
-  need(name: string): Node {
+  require(name: string): MachineNode {
     const node = this.#all.get(name) ?? this.all.find(({ stored }) => stored.name === name);
     if (node === undefined) throw new Refusal(404, `No such container: ${name}`);
     return node;
   }
 
-  async create(name: string, body: NodeBody): Promise<Node> {
+  async create(name: string, body: NodeBody): Promise<MachineNode> {
     const { events, networks } = this.deps;
     if (this.#beingCreated.has(name) || this.all.some(({ stored }) => stored.name === name))
       throw new Refusal(409, `Conflict. The container name "/${name}" is already in use.`);
     const endpoints = Object.entries(body.NetworkingConfig?.EndpointsConfig ?? {});
-    for (const [network] of endpoints) networks.need(network);
+    for (const [network] of endpoints) networks.require(network);
     this.#beingCreated.set(name, null);
     try {
       const stored = await this.#createFolder(name, body);
-      const node = new Node(this.deps, stored);
+      const node = new MachineNode(this.deps, stored);
       this.#all.set(stored.id, node);
       for (const [network, { IPAMConfig }] of endpoints) await node.connect(network, IPAMConfig?.IPv4Address ?? '');
       events.send({ type: 'container', action: 'create', id: stored.id, attributes: { ...stored.labels, name } });
@@ -74,7 +74,7 @@ export class Nodes {
   }
 
   async remove(name: string): Promise<void> {
-    const node = this.need(name);
+    const node = this.require(name);
     await node.remove();
     this.#all.delete(node.id);
   }
@@ -94,23 +94,26 @@ export class Nodes {
     const { volumes, saved, kit, imageFolder, accelerator } = this.deps;
     const restoreSource = saved.find(body.Image);
     const image = imageFolder(body.Image);
-    const config = restoreSource === null ? await readJson<ImageConfig>(`${image}/config.json`) : null;
+    const config = restoreSource === null ? await readMachineJson<ImageConfig>(`${image}/config.json`) : null;
     if (restoreSource === null && config === null) throw new Refusal(404, `No such image: ${body.Image}`);
     const stored =
       restoreSource === null
-        ? newNode(name, body, { config: config ?? {}, hardware: await newHardware(await accelerator()) })
-        : newNode(name, body, { saved: restoreSource.saved.node, labels: restoreSource.saved.labels });
+        ? buildStoredNode(name, body, {
+            config: config ?? {},
+            hardware: await chooseMachineHardware(await accelerator()),
+          })
+        : buildStoredNode(name, body, { saved: restoreSource.saved.node, labels: restoreSource.saved.labels });
     this.#beingCreated.set(name, stored);
-    await refuseTooLarge(this.#listUnstarted(stored.labels[label.lab]), this.all, await accelerator());
+    await assertMachinesFitInMemory(this.#listUnstarted(stored.labels[label.lab]), this.all, await accelerator());
     const buildFolder = `${folder}/${stored.id}.next`;
     try {
       await mkdir(buildFolder, { mode: 0o700 });
-      await shareFiles(
+      await linkFolderFiles(
         restoreSource === null ? kit : `${restoreSource.folder}/${savedFiles.kit}`,
         `${buildFolder}/kit`,
       );
-      if (restoreSource === null) await diskFrom(`${image}/disk.qcow2`, `${buildFolder}/root`);
-      else await diskFromSaved(`${restoreSource.folder}/${savedFiles.root}`, `${buildFolder}/root`);
+      if (restoreSource === null) await createDiskFromImage(`${image}/disk.qcow2`, `${buildFolder}/root`);
+      else await createDiskFromSaved(`${restoreSource.folder}/${savedFiles.root}`, `${buildFolder}/root`);
       for (const [index, volume] of stored.volumes.entries())
         await volumes.disk(
           volume.name,
@@ -120,8 +123,8 @@ export class Nodes {
         );
       const memory = `${restoreSource?.folder}/${savedFiles.memory}`;
       if (restoreSource !== null && (await exists(memory)))
-        await share(memory, `${buildFolder}/${machineFiles.memory}`);
-      await writeJson(`${buildFolder}/node.json`, stored);
+        await linkOrCopyFile(memory, `${buildFolder}/${machineFiles.memory}`);
+      await writeMachineJson(`${buildFolder}/node.json`, stored);
       await rename(buildFolder, `${folder}/${stored.id}`);
       return stored;
     } catch (error) {

@@ -43,7 +43,7 @@ export class Qmp {
 
   /** Connects to a machine that may have only just started. @param isRunning checks whether it still runs */
   static async open(path: string, isRunning: () => Promise<boolean>): Promise<Qmp> {
-    const socket = await connected(path, isRunning);
+    const socket = await connectToQemuSocket(path, isRunning);
     const qmp = new Qmp(socket);
     await qmp.run('qmp_capabilities');
     return qmp;
@@ -71,7 +71,7 @@ export class Qmp {
 }
 
 /** Connects to a socket of QEMU, retrying while QEMU runs, since it creates its sockets shortly after starting. */
-export async function connected(path: string, isRunning: () => Promise<boolean>): Promise<Socket> {
+export async function connectToQemuSocket(path: string, isRunning: () => Promise<boolean>): Promise<Socket> {
   for (;;) {
     const socket = connect(path);
     const opened = await once(socket, 'connect').then(

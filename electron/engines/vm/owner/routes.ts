@@ -1,29 +1,29 @@
 import { cpus, totalmem } from 'node:os';
 import type { OwnerVersion } from '../owner-program.ts';
-import type { Commands, CommandBody } from './commands.ts';
-import type { Events } from './events.ts';
-import type { Files } from './files.ts';
-import type { Call, Routes } from './http-server.ts';
-import { usageOf } from './machine-process.ts';
-import type { Machine } from './machine.ts';
-import type { NetworkBody, Networks } from './networks.ts';
+import type { ExecRegistry, ExecCreateBody } from './commands.ts';
+import type { OwnerEventStream } from './events.ts';
+import type { MachineFileAccess } from './files.ts';
+import type { OwnerApiRequest, OwnerApiRoutes } from './http-server.ts';
+import { readProcessUsage } from './machine-process.ts';
+import type { QemuMachine } from './machine.ts';
+import type { NetworkBody, MachineNetworks } from './networks.ts';
 import type { NodeBody } from './node-body.ts';
-import type { Nodes } from './nodes.ts';
-import { Refusal } from './refusal.ts';
+import type { MachineNodes } from './nodes.ts';
+import { Refusal } from './api-error.ts';
 import { saveNode } from './save-node.ts';
 import type { SavedNodes } from './saved-nodes.ts';
-import type { Volumes } from './volumes.ts';
-import { wiretap } from './wiretap.ts';
-import type { Node } from './node.ts';
+import type { MachineVolumes } from './volumes.ts';
+import { captureSwitchFrames } from './wiretap.ts';
+import type { MachineNode } from './node.ts';
 
-export interface Parts {
-  readonly commands: Commands;
-  readonly events: Events;
-  readonly files: Files;
-  readonly networks: Networks;
-  readonly nodes: Nodes;
+export interface OwnerRoutesDependencies {
+  readonly commands: ExecRegistry;
+  readonly events: OwnerEventStream;
+  readonly files: MachineFileAccess;
+  readonly networks: MachineNetworks;
+  readonly nodes: MachineNodes;
   readonly saved: SavedNodes;
-  readonly volumes: Volumes;
+  readonly volumes: MachineVolumes;
   /** Tags of the container images that have a disk. */
   readonly imageTags: () => Promise<readonly string[]>;
   readonly version: OwnerVersion;
@@ -41,7 +41,7 @@ const zeroTime = '0001-01-01T00:00:00Z';
  * Builds the routes of the owner process: the subset of the Docker API that `docker/*.ts` uses, implemented for virtual
  * machines.
  */
-export function routesOf({
+export function buildOwnerRoutes({
   commands,
   events,
   files,
@@ -52,8 +52,8 @@ export function routesOf({
   imageTags,
   version,
   quit,
-}: Parts): Routes {
-  const node = ({ id = '' }: Call['parameters']) => nodes.need(id);
+}: OwnerRoutesDependencies): OwnerApiRoutes {
+  const node = ({ id = '' }: OwnerApiRequest['parameters']) => nodes.require(id);
   return {
     // The Docker CLI requests the API version first.
     'GET /_ping': ({ response }) => void response.setHeader('api-version', apiVersion),
@@ -87,7 +87,7 @@ export function routesOf({
       files.write(node(parameters), query.get('path') ?? '/', content),
     'GET /containers/:id/archive': ({ parameters, query, response }) =>
       files.read(node(parameters), query.get('path') ?? '/', response),
-    'POST /containers/:id/exec': ({ parameters, body }) => commands.create(node(parameters), body<CommandBody>()),
+    'POST /containers/:id/exec': ({ parameters, body }) => commands.create(node(parameters), body<ExecCreateBody>()),
     'GET /exec/:id/json': ({ parameters: { id = '' } }) => commands.get(id),
     'POST /exec/:id/resize': ({ parameters: { id = '' }, query }) =>
       commands.resize(id, Number(query.get('h')), Number(query.get('w'))),
@@ -97,14 +97,14 @@ export function routesOf({
     'DELETE /networks/:id': ({ parameters: { id = '' } }) => networks.remove(id),
     'POST /networks/:id/connect': ({ parameters: { id = '' }, body }) => {
       const { Container: name, EndpointConfig: config } = body<ConnectBody>();
-      return nodes.need(name).connect(id, config?.IPAMConfig?.IPv4Address ?? '');
+      return nodes.require(name).connect(id, config?.IPAMConfig?.IPv4Address ?? '');
     },
     'POST /networks/:id/disconnect': ({ parameters: { id = '' }, body }) =>
-      nodes.need(body<ConnectBody>().Container).disconnect(id),
+      nodes.require(body<ConnectBody>().Container).disconnect(id),
 
     // The next two routes are extensions of Docker's API.
     'GET /networks/:id/frames': ({ parameters: { id = '' }, query, response }) =>
-      wiretap(networks.need(id).switch, query.get('node') ?? '', response),
+      captureSwitchFrames(networks.require(id).switch, query.get('node') ?? '', response),
     'POST /networks/:id/links': ({ parameters: { id = '' }, body }) => networks.setLinks(id, body()),
 
     'GET /volumes': ({ query }) => ({
@@ -115,7 +115,7 @@ export function routesOf({
     'DELETE /volumes/:id': ({ parameters: { id = '' } }) => volumes.remove(id),
 
     'POST /commit': async ({ query }) => {
-      const sourceNode = nodes.need(query.get('container') ?? '');
+      const sourceNode = nodes.require(query.get('container') ?? '');
       const tag = `${query.get('repo')}:${query.get('tag')}`;
       const changes = [...(query.get('changes') ?? '').matchAll(/^LABEL ([^=\s]+)="(.*)"$/gm)];
       const labels = Object.fromEntries(changes.map(([, name = '', value = '']) => [name, value]));
@@ -149,8 +149,8 @@ function matchesLabelFilter(labels: Readonly<Record<string, string>>, query: URL
   });
 }
 
-async function readStats(machine: Machine | null): Promise<object> {
-  const usage = machine === null ? null : usageOf(machine.pid);
+async function readStats(machine: QemuMachine | null): Promise<object> {
+  const usage = machine === null ? null : readProcessUsage(machine.pid);
   if (machine === null || usage === null) throw new Refusal(409, 'The container is not running');
   return {
     read: new Date().toISOString(),
@@ -160,7 +160,7 @@ async function readStats(machine: Machine | null): Promise<object> {
 }
 
 /** Describes a node in the format of `GET /containers/{id}/json`, with the fields that `docker/*.ts` reads. */
-function describeContainer({ stored, status }: Node): object {
+function describeContainer({ stored, status }: MachineNode): object {
   const networks = stored.interfaces.filter(({ network }) => !stored.cut.includes(network));
   return {
     Id: stored.id,

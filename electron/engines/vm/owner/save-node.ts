@@ -1,11 +1,11 @@
 import { basename, relative } from 'node:path';
-import { addLayer, share, shareFiles } from './disk.ts';
+import { addLayer, linkOrCopyFile, linkFolderFiles } from './disk.ts';
 import { exists } from './json-file.ts';
-import { volumeSerial } from './machine-settings.ts';
-import { machineFiles } from './machine-words.ts';
-import type { Machine } from './machine.ts';
+import { getVolumeSerial } from './machine-settings.ts';
+import { machineFiles } from './qemu-args.ts';
+import type { QemuMachine } from './machine.ts';
 import { saveMemory } from './memory-file.ts';
-import type { Node } from './node.ts';
+import type { MachineNode } from './node.ts';
 import type { Qmp } from './qmp.ts';
 import { savedFiles } from './saved-nodes.ts';
 import { volumeDisk } from './volumes.ts';
@@ -22,11 +22,11 @@ interface SavedDisk {
  * Saves the disks of a virtual machine node and, if it runs, its memory, pausing it meanwhile. Only the memory is
  * copied: the existing disk layers are hard-linked, and the node continues on new layers.
  */
-export function saveNode(node: Node, to: string): Promise<void> {
-  return node.inTurn(async () => {
-    await shareFiles(`${node.folder}/kit`, `${to}/${savedFiles.kit}`);
+export function saveNode(node: MachineNode, to: string): Promise<void> {
+  return node.runExclusively(async () => {
+    await linkFolderFiles(`${node.folder}/kit`, `${to}/${savedFiles.kit}`);
     const volumes = node.stored.volumes.map(({ name }, index) => ({
-      name: volumeSerial(index),
+      name: getVolumeSerial(index),
       folder: volumeDisk(name),
       to: `${to}/${savedFiles.volume(index)}`,
     }));
@@ -34,17 +34,17 @@ export function saveNode(node: Node, to: string): Promise<void> {
     const memory = `${to}/${savedFiles.memory}`;
     if (node.machine !== null) return saveRunning(node.machine, node.folder, disks, memory);
     for (const disk of disks) {
-      await shareFiles(disk.folder, disk.to);
+      await linkFolderFiles(disk.folder, disk.to);
       await addLayer(disk.folder);
     }
     // A node that was restored and has not run since still has its saved memory.
     const restoredMemory = `${node.folder}/${machineFiles.memory}`;
-    if (await exists(restoredMemory)) await share(restoredMemory, memory);
+    if (await exists(restoredMemory)) await linkOrCopyFile(restoredMemory, memory);
   });
 }
 
 async function saveRunning(
-  { qmp, agent }: Machine,
+  { qmp, agent }: QemuMachine,
   folder: string,
   disks: readonly SavedDisk[],
   memory: string,
@@ -69,7 +69,7 @@ async function saveDisks(qmp: Qmp, folder: string, disks: readonly SavedDisk[]):
       'query-block',
     );
   const actions = disks.map(async (disk) => {
-    await shareFiles(disk.folder, disk.to);
+    await linkFolderFiles(disk.folder, disk.to);
     const layer = await addLayer(disk.folder);
     const current = blocks.find(({ qdev }) => qdev?.includes(`/disk-${disk.name}/`) === true)?.inserted?.['node-name'];
     const data = {

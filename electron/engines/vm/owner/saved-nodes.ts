@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
-import { topLayerBytes } from './disk.ts';
-import { readJson, removeUnfinished, writeJson } from './json-file.ts';
-import type { Listed } from './listed.ts';
-import { Refusal } from './refusal.ts';
+import { measureTopLayer } from './disk.ts';
+import { readMachineJson, removeUnfinishedFolder, writeMachineJson } from './json-file.ts';
+import type { DockerListEntry } from './list-entry.ts';
+import { Refusal } from './api-error.ts';
 import type { StoredNode } from './stored-node.ts';
 
 const folder = 'saved';
@@ -34,8 +34,8 @@ export class SavedNodes {
   async open(): Promise<void> {
     await mkdir(folder, { recursive: true });
     for (const name of await readdir(folder)) {
-      const saved = await readJson<SavedNode>(`${folder}/${name}/saved.json`);
-      if (saved === null || name.endsWith('.next')) await removeUnfinished(`${folder}/${name}`);
+      const saved = await readMachineJson<SavedNode>(`${folder}/${name}/saved.json`);
+      if (saved === null || name.endsWith('.next')) await removeUnfinishedFolder(`${folder}/${name}`);
       else this.#byTag.set(saved.tag, saved);
     }
   }
@@ -59,7 +59,7 @@ export class SavedNodes {
     try {
       await fill(next);
       const saved: SavedNode = { version: 1, id: `sha256:${randomUUID()}`, tag, labels, node };
-      await writeJson(`${next}/saved.json`, saved);
+      await writeMachineJson(`${next}/saved.json`, saved);
       await rename(next, getFolder(tag));
       this.#byTag.set(tag, saved);
       return saved.id;
@@ -69,7 +69,7 @@ export class SavedNodes {
     }
   }
 
-  list(): readonly Listed[] {
+  list(): readonly DockerListEntry[] {
     return [...this.#byTag.values()].map(({ id, tag, labels }) => ({ Id: id, RepoTags: [tag], Labels: labels }));
   }
 
@@ -85,7 +85,7 @@ export class SavedNodes {
   async history(tag: string): Promise<readonly object[]> {
     const { folder: savedFolder, saved } = this.#require(tag);
     const disks = [savedFiles.root, ...saved.node.volumes.map((_, index) => savedFiles.volume(index))];
-    const sizes = await Promise.all(disks.map((disk) => topLayerBytes(`${savedFolder}/${disk}`)));
+    const sizes = await Promise.all(disks.map((disk) => measureTopLayer(`${savedFolder}/${disk}`)));
     const memory = await stat(`${savedFolder}/${savedFiles.memory}`).catch(() => null);
     return [{ Size: sizes.reduce((sum, size) => sum + size, memory?.size ?? 0) }];
   }

@@ -1,10 +1,10 @@
 import { rm } from 'node:fs/promises';
-import type { Agent } from './agent.ts';
-import { diskFromSaved, topLayer } from './disk.ts';
-import { machineFiles } from './machine-words.ts';
+import type { MachineAgent } from './agent.ts';
+import { createDiskFromSaved, getTopLayer } from './disk.ts';
+import { machineFiles } from './qemu-args.ts';
 import { exists } from './json-file.ts';
-import type { Machine } from './machine.ts';
-import type { Node } from './node.ts';
+import type { QemuMachine } from './machine.ts';
+import type { MachineNode } from './node.ts';
 import { volumeDisk } from './volumes.ts';
 
 /** How long the helper machine waits for another access before it is stopped. */
@@ -22,7 +22,7 @@ export class StoppedFiles {
    * @param writes whether files will change. Saved memory would then no longer match the disk, so it is discarded and
    *   the node boots at its next start
    */
-  async use<T>(node: Node, writes: boolean, act: (agent: Agent) => Promise<T>): Promise<T> {
+  async use<T>(node: MachineNode, writes: boolean, act: (agent: MachineAgent) => Promise<T>): Promise<T> {
     const key = `${node.id} ${writes}`;
     const session = this.#sessions.get(key) ?? new HelperSession(node, writes, () => this.#sessions.delete(key));
     this.#sessions.set(key, session);
@@ -32,13 +32,13 @@ export class StoppedFiles {
 
 /** A helper machine that serves several accesses in a row. It holds the node's mutex meanwhile. */
 class HelperSession {
-  readonly #machine: Promise<Machine>;
+  readonly #machine: Promise<QemuMachine>;
   #users = 0;
   #release: () => void = () => undefined;
 
   /** @param onEnd called when it accepts no more accesses */
   constructor(
-    node: Node,
+    node: MachineNode,
     writes: boolean,
     private readonly onEnd: () => void,
   ) {
@@ -58,11 +58,11 @@ class HelperSession {
           await rm(copiesFolder(node), { recursive: true, force: true });
         }
       };
-      void node.inTurn(runSession);
+      void node.runExclusively(runSession);
     });
   }
 
-  async use<T>(act: (agent: Agent) => Promise<T>): Promise<T> {
+  async use<T>(act: (agent: MachineAgent) => Promise<T>): Promise<T> {
     this.#users += 1;
     try {
       return await act((await this.#machine).agent);
@@ -77,7 +77,7 @@ class HelperSession {
   }
 }
 
-async function launchHelper(node: Node, writes: boolean): Promise<Machine> {
+async function launchHelper(node: MachineNode, writes: boolean): Promise<QemuMachine> {
   const memory = `${node.folder}/${machineFiles.memory}`;
   const launchOptions = { withCommand: false, resumes: false };
   if (writes) await rm(memory, { force: true });
@@ -86,11 +86,11 @@ async function launchHelper(node: Node, writes: boolean): Promise<Machine> {
   const disks = [`${node.folder}/root`, ...node.stored.volumes.map(({ name }) => volumeDisk(name))];
   const copies = disks.map(async (disk, index) => {
     const copy = `${copiesFolder(node)}/${index}`;
-    await diskFromSaved(disk, copy);
-    return topLayer(copy);
+    await createDiskFromSaved(disk, copy);
+    return getTopLayer(copy);
   });
   const [root = '', ...volumes] = await Promise.all(copies);
   return node.launch(launchOptions, { root, volumes });
 }
 
-const copiesFolder = (node: Node) => `${node.folder}/copies`;
+const copiesFolder = (node: MachineNode) => `${node.folder}/copies`;

@@ -34,10 +34,10 @@ export interface StoredNode {
   /** The last exit code; null if the node is running or has never run. */
   readonly exitCode: number | null;
   /** The virtual hardware, which stays fixed so that saved memory can be loaded. */
-  readonly hardware: Hardware;
+  readonly hardware: MachineHardware;
 }
 
-export interface Hardware {
+export interface MachineHardware {
   /** E.g. `pc-q35-7.2`. */
   readonly machine: string;
   readonly cpu: string;
@@ -51,7 +51,7 @@ export interface Hardware {
  * Chooses the hardware for a new node, pinned to the newest q35 machine type of this QEMU. Later QEMU versions keep
  * supporting earlier types.
  */
-export async function newHardware({ cpu }: Accelerator): Promise<Hardware> {
+export async function chooseMachineHardware({ cpu }: Accelerator): Promise<MachineHardware> {
   const { stdout } = await promisify(execFile)('qemu-system-x86_64', ['-machine', 'help']);
   // E.g. `q35                  Standard PC (Q35 + ICH9, 2009) (alias of pc-q35-7.2)`.
   return {

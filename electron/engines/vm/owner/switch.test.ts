@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream';
 import type { Socket } from 'node:net';
 import { expect, test, vi } from 'vitest';
-import { Port, Switch } from './switch.ts';
+import { Port, EthernetSwitch } from './switch.ts';
 
 /** The connection to a network card: frames that arrive there, and a way to send one. */
 class Card extends Duplex {
@@ -24,7 +24,7 @@ const names = 'abc';
 
 /** Cards whose nodes are called a, b and c. */
 function cards(count: number) {
-  const own = new Switch();
+  const own = new EthernetSwitch();
   return Array.from({ length: count }, (_, index) => {
     const card = new Card();
     const port = new Port(names[index] ?? '', card as unknown as Socket);

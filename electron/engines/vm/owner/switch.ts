@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { LinkState } from '../../../../shared/model/link.ts';
-import { BadLinks } from './bad-links.ts';
+import { LinkFaultFilter } from './link-fault-filter.ts';
 
 /** How much is queued for a slow receiver. Further frames are dropped, as on any switch. */
 const maxQueuedBytes = 4 * 1024 * 1024;
@@ -11,7 +11,7 @@ const lengthPrefixBytes = 4;
 
 /** The connection between a network interface of a virtual machine and a switch. */
 export class Port {
-  #switch: Switch | null = null;
+  #switch: EthernetSwitch | null = null;
 
   /**
    * @param node the short name of the node that it belongs to
@@ -38,7 +38,7 @@ export class Port {
   }
 
   /** Moves the port to another switch. @param next null to unplug it */
-  plugInto(next: Switch | null): void {
+  plugInto(next: EthernetSwitch | null): void {
     this.#switch?.remove(this);
     this.#switch = next;
     next?.add(this);
@@ -52,12 +52,12 @@ export class Port {
 /**
  * A learning Ethernet switch in software, which connects the virtual machines of one network and applies link faults.
  */
-export class Switch {
+export class EthernetSwitch {
   readonly #ports = new Set<Port>();
   readonly #taps = new Set<{ readonly node: string; readonly onFrame: (frame: Buffer) => void }>();
   /** The MAC address table: the port on which each address was last seen. */
   readonly #macTable = new Map<string, Port>();
-  #links = new BadLinks([]);
+  #links = new LinkFaultFilter([]);
 
   /** Reports the frames from and to a node as they enter the switch. Returns a function that stops this. */
   tap(node: string, onFrame: (frame: Buffer) => void): () => void {
@@ -76,7 +76,7 @@ export class Switch {
   }
 
   set links(links: readonly LinkState[]) {
-    this.#links = new BadLinks(links);
+    this.#links = new LinkFaultFilter(links);
   }
 
   /**

@@ -1,8 +1,8 @@
 import { access, mkdir, readdir, rm } from 'node:fs/promises';
-import { diskFrom, diskFromSaved } from './disk.ts';
-import { readJson, writeJson } from './json-file.ts';
-import type { Listed } from './listed.ts';
-import { Refusal } from './refusal.ts';
+import { createDiskFromImage, createDiskFromSaved } from './disk.ts';
+import { readMachineJson, writeMachineJson } from './json-file.ts';
+import type { DockerListEntry } from './list-entry.ts';
+import { Refusal } from './api-error.ts';
 
 const folder = 'volumes';
 const getFolder = (name: string) => `${folder}/${encodeURIComponent(name)}`;
@@ -18,7 +18,7 @@ interface StoredVolume {
  * Implements the Docker volumes API for virtual machines. A volume gets a disk when a node is created with it; until
  * then it only has labels.
  */
-export class Volumes {
+export class MachineVolumes {
   readonly #volumes = new Map<string, StoredVolume>();
 
   /** @param usersOf lists the names of the nodes that have a volume */
@@ -27,7 +27,7 @@ export class Volumes {
   async open(): Promise<void> {
     await mkdir(folder, { recursive: true });
     for (const name of await readdir(folder)) {
-      const stored = await readJson<StoredVolume>(`${folder}/${name}/volume.json`);
+      const stored = await readMachineJson<StoredVolume>(`${folder}/${name}/volume.json`);
       if (stored !== null) this.#volumes.set(stored.name, stored);
     }
   }
@@ -41,18 +41,18 @@ export class Volumes {
     if (!this.#volumes.has(stored.name)) {
       this.#volumes.set(stored.name, stored);
       await mkdir(getFolder(stored.name), { recursive: true });
-      await writeJson(`${getFolder(stored.name)}/volume.json`, stored);
+      await writeMachineJson(`${getFolder(stored.name)}/volume.json`, stored);
     }
     return this.get(stored.name);
   }
 
-  get(name: string): Listed {
+  get(name: string): DockerListEntry {
     const stored = this.#volumes.get(name);
     if (stored === undefined) throw new Refusal(404, `get ${name}: no such volume`);
     return { Name: name, Labels: stored.labels, Driver: 'disk' };
   }
 
-  list(): readonly Listed[] {
+  list(): readonly DockerListEntry[] {
     return [...this.#volumes.keys()].map((name) => this.get(name));
   }
 
@@ -75,7 +75,8 @@ export class Volumes {
       () => true,
       () => false,
     );
-    if (!exists) await ('saved' in from ? diskFromSaved(from.saved, disk) : diskFrom(from.empty, disk));
+    if (!exists)
+      await ('saved' in from ? createDiskFromSaved(from.saved, disk) : createDiskFromImage(from.empty, disk));
     return disk;
   }
 }

@@ -1,6 +1,6 @@
 import type { Writable } from 'node:stream';
-import { pcapHeader, pcapRecords } from '../../../lib/pcap.ts';
-import type { Switch } from './switch.ts';
+import { buildPcapHeader, buildPcapRecords } from '../../../lib/pcap.ts';
+import type { EthernetSwitch } from './switch.ts';
 
 /** How much is queued for a slow reader. Further frames are dropped and counted, so that the machines never wait. */
 const maxQueuedBytes = 4 * 2 ** 20;
@@ -21,7 +21,7 @@ function nowMicros(): number {
  * Captures the frames from and to a virtual machine until the stream is closed. The output is multiplexed: pcap data on
  * channel 1, and the count of dropped frames on channel 2 (see `EngineNetworks.tap`).
  */
-export function wiretap(network: Pick<Switch, 'tap'>, node: string, stream: Writable): void {
+export function captureSwitchFrames(network: Pick<EthernetSwitch, 'tap'>, node: string, stream: Writable): void {
   const write = (channel: 1 | 2, bytes: Buffer) => {
     const header = Buffer.from([channel, 0, 0, 0, 0, 0, 0, 0]);
     header.writeUInt32BE(bytes.length, 4);
@@ -32,7 +32,7 @@ export function wiretap(network: Pick<Switch, 'tap'>, node: string, stream: Writ
   let isBehind = false;
   const untap = network.tap(node, (bytes) => {
     if (stream.writableLength < maxQueuedBytes)
-      return write(1, pcapRecords([{ micros: nowMicros(), length: bytes.length, bytes }]));
+      return write(1, buildPcapRecords([{ micros: nowMicros(), length: bytes.length, bytes }]));
     dropped++;
     if (isBehind) return;
     isBehind = true;
@@ -43,5 +43,5 @@ export function wiretap(network: Pick<Switch, 'tap'>, node: string, stream: Writ
   });
   stream.once('close', untap);
   report();
-  write(1, pcapHeader());
+  write(1, buildPcapHeader());
 }

@@ -1,7 +1,13 @@
 import { expect, it } from 'vitest';
-import { nodeAt, packetOf, tcpFrame, udpFrame, type Segment } from '../../../../test/fakes/captures/frames.ts';
+import {
+  findTestNodeByAddress,
+  buildCapturedPacket,
+  tcpFrame,
+  udpFrame,
+  type TestTcpSegment,
+} from '../../../../test/fakes/captures/frames.ts';
 import type { KnownPort } from '../../../core/recipes/known-port.ts';
-import { Decoder } from './decoder.ts';
+import { PacketDecoder } from './decoder.ts';
 
 /** A protocol whose messages are `<name>`. */
 const brackets: KnownPort = {
@@ -19,15 +25,15 @@ const brackets: KnownPort = {
     };
   },
 };
-const out = (segment: Segment) => tcpFrame([1, 50_000], [2, 7], segment);
+const out = (segment: TestTcpSegment) => tcpFrame([1, 50_000], [2, 7], segment);
 const back = (ack: number) => tcpFrame([2, 7], [1, 50_000], { seq: 0, ack });
 
 function decode(...frames: readonly Buffer[]) {
-  const decoder = new Decoder({
-    nodeAt,
+  const decoder = new PacketDecoder({
+    nodeAt: findTestNodeByAddress,
     ports: [brackets, { transport: 'UDP', port: 8, name: 'Secret', encrypted: true }],
   });
-  const all = frames.map((frame, index) => decoder.push(packetOf(frame, index)));
+  const all = frames.map((frame, index) => decoder.push(buildCapturedPacket(frame, index)));
   const messages = all.flatMap((one) => one.messages);
   return {
     rows: all.map(({ row }) => row),

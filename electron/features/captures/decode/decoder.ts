@@ -1,12 +1,12 @@
 import { ackText } from '../../../../shared/model/capture.ts';
-import type { Conversation, Message, PacketRow } from '../../../../shared/model/capture.ts';
+import type { CaptureConversation, ProtocolMessage, PacketRow } from '../../../../shared/model/capture.ts';
 import type { KnownPort } from '../../../core/recipes/known-port.ts';
-import type { Frame } from '../../../lib/pcap.ts';
-import { readHeaders, type Headers, type Tcp } from './headers.ts';
-import { TcpFlow, type Origin, type SeenMessage } from './tcp-flow.ts';
+import type { CapturedFrame } from '../../../lib/pcap.ts';
+import { parseFrameHeaders, type FrameHeaders, type TcpSegment } from './headers.ts';
+import { TcpFlow, type MessageOrigin, type CapturedMessage } from './tcp-flow.ts';
 
 /** What the decoder knows about the captured lab: its addresses, and the ports of its services. */
-export interface LabFacts {
+export interface CaptureLabFacts {
   /** Returns the node with this IP or Ethernet address. */
   readonly nodeAt: (address: string) => string | undefined;
   readonly ports: readonly KnownPort[];
@@ -19,7 +19,10 @@ const limits = { flows: 2048, conversations: 1000, messagesInRow: 3 };
  * Returns the nodes that sent and received a frame, or else their addresses. A virtual IP address that moves between
  * nodes is resolved through the frame's Ethernet address.
  */
-export function endsOf(headers: Headers, nodeAt: LabFacts['nodeAt']): Pick<PacketRow, 'from' | 'to'> {
+export function resolveFrameEndpoints(
+  headers: FrameHeaders,
+  nodeAt: CaptureLabFacts['nodeAt'],
+): Pick<PacketRow, 'from' | 'to'> {
   const { from, to, fromMac, toMac } = headers;
   return { from: nodeAt(from) ?? nodeAt(fromMac) ?? from, to: nodeAt(to) ?? nodeAt(toMac) ?? to };
 }
@@ -27,35 +30,35 @@ export function endsOf(headers: Headers, nodeAt: LabFacts['nodeAt']): Pick<Packe
 interface Content {
   readonly text: string;
   readonly encrypted?: boolean;
-  readonly messages?: readonly SeenMessage[];
+  readonly messages?: readonly CapturedMessage[];
 }
 
 /**
  * Decodes the packets of one capture into rows of the packet list, protocol messages, and traffic totals. Packets must
  * be pushed in order.
  */
-export class Decoder {
+export class PacketDecoder {
   /** The TCP flows, least recently used first. */
   readonly #flows = new Map<string, TcpFlow>();
-  readonly #conversations = new Map<string, Conversation>();
+  readonly #conversations = new Map<string, CaptureConversation>();
   #count = 0;
 
-  constructor(private readonly lab: LabFacts) {}
+  constructor(private readonly lab: CaptureLabFacts) {}
 
   /** The traffic totals by sender, receiver and service, largest first. */
-  get conversations(): readonly Conversation[] {
+  get conversations(): readonly CaptureConversation[] {
     return [...this.#conversations.values()].toSorted((a, b) => b.bytes - a.bytes);
   }
 
   /** Decodes a packet. Returns its row, and the protocol messages that it completes. */
-  push(frame: Frame & { readonly network: string }): { row: PacketRow; messages: readonly SeenMessage[] } {
-    const headers = readHeaders(frame.bytes);
+  push(frame: CapturedFrame & { readonly network: string }): { row: PacketRow; messages: readonly CapturedMessage[] } {
+    const headers = parseFrameHeaders(frame.bytes);
     const knownPort = this.#findKnownPort(headers);
     const packet = {
       number: ++this.#count,
       micros: frame.micros,
       network: frame.network,
-      ...endsOf(headers, this.lab.nodeAt),
+      ...resolveFrameEndpoints(headers, this.lab.nodeAt),
       service: knownPort?.name ?? describeProtocol(headers),
     };
     const content: Content =
@@ -67,14 +70,14 @@ export class Decoder {
     return { row, messages: content.messages ?? [] };
   }
 
-  #findKnownPort(headers: Headers): KnownPort | undefined {
+  #findKnownPort(headers: FrameHeaders): KnownPort | undefined {
     if (headers.type === 'other') return undefined;
     const findPort = (number: number) =>
       this.lab.ports.find(({ transport, port }) => transport === headers.type && port === number);
     return findPort(headers.toPort) ?? findPort(headers.fromPort);
   }
 
-  #readTcp(tcp: Headers & Tcp, knownPort: KnownPort | undefined, origin: Origin): Content {
+  #readTcp(tcp: FrameHeaders & TcpSegment, knownPort: KnownPort | undefined, origin: MessageOrigin): Content {
     const [from, to] = [`${tcp.from} ${tcp.fromPort}`, `${tcp.to} ${tcp.toPort}`];
     const flow = this.#getFlow(`${from} ${to}`, tcp, knownPort);
     const releasedMessages =
@@ -91,7 +94,7 @@ export class Decoder {
     return { text, encrypted: flow.isTls, messages: [...releasedMessages, ...messages] };
   }
 
-  #getFlow(key: string, tcp: Tcp, knownPort: KnownPort | undefined): TcpFlow {
+  #getFlow(key: string, tcp: TcpSegment, knownPort: KnownPort | undefined): TcpFlow {
     const existing = this.#flows.get(key);
     const flow = existing?.owns(tcp) === true ? existing : new TcpFlow(tcp, knownPort);
     this.#flows.delete(key);
@@ -118,7 +121,7 @@ export class Decoder {
 }
 
 /** Names a packet's protocol, with the lower of its ports, which is the service's since clients get high ports. */
-function describeProtocol(headers: Headers): string {
+function describeProtocol(headers: FrameHeaders): string {
   return headers.type === 'other' ? headers.protocol : `${headers.type} ${Math.min(headers.fromPort, headers.toPort)}`;
 }
 
@@ -126,7 +129,7 @@ function formatPayloadSize({ length }: Buffer, kind: string | null): string {
   return `${kind === null ? '' : `${kind}, `}${length} ${length === 1 ? 'byte' : 'bytes'}`;
 }
 
-function formatMessages(messages: readonly Message[]): string {
+function formatMessages(messages: readonly ProtocolMessage[]): string {
   const texts = messages
     .slice(0, limits.messagesInRow)
     .map(({ name, text }) => (text === '' ? name : `${name}: ${text}`));
@@ -137,7 +140,7 @@ function formatMessages(messages: readonly Message[]): string {
 function describeUdpPayload(payload: Buffer, knownPort: KnownPort | undefined): string {
   const tunnel = knownPort?.unwrap?.(payload) ?? null;
   if (tunnel === null) return formatPayloadSize(payload, knownPort?.encrypted === true ? 'encrypted' : null);
-  const inner = readHeaders(tunnel.frame);
+  const inner = parseFrameHeaders(tunnel.frame);
   const content =
     inner.type === 'other' ? inner.text : formatPayloadSize(inner.payload, inner.type === 'TCP' ? inner.flag : null);
   return `${tunnel.text}: ${inner.from} → ${inner.to} ${describeProtocol(inner)} ${content}`;

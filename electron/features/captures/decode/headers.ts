@@ -1,7 +1,7 @@
 import ipaddr from 'ipaddr.js';
 
 /** The headers of a captured Ethernet frame, as far as they can be parsed. */
-export type Headers = Endpoints & (Tcp | Udp | Other);
+export type FrameHeaders = Endpoints & (TcpSegment | Udp | Other);
 
 interface Endpoints {
   readonly fromMac: string;
@@ -17,7 +17,7 @@ interface Ports {
   readonly payload: Buffer;
 }
 
-export interface Tcp extends Ports {
+export interface TcpSegment extends Ports {
   readonly type: 'TCP';
   readonly seq: number;
   /** The acknowledgement number. Null without the ACK flag. */
@@ -37,7 +37,7 @@ interface Other {
   readonly text: string;
 }
 
-type EthernetPayload = Partial<Pick<Endpoints, 'from' | 'to'>> & (Tcp | Udp | Other);
+type EthernetPayload = Partial<Pick<Endpoints, 'from' | 'to'>> & (TcpSegment | Udp | Other);
 
 const other = (protocol: string, text = ''): Other => ({ type: 'other', protocol, text });
 const truncated = (protocol: string) => other(protocol, 'incomplete header');
@@ -50,7 +50,7 @@ const readIpv6Address = (bytes: Buffer, offset: number) =>
  * Parses the Ethernet, ARP, IP, TCP, UDP and ICMP headers of a frame. It never throws, whatever the bytes are.
  * Checksums are ignored, because virtual interfaces do not fill them in.
  */
-export function readHeaders(frame: Buffer): Headers {
+export function parseFrameHeaders(frame: Buffer): FrameHeaders {
   const [toMac, fromMac] = [readMac(frame, 0), readMac(frame, 6)];
   return { fromMac, toMac, from: fromMac, to: toMac, ...readEthernet(frame) };
 }
@@ -111,7 +111,7 @@ const icmp6Types: Readonly<Record<number, string>> = {
   143: 'multicast listener report',
 };
 
-function readTransport(protocol: number, bytes: Buffer): Tcp | Udp | Other {
+function readTransport(protocol: number, bytes: Buffer): TcpSegment | Udp | Other {
   if (protocol === 6) return readTcp(bytes);
   if (protocol === 17) return bytes.length < 8 ? truncated('UDP') : { type: 'UDP', ...readPorts(bytes, 8) };
   if (protocol !== 1 && protocol !== 58) return other('IP', `protocol ${protocol}`);
@@ -120,7 +120,7 @@ function readTransport(protocol: number, bytes: Buffer): Tcp | Udp | Other {
   return type === undefined ? truncated(name) : other(name, types[type] ?? `type ${type}`);
 }
 
-function readTcp(bytes: Buffer): Tcp | Other {
+function readTcp(bytes: Buffer): TcpSegment | Other {
   const headerLength = ((bytes[12] ?? 0) >> 4) * 4;
   if (headerLength < 20 || bytes.length < headerLength) return truncated('TCP');
   const has = (bit: number) => (bytes.readUInt8(13) & bit) !== 0;

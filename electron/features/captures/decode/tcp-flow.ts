@@ -1,17 +1,17 @@
-import type { Message, PacketRow } from '../../../../shared/model/capture.ts';
+import type { ProtocolMessage, PacketRow } from '../../../../shared/model/capture.ts';
 import type { KnownPort, MessageReader } from '../../../core/recipes/known-port.ts';
-import type { Tcp } from './headers.ts';
-import { TcpStream, type Piece } from './tcp-stream.ts';
+import type { TcpSegment } from './headers.ts';
+import { TcpStream, type StreamChunk } from './tcp-stream.ts';
 
 /** The packet that contained the end of a protocol message. */
-export interface Origin extends Omit<PacketRow, 'bytes' | 'text'> {
+export interface MessageOrigin extends Omit<PacketRow, 'bytes' | 'text'> {
   readonly ports: readonly [from: number, to: number];
 }
 
 /** A protocol message in a capture, with its retransmission and acknowledgement times, which later packets update. */
-export interface SeenMessage {
-  readonly message: Message;
-  readonly origin: Origin;
+export interface CapturedMessage {
+  readonly message: ProtocolMessage;
+  readonly origin: MessageOrigin;
   /** When the message was last retransmitted, or null. */
   resentMicros: number | null;
   ackedMicros: number | null;
@@ -29,14 +29,14 @@ const maxSequenceDistanceBytes = 2 ** 28;
  * their retransmissions and acknowledgements.
  */
 export class TcpFlow {
-  readonly #stream: TcpStream<Origin>;
+  readonly #stream: TcpStream<MessageOrigin>;
   #reader: MessageReader | null = null;
-  #unacked: { readonly end: number; readonly seen: SeenMessage }[] = [];
+  #unacked: { readonly end: number; readonly seen: CapturedMessage }[] = [];
   #lastSegmentEnd = 0;
   #isTls = false;
 
   constructor(
-    first: Tcp,
+    first: TcpSegment,
     private readonly known: KnownPort | undefined,
   ) {
     this.#stream = new TcpStream(dataSeq(first));
@@ -48,22 +48,25 @@ export class TcpFlow {
   }
 
   /** Whether a segment belongs to this connection, and not to a new one between the same ports. */
-  owns(tcp: Tcp): boolean {
+  owns(tcp: TcpSegment): boolean {
     if (tcp.flag === 'SYN') return dataSeq(tcp) === this.#stream.firstSeq;
     return (
-      tcp.flag === 'RST' || Math.abs(this.#stream.positionOf(tcp.seq) - this.#lastSegmentEnd) < maxSequenceDistanceBytes
+      tcp.flag === 'RST' || Math.abs(this.#stream.toPosition(tcp.seq) - this.#lastSegmentEnd) < maxSequenceDistanceBytes
     );
   }
 
   /**
    * Processes a segment in this direction. Returns whether it is a retransmission, and the messages that it completes.
    */
-  send(tcp: Tcp, origin: Origin): { readonly isRepeat: boolean; readonly messages: readonly SeenMessage[] } {
+  send(
+    tcp: TcpSegment,
+    origin: MessageOrigin,
+  ): { readonly isRepeat: boolean; readonly messages: readonly CapturedMessage[] } {
     const { payload } = tcp;
     const seq = dataSeq(tcp);
     if (payload.length === 0 || tcp.flag === 'RST') return { isRepeat: false, messages: [] };
     const isRepeat = this.#stream.has(seq);
-    const start = this.#stream.positionOf(seq);
+    const start = this.#stream.toPosition(seq);
     this.#lastSegmentEnd = start + payload.length;
     this.#isTls ||= beginsTlsRecord(payload);
     if (isRepeat)
@@ -73,15 +76,15 @@ export class TcpFlow {
   }
 
   /** Processes an acknowledgement from the other direction. Returns the messages that had waited behind a gap. */
-  acknowledge(ack: number, micros: number): readonly SeenMessage[] {
+  acknowledge(ack: number, micros: number): readonly CapturedMessage[] {
     const messages = this.#read(this.#stream.acknowledge(ack));
-    const acked = this.#stream.positionOf(ack);
+    const acked = this.#stream.toPosition(ack);
     for (const { end, seen } of this.#unacked) if (end <= acked) seen.ackedMicros = micros;
     this.#unacked = this.#unacked.filter(({ end }) => end > acked);
     return messages;
   }
 
-  #read(pieces: readonly Piece<Origin>[]): readonly SeenMessage[] {
+  #read(pieces: readonly StreamChunk<MessageOrigin>[]): readonly CapturedMessage[] {
     const createReader = this.known?.messages;
     if (createReader === undefined || this.#isTls) return [];
     return pieces.flatMap(({ bytes, end, followsGap, tag: origin }) => {
@@ -96,7 +99,7 @@ export class TcpFlow {
 }
 
 /** Returns the sequence number of a segment's first data byte. A SYN counts as one byte before the data. */
-const dataSeq = ({ seq, flag }: Tcp) => (flag === 'SYN' ? (seq + 1) >>> 0 : seq);
+const dataSeq = ({ seq, flag }: TcpSegment) => (flag === 'SYN' ? (seq + 1) >>> 0 : seq);
 
 /**
  * Whether the payload starts with a TLS record header: a type from 20 to 23, a version from 3.1 to 3.3, and a possible

@@ -1,5 +1,5 @@
 /** A chunk of a reassembled TCP stream. Chunks come in order, and contain each byte only once. */
-export interface Piece<T> {
+export interface StreamChunk<T> {
   readonly bytes: Buffer;
   /** The position after its last byte. */
   readonly end: number;
@@ -27,13 +27,13 @@ export class TcpStream<T> {
   constructor(readonly firstSeq: number) {}
 
   /** Converts a sequence number to a position, which is negative before the first segment. */
-  positionOf(seq: number): number {
+  toPosition(seq: number): number {
     return this.#next + ((seq - this.firstSeq - this.#next) | 0);
   }
 
   /** Whether the byte with this sequence number was seen, or was sent before the first segment. */
   has(seq: number): boolean {
-    const position = this.positionOf(seq);
+    const position = this.toPosition(seq);
     return (
       position < this.#next ||
       this.#buffered.some(({ start, bytes }) => start <= position && position < start + bytes.length)
@@ -41,8 +41,8 @@ export class TcpStream<T> {
   }
 
   /** Adds a segment, and returns the chunks that have become readable. */
-  push(seq: number, payload: Buffer, tag: T): readonly Piece<T>[] {
-    const start = this.positionOf(seq);
+  push(seq: number, payload: Buffer, tag: T): readonly StreamChunk<T>[] {
+    const start = this.toPosition(seq);
     if (payload.length === 0 || start + payload.length <= this.#next) return [];
     // Copy a segment that has to wait, so that it does not retain the larger buffer in which it arrived.
     const bytes = start > this.#next ? Buffer.from(payload) : payload;
@@ -54,13 +54,13 @@ export class TcpStream<T> {
    * Processes an acknowledgement from the receiver, and returns the chunks that have become readable. Acknowledged
    * bytes are never retransmitted, so a gap among them is not waited for.
    */
-  acknowledge(ack: number): readonly Piece<T>[] {
-    this.#acked = Math.max(this.#acked, this.positionOf(ack));
+  acknowledge(ack: number): readonly StreamChunk<T>[] {
+    this.#acked = Math.max(this.#acked, this.toPosition(ack));
     return this.#release();
   }
 
-  #release(): readonly Piece<T>[] {
-    const pieces: Piece<T>[] = [];
+  #release(): readonly StreamChunk<T>[] {
+    const pieces: StreamChunk<T>[] = [];
     for (let first = this.#buffered[0]; first !== undefined; first = this.#buffered[0]) {
       const { start, bytes, tag } = first;
       const followsGap = start > this.#next;

@@ -1,7 +1,7 @@
 import type { Packet, Tap } from './tap.ts';
 
 /** How long a packet waits in case an idle tap still delivers an older one. */
-export const holdTime = 400;
+export const reorderWindowMs = 400;
 const batchSize = 500;
 
 /**
@@ -10,7 +10,7 @@ const batchSize = 500;
  * @param now as `performance.now()`
  * @returns the packets, and in `dueIn` the milliseconds until the next one is due; null if none is waiting
  */
-export function takeOldest(
+export function takeOldestPackets(
   taps: readonly Pick<Tap, 'head' | 'shift' | 'hasEnded' | 'isFull'>[],
   now: number,
 ): { readonly packets: readonly Packet[]; readonly dueIn: number | null } {
@@ -18,7 +18,7 @@ export function takeOldest(
   while (packets.length < batchSize) {
     const oldest = taps.reduce((a, b) => (getHeadMicros(b) < getHeadMicros(a) ? b : a));
     if (oldest.head === undefined) return { packets, dueIn: null };
-    const dueIn = oldest.head.arrivedAt + holdTime - now;
+    const dueIn = oldest.head.arrivedAt + reorderWindowMs - now;
     const isCertainlyOldest = taps.every(({ head, hasEnded }) => head !== undefined || hasEnded);
     // Do not wait if a tap is full, because the kernel would drop packets.
     const isUrgent = taps.some(({ isFull }) => isFull);

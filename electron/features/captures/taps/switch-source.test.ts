@@ -2,21 +2,21 @@ import type { Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { expect, it, vi } from 'vitest';
 import { udpFrame } from '../../../../test/fakes/captures/frames.ts';
-import { Port, Switch } from '../../../engines/vm/owner/switch.ts';
-import { wiretap } from '../../../engines/vm/owner/wiretap.ts';
-import { switchSource } from './switch-source.ts';
+import { Port, EthernetSwitch } from '../../../engines/vm/owner/switch.ts';
+import { captureSwitchFrames } from '../../../engines/vm/owner/wiretap.ts';
+import { createSwitchTapSource } from './switch-source.ts';
 import { Tap } from './tap.ts';
 
 /** A switch with three machines that knows where they are, and a tap on node-1. */
 function tapped() {
-  const network = new Switch();
+  const network = new EthernetSwitch();
   const ports = [1, 2, 3].map((number) => new Port(`node-${number}`, new PassThrough() as unknown as Socket));
   const send = (from: number, to: number, text: string) =>
     network.forward(ports[from - 1] as Port, Buffer.concat([Buffer.alloc(4), udpFrame([from, 1], [to, 1], text)]));
   for (const from of [1, 2, 3]) send(from, 9, '');
   const stream = new PassThrough();
-  wiretap(network, 'node-1', stream);
-  const tap = new Tap({ node: 'node-1', network: 'mgmt' }, switchSource(stream), () => {});
+  captureSwitchFrames(network, 'node-1', stream);
+  const tap = new Tap({ node: 'node-1', network: 'mgmt' }, createSwitchTapSource(stream), () => {});
   const texts: string[] = [];
   const read = () => {
     for (; tap.head !== undefined; tap.shift()) texts.push(tap.head.packet.bytes.toString('latin1', 42, 50));
@@ -33,7 +33,7 @@ it('gets the frames from and to its machine, and those for all', async () => {
   send(2, 9, 'all');
   await vi.waitFor(() => expect(read()).toEqual(['out', 'in', 'all']));
   await tap.stop();
-  expect([tap.hasEnded, tap.dropped, tap.complaint]).toEqual([true, 0, '']);
+  expect([tap.hasEnded, tap.dropped, tap.errorOutput]).toEqual([true, 0, '']);
 });
 
 it('counts the frames for which a slow reader has no room', async () => {

@@ -6,7 +6,7 @@ import type { TapSource } from './tap.ts';
  * Adapts a stream from `EngineNetworks.tap`, which captures at the switch of virtual machines, to the interface of a
  * tcpdump sidecar. The caller must attach its listeners at once, or data is lost.
  */
-export function switchSource(stream: Readable): TapSource {
+export function createSwitchTapSource(stream: Readable): TapSource {
   const listeners: Record<'stdout' | 'stderr', (bytes: Uint8Array) => void> = { stdout: () => {}, stderr: () => {} };
   const demux = new Demux((name, bytes) => listeners[name](bytes));
   stream.on('data', (chunk: Buffer) => demux.feed(chunk));

@@ -1,6 +1,6 @@
-import type { Attached } from '../../../engines/node-access.ts';
+import type { AttachedProcess } from '../../../engines/node-access.ts';
 import { deferred } from '../../../lib/deferred.ts';
-import { PcapReader, type Frame } from '../../../lib/pcap.ts';
+import { PcapReader, type CapturedFrame } from '../../../lib/pcap.ts';
 import { withFallback } from '../../../lib/with-timeout.ts';
 
 /** A node's network interface. */
@@ -11,10 +11,10 @@ export interface TapPoint {
 }
 
 /** A frame, and the interface on which it was captured. */
-export type Packet = Frame & TapPoint;
+export type Packet = CapturedFrame & TapPoint;
 
 /** A process that writes pcap to stdout, and exits when its input is closed. Its stderr has the format of tcpdump's. */
-export type TapSource = Omit<Attached, 'write' | 'resize'>;
+export type TapSource = Omit<AttachedProcess, 'write' | 'resize'>;
 
 /**
  * The limit for frames that wait for the reader. Beyond it the source is paused, so that the kernel drops packets and
@@ -74,7 +74,7 @@ export class Tap {
       this.#failure = (error as Error).message;
       this.source.endInput();
     }
-    if (reader.hasBegun) this.#listening.resolve(true);
+    if (reader.hasReadHeader) this.#listening.resolve(true);
     if (this.#queuedBytes <= maxQueuedBytes || this.#isPaused || this.#stopping !== null) return;
     this.#isPaused = true;
     this.source.pause();
@@ -95,7 +95,7 @@ export class Tap {
     return this.#queue[this.#headIndex];
   }
   /** The source's error messages, without its banner and statistics. */
-  get complaint(): string {
+  get errorOutput(): string {
     const lines = this.#stderr.split('\n').filter((line) => !/^(tcpdump: listening on|\d+ packets? )/.test(line));
     return this.#failure ?? lines.join('\n').trim();
   }

@@ -24,6 +24,6 @@ wait "$tcpdump"
  * Returns the command that writes an interface's traffic to stdout as pcap. The filter is passed only as an argument,
  * after `--`, so it can inject neither shell code nor options.
  */
-export function tcpdumpCommand(mac: string, seconds: number, filter: string): readonly string[] {
+export function buildTcpdumpCommand(mac: string, seconds: number, filter: string): readonly string[] {
   return ['sh', '-c', script, 'capture', mac, String(seconds), filter];
 }

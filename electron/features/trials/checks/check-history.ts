@@ -1,7 +1,7 @@
 import type { ClientHistory, ClientSummary, ExperimentView } from '../../../../shared/model/experiment.ts';
-import { usualPace } from '../history.ts';
-import { countWrites, lostAmong, type Counts } from './lost-writes.ts';
-import { shortestPause, spansBetween } from './pauses.ts';
+import { defaultWriteIntervalMs } from '../write-history.ts';
+import { countWrites, findLostWrites, type WriteOutcomeCounts } from './lost-writes.ts';
+import { getPauseThresholdMs, splitTimeSpan } from './pauses.ts';
 
 /** The sequence numbers of the writes whose rows exist at the end, keyed by the node of their client. */
 export type FinalRead = ReadonlyMap<string, ReadonlySet<number>>;
@@ -12,7 +12,10 @@ type StaleRead = ExperimentView['stale'][number];
 /**
  * The findings of {@link checkHistory}: lost writes, stale reads, gaps in availability, and a summary for each client.
  */
-export interface Checked extends Pick<ExperimentView, 'verdict' | 'writes' | 'lost' | 'gaps' | 'points' | 'stale'> {
+export interface HistoryCheckResult extends Pick<
+  ExperimentView,
+  'verdict' | 'writes' | 'lost' | 'gaps' | 'points' | 'stale'
+> {
   readonly clients: readonly Omit<ClientSummary, 'server' | 'why'>[];
 }
 
@@ -25,16 +28,20 @@ const getEndMs = ({ ms, took }: Write) => ms + took;
  * @param final null if the rows were not read, which makes the verdict `unknown`
  * @param durationMs how long the clients wrote
  */
-export function checkHistory(history: readonly ClientHistory[], final: FinalRead | null, durationMs: number): Checked {
+export function checkHistory(
+  history: readonly ClientHistory[],
+  final: FinalRead | null,
+  durationMs: number,
+): HistoryCheckResult {
   const checked = history.map((client) => {
     const presentRows = final && (final.get(client.node) ?? new Set<number>());
-    const lostWrites = new Set(presentRows === null ? [] : lostAmong(client.writes, presentRows));
+    const lostWrites = new Set(presentRows === null ? [] : findLostWrites(client.writes, presentRows));
     const isLost = (write: Write) => lostWrites.has(write);
     const lasting = client.writes.filter((write) => write.result === 'acknowledged' && !isLost(write));
     return { ...client, isLost, lasting, counts: countWrites(client.writes, presentRows) };
   });
   const stale = checked.map((client) => (final === null ? [] : findStaleReads(client, checked)));
-  const total = (key: keyof Counts) => checked.reduce((sum, { counts }) => sum + (counts[key] ?? 0), 0);
+  const total = (key: keyof WriteOutcomeCounts) => checked.reduce((sum, { counts }) => sum + (counts[key] ?? 0), 0);
   const [acknowledged, lost] = [total('acknowledged'), total('lost')];
   return {
     verdict: final === null || acknowledged === 0 ? 'unknown' : lost > 0 ? 'lost' : 'kept',
@@ -115,9 +122,13 @@ function findFirstAfter(writes: readonly Write[], n: number): Write | undefined 
 }
 
 /** Groups consecutive lost writes into ranges. Unacknowledged writes in between do not end a range. */
-function groupLostWrites(node: string, writes: readonly Write[], isLost: (write: Write) => boolean): Checked['lost'] {
-  const runs: Checked['lost'][number][] = [];
-  let currentRun: Checked['lost'][number] | null = null;
+function groupLostWrites(
+  node: string,
+  writes: readonly Write[],
+  isLost: (write: Write) => boolean,
+): HistoryCheckResult['lost'] {
+  const runs: HistoryCheckResult['lost'][number][] = [];
+  let currentRun: HistoryCheckResult['lost'][number] | null = null;
   for (const write of writes) {
     if (write.result !== 'acknowledged') continue;
     if (!isLost(write)) {
@@ -132,9 +143,9 @@ function groupLostWrites(node: string, writes: readonly Write[], isLost: (write:
 }
 
 /** Returns the periods in which no client had a write acknowledged, if they are long enough to count as a pause. */
-const findWriteGaps = (times: readonly number[], durationMs: number): Checked['gaps'] =>
-  spansBetween(times, { from: 0, to: durationMs }).filter(
-    ({ from, to }) => to - from > shortestPause({ pace: usualPace, roundTrip: 0 }),
+const findWriteGaps = (times: readonly number[], durationMs: number): HistoryCheckResult['gaps'] =>
+  splitTimeSpan(times, { from: 0, to: durationMs }).filter(
+    ({ from, to }) => to - from > getPauseThresholdMs({ pace: defaultWriteIntervalMs, roundTrip: 0 }),
   );
 
 function computeLatency(writes: readonly Write[]): ClientSummary['latency'] {

@@ -1,11 +1,11 @@
-import type { Write } from '../history.ts';
+import type { ClientWrite } from '../write-history.ts';
 
-type NumberedWrite = Pick<Write, 'n' | 'result'>;
+type NumberedWrite = Pick<ClientWrite, 'n' | 'result'>;
 
 /**
  * The number of one client's writes with each outcome. The last three are null until the client's rows have been read.
  */
-export interface Counts {
+export interface WriteOutcomeCounts {
   readonly acknowledged: number;
   readonly refused: number;
   readonly unknown: number;
@@ -19,7 +19,7 @@ export interface Counts {
  * Returns the writes that were acknowledged but have no row. A write without a response never counts as lost.
  * @param presentRows the sequence numbers of the rows that exist
  */
-export const lostAmong = <W extends NumberedWrite>(
+export const findLostWrites = <W extends NumberedWrite>(
   writes: readonly W[],
   presentRows: ReadonlySet<number>,
 ): readonly W[] => writes.filter(({ n, result }) => result === 'acknowledged' && !presentRows.has(n));
@@ -28,15 +28,18 @@ export const lostAmong = <W extends NumberedWrite>(
  * Counts a client's writes by outcome.
  * @param presentRows the sequence numbers of the client's rows, or null if they are not known
  */
-export function countWrites(writes: readonly NumberedWrite[], presentRows: ReadonlySet<number> | null): Counts {
-  const count = (outcome: Write['result']) => writes.filter(({ result }) => result === outcome).length;
-  const countPresent = (outcome: Write['result']) =>
+export function countWrites(
+  writes: readonly NumberedWrite[],
+  presentRows: ReadonlySet<number> | null,
+): WriteOutcomeCounts {
+  const count = (outcome: ClientWrite['result']) => writes.filter(({ result }) => result === outcome).length;
+  const countPresent = (outcome: ClientWrite['result']) =>
     presentRows && writes.filter(({ n, result }) => result === outcome && presentRows.has(n)).length;
   return {
     acknowledged: count('acknowledged'),
     refused: count('refused'),
     unknown: count('unknown'),
-    lost: presentRows && lostAmong(writes, presentRows).length,
+    lost: presentRows && findLostWrites(writes, presentRows).length,
     unknownPresent: countPresent('unknown'),
     refusedPresent: countPresent('refused'),
   };

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { ticksOf } from '../drill/drill-writes.ts';
-import { History } from '../history.ts';
-import { longestGap, secondsWithoutWrites, wasInterrupted } from './pauses.ts';
-import { writesWork } from './writes-work.ts';
+import { toWriteTicks } from '../drill/drill-writes.ts';
+import { WriteHistory } from '../write-history.ts';
+import { findLongestWriteGap, measureDowntimeSeconds, wasInterrupted } from './pauses.ts';
+import { areWritesWorking } from './writes-work.ts';
 
 const fault = 1000;
 /** A history from strings: `sent>ended+` succeeded, `sent>ended-` failed, `sent?` is still waiting. */
-function attempts(...words: string[]): History {
-  const history = new History();
+function attempts(...words: string[]): WriteHistory {
+  const history = new WriteHistory();
   for (const [index, word] of words.entries()) {
     const [, sent, ended, sign] = /^(\d+)(?:>(\d+)([+-])|\?)$/.exec(word) ?? [];
     const end = history.send(index + 1, Number(sent));
@@ -22,41 +22,45 @@ const good = (from: number, to: number, every = 200, took = 10) =>
 
 test('the gap is the longest time between two acknowledgements that ends after the fault', () => {
   const all = attempts('100>110+', '600>610+', '900>910+', '1100>1100-', '1300>1300-', '1500>1530+', '1700>1710+');
-  expect(longestGap(all, fault)).toEqual({ last: 910, first: 1530, length: 620 });
+  expect(findLongestWriteGap(all, fault)).toEqual({ last: 910, first: 1530, length: 620 });
   expect(wasInterrupted(all, fault)).toBe(true);
 });
 
 test('ignores a longer gap before the fault', () => {
   const all = attempts('100>110+', '800>810+', '990>1010+', '1190>1210+');
-  expect(longestGap(all, fault)).toEqual({ last: 810, first: 1010, length: 200 });
+  expect(findLongestWriteGap(all, fault)).toEqual({ last: 810, first: 1010, length: 200 });
   expect(wasInterrupted(all, fault)).toBe(false);
 });
 
 test('counts a write that was sent before the fault and acknowledged after it', () => {
   const all = attempts('800>810+', '990>1400+', '1600>1610+');
-  expect(longestGap(all, fault)).toEqual({ last: 810, first: 1400, length: 590 });
+  expect(findLongestWriteGap(all, fault)).toEqual({ last: 810, first: 1400, length: 590 });
   expect(wasInterrupted(all, fault)).toBe(false);
 });
 
 test('prefers a gap in which a write failed, even if it is shorter than the interval between writes', () => {
   const all = attempts('800>810+', '990>995+', '1010>3010-', '1130>1135+', '1190>1200+', '1400>1410+');
-  expect(longestGap(all, fault)).toEqual({ last: 995, first: 1135, length: 140 });
+  expect(findLongestWriteGap(all, fault)).toEqual({ last: 995, first: 1135, length: 140 });
 });
 
 test('has a last good write but no first one until a write is acknowledged after the fault', () => {
   const all = attempts('800>810+', '1100>1100-', '1300?');
-  expect(longestGap(all, fault)).toEqual({ last: 810, first: null, length: null });
-  expect(longestGap(attempts(), fault)).toEqual({ last: null, first: null, length: null });
+  expect(findLongestWriteGap(all, fault)).toEqual({ last: 810, first: null, length: null });
+  expect(findLongestWriteGap(attempts(), fault)).toEqual({ last: null, first: null, length: null });
 });
 
 test('does not take a write that was acknowledged during the fault for the first good one while later writes fail', () => {
   const struck = ['600>610+', '800>810+', '1010>1020+', '1200>1200-'];
-  expect(longestGap(attempts(...struck), fault)).toEqual({ last: 810, first: 1020, length: 210 });
+  expect(findLongestWriteGap(attempts(...struck), fault)).toEqual({ last: 810, first: 1020, length: 210 });
   const failing = [...struck, '1400>1400-'];
-  expect(longestGap(attempts(...failing, '1600?'), fault)).toEqual({ last: 1020, first: null, length: null });
-  expect(longestGap(attempts(...failing, '1600>1610+'), fault)).toEqual({ last: 1020, first: 1610, length: 590 });
+  expect(findLongestWriteGap(attempts(...failing, '1600?'), fault)).toEqual({ last: 1020, first: null, length: null });
+  expect(findLongestWriteGap(attempts(...failing, '1600>1610+'), fault)).toEqual({
+    last: 1020,
+    first: 1610,
+    length: 590,
+  });
   // An old write that fails after writes work again does not open the gap.
-  expect(longestGap(attempts(...failing, '1500>1700-', '1600>1610+'), fault).first).toBe(1610);
+  expect(findLongestWriteGap(attempts(...failing, '1500>1700-', '1600>1610+'), fault).first).toBe(1610);
 });
 
 test('ignores failures before the fault', () => {
@@ -73,7 +77,7 @@ test.for([
   ['until they hang', [...good(2000, 4000), '4200?'], 5100, false],
   ['slowly, because each one takes long', good(2000, 5000, 1500, 1400), 6500, true],
 ] as const)('whether writes work that are acknowledged %s', ([, words, now, works]) => {
-  expect(writesWork(attempts(...words), fault, now)).toBe(works);
+  expect(areWritesWorking(attempts(...words), fault, now)).toBe(works);
 });
 
 test.for([
@@ -82,12 +86,12 @@ test.for([
   ['in which writes hung', ['1000>1010+', '1200>2600+', ...good(2800, 3000)], 3100, 1.6],
   ['that has not ended', ['1000>1010+', '1200?'], 4010, 3],
 ] as const)('seconds without writes %s', ([, words, now, seconds]) => {
-  expect(secondsWithoutWrites(attempts(...words), fault, now)).toBe(seconds);
+  expect(measureDowntimeSeconds(attempts(...words), fault, now)).toBe(seconds);
 });
 
 test('gives the times of the writes relative to the fault', () => {
   const all = attempts('800>810+', '1100>1120-', '1300?', '1500>1510+');
-  expect(ticksOf(all, fault)).toEqual([
+  expect(toWriteTicks(all, fault)).toEqual([
     { ms: -200, took: 10, ok: true },
     { ms: 100, took: 20, ok: false },
     { ms: 300, took: null, ok: null },

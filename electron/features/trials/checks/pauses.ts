@@ -1,11 +1,11 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
-import type { History, Write } from '../history.ts';
+import type { WriteHistory, ClientWrite } from '../write-history.ts';
 
 /** A period without an acknowledged write counts as a pause if this many writes were due in it. */
 const missedWritesPerPause = 5;
 
 /** A period between two points in time, usually one without an acknowledged write. */
-export interface Span {
+export interface TimeSpan {
   readonly from: Millis;
   readonly to: Millis;
 }
@@ -14,41 +14,43 @@ export interface Span {
  * Returns the shortest period without an acknowledged write that counts as a pause. Anything shorter is explained by
  * the client's write interval or by the latency of a write.
  */
-export const shortestPause = ({ pace, roundTrip }: Pick<History, 'pace' | 'roundTrip'>): number =>
+export const getPauseThresholdMs = ({ pace, roundTrip }: Pick<WriteHistory, 'pace' | 'roundTrip'>): number =>
   missedWritesPerPause * Math.max(pace, roundTrip);
 
 /**
  * Returns the times at which writes were acknowledged, oldest first.
  * @param since leaves out writes that were sent before this time
  */
-export const acknowledgedAt = (history: History, since?: Millis): readonly Millis[] =>
+export const listAcknowledgementTimes = (history: WriteHistory, since?: Millis): readonly Millis[] =>
   history
     .acknowledged(since)
     .map(({ endedAt }) => endedAt)
     .toSorted((a, b) => a - b);
 
 /** Splits a span at the given times, ignoring times outside it. */
-export function spansBetween(times: readonly Millis[], { from, to }: Span): readonly Span[] {
+export function splitTimeSpan(times: readonly Millis[], { from, to }: TimeSpan): readonly TimeSpan[] {
   const edges = [from, ...times.filter((time) => time > from && time < to).toSorted((a, b) => a - b), to];
   return edges.slice(1).map((end, index) => ({ from: edges[index] ?? end, to: end }));
 }
 
 /** Whether a write failed that was pending at the time of a fault, or was sent after it. */
-export const wasInterrupted = (history: History, faultAt: Millis): boolean =>
+export const wasInterrupted = (history: WriteHistory, faultAt: Millis): boolean =>
   history.failed.some(({ endedAt }) => (endedAt ?? 0) >= faultAt);
 
 /**
  * Returns the longest period without an acknowledged write since a fault, rounded to 0.1 s. Returns 0 if no write
  * failed and there was no pause.
  */
-export function secondsWithoutWrites(history: History, faultAt: Millis, now: Millis): number {
-  const spans = spansBetween(acknowledgedAt(history), { from: faultAt, to: now });
+export function measureDowntimeSeconds(history: WriteHistory, faultAt: Millis, now: Millis): number {
+  const spans = splitTimeSpan(listAcknowledgementTimes(history), { from: faultAt, to: now });
   const longestMs = Math.max(...spans.map(({ from, to }) => to - from));
-  return longestMs > shortestPause(history) || wasInterrupted(history, faultAt) ? Math.round(longestMs / 100) / 10 : 0;
+  return longestMs > getPauseThresholdMs(history) || wasInterrupted(history, faultAt)
+    ? Math.round(longestMs / 100) / 10
+    : 0;
 }
 
 /** The interruption of writes by a fault. */
-export interface Gap {
+export interface WriteGap {
   /**
    * The time of the last acknowledged write before the gap. `first` is that of the first one after it. Each is null if
    * there is none.
@@ -67,9 +69,9 @@ export interface Gap {
  * failing for longer than any gap so far. The second case arises because a fault takes effect shortly after its
  * command, and some writes are still acknowledged in between.
  */
-export function longestGap(history: History, faultAt: Millis): Gap {
-  const times = acknowledgedAt(history);
-  const failedOrStalled = ({ result, sentAt, endedAt }: Write) =>
+export function findLongestWriteGap(history: WriteHistory, faultAt: Millis): WriteGap {
+  const times = listAcknowledgementTimes(history);
+  const failedOrStalled = ({ result, sentAt, endedAt }: ClientWrite) =>
     result !== 'acknowledged' || (endedAt ?? 0) - sentAt > history.pace;
   const failedOrStalledTimes = history.writes.filter(failedOrStalled).map(({ sentAt }) => sentAt);
   const gaps = times.flatMap((first, index) => {

@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { labOf } from '../../../../test/fakes/shared/judged.ts';
+import { buildVerdictInput } from '../../../../test/fakes/shared/judged.ts';
 import { cluster } from '../../../../test/fakes/shared/replicas.ts';
-import { predict, steadyView } from './prediction.ts';
+import { predictWrites, waitForStableHeadline } from './prediction.ts';
 
 const viewOf = (more = {}) =>
-  ({ ...labOf([{ ...cluster(['up', 'up', 'up']), ...more }]), warnings: [], at: 0 }) as unknown as LabView;
+  ({ ...buildVerdictInput([{ ...cluster(['up', 'up', 'up']), ...more }]), warnings: [], at: 0 }) as unknown as LabView;
 
 it('takes no headline as a prediction while a check of clients has begun to fail', async () => {
   vi.useFakeTimers({ now: 0 });
@@ -19,7 +19,7 @@ it('takes no headline as a prediction while a check of clients has begun to fail
       return Date.now() < confirmedAt ? viewOf() : viewOf({ outage: { why: 'node-1 refuses clients' } });
     },
   };
-  const view = steadyView({ labs } as never, 'a', { signal: new AbortController().signal, steady: 2000 });
+  const view = waitForStableHeadline({ labs } as never, 'a', { signal: new AbortController().signal, steady: 2000 });
   await vi.advanceTimersByTimeAsync(7000);
-  expect(predict(await view, null).predicted).toBe(false);
+  expect(predictWrites(await view, null).predicted).toBe(false);
 });

@@ -1,13 +1,13 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Happened, Judgement, TrialResult } from '../../../../shared/model/proof.ts';
+import type { ProofOutcome, ProofJudgement, TrialResult } from '../../../../shared/model/proof.ts';
 import { canWrite } from '../../../../shared/verdict/can-write.ts';
-import type { Verdict } from '../../../../shared/verdict/judged.ts';
-import { verdictOf } from '../../../../shared/verdict/verdict.ts';
-import { usualPace } from '../history.ts';
-import { Changes } from '../changes.ts';
-import { passOnViews } from '../trial-lab.ts';
+import type { Verdict } from '../../../../shared/verdict/verdict-types.ts';
+import { computeVerdict } from '../../../../shared/verdict/verdict.ts';
+import { defaultWriteIntervalMs } from '../write-history.ts';
+import { ConditionWaiter } from '../condition-waiter.ts';
+import { subscribeToLabViews } from '../trial-lab.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
-import { inspectTimeout } from '../../../core/runs/read-lab.ts';
+import { planInspectTimeoutMs } from '../../../core/runs/read-lab.ts';
 
 /** After this time, a headline that keeps changing or stays undecided is accepted as it is. */
 const stableHeadlineTimeoutMs = 45_000;
@@ -19,16 +19,16 @@ const stableHeadlineTimeoutMs = 45_000;
 const asIdleView = (view: LabView): LabView => (view.state === 'forming' ? { ...view, state: 'complete' } : view);
 
 /** Returns the lab's headline as users would see it with no run in progress. */
-export const headlineOf = (view: LabView): Verdict => verdictOf(asIdleView(view), view.at);
+export const getIdleHeadline = (view: LabView): Verdict => computeVerdict(asIdleView(view), view.at);
 
 /** What the headline predicts about writes, for comparison with what a trial observes. */
-export type Prediction = Pick<TrialResult, 'headline' | 'predicted' | 'reason' | 'maybe'>;
+export type WritePrediction = Pick<TrialResult, 'headline' | 'predicted' | 'reason' | 'maybe'>;
 
 /**
  * Returns whether the headline predicts that writes work after losing `node`. With null, predicts for the lab as it is.
  */
-export function predict(view: LabView, node: string | null): Prediction {
-  const { text: headline, expendable } = headlineOf(view);
+export function predictWrites(view: LabView, node: string | null): WritePrediction {
+  const { text: headline, expendable } = getIdleHeadline(view);
   const result = canWrite(asIdleView(view), node === null ? [] : [node]);
   if (result.can) return { headline, predicted: node === null || expendable.includes(node), reason: null };
   return { headline, predicted: false, reason: result.why, ...(result.maybe === true ? { maybe: true } : {}) };
@@ -38,7 +38,7 @@ export function predict(view: LabView, node: string | null): Prediction {
  * Compares a prediction with what happened: `too-much` if the headline promised writes that failed, `too-careful` if it
  * ruled out writes that worked, and otherwise `right`.
  */
-export function judge({ predicted, maybe }: Prediction, happened: Happened): Judgement {
+export function judgePrediction({ predicted, maybe }: WritePrediction, happened: ProofOutcome): ProofJudgement {
   if (predicted) return happened === 'writes' ? 'right' : 'too-much';
   return happened === 'writes' && maybe !== true ? 'too-careful' : 'right';
 }
@@ -49,20 +49,21 @@ export function judge({ predicted, maybe }: Prediction, happened: Happened): Jud
  * @param wait `steady`: how long the headline must be unchanged, in milliseconds
  * @throws LabError 'cancelled' | 'input/unknown'
  */
-export async function steadyView(
+export async function waitForStableHeadline(
   { labs }: Pick<RunsDeps, 'labs'>,
   lab: string,
   { signal, steady }: { readonly signal: AbortSignal; readonly steady: number },
 ): Promise<LabView> {
-  const getHeadlineKey = (view: LabView) => JSON.stringify([headlineOf(view).text, headlineOf(view).expendable]);
-  let latest = await labs.inspect(lab, { timeout: inspectTimeout });
+  const getHeadlineKey = (view: LabView) =>
+    JSON.stringify([getIdleHeadline(view).text, getIdleHeadline(view).expendable]);
+  let latest = await labs.inspect(lab, { timeout: planInspectTimeoutMs });
   let changedAt = Date.now();
-  const changes = new Changes(usualPace);
+  const changes = new ConditionWaiter(defaultWriteIntervalMs);
   const onView = (view: LabView) => {
     if (getHeadlineKey(view) !== getHeadlineKey(latest)) changedAt = Date.now();
     latest = view;
   };
-  const stop = passOnViews({ labs }, lab, onView, (error) => changes.end(error));
+  const stop = subscribeToLabViews({ labs }, lab, onView, (error) => changes.end(error));
   const isDecided = () => {
     const writability = canWrite(asIdleView(latest), []);
     return writability.can || (writability.cause !== 'unknown' && writability.cause !== 'electing');
@@ -70,7 +71,7 @@ export async function steadyView(
   const isSteady = () => Date.now() - changedAt >= steady && isDecided();
   // Warnings are debounced, so a check that has just begun to fail only changes the headline some seconds later.
   const isSteadyAfterChecks = async () => {
-    const view = await labs.inspect(lab, { timeout: inspectTimeout, warnings: true });
+    const view = await labs.inspect(lab, { timeout: planInspectTimeoutMs, warnings: true });
     if (view.unsettled !== true) onView(view);
     return isSteady();
   };

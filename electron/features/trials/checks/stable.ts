@@ -1,15 +1,15 @@
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 
 /**
  * Returns the node that leads a database or has its active replica, or null.
  * @param ignored a node to ignore in databases without elections. If it is disconnected, it does not know that another
  *   node was promoted
  */
-export function leaderOf(database: DatabaseView, ignored: string | null = null): string | null {
-  const electedLeader = quorumOf(database).leader;
+export function findDatabaseLeader(database: DatabaseView, ignored: string | null = null): string | null {
+  const electedLeader = getQuorum(database).leader;
   if (electedLeader !== null) return electedLeader;
   if (hasVotes(database)) return null;
   return (
@@ -22,26 +22,26 @@ export function leaderOf(database: DatabaseView, ignored: string | null = null):
  * leaderless database only needs a quorum.
  * @param ignored the broken node, whose view does not count. Null if all nodes must agree
  */
-export function instability(view: LabView, database: string, ignored: string | null): string | null {
+export function describeInstability(view: LabView, database: string, ignored: string | null): string | null {
   const databaseView = view.databases.find(({ id }) => id === database);
   if (databaseView === undefined) return `The state of ${database} is unknown.`;
   if (databaseView.traits.leaderless === true)
-    return quorumOf(databaseView).state === 'quorum' ? null : `${databaseView.title} has no quorum.`;
-  const leader = leaderOf(databaseView, ignored);
+    return getQuorum(databaseView).state === 'quorum' ? null : `${databaseView.title} has no quorum.`;
+  const leader = findDatabaseLeader(databaseView, ignored);
   if (leader === null) return `${databaseView.title} has no leader.`;
   if (leader === ignored) return `${ignored} still seems to lead.`;
   const candidate = databaseView.replicas.find(
     ({ node, role, answers }) => node !== ignored && answers && role === 'candidate',
   );
   if (candidate !== undefined) return `${candidate.node} asks for votes.`;
-  const { disagreeing, disagreement, leaders } = quorumOf(databaseView);
+  const { disagreeing, disagreement, leaders } = getQuorum(databaseView);
   const rivals = leaders.filter((node) => node !== ignored);
-  if (rivals.length > 1) return `${listed(rivals)} each accept writes.`;
+  if (rivals.length > 1) return `${formatList(rivals)} each accept writes.`;
   return disagreeing.some((node) => node !== ignored) ? disagreement : null;
 }
 
 /** Returns why a repaired node does not count as recovered yet, or null once it responds and is connected. */
-export function missingAfterRepair(view: LabView | null, database: string, node: string): string | null {
+export function describePendingRepair(view: LabView | null, database: string, node: string): string | null {
   // An auxiliary node such as a load balancer has no replica, so it only needs to respond.
   const auxiliary = view?.nodes.find(({ name, auxiliary }) => name === node && auxiliary !== undefined);
   if (auxiliary?.answers.answers === true) return null;

@@ -1,20 +1,20 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { clientsOf, pass } from '../../../../test/fakes/trials/drill.ts';
+import { createInMemoryClients, advanceFakeTime } from '../../../../test/fakes/trials/drill.ts';
 import { TestServers } from '../../../../test/fakes/trials/servers.ts';
-import type { Clients } from './clients.ts';
+import type { TrialClients } from './trial-clients.ts';
 
 let servers: TestServers;
-let clients: Clients;
+let clients: TrialClients;
 const resultsOn = (index: number) => clients.onNodes[index]?.report(0).writes.map(({ result }) => result) ?? [];
 
 /** node-1 is active, and node-2 its backup. */
 beforeEach(async () => {
   vi.useFakeTimers({ now: 0 });
   servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
-  servers.of('node-2').readOnly = true;
-  clients = clientsOf(servers, ['node-1', 'node-2']);
+  servers.get('node-2').readOnly = true;
+  clients = createInMemoryClients(servers, ['node-1', 'node-2']);
   for (const client of clients.onNodes) client.start({ reads: true });
-  await pass(900);
+  await advanceFakeTime(900);
 });
 afterEach(() => {
   clients.close();
@@ -30,28 +30,28 @@ test('stays with its own server, also if that refuses writes, and reads the rows
 });
 
 test('calls a write without an answer unknown, and does not send it again', async () => {
-  servers.of('node-1').hold();
-  await pass(2200);
-  servers.of('node-1').release();
-  await pass(200);
+  servers.get('node-1').hold();
+  await advanceFakeTime(2200);
+  servers.get('node-1').release();
+  await advanceFakeTime(200);
   expect(resultsOn(0).slice(5)).toEqual(['unknown', 'acknowledged']);
-  expect(servers.of('node-1').rows.map(({ n }) => n)).toEqual(['mark', '1', '2', '3', '4', '5', '6', '7']);
+  expect(servers.get('node-1').rows.map(({ n }) => n)).toEqual(['mark', '1', '2', '3', '4', '5', '6', '7']);
 });
 
 test('calls a write refused if it could not be sent', async () => {
-  servers.of('node-1').die();
-  await pass(1000);
+  servers.get('node-1').die();
+  await advanceFakeTime(1000);
   expect(resultsOn(0).slice(5)).toEqual(['refused', 'refused']);
   expect(clients.onNodes[0]?.history.why).toBe('No connection to node-1.');
 });
 
 test('does not write its mark again after it was stopped', async () => {
-  servers.of('node-1').hold();
-  await pass(200);
+  servers.get('node-1').hold();
+  await advanceFakeTime(200);
   clients.stop();
-  expect(clients.areWaiting).toBe(true);
-  servers.of('node-1').rows = [];
-  servers.of('node-1').release();
-  await pass(1000);
-  expect([servers.of('node-1').rows, clients.areWaiting]).toEqual([[], false]);
+  expect(clients.hasPendingWrites).toBe(true);
+  servers.get('node-1').rows = [];
+  servers.get('node-1').release();
+  await advanceFakeTime(1000);
+  expect([servers.get('node-1').rows, clients.hasPendingWrites]).toEqual([[], false]);
 });

@@ -3,15 +3,15 @@ import type { ClientHistory } from '../../../../shared/model/experiment.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import type { TestClient } from '../../../core/recipes/test-client.ts';
-import { History, usualPace } from '../history.ts';
-import { OwnServer } from './own-server.ts';
-import { whyNot } from '../changes.ts';
+import { WriteHistory, defaultWriteIntervalMs } from '../write-history.ts';
+import { LocalServerConnection } from './local-server-connection.ts';
+import { catchFailureMessage } from '../condition-waiter.ts';
 
 /**
  * The delays between operations. A read returns all rows, so the delay after it grows by `perRow` for each row, which
  * keeps the load on the server constant.
  */
-const delaysMs = { write: usualPace, read: 400, perRow: 0.25, unconnected: 500 } as const;
+const delaysMs = { write: defaultWriteIntervalMs, read: 400, perRow: 0.25, unconnected: 500 } as const;
 
 /** The factor on all delays of a costly client, which starts a process for each request. */
 const costlyDelayFactor = 2.5;
@@ -39,13 +39,13 @@ export interface NodeClientOptions {
 export class NodeClient {
   readonly node: string;
   readonly series: string;
-  readonly server: OwnServer;
-  readonly history: History;
+  readonly server: LocalServerConnection;
+  readonly history: WriteHistory;
   /** While this is set, the client only reads. */
-  isHeld = false;
+  areWritesPaused = false;
   readonly #reads: Read[] = [];
   readonly #delayFactor: number;
-  #reader: OwnServer | null = null;
+  #reader: LocalServerConnection | null = null;
   #isRunning = false;
 
   constructor(private readonly options: NodeClientOptions) {
@@ -53,9 +53,9 @@ export class NodeClient {
     this.node = node;
     this.series = series.get(node) ?? node;
     const writeClient = client();
-    this.server = new OwnServer(writeClient, node);
+    this.server = new LocalServerConnection(writeClient, node);
     this.#delayFactor = writeClient.isCostly === true ? costlyDelayFactor : 1;
-    this.history = new History(delaysMs.write * this.#delayFactor);
+    this.history = new WriteHistory(delaysMs.write * this.#delayFactor);
   }
 
   /**
@@ -74,7 +74,7 @@ export class NodeClient {
     this.#isRunning = true;
     void this.#repeat(() => this.#write());
     if (!reads) return;
-    const reader = (this.#reader = new OwnServer(this.options.client(), this.node));
+    const reader = (this.#reader = new LocalServerConnection(this.options.client(), this.node));
     void this.#repeat(() => this.#read(reader));
   }
 
@@ -98,11 +98,11 @@ export class NodeClient {
   }
 
   async #write(): Promise<number> {
-    if (this.isHeld) return delaysMs.write;
+    if (this.areWritesPaused) return delaysMs.write;
     const { history, server, series } = this;
     const n = history.writes.length + 1;
     const startedAt = Date.now();
-    const connectFailure = await whyNot(server.connect());
+    const connectFailure = await catchFailureMessage(server.connect());
     if (!this.#isRunning) return 0;
     if (connectFailure !== null) {
       history.send(n, startedAt)('refused', Date.now(), connectFailure);
@@ -113,7 +113,7 @@ export class NodeClient {
     let isInDoubt = false;
     const send = async () => {
       isInDoubt = true;
-      const isWritten = await server.ask((connection) => connection.write(series, n));
+      const isWritten = await server.query((connection) => connection.write(series, n));
       isInDoubt = false;
       return isWritten;
     };
@@ -121,7 +121,7 @@ export class NodeClient {
     // before it had all rows may lack the mark, so write it again. After the stop, the mark is missing because the
     // cleanup removed it.
     const sendWithMark = async () => {
-      if (this.#isRunning) await server.ask((connection) => connection.mark(series));
+      if (this.#isRunning) await server.query((connection) => connection.mark(series));
       return this.#isRunning && send();
     };
     try {
@@ -140,13 +140,13 @@ export class NodeClient {
     }
   }
 
-  async #read(reader: OwnServer): Promise<number> {
+  async #read(reader: LocalServerConnection): Promise<number> {
     const { series } = this.options;
     let startedAt = Date.now();
     try {
       await reader.connect();
       startedAt = Date.now();
-      const rows = await reader.ask((connection) => connection.list());
+      const rows = await reader.query((connection) => connection.list());
       // After the stop the rows are being removed, so this read would look stale.
       if (!this.#isRunning) return 0;
       const has = Object.fromEntries([...series].map(([node, name]) => [node, toRanges(rows.get(name) ?? [])]));

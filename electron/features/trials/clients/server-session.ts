@@ -1,9 +1,9 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
-import type { Connection, Remote, ServerRole, TestClient } from '../../../core/recipes/test-client.ts';
+import type { TestConnection, ServerEndpoint, ServerRole, TestClient } from '../../../core/recipes/test-client.ts';
 
 /** The result of a request, and the time at which the response arrived in the client's node. */
-export interface Answer<T> {
+export interface TimedResponse<T> {
   readonly value: T;
   readonly at: Millis;
 }
@@ -13,7 +13,7 @@ export interface Answer<T> {
  * responds.
  */
 export class ServerSession {
-  readonly #connection: Connection;
+  readonly #connection: TestConnection;
   readonly #pendingRequestTimes: Millis[] = [];
   #arrivedAt: Millis | null = null;
   #roleSince: Millis = 0;
@@ -25,9 +25,9 @@ export class ServerSession {
   /** When the server last refused a write. */
   refusedAt: Millis | null = null;
   /** True if the last request got no response, and none has arrived since. */
-  silent = false;
+  isUnresponsive = false;
   /** When the last request was sent. Before the first request, when the connection was opened. */
-  askedAt: Millis = Date.now();
+  lastRequestAt: Millis = Date.now();
   /** Whether a read is running. */
   reading = false;
   /** When the last read began. */
@@ -36,7 +36,7 @@ export class ServerSession {
   /** @param onChange called when the connection's state or the server's role changes */
   constructor(
     client: TestClient,
-    readonly remote: Remote,
+    readonly remote: ServerEndpoint,
     onChange: () => void,
   ) {
     this.#connection = client.connect(remote, {
@@ -75,20 +75,20 @@ export class ServerSession {
   }
 
   /** When the oldest pending request was sent, or null if none is pending. */
-  get waitsSince(): Millis | null {
+  get oldestPendingAt(): Millis | null {
     return this.#pendingRequestTimes[0] ?? null;
   }
 
   /** Runs a request on the connection, and tracks whether the server responds. @throws LabError of the connection */
-  async ask<T>(request: (connection: Connection) => Promise<T>): Promise<Answer<T>> {
-    const startedAt = (this.askedAt = Date.now());
+  async query<T>(request: (connection: TestConnection) => Promise<T>): Promise<TimedResponse<T>> {
+    const startedAt = (this.lastRequestAt = Date.now());
     this.#pendingRequestTimes.push(startedAt);
     try {
       const value = await request(this.#connection);
-      this.silent = false;
+      this.isUnresponsive = false;
       return { value, at: this.#arrivedAt ?? Date.now() };
     } catch (error) {
-      if (error instanceof LabError && error.code === 'source/silent') this.silent = true;
+      if (error instanceof LabError && error.code === 'source/silent') this.isUnresponsive = true;
       throw error;
     } finally {
       this.#pendingRequestTimes.splice(this.#pendingRequestTimes.indexOf(startedAt), 1);

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { Writer } from './writer.ts';
-import { pass } from '../../../../test/fakes/trials/drill.ts';
+import { advanceFakeTime } from '../../../../test/fakes/trials/drill.ts';
 import { TestServers } from '../../../../test/fakes/trials/servers.ts';
 import type { TestClient } from '../../../core/recipes/test-client.ts';
 
@@ -35,10 +35,10 @@ beforeEach(async () => {
   vi.useFakeTimers();
   servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
   writer = openWriter();
-  await pass(200);
-  await writer.ask((connection) => connection.mark('d1'));
+  await advanceFakeTime(200);
+  await writer.query((connection) => connection.mark('d1'));
   writer.write();
-  await pass(1000);
+  await advanceFakeTime(1000);
   dialled.length = 0;
 });
 
@@ -48,16 +48,16 @@ afterEach(() => {
 });
 
 test('opens few new connections during a long election, because they would slow down the nodes', async () => {
-  servers.of('node-1').die();
-  const others = [servers.of('node-2'), servers.of('node-3')];
+  servers.get('node-1').die();
+  const others = [servers.get('node-2'), servers.get('node-3')];
   for (const server of others) server.hold();
-  await pass(16_000);
+  await advanceFakeTime(16_000);
   expect(dialled.filter((name) => name === 'node-2').length).toBeLessThanOrEqual(16);
 
   for (const server of others) server.release();
-  servers.lead('node-2');
+  servers.setLeader('node-2');
   const elected = Date.now();
-  await pass(400);
+  await advanceFakeTime(400);
   const first = writer.history.acknowledged(elected)[0];
   expect((first?.endedAt ?? Infinity) - elected).toBeLessThanOrEqual(200);
 });
@@ -66,13 +66,13 @@ test('without reads, finds a new leader that has given up its connection during 
   writer.close();
   writer = openWriter({ reads: false });
   writer.write();
-  await pass(1000);
-  servers.of('node-3').forgetClients();
-  servers.lead(null);
-  await pass(400);
-  servers.lead('node-3');
+  await advanceFakeTime(1000);
+  servers.get('node-3').forgetClients();
+  servers.setLeader(null);
+  await advanceFakeTime(400);
+  servers.setLeader('node-3');
   const elected = Date.now();
-  await pass(2000);
+  await advanceFakeTime(2000);
   expect(writer.history.acknowledged(elected)).not.toEqual([]);
 });
 
@@ -87,15 +87,15 @@ test('keeps its one connection to a forwarder that waits for a leader', async ()
   writer = new Writer({ node: 'node-2', series: 'd1', pace: 200, client, onChange: () => {}, onServer: () => {} });
   writer.open();
   writer.write();
-  await pass(5000);
+  await advanceFakeTime(5000);
   expect(connect).toHaveBeenCalledOnce();
 });
 
 test('does not give up the writes of a slow leader for a newer connection', async () => {
-  servers.of('node-1').hold();
-  await pass(1000);
-  servers.of('node-1').release();
-  await pass(200);
+  servers.get('node-1').hold();
+  await advanceFakeTime(1000);
+  servers.get('node-1').release();
+  await advanceFakeTime(200);
   expect(writer.history.failed).toEqual([]);
   expect(writer.history.writes.length).toBeGreaterThan(10);
 });
@@ -103,30 +103,30 @@ test('does not give up the writes of a slow leader for a newer connection', asyn
 test('after a promotion, a server that is slow for a moment keeps its writes, and none goes to the frozen one', async () => {
   writer.close();
   servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
-  const [frozen, promoted] = [servers.of('node-1'), servers.of('node-2')];
+  const [frozen, promoted] = [servers.get('node-1'), servers.get('node-2')];
   promoted.readOnly = true;
   writer = openWriter();
-  await pass(200);
-  await writer.ask((connection) => connection.mark('d1'));
+  await advanceFakeTime(200);
+  await writer.query((connection) => connection.mark('d1'));
   writer.write();
-  await pass(1000);
+  await advanceFakeTime(1000);
   frozen.silent = true;
   promoted.readOnly = false;
-  await pass(3000);
+  await advanceFakeTime(3000);
   const since = Date.now();
   promoted.hold();
-  await pass(1200);
+  await advanceFakeTime(1200);
   promoted.release();
-  await pass(3000);
+  await advanceFakeTime(3000);
   expect(writer.history.failed.filter(({ sentAt }) => sentAt >= since)).toEqual([]);
 });
 
 test('tells a write that a server may still commit from one that no server has taken', async () => {
-  servers.of('node-1').hold();
-  await pass(2300);
+  servers.get('node-1').hold();
+  await advanceFakeTime(2300);
   expect(writer.history.failed[0]?.result).toBe('unknown');
-  servers.of('node-1').die();
-  await pass(400);
+  servers.get('node-1').die();
+  await advanceFakeTime(400);
   expect(writer.history.failed.at(-1)).toMatchObject({ result: 'refused', why: 'No leader among node-2, node-3.' });
 });
 
@@ -138,6 +138,6 @@ test('does not call servers silent that end each connection, as they do for a wr
   };
   writer.close();
   writer = openWriter({ client: { remotes, connect } });
-  await pass(500);
-  await expect(writer.ask((connection) => connection.mark('d1'))).rejects.toThrow('cannot connect to any server');
+  await advanceFakeTime(500);
+  await expect(writer.query((connection) => connection.mark('d1'))).rejects.toThrow('cannot connect to any server');
 });

@@ -1,12 +1,12 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
 import type { ReadState } from '../../../../shared/model/drill.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
-import type { Connection, Remote, TestClient } from '../../../core/recipes/test-client.ts';
-import { whyNot } from '../changes.ts';
-import { History, usualPace } from '../history.ts';
-import { Connections } from './connections.ts';
-import type { Answer, ServerSession } from './server-session.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import type { TestConnection, ServerEndpoint, TestClient } from '../../../core/recipes/test-client.ts';
+import { catchFailureMessage } from '../condition-waiter.ts';
+import { WriteHistory, defaultWriteIntervalMs } from '../write-history.ts';
+import { WriterConnections } from './writer-connections.ts';
+import type { TimedResponse, ServerSession } from './server-session.ts';
 
 export interface WriterOptions {
   /** The node in which the client runs. */
@@ -24,7 +24,7 @@ export interface WriterOptions {
    * Reports a server event. `leads`: a cluster has a new leader. `wrote`: a standalone server accepted a write.
    * `closed`: a connection ended.
    */
-  readonly onServer: (what: 'leads' | 'wrote' | 'closed', remote: Remote, at: Millis) => void;
+  readonly onServer: (what: 'leads' | 'wrote' | 'closed', remote: ServerEndpoint, at: Millis) => void;
 }
 
 /**
@@ -42,29 +42,30 @@ export class Writer {
   readonly node: string;
   readonly series: string;
   readonly client: TestClient;
-  readonly history: History;
+  readonly history: WriteHistory;
   /** The servers that may have the series' mark, the row without which no server accepts the series' writes. */
-  readonly marked = new Set<Remote>();
-  readonly #connections: Connections;
-  readonly #reads = new Map<Remote, ReadState['state']>();
+  readonly marked = new Set<ServerEndpoint>();
+  readonly #connections: WriterConnections;
+  readonly #reads = new Map<ServerEndpoint, ReadState['state']>();
   #timer: NodeJS.Timeout | null = null;
   #writing = false;
 
   constructor(private readonly options: WriterOptions) {
     ({ node: this.node, series: this.series, client: this.client } = options);
-    this.history = new History(options.pace);
-    this.#connections = new Connections({
+    this.history = new WriteHistory(options.pace);
+    this.#connections = new WriterConnections({
       ...options,
       client: withMarkTracking(options.client, this.marked),
       hasWritten: () => this.history.writes.length > 0,
-      onSilent: (remote) => this.#reads.set(remote, 'silent'),
+      onUnresponsive: (remote) => this.#reads.set(remote, 'silent'),
       // Write to a new leader at once, because the next regular write can be 200 ms away.
       onLeader: () => this.writeNow(),
     });
   }
 
   get reads(): readonly ReadState[] {
-    const isRead = ([{ node }]: readonly [Remote, unknown]) => node !== null || this.options.client.isCostly !== true;
+    const isRead = ([{ node }]: readonly [ServerEndpoint, unknown]) =>
+      node !== null || this.options.client.isCostly !== true;
     return [...this.#reads].filter(isRead).map(([{ node, address }, state]) => ({ node: node ?? address, state }));
   }
 
@@ -72,7 +73,7 @@ export class Writer {
    * Whether the servers notify the writer when they become leader. The writer then knows it earlier than the lab's
    * observers.
    */
-  get hearsOfLeaders(): boolean {
+  get receivesLeaderEvents(): boolean {
     return this.#connections.all().some(({ role }) => role === 'leader' || role === 'follower');
   }
 
@@ -103,7 +104,7 @@ export class Writer {
   }
 
   /** Sends a request to a server that accepts writes. @throws LabError of the last server that was tried */
-  async ask<T>(request: (connection: Connection) => Promise<T>): Promise<T> {
+  async query<T>(request: (connection: TestConnection) => Promise<T>): Promise<T> {
     return (await this.#send(request)).value;
   }
 
@@ -114,8 +115,8 @@ export class Writer {
     if (this.options.reads !== false) for (const session of this.#connections.all()) void this.#read(session);
     // A server that dropped a connection during a partition cannot announce on it that it has become leader. Only a
     // request reveals that the connection is dead.
-    for (const session of this.#connections.toProbe())
-      void whyNot(session.ask((connection) => connection.read(this.series, 0)));
+    for (const session of this.#connections.listSessionsToProbe())
+      void catchFailureMessage(session.query((connection) => connection.read(this.series, 0)));
   }
 
   /**
@@ -134,7 +135,7 @@ export class Writer {
     const [n, sentAt] = [this.history.sent + 1, Date.now()];
     const recordResult = this.history.send(n, sentAt);
     let isInDoubt = false;
-    const write = (connection: Connection) =>
+    const write = (connection: TestConnection) =>
       this.#write(connection, n).catch((error: unknown) => {
         isInDoubt = !isRefusal(error);
         throw error;
@@ -154,14 +155,14 @@ export class Writer {
    * @param isWrite whether this is one of the measured writes. If a server does not respond to one, no other server is
    *   tried, because the first one may have committed it
    */
-  async #send<T>(request: (connection: Connection) => Promise<T>, isWrite = false): Promise<Answer<T>> {
+  async #send<T>(request: (connection: TestConnection) => Promise<T>, isWrite = false): Promise<TimedResponse<T>> {
     let failure = new LabError('source/silent', this.#describeNoWritableServer());
-    const refusing = new Set<Remote>();
-    for (const session of this.#connections.targets()) {
+    const refusing = new Set<ServerEndpoint>();
+    for (const session of this.#connections.listWriteTargets()) {
       try {
-        const response = await session.ask(request);
+        const response = await session.query(request);
         session.refusedAt = null;
-        this.#connections.accepted(session);
+        this.#connections.recordAcceptedWrite(session);
         if (!session.isClustered) this.options.onServer('wrote', session.remote, response.at);
         return response;
       } catch (error) {
@@ -180,11 +181,11 @@ export class Writer {
    * Rewrites the failure to name the unresponsive servers. They are the real cause, since it is normal for a standby to
    * refuse writes.
    */
-  #explainFailure(failure: LabError, refusing: ReadonlySet<Remote>): LabError {
+  #explainFailure(failure: LabError, refusing: ReadonlySet<ServerEndpoint>): LabError {
     const unresponsive = this.options.client.remotes.filter((remote) => !refusing.has(remote));
     if (refusing.size === 0 || unresponsive.length === 0) return failure;
-    const names = (remotes: Iterable<Remote>) =>
-      listed([...remotes].map(({ node, address }) => node ?? address).toSorted());
+    const names = (remotes: Iterable<ServerEndpoint>) =>
+      formatList([...remotes].map(({ node, address }) => node ?? address).toSorted());
     const message = `${names(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond, and ${names(refusing)} ${plural(refusing.size, 'accepts', 'accept')} no writes.`;
     return new LabError('source/silent', message, { cause: failure, detail: failure.message });
   }
@@ -193,7 +194,7 @@ export class Writer {
    * Sends write `n`. If the series' mark is missing, e.g. on a replica that was promoted before it had all rows, writes
    * the mark again and retries.
    */
-  async #write(connection: Connection, n: number): Promise<void> {
+  async #write(connection: TestConnection, n: number): Promise<void> {
     if (await connection.write(this.series, n)) return;
     if (this.#writing) {
       await connection.mark(this.series);
@@ -210,9 +211,12 @@ export class Writer {
     if (readIntervalMs !== null && (session.role !== 'copy' || Date.now() - session.readAt < readIntervalMs)) return;
     session.reading = true;
     session.readAt = Date.now();
-    const unresponsiveTimer = setTimeout(() => this.#setRead(session, 'silent'), readIntervalMs ?? usualPace * 3);
+    const unresponsiveTimer = setTimeout(
+      () => this.#setRead(session, 'silent'),
+      readIntervalMs ?? defaultWriteIntervalMs * 3,
+    );
     try {
-      const { value: hasRow } = await session.ask((connection) => connection.read(this.series, lastAcknowledged.n));
+      const { value: hasRow } = await session.query((connection) => connection.read(this.series, lastAcknowledged.n));
       this.#setRead(session, hasRow ? 'current' : 'stale');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -239,8 +243,8 @@ export class Writer {
 const isRefusal = (error: unknown) => error instanceof LabError && error.code === 'source/unreadable';
 
 /** Wraps a client so that each server that is sent a mark, and does not refuse it, is added to `marked`. */
-function withMarkTracking(client: TestClient, marked: Set<Remote>): TestClient {
-  const wrapConnection = (remote: Remote, connection: Connection): Connection => ({
+function withMarkTracking(client: TestClient, marked: Set<ServerEndpoint>): TestClient {
+  const wrapConnection = (remote: ServerEndpoint, connection: TestConnection): TestConnection => ({
     write: (series, n) => connection.write(series, n),
     read: (series, n) => connection.read(series, n),
     list: () => connection.list(),

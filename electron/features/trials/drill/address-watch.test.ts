@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { watchAddress } from './address-watch.ts';
-import { AddressMessages } from './netlink-addresses.ts';
+import { NetlinkAddressParser } from './netlink-addresses.ts';
 
 /**
  * Captured in a node of `ovn-pacemaker` (Linux 5.10, amd64): 127.0.0.1, then 172.28.4.11 on the interface that
@@ -21,11 +21,11 @@ test("reads the kernel's messages, also if they arrive in pieces", () => {
     { address: '127.0.0.1', isThere: true },
     { address: '172.28.4.11', isThere: true },
   ];
-  expect(new AddressMessages().read(bytes(loopback, node, done))).toEqual(news);
-  const messages = new AddressMessages();
+  expect(new NetlinkAddressParser().read(bytes(loopback, node, done))).toEqual(news);
+  const messages = new NetlinkAddressParser();
   const cut = [...bytes(loopback, node, done)].flatMap((byte) => messages.read(Uint8Array.of(byte)));
   expect(cut).toEqual(news);
-  expect(new AddressMessages().read(moving('15'))).toEqual([{ address: '172.28.4.100', isThere: false }]);
+  expect(new NetlinkAddressParser().read(moving('15'))).toEqual([{ address: '172.28.4.100', isThere: false }]);
 });
 
 test('reports an address on each node that did not have it before', () => {

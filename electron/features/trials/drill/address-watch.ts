@@ -1,8 +1,8 @@
-import { AddressMessages } from './netlink-addresses.ts';
+import { NetlinkAddressParser } from './netlink-addresses.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
-import type { Remote } from '../../../core/recipes/test-client.ts';
+import type { ServerEndpoint } from '../../../core/recipes/test-client.ts';
 
 /**
  * Watches a virtual IP address move between nodes, through the netlink messages of their kernels. A drill uses it to
@@ -17,7 +17,7 @@ export function watchAddress(
   onArrival: (node: string, at: Millis | null) => void,
 ): () => void {
   const unsubscribers = [...nodes].map(([node, sockets]) => {
-    const messages = new AddressMessages();
+    const messages = new NetlinkAddressParser();
     /** Whether this node has the address. Null until the node has sent its initial list of addresses. */
     let hasAddress: boolean | null = null;
     // Errors need no handling: a broken node simply sends no more messages.
@@ -25,9 +25,9 @@ export function watchAddress(
       const events = messages.read(bytes);
       const hadAddress = hasAddress;
       hasAddress ??= false;
-      for (const { isThere } of events.filter((one) => one.address === address)) {
-        if (isThere && !hasAddress && hadAddress !== null) onArrival(node, at);
-        hasAddress = isThere;
+      for (const { isPresent } of events.filter((one) => one.address === address)) {
+        if (isPresent && !hasAddress && hadAddress !== null) onArrival(node, at);
+        hasAddress = isPresent;
       }
     });
   });
@@ -40,9 +40,9 @@ export function watchAddress(
  * Returns the virtual IP address that clients write to and that the product moves between nodes, with its name, e.g.
  * `VirtualIP`. Null if there is none.
  */
-export function movingAddress(
+export function findVirtualAddress(
   { entities }: LabView,
-  remotes: readonly Remote[],
+  remotes: readonly ServerEndpoint[],
 ): { readonly name: string; readonly address: string } | null {
   const sharedAddresses = remotes.flatMap(({ address, node }) => (node === null ? [address.split(':')[1] ?? ''] : []));
   for (const { kind, name, facts } of entities?.entities ?? []) {

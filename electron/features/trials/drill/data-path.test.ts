@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { DataPath, isInterrupted } from './data-path.ts';
+import { DataPathMonitor, isDataPathInterrupted } from './data-path.ts';
 
 const ends = { from: { port: 'vm2', node: 'node-2' }, to: { port: 'vm3', address: '10.0.0.3' } };
 
@@ -8,9 +8,9 @@ function pings() {
   let now = 0;
   let receive: (text: string) => void = () => undefined;
   const open = () => ({ onText: (onText: (text: string) => void) => (receive = onText), close: () => undefined });
-  const path = new DataPath(
+  const path = new DataPathMonitor(
     ends,
-    { open } as unknown as ConstructorParameters<typeof DataPath>[1],
+    { open } as unknown as ConstructorParameters<typeof DataPathMonitor>[1],
     () => now,
     () => undefined,
   );
@@ -52,7 +52,7 @@ test('knows how long no ping was answered, once they are answered again', () => 
   answered(1000, 1, 0);
   missed(1400, 2);
   missed(1600, 3);
-  expect([isInterrupted(path.view(1100)), path.view(1100)?.gap]).toEqual([true, undefined]);
+  expect([isDataPathInterrupted(path.view(1100)), path.view(1100)?.gap]).toEqual([true, undefined]);
   for (const n of [4, 5, 6]) answered(800 + n * 200, n, 0);
-  expect([isInterrupted(path.view(1100)), path.view(1100)?.gap]).toEqual([false, 600]);
+  expect([isDataPathInterrupted(path.view(1100)), path.view(1100)?.gap]).toEqual([false, 600]);
 });

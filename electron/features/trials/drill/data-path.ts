@@ -1,16 +1,16 @@
-import type { PathView, Tick } from '../../../../shared/model/drill.ts';
+import type { PathView, DrillSample } from '../../../../shared/model/drill.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { PingEndpoints } from '../../../core/recipes/workloads.ts';
 
 /** Whether the data path worked before the fault and is interrupted: one of the last three pings got no reply. */
-export const isInterrupted = (path: PathView | null): boolean =>
+export const isDataPathInterrupted = (path: PathView | null): boolean =>
   path !== null &&
   path.ticks.some(({ ms, ok }) => ms < 0 && ok === true) &&
   path.ticks.slice(-3).some(({ ok }) => ok !== true);
 
 /** Returns the longest time after the fault between two replies with a lost ping in between, in milliseconds. */
-function findLongestPingGap(ticks: readonly Tick[]): Pick<PathView, 'gap'> {
+function findLongestPingGap(ticks: readonly DrillSample[]): Pick<PathView, 'gap'> {
   const answered = ticks.flatMap(({ ms, ok }, index) => (ok === true ? [{ ms, index }] : []));
   const gaps = answered.flatMap(({ ms, index }, position) => {
     const previous = answered[position - 1];
@@ -28,7 +28,7 @@ const pingIntervalMs = 200;
  * `no answer yet for icmp_seq=7` when ping sends the next one. A ping's send time is calculated from the arrival of its
  * line, not from its sequence number, because ping's interval drifts.
  */
-export class DataPath {
+export class DataPathMonitor {
   /** The pings by sequence number, each with its send time. */
   readonly #pings = new Map<number, { readonly at: Millis; readonly ok: boolean }>();
   readonly #close: () => void;
@@ -53,7 +53,11 @@ export class DataPath {
     const { from, to } = this.endpoints;
     if (this.#pings.size === 0) return null;
     const faultAt = at ?? this.now();
-    const ticks = [...this.#pings.values()].map(({ at: sent, ok }): Tick => ({ ms: sent - faultAt, took: 0, ok }));
+    const ticks = [...this.#pings.values()].map(({ at: sent, ok }): DrillSample => ({
+      ms: sent - faultAt,
+      took: 0,
+      ok,
+    }));
     const ticksSinceFault = at === null ? [] : ticks.filter(({ ms }) => ms >= 0);
     const answered = ticksSinceFault.filter(({ ok }) => ok === true).length;
     return {

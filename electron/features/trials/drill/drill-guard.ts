@@ -1,15 +1,15 @@
 import { hasVotes } from '../../../../shared/model/database.ts';
-import type { DrillAsked } from '../../../../shared/model/drill.ts';
-import { shellLine } from '../../../../shared/text/shell-line.ts';
+import type { DrillParameters } from '../../../../shared/model/drill.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { canWrite } from '../../../../shared/verdict/can-write.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
-import { quoted } from '../../../../shared/verdict/remedy.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import { acceptLosses } from '../../../core/recipes/guard/accept.ts';
-import type { Change } from '../../../core/recipes/guard/changes.ts';
-import { guard } from '../../../core/recipes/guard/guard.ts';
-import { besidesTestRows, digestIfReadable } from '../../../core/recipes/guard/own-data.ts';
-import { hasForce } from '../../../core/recipes/losses.ts';
-import type { ClientSpec, DrillRequest, Recipe } from '../../../core/recipes/recipe.ts';
+import type { GuardedChange } from '../../../core/recipes/guard/changes.ts';
+import { runGuard } from '../../../core/recipes/guard/guard.ts';
+import { ignoringTestRows, tryReadDigest } from '../../../core/recipes/guard/test-rows.ts';
+import { hasForceParameter } from '../../../core/recipes/losses.ts';
+import type { CanarySpec, DrillRequest, Recipe } from '../../../core/recipes/recipe.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Operator } from '../../../core/steps/step.ts';
 
@@ -19,7 +19,7 @@ import type { Operator } from '../../../core/steps/step.ts';
  */
 export class DrillGuard {
   readonly #candidate: string | null;
-  readonly #changes: readonly Change[];
+  readonly #changes: readonly GuardedChange[];
   /**
    * The digest of the user's data on the primary, which the promotion candidate also had before the fault. Null if
    * unknown.
@@ -28,11 +28,11 @@ export class DrillGuard {
 
   constructor(
     private readonly recipe: Recipe,
-    private readonly canary: ClientSpec,
+    private readonly canary: CanarySpec,
     private readonly drill: DrillRequest,
-    private readonly asked: DrillAsked,
+    private readonly asked: DrillParameters,
   ) {
-    this.#candidate = canary.heir?.(drill) ?? null;
+    this.#candidate = canary.chooseCandidate?.(drill) ?? null;
     this.#changes = listPlannedChanges(canary, drill, this.#candidate);
   }
 
@@ -49,7 +49,7 @@ export class DrillGuard {
   async beforeFault(operator: Operator): Promise<string> {
     const { recipe, canary, drill, asked } = this;
     const digest = this.#candidate === null ? undefined : canary.byHand?.digest;
-    const digestBeforeFault = digest === undefined ? null : await digestIfReadable(digest, operator, drill.target);
+    const digestBeforeFault = digest === undefined ? null : await tryReadDigest(digest, operator, drill.target);
     const command = [
       'quorate',
       'drill',
@@ -61,8 +61,8 @@ export class DrillGuard {
       ...(asked.restore ? ['--restore'] : []),
       '--force',
     ];
-    const consent = { force: asked.force === true, howToForce: `\`${shellLine(command)}\` in a shell` };
-    let acceptedLoss = await guard(operator, { changes: this.#changes, copies: recipe.copies?.(drill), consent });
+    const consent = { force: asked.force === true, howToForce: `\`${formatShellLine(command)}\` in a shell` };
+    let acceptedLoss = await runGuard(operator, { changes: this.#changes, copies: recipe.copies?.(drill), consent });
     if (asked.restore && this.#candidate !== null && canary.byHand !== undefined && digest === undefined) {
       const what = `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`;
       acceptedLoss ??= acceptLosses([{ what, instead: 'Run the drill without the repair.' }], consent, null);
@@ -88,7 +88,7 @@ export class DrillGuard {
     if (survivor === null || byHand === undefined) return unchecked;
     const view = await waitForView();
     const wasPrimary = drill.view.databases.some(
-      (one) => one.id === canary.database && tallyOf(one).leader === drill.target,
+      (one) => one.id === canary.database && getTally(one).leader === drill.target,
     );
     const { hold = [], release = [] } =
       (isFinalCheck && wasPrimary ? byHand.holdWrites?.(drill.target) : undefined) ?? {};
@@ -98,41 +98,41 @@ export class DrillGuard {
     const comparer = recipe.copies?.({ ...drill, view });
     if (database === undefined || comparer === undefined) return unchecked;
     const follow = byHand.follow(drill.target, survivor, true);
-    const canForce = recipe.info.actions.some((one) => one.id === follow.action && hasForce(one));
+    const canForce = recipe.info.actions.some((one) => one.id === follow.action && hasForceParameter(one));
     const settings = { ...follow.settings, ...(canForce ? { force: true } : {}) };
-    await guard(operator, {
-      changes: [{ does: 'replace', database, source: drill.target, keeper: survivor }],
+    await runGuard(operator, {
+      changes: [{ does: 'replace', database, source: drill.target, survivor }],
       copies:
         byHand.digest === undefined
           ? comparer
-          : besidesTestRows(comparer, byHand.digest, this.digest, byHand.holdWrites !== undefined),
-      consent: { force: false, howToForce: quoted(view.name, { do: 'action', ...follow, settings }) },
+          : ignoringTestRows(comparer, byHand.digest, this.digest, byHand.holdWrites !== undefined),
+      consent: { force: false, howToForce: quoteRemedy(view.name, { do: 'action', ...follow, settings }) },
       instead: `${drill.target} ${isFinalCheck ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
     }).catch(async (error: unknown) => {
       for (const command of release) await operator.run(command);
       throw error;
     });
-    return 'Nothing but rows of the drill.';
+    return "Only the drill's own rows.";
   }
 }
 
 /** Lists the promotions and crashes that the fault causes in the databases without elections that the target leads. */
 function listPlannedChanges(
-  canary: ClientSpec,
+  canary: CanarySpec,
   { view, target, fault }: DrillRequest,
   candidate: string | null,
-): readonly Change[] {
+): readonly GuardedChange[] {
   const isReplaced = candidate !== null || canWrite(view, [target]).can;
   return view.databases
-    .filter((database) => !hasVotes(database) && tallyOf(database).leader === target)
-    .flatMap((database): readonly Change[] => {
+    .filter((database) => !hasVotes(database) && getTally(database).leader === target)
+    .flatMap((database): readonly GuardedChange[] => {
       const isManaged = database.promotedBy !== undefined;
       // Killing one server leaves the node's other databases alone, unless a failover manager moves them all together.
       if (fault === 'process' && database.id !== canary.database && !isManaged) return [];
       const returnsAsItWas = !isReplaced || (fault === 'process' && candidate === null);
       return [
         ...(isManaged ? [{ does: 'promote', database } as const] : []),
-        ...(candidate === null ? [] : [{ does: 'promote', database, heir: candidate } as const]),
+        ...(candidate === null ? [] : [{ does: 'promote', database, candidate } as const]),
         ...(fault === 'kill' || fault === 'process'
           ? [{ does: 'crash', database, node: target, returnsAsItWas } as const]
           : []),

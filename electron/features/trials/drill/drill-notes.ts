@@ -1,23 +1,28 @@
-import { lapOf, type DrillView, type Lap, type Outcome } from '../../../../shared/model/drill.ts';
+import { findDrillEvent, type DrillView, type DrillEvent, type DrillOutcome } from '../../../../shared/model/drill.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
-import { longestGap, wasInterrupted } from '../checks/pauses.ts';
-import type { History } from '../history.ts';
+import { findLongestWriteGap, wasInterrupted } from '../checks/pauses.ts';
+import type { WriteHistory } from '../write-history.ts';
 
 /**
  * Returns the events (laps) of a drill's timeline. If writes were interrupted, it adds the last good write before the
  * gap and the first one after it.
  */
-export function lapsWithWrites(observed: readonly Lap[], history: History, faultAt: Millis): DrillView['laps'] {
-  const hasNewLeader = lapOf({ laps: observed }, 'leader') !== undefined;
+export function addWriteEvents(
+  observed: readonly DrillEvent[],
+  history: WriteHistory,
+  faultAt: Millis,
+): DrillView['laps'] {
+  const hasNewLeader = findDrillEvent({ laps: observed }, 'leader') !== undefined;
   if (!wasInterrupted(history, faultAt)) return observed.filter(({ id }) => hasNewLeader || id !== 'settled');
-  const { last, first } = longestGap(history, faultAt);
+  const { last, first } = findLongestWriteGap(history, faultAt);
   const writeEvents = [
     ...(last === null ? [] : [{ id: 'last-write', title: 'Last good write', ms: last - faultAt }]),
     ...(first === null ? [] : [{ id: 'first-write', title: 'First good write', ms: first - faultAt }]),
   ];
   // Without a new leader, the roles may look stable only because the cluster has not noticed the fault yet. Drop such a
   // premature `settled` event.
-  const isEarly = ({ id, ms }: Lap) => id === 'settled' && !hasNewLeader && (first === null || ms < first - faultAt);
+  const isEarly = ({ id, ms }: DrillEvent) =>
+    id === 'settled' && !hasNewLeader && (first === null || ms < first - faultAt);
   return [...observed.filter((lap) => !isEarly(lap)), ...writeEvents].toSorted((a, b) => a.ms - b.ms);
 }
 
@@ -25,20 +30,20 @@ export function lapsWithWrites(observed: readonly Lap[], history: History, fault
  * Formats the note that the measuring step shows while it runs.
  * @param instabilityReason why the roles are not stable, or null
  */
-export function progressNote(sinceFaultMs: number, working: boolean, instabilityReason: string | null): string {
+export function formatDrillProgress(sinceFaultMs: number, working: boolean, instabilityReason: string | null): string {
   const state = working ? 'writes work' : 'writes fail';
   return `${(sinceFaultMs / 1000).toFixed(1)} s: ${state}${instabilityReason === null ? '' : `. ${instabilityReason}`}`;
 }
 
 /** Formats the note that the measuring step shows when it has ended. */
-export function outcomeNote(
-  outcome: Outcome | null,
-  history: History,
+export function formatDrillOutcome(
+  outcome: DrillOutcome | null,
+  history: WriteHistory,
   faultAt: Millis,
   timeoutSeconds: number,
   instabilityReason: string | null,
 ): string {
-  const { length } = longestGap(history, faultAt);
+  const { length } = findLongestWriteGap(history, faultAt);
   const gap = length === null ? '' : `${(length / 1000).toFixed(2)} s without an acknowledged write`;
   if (outcome === 'uninterrupted') return `No write failed; longest time between two writes: ${(length ?? 0) / 1000} s`;
   if (outcome === 'recovered') return gap;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { DrillAsked } from '../../../../shared/model/drill.ts';
+import type { DrillParameters } from '../../../../shared/model/drill.ts';
 import { ExperimentLab } from '../../../../test/fakes/trials/experiment-lab.ts';
-import { trialWarning } from '../beside-trials.ts';
+import { findTrialWarning } from '../trial-rules.ts';
 
 let lab: ExperimentLab;
 beforeEach(async () => void (lab = await ExperimentLab.open()));
@@ -9,12 +9,12 @@ afterEach(() => void vi.useRealTimers());
 
 const measuring = 'Wait until writes work and the cluster is stable';
 const clean = { states: Array(3).fill('running'), links: [], rows: Array(3).fill('mine'), record: null };
-const start = (asked: Partial<DrillAsked> = {}) =>
+const start = (asked: Partial<DrillParameters> = {}) =>
   lab.trials.drill('a', { fault: 'kill', target: 'leader', restore: false, limit: 20, ...asked });
-const warning = async () => (await trialWarning(lab.engine, lab.stores.open, 'a'))?.code;
+const warning = async () => (await findTrialWarning(lab.engine, lab.stores.open, 'a'))?.code;
 
 /** Kills the backend in the middle of a drill. */
-async function interrupt(asked: Partial<DrillAsked> = {}): Promise<void> {
+async function interrupt(asked: Partial<DrillParameters> = {}): Promise<void> {
   await lab.follow(await start(asked), measuring);
   vi.clearAllTimers();
   lab.newBackend();
@@ -85,7 +85,7 @@ test('leaves an old primary disconnected that has got a write of the user', asyn
 test.for(['kill', 'cut'] as const)(
   'loses no write that reaches the old primary after a look at it (%s)',
   async (fault) => {
-    const acknowledged = lab.writeAfterEachLook('node-1');
+    const acknowledged = lab.writeAfterEachDigest('node-1');
     const { error } = await lab.follow(await start({ fault, restore: true }));
     expect(error?.code).toBe(fault === 'cut' ? 'input/invalid' : undefined);
     expect((await lab.state()).rows[0]?.split(',')).toEqual(expect.arrayContaining(['mine', ...acknowledged]));

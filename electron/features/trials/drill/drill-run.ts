@@ -1,19 +1,19 @@
 import { fromWireError, LabError, toWireError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { thisProcess } from '../../../lib/is-alive.ts';
+import { thisProcess } from '../../../lib/process-liveness.ts';
 import { procedureStep } from '../../../core/recipes/commands.ts';
-import { plainOperator } from '../../../core/steps/plain-operator.ts';
-import type { NodeCommand, Operator, Step, Task } from '../../../core/steps/step.ts';
-import { instability, missingAfterRepair } from '../checks/stable.ts';
+import { createUnrecordedOperator } from '../../../core/steps/unrecorded-operator.ts';
+import type { NodeCommand, Operator, Step, StepTaskContext } from '../../../core/steps/step.ts';
+import { describeInstability, describePendingRepair } from '../checks/stable.ts';
 import type { Results } from '../results.ts';
-import { runTrial, type Attempt, type Conducting } from '../run-trial.ts';
-import { workStep, type Stage } from '../stage.ts';
+import { runTrial, type RollbackAttempt, type TrialConductor } from '../run-trial.ts';
+import { workStep, type TrialStage } from '../trial-stage.ts';
 import { Trial } from '../trial.ts';
 import type { DrillGuard } from './drill-guard.ts';
-import type { Drill } from './drill.ts';
-import { linesOf, type PlannedFault } from './planned-fault.ts';
+import type { DrillMeasurement } from './drill-measurement.ts';
+import { formatNodeCommands, type PlannedFault } from './planned-fault.ts';
 import type { DrillSubject } from './subject.ts';
-import { whenSafeToReturn } from '../faults/guard.ts';
+import { waitUntilSafeToEndFaults } from '../faults/guard.ts';
 
 /** The time that a repaired node has to work again. */
 const recoveryTimeoutMs = 60_000;
@@ -22,11 +22,11 @@ const recoveryTimeoutMs = 60_000;
  * The promotion of another server with the commands that an administrator would run, for products without automatic
  * failover.
  */
-export interface Promotion {
-  readonly heir: string | null;
+export interface ManualPromotion {
+  readonly candidate: string | null;
   readonly commands: readonly NodeCommand[];
   /** The commands that have run so far. */
-  readonly typed: NodeCommand[];
+  readonly executed: NodeCommand[];
   /**
    * Returns the commands that make the returning node a follower in the databases promoted so far. In the other
    * databases, it may be the only active server.
@@ -34,20 +34,20 @@ export interface Promotion {
   rejoin(): readonly NodeCommand[];
 }
 
-export interface DrillParts {
+export interface DrillRunDependencies {
   readonly subject: DrillSubject;
-  readonly drill: Drill;
+  readonly drill: DrillMeasurement;
   readonly fault: PlannedFault;
-  readonly promotion: Promotion;
+  readonly promotion: ManualPromotion;
   readonly guard: Pick<DrillGuard, 'isNeeded' | 'digest' | 'beforeFault' | 'beforeRejoin'>;
-  readonly results: Pick<Results, 'keepDrill'>;
+  readonly results: Pick<Results, 'storeDrill'>;
 }
 
 /**
  * Runs the steps of a drill, a trial with a single fault: start writing, inject the fault, promote a server if needed,
  * measure the downtime, and check for lost writes. The node stays broken unless the user asks for a repair.
  */
-export class DrillRun implements Conducting {
+export class DrillRun implements TrialConductor {
   /**
    * The outcome of the attempt to bring the node back. After the guard has refused, the node keeps its data and its
    * role.
@@ -56,21 +56,21 @@ export class DrillRun implements Conducting {
 
   constructor(
     private trial: Trial,
-    private readonly parts: DrillParts,
+    private readonly parts: DrillRunDependencies,
   ) {}
 
-  isBack(): boolean {
+  isRolledBack(): boolean {
     return this.trial.isBack;
   }
 
   /** Whether {@link repair} has anything to do. */
   get isBroken(): boolean {
     const { drill, fault } = this.parts;
-    return drill.hasStruck && drill.repairedAt === null && fault.remedy !== null;
+    return drill.hasInjectedFault && drill.repairedAt === null && fault.remedy !== null;
   }
 
   /** Runs the drill. After a failure or a cancellation, it brings the node back. @throws LabError */
-  async conduct(stage: Stage): Promise<void> {
+  async conduct(stage: TrialStage): Promise<void> {
     const { trial } = this;
     const { drill } = this.parts;
     try {
@@ -86,7 +86,7 @@ export class DrillRun implements Conducting {
         ? fromWireError(rollbackFailure.error)
         : error;
     } finally {
-      drill.left = trial.left.find(({ isRows }) => isRows)?.error.message ?? null;
+      drill.cleanupFailure = trial.left.find(({ isRows }) => isRows)?.error.message ?? null;
       drill.close();
     }
   }
@@ -95,7 +95,7 @@ export class DrillRun implements Conducting {
    * Brings the node back after the drill has ended. The writes are not checked again, since the rows are gone.
    * @throws LabError
    */
-  async repair(stage: Stage): Promise<void> {
+  async repair(stage: TrialStage): Promise<void> {
     const { deps, lab, record, open } = this.trial;
     this.trial = new Trial(deps, lab, { ...record, process: thisProcess() }, open);
     await runTrial(stage, this.trial, {
@@ -105,14 +105,14 @@ export class DrillRun implements Conducting {
     });
   }
 
-  async #schedule(stage: Stage): Promise<void> {
+  async #schedule(stage: TrialStage): Promise<void> {
     const { subject, drill, guard, promotion } = this.parts;
     const { database, from, asked } = subject;
     const title = `Write to ${database.title} every ${drill.view().canary.every} ms from ${from}`;
     const check = (operator: Operator) => guard.beforeFault(operator);
     // Add all steps at once, so that nothing comes between the fault and the promotion.
     await stage.run([
-      workStep('baseline', title, (task) => drill.baseline(task)),
+      workStep('baseline', title, (task) => drill.establishBaseline(task)),
       // The clients write during this check, so a follower that only seems to be connected falls behind and is noticed.
       ...(guard.isNeeded ? [procedureStep('guard', 'Check that your data survives the fault', check)] : []),
       this.#buildFaultStep(),
@@ -134,12 +134,12 @@ export class DrillRun implements Conducting {
       'strike',
       fault.title,
       async (task, onCommand) => {
-        const leaders = [...trial.record.leaders, ...(promotion.heir === null ? [] : [promotion.heir])];
-        await trial.note({ hasBegun: true, leaders, digest: guard.digest });
-        const node = await trial.faults.aimAt(subject.target);
-        await drill.strike(task, () => (typeof by === 'string' ? node.act(by, onCommand) : this.#runCommand(by)));
+        const leaders = [...trial.record.leaders, ...(promotion.candidate === null ? [] : [promotion.candidate])];
+        await trial.updateRecord({ hasBegun: true, leaders, digest: guard.digest });
+        const node = await trial.faults.prepareNodeFault(subject.target);
+        await drill.injectFault(task, () => (typeof by === 'string' ? node.act(by, onCommand) : this.#runCommand(by)));
       },
-      typeof by === 'string' ? [] : linesOf([by]),
+      typeof by === 'string' ? [] : formatNodeCommands([by]),
     );
   }
 
@@ -149,45 +149,50 @@ export class DrillRun implements Conducting {
       drill.promotionStarted();
       for (const command of promotion.commands) {
         await this.#runCommand(command);
-        promotion.typed.push(command);
+        promotion.executed.push(command);
         drill.commandEnded();
       }
     };
-    return workStep('promote', 'Promote another server, as an operator would', promote, linesOf(promotion.commands));
+    return workStep(
+      'promote',
+      'Promote another server, as an operator would',
+      promote,
+      formatNodeCommands(promotion.commands),
+    );
   }
 
   /**
    * Runs a command in a node. A cancellation does not interrupt it, so it is always known whether it has taken effect.
    */
   #runCommand(command: NodeCommand): Promise<string> {
-    return plainOperator(this.trial.deps.engine, this.trial.lab.found).run(command);
+    return createUnrecordedOperator(this.trial.deps.engine, this.trial.lab.found).run(command);
   }
 
   /**
    * Checks the writes and stores the result. This happens before the node is brought back, because that can fail. A
    * later check replaces the result.
    */
-  async #readBack(task: Task): Promise<void> {
+  async #readBack(task: StepTaskContext): Promise<void> {
     const { drill, results } = this.parts;
     await drill.readBack(task);
-    await results.keepDrill(drill.view()).catch((error: unknown) => {
+    await results.storeDrill(drill.view()).catch((error: unknown) => {
       task.note(`The result was not stored: ${toWireError(error).message}`);
     });
   }
 
-  async #undo(stage: Stage, attempt: Attempt, isComplete: boolean): Promise<boolean> {
+  async #undo(stage: TrialStage, attempt: RollbackAttempt, isComplete: boolean): Promise<boolean> {
     if (!isComplete && this.isBroken && this.#repairState === 'untried')
       await attempt('The node was not brought back', () => this.#restore(stage));
     return this.#repairState !== 'failed';
   }
 
-  async #restore(stage: Stage): Promise<void> {
+  async #restore(stage: TrialStage): Promise<void> {
     const { database, target } = this.parts.subject;
     await this.#bringBack(stage);
     await stage.work('restore', 'Wait until the cluster is stable', async (task) => {
       const unmet = (view: LabView) =>
-        instability(view, database.id, null) ?? missingAfterRepair(view, database.id, target);
-      await stage.look();
+        describeInstability(view, database.id, null) ?? describePendingRepair(view, database.id, target);
+      await stage.inspectLab();
       const unmetReason = await stage.waitFor(task, recoveryTimeoutMs, unmet);
       if (unmetReason !== null)
         throw new LabError('step/timeout', `${target} is back, but the cluster is not stable: ${unmetReason}`);
@@ -198,7 +203,7 @@ export class DrillRun implements Conducting {
    * Ends the fault and, after a manual promotion, makes the old primary follow.
    * @throws LabError; 'input/invalid' if that would erase data of the user
    */
-  async #bringBack(stage: Stage): Promise<void> {
+  async #bringBack(stage: TrialStage): Promise<void> {
     const { subject, drill, fault, guard, promotion } = this.parts;
     const { target, database, asked } = subject;
     const commands = promotion.rejoin();
@@ -212,12 +217,12 @@ export class DrillRun implements Conducting {
       fault.start === undefined
         ? workStep('wake', title, async (_task, onCommand) => {
             // After a cancellation, the failover that the guard relied on may not have happened yet.
-            if (asked.force !== true) await whenSafeToReturn(this.trial);
+            if (asked.force !== true) await waitUntilSafeToEndFaults(this.trial);
             await this.trial.faults.end(onCommand);
           })
         : buildCommandsStep('wake', title, [fault.start]);
     const waitUntilRecovered = () =>
-      stage.viewWhen(recoveryTimeoutMs, (view) => missingAfterRepair(view, database.id, target));
+      stage.waitForView(recoveryTimeoutMs, (view) => describePendingRepair(view, database.id, target));
     const buildCompareStep = (id: string, isFinalCheck: boolean) =>
       procedureStep(id, `Check what only ${target} has`, (operator) =>
         guard.beforeRejoin(operator, waitUntilRecovered, isFinalCheck),

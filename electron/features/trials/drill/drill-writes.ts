@@ -1,14 +1,14 @@
-import type { DrillView, LostWrite, Tick } from '../../../../shared/model/drill.ts';
+import type { DrillView, LostWrite, DrillSample } from '../../../../shared/model/drill.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
-import { countWrites, lostAmong } from '../checks/lost-writes.ts';
-import { longestGap } from '../checks/pauses.ts';
-import type { Clients } from '../clients/clients.ts';
-import type { FoundRows } from '../clients/rows.ts';
+import { countWrites, findLostWrites } from '../checks/lost-writes.ts';
+import { findLongestWriteGap } from '../checks/pauses.ts';
+import type { TrialClients } from '../clients/trial-clients.ts';
+import type { RowsBySeries } from '../clients/trial-rows.ts';
 import type { Writer } from '../clients/writer.ts';
-import type { History } from '../history.ts';
+import type { WriteHistory } from '../write-history.ts';
 
 /** Converts a client's writes to the ticks of a drill's chart, with times relative to the fault. */
-export const ticksOf = ({ writes }: History, faultAt: Millis): readonly Tick[] =>
+export const toWriteTicks = ({ writes }: WriteHistory, faultAt: Millis): readonly DrillSample[] =>
   writes.map(({ sentAt, endedAt, result }) => ({
     ms: sentAt - faultAt,
     took: endedAt === null ? null : endedAt - sentAt,
@@ -17,22 +17,22 @@ export const ticksOf = ({ writes }: History, faultAt: Millis): readonly Tick[] =
 
 /** Counts the acknowledged, failed and lost writes of a drill's clients, for the drill's result. */
 export class DrillWrites {
-  #rows: FoundRows | null = null;
+  #rows: RowsBySeries | null = null;
   #lost: readonly LostWrite[] | null = null;
   #checkedAt: Millis | null = null;
 
   constructor(
     private readonly writer: Writer,
-    private readonly clients: Pick<Clients, 'onNodes'>,
+    private readonly clients: Pick<TrialClients, 'onNodes'>,
   ) {}
 
   /**
    * Compares the write histories with the rows that exist. A write that was missing once stays lost, even if a
    * returning replica has it.
    */
-  check(rows: FoundRows, faultAt: Millis): void {
+  check(rows: RowsBySeries, faultAt: Millis): void {
     const findLost = ({ history, series }: Pick<Writer, 'history' | 'series'>) =>
-      lostAmong(history.acknowledged(), rows.get(series) ?? new Set()).map(({ n, endedAt }) => ({
+      findLostWrites(history.acknowledged(), rows.get(series) ?? new Set()).map(({ n, endedAt }) => ({
         n,
         ms: endedAt - faultAt,
       }));
@@ -58,7 +58,7 @@ export class DrillWrites {
         failed: counts.refused + counts.unknown,
         lost: this.#lost,
         unacknowledged: this.#rows && (counts.unknownPresent ?? 0) + (counts.refusedPresent ?? 0),
-        longestGap: faultAt === null ? null : longestGap(history, faultAt).length,
+        longestGap: faultAt === null ? null : findLongestWriteGap(history, faultAt).length,
         why: history.why,
         ...(this.#checkedAt === null ? {} : { checkedAt: this.#checkedAt }),
       },

@@ -1,8 +1,8 @@
 /** An IPv4 address that a node's kernel reports. */
-export interface AddressNews {
+export interface AddressEvent {
   readonly address: string;
   /** False if the address was removed. */
-  readonly isThere: boolean;
+  readonly isPresent: boolean;
 }
 
 const headerBytes = 16;
@@ -16,22 +16,22 @@ const ifaLocal = 2;
  * Parses the rtnetlink(7) messages that `RTM_GETADDR` and the group `RTMGRP_IPV4_IFADDR` return, in the byte order of
  * amd64 and arm64 (little-endian). An incomplete message is buffered until its remaining bytes arrive.
  */
-export class AddressMessages {
+export class NetlinkAddressParser {
   #partialMessage = new Uint8Array(0);
 
-  read(bytes: Uint8Array): readonly AddressNews[] {
+  read(bytes: Uint8Array): readonly AddressEvent[] {
     const buffer = new Uint8Array(this.#partialMessage.length + bytes.length);
     buffer.set(this.#partialMessage);
     buffer.set(bytes, this.#partialMessage.length);
     const view = new DataView(buffer.buffer);
-    const events: AddressNews[] = [];
+    const events: AddressEvent[] = [];
     let offset = 0;
     while (buffer.length - offset >= headerBytes) {
       const length = view.getUint32(offset, true);
       if (length < headerBytes || buffer.length - offset < length) break;
       const type = view.getUint16(offset + 4, true);
       const address = type === rtmNewAddr || type === rtmDelAddr ? findLocalAddress(view, offset, length) : null;
-      if (address !== null) events.push({ address, isThere: type === rtmNewAddr });
+      if (address !== null) events.push({ address, isPresent: type === rtmNewAddr });
       offset += alignToFourBytes(length);
     }
     this.#partialMessage = buffer.slice(offset);

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
-import { drillLimit, type DrillAsked } from '../../../../shared/model/drill.ts';
+import { drillTimeoutSeconds, type DrillParameters } from '../../../../shared/model/drill.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import { activeBackup, cluster } from '../../../../test/fakes/shared/replicas.ts';
 import { StoresInMemory } from '../../../../test/fakes/trials/backend.ts';
-import { dockerLines } from '../../../engines/docker/lines.ts';
-import type { FoundNode } from '../../../engines/found.ts';
+import { createDockerCommandLines } from '../../../engines/docker/command-lines.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
 import { recipes } from '../../../products/index.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
-import { drillIn } from './plan-drill.ts';
+import { buildDrillPlan } from './plan-drill.ts';
 
 const names = ['node-1', 'node-2', 'node-3'];
-const deps = { engine: { traits: { lines: dockerLines('docker') } }, recipes } as unknown as RunsDeps;
+const deps = { engine: { traits: { lines: createDockerCommandLines('docker') } }, recipes } as unknown as RunsDeps;
 const request = {
   name: 'a',
   recipe: 'ovn-raft',
@@ -39,13 +39,13 @@ const nodes = names.map(
 );
 const whole = viewOf([cluster(['up', 'up', 'up'])]);
 
-function plan(asked: Partial<DrillAsked> = {}, view = whole) {
+function plan(asked: Partial<DrillParameters> = {}, view = whole) {
   const recipe = recipes.get('ovn-raft') ?? expect.fail('no recipe');
   const canary = recipe.canary ?? expect.fail('no canary');
   const found = { nodes, networks: [], missing: [] };
   const lab = { recipe, canary, request, subnets: { mgmt: '172.28.0', underlay: '172.28.1' }, image: '', found, view };
-  const usual = { fault: 'kill', target: 'leader', restore: false, limit: drillLimit.usual } as const;
-  const { title, drill } = drillIn(deps, lab, { ...usual, ...asked }, new StoresInMemory());
+  const usual = { fault: 'kill', target: 'leader', restore: false, limit: drillTimeoutSeconds.usual } as const;
+  const { title, drill } = buildDrillPlan(deps, lab, { ...usual, ...asked }, new StoresInMemory());
   return { title, view: drill ?? expect.fail('no drill') };
 }
 

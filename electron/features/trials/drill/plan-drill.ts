@@ -1,33 +1,33 @@
-import type { DrillAsked } from '../../../../shared/model/drill.ts';
+import type { DrillParameters } from '../../../../shared/model/drill.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import type { RunPlan } from '../../../core/runs/run-plan.ts';
 import type { DrillRequest } from '../../../core/recipes/recipe.ts';
-import { leaderOf } from '../checks/stable.ts';
-import { newRecord, type OpenTrials } from '../open-trials.ts';
+import { findDatabaseLeader } from '../checks/stable.ts';
+import { createTrialRecord, type OpenTrials } from '../open-trials.ts';
 import type { Results } from '../results.ts';
-import { trialRun } from '../run-trial.ts';
+import { buildTrialRunPlan } from '../run-trial.ts';
 import {
-  foundNode,
-  holdersIn,
-  passOnViews,
+  requireNodeContainer,
+  listReplicaNodes,
+  subscribeToLabViews,
   readTrialLab,
-  servingIn,
-  wholeDatabase,
+  listServingNodes,
+  requireUnsplitDatabase,
   type TrialLab,
 } from '../trial-lab.ts';
 import { Trial } from '../trial.ts';
-import { movingAddress, watchAddress } from './address-watch.ts';
-import { DataPath } from './data-path.ts';
+import { findVirtualAddress, watchAddress } from './address-watch.ts';
+import { DataPathMonitor } from './data-path.ts';
 import { DrillGuard } from './drill-guard.ts';
-import { DrillRun, type Promotion } from './drill-run.ts';
-import { Drill, type Instruments } from './drill.ts';
-import { linesOf, planFault } from './planned-fault.ts';
+import { DrillRun, type ManualPromotion } from './drill-run.ts';
+import { DrillMeasurement, type DrillInstruments } from './drill-measurement.ts';
+import { formatNodeCommands, planDrillFault } from './planned-fault.ts';
 import type { DrillSubject } from './subject.ts';
-import { chooseTarget, chooseWriter } from './targets.ts';
+import { chooseDrillTarget, chooseWriterNode } from './targets.ts';
 
 interface DrillStores {
   readonly open: OpenTrials;
-  readonly results: Pick<Results, 'keepDrill'>;
+  readonly results: Pick<Results, 'storeDrill'>;
 }
 
 /**
@@ -37,74 +37,87 @@ interface DrillStores {
 export async function planDrill(
   deps: RunsDeps,
   name: string,
-  options: DrillAsked,
+  options: DrillParameters,
   stores: DrillStores,
 ): Promise<RunPlan> {
   const lab = await readTrialLab(deps, name);
-  await stores.open.refuseOthers(name, lab.found);
-  return drillIn(deps, lab, options, stores);
+  await stores.open.assertNoOtherTrial(name, lab.found);
+  return buildDrillPlan(deps, lab, options, stores);
 }
 
 /**
  * Builds the plan of a drill for a lab that has already been read. It does not check for other trials.
  * @throws LabError 'input/*'
  */
-export function drillIn(deps: RunsDeps, lab: TrialLab, options: DrillAsked, { open, results }: DrillStores): RunPlan {
+export function buildDrillPlan(
+  deps: RunsDeps,
+  lab: TrialLab,
+  options: DrillParameters,
+  { open, results }: DrillStores,
+): RunPlan {
   const { recipe, canary, request, view } = lab;
-  const database = wholeDatabase(lab);
-  const target = chooseTarget(options, view, database, canary.workloads?.targets);
-  const from = chooseWriter(options, view, database, target);
-  const leader = leaderOf(database);
-  const drillRequest: DrillRequest = { ...lab, nodes: holdersIn(lab), target, fault: options.fault };
-  const fault = planFault(options.fault, foundNode(lab, target), deps.engine, canary);
+  const database = requireUnsplitDatabase(lab);
+  const target = chooseDrillTarget(options, view, database, canary.workloads?.targets);
+  const from = chooseWriterNode(options, view, database, target);
+  const leader = findDatabaseLeader(database);
+  const drillRequest: DrillRequest = { ...lab, nodes: listReplicaNodes(lab), target, fault: options.fault };
+  const fault = planDrillFault(options.fault, requireNodeContainer(lab, target), deps.engine, canary);
   const { remedy } = fault;
-  const promotion: Promotion = {
-    heir: canary.heir?.(drillRequest) ?? null,
+  const promotion: ManualPromotion = {
+    candidate: canary.chooseCandidate?.(drillRequest) ?? null,
     commands: canary.promote?.(drillRequest) ?? [],
-    typed: [],
-    rejoin: () => canary.rejoin?.(drillRequest, promotion.typed) ?? [],
+    executed: [],
+    rejoin: () => canary.rejoin?.(drillRequest, promotion.executed) ?? [],
   };
   const subject: DrillSubject = {
     lab: request.name,
     recipe: request.recipe,
-    ...(canary.way === undefined ? {} : { way: canary.way(request) }),
+    ...(canary.getClientRoute === undefined ? {} : { way: canary.getClientRoute(request) }),
     database: { id: database.id, title: database.title },
     target,
     led: target === leader,
     from,
     done: fault.done,
-    remedy: remedy && (() => [...remedy, ...linesOf(promotion.rejoin())]),
-    moves: remedy === null ? [] : (canary.workloads?.movesFrom(view, target) ?? []),
+    remedy: remedy && (() => [...remedy, ...formatNodeCommands(promotion.rejoin())]),
+    moves: remedy === null ? [] : (canary.workloads?.listFailovers(view, target) ?? []),
     asked: options,
   };
-  const record = newRecord('drill', lab.found, { clients: servingIn(lab), leaders: leader === null ? [] : [leader] });
+  const record = createTrialRecord('drill', lab.found, {
+    clients: listServingNodes(lab),
+    leaders: leader === null ? [] : [leader],
+  });
   const trial = new Trial(deps, lab, record, open);
-  const drill = new Drill(subject, createInstruments(trial, subject));
+  const drill = new DrillMeasurement(subject, createInstruments(trial, subject));
   const guard = new DrillGuard(recipe, canary, drillRequest, options);
   const run = new DrillRun(trial, { subject, drill, fault, promotion, guard, results });
   const runInfo = { kind: 'drill', lab: request.name, title: `Drill: ${fault.title.toLowerCase()}` } as const;
   const buildPlan = (phase: 'conduct' | 'repair'): RunPlan => ({
-    ...trialRun(deps, runInfo, { conduct: (stage) => run[phase](stage), isBack: () => run.isBack() }),
+    ...buildTrialRunPlan(deps, runInfo, {
+      conduct: (stage) => run[phase](stage),
+      isRolledBack: () => run.isRolledBack(),
+    }),
     drill: () => drill.view(),
     after: () => (run.isBroken ? buildPlan('repair') : null),
   });
   return buildPlan('conduct');
 }
 
-function createInstruments(trial: Trial, { target, from }: DrillSubject): Instruments {
+function createInstruments(trial: Trial, { target, from }: DrillSubject): DrillInstruments {
   const { deps, name, lab, clients, rows, sockets } = trial;
   const endpoints = lab.canary.workloads?.ping(lab.view, target, from) ?? null;
-  const virtualAddress = movingAddress(lab.view, clients.parts.on(from).remotes);
+  const virtualAddress = findVirtualAddress(lab.view, clients.parts.createClient(from).remotes);
   return {
     clients,
     rows,
-    watch: (onView, onGone) => passOnViews(deps, name, onView, onGone),
+    watch: (onView, onGone) => subscribeToLabViews(deps, name, onView, onGone),
     arrivals:
       virtualAddress &&
       ((onArrival) => {
-        const nodes = new Map(holdersIn(lab).map((node) => [node, sockets.of(node)]));
+        const nodes = new Map(listReplicaNodes(lab).map((node) => [node, sockets.forNode(node)]));
         return watchAddress(nodes, virtualAddress.address, (node, at) => onArrival(virtualAddress.name, node, at));
       }),
-    path: endpoints && ((onChange) => new DataPath(endpoints, sockets.of(endpoints.from.node), Date.now, onChange)),
+    path:
+      endpoints &&
+      ((onChange) => new DataPathMonitor(endpoints, sockets.forNode(endpoints.from.node), Date.now, onChange)),
   };
 }

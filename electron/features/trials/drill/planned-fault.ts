@@ -1,11 +1,11 @@
-import type { DrillView, Fault } from '../../../../shared/model/drill.ts';
+import type { DrillView, DrillFault } from '../../../../shared/model/drill.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
-import { nodeLines } from '../../../../shared/node-lines.ts';
+import { fillNodeCommandTemplates } from '../../../../shared/node-lines.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import type { FoundNode } from '../../../engines/found.ts';
-import { refuseLacking } from '../../../engines/lacks.ts';
-import type { ClientSpec } from '../../../core/recipes/recipe.ts';
-import { commandLine } from '../../../core/steps/command-line.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import { assertEngineSupports } from '../../../engines/unsupported-features.ts';
+import type { CanarySpec } from '../../../core/recipes/recipe.ts';
+import { formatCommandLine } from '../../../core/steps/command-line.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 
 /** The fault that a drill injects, and how to undo it. */
@@ -23,29 +23,32 @@ export interface PlannedFault {
 }
 
 /** Formats commands that run in nodes as the lines that a drill shows. */
-export const linesOf = (commands: readonly NodeCommand[]): DrillView['remedy'] =>
-  commands.map((command) => ({ on: command.node, line: commandLine(command) }));
+export const formatNodeCommands = (commands: readonly NodeCommand[]): DrillView['remedy'] =>
+  commands.map((command) => ({ on: command.node, line: formatCommandLine(command) }));
 
 /**
  * Translates the kind of fault that the user chose into what is done to the node.
  * @throws LabError 'engine/refused' if the engine does not support the fault
  */
-export function planFault(
-  fault: Fault,
+export function planDrillFault(
+  fault: DrillFault,
   node: FoundNode,
   engine: Pick<Engine, 'traits'>,
-  server: Pick<ClientSpec, 'killServer' | 'startServer'>,
+  server: Pick<CanarySpec, 'killServer' | 'startServer'>,
 ): PlannedFault {
   const name = node.node;
   const formatEngineCommands = (action: NodeAction) => {
     const addresses = node.attached.map((one) => ({ ...one, connected: fault !== 'cut' }));
-    return nodeLines(engine.traits.lines.actions, action, node.name, addresses).map((line) => ({ on: 'engine', line }));
+    return fillNodeCommandTemplates(engine.traits.lines.actions, action, node.name, addresses).map((line) => ({
+      on: 'engine',
+      line,
+    }));
   };
   switch (fault) {
     case 'kill':
       return { title: `Kill ${name}`, done: `${name} killed`, by: fault, remedy: formatEngineCommands('start') };
     case 'pause':
-      refuseLacking(engine, ['pause']);
+      assertEngineSupports(engine, ['pause']);
       return { title: `Pause ${name}`, done: `${name} paused`, by: fault, remedy: formatEngineCommands('resume') };
     case 'cut':
       return {
@@ -60,7 +63,7 @@ export function planFault(
         title: `Kill the database server on ${name}`,
         done: `Database server on ${name} killed`,
         by: server.killServer(name),
-        ...(start === undefined ? { remedy: null } : { start, remedy: linesOf([start]) }),
+        ...(start === undefined ? { remedy: null } : { start, remedy: formatNodeCommands([start]) }),
       };
     }
   }

@@ -1,5 +1,5 @@
-import type { DrillAsked, DrillView } from '../../../../shared/model/drill.ts';
-import type { Move } from '../../../core/recipes/workloads.ts';
+import type { DrillParameters, DrillView } from '../../../../shared/model/drill.ts';
+import type { FailoverResource } from '../../../core/recipes/workloads.ts';
 
 /**
  * The fixed facts of one drill, chosen when it is planned: which lab and node it breaks, where it writes from, and what
@@ -26,6 +26,6 @@ export interface DrillSubject {
    */
   readonly remedy: (() => DrillView['remedy']) | null;
   /** What has to move off the broken node before traffic flows again, such as a gateway. */
-  readonly moves: readonly Move[];
-  readonly asked: DrillAsked;
+  readonly moves: readonly FailoverResource[];
+  readonly asked: DrillParameters;
 }

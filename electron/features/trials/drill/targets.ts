@@ -1,20 +1,20 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import type { DrillAsked } from '../../../../shared/model/drill.ts';
+import type { DrillParameters } from '../../../../shared/model/drill.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { resolveNode } from '../../../../shared/verdict/roles.ts';
-import type { Workloads } from '../../../core/recipes/workloads.ts';
+import type { DrillWorkloads } from '../../../core/recipes/workloads.ts';
 
 /**
  * Resolves the target of a drill, given as a node name or a role, to the node to break.
  * @param checks the recipe's preconditions for breaking a node with a given role
  * @throws LabError 'input/unknown' | 'input/invalid'
  */
-export function chooseTarget(
-  options: DrillAsked,
+export function chooseDrillTarget(
+  options: DrillParameters,
   view: LabView,
   database: DatabaseView,
-  checks: Workloads['targets'] = {},
+  checks: DrillWorkloads['targets'] = {},
 ): string {
   const { target: selector, fault } = options;
   const isUsable = (name: string) =>
@@ -39,7 +39,12 @@ export function chooseTarget(
  * the network like those of other clients. If only a server process is killed, the target itself is the last resort.
  * @throws LabError 'input/invalid'
  */
-export function chooseWriter(options: DrillAsked, view: LabView, database: DatabaseView, target: string): string {
+export function chooseWriterNode(
+  options: DrillParameters,
+  view: LabView,
+  database: DatabaseView,
+  target: string,
+): string {
   const usableReplicas = database.replicas
     .filter(({ kind }) => kind !== 'none')
     .filter(({ node }) => view.nodes.some(({ name, state, cut }) => name === node && state === 'running' && !cut))

@@ -185,7 +185,7 @@ test('runs on a database without a leader, and takes a working member for the le
 });
 
 test('lets the old primary refuse writes before it is compared, and accept them again if it is not repaired', async () => {
-  const acknowledged = lab.writeAfterEachLook('node-1');
+  const acknowledged = lab.writeAfterEachDigest('node-1');
   await lab.follow(await lab.start(split));
   expect([acknowledged, await lab.state()]).toEqual([[], { ...clean, primaries: ['node-2'] }]);
 

@@ -1,25 +1,25 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
-import { verdictWords } from '../../../../shared/experiment/report-words.ts';
+import { describeExperimentVerdict } from '../../../../shared/experiment/report-text.ts';
 import type { ExperimentView } from '../../../../shared/model/experiment.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import { netImage } from '../../../engines/images/images.ts';
 import { editLinks } from '../../../core/links/change-links.ts';
 import { imageStep } from '../../../core/runs/node-images.ts';
-import type { Step, Task } from '../../../core/steps/step.ts';
-import type { ReadBack } from '../clients/rows.ts';
-import { Actions, type PlanAction } from '../faults/actions.ts';
-import { faultGuard, whenSafeToReturn, type Ending } from '../faults/guard.ts';
-import { OwnData } from '../faults/own-data.ts';
-import { Takeover } from '../faults/takeover.ts';
+import type { Step, StepTaskContext } from '../../../core/steps/step.ts';
+import type { RowReadResult } from '../clients/trial-rows.ts';
+import { TrialActions, type PlanAction } from '../faults/trial-actions.ts';
+import { buildFaultGuardSteps, waitUntilSafeToEndFaults, type EndingFaults } from '../faults/guard.ts';
+import { UserDataChecker } from '../faults/user-data-checker.ts';
+import { FailoverDriver } from '../faults/failover-driver.ts';
 import type { Results } from '../results.ts';
-import { runTrial, type Conducting } from '../run-trial.ts';
-import type { Stage } from '../stage.ts';
-import { leftWords, type Trial } from '../trial.ts';
+import { runTrial, type TrialConductor } from '../run-trial.ts';
+import type { TrialStage } from '../trial-stage.ts';
+import { describeRollbackFailure, type Trial } from '../trial.ts';
 import type { ScheduleStep } from './file/schedule.ts';
-import { mayErase, type FittedExperiment } from './preview.ts';
-import { reportOf, viewOf, type Progress } from './report.ts';
-import { Steps } from './steps.ts';
-import { Disks, type PlanReplace } from '../faults/disks.ts';
+import { canEraseData, type ResolvedExperiment } from './preview.ts';
+import { buildExperimentReport, buildExperimentView, type ExperimentProgress } from './report.ts';
+import { ScheduleStepRunner } from './step-runner.ts';
+import { TrialDisks, type PlanReplace } from '../faults/trial-disks.ts';
 
 /**
  * `view`: how long the view is cached while the clients write, since building it checks the whole history. `read`: the
@@ -28,10 +28,10 @@ import { Disks, type PlanReplace } from '../faults/disks.ts';
 const durationsMs = { view: 500, read: 60_000 } as const;
 
 /** The services and options that an experiment needs. */
-export interface ExperimentParts {
+export interface ExperimentRunDependencies {
   readonly planAction: PlanAction;
   readonly planReplace: PlanReplace;
-  readonly results: Pick<Results, 'keepExperiment'>;
+  readonly results: Pick<Results, 'storeExperiment'>;
   /** Whether the user accepts that their data may be erased. */
   readonly force: boolean;
 }
@@ -40,38 +40,38 @@ export interface ExperimentParts {
  * Runs an experiment: a trial in which a client on every node writes and reads while a schedule of faults from a file
  * is executed. At the end it undoes the faults, checks for lost writes and stores a report.
  */
-export class ExperimentRun implements Conducting {
-  readonly #progress: Progress = { at: null, stoppedAt: null, complete: false, read: null };
+export class ExperimentRun implements TrialConductor {
+  readonly #progress: ExperimentProgress = { at: null, stoppedAt: null, complete: false, read: null };
   #cachedView: { readonly value: ExperimentView; readonly until: number } | null = null;
 
   constructor(
     private readonly trial: Trial,
-    private readonly fitted: FittedExperiment,
-    private readonly parts: ExperimentParts,
+    private readonly fitted: ResolvedExperiment,
+    private readonly parts: ExperimentRunDependencies,
   ) {}
 
-  isBack(): boolean {
+  isRolledBack(): boolean {
     return this.trial.isBack;
   }
 
   get view(): ExperimentView {
     if (this.#cachedView === null || Date.now() > this.#cachedView.until) {
-      const value = viewOf(this.trial, this.fitted, this.#progress);
+      const value = buildExperimentView(this.trial, this.fitted, this.#progress);
       this.#cachedView = { value, until: Date.now() + durationsMs.view };
     }
     return this.#cachedView.value;
   }
 
   /** Runs the experiment. Even after a cancellation or a failure, it checks the writes made so far. @throws LabError */
-  async conduct(stage: Stage): Promise<void> {
+  async conduct(stage: TrialStage): Promise<void> {
     const { trial, parts } = this;
-    const actions = new Actions(stage, trial, parts.planAction, parts.force);
-    const disks = new Disks(stage, trial, parts.planReplace);
-    const takeover = new Takeover(stage, trial, actions, disks);
-    const waitUntilSafe = async (ending?: Ending) => {
-      if (!parts.force) await whenSafeToReturn(trial, ending);
+    const actions = new TrialActions(stage, trial, parts.planAction, parts.force);
+    const disks = new TrialDisks(stage, trial, parts.planReplace);
+    const takeover = new FailoverDriver(stage, trial, actions, disks);
+    const waitUntilSafe = async (ending?: EndingFaults) => {
+      if (!parts.force) await waitUntilSafeToEndFaults(trial, ending);
     };
-    const steps = new Steps(stage, trial, {
+    const steps = new ScheduleStepRunner(stage, trial, {
       whenSafe: waitUntilSafe,
       actions,
       takeover,
@@ -89,13 +89,13 @@ export class ExperimentRun implements Conducting {
     } finally {
       await this.#storeReport();
     }
-    if (!trial.isBack) throw new LabError('engine/refused', trial.left.map(leftWords).join(' '));
+    if (!trial.isBack) throw new LabError('engine/refused', trial.left.map(describeRollbackFailure).join(' '));
   }
 
   #buildGuardSteps(): readonly Step[] {
     const { steps } = this.fitted;
     const hasStepKind = (...kinds: readonly ScheduleStep['kind'][]) => steps.some(({ kind }) => kinds.includes(kind));
-    return faultGuard(
+    return buildFaultGuardSteps(
       this.trial.lab,
       {
         promotes: ({ promotedBy }) =>
@@ -109,7 +109,7 @@ export class ExperimentRun implements Conducting {
     );
   }
 
-  async #schedule(stage: Stage, steps: Steps): Promise<void> {
+  async #schedule(stage: TrialStage, steps: ScheduleStepRunner): Promise<void> {
     try {
       await this.#prepareLinks(stage);
       await this.#startClients(stage);
@@ -124,7 +124,7 @@ export class ExperimentRun implements Conducting {
     }
   }
 
-  async #prepareLinks(stage: Stage): Promise<void> {
+  async #prepareLinks(stage: TrialStage): Promise<void> {
     const { deps, name, faults } = this.trial;
     if (!this.fitted.steps.some(({ kind }) => kind === 'link' || kind === 'partition')) return;
     // Build the sidecar image in advance, or the first link fault would wait for the build.
@@ -133,42 +133,42 @@ export class ExperimentRun implements Conducting {
       await stage.run([{ ...imageStep(image), title: 'Prepare the image for faults of links' }]);
     // Record the existing link faults through an edit that changes nothing, because its result includes the links of
     // nodes that are down.
-    await faults.aimAtLinks((await editLinks(deps, name, (currentLinks) => currentLinks)).links);
+    await faults.prepareLinkFaults((await editLinks(deps, name, (currentLinks) => currentLinks)).links);
   }
 
-  async #startClients(stage: Stage): Promise<void> {
+  async #startClients(stage: TrialStage): Promise<void> {
     const { trial } = this;
     const { lab, rows, clients } = trial;
-    const digestSpec = mayErase(lab.recipe, this.fitted.steps) ? lab.canary.byHand?.digest : undefined;
-    const digest = digestSpec === undefined ? null : await new OwnData(stage, trial, digestSpec).read();
-    await stage.work('clients', `Start a client on ${listed(trial.record.clients)}`, async (task) => {
+    const digestSpec = canEraseData(lab.recipe, this.fitted.steps) ? lab.canary.byHand?.digest : undefined;
+    const digest = digestSpec === undefined ? null : await new UserDataChecker(stage, trial, digestSpec).read();
+    await stage.work('clients', `Start a client on ${formatList(trial.record.clients)}`, async (task) => {
       await rows.begin(task);
-      await rows.refuseOthers(task);
-      const isValid = digest !== null && (await rows.areCopied(task));
-      await trial.note({ hasBegun: true, digest: isValid ? digest : null });
+      await rows.assertNoOtherTrial(task);
+      const isValid = digest !== null && (await rows.waitUntilReplicated(task));
+      await trial.updateRecord({ hasBegun: true, digest: isValid ? digest : null });
       this.#updateProgress({ at: Date.now() });
       for (const client of clients.onNodes) client.start({ reads: true });
     });
   }
 
-  async #check(stage: Stage): Promise<void> {
+  async #check(stage: TrialStage): Promise<void> {
     if (this.#progress.at === null) return;
     await stage.work('check', 'Check each acknowledged write', async (task) => {
       this.#updateProgress({ read: await this.#readBack(stage, task) });
-      task.note(verdictWords(this.view) ?? '');
+      task.note(describeExperimentVerdict(this.view) ?? '');
     });
   }
 
   /** Reads the rows, preferably from the leader. In a split brain, only the leader's side counts. */
-  async #readBack(stage: Stage, task: Task): Promise<ReadBack> {
+  async #readBack(stage: TrialStage, task: StepTaskContext): Promise<RowReadResult> {
     const { trial } = this;
-    const view = await stage.look();
-    const [leader, leaders] = [trial.leaderIn(view), trial.leadersIn(view)];
+    const view = await stage.inspectLab();
+    const [leader, leaders] = [trial.findLeader(view), trial.listLeaders(view)];
     const servers = trial.clients.onNodes
       .map(({ server }) => server)
-      .filter(({ node }) => leaders.length < 2 || (node === leader && trial.isTied(node)))
+      .filter(({ node }) => leaders.length < 2 || (node === leader && trial.isClientPinned(node)))
       .toSorted((a, b) => Number(b.node === leader) - Number(a.node === leader));
-    if (servers.length === 0) return { why: `${listed(leaders)} each accept writes.` };
+    if (servers.length === 0) return { why: `${formatList(leaders)} each accept writes.` };
     return trial.rows.read(task, servers, durationsMs.read);
   }
 
@@ -176,13 +176,15 @@ export class ExperimentRun implements Conducting {
     const { trial, fitted, parts } = this;
     const { at, read } = this.#progress;
     this.#updateProgress({ read: read ?? (at === null ? null : { why: 'The rows could not be read.' }) });
-    await parts.results.keepExperiment(reportOf(trial, fitted, this.#progress)).catch((error: unknown) => {
-      trial.left.push({ what: 'The report was not stored', error: toWireError(error) });
-    });
+    await parts.results
+      .storeExperiment(buildExperimentReport(trial, fitted, this.#progress))
+      .catch((error: unknown) => {
+        trial.left.push({ what: 'The report was not stored', error: toWireError(error) });
+      });
     this.#cachedView = null;
   }
 
-  #updateProgress(change: Partial<Progress>): void {
+  #updateProgress(change: Partial<ExperimentProgress>): void {
     Object.assign(this.#progress, change);
     this.#cachedView = null;
   }

@@ -1,17 +1,21 @@
 import { expect, test } from 'vitest';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { labOf } from '../../../../test/fakes/shared/judged.ts';
+import { buildVerdictInput } from '../../../../test/fakes/shared/judged.ts';
 import { cluster } from '../../../../test/fakes/shared/replicas.ts';
 import type { ScheduleStep } from './file/schedule.ts';
-import { firstFault } from './first-fault.ts';
+import { previewFirstFault } from './first-fault.ts';
 
 const wait: ScheduleStep = { kind: 'wait', ms: 1000, nodes: [] };
 const kill: ScheduleStep = { kind: 'node', action: 'kill', nodes: ['leader'] };
 const first = (steps: readonly ScheduleStep[], isLed = true) =>
-  firstFault({ ...labOf([cluster(['up', 'up', 'up'], isLed)]), name: 'a', networks: [] } as unknown as LabView, steps, {
-    database: 'nb',
-    clients: ['node-1', 'node-2'],
-  });
+  previewFirstFault(
+    { ...buildVerdictInput([cluster(['up', 'up', 'up'], isLed)]), name: 'a', networks: [] } as unknown as LabView,
+    steps,
+    {
+      database: 'nb',
+      clients: ['node-1', 'node-2'],
+    },
+  );
 
 test('the first fault of a schedule has the nodes that have its roles now', () => {
   expect(first([wait, kill, { ...kill, nodes: ['node-2'] }])).toEqual({ title: 'Kill node-1', lost: ['node-1'] });

@@ -3,7 +3,7 @@ import { planPartition } from '../../../../shared/links/partition.ts';
 import type { FirstFault } from '../../../../shared/model/experiment.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { resolveNodes } from '../../../../shared/verdict/roles.ts';
-import { linksOf, partitionOf, stepWords, type ScheduleStep } from './file/schedule.ts';
+import { listStepLinks, toStepPartition, describeScheduleStep, type ScheduleStep } from './file/schedule.ts';
 
 /**
  * Returns the first fault of an experiment's schedule for its preview: the nodes that it takes out, or the links that
@@ -11,7 +11,7 @@ import { linksOf, partitionOf, stepWords, type ScheduleStep } from './file/sched
  * @param database the id of the database to which roles in the steps refer
  * @param clients the nodes that get a client
  */
-export function firstFault(
+export function previewFirstFault(
   view: LabView,
   steps: readonly ScheduleStep[],
   { database, clients }: { readonly database: string; readonly clients: readonly string[] },
@@ -20,11 +20,11 @@ export function firstFault(
   if (first === undefined) return null;
   try {
     const step = { ...first, nodes: resolveNodes(view, first.nodes, { database }).map(({ node }) => node) };
-    const title = stepWords(step, []);
-    if (step.kind === 'link') return { title, links: linksOf(step, clients), how: 'link' };
+    const title = describeScheduleStep(step, []);
+    if (step.kind === 'link') return { title, links: listStepLinks(step, clients), how: 'link' };
     if (step.kind === 'partition') {
       const networkField = step.network === undefined ? {} : { network: step.network };
-      const links = planPartition(view, partitionOf(step)).links.map((link) => ({ ...link, ...networkField }));
+      const links = planPartition(view, toStepPartition(step)).links.map((link) => ({ ...link, ...networkField }));
       return { title, links, how: 'partition' };
     }
     const isLoss =

@@ -1,48 +1,59 @@
 import type { ExperimentCard, ExperimentPreview, ExperimentSource } from '../../../../shared/model/experiment.ts';
-import { lackOf } from '../../../engines/lacks.ts';
-import { checkWithLab, type StepsLab } from './file/check-steps.ts';
-import { drawSteps } from './file/draw-steps.ts';
-import { stepWords, waitsOf, type ScheduleStep } from './file/schedule.ts';
-import { cardOf, readShipped, readSource, type NamedExperiment } from './file/sources.ts';
-import { firstFault } from './first-fault.ts';
-import { problemsOf, type Mistake } from '../../../lib/files/mistakes.ts';
-import { hasForce } from '../../../core/recipes/losses.ts';
+import { findUnsupportedFeature } from '../../../engines/unsupported-features.ts';
+import { checkStepsAgainstLab, type StepValidationContext } from './file/check-steps.ts';
+import { generateRandomSteps } from './file/random-steps.ts';
+import { describeScheduleStep, sumWaitsMs, type ScheduleStep } from './file/schedule.ts';
+import {
+  toExperimentCard,
+  readBuiltInExperiments,
+  readExperimentSource,
+  type NamedExperiment,
+} from './file/sources.ts';
+import { previewFirstFault } from './first-fault.ts';
+import { toSortedProblems, type ValidationError } from '../../../lib/files/validation-errors.ts';
+import { hasForceParameter } from '../../../core/recipes/losses.ts';
 import type { Recipe } from '../../../core/recipes/recipe.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
-import { readTrialLab, servingIn, usableNodes, type TrialLab } from '../trial-lab.ts';
+import { readTrialLab, listServingNodes, listUsableNodes, type TrialLab } from '../trial-lab.ts';
 
 /** An experiment resolved for one lab: its concrete steps, and all validation errors (`mistakes`). */
-export interface FittedExperiment extends NamedExperiment {
+export interface ResolvedExperiment extends NamedExperiment {
   readonly steps: readonly ScheduleStep[];
-  readonly mistakes: readonly Mistake[];
+  readonly mistakes: readonly ValidationError[];
 }
 
 /**
  * Resolves an experiment for a lab: generates the steps if it only has a seed, and adds the validation errors that
  * depend on the lab.
  */
-export function fit(deps: RunsDeps, lab: TrialLab, named: NamedExperiment, force: boolean): FittedExperiment {
+export function resolveExperiment(
+  deps: RunsDeps,
+  lab: TrialLab,
+  named: NamedExperiment,
+  force: boolean,
+): ResolvedExperiment {
   const { engine } = deps;
-  const unsupported: StepsLab['lacks'] = {
-    pause: lackOf(engine, ['pause'])?.message ?? null,
+  const unsupported: StepValidationContext['lacks'] = {
+    pause: findUnsupportedFeature(engine, ['pause'])?.message ?? null,
   };
-  const nodes = usableNodes({ nodes: lab.view.nodes.filter(({ auxiliary }) => auxiliary === undefined) });
+  const nodes = listUsableNodes({ nodes: lab.view.nodes.filter(({ auxiliary }) => auxiliary === undefined) });
   const { schedule } = named.experiment;
   const faultTargets = { nodes, canPause: unsupported.pause === null };
-  const steps = 'steps' in schedule ? schedule.steps : drawSteps(schedule.seed, schedule.faults, faultTargets);
+  const steps =
+    'steps' in schedule ? schedule.steps : generateRandomSteps(schedule.seed, schedule.faults, faultTargets);
   return {
     ...named,
     steps,
-    mistakes: [...named.mistakes, ...checkWithLab(steps, { ...lab, lacks: unsupported, force })],
+    mistakes: [...named.mistakes, ...checkStepsAgainstLab(steps, { ...lab, lacks: unsupported, force })],
   };
 }
 
 /**
  * Whether the steps can overwrite one node's data with another's, through a destructive action or a manual failover.
  */
-export function mayErase({ canary, info }: Recipe, steps: readonly ScheduleStep[]): boolean {
+export function canEraseData({ canary, info }: Recipe, steps: readonly ScheduleStep[]): boolean {
   const erases = (id: string) =>
-    info.actions.some((one) => one.id === id && (hasForce(one) || one.loses !== undefined));
+    info.actions.some((one) => one.id === id && (hasForceParameter(one) || one.loses !== undefined));
   return steps.some((step) =>
     step.kind === 'action' ? erases(step.action) : step.kind === 'failover' && canary?.byHand !== undefined,
   );
@@ -58,26 +69,28 @@ export async function previewExperiment(
   name: string,
   source: ExperimentSource,
 ): Promise<ExperimentPreview> {
-  const named = await readSource(source);
+  const named = await readExperimentSource(source);
   const lab = await readTrialLab(deps, name);
-  const { steps, mistakes } = fit(deps, lab, named, true);
+  const { steps, mistakes } = resolveExperiment(deps, lab, named, true);
   return {
-    ...cardOf(named),
+    ...toExperimentCard(named),
     steps: steps.map(
-      (step) => `${stepWords(step, lab.recipe.info.actions)}${step.as === undefined ? '' : ` (${step.as})`}`,
+      (step) => `${describeScheduleStep(step, lab.recipe.info.actions)}${step.as === undefined ? '' : ` (${step.as})`}`,
     ),
-    waits: waitsOf(steps),
+    waits: sumWaitsMs(steps),
     firstFault:
       mistakes.length > 0
         ? null
-        : firstFault(lab.view, steps, { database: lab.canary.database, clients: servingIn(lab) }),
-    mayErase: mayErase(lab.recipe, steps),
-    problems: problemsOf(mistakes),
+        : previewFirstFault(lab.view, steps, { database: lab.canary.database, clients: listServingNodes(lab) }),
+    mayErase: canEraseData(lab.recipe, steps),
+    problems: toSortedProblems(mistakes),
   };
 }
 
 /** Lists the built-in experiments that can run in a lab. */
-export async function fittingExperiments(deps: RunsDeps, name: string): Promise<readonly ExperimentCard[]> {
+export async function listRunnableExperiments(deps: RunsDeps, name: string): Promise<readonly ExperimentCard[]> {
   const lab = await readTrialLab(deps, name);
-  return (await readShipped()).filter((named) => fit(deps, lab, named, false).mistakes.length === 0).map(cardOf);
+  return (await readBuiltInExperiments())
+    .filter((named) => resolveExperiment(deps, lab, named, false).mistakes.length === 0)
+    .map(toExperimentCard);
 }

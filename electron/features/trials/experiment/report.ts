@@ -1,34 +1,42 @@
-import { labLinks } from '../../../../shared/links/reach.ts';
+import { listLabLinks } from '../../../../shared/links/reach.ts';
 import type { ExperimentReport, ExperimentView } from '../../../../shared/model/experiment.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { checkHistory } from '../checks/check-history.ts';
-import type { FittedExperiment } from './preview.ts';
-import type { ReadBack } from '../clients/rows.ts';
-import { writtenIn } from '../trial-lab.ts';
-import { leftWords, type Trial } from '../trial.ts';
+import type { ResolvedExperiment } from './preview.ts';
+import type { RowReadResult } from '../clients/trial-rows.ts';
+import { findWrittenDatabase } from '../trial-lab.ts';
+import { describeRollbackFailure, type Trial } from '../trial.ts';
 
 /** The maximum number of points of one kind in a lane of the plot, which is roughly the plot's width in pixels. */
 const maxPlotPoints = 600;
 
 /** How far a running experiment has progressed. */
-export interface Progress {
+export interface ExperimentProgress {
   /** When the clients began to write; `stoppedAt` is when they stopped. Each is null until then. */
   at: Millis | null;
   stoppedAt: Millis | null;
   complete: boolean;
-  read: ReadBack | null;
+  read: RowReadResult | null;
 }
 
 /** Builds an experiment's full report: its view, plus every write and read of every client. */
-export function reportOf(trial: Trial, fitted: FittedExperiment, progress: Progress): ExperimentReport {
-  return { ...viewOf(trial, fitted, progress), history: collectClientHistories(trial, progress.at ?? 0) };
+export function buildExperimentReport(
+  trial: Trial,
+  fitted: ResolvedExperiment,
+  progress: ExperimentProgress,
+): ExperimentReport {
+  return { ...buildExperimentView(trial, fitted, progress), history: collectClientHistories(trial, progress.at ?? 0) };
 }
 
 /**
  * Builds the view of a running or finished experiment, by checking the clients' history so far. The verdict is null
  * until the rows have been read, and the plot's points are downsampled.
  */
-export function viewOf(trial: Trial, { name, experiment }: FittedExperiment, progress: Progress): ExperimentView {
+export function buildExperimentView(
+  trial: Trial,
+  { name, experiment }: ResolvedExperiment,
+  progress: ExperimentProgress,
+): ExperimentView {
   const { at, stoppedAt, complete, read } = progress;
   const { request, view } = trial.lab;
   const durationMs = at === null ? 0 : (stoppedAt ?? Date.now()) - at;
@@ -49,7 +57,7 @@ export function viewOf(trial: Trial, { name, experiment }: FittedExperiment, pro
     title: experiment.title,
     ...('seed' in experiment.schedule ? { seed: experiment.schedule.seed } : {}),
     description: experiment.description,
-    database: writtenIn(trial.lab, view)?.title ?? '',
+    database: findWrittenDatabase(trial.lab, view)?.title ?? '',
     at,
     duration: durationMs,
     verdict: read === null ? null : checked.verdict,
@@ -66,7 +74,7 @@ export function viewOf(trial: Trial, { name, experiment }: FittedExperiment, pro
     readFrom: final === null ? [] : [final.node],
     points: keepLargestPerKey(checked.points, ({ node, result, ms }) => `${node} ${result} ${toPlotSlot(ms)}`, 'took'),
     stale: keepLargestPerKey(checked.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
-    left: trial.left.map(leftWords),
+    left: trial.left.map(describeRollbackFailure),
   };
 }
 
@@ -76,13 +84,13 @@ const collectClientHistories = ({ clients }: Trial, originAt: Millis) =>
 /** Lists what distinguished the lab from its recipe's defaults at the start of the experiment. */
 function listNonDefaultSettings(trial: Trial): readonly string[] {
   const { request, recipe, view, canary } = trial.lab;
-  const database = writtenIn(trial.lab, view);
-  const settings = { ...request.settings, ...(database && canary.settingsNow?.(database)) };
+  const database = findWrittenDatabase(trial.lab, view);
+  const settings = { ...request.settings, ...(database && canary.getObservedSettings?.(database)) };
   const changed = recipe.info.parameters.flatMap(({ key, type, default: defaultValue }) =>
     // Text parameters are left out, because their value can be a whole file or a secret.
     (settings[key] ?? defaultValue) === defaultValue || type === 'text' ? [] : [`${key}=${settings[key]}`],
   );
-  return [...changed, ...(labLinks(view).length === 0 ? [] : ['bad links'])];
+  return [...changed, ...(listLabLinks(view).length === 0 ? [] : ['bad links'])];
 }
 
 /** Returns, for each key, the item with the largest `value` field. */

@@ -1,7 +1,7 @@
 import { upgradeId } from '../../../../shared/model/recipe.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
-import { upgradeOrder } from '../../../core/recipes/upgrade.ts';
-import type { Versions } from '../../../core/recipes/versions.ts';
+import { planUpgradeOrder } from '../../../core/recipes/upgrade.ts';
+import type { ProductVersions } from '../../../core/recipes/versions.ts';
 import type { ScheduleStep } from './file/schedule.ts';
 import type { NamedExperiment } from './file/sources.ts';
 
@@ -12,8 +12,8 @@ const wait: ScheduleStep = { kind: 'wait', ms: 2000, nodes: [] };
  * @param request its settings are only those that the user gave explicitly, and apply to each node
  * @throws LabError 'input/invalid' if there is nothing to upgrade
  */
-export function upgradeExperiment(versions: Versions, request: ActionRequest): NamedExperiment {
-  const upgrades = upgradeOrder(versions, request).map(({ node, settings }): ScheduleStep => ({
+export function buildUpgradeExperiment(versions: ProductVersions, request: ActionRequest): NamedExperiment {
+  const upgrades = planUpgradeOrder(versions, request).map(({ node, settings }): ScheduleStep => ({
     kind: 'action',
     action: upgradeId,
     settings: { ...request.settings, ...settings },

@@ -1,19 +1,19 @@
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
-import { followers } from '../../../../shared/verdict/activity.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
 import type { LinkEdit } from '../../../engines/links.ts';
-import type { Change } from '../../../core/recipes/guard/changes.ts';
+import type { GuardedChange } from '../../../core/recipes/guard/changes.ts';
 import { guardSteps } from '../../../core/recipes/guard/guard.ts';
-import type { Consent } from '../../../core/recipes/losses.ts';
+import type { LossConsent } from '../../../core/recipes/losses.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import type { TrialLab } from '../trial-lab.ts';
 import { guardLinks } from '../../../core/runs/guard-links.ts';
-import { guardReturn } from '../../../core/runs/guard-nodes.ts';
-import { toTheEnd } from '../changes.ts';
+import { guardNodeReturn } from '../../../core/runs/guard-nodes.ts';
+import { neverCancelled } from '../condition-waiter.ts';
 import type { Trial } from '../trial.ts';
 
 /** What the faults of a trial can do to a lab, whichever nodes they hit. */
-export interface Reach {
+export interface FaultImpact {
   /** Whether another replica of a database without elections can become its primary. */
   readonly promotes: (database: DatabaseView) => boolean;
   /**
@@ -28,12 +28,12 @@ export interface Reach {
  * Lists the promotions, rejoins and crashes that such faults can cause in each database, for the data-loss guard to
  * check.
  */
-export function changesOf(
+export function listFaultChanges(
   { view }: Pick<TrialLab, 'view'>,
-  { promotes, crashes, ...promoteOptions }: Reach,
-): readonly Change[] {
-  return view.databases.flatMap((database): readonly Change[] => {
-    const { leaders, voting } = tallyOf(database);
+  { promotes, crashes, ...promoteOptions }: FaultImpact,
+): readonly GuardedChange[] {
+  return view.databases.flatMap((database): readonly GuardedChange[] => {
+    const { leaders, voting } = getTally(database);
     // In a leaderless database all members are alike, so checking one is enough.
     const writers = database.traits.leaderless === true ? voting.slice(0, 1) : leaders;
     const isPromoted = !hasVotes(database) && promotes(database);
@@ -41,7 +41,7 @@ export function changesOf(
     // advance.
     const returning =
       isPromoted && promoteOptions.afterFaults === true && database.promotedBy !== undefined ? leaders : [];
-    const after = followers(database);
+    const after = listFailoverReadyNodes(database);
     return [
       ...(isPromoted ? [{ does: 'promote', database, ...promoteOptions } as const] : []),
       ...returning.map((node) => ({ does: 'reunite', database, node, after }) as const),
@@ -54,10 +54,10 @@ export function changesOf(
  * Builds the steps that check, before a trial's faults, that they cannot lose the user's data. The recipe's actions are
  * not covered: each passes its own guard when it runs.
  */
-export function faultGuard(lab: TrialLab, impact: Reach, consent: Consent): readonly Step[] {
+export function buildFaultGuardSteps(lab: TrialLab, impact: FaultImpact, consent: LossConsent): readonly Step[] {
   const comparer = lab.recipe.copies?.(lab);
   if (comparer === undefined) return [];
-  const changes = changesOf(lab, impact);
+  const changes = listFaultChanges(lab, impact);
   return guardSteps('guard', { changes, copies: comparer, consent }, 'Check that your data survives the faults');
 }
 
@@ -65,7 +65,7 @@ export function faultGuard(lab: TrialLab, impact: Reach, consent: Consent): read
 const failoverTimeoutMs = 60_000;
 
 /** The faults that are about to be ended. */
-export interface Ending {
+export interface EndingFaults {
   readonly nodes: readonly string[];
   /** The link faults that will remain. `heal` means those from before the trial. */
   readonly links?: LinkEdit | 'heal';
@@ -78,11 +78,14 @@ export interface Ending {
  * @param ending by default, all faults of the trial
  * @throws LabError 'step/timeout' with the guard's refusal
  */
-export async function whenSafeToReturn({ deps, name, record, clients }: Trial, ending?: Ending): Promise<void> {
+export async function waitUntilSafeToEndFaults(
+  { deps, name, record, clients }: Trial,
+  ending?: EndingFaults,
+): Promise<void> {
   const { nodes, links } = ending ?? { nodes: record.broken, links: 'heal' };
   const edit: LinkEdit | undefined = links === 'heal' ? (currentLinks) => record.links ?? currentLinks : links;
-  await clients.changes.retry(toTheEnd, clients.limit(failoverTimeoutMs), async () => {
-    for (const action of ['start', 'resume', 'reconnect'] as const) await guardReturn(deps, name, action, nodes);
+  await clients.changes.retry(neverCancelled, clients.scaleTimeout(failoverTimeoutMs), async () => {
+    for (const action of ['start', 'resume', 'reconnect'] as const) await guardNodeReturn(deps, name, action, nodes);
     if (edit !== undefined) await guardLinks(deps, name, edit, `\`quorate heal ${name} --force\` in a shell`);
   });
 }

@@ -1,17 +1,17 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../shared/model/node.ts';
 import type { SkippedNode } from '../../../../shared/model/proof.ts';
-import { leaderOf } from '../checks/stable.ts';
+import { findDatabaseLeader } from '../checks/stable.ts';
 
 /**
  * Returns the nodes on which a proof's test client can run while the `killed` ones are down, best first. Followers come
  * first, because they write over the network as other clients do. Then come the leader, members without a responding
  * server, and last those that a cut link separates from the leader.
  */
-export function writersWithout(view: LabView, database: string, killed: readonly string[]): readonly string[] {
+export function rankWriterNodes(view: LabView, database: string, killed: readonly string[]): readonly string[] {
   const writtenDatabase = view.databases.find(({ id }) => id === database);
   const replicas = writtenDatabase?.replicas ?? [];
-  const leader = writtenDatabase === undefined ? null : leaderOf(writtenDatabase);
+  const leader = writtenDatabase === undefined ? null : findDatabaseLeader(writtenDatabase);
   const { reachedBy } = replicas.find(({ node }) => node === leader) ?? {};
   const rank = (name: string) => {
     if (name !== leader && reachedBy?.includes(name) === false) return 3;
@@ -35,18 +35,18 @@ export function writersWithout(view: LabView, database: string, killed: readonly
  * @param asked the nodes that the user named; empty for all
  * @param troubled nodes with a problem that the view may not show
  */
-export function chooseNodes(
+export function chooseNodesToKill(
   view: LabView,
   database: string,
   { asked, troubled }: { readonly asked: readonly string[]; readonly troubled: readonly string[] },
 ): { readonly nodes: readonly string[]; readonly skipped: readonly SkippedNode[] } {
   const requestedNodes = view.nodes.filter(({ name }) => asked.length === 0 || asked.includes(name));
   const skipped = requestedNodes.flatMap((node) => {
-    const why = findSkipReason(node, writersWithout(view, database, [node.name]));
+    const why = findSkipReason(node, rankWriterNodes(view, database, [node.name]));
     return why === null ? [] : [{ node: node.name, why }];
   });
   const writtenDatabase = view.databases.find(({ id }) => id === database);
-  const leader = writtenDatabase === undefined ? null : leaderOf(writtenDatabase);
+  const leader = writtenDatabase === undefined ? null : findDatabaseLeader(writtenDatabase);
   const replicas = view.databases.flatMap((one) => one.replicas);
   const hasProblem = (name: string) =>
     troubled.includes(name) ||

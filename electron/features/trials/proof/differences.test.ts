@@ -1,22 +1,22 @@
 import { expect, it } from 'vitest';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { labView } from '../../../../test/e2e/lab/views.ts';
-import { replicationOf } from '../../../../test/fakes/shared/traits.ts';
-import { differences, lastingChange } from './differences.ts';
-import { readHeld } from './held-daemons.ts';
-import { judge } from '../checks/prediction.ts';
+import { getFakeReplication } from '../../../../test/fakes/shared/traits.ts';
+import { listLabDifferences, describePersistentChange } from './differences.ts';
+import { parseHeldDaemons } from './held-daemons.ts';
+import { judgePrediction } from '../checks/prediction.ts';
 
 const before = labView({ nodes: 3, leaders: { cluster: 1, nb: 1, sb: 1 } });
 const after = labView({ nodes: 3, leaders: { cluster: 1, nb: 2, sb: 1 } });
 const promoting = (view: LabView): LabView => ({
   ...view,
-  databases: view.databases.map((one) => ({ ...one, ...replicationOf('postgres-stream') })),
+  databases: view.databases.map((one) => ({ ...one, ...getFakeReplication('postgres-stream') })),
 });
 
 it('a promotion needs a restore, and an election is only reported', () => {
-  expect(lastingChange(promoting(before), promoting(after))).toBe('node-2 took over OVN Northbound');
-  expect(lastingChange(before, after)).toBeNull();
-  expect(differences({ view: before, held: [] }, { view: after, held: [] })).toEqual([
+  expect(describePersistentChange(promoting(before), promoting(after))).toBe('node-2 took over OVN Northbound');
+  expect(describePersistentChange(before, after)).toBeNull();
+  expect(listLabDifferences({ view: before, held: [] }, { view: after, held: [] })).toEqual([
     'OVN Northbound is led by node-2. It was led by node-1.',
   ]);
 });
@@ -30,7 +30,7 @@ it('only daemons that a start of their node brings back count as held', () => {
     'Name:\tpostgres',
     'Name:\tpostgres',
   ];
-  expect(readHeld('node-1', output.join('\n'))).toEqual([
+  expect(parseHeldDaemons('node-1', output.join('\n'))).toEqual([
     { node: 'node-1', name: 'b', state: 'stopped' },
     { node: 'node-1', name: 'postgres', state: 'paused' },
   ]);
@@ -38,7 +38,7 @@ it('only daemons that a start of their node brings back count as held', () => {
 
 it('writes that go on do not refute a prediction that depends on who takes over', () => {
   const prediction = { headline: '', predicted: false, reason: 'node-2 could be promoted' };
-  expect([judge(prediction, 'writes'), judge({ ...prediction, maybe: true }, 'writes')]).toEqual([
+  expect([judgePrediction(prediction, 'writes'), judgePrediction({ ...prediction, maybe: true }, 'writes')]).toEqual([
     'too-careful',
     'right',
   ]);

@@ -1,21 +1,21 @@
-import { labLinks } from '../../../../shared/links/reach.ts';
-import { linkWords } from '../../../../shared/text/link-words.ts';
+import { listLabLinks } from '../../../../shared/links/reach.ts';
+import { describeLinkInput } from '../../../../shared/text/link-text.ts';
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { followers } from '../../../../shared/verdict/activity.ts';
-import { leaderOf } from '../checks/stable.ts';
-import { missingAfterSnapshotRestore, settledIn } from '../../../core/runs/snapshots/settled.ts';
-import { heldWords, type HeldDaemon } from './held-daemons.ts';
-import { headlineOf, predict } from '../checks/prediction.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
+import { findDatabaseLeader } from '../checks/stable.ts';
+import { describeUnsettledState, captureSettledState } from '../../../core/runs/snapshots/settled.ts';
+import { describeHeldDaemon, type HeldDaemon } from './held-daemons.ts';
+import { getIdleHeadline, predictWrites } from '../checks/prediction.ts';
 
 /**
  * A lab at one moment, as a proof compares it before and after its kills: the view, and the daemons that are stopped or
  * paused.
  */
-export interface Seen {
+export interface ObservedLabState {
   readonly view: LabView;
   readonly held: readonly HeldDaemon[];
 }
@@ -32,7 +32,7 @@ const pairDatabases = (before: LabView, after: LabView): readonly (readonly [Dat
  * vote that moved to another node. An election does not: the new leader has all rows, and a restore would not bring the
  * old one back.
  */
-export function lastingChange(before: LabView, after: LabView): string | null {
+export function describePersistentChange(before: LabView, after: LabView): string | null {
   for (const [old, database] of pairDatabases(before, after)) {
     const roleFlag = hasVotes(database) ? 'votes' : 'leads';
     const isNew = (node: string) =>
@@ -47,15 +47,16 @@ export function lastingChange(before: LabView, after: LabView): string | null {
 }
 
 /** Describes something that worked before the kill and does not work yet. Null if there is nothing. */
-export function notWorkingYet(before: LabView, after: LabView): string | null {
-  const unsettled = missingAfterSnapshotRestore(settledIn(before), after);
+export function describeRemainingOutage(before: LabView, after: LabView): string | null {
+  const unsettled = describeUnsettledState(captureSettledState(before), after);
   if (unsettled !== null) return unsettled;
   for (const [old, database] of pairDatabases(before, after))
-    if (followers(database).length < followers(old).length) return `not all copies of ${database.title} are in sync`;
-  const [oldHeadline, newHeadline] = [headlineOf(before), headlineOf(after)];
+    if (listFailoverReadyNodes(database).length < listFailoverReadyNodes(old).length)
+      return `not all copies of ${database.title} are in sync`;
+  const [oldHeadline, newHeadline] = [getIdleHeadline(before), getIdleHeadline(after)];
   const isWorse =
     newHeadline.expendable.length < oldHeadline.expendable.length ||
-    (predict(before, null).predicted && !predict(after, null).predicted);
+    (predictWrites(before, null).predicted && !predictWrites(after, null).predicted);
   return isWorse ? `the headline is "${newHeadline.text}"` : null;
 }
 
@@ -63,25 +64,25 @@ export function notWorkingYet(before: LabView, after: LabView): string | null {
  * Like {@link describeRemainingOutage}, but a new warning or a missing entity counts too, since a restore could repair
  * it.
  */
-export function notBackYet(before: LabView, after: LabView): string | null {
+export function describeIncompleteRecovery(before: LabView, after: LabView): string | null {
   const [warning] = subtractWarnings(after.warnings, before.warnings);
   const missing = listEntities(before).find((old) => !listEntities(after).some((one) => isSame(old, one)));
   return (
-    notWorkingYet(before, after) ??
+    describeRemainingOutage(before, after) ??
     warning?.message.replace(/\.$/, '') ??
     (missing === undefined ? null : `the ${missing.kind} ${missing.name} is missing`)
   );
 }
 
 /** Lists what differs in the lab between two moments, one sentence each, for the end of a proof. */
-export function differences(before: Seen, after: Seen): readonly string[] {
-  const [oldHeadline, newHeadline] = [headlineOf(before.view).text, headlineOf(after.view).text];
-  const stillHeld = after.held.map(heldWords);
+export function listLabDifferences(before: ObservedLabState, after: ObservedLabState): readonly string[] {
+  const [oldHeadline, newHeadline] = [getIdleHeadline(before.view).text, getIdleHeadline(after.view).text];
+  const stillHeld = after.held.map(describeHeldDaemon);
   return [
     ...(oldHeadline === newHeadline ? [] : [`The headline is "${newHeadline}". It was "${oldHeadline}".`]),
     ...listLinkChanges(before.view, after.view),
     ...before.held
-      .filter((daemon) => !stillHeld.includes(heldWords(daemon)))
+      .filter((daemon) => !stillHeld.includes(describeHeldDaemon(daemon)))
       .map(({ node, name, state }) => `${name} on ${node} is no longer ${state}.`),
     ...pairDatabases(before.view, after.view).flatMap(([old, database]) => listDatabaseChanges(old, database)),
     ...listEntities(before.view).flatMap((old) => listEntityChanges(old, after.view)),
@@ -102,13 +103,15 @@ export function differences(before: Seen, after: Seen): readonly string[] {
  * Lists the link faults that have ended. A fault with a time limit ends during a proof, at the latest with a restore.
  */
 function listLinkChanges(before: LabView, after: LabView): readonly string[] {
-  const remainingFaults = new Set(labLinks(after).map(linkWords));
-  const gone = [...new Set(labLinks(before).map(linkWords))].filter((description) => !remainingFaults.has(description));
+  const remainingFaults = new Set(listLabLinks(after).map(describeLinkInput));
+  const gone = [...new Set(listLabLinks(before).map(describeLinkInput))].filter(
+    (description) => !remainingFaults.has(description),
+  );
   return gone.map((description) => `This fault of a link has ended: ${description}.`);
 }
 
 function listDatabaseChanges(old: DatabaseView, database: DatabaseView): readonly string[] {
-  const [oldLeader, newLeader] = [leaderOf(old), leaderOf(database)];
+  const [oldLeader, newLeader] = [findDatabaseLeader(old), findDatabaseLeader(database)];
   const { title, replicas } = database;
   const servers = replicas.flatMap(({ node, answers, kind }) => {
     const earlier = old.replicas.find((replica) => replica.node === node);
@@ -130,7 +133,7 @@ function listEntityChanges(old: EntityView, view: LabView): readonly string[] {
   const name = `The ${old.kind} ${old.name}`;
   if (entity === undefined) return [`${name} is gone.`];
   const describeState = ({ state, on }: EntityView) =>
-    [state ?? '', on.length === 0 ? '' : `on ${listed(on.map(({ node }) => node).toSorted())}`].join(' ').trim() ||
+    [state ?? '', on.length === 0 ? '' : `on ${formatList(on.map(({ node }) => node).toSorted())}`].join(' ').trim() ||
     'on no node';
   return describeState(old) === describeState(entity)
     ? []

@@ -1,18 +1,18 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
-import { whyNot, type Waiting } from '../changes.ts';
-import { lostAmong } from '../checks/lost-writes.ts';
-import type { Clients } from '../clients/clients.ts';
-import type { Rows } from '../clients/rows.ts';
+import { catchFailureMessage, type Cancellable } from '../condition-waiter.ts';
+import { findLostWrites } from '../checks/lost-writes.ts';
+import type { TrialClients } from '../clients/trial-clients.ts';
+import type { TrialRows } from '../clients/trial-rows.ts';
 import type { Writer } from '../clients/writer.ts';
 
 /** The test clients of a trial, and their rows in the database. */
-export interface Writing {
-  readonly clients: Clients;
-  readonly rows: Rows;
+export interface ClientsWithRows {
+  readonly clients: TrialClients;
+  readonly rows: TrialRows;
 }
 
 /** Adds a writer on a node, and starts connecting it. It does not write yet. */
-export function openWriter({ clients, rows }: Writing, node: string): Writer {
+export function openWriter({ clients, rows }: ClientsWithRows, node: string): Writer {
   const writer = clients.addWriter(node);
   rows.cleanUpIfKilled(node);
   writer.open();
@@ -26,45 +26,47 @@ export function openWriter({ clients, rows }: Writing, node: string): Writer {
  * @returns the reason why no write was acknowledged, or null
  * @throws LabError 'cancelled'
  */
-export async function firstWrite(
-  { clients }: Writing,
+export async function awaitFirstWrite(
+  { clients }: ClientsWithRows,
   writer: Writer,
-  task: Waiting,
+  task: Cancellable,
   timeoutMs: number,
 ): Promise<string | null> {
   const { changes } = clients;
   const { history, series } = writer;
   const startedAt = Date.now();
-  const mark = () => writer.ask((connection) => connection.mark(series));
+  const mark = () => writer.query((connection) => connection.mark(series));
   const markFailure =
-    history.writes.length > 0 ? null : await whyNot(changes.retry(task, clients.limit(timeoutMs), mark));
+    history.writes.length > 0
+      ? null
+      : await catchFailureMessage(changes.retry(task, clients.scaleTimeout(timeoutMs), mark));
   if (markFailure !== null) return markFailure;
   writer.write();
   writer.writeNow();
   const isWritten = await changes.within(
     task,
-    clients.limit(timeoutMs),
+    clients.scaleTimeout(timeoutMs),
     () => history.acknowledged(startedAt).length > 0,
   );
-  return isWritten ? null : whyOf(writer);
+  return isWritten ? null : describeWriteFailure(writer);
 }
 
 /** Returns the reason why a writer's last write failed. */
-export const whyOf = ({ history }: Writer): string => history.why ?? 'No server responds.';
+export const describeWriteFailure = ({ history }: Writer): string => history.why ?? 'No server responds.';
 
 /**
  * Stops all clients, and counts the writer's writes that were acknowledged by `cutoffAt` but have no row. Returns `why`
  * if the rows cannot be read.
  * @throws LabError 'cancelled'
  */
-export async function lostUntil(
-  { rows }: Writing,
+export async function countLostWritesUntil(
+  { rows }: ClientsWithRows,
   writer: Writer,
   cutoffAt: Millis,
-  task: Waiting,
+  task: Cancellable,
 ): Promise<{ readonly lost: number } | { readonly why: string }> {
   const read = await rows.read(task, [writer]);
   if ('why' in read) return read;
   const earlier = writer.history.acknowledged().filter(({ endedAt }) => endedAt <= cutoffAt);
-  return { lost: lostAmong(earlier, read.found.get(writer.series) ?? new Set()).length };
+  return { lost: findLostWrites(earlier, read.found.get(writer.series) ?? new Set()).length };
 }

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Found } from '../../../engines/found.ts';
+import type { FoundResources } from '../../../engines/found-resources.ts';
 import type { NodeAccess } from '../../../engines/node-access.ts';
 
 /**
@@ -24,12 +24,15 @@ const script = `sv status /etc/service/* 2>/dev/null
 grep -ls '^State:.T' /proc/[0-9]*/status | while read -r file; do grep -s '^Name:' "$file"; done`;
 
 /** Returns the stopped and paused daemons of all running nodes. Nodes that do not respond are skipped. */
-export async function heldDaemons(engine: Pick<NodeAccess, 'exec'>, { nodes }: Found): Promise<readonly HeldDaemon[]> {
+export async function findHeldDaemons(
+  engine: Pick<NodeAccess, 'exec'>,
+  { nodes }: FoundResources,
+): Promise<readonly HeldDaemon[]> {
   const queries = nodes
     .filter(({ state }) => state === 'running')
     .map(async ({ id, node }) => {
       try {
-        return readHeld(node, (await engine.exec(id, ['sh', '-c', script], { timeout: execTimeoutMs })).stdout);
+        return parseHeldDaemons(node, (await engine.exec(id, ['sh', '-c', script], { timeout: execTimeoutMs })).stdout);
       } catch (error) {
         if (!(error instanceof LabError)) throw error;
         return [];
@@ -42,7 +45,7 @@ export async function heldDaemons(engine: Pick<NodeAccess, 'exec'>, { nodes }: F
  * Parses the script's output, with lines such as `down: /etc/service/cron: 5s, normally up` and `Name: cron`. A service
  * with `want up` is skipped, because runit is already starting it.
  */
-export function readHeld(node: string, output: string): readonly HeldDaemon[] {
+export function parseHeldDaemons(node: string, output: string): readonly HeldDaemon[] {
   const matchDaemons = (pattern: RegExp, state: HeldDaemon['state']) =>
     [...new Set([...output.matchAll(pattern)].map(([, name = '']) => name))].map((name) => ({ node, name, state }));
   return [
@@ -52,4 +55,4 @@ export function readHeld(node: string, output: string): readonly HeldDaemon[] {
 }
 
 /** Describes a held daemon for users, e.g. `cron is paused on node-1`. */
-export const heldWords = ({ node, name, state }: HeldDaemon): string => `${name} is ${state} on ${node}`;
+export const describeHeldDaemon = ({ node, name, state }: HeldDaemon): string => `${name} is ${state} on ${node}`;

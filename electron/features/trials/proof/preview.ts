@@ -1,18 +1,18 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { ProofAsked, ProofPreview } from '../../../../shared/model/proof.ts';
-import { unknownNode } from '../../../lib/unknown.ts';
-import { plainOperator } from '../../../core/steps/plain-operator.ts';
+import type { ProofParameters, ProofPreview } from '../../../../shared/model/proof.ts';
+import { unknownNode } from '../../../lib/unknown-errors.ts';
+import { createUnrecordedOperator } from '../../../core/steps/unrecorded-operator.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
-import { inspectTimeout } from '../../../core/runs/read-lab.ts';
-import { refuseDuringProof } from '../../../core/runs/snapshots/of-proofs.ts';
+import { planInspectTimeoutMs } from '../../../core/runs/read-lab.ts';
+import { refuseDuringProof } from '../../../core/runs/snapshots/proof-snapshots.ts';
 import { refuseUnsaveable } from '../../../core/runs/snapshots/take.ts';
-import { chooseNodes } from './choose-nodes.ts';
-import { heldDaemons, heldWords } from './held-daemons.ts';
-import { headlineOf } from '../checks/prediction.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
-import type { Change } from '../../../core/recipes/guard/changes.ts';
-import { guard } from '../../../core/recipes/guard/guard.ts';
-import type { Consent } from '../../../core/recipes/losses.ts';
+import { chooseNodesToKill } from './choose-nodes.ts';
+import { findHeldDaemons, describeHeldDaemon } from './held-daemons.ts';
+import { getIdleHeadline } from '../checks/prediction.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import type { GuardedChange } from '../../../core/recipes/guard/changes.ts';
+import { runGuard } from '../../../core/recipes/guard/guard.ts';
+import type { LossConsent } from '../../../core/recipes/losses.ts';
 import type { OpenTrials } from '../open-trials.ts';
 import { readTrialLab, type TrialLab } from '../trial-lab.ts';
 
@@ -20,13 +20,13 @@ import { readTrialLab, type TrialLab } from '../trial-lab.ts';
  * Reads a lab with a fresh view that includes all warnings.
  * @throws LabError 'input/invalid' if its recipe has no test client
  */
-export async function readWarned(deps: RunsDeps, name: string): Promise<TrialLab> {
-  await deps.labs.inspect(name, { timeout: inspectTimeout, warnings: true });
+export async function readLabWithWarnings(deps: RunsDeps, name: string): Promise<TrialLab> {
+  await deps.labs.inspect(name, { timeout: planInspectTimeoutMs, warnings: true });
   return readTrialLab(deps, name);
 }
 
 /** Returns whether the user accepts that a proof may erase their data, and the command with which they can. */
-export const consentTo = (lab: string, force: boolean): Consent => ({
+export const buildProofConsent = (lab: string, force: boolean): LossConsent => ({
   force,
   howToForce: `\`quorate prove ${lab} --force\` in a shell`,
 });
@@ -37,10 +37,10 @@ export const consentTo = (lab: string, force: boolean): Consent => ({
  */
 async function assertReplicated({ engine }: RunsDeps, lab: TrialLab): Promise<void> {
   const changes = lab.view.databases.flatMap((database) =>
-    tallyOf(database).leaders.map((node): Change => ({ does: 'crash', database, node, returnsAsItWas: false })),
+    getTally(database).leaders.map((node): GuardedChange => ({ does: 'crash', database, node, returnsAsItWas: false })),
   );
-  const consent = consentTo(lab.request.name, false);
-  await guard(plainOperator(engine, lab.found), { changes, copies: lab.recipe.copies?.(lab), consent });
+  const consent = buildProofConsent(lab.request.name, false);
+  await runGuard(createUnrecordedOperator(engine, lab.found), { changes, copies: lab.recipe.copies?.(lab), consent });
 }
 
 /**
@@ -50,20 +50,20 @@ async function assertReplicated({ engine }: RunsDeps, lab: TrialLab): Promise<vo
 export async function previewProof(
   deps: RunsDeps,
   name: string,
-  { nodes: requestedNodes, force = false }: Omit<ProofAsked, 'limit'>,
+  { nodes: requestedNodes, force = false }: Omit<ProofParameters, 'limit'>,
   open: OpenTrials,
 ): Promise<ProofPreview> {
   const { nodes: allNodes } = await deps.labs.find(name);
   const unknown = requestedNodes.find((one) => !allNodes.some(({ node }) => node === one));
   if (unknown !== undefined) throw unknownNode(name, unknown, allNodes);
   await refuseDuringProof(deps.engine, name);
-  await open.refuseOthers(name, { nodes: allNodes });
+  await open.assertNoOtherTrial(name, { nodes: allNodes });
   refuseUnsaveable(deps.engine, name, allNodes);
-  const lab = await readWarned(deps, name);
+  const lab = await readLabWithWarnings(deps, name);
   const { view, canary, found, recipe } = lab;
   if (!force) await assertReplicated(deps, lab);
-  const held = await heldDaemons(deps.engine, found);
-  const { nodes, skipped } = chooseNodes(view, canary.database, {
+  const held = await findHeldDaemons(deps.engine, found);
+  const { nodes, skipped } = chooseNodesToKill(view, canary.database, {
     asked: requestedNodes,
     troubled: held.map(({ node }) => node),
   });
@@ -73,5 +73,12 @@ export async function previewProof(
       detail: skipped.map(({ node, why }) => `${node}: ${why}`).join('\n'),
     });
   const database = recipe.info.databases.find(({ id }) => id === canary.database)?.title ?? canary.database;
-  return { lab: name, headline: headlineOf(view).text, database, nodes, skipped, held: held.map(heldWords) };
+  return {
+    lab: name,
+    headline: getIdleHeadline(view).text,
+    database,
+    nodes,
+    skipped,
+    held: held.map(describeHeldDaemon),
+  };
 }

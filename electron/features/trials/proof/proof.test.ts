@@ -3,7 +3,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { RunView } from '../../../../shared/model/run.ts';
 import { ProvedLab } from '../../../../test/fakes/trials/proved-lab.ts';
-import { openProofOf } from '../../../core/runs/snapshots/of-proofs.ts';
+import { findOpenProof } from '../../../core/runs/snapshots/proof-snapshots.ts';
 
 let lab: ProvedLab;
 beforeEach(async () => {
@@ -185,7 +185,7 @@ describe('a proof that does not end', () => {
     await expect(lab.runs.undo(failed.id)).rejects.toMatchObject({ code: 'input/invalid' });
     starts.mockRestore();
     lab.newBackend();
-    expect(await openProofOf(lab.engine, 'a')).toMatchObject({ state: 'interrupted' });
+    expect(await findOpenProof(lab.engine, 'a')).toMatchObject({ state: 'interrupted' });
     for (const change of [() => start(), () => lab.runs.addMember('a'), () => lab.runs.takeSnapshot('a')])
       await expect(change()).rejects.toMatchObject({ code: 'lab/busy' });
     expect((await lab.follow(await lab.runs.finish('a'))).state).toBe('done');

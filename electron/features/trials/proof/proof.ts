@@ -3,37 +3,42 @@ import { toWireError } from '../../../../shared/errors.ts';
 import { hasVotes } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import {
-  worstOf,
-  type ProofAsked,
+  findWorstJudgement,
+  type ProofParameters,
   type ProofPreview,
   type ProofView,
   type SkippedNode,
 } from '../../../../shared/model/proof.ts';
 import { compareNames } from '../../../../shared/text/name-order.ts';
-import { trialCells } from '../../../../shared/text/proof-words.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
-import type { SnapshotId } from '../../../engines/found.ts';
-import { thisProcess } from '../../../lib/is-alive.ts';
+import { formatTrialCells } from '../../../../shared/text/proof-text.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import type { SnapshotId } from '../../../engines/found-resources.ts';
+import { thisProcess } from '../../../lib/process-liveness.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
-import { inspectTimeout } from '../../../core/runs/read-lab.ts';
+import { planInspectTimeoutMs } from '../../../core/runs/read-lab.ts';
 import type { RunPlan } from '../../../core/runs/run-plan.ts';
-import { refuseDuringProof } from '../../../core/runs/snapshots/of-proofs.ts';
-import { removeStep, stepsToRestore } from '../../../core/runs/snapshots/restore.ts';
-import { saveStep } from '../../../core/runs/snapshots/take.ts';
-import type { Task } from '../../../core/steps/step.ts';
-import { Changes } from '../changes.ts';
-import { headlineOf, steadyView } from '../checks/prediction.ts';
-import { faultGuard } from '../faults/guard.ts';
-import { newRecord, type OpenTrials } from '../open-trials.ts';
+import { refuseDuringProof } from '../../../core/runs/snapshots/proof-snapshots.ts';
+import { removeProofSnapshotStep, planRestoreSteps } from '../../../core/runs/snapshots/restore.ts';
+import { takeSnapshotStep } from '../../../core/runs/snapshots/take.ts';
+import type { StepTaskContext } from '../../../core/steps/step.ts';
+import { ConditionWaiter } from '../condition-waiter.ts';
+import { getIdleHeadline, waitForStableHeadline } from '../checks/prediction.ts';
+import { buildFaultGuardSteps } from '../faults/guard.ts';
+import { createTrialRecord, type OpenTrials } from '../open-trials.ts';
 import type { Results } from '../results.ts';
-import { runTrial, trialRun, type Conducting } from '../run-trial.ts';
-import { workStep, type Stage } from '../stage.ts';
-import { servingIn, writtenIn, type TrialLab } from '../trial-lab.ts';
+import { runTrial, buildTrialRunPlan, type TrialConductor } from '../run-trial.ts';
+import { workStep, type TrialStage } from '../trial-stage.ts';
+import { listServingNodes, findWrittenDatabase, type TrialLab } from '../trial-lab.ts';
 import { Trial } from '../trial.ts';
-import { differences, notBackYet, notWorkingYet, type Seen } from './differences.ts';
-import { heldDaemons } from './held-daemons.ts';
-import { Kill } from './kill.ts';
-import { consentTo, previewProof, readWarned } from './preview.ts';
+import {
+  listLabDifferences,
+  describeIncompleteRecovery,
+  describeRemainingOutage,
+  type ObservedLabState,
+} from './differences.ts';
+import { findHeldDaemons } from './held-daemons.ts';
+import { KillMeasurement } from './kill-measurement.ts';
+import { buildProofConsent, previewProof, readLabWithWarnings } from './preview.ts';
 
 /**
  * `steady`: how long a headline must be unchanged. `started` and `restored`: the time for the lab to work as before,
@@ -44,7 +49,7 @@ const durationsMs = { steady: 2000, started: 90_000, restored: 180_000, reconnec
 
 interface ProofStores {
   readonly open: OpenTrials;
-  readonly results: Pick<Results, 'keepProof'>;
+  readonly results: Pick<Results, 'storeProof'>;
 }
 
 /**
@@ -53,12 +58,12 @@ interface ProofStores {
  */
 export async function planProof(
   deps: RunsDeps,
-  run: Parameters<typeof trialRun>[1],
-  asked: ProofAsked,
+  run: Parameters<typeof buildTrialRunPlan>[1],
+  asked: ProofParameters,
   stores: ProofStores,
 ): Promise<RunPlan> {
   const proof = new ProofRun(await previewProof(deps, run.lab, asked, stores.open), asked, stores);
-  return { ...trialRun(deps, run, proof), proof: () => proof.view };
+  return { ...buildTrialRunPlan(deps, run, proof), proof: () => proof.view };
 }
 
 /**
@@ -67,17 +72,17 @@ export async function planProof(
  * Restoring the snapshot restarts all nodes, and so undoes whatever the user has stopped or paused in them. A killed
  * node is therefore only restarted, and the snapshot is only restored if that does not bring the lab back.
  */
-class ProofRun implements Conducting {
+class ProofRun implements TrialConductor {
   view: ProofView;
   readonly #snapshot: SnapshotId;
-  #initialState: (Seen & { readonly afresh: LabView }) | null = null;
+  #initialState: (ObservedLabState & { readonly afresh: LabView }) | null = null;
   /** Whether the lab is in its initial state, apart from the snapshot that is still to be removed. */
   #isRolledBack = true;
 
   /** @param asked `limit`: the seconds in which writes must work again after a kill */
   constructor(
     { lab, headline, database, nodes, skipped }: ProofPreview,
-    private readonly asked: Pick<ProofAsked, 'limit' | 'force'>,
+    private readonly asked: Pick<ProofParameters, 'limit' | 'force'>,
     private readonly stores: ProofStores,
   ) {
     const emptyProgress = { current: null, trials: [], judgement: null, restarted: [], restores: [], changes: null };
@@ -85,35 +90,36 @@ class ProofRun implements Conducting {
     this.#snapshot = { lab, name: `proof-${randomBytes(3).toString('hex')}` };
   }
 
-  isBack(): boolean {
+  isRolledBack(): boolean {
     return this.#isRolledBack;
   }
 
   /** Runs the proof. After a cancellation or a failure, it rolls the lab back before it throws. @throws LabError */
-  async conduct(stage: Stage): Promise<void> {
+  async conduct(stage: TrialStage): Promise<void> {
     const { deps } = stage;
     await stage.work('headline', 'Read the headline', async (task) => {
       const [observed, afresh] = await Promise.all([observeLab(stage, task), inspectWithNewObservers(stage)]);
       this.#initialState = { ...observed, afresh };
-      this.#updateView({ headline: headlineOf(this.#initialState.view).text });
+      this.#updateView({ headline: getIdleHeadline(this.#initialState.view).text });
       task.note(this.view.headline);
       // Another process can have begun a proof meanwhile.
       await refuseDuringProof(deps.engine, stage.lab);
     });
-    const lab = await readWarned(deps, stage.lab);
+    const lab = await readLabWithWarnings(deps, stage.lab);
     await stage.run(this.#buildGuardSteps(lab));
     const { at, ...owner } = thisProcess();
     this.#updateView({ at });
     try {
-      await stage.run([saveStep(deps, lab, this.#snapshot.name, { ...owner, notesKills: true })]);
+      await stage.run([takeSnapshotStep(deps, lab, this.#snapshot.name, { ...owner, notesKills: true })]);
       for (const node of this.view.nodes) {
         const failsAlready = this.view.trials.some(({ happened }) => happened === 'no-first-write');
         if (failsAlready) this.#skip({ node, why: 'clients cannot write' });
         else await this.#runKillTrial(stage, node);
       }
-      this.#updateView({ judgement: worstOf(this.view.trials) });
+      this.#updateView({ judgement: findWorstJudgement(this.view.trials) });
     } finally {
-      if (this.#isRolledBack) await stage.toItsEnd(() => this.#finish(stage, { recipe: lab.request.recipe, at }));
+      if (this.#isRolledBack)
+        await stage.runUncancellable(() => this.#finish(stage, { recipe: lab.request.recipe, at }));
     }
   }
 
@@ -123,29 +129,29 @@ class ProofRun implements Conducting {
    */
   #buildGuardSteps(lab: TrialLab) {
     const killed = this.view.nodes;
-    return faultGuard(
+    return buildFaultGuardSteps(
       lab,
       {
-        promotes: (one) => one.promotedBy !== undefined && tallyOf(one).leaders.some((node) => killed.includes(node)),
+        promotes: (one) => one.promotedBy !== undefined && getTally(one).leaders.some((node) => killed.includes(node)),
         crashes: true,
       },
-      consentTo(this.view.lab, this.asked.force === true),
+      buildProofConsent(this.view.lab, this.asked.force === true),
     );
   }
 
-  async #runKillTrial(stage: Stage, node: string): Promise<void> {
+  async #runKillTrial(stage: TrialStage, node: string): Promise<void> {
     const { deps } = stage;
     this.#updateView({ current: node });
     const lab = await stage.work(`steady:${node}`, 'Wait for a steady headline', async ({ signal }) => {
       // No minimum duration is needed here: the prediction is taken after the first write, and the headline has to be
       // stable then.
-      const view = await steadyView(deps, stage.lab, { signal, steady: 0 });
-      return { ...(await readWarned(deps, stage.lab)), view };
+      const view = await waitForStableHeadline(deps, stage.lab, { signal, steady: 0 });
+      return { ...(await readLabWithWarnings(deps, stage.lab)), view };
     });
     // The record lists clients on the nodes only so that `quorate finish` can remove the rows through them.
-    const record = { ...newRecord('proof', lab.found, { clients: servingIn(lab) }), hasBegun: true };
+    const record = { ...createTrialRecord('proof', lab.found, { clients: listServingNodes(lab) }), hasBegun: true };
     const trial = new Trial(deps, lab, record, this.stores.open);
-    const kill = new Kill(deps, lab, node, trial);
+    const kill = new KillMeasurement(deps, lab, node, trial);
     /** The reason why only restoring the snapshot brings the lab back, or null. */
     let restoreReason: string | null = null;
     this.#isRolledBack = false;
@@ -153,8 +159,8 @@ class ProofRun implements Conducting {
       await runTrial(stage, trial, {
         schedule: () => this.#schedule(stage, trial, kill),
         undo: async () =>
-          (restoreReason = kill.lasting ?? (kill.isKilled ? await this.#restartNode(stage, trial, kill) : null)) ===
-          null,
+          (restoreReason =
+            kill.persistentChange ?? (kill.isKilled ? await this.#restartNode(stage, trial, kill) : null)) === null,
         hasRows: () => restoreReason === null && trial.clients.writers.length > 0,
       });
     } finally {
@@ -162,13 +168,13 @@ class ProofRun implements Conducting {
       if (trial.left.length > 0 || hasWrittenToSeveral(trial))
         restoreReason ??= "the test client's rows could not be removed";
       const reason: string | null = restoreReason;
-      if (reason !== null) await stage.toItsEnd(() => this.#restore(stage, node, reason));
+      if (reason !== null) await stage.runUncancellable(() => this.#restore(stage, node, reason));
       await this.stores.open.forget(stage.lab, record.id);
       this.#isRolledBack = true;
     }
   }
 
-  async #schedule(stage: Stage, trial: Trial, kill: Kill): Promise<void> {
+  async #schedule(stage: TrialStage, trial: Trial, kill: KillMeasurement): Promise<void> {
     const { node } = kill;
     const canKill = await stage.work(`write:${node}`, `Write to ${this.view.database}`, async (task) => {
       const hasWritten = await kill.prepare(task);
@@ -178,11 +184,11 @@ class ProofRun implements Conducting {
     if (canKill)
       await stage.run([
         workStep(`kill:${node}`, `Kill ${node}`, async (_task, onCommand) => {
-          const target = await trial.faults.aimAt(node);
-          await kill.strike(() => target.act('kill', onCommand));
+          const target = await trial.faults.prepareNodeFault(node);
+          await kill.injectKill(() => target.act('kill', onCommand));
         }),
         workStep(`watch:${node}`, `Write without ${node}, and read back`, async (task) =>
-          task.note(trialCells(await kill.watch(task, this.asked.limit)).happened),
+          task.note(formatTrialCells(await kill.watch(task, this.asked.limit)).happened),
         ),
       ]);
     if (kill.result === null) this.#skip({ node, why: 'no other node could write before the kill' });
@@ -194,33 +200,34 @@ class ProofRun implements Conducting {
    * disconnected it.
    * @returns why the lab is not back to its earlier state, or null
    */
-  #restartNode(stage: Stage, trial: Trial, kill: Kill): Promise<string | null> {
+  #restartNode(stage: TrialStage, trial: Trial, kill: KillMeasurement): Promise<string | null> {
     const { node } = kill;
     return stage.work(`start:${node}`, `Start ${node} again`, async (task, onCommand) => {
       try {
-        await trial.faults.onNodes([node], 'start', onCommand);
+        await trial.faults.actOnNodes([node], 'start', onCommand);
       } catch (error) {
         const startFailure = `it did not start: ${toWireError(error).message.replace(/\.$/, '')}`;
         task.note(startFailure);
         return startFailure;
       }
       this.#updateView({ restarted: [...this.view.restarted, node].toSorted(compareNames) });
-      const unmet = (view: LabView) => (kill.lasting === null ? notBackYet(kill.before, view) : null);
+      const unmet = (view: LabView) =>
+        kill.persistentChange === null ? describeIncompleteRecovery(kill.before, view) : null;
       const missing = await stage.waitFor(task, durationsMs.started, unmet);
-      if (missing === null) return kill.lasting;
-      return `the lab was not as before within ${stage.limit(durationsMs.started) / 1000} s (${missing})`;
+      if (missing === null) return kill.persistentChange;
+      return `the lab was not as before within ${stage.scaleTimeout(durationsMs.started) / 1000} s (${missing})`;
     });
   }
 
-  async #restore(stage: Stage, node: string, reason: string): Promise<void> {
-    const steps = await stepsToRestore(stage.deps, this.#snapshot);
+  async #restore(stage: TrialStage, node: string, reason: string): Promise<void> {
+    const steps = await planRestoreSteps(stage.deps, this.#snapshot);
     const restore = `The snapshot was restored after the trial of ${node}, because ${reason}.`;
     this.#updateView({ restores: [...this.view.restores, restore] });
     // A timeout is no failure: something that only worked until the next restart never comes back, and the result lists
     // it.
-    const settle = async (task: Task) =>
+    const settle = async (task: StepTaskContext) =>
       void (await stage.waitFor(task, durationsMs.restored, (view) =>
-        notWorkingYet(this.#initialState?.view ?? view, view),
+        describeRemainingOutage(this.#initialState?.view ?? view, view),
       ));
     const releaseTerminals = stage.deps.holdTerminals?.(stage.lab);
     try {
@@ -230,20 +237,20 @@ class ProofRun implements Conducting {
     }
   }
 
-  async #finish(stage: Stage, metadata: Parameters<Results['keepProof']>[1]): Promise<void> {
+  async #finish(stage: TrialStage, metadata: Parameters<Results['storeProof']>[1]): Promise<void> {
     const { restarted, restores } = this.view;
     this.#isRolledBack = false;
     this.#updateView({ current: null });
-    await stage.run([removeStep(stage.deps.engine, this.#snapshot)]);
+    await stage.run([removeProofSnapshotStep(stage.deps.engine, this.#snapshot)]);
     this.#isRolledBack = true;
     await stage.work('compare', 'Compare the lab with how it began', async (task) => {
       const isTouched = restarted.length + restores.length > 0;
       const initial = this.#initialState;
       if (isTouched && initial !== null) await waitUntilReconnected(stage, task, initial.afresh);
       this.#updateView({
-        changes: isTouched && initial !== null ? differences(initial, await observeLab(stage, task)) : [],
+        changes: isTouched && initial !== null ? listLabDifferences(initial, await observeLab(stage, task)) : [],
       });
-      await this.stores.results.keepProof(this.view, metadata).catch((error: unknown) => {
+      await this.stores.results.storeProof(this.view, metadata).catch((error: unknown) => {
         task.note(`The result was not stored: ${toWireError(error).message}`);
       });
     });
@@ -258,25 +265,29 @@ class ProofRun implements Conducting {
   }
 }
 
-async function observeLab({ deps, lab }: Stage, { signal }: Task): Promise<Seen> {
-  const view = await steadyView(deps, lab, { signal, steady: durationsMs.steady });
-  return { view, held: await heldDaemons(deps.engine, await deps.labs.find(lab)) };
+async function observeLab({ deps, lab }: TrialStage, { signal }: StepTaskContext): Promise<ObservedLabState> {
+  const view = await waitForStableHeadline(deps, lab, { signal, steady: durationsMs.steady });
+  return { view, held: await findHeldDaemons(deps.engine, await deps.labs.find(lab)) };
 }
 
-const inspectWithNewObservers = ({ deps, lab }: Stage): Promise<LabView> =>
-  deps.labs.inspect(lab, { timeout: inspectTimeout, warnings: true, afresh: true });
+const inspectWithNewObservers = ({ deps, lab }: TrialStage): Promise<LabView> =>
+  deps.labs.inspect(lab, { timeout: planInspectTimeoutMs, warnings: true, afresh: true });
 
 /**
  * Waits until newly started observers, like those of the user's next command, report no new problem. The current
  * observers cannot tell, because after seeing a kill they give daemons time to reconnect before they warn. A timeout is
  * no failure: the comparison that follows lists what has changed.
  */
-async function waitUntilReconnected(stage: Stage, task: Task, initial: LabView): Promise<void> {
-  await new Changes(durationsMs.nextLook).within(task, stage.limit(durationsMs.reconnected), async () => {
-    const missing = notBackYet(initial, await inspectWithNewObservers(stage));
-    task.note(missing ?? '');
-    return missing === null;
-  });
+async function waitUntilReconnected(stage: TrialStage, task: StepTaskContext, initial: LabView): Promise<void> {
+  await new ConditionWaiter(durationsMs.nextLook).within(
+    task,
+    stage.scaleTimeout(durationsMs.reconnected),
+    async () => {
+      const missing = describeIncompleteRecovery(initial, await inspectWithNewObservers(stage));
+      task.note(missing ?? '');
+      return missing === null;
+    },
+  );
 }
 
 /**
@@ -284,6 +295,6 @@ async function waitUntilReconnected(stage: Stage, task: Task, initial: LabView):
  * removal of rows to each other, so some rows would remain.
  */
 function hasWrittenToSeveral({ lab, clients }: Trial): boolean {
-  const database = writtenIn(lab, lab.view);
+  const database = findWrittenDatabase(lab, lab.view);
   return (database === undefined || !hasVotes(database)) && clients.writers.some(({ marked }) => marked.size > 1);
 }

@@ -1,11 +1,11 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
-import type { History } from '../history.ts';
-import type { Watched } from './writing/watch-writes.ts';
+import type { WriteHistory } from '../write-history.ts';
+import type { ObservedWrites } from './writing/watch-writes.ts';
 
 /** A client's writes during a period (`since` to `now`) in which the lab showed the same state. */
 export interface WriteWindow {
-  readonly history: History;
+  readonly history: WriteHistory;
   readonly since: Millis;
   readonly now: Millis;
   /** The output of the last failed write. */
@@ -17,11 +17,11 @@ export interface WriteWindow {
  * the real client experienced. The recording of a trouble is a list of these, so that it can be judged again without a
  * lab.
  */
-export type Moment = { readonly view: LabView } & (
+export type JudgedMoment = { readonly view: LabView } & (
   | { readonly is: 'healthy'; readonly leader: string | null; readonly followers: readonly string[] }
   | { readonly is: 'staged'; readonly writes: WriteWindow }
   | { readonly is: 'first look' | 'repaired' }
   | { readonly is: 'before repair'; readonly command: string }
   | { readonly is: 'before kill'; readonly nodes: readonly string[]; readonly hasSurvived: boolean }
-  | { readonly is: 'after kill'; readonly writes: Watched['writes'] }
+  | { readonly is: 'after kill'; readonly writes: ObservedWrites['writes'] }
 );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { simulatedRecipe } from '../../../../test/fakes/trials/recipe-test/backend.ts';
-import { casesOf, planTest, type Choice } from './plan.ts';
-import { groups } from './report.ts';
+import { listPlanCases, planFolderTest, type CaseSelection } from './plan.ts';
+import { caseGroups } from './report.ts';
 
 const file = simulatedRecipe(
   'majority',
@@ -9,9 +9,9 @@ const file = simulatedRecipe(
 tests: [{ title: Five, nodes: 5, expect: 2 }]`,
 );
 
-function planned(choice: Partial<Choice>, recipe = file) {
-  const plan = planTest(recipe, () => 1, { only: [], quick: false, ...choice });
-  return { scope: plan.scope, ids: casesOf(plan).map(({ id }) => id) };
+function planned(choice: Partial<CaseSelection>, recipe = file) {
+  const plan = planFolderTest(recipe, () => 1, { only: [], quick: false, ...choice });
+  return { scope: plan.scope, ids: listPlanCases(plan).map(({ id }) => id) };
 }
 
 test('the full test has every group and state, each setting the other way, and five nodes', () => {
@@ -50,7 +50,12 @@ test('a primary that a person has to replace is not removed', () => {
 });
 
 test('only all cases, with all their kills, are a full test', () => {
-  const choices = [{ only: ['lab', 'file/scripts'] }, { quick: true }, { only: groups, quick: true }, { only: groups }];
+  const choices = [
+    { only: ['lab', 'file/scripts'] },
+    { quick: true },
+    { only: caseGroups, quick: true },
+    { only: caseGroups },
+  ];
   expect(choices.map((choice) => planned(choice).scope)).toEqual(['part', 'quick', 'quick', 'full']);
 });
 

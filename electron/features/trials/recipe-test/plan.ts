@@ -1,20 +1,20 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import type { RecipeFile } from '../../../core/recipe-folders/format/recipe-file.ts';
-import type { Case, FolderCase } from './case.ts';
+import type { RecipeTestCase, FolderCase } from './case.ts';
 import { canaryCases } from './cases/canary.ts';
 import { dataCases } from './cases/data.ts';
-import { fileCases, type LineOf } from './cases/file.ts';
+import { fileCases, type ScriptLineMapper } from './cases/file.ts';
 import { memberCases } from './cases/members.ts';
-import { ownCases } from './cases/own-tests.ts';
+import { declaredTestCases } from './cases/declared-tests.ts';
 import { statusCases, unformedCase } from './cases/status.ts';
 import { healthyCase, stateCases, variantCases } from './cases/verdict.ts';
-import { labCases } from './cases/whole-lab.ts';
-import { groups, type TestReport } from './report.ts';
-import { troublesOf } from '../../../core/recipe-folders/troubles.ts';
+import { wholeLabCases } from './cases/whole-lab.ts';
+import { caseGroups, type TestReport } from './report.ts';
+import { listRecipeTroubles } from '../../../core/recipe-folders/troubles.ts';
 import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { troubleCases } from './cases/troubles.ts';
-import type { Tested } from '../scripted/tested.ts';
+import type { RecipeUnderTest } from '../scripted/recipe-under-test.ts';
 import { toRecipe } from '../../../core/recipe-folders/to-recipe.ts';
 import { operationCases } from './cases/operations.ts';
 
@@ -22,77 +22,83 @@ import { operationCases } from './cases/operations.ts';
 export interface TestPlan {
   readonly scope: TestReport['scope'];
   /** The cases that run first, one after another. The others rely on them, so a failure ends the test. */
-  readonly basics: readonly Case[];
+  readonly basics: readonly RecipeTestCase[];
   /** The remaining cases. Those of one series run in order, and different series can run in parallel labs. */
-  readonly series: readonly Series[];
+  readonly series: readonly CaseSeries[];
 }
 
 /** Cases that run in order on the same lab. */
-export interface Series {
-  readonly cases: readonly Case[];
+export interface CaseSeries {
+  readonly cases: readonly RecipeTestCase[];
   /** Set if the series changes its lab permanently, so that no other series can reuse it. */
   readonly usesUpLab?: true;
 }
 
 /** Which cases the user wants to run. */
-export interface Choice {
+export interface CaseSelection {
   /** Groups or ids of cases. Empty for all. */
   readonly only: readonly string[];
   readonly quick: boolean;
 }
 
 /** Returns all cases of a plan, in the order of the report. */
-export const casesOf = ({ basics, series }: Omit<TestPlan, 'scope'>): readonly Case[] => [
+export const listPlanCases = ({ basics, series }: Omit<TestPlan, 'scope'>): readonly RecipeTestCase[] => [
   ...basics,
   ...series.flatMap(({ cases }) => cases),
 ];
 
 /** Plans the test of a recipe folder. @throws LabError 'input/unknown' if `only` names no case */
-export function planTest(file: RecipeFile, mapScriptLine: LineOf, selection: Choice): TestPlan {
+export function planFolderTest(file: RecipeFile, mapScriptLine: ScriptLineMapper, selection: CaseSelection): TestPlan {
   const bindToRecipe = (cases: readonly FolderCase[]) =>
-    cases.map((one): Case => ({ ...one, run: (context) => one.run({ ...context, recipe: file }) }));
-  const states = [...stateCases(file), ...ownCases(file), ...variantCases(file)];
+    cases.map((one): RecipeTestCase => ({ ...one, run: (context) => one.run({ ...context, recipe: file }) }));
+  const states = [...stateCases(file), ...declaredTestCases(file), ...variantCases(file)];
   return selectCases(file, selection, {
     basics: bindToRecipe([...fileCases(mapScriptLine), unformedCase, ...statusCases(file), ...canaryCases]),
     series: [
-      ...asSeparateSeries(bindToRecipe([...states, ...troubleCases(troublesOf(file)), ...dataCases(file)])),
+      ...asSeparateSeries(bindToRecipe([...states, ...troubleCases(listRecipeTroubles(file)), ...dataCases(file)])),
       { cases: bindToRecipe(memberCases(file)), usesUpLab: true },
       ...asSeparateSeries(operationCases(toRecipe(file, { image: '' }))),
-      { cases: labCases, usesUpLab: true },
+      { cases: wholeLabCases, usesUpLab: true },
     ],
   });
 }
 
 /** Plans the test of a built-in recipe, which has no scripts to check. @throws LabError as {@link planFolderTest} */
-export const planBuiltIn = (
-  recipe: Tested,
+export const planBuiltInTest = (
+  recipe: RecipeUnderTest,
   operations: Parameters<typeof operationCases>[0],
   troubles: readonly Trouble[],
-  selection: Choice,
+  selection: CaseSelection,
 ): TestPlan =>
   selectCases(recipe, selection, {
     basics: [],
     series: [
       ...asSeparateSeries([healthyCase(recipe), ...troubleCases(troubles), ...operationCases(operations)]),
-      { cases: labCases, usesUpLab: true },
+      { cases: wholeLabCases, usesUpLab: true },
     ],
   });
 
-const asSeparateSeries = (cases: readonly Case[]): readonly Series[] => cases.map((one) => ({ cases: [one] }));
+const asSeparateSeries = (cases: readonly RecipeTestCase[]): readonly CaseSeries[] =>
+  cases.map((one) => ({ cases: [one] }));
 
-function selectCases(recipe: Tested, { only, quick }: Choice, { basics, series }: Omit<TestPlan, 'scope'>): TestPlan {
-  const allCases = casesOf({ basics, series });
-  const isNamed = ({ id }: Case, name: string) => id === name || id === `troubles/${name}` || id.startsWith(`${name}/`);
+function selectCases(
+  recipe: RecipeUnderTest,
+  { only, quick }: CaseSelection,
+  { basics, series }: Omit<TestPlan, 'scope'>,
+): TestPlan {
+  const allCases = listPlanCases({ basics, series });
+  const isNamed = ({ id }: RecipeTestCase, name: string) =>
+    id === name || id === `troubles/${name}` || id.startsWith(`${name}/`);
   const unknown = only.find((name) => !allCases.some((one) => isNamed(one, name)));
   if (unknown !== undefined)
     throw new LabError('input/unknown', `${recipe.name} has no case or group "${unknown}".`, {
       field: 'only',
-      fix: `Name ${listed(
-        groups.filter((group) => allCases.some((one) => isNamed(one, group))),
+      fix: `Name ${formatList(
+        caseGroups.filter((group) => allCases.some((one) => isNamed(one, group))),
         'or',
       )}, or a case of \`--list\`.`,
     });
-  const isChosen = (one: Case) =>
+  const isChosen = (one: RecipeTestCase) =>
     only.length === 0 ? !quick || one.quick === true : only.some((name) => isNamed(one, name));
   const chosen = {
     basics: basics.filter(isChosen),
@@ -102,6 +108,6 @@ function selectCases(recipe: Tested, { only, quick }: Choice, { basics, series }
   };
   return {
     ...chosen,
-    scope: casesOf(chosen).length < allCases.length && only.length > 0 ? 'part' : quick ? 'quick' : 'full',
+    scope: listPlanCases(chosen).length < allCases.length && only.length > 0 ? 'part' : quick ? 'quick' : 'full',
   };
 }

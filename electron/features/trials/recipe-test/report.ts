@@ -1,7 +1,7 @@
 import type { RecipeTestResult } from '../../../../shared/model/recipe-folder.ts';
 
 /** The groups of a recipe test's cases, in the order of the report. */
-export const groups = [
+export const caseGroups = [
   'file',
   'status',
   'canary',
@@ -14,7 +14,7 @@ export const groups = [
 ] as const;
 
 /** One assertion in a case of a recipe test: what was done, what was claimed, and what happened. */
-export interface Check {
+export interface CaseCheck {
   /** What was done, e.g. `kill node-1 (leader)`. */
   readonly what: string;
   /** What the recipe or the headline claimed, e.g. `writes go on`. */
@@ -35,9 +35,9 @@ export interface CaseResult {
   readonly id: string;
   readonly title: string;
   /** The worst result of its checks, or `not-run` if the test ended before this case did. */
-  readonly result: Check['result'] | 'not-run';
+  readonly result: CaseCheck['result'] | 'not-run';
   readonly seconds: number;
-  readonly checks: readonly Check[];
+  readonly checks: readonly CaseCheck[];
 }
 
 /** The result of `quorate recipe test`. */
@@ -52,7 +52,7 @@ export interface TestReport {
 }
 
 /** Returns the worst result among the checks, or `skipped` if there is none other. */
-export function worstOf(checks: readonly Pick<Check, 'result'>[]): Check['result'] {
+export function getWorstCheckResult(checks: readonly Pick<CaseCheck, 'result'>[]): CaseCheck['result'] {
   const order = ['failed', 'warning', 'passed'] as const;
   return order.find((one) => checks.some(({ result }) => result === one)) ?? 'skipped';
 }
@@ -61,7 +61,7 @@ export function worstOf(checks: readonly Pick<Check, 'result'>[]): Check['result
  * Returns the summary that is stored for this version of the recipe. Null if the run proves nothing: it had no failure,
  * but was cut short or covered only some cases.
  */
-export function resultToKeep({ scope, passed, cases }: TestReport, endedAt: number): RecipeTestResult | null {
+export function toStoredTestResult({ scope, passed, cases }: TestReport, endedAt: number): RecipeTestResult | null {
   const listTitles = (outcome: CaseResult['result']) =>
     cases.filter(({ result }) => result === outcome).map(({ title }) => title);
   const failed = listTitles('failed');
@@ -71,4 +71,4 @@ export function resultToKeep({ scope, passed, cases }: TestReport, endedAt: numb
 }
 
 /** Returns the seconds since a time, rounded to one decimal. */
-export const secondsSince = (startedAt: number): number => Math.round((Date.now() - startedAt) / 100) / 10;
+export const getElapsedSeconds = (startedAt: number): number => Math.round((Date.now() - startedAt) / 100) / 10;

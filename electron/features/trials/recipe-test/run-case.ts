@@ -1,7 +1,7 @@
 import { toWireError, type ErrorCode } from '../../../../shared/errors.ts';
-import type { Case, Trying } from './case.ts';
-import { secondsSince, worstOf, type CaseResult, type Check } from './report.ts';
-import { lastLines } from '../scripted/last-lines.ts';
+import type { RecipeTestCase, CaseContext } from './case.ts';
+import { getElapsedSeconds, getWorstCheckResult, type CaseResult, type CaseCheck } from './report.ts';
+import { getLastOutputLines } from '../scripted/last-lines.ts';
 
 /** The errors that are attributed to the recipe. They fail one case, while any other error ends the whole test. */
 const recipeErrorCodes: readonly ErrorCode[] = [
@@ -25,19 +25,19 @@ export interface CaseOutcome {
  * failure, the lab is left as it is.
  */
 export async function runCase(
-  { id, title, run }: Case,
-  context: Omit<Trying, 'id' | 'report'>,
+  { id, title, run }: RecipeTestCase,
+  context: Omit<CaseContext, 'id' | 'report'>,
   signal: AbortSignal,
 ): Promise<CaseOutcome> {
   const startedAt = Date.now();
-  const checks: Check[] = [];
+  const checks: CaseCheck[] = [];
   let currentActivity = 'preparing the lab';
   const note = (text: string) => context.note((currentActivity = text));
   const buildResult = (result: CaseResult['result']) => ({
     id,
     title,
     result,
-    seconds: secondsSince(startedAt),
+    seconds: getElapsedSeconds(startedAt),
     checks,
   });
   context.bench.note = note;
@@ -46,11 +46,11 @@ export async function runCase(
   } catch (error) {
     const { code, message, detail = '' } = toWireError(error);
     if (!recipeErrorCodes.includes(code) || signal.aborted)
-      return { ended: buildResult(worstOf(checks) === 'failed' ? 'failed' : 'not-run'), error };
-    const details = [...lastLines(message), ...lastLines(detail).map((line) => `  ${line}`)];
+      return { ended: buildResult(getWorstCheckResult(checks) === 'failed' ? 'failed' : 'not-run'), error };
+    const details = [...getLastOutputLines(message), ...getLastOutputLines(detail).map((line) => `  ${line}`)];
     checks.push({ what: currentActivity, claimed: 'it works', happened: 'it fails', result: 'failed', details });
   } finally {
     context.bench.note = () => undefined;
   }
-  return { ended: buildResult(worstOf(checks)) };
+  return { ended: buildResult(getWorstCheckResult(checks)) };
 }

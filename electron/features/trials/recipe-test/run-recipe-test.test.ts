@@ -2,20 +2,20 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import { SimulatedBackend, simulatedRecipe } from '../../../../test/fakes/trials/recipe-test/backend.ts';
-import { Cluster, type Flaws } from '../../../../test/fakes/trials/recipe-test/cluster.ts';
-import { reserveNames } from './lab/names.ts';
-import { planTest } from './plan.ts';
-import { resultToKeep, type TestReport } from './report.ts';
-import { runRecipeTest, type TestOptions } from './run-recipe-test.ts';
+import { SimulatedCluster, type SimulatedFlaws } from '../../../../test/fakes/trials/recipe-test/cluster.ts';
+import { reserveTestLabNames } from './lab/names.ts';
+import { planFolderTest } from './plan.ts';
+import { toStoredTestResult, type TestReport } from './report.ts';
+import { runRecipeTest, type RunRecipeTestOptions } from './run-recipe-test.ts';
 
 beforeEach(
   () => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date'] }),
 );
 afterEach(() => void vi.useRealTimers());
 
-interface Given extends Partial<Pick<TestOptions, 'jobs' | 'quick' | 'keep' | 'signal'>> {
+interface Given extends Partial<Pick<RunRecipeTestOptions, 'jobs' | 'quick' | 'keep' | 'signal'>> {
   readonly kind?: 'majority' | 'primary';
-  readonly flaws?: Flaws;
+  readonly flaws?: SimulatedFlaws;
   readonly yaml?: string;
   readonly only?: readonly string[];
   readonly prepare?: (backend: SimulatedBackend) => void;
@@ -25,7 +25,7 @@ async function tested({ kind = 'majority', flaws, yaml, only = [], prepare, quic
   const recipe = simulatedRecipe(kind, yaml);
   const backend = new SimulatedBackend(kind, flaws);
   prepare?.(backend);
-  const plan = planTest(recipe, ({ path }, line) => 10 * path.length + line, { only, quick });
+  const plan = planFolderTest(recipe, ({ path }, line) => 10 * path.length + line, { only, quick });
   const quiet = { onProgress: () => undefined, onCase: () => undefined };
   const usual = { jobs: 1, keep: false, signal: new AbortController().signal, request: { recipe: 'demo' } };
   let isOver = false;
@@ -101,7 +101,7 @@ describe('a sound recipe', () => {
     });
     expect([error, checks(report), checks(report, 'warning')]).toEqual([undefined, [], []]);
     expect([backend.labs.size, backend.mostLabs]).toEqual([0, 1]);
-    expect(resultToKeep(report, 7)).toMatchObject({ passed: true, scope: 'full', cases: report.cases.length });
+    expect(toStoredTestResult(report, 7)).toMatchObject({ passed: true, scope: 'full', cases: report.cases.length });
   });
 
   test('is killed with k and k + 1 nodes, beginning with the leader', async () => {
@@ -140,7 +140,7 @@ describe('a sound recipe', () => {
 
   test.each([{ quick: true }, { only: ['status'] }])('is not recorded after a part: %j', async (choice) => {
     const { report } = await tested(choice);
-    expect([report.passed, resultToKeep(report, 7)]).toEqual([true, null]);
+    expect([report.passed, toStoredTestResult(report, 7)]).toEqual([true, null]);
   });
 });
 
@@ -151,7 +151,7 @@ describe('a recipe fails', () => {
       'status/stopped | status of db, services of node-2 stopped | role stopped | role follower',
     ]);
     expect(report.cases.at(-1)?.result).toBe('not-run');
-    expect(resultToKeep(report, 7)).toMatchObject({ passed: false, cases: 4 });
+    expect(toStoredTestResult(report, 7)).toMatchObject({ passed: false, cases: 4 });
   });
 
   test('if its status claims too small a quorum, also in a quick run', async () => {
@@ -264,7 +264,7 @@ describe('labs', () => {
       const prepare = (one: SimulatedBackend) => (one.onChange = (line) => void (line === at && interrupt.abort()));
       const { report, backend, error } = await tested({ jobs: 3, signal: interrupt.signal, prepare });
       expect(error).toMatchObject({ code: 'cancelled' });
-      expect([report.passed, resultToKeep(report, 7), backend.labs.size]).toEqual([false, null, 0]);
+      expect([report.passed, toStoredTestResult(report, 7), backend.labs.size]).toEqual([false, null, 0]);
     },
   );
 
@@ -274,7 +274,7 @@ describe('labs', () => {
     };
     const { report, backend, error } = await tested({ jobs: 3, prepare: (one) => (one.onChange = refuse) });
     expect(error).toMatchObject({ message: 'No space left.' });
-    expect([report.passed, resultToKeep(report, 7), backend.labs.size]).toEqual([false, null, 0]);
+    expect([report.passed, toStoredTestResult(report, 7), backend.labs.size]).toEqual([false, null, 0]);
   });
 
   test('of a failed case are kept as they are, if that is asked for', async () => {
@@ -297,12 +297,12 @@ describe('labs', () => {
   });
 
   test("of a killed test are removed, but not those of a running one, another user's, or any others", async () => {
-    const [killed, running] = [await reserveNames(), await reserveNames()];
+    const [killed, running] = [await reserveTestLabNames(), await reserveTestLabNames()];
     const others = [running.next(), 'recipe-test-1', running.next().replace(/test-..../, 'test-zzzz'), 'demo'];
     const names = [killed.next(), ...others];
     killed.release();
     const prepare = ({ labs }: SimulatedBackend) => {
-      for (const name of names) labs.set(name, new Cluster({ name, nodes: 1 } as LabRequest, 'majority', {}));
+      for (const name of names) labs.set(name, new SimulatedCluster({ name, nodes: 1 } as LabRequest, 'majority', {}));
     };
     const { backend } = await tested({ only: ['file'], prepare });
     running.release();

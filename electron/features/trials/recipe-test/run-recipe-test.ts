@@ -1,14 +1,14 @@
 import { setMaxListeners } from 'node:events';
 import { LabError, toWireError } from '../../../../shared/errors.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
-import type { Case } from './case.ts';
-import { Bench, type BenchOptions } from './lab/bench.ts';
-import { removeAbandonedLabs, reserveNames } from './lab/names.ts';
-import { casesOf, type Series, type TestPlan } from './plan.ts';
-import { secondsSince, type CaseResult, type TestReport } from './report.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
+import type { RecipeTestCase } from './case.ts';
+import { LabFixture, type LabFixtureOptions } from './lab/lab-fixture.ts';
+import { removeAbandonedLabs, reserveTestLabNames } from './lab/names.ts';
+import { listPlanCases, type CaseSeries, type TestPlan } from './plan.ts';
+import { getElapsedSeconds, type CaseResult, type TestReport } from './report.ts';
 import { runCase } from './run-case.ts';
 
-export interface TestOptions extends Omit<BenchOptions, 'nextName'> {
+export interface RunRecipeTestOptions extends Omit<LabFixtureOptions, 'nextName'> {
   /** How many labs run at the same time. */
   readonly jobs: number;
   /** See `CaseContext.quick`. */
@@ -20,7 +20,7 @@ export interface TestOptions extends Omit<BenchOptions, 'nextName'> {
   readonly onCase: (result: CaseResult) => void;
 }
 
-export interface TestOutcome {
+export interface RecipeTestOutcome {
   readonly report: TestReport;
   /** The error that ended the test early and is not the recipe's fault, e.g. Ctrl-C or an engine failure. */
   readonly error?: unknown;
@@ -30,21 +30,24 @@ export interface TestOutcome {
  * Runs `quorate recipe test`: executes the cases of a plan in temporary labs, `jobs` at a time, and removes these labs,
  * even after a cancellation.
  */
-export async function runRecipeTest(plan: TestPlan, options: TestOptions): Promise<TestOutcome> {
+export async function runRecipeTest(plan: TestPlan, options: RunRecipeTestOptions): Promise<RecipeTestOutcome> {
   const startedAt = Date.now();
   await removeAbandonedLabs(options.backend, (text) => options.onProgress(null, text));
-  const names = await reserveNames();
+  const names = await reserveTestLabNames();
   const test = new RecipeTest(options, () => names.next());
   const ended = await test.run(plan).then(
     () => ({}),
     (error: unknown) => ({ error }),
   );
   names.release();
-  const cases = casesOf(plan).map(
+  const cases = listPlanCases(plan).map(
     ({ id, title }): CaseResult => test.results.get(id) ?? { id, title, result: 'not-run', seconds: 0, checks: [] },
   );
   const passed = !('error' in ended) && cases.every(({ result }) => result !== 'failed' && result !== 'not-run');
-  return { ...ended, report: { scope: plan.scope, passed, seconds: secondsSince(startedAt), cases, kept: test.kept } };
+  return {
+    ...ended,
+    report: { scope: plan.scope, passed, seconds: getElapsedSeconds(startedAt), cases, kept: test.kept },
+  };
 }
 
 class RecipeTest {
@@ -55,7 +58,7 @@ class RecipeTest {
   readonly #stopController = new AbortController();
 
   constructor(
-    private readonly options: TestOptions,
+    private readonly options: RunRecipeTestOptions,
     private readonly nextName: () => string,
   ) {}
 
@@ -64,11 +67,11 @@ class RecipeTest {
     const combinedSignal = AbortSignal.any([signal, this.#stopController.signal]);
     // The scripts of all labs listen to this signal, and Node warns about more than ten listeners.
     setMaxListeners(Infinity, combinedSignal);
-    const newBench = () => new Bench({ ...this.options, nextName: this.nextName, signal: combinedSignal });
+    const newBench = () => new LabFixture({ ...this.options, nextName: this.nextName, signal: combinedSignal });
     const firstBench = newBench();
     const benches = [firstBench, ...Array.from({ length: jobs - 1 }, newBench)];
     const pendingSeries = [...series];
-    const work = async (bench: Bench) => {
+    const work = async (bench: LabFixture) => {
       // The first lab takes series from the front, since they can reuse the lab of the basic cases. The others begin
       // with the long series at the end.
       const next = () => (bench === firstBench ? pendingSeries.shift() : pendingSeries.pop());
@@ -81,20 +84,20 @@ class RecipeTest {
     };
     try {
       for (const one of basics) if ((await this.#runCase(firstBench, one)) === 'failed') return;
-      await allEnded(benches.map((bench) => work(bench).catch(stopOthers)));
+      await waitForAll(benches.map((bench) => work(bench).catch(stopOthers)));
     } catch (error) {
       if (signal.aborted || toWireError(error).code !== 'cancelled') throw error;
     } finally {
-      await allEnded(benches.map((bench) => bench.discard()));
+      await waitForAll(benches.map((bench) => bench.discard()));
     }
   }
 
-  async #runSeries(bench: Bench, { cases, usesUpLab }: Series): Promise<void> {
+  async #runSeries(bench: LabFixture, { cases, usesUpLab }: CaseSeries): Promise<void> {
     for (const one of cases) await this.#runCase(bench, one);
     if (usesUpLab) await bench.discard();
   }
 
-  async #runCase(bench: Bench, one: Case): Promise<CaseResult['result']> {
+  async #runCase(bench: LabFixture, one: RecipeTestCase): Promise<CaseResult['result']> {
     const { recipe, quick, keep, signal, onProgress, onCase } = this.options;
     if (signal.aborted || this.#stopController.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const note = (text: string) => onProgress(one.id, text);
@@ -108,7 +111,7 @@ class RecipeTest {
     return result;
   }
 
-  async #stopAndKeepLab(bench: Bench): Promise<void> {
+  async #stopAndKeepLab(bench: LabFixture): Promise<void> {
     this.#stopController.abort();
     const lab = await bench.abandon();
     if (lab !== null) this.kept.push(lab);

@@ -1,7 +1,7 @@
 import { fromWireError, LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { StepView } from '../../../../shared/model/run.ts';
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { LabListing } from '../../../engines/engine.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
@@ -20,8 +20,8 @@ export interface ScriptCall {
 }
 
 /** The services of Quorate that a recipe test uses. */
-export interface Backend {
-  readonly client: Pick<Client, 'call' | 'subscribe'>;
+export interface RecipeTestBackend {
+  readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
   readonly engine: Pick<LabListing, 'list'>;
   readonly openTrials: Pick<OpenTrials, 'write' | 'forget'>;
   /**
@@ -42,13 +42,17 @@ export interface Backend {
  * Waits for the end of a run, and returns its steps.
  * @throws LabError of the run, see {@link withFailedStep}; 'cancelled'
  */
-export async function finished({ client }: Backend, runId: string, signal: AbortSignal): Promise<readonly StepView[]> {
+export async function waitForRunSteps(
+  { client }: RecipeTestBackend,
+  runId: string,
+  signal: AbortSignal,
+): Promise<readonly StepView[]> {
   let steps: readonly StepView[] = [];
   try {
     await waitForRun(client, runId, signal, (run) => (steps = run.steps));
     return steps;
   } catch (error) {
-    throw withStep(error, steps);
+    throw withFailedStep(error, steps);
   }
 }
 
@@ -56,7 +60,7 @@ export async function finished({ client }: Backend, runId: string, signal: Abort
  * Returns the error of the failed step, with the step's title and its command's output. Secrets are masked in both.
  * Returns `error` if no step has failed.
  */
-export function withStep(error: unknown, steps: readonly StepView[]): unknown {
+export function withFailedStep(error: unknown, steps: readonly StepView[]): unknown {
   const step = steps.find(({ state }) => state === 'failed');
   if (step?.error === undefined) return error;
   const output = step.commands.find(({ state }) => state === 'failed')?.output ?? '';
@@ -65,11 +69,11 @@ export function withStep(error: unknown, steps: readonly StepView[]): unknown {
 }
 
 /** Destroys a lab with its snapshots. It cannot be cancelled. @returns the names of the resources that remain */
-export async function removeLab(backend: Backend, lab: string): Promise<readonly string[]> {
+export async function destroyTestLab(backend: RecipeTestBackend, lab: string): Promise<readonly string[]> {
   const { client, engine } = backend;
   try {
     const { runId } = await client.call('lab.destroy', { lab });
-    await finished(backend, runId, new AbortController().signal);
+    await waitForRunSteps(backend, runId, new AbortController().signal);
   } catch (error) {
     // An unknown lab is fine: a cancelled deploy has already removed it.
     if (!(error instanceof LabError) || error.code !== 'input/unknown') throw error;

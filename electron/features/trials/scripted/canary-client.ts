@@ -1,13 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
-import { readList } from '../../../core/recipe-folders/client/script-client.ts';
+import { parseCanaryList } from '../../../core/recipe-folders/client/script-client.ts';
 import type { ClientScripts } from '../../../core/recipes/troubles/trouble.ts';
-import type { Tested } from './tested.ts';
-import { Roles } from './roles.ts';
+import type { RecipeUnderTest } from './recipe-under-test.ts';
+import { LabRoles } from './roles.ts';
 import type { TestedLab } from './tested-lab.ts';
-import { newSeries } from '../../../core/recipes/series.ts';
-import { lastLines } from './last-lines.ts';
-import { workingNodes } from '../../../../shared/verdict/working.ts';
+import { createSeriesName } from '../../../core/recipes/series.ts';
+import { getLastOutputLines } from './last-lines.ts';
+import { listWorkingNodes } from '../../../../shared/verdict/working.ts';
 
 /**
  * The timeout for one script of the test client. A drill allows less, but here a slow write must not look like a
@@ -26,9 +26,13 @@ type ScriptName = 'prepare' | 'write' | 'has' | 'list' | 'remove' | 'probe' | 'p
 type Values = { readonly n?: number; readonly server?: string };
 
 /** Formats how a script ended, and the end of its output, for the recipe's author. */
-export function printedBy(name: string, node: string, { stdout, stderr, exitCode, timedOut }: ExecResult): string[] {
+export function formatScriptOutput(
+  name: string,
+  node: string,
+  { stdout, stderr, exitCode, timedOut }: ExecResult,
+): string[] {
   const ending = timedOut ? 'did not end in time' : `ended with exit code ${exitCode}`;
-  return [`${name} on ${node} ${ending}`, ...lastLines(`${stdout}\n${stderr}`).map((line) => `  ${line}`)];
+  return [`${name} on ${node} ${ending}`, ...getLastOutputLines(`${stdout}\n${stderr}`).map((line) => `  ${line}`)];
 }
 
 /**
@@ -50,9 +54,9 @@ export class CanaryClient {
 
   /** @throws LabError 'input/invalid' if the recipe has no canary */
   constructor(
-    readonly recipe: Tested,
+    readonly recipe: RecipeUnderTest,
     readonly lab: TestedLab,
-    readonly drill = newSeries(),
+    readonly drill = createSeriesName(),
   ) {
     if (recipe.canary === null)
       throw new LabError('input/invalid', 'The recipe has no canary, so no write can be tried.');
@@ -60,17 +64,17 @@ export class CanaryClient {
   }
 
   /** The time within which writes must work again after a fault. */
-  get failover(): number {
+  get failoverMs(): number {
     return (this.canary.failover * 1000 + (this.slowdown - 1) * slowdownGraceMs) * this.lab.factor;
   }
 
   /** The timeout for anything that needs no failover, e.g. for a write to reach a replica. */
-  get timeout(): number {
-    return Math.max(this.failover, scriptTimeoutMs * this.lab.factor);
+  get timeoutMs(): number {
+    return Math.max(this.failoverMs, scriptTimeoutMs * this.lab.factor);
   }
 
-  get roles(): Roles {
-    return new Roles(this.recipe, this.lab.view);
+  get roles(): LabRoles {
+    return new LabRoles(this.recipe, this.lab.view);
   }
 
   /** Returns a write number that has not been used yet. */
@@ -92,12 +96,16 @@ export class CanaryClient {
     };
     const script = { text, user: this.canary.user ?? null, kind: 'client', values: variables } as const;
     const result = await this.lab.run(node, script, scriptTimeoutMs * this.slowdown, signal).catch(asFailure);
-    if (result.exitCode !== 0) this.lastFailure = printedBy(`canary.${name}`, node, result);
+    if (result.exitCode !== 0) this.lastFailure = formatScriptOutput(`canary.${name}`, node, result);
     return result;
   }
 
   /** Runs a script on one node after another, until it succeeds. @returns its output; null on timeout */
-  async succeed(name: ScriptName, values = (): Values => ({}), nodes?: readonly string[]): Promise<string | null> {
+  async runUntilSuccess(
+    name: ScriptName,
+    values = (): Values => ({}),
+    nodes?: readonly string[],
+  ): Promise<string | null> {
     let output: string | null = null;
     let attempts = 0;
     await this.#retry(async () => {
@@ -113,7 +121,7 @@ export class CanaryClient {
   /** Writes until a write is acknowledged. @returns its number; null on timeout */
   async write(nodes?: readonly string[]): Promise<number | null> {
     let n = 0;
-    return (await this.succeed('write', () => ({ n: (n = this.next()) }), nodes)) === null ? null : n;
+    return (await this.runUntilSuccess('write', () => ({ n: (n = this.next()) }), nodes)) === null ? null : n;
   }
 
   /**
@@ -121,12 +129,12 @@ export class CanaryClient {
    * @throws LabError 'source/unreadable' for a malformed line
    */
   async list(nodes?: readonly string[]): Promise<ReadonlySet<number> | null> {
-    const output = await this.succeed('list', undefined, nodes);
-    return output === null ? null : (readList(output).get(this.drill) ?? new Set());
+    const output = await this.runUntilSuccess('list', undefined, nodes);
+    return output === null ? null : (parseCanaryList(output).get(this.drill) ?? new Set());
   }
 
   /** Returns those of `nodes` whose own replica has write `n`. */
-  async having(n: number, nodes: readonly string[]): Promise<readonly string[]> {
+  async findNodesWithWrite(n: number, nodes: readonly string[]): Promise<readonly string[]> {
     const results = await Promise.all(nodes.map((node) => this.run('has', node, { n })));
     return nodes.filter((_, index) => results[index]?.exitCode === 0);
   }
@@ -135,18 +143,19 @@ export class CanaryClient {
    * Waits until all replicas that the headline counts on have write `n`.
    * @returns the nodes that are still missing it on timeout
    */
-  async lacking(n: number): Promise<readonly string[]> {
+  async findNodesMissingWrite(n: number): Promise<readonly string[]> {
     const confirmedNodes: string[] = [];
-    const listUnconfirmed = () => workingNodes(this.roles.database).filter((node) => !confirmedNodes.includes(node));
+    const listUnconfirmed = () =>
+      listWorkingNodes(this.roles.database).filter((node) => !confirmedNodes.includes(node));
     await this.#retry(async () => {
-      confirmedNodes.push(...(await this.having(n, listUnconfirmed())));
+      confirmedNodes.push(...(await this.findNodesWithWrite(n, listUnconfirmed())));
       return listUnconfirmed().length === 0;
     });
     return listUnconfirmed();
   }
 
   /** Counts how many of {@link rows} are lost, and removes those from the set. Null if no node can list them. */
-  async lostRows(): Promise<number | null> {
+  async countLostRows(): Promise<number | null> {
     const lostNumbers = await this.#findUnlisted([...this.rows]);
     for (const n of lostNumbers ?? []) this.rows.delete(n);
     return lostNumbers?.length ?? null;
@@ -156,7 +165,7 @@ export class CanaryClient {
    * Describes how many of these acknowledged writes are lost, or that they cannot be listed. Null if a client finds
    * them all.
    */
-  async whyNotListed(acknowledged: readonly number[], nodes?: readonly string[]): Promise<string | null> {
+  async describeUnlistedWrites(acknowledged: readonly number[], nodes?: readonly string[]): Promise<string | null> {
     const lostNumbers = await this.#findUnlisted(acknowledged, nodes);
     if (lostNumbers === null) return 'no node can list the writes';
     return lostNumbers.length === 0
@@ -177,7 +186,7 @@ export class CanaryClient {
 
   #retry(attempt: () => Promise<boolean>): Promise<boolean> {
     let nextAt = 0;
-    return this.lab.until(this.timeout, async () => {
+    return this.lab.waitUntil(this.timeoutMs, async () => {
       if (Date.now() < nextAt) return false;
       const isDone = await attempt();
       nextAt = Date.now() + retryDelayMs;

@@ -1,8 +1,8 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
-import { matches } from '../../../../shared/text/matches.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import type { Says } from '../../../core/recipes/troubles/trouble.ts';
+import { containsPattern } from '../../../../shared/text/matches.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import type { ExpectedWarning } from '../../../core/recipes/troubles/trouble.ts';
 
 const splitWords = (text: string): readonly string[] => text.split(/[^\w.-]+|\.(?!\d)/);
 
@@ -13,11 +13,14 @@ const mentionsNode = ({ node, message }: Warning, name: string): boolean =>
  * Describes the warning that a trouble expects (its `says`), e.g. `a warning about node-2 with "disk full"`.
  * @param affectedNodes the nodes of `says.about`
  */
-export function saysWords({ code, texts = [], quote }: Says, affectedNodes: readonly string[]): string {
+export function describeExpectedWarning(
+  { code, texts = [], quote }: ExpectedWarning,
+  affectedNodes: readonly string[],
+): string {
   return [
     `a warning${code === undefined ? '' : ` ${code}`}`,
-    ...(affectedNodes.length === 0 ? [] : [`about ${listed(affectedNodes)}`]),
-    ...(texts.length === 0 ? [] : [`with ${listed(texts.map((text) => `"${text}"`))}`]),
+    ...(affectedNodes.length === 0 ? [] : [`about ${formatList(affectedNodes)}`]),
+    ...(texts.length === 0 ? [] : [`with ${formatList(texts.map((text) => `"${text}"`))}`]),
     ...(quote === undefined ? [] : [`that quotes "${quote}"`]),
   ].join(' ');
 }
@@ -26,23 +29,23 @@ export function saysWords({ code, texts = [], quote }: Says, affectedNodes: read
  * Returns the lab's warnings that match a trouble's expectation, and mention one of the nodes. Without nodes, all that
  * match.
  */
-export function warningsSaying(
+export function findMatchingWarnings(
   { warnings }: LabView,
-  { code, texts = [], quote }: Says,
+  { code, texts = [], quote }: ExpectedWarning,
   affectedNodes: readonly string[],
 ): readonly Warning[] {
   return warnings.filter(
     (one) =>
       (affectedNodes.length === 0 || affectedNodes.some((node) => mentionsNode(one, node))) &&
       one.code === (code ?? one.code) &&
-      texts.every((text) => matches(`${one.message}\n${one.fix ?? ''}`, text)) &&
-      (quote === undefined || matches(one.quote?.text ?? '', quote)),
+      texts.every((text) => containsPattern(`${one.message}\n${one.fix ?? ''}`, text)) &&
+      (quote === undefined || containsPattern(one.quote?.text ?? '', quote)),
   );
 }
 
 /** Whether the lab has the warning that a trouble expects, about each of the nodes. */
-export function isSaid(view: LabView, says: Says, affectedNodes: readonly string[]): boolean {
-  const matching = warningsSaying(view, says, affectedNodes);
+export function hasExpectedWarning(view: LabView, says: ExpectedWarning, affectedNodes: readonly string[]): boolean {
+  const matching = findMatchingWarnings(view, says, affectedNodes);
   return matching.length > 0 && affectedNodes.every((node) => matching.some((one) => mentionsNode(one, node)));
 }
 
@@ -50,7 +53,7 @@ export function isSaid(view: LabView, says: Says, affectedNodes: readonly string
  * Finds a warning that quotes a misleading log line: one that only contains addresses of nodes that the warning is not
  * about. Returns a sentence about it, or null.
  */
-export function wrongQuote({ warnings, nodes }: LabView): string | null {
+export function describeWrongQuote({ warnings, nodes }: LabView): string | null {
   for (const warning of warnings) {
     const { quote } = warning;
     const words = splitWords(quote?.text ?? '');
@@ -58,13 +61,13 @@ export function wrongQuote({ warnings, nodes }: LabView): string | null {
     const mentionedNodes = nodes.filter(({ name }) => name !== quote?.node && mentionsNode(warning, name));
     const quotesUnrelatedNodes = quotedNodes.every(({ name }) => name !== quote?.node && !mentionsNode(warning, name));
     if (quotedNodes.length > 0 && mentionedNodes.length > 0 && quotesUnrelatedNodes)
-      return `"${warning.message}" quotes a line about ${listed(quotedNodes.map(({ name }) => name))}`;
+      return `"${warning.message}" quotes a line about ${formatList(quotedNodes.map(({ name }) => name))}`;
   }
   return null;
 }
 
 /** Formats the warnings of a lab as lines, for the details of a check. */
-export const warningLines = ({ warnings }: LabView): readonly string[] =>
+export const formatWarningLines = ({ warnings }: LabView): readonly string[] =>
   warnings.length === 0
     ? ['It has no warning.']
     : warnings.flatMap(({ code, message, fix, quote }) => [

@@ -1,10 +1,10 @@
-import { printable } from '../../../../shared/text/printable.ts';
+import { escapeControlCharacters } from '../../../../shared/text/printable.ts';
 
 const outputLimits = { lines: 6, characters: 300 } as const;
 
 /** Returns the last few non-empty lines of a script's output, shortened and safe to print in a terminal. */
-export function lastLines(output: string): readonly string[] {
-  return printable(output)
+export function getLastOutputLines(output: string): readonly string[] {
+  return escapeControlCharacters(output)
     .split('\n')
     .filter((line) => line.trim() !== '')
     .slice(-outputLimits.lines)

@@ -1,18 +1,18 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { followers } from '../../../../shared/verdict/activity.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
-import { followersIn, resolveNode } from '../../../../shared/verdict/roles.ts';
-import { mainDatabase } from '../../../core/recipe-folders/format/recipe-file.ts';
-import type { Tested } from './tested.ts';
-import { workingNodes } from '../../../../shared/verdict/working.ts';
+import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { listRankedFollowers, resolveNode } from '../../../../shared/verdict/roles.ts';
+import { getMainDatabase } from '../../../core/recipe-folders/format/recipe-file.ts';
+import type { RecipeUnderTest } from './recipe-under-test.ts';
+import { listWorkingNodes } from '../../../../shared/verdict/working.ts';
 
 /**
  * The leader and the followers of a lab at one moment, according to its view. A recipe test uses it to choose nodes by
  * role.
  */
-export class Roles {
+export class LabRoles {
   /** The database that the test client writes to. */
   readonly database: DatabaseView;
   /** The leader. Null if there is none, or the database is leaderless. */
@@ -26,25 +26,25 @@ export class Roles {
   readonly #workingNodesByDatabase: readonly (readonly string[])[];
 
   constructor(
-    recipe: Tested,
+    recipe: RecipeUnderTest,
     private readonly view: LabView,
   ) {
-    const { id, leaderless } = mainDatabase(recipe);
+    const { id, leaderless } = getMainDatabase(recipe);
     const database = view.databases.find((one) => one.id === id);
     if (database === undefined) throw new LabError('internal', `${view.name} has no database ${id}.`);
     this.database = database;
-    this.leader = leaderless ? null : tallyOf(database).leader;
-    this.#successors = hasVotes(database) ? workingNodes(database) : followers(database);
-    this.#workingNodesByDatabase = view.databases.map(workingNodes);
+    this.leader = leaderless ? null : getTally(database).leader;
+    this.#successors = hasVotes(database) ? listWorkingNodes(database) : listFailoverReadyNodes(database);
+    this.#workingNodesByDatabase = view.databases.map(listWorkingNodes);
     const others = view.nodes
       .filter(({ state, cut }) => state === 'running' && !cut)
       .map(({ name }) => name)
       .filter((name) => name !== this.leader && this.#workingNodesByDatabase.some((nodes) => nodes.includes(name)));
-    this.followers = [...new Set([...followersIn(view, database), ...others])];
+    this.followers = [...new Set([...listRankedFollowers(view, database), ...others])];
   }
 
   /** Returns a key that is equal for lists of nodes with the same roles, whatever their names. */
-  keyOf(nodes: readonly string[]): string {
+  getRoleKey(nodes: readonly string[]): string {
     const encodeRole = (node: string) =>
       [
         node === this.leader,
@@ -57,7 +57,7 @@ export class Roles {
   }
 
   /** Returns a node's name, with its role if it leads, e.g. `node-1 (primary)`. */
-  named(node: string): string {
+  formatNode(node: string): string {
     return node === this.leader ? `${node} (${this.database.traits.words.leader})` : node;
   }
 

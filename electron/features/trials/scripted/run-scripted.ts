@@ -1,5 +1,5 @@
 import { fromWireError, LabError } from '../../../../shared/errors.ts';
-import { toTheEnd } from '../changes.ts';
+import { neverCancelled } from '../condition-waiter.ts';
 import type { CanaryClient } from './canary-client.ts';
 import { runTrial, type TrialSteps, type TrialSubject } from '../run-trial.ts';
 
@@ -15,14 +15,14 @@ export interface ScriptedPlan<T> {
 }
 
 /** Executes steps directly instead of in a run of the lab, because a lab offers no remedies during a run. */
-const directSteps: TrialSteps = { toItsEnd: (work) => work(), work: (_id, _title, run) => run(toTheEnd) };
+const directSteps: TrialSteps = { runUncancellable: (work) => work(), work: (_id, _title, run) => run(neverCancelled) };
 
 /**
  * Runs a trial whose test client consists of the recipe's scripts, and returns the result of its schedule. Rows that
  * cannot be removed are no failure, since each client has its own series.
  * @throws LabError of the plan
  */
-export async function runScripted<T>(client: CanaryClient, plan: ScriptedPlan<T>): Promise<T> {
+export async function runScriptedTrial<T>(client: CanaryClient, plan: ScriptedPlan<T>): Promise<T> {
   const subject: TrialSubject = {
     left: [],
     // There is nothing to stop: each write loop has ended together with the wait that started it.

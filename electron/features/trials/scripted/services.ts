@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
 import type { ScriptCall } from './backend.ts';
 import type { TestedLab } from './tested-lab.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
@@ -12,7 +12,12 @@ const faultScriptTimeoutMs = 60_000;
  * @param title names the script in the error
  * @throws LabError 'command/failed' | 'command/timeout'
  */
-export async function mustRun(lab: TestedLab, node: string, title: string, script: ScriptCall): Promise<string> {
+export async function runScriptOrThrow(
+  lab: TestedLab,
+  node: string,
+  title: string,
+  script: ScriptCall,
+): Promise<string> {
   return requireSuccess(await lab.run(node, script, faultScriptTimeoutMs), node, title);
 }
 
@@ -47,14 +52,14 @@ export function stopServices(lab: TestedLab, nodes: readonly string[], services:
   });
   const stopped = new Map<string, readonly string[]>();
   const stopOn = async (node: string) => {
-    const output = await mustRun(lab, node, 'systemctl stop', script(stopActiveScript, services));
+    const output = await runScriptOrThrow(lab, node, 'systemctl stop', script(stopActiveScript, services));
     stopped.set(node, output.trim().split('\n'));
   };
   const startOn = async (node: string) => {
-    await mustRun(lab, node, 'systemctl start', script(startScript, stopped.get(node) ?? []));
+    await runScriptOrThrow(lab, node, 'systemctl start', script(startScript, stopped.get(node) ?? []));
   };
   return lab.change(
-    () => allEnded(nodes.map(stopOn)),
-    () => allEnded(nodes.map(startOn)),
+    () => waitForAll(nodes.map(stopOn)),
+    () => waitForAll(nodes.map(startOn)),
   );
 }

@@ -3,12 +3,12 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { LinkInput, Partition } from '../../../../shared/model/link.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
-import type { Verdict } from '../../../../shared/verdict/judged.ts';
-import { Changes } from '../changes.ts';
+import type { Verdict } from '../../../../shared/verdict/verdict-types.ts';
+import { ConditionWaiter } from '../condition-waiter.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
-import { headlineOf } from '../checks/prediction.ts';
-import { finished, type Backend, type ScriptCall } from './backend.ts';
-import { Faults, type Breakable, type FaultNotes } from '../faults/faults.ts';
+import { getIdleHeadline } from '../checks/prediction.ts';
+import { waitForRunSteps, type RecipeTestBackend, type ScriptCall } from './backend.ts';
+import { TrialFaults, type BreakableLab, type FaultRecordStore } from '../faults/trial-faults.ts';
 
 /** How long a headline must stay the same to count as a claim. */
 const stableHeadlineMs = 3000;
@@ -23,8 +23,8 @@ const pollIntervalMs = 200;
 export class TestedLab {
   /** The notes that the steps of the last run reported. */
   lastNotes: readonly string[] = [];
-  readonly #changes = new Changes(pollIntervalMs);
-  #faults: Faults;
+  readonly #changes = new ConditionWaiter(pollIntervalMs);
+  #faults: TrialFaults;
   readonly #unwatch: () => void;
   #view: LabView;
   #verdict: Verdict;
@@ -32,14 +32,14 @@ export class TestedLab {
 
   /** @param factor the timeout factor of the lab's engine */
   private constructor(
-    private readonly backend: Backend,
+    private readonly backend: RecipeTestBackend,
     initialView: LabView,
     readonly factor: number,
     readonly signal: AbortSignal,
   ) {
     this.#view = initialView;
     this.#faults = createRpcFaults(backend, initialView.name);
-    this.#verdict = headlineOf(initialView);
+    this.#verdict = getIdleHeadline(initialView);
     const destroyedError = new LabError('internal', `${initialView.name} was destroyed during the test.`);
     this.#unwatch = backend.client.subscribe(
       'lab',
@@ -50,7 +50,7 @@ export class TestedLab {
   }
 
   /** Starts watching an existing lab. */
-  static async open(backend: Backend, lab: string, signal: AbortSignal): Promise<TestedLab> {
+  static async open(backend: RecipeTestBackend, lab: string, signal: AbortSignal): Promise<TestedLab> {
     const { nodes } = await backend.engine.list(lab);
     const view = await backend.client.call('lab.inspect', { lab, usage: false });
     return new TestedLab(backend, view, nodes[0]?.timeoutFactor ?? 1, signal);
@@ -96,13 +96,13 @@ export class TestedLab {
     return this.usable.filter((node) => !nonMembers.includes(node));
   }
 
-  get client(): Backend['client'] {
+  get client(): RecipeTestBackend['client'] {
     return this.backend.client;
   }
 
   /** Whether there are faults for {@link repair} to end. */
   get isBroken(): boolean {
-    return this.#faults.areNoted;
+    return this.#faults.hasRecordedFaults;
   }
 
   /**
@@ -110,7 +110,7 @@ export class TestedLab {
    * @returns false on timeout
    * @throws LabError 'cancelled'
    */
-  until(timeoutMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
+  waitUntil(timeoutMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
     return this.#changes.within(this, timeoutMs, isMet);
   }
 
@@ -121,7 +121,7 @@ export class TestedLab {
 
   /** Kills, pauses, disconnects or restarts nodes at the same time. */
   act(action: NodeAction, nodes: readonly string[]): Promise<void> {
-    return this.change(() => this.#faults.onNodes(nodes, action));
+    return this.change(() => this.#faults.actOnNodes(nodes, action));
   }
 
   /** Injects link faults or a partition, which {@link repair} heals. */
@@ -132,7 +132,7 @@ export class TestedLab {
         ? client.call('links.set', { lab, ...faults })
         : client.call('links.partition', { lab, ...faults }));
       // Record the fault only after it succeeded, since an engine without link faults cannot heal them either.
-      await this.#faults.aimAtLinks([]);
+      await this.#faults.prepareLinkFaults([]);
     });
   }
 
@@ -142,7 +142,7 @@ export class TestedLab {
    */
   async change(work: () => Promise<unknown>, repair?: () => Promise<void>): Promise<void> {
     await work();
-    if (repair !== undefined) this.#faults.undoneBy(repair);
+    if (repair !== undefined) this.#faults.addUndo(repair);
     this.#changedAt = Date.now();
   }
 
@@ -150,7 +150,7 @@ export class TestedLab {
   async repair(): Promise<void> {
     const faults = this.#faults;
     this.forgetFaults();
-    if (faults.areNoted) await this.change(() => faults.end());
+    if (faults.hasRecordedFaults) await this.change(() => faults.end());
   }
 
   /** Forgets the faults without ending them, e.g. because their node is being removed. */
@@ -159,10 +159,12 @@ export class TestedLab {
   }
 
   /** Starts a run, and waits for its end. @throws LabError of the run */
-  async perform<T extends { readonly runId: string }>(start: (client: Backend['client']) => Promise<T>): Promise<T> {
+  async perform<T extends { readonly runId: string }>(
+    start: (client: RecipeTestBackend['client']) => Promise<T>,
+  ): Promise<T> {
     const started = await start(this.backend.client);
     await this.change(async () => {
-      this.lastNotes = (await finished(this.backend, started.runId, this.signal)).map(({ note }) => note);
+      this.lastNotes = (await waitForRunSteps(this.backend, started.runId, this.signal)).map(({ note }) => note);
     });
     return started;
   }
@@ -172,7 +174,7 @@ export class TestedLab {
     return this.change(() => this.backend.client.call('lab.act', { lab: this.name, action, force: true }));
   }
 
-  /** See {@link Backend.leave}. */
+  /** See {@link RecipeTestBackend.leave}. */
   leave(node: string): Promise<void> {
     return this.change(() => this.backend.leave(this.#view, node, this.signal));
   }
@@ -184,7 +186,7 @@ export class TestedLab {
 
   #onView(view: LabView): void {
     const getHeadlineKey = ({ text, expendable, healthy }: Verdict) => JSON.stringify([text, expendable, healthy]);
-    const verdict = headlineOf(view);
+    const verdict = getIdleHeadline(view);
     if (getHeadlineKey(verdict) !== getHeadlineKey(this.#verdict)) this.#changedAt = Date.now();
     this.#view = view;
     this.#verdict = verdict;
@@ -196,13 +198,13 @@ export class TestedLab {
  * Creates a fault injector that uses the same RPC calls as a user. Its record stays in memory, since `quorate finish`
  * removes the whole lab of an interrupted test.
  */
-function createRpcFaults({ client, engine }: Backend, lab: string): Faults {
+function createRpcFaults({ client, engine }: RecipeTestBackend, lab: string): TrialFaults {
   const notes = {
-    record: { broken: [], links: null } as FaultNotes['record'],
-    updateRecord: (change: Partial<FaultNotes['record']>) =>
+    record: { broken: [], links: null } as FaultRecordStore['record'],
+    updateRecord: (change: Partial<FaultRecordStore['record']>) =>
       Promise.resolve(void (notes.record = { ...notes.record, ...change })),
   };
-  const breakable: Breakable = {
+  const breakable: BreakableLab = {
     putLinks: async () => void (await client.call('links.heal', { lab, force: true })),
     node: async (node) => {
       const container = (await engine.list(lab)).nodes.find((one) => one.node === node);
@@ -212,5 +214,5 @@ function createRpcFaults({ client, engine }: Backend, lab: string): Faults {
       return { state: container.state, cut: container.attached.length === 0, act };
     },
   };
-  return new Faults(breakable, notes);
+  return new TrialFaults(breakable, notes);
 }

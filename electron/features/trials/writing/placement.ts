@@ -1,7 +1,7 @@
-import { overviewOf } from '../../../../shared/links/overview.ts';
+import { buildLinkOverview } from '../../../../shared/links/overview.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { usableNodes } from '../trial-lab.ts';
+import { listUsableNodes } from '../trial-lab.ts';
 
 /** The number of clients is limited because each keeps a connection to every server. */
 const maxClients = 5;
@@ -22,14 +22,14 @@ export interface ClientPlacement {
  * Decides where Keep writing runs its clients: one in the whole lab, or one on each side of a partition, largest first.
  * A side without a running member gets none.
  */
-export function clientPlacements(view: LabView, database: DatabaseView): readonly ClientPlacement[] {
+export function planClientPlacements(view: LabView, database: DatabaseView): readonly ClientPlacement[] {
   const members = view.nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
-  const usable = usableNodes({ nodes: members });
+  const usable = listUsableNodes({ nodes: members });
   const findReplica = (node: string) => database.replicas.find((one) => one.node === node);
   const serves = (node: string) => findReplica(node)?.answers === true && findReplica(node)?.kind !== 'none';
   // Prefer followers: users break the leader most often, and a client that has to move misses writes.
   const rank = (node: string) => (serves(node) ? Number(findReplica(node)?.leads === true) : 2);
-  const sides = overviewOf(view).sides?.groups ?? [null];
+  const sides = buildLinkOverview(view).sides?.groups ?? [null];
   return sides
     .map((side, lane): ClientPlacement => {
       const nodes = usable.filter((node) => side?.includes(node) ?? true).toReversed();

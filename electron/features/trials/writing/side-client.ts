@@ -1,13 +1,13 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritingClient } from '../../../../shared/model/writing.ts';
 import type { TestClient } from '../../../core/recipes/test-client.ts';
-import { toTheEnd, whyNot } from '../changes.ts';
-import { shortestPause } from '../checks/pauses.ts';
-import type { Clients } from '../clients/clients.ts';
+import { neverCancelled, catchFailureMessage } from '../condition-waiter.ts';
+import { getPauseThresholdMs } from '../checks/pauses.ts';
+import type { TrialClients } from '../clients/trial-clients.ts';
 import { Writer } from '../clients/writer.ts';
-import type { Write } from '../history.ts';
-import { Batches } from './batches.ts';
-import { newScore, type Ledger, type Score } from './ledger.ts';
+import type { ClientWrite } from '../write-history.ts';
+import { SeriesBatches } from './series-batches.ts';
+import { createWriteScore, type WriteLedger, type WriteScore } from './write-ledger.ts';
 import type { ClientPlacement } from './placement.ts';
 
 /**
@@ -32,8 +32,8 @@ type LastWriteStatus = Pick<WritingClient, 'writes' | 'error' | 'server' | 'took
  */
 export class SideClient {
   readonly writer: Writer;
-  readonly batches: Batches;
-  score: Score = newScore();
+  readonly batches: SeriesBatches;
+  score: WriteScore = createWriteScore();
   last: LastWriteStatus = { writes: null, error: null, server: null, took: null };
   readonly #name = `k${Date.now().toString(36)}${(clientCount++ % 36).toString(36)}`;
   #lastFlushedWrite = 0;
@@ -41,17 +41,17 @@ export class SideClient {
   #isReady = false;
 
   constructor(
-    private readonly clients: Clients,
+    private readonly clients: TrialClients,
     readonly node: string,
     public placement: ClientPlacement,
     client: TestClient,
   ) {
     const series = `${clients.parts.id}.${this.#name}`;
-    this.batches = new Batches(series, () => this.#shouldWrite);
+    this.batches = new SeriesBatches(series, () => this.#shouldWrite);
     this.writer = new Writer({
       node,
       series,
-      client: this.batches.around(client),
+      client: this.batches.wrapClient(client),
       pace: clients.pace * (client.isCostly === true ? costlyIntervalFactor : 1),
       onChange: () => undefined,
       onServer: () => undefined,
@@ -66,7 +66,7 @@ export class SideClient {
 
   /** The series that can contain writes which the ledger does not know yet. */
   get busySeries(): readonly string[] {
-    return this.batches.since(this.#lastFlushedWrite + 1);
+    return this.batches.listSeriesSince(this.#lastFlushedWrite + 1);
   }
 
   /** Connects, and then starts writing if {@link setWriting} has enabled that. */
@@ -74,13 +74,13 @@ export class SideClient {
     const { writer, batches, clients } = this;
     writer.open();
     // A failure of the mark is ignored here, because it shows again in the first write.
-    const mark = async () => this.#shouldWrite && writer.ask((connection) => connection.mark(batches.current));
-    await whyNot(clients.changes.retry(toTheEnd, clients.limit(durationsMs.connect), mark));
+    const mark = async () => this.#shouldWrite && writer.query((connection) => connection.mark(batches.current));
+    await catchFailureMessage(clients.changes.retry(neverCancelled, clients.scaleTimeout(durationsMs.connect), mark));
     this.#isReady = true;
-    this.want(this.#shouldWrite);
+    this.setWriting(this.#shouldWrite);
   }
 
-  want(writes: boolean): void {
+  setWriting(writes: boolean): void {
     this.#shouldWrite = writes;
     if (writes && this.#isReady) this.writer.write();
     else this.writer.stop();
@@ -92,7 +92,7 @@ export class SideClient {
    *   on its side, used if the client cannot tell. `end`: set on the last call, to whether the client's node still
    *   `runs` or is `away`; failures of a client whose node is away do not count
    */
-  count(ledger: Ledger, options: { isMain: boolean; leader: string | null; end?: 'runs' | 'away' }): void {
+  flushResults(ledger: WriteLedger, options: { isMain: boolean; leader: string | null; end?: 'runs' | 'away' }): void {
     const { history } = this.writer;
     const { isMain, leader, end } = options;
     for (const write of history.writes.filter(({ n }) => n > this.#lastFlushedWrite)) {
@@ -105,8 +105,8 @@ export class SideClient {
         const { refusal } = this.batches;
         const error = refusal !== null && refusal.n >= n ? refusal.message : write.why;
         this.last = { ...this.last, writes: 'failed', error };
-        ledger.failed(this.score, this.placement.lane, sentAt);
-        if (isMain) ledger.pauses.failed(sentAt);
+        ledger.recordFailed(this.score, this.placement.lane, sentAt);
+        if (isMain) ledger.pauses.recordFailed(sentAt);
       }
     }
     history.forgetUpTo(this.#lastFlushedWrite - retainedWrites);
@@ -114,14 +114,14 @@ export class SideClient {
 
   /** Closes the client. Resolves when no write is in flight. */
   close(): Promise<void> {
-    this.want(false);
+    this.setWriting(false);
     this.writer.close();
     return this.batches.close();
   }
 
   #recordAcknowledged(
-    ledger: Ledger,
-    write: Write & { endedAt: Millis },
+    ledger: WriteLedger,
+    write: ClientWrite & { endedAt: Millis },
     isMain: boolean,
     leader: string | null,
   ): void {
@@ -129,8 +129,8 @@ export class SideClient {
     const { batches, score, placement, writer } = this;
     const acceptingNode = batches.takeServer(n);
     const server = (this.needsOwnServer ? null : acceptingNode) ?? leader;
-    const [series, stream] = [batches.seriesOf(n), `${this.#name} ${server}`];
-    ledger.acknowledged({
+    const [series, stream] = [batches.getSeries(n), `${this.#name} ${server}`];
+    ledger.recordAcknowledged({
       series,
       n,
       at,
@@ -141,7 +141,7 @@ export class SideClient {
     });
     this.last = { writes: 'acknowledged', error: null, server, took: Math.round(at - sentAt) };
     if (!isMain) return;
-    if (at - sentAt > shortestPause(writer.history)) ledger.pauses.failed(sentAt);
-    ledger.pauses.acknowledged(at);
+    if (at - sentAt > getPauseThresholdMs(writer.history)) ledger.pauses.recordFailed(sentAt);
+    ledger.pauses.recordAcknowledged(at);
   }
 }

@@ -1,6 +1,6 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritePause, WriteSpan } from '../../../../shared/model/writing.ts';
-import { steadyTime } from '../checks/writes-work.ts';
+import { steadyWritesMs } from '../checks/writes-work.ts';
 
 /** The maximum number of spans. Older ones are dropped. */
 const maxSpans = 200;
@@ -9,7 +9,7 @@ const maxSpans = 200;
 const maxGapInSpanMs = 3000;
 
 /** Merges consecutive writes with the same outcome into spans of time, for the chart of Keep writing. */
-export class Spans {
+export class WriteSpans {
   readonly #spans: WriteSpan[] = [];
 
   get all(): readonly WriteSpan[] {
@@ -30,20 +30,20 @@ export class Spans {
  * Tracks the latest and the longest period without an acknowledged write. A pause continues if writes fail again within
  * {@link steadyWritesMs}.
  */
-export class Pauses {
+export class WritePauseTracker {
   last: WritePause | null = null;
   /** The duration of the longest completed pause, in milliseconds. */
   longest: number | null = null;
   #acknowledgedAt: Millis | null = null;
 
-  failed(sentAt: Millis): void {
+  recordFailed(sentAt: Millis): void {
     const { last } = this;
     if (last?.to === null) return;
     const from = this.#acknowledgedAt ?? sentAt;
-    this.last = { from: last !== null && from - last.to < steadyTime ? last.from : from, to: null };
+    this.last = { from: last !== null && from - last.to < steadyWritesMs ? last.from : from, to: null };
   }
 
-  acknowledged(at: Millis): void {
+  recordAcknowledged(at: Millis): void {
     this.#acknowledgedAt = Math.max(at, this.#acknowledgedAt ?? at);
     if (this.last?.to !== null) return;
     this.last = { from: this.last.from, to: this.#acknowledgedAt };

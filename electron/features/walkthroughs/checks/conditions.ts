@@ -1,27 +1,29 @@
-import { hasThousands } from '../../../../shared/amounts/read-amount.ts';
-import { allFields } from './view-facts.ts';
+import { hasThousandsSeparator } from '../../../../shared/amounts/parse-amount.ts';
+import { conditionFields } from './view-facts.ts';
 
 /** The condition of a walkthrough check: a test on the lab's view, or a command that must succeed on a node. */
-export type Condition = ViewCondition | { readonly kind: 'command'; readonly node: string; readonly command: string };
+export type CheckCondition =
+  | ViewCondition
+  | { readonly kind: 'command'; readonly node: string; readonly command: string };
 
 /** A condition on a field of the lab's view, e.g. `members.node-2.status = ONLINE`. */
 export interface ViewCondition {
   readonly kind: 'view';
-  readonly path: readonly Segment[];
+  readonly path: readonly PathSegment[];
   /** The comparison, or null if the field only has to exist (with `not`: must not exist). */
-  readonly compare: { readonly operator: Operator; readonly value: string } | null;
+  readonly compare: { readonly operator: ComparisonOperator; readonly value: string } | null;
   readonly not: boolean;
 }
 
 /** One segment of a path: a key, or the name, ID or node of an item in a list. `*` stands for all items. */
-export interface Segment {
+export interface PathSegment {
   readonly name: string;
   /** Filters that keep only the items with these values, e.g. `members[status=ONLINE]`. */
   readonly where: readonly { readonly key: string; readonly value: string }[];
 }
 
-export const operators = ['!=', '<=', '>=', '=', '<', '>'] as const;
-export type Operator = (typeof operators)[number];
+export const comparisonOperators = ['!=', '<=', '>=', '=', '<', '>'] as const;
+export type ComparisonOperator = (typeof comparisonOperators)[number];
 
 /**
  * Parses the condition of a check:
@@ -32,7 +34,7 @@ export type Operator = (typeof operators)[number];
  * - `node-1$ ovn-nbctl ls-list | grep -q web`: whether a command succeeds.
  * @returns the condition, or an error message if the text is invalid
  */
-export function readCondition(text: string): Condition | string {
+export function parseCheckCondition(text: string): CheckCondition | string {
   const commandMatch = /^([a-z][a-z0-9-]*|\$\w+)\$\s*(\S[\s\S]*)$/.exec(text.trim());
   if (commandMatch !== null) return { kind: 'command', node: commandMatch[1] ?? '', command: commandMatch[2] ?? '' };
   const not = /^not\s+/i.exec(text.trim());
@@ -45,12 +47,12 @@ export function readCondition(text: string): Condition | string {
     return `A condition cannot begin with the name of a node alone. ${syntaxHint}`;
   if (afterPath === '') return { kind: 'view', path, compare: null, not: not !== null };
   const operatorText = /^[!=<>~≠≤≥]+/.exec(afterPath)?.[0] ?? '';
-  const operator = operators.find((one) => one === (operatorText === '==' ? '=' : operatorText));
+  const operator = comparisonOperators.find((one) => one === (operatorText === '==' ? '=' : operatorText));
   if (multipleConditionsPattern.test(` ${afterPath}`) && operatorText === '') return oneConditionMessage;
-  if (operatorText === '' && !Object.hasOwn(allFields, path[0]?.name ?? ''))
+  if (operatorText === '' && !Object.hasOwn(conditionFields, path[0]?.name ?? ''))
     return `"${expression}" is not a condition. ${syntaxHint}`;
   if (operator === undefined)
-    return `"${operatorText || afterPath}" is not an operator. Available: ${operators.join(' ')}`;
+    return `"${operatorText || afterPath}" is not an operator. Available: ${comparisonOperators.join(' ')}`;
   if (not !== null) return '`not` cannot be combined with a comparison. Use `!=`.';
   const valueText = afterPath.slice(operatorText.length).trim();
   const value = unquote(valueText);
@@ -59,7 +61,7 @@ export function readCondition(text: string): Condition | string {
   if (value === valueText && /^["'“”‘’]|[=<>]/.test(valueText) && !/^[\w.-]+=\S+$/.test(valueText))
     return `"${valueText}" is not one value. Put a value with quotes or operators in straight quotes.`;
   if (/^[<>]/.test(operator) && Number.isNaN(Number(value))) return `\`${operator}\` needs a number, not "${value}".`;
-  if (/^[<>]/.test(operator) && hasThousands(value))
+  if (/^[<>]/.test(operator) && hasThousandsSeparator(value))
     return `"${value}" can be read in two ways. Write ${value.replace('.', '')} or ${Number(value)}.`;
   return { kind: 'view', path, compare: { operator, value }, not: false };
 }
@@ -81,8 +83,8 @@ const unquote = (value: string) => /^"([^"]*)"$|^'([^']*)'$/.exec(value)?.slice(
 const segmentPattern = /(?:"([^"]*)"|(\*|\$?[\w/-]+))((?:\[[\w-]+\s*=[^\]]*\])*)(\.?)/y;
 const filterPattern = /\[([\w-]+)\s*==?\s*([^\]]*?)\s*\]/g;
 
-function parsePath(text: string): { readonly path: readonly Segment[]; readonly end: number } {
-  const path: Segment[] = [];
+function parsePath(text: string): { readonly path: readonly PathSegment[]; readonly end: number } {
+  const path: PathSegment[] = [];
   segmentPattern.lastIndex = 0;
   let end = 0;
   for (let match = segmentPattern.exec(text); match !== null; match = segmentPattern.exec(text)) {

@@ -1,25 +1,29 @@
 import type { LabFacts } from '../../../../shared/public/index.ts';
-import type { Segment } from './conditions.ts';
-import { isListAt } from './view-facts.ts';
+import type { PathSegment } from './conditions.ts';
+import { isListField } from './view-facts.ts';
 
 /** An item of a list in the lab's view, e.g. a member. */
-export type Item = Readonly<Record<string, unknown>>;
+export type ViewItem = Readonly<Record<string, unknown>>;
 
 /** The location in the view to which the path of a condition has led. */
-export interface Reached {
+export interface ViewLocation {
   /** The path without the names of items, e.g. `databases.replicas.leads`. */
   readonly field: string;
   /** The list items along the path, e.g. a database and one of its replicas. */
-  readonly owners: readonly Item[];
+  readonly owners: readonly ViewItem[];
 }
 
 /**
  * The value at the end of a path. A list counts as its length, an item as `true`, and a field without a value as null.
  */
-export interface Value extends Reached {
+export interface ViewValue extends ViewLocation {
   readonly value: unknown;
   /** Set for a list: its items before (`all`) and after (`kept`) the filters of the path. */
-  readonly list?: { readonly all: readonly Item[]; readonly kept: readonly Item[]; readonly where: Segment['where'] };
+  readonly list?: {
+    readonly all: readonly ViewItem[];
+    readonly kept: readonly ViewItem[];
+    readonly where: PathSegment['where'];
+  };
   /**
    * Set if the path ends at an item, so that the condition tests its existence. The item is the last of the `owners`.
    */
@@ -27,49 +31,52 @@ export interface Value extends Reached {
 }
 
 /** The result for a path that names an item which the list does not have. */
-export interface Missing extends Reached {
+export interface MissingViewItem extends ViewLocation {
   readonly kind: 'missing';
   readonly name: string;
   /** All items of the list and, in `where`, the filters that the named item had to pass. */
-  readonly all: readonly Item[];
-  readonly where: Segment['where'];
+  readonly all: readonly ViewItem[];
+  readonly where: PathSegment['where'];
 }
 
 /** The result for a path whose source does not respond, so that only a stale value is known. */
-export interface Silent extends Reached {
+export interface UnresponsiveViewSource extends ViewLocation {
   readonly kind: 'silent';
   /** Whether the source's first response is still pending. */
   readonly asking: boolean;
 }
 
 /** The result of following a path. There are several values if the path matches several items, e.g. with `*`. */
-export type FoundInView = { readonly kind: 'values'; readonly values: readonly Value[] } | Missing | Silent;
+export type ViewLookup =
+  | { readonly kind: 'values'; readonly values: readonly ViewValue[] }
+  | MissingViewItem
+  | UnresponsiveViewSource;
 
 /** Follows the path of a walkthrough condition through the lab's view. */
-export function findIn(view: LabFacts, path: readonly Segment[]): FoundInView {
-  return followItem(view as unknown as Item, path, { field: '', owners: [] });
+export function lookUpViewPath(view: LabFacts, path: readonly PathSegment[]): ViewLookup {
+  return followItem(view as unknown as ViewItem, path, { field: '', owners: [] });
 }
 
 /** Returns the names by which a path can refer to a list item. */
-export const namesOf = (item: Item): readonly string[] =>
+export const listItemNames = (item: ViewItem): readonly string[] =>
   ['id', 'name', 'node', 'label', 'code'].map((key) => item[key]).filter((name) => typeof name === 'string');
 
 /**
  * Whether a field has the value that a condition expects. Case is ignored, because products differ in how they write
  * `Online`.
  */
-export const equals = (value: unknown, expected: string): boolean =>
+export const equalsIgnoringCase = (value: unknown, expected: string): boolean =>
   String(value).toLowerCase() === expected.toLowerCase();
 
 /** Whether an item passes the filters of a path. */
-export const passes = (item: Item, where: Segment['where']): boolean =>
-  where.every(({ key, value }) => equals(item[key] ?? 'none', value));
+export const matchesFilters = (item: ViewItem, where: PathSegment['where']): boolean =>
+  where.every(({ key, value }) => equalsIgnoringCase(item[key] ?? 'none', value));
 
 /** The fields that stay valid while their item does not respond: its identity, and what the engine knows. */
 const alwaysCurrentFields: readonly string[] =
   'answers asking source observedAt kind state node name cut cutFrom'.split(' ');
 
-function followItem(item: Item, [segment, ...path]: readonly Segment[], parent: Reached): FoundInView {
+function followItem(item: ViewItem, [segment, ...path]: readonly PathSegment[], parent: ViewLocation): ViewLookup {
   if (segment === undefined) return singleValue({ ...parent, value: true, isItem: true });
   const { name, where } = segment;
   if (item['answers'] === false && !alwaysCurrentFields.includes(name))
@@ -79,24 +86,24 @@ function followItem(item: Item, [segment, ...path]: readonly Segment[], parent: 
     return { ...parent, kind: 'silent', asking: false };
   const location = { ...parent, field: parent.field === '' ? name : `${parent.field}.${name}` };
   // Treat a missing list as empty, because the JSON omits some lists while they are empty.
-  const next = Object.hasOwn(item, name) ? item[name] : isListAt(location.field) ? [] : undefined;
+  const next = Object.hasOwn(item, name) ? item[name] : isListField(location.field) ? [] : undefined;
   if (Array.isArray(next)) return followList(next.map(asItem), where, path, location);
   if (typeof next === 'object' && next !== null)
-    return path.length === 0 ? singleValue({ ...location, value: true }) : followItem(next as Item, path, location);
+    return path.length === 0 ? singleValue({ ...location, value: true }) : followItem(next as ViewItem, path, location);
   // A path through a missing field has no value: e.g. a primary has no `sync`, and so no `sync.lag`.
   const field = [location.field, ...path.map((remaining) => remaining.name)].join('.');
   return singleValue({ ...location, field, value: path.length === 0 ? (next ?? null) : null });
 }
 
 function followList(
-  all: readonly Item[],
-  where: Segment['where'],
-  [segment, ...path]: readonly Segment[],
-  location: Reached,
-): FoundInView {
-  const kept = all.filter((item) => passes(item, where));
+  all: readonly ViewItem[],
+  where: PathSegment['where'],
+  [segment, ...path]: readonly PathSegment[],
+  location: ViewLocation,
+): ViewLookup {
+  const kept = all.filter((item) => matchesFilters(item, where));
   if (segment === undefined) return singleValue({ ...location, value: kept.length, list: { all, kept, where } });
-  const named = segment.name === '*' ? kept : kept.filter((item) => namesOf(item).includes(segment.name));
+  const named = segment.name === '*' ? kept : kept.filter((item) => listItemNames(item).includes(segment.name));
   if (named.length === 0) return { ...location, kind: 'missing', name: segment.name, all, where };
   const lookups = named.map((item) => followItem(item, path, { ...location, owners: [...location.owners, item] }));
   const failedLookup = lookups.find(({ kind }) => kind !== 'values');
@@ -105,6 +112,7 @@ function followList(
   );
 }
 
-const asItem = (item: unknown): Item => (typeof item === 'string' ? { name: item, isText: true } : (item as Item));
+const asItem = (item: unknown): ViewItem =>
+  typeof item === 'string' ? { name: item, isText: true } : (item as ViewItem);
 
-const singleValue = (value: Value): FoundInView => ({ kind: 'values', values: [value] });
+const singleValue = (value: ViewValue): ViewLookup => ({ kind: 'values', values: [value] });

@@ -1,19 +1,19 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { followLab } from '../../../../shared/rpc/follow-lab.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { Walkthrough, WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
 import { deferred } from '../../../lib/deferred.ts';
 import { withTimeout } from '../../../lib/with-timeout.ts';
-import { askView } from './ask-view.ts';
-import { whyNoField } from '../parsing/check-fields.ts';
-import { sentence } from './words/subjects.ts';
-import { valueWords } from './words/value-words.ts';
-import { readCondition, type ViewCondition } from './conditions.ts';
-import { findIn, type Value } from './find-in-view.ts';
-import type { Reading } from '../parsing/reading.ts';
-import { fillIn, variablesIn } from '../variables.ts';
-import { factsOf } from './view-facts.ts';
+import { evaluateViewCondition } from './evaluate-check.ts';
+import { validateConditionPath } from '../parsing/check-fields.ts';
+import { toCheckSentence } from './explanations/subjects.ts';
+import { describeUnmetValue } from './explanations/value-words.ts';
+import { parseCheckCondition, type ViewCondition } from './conditions.ts';
+import { lookUpViewPath, type ViewValue } from './find-in-view.ts';
+import type { ParseContext } from '../parsing/parse-context.ts';
+import { substituteVariables, listShellVariables } from '../variables.ts';
+import { getLabFacts } from './view-facts.ts';
 
 /** How long to wait for a node that matches. An election in MicroOVN takes 16 s. */
 const findTimeoutMs = 30_000;
@@ -30,41 +30,42 @@ const nodeFieldPattern = /^(?:nodes|members|.*\.(?:leader|node|replicas|on))$/;
  * Validates the path of a `find` entry in the front matter. Returns a message and a fix if it cannot name a node,
  * otherwise null.
  */
-export function whyNotFindable(
+export function validateFindPath(
   path: string,
-  context: Pick<Reading, 'nodes' | 'recipe' | 'recipes'>,
+  context: Pick<ParseContext, 'nodes' | 'recipe' | 'recipes'>,
 ): readonly [string, string] | null {
   const fix = 'E.g. `databases.nb.quorum.leader`, or `databases.nb.replicas[leads=false]` for the first of a list.';
   const condition = parsePlainPath(path);
   if (condition === null) return [`"${path}" is not a field of the lab.`, fix];
   const field = condition.path.map(({ name }) => name).join('.');
   return (
-    whyNoField(condition, context) ?? (nodeFieldPattern.test(field) ? null : [`"${path}" does not name a node.`, fix])
+    validateConditionPath(condition, context) ??
+    (nodeFieldPattern.test(field) ? null : [`"${path}" does not name a node.`, fix])
   );
 }
 
 /** Returns the `find` variables that a step uses, in the order of the front matter. */
-export function namesUsedAt({ find = {}, steps }: WalkthroughWithFind, index: number): readonly string[] {
+export function listFindVariablesUsed({ find = {}, steps }: WalkthroughWithFind, index: number): readonly string[] {
   const used = new Set<string>();
   mapTexts(steps[index], (text) => {
-    for (const name of variablesIn(text)) used.add(name);
+    for (const name of listShellVariables(text)) used.add(name);
     return text;
   });
   return Object.keys(find).filter((name) => used.has(name));
 }
 
 /** Returns the `find` variables that this step is the first to use. They are resolved when the step begins. */
-export function namesFoundAt(walkthrough: WalkthroughWithFind, index: number): readonly string[] {
-  const usedEarlier = walkthrough.steps.slice(0, index).flatMap((_step, at) => namesUsedAt(walkthrough, at));
-  return namesUsedAt(walkthrough, index).filter((name) => !usedEarlier.includes(name));
+export function listFindVariablesIntroduced(walkthrough: WalkthroughWithFind, index: number): readonly string[] {
+  const usedEarlier = walkthrough.steps.slice(0, index).flatMap((_step, at) => listFindVariablesUsed(walkthrough, at));
+  return listFindVariablesUsed(walkthrough, index).filter((name) => !usedEarlier.includes(name));
 }
 
 /**
  * Returns the step with the `find` variables in its text, commands and checks replaced by their nodes. IDs do not
  * change.
  */
-export const withNodes = (step: WalkthroughStep, found: FoundNodes): WalkthroughStep =>
-  found.size === 0 ? step : mapTexts(step, (text) => fillIn(text, found));
+export const substituteFoundNodes = (step: WalkthroughStep, found: FoundNodes): WalkthroughStep =>
+  found.size === 0 ? step : mapTexts(step, (text) => substituteVariables(text, found));
 
 /**
  * Resolves the `find` variables that a step uses and that are not known yet, such as `$leader`. Waits while the lab has
@@ -72,19 +73,19 @@ export const withNodes = (step: WalkthroughStep, found: FoundNodes): Walkthrough
  * @returns the known and the newly resolved variables
  * @throws LabError 'step/timeout' with the last reason why there was no match, or 'cancelled'
  */
-export async function findNodes(
+export async function resolveFindVariables(
   walkthrough: WalkthroughWithFind,
   index: number,
   known: FoundNodes,
-  { client, lab, signal }: { client: Pick<Client, 'subscribe'>; lab: string; signal: AbortSignal },
+  { client, lab, signal }: { client: Pick<BackendClient, 'subscribe'>; lab: string; signal: AbortSignal },
 ): Promise<FoundNodes> {
-  if (namesUsedAt(walkthrough, index).every((name) => known.has(name))) return known;
+  if (listFindVariablesUsed(walkthrough, index).every((name) => known.has(name))) return known;
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
   let lastReason = 'The lab does not respond.';
   const fix = 'Repair the lab, or go to the start of this step again.';
   const resolution = deferred<FoundNodes>();
   const onView = (view: LabView) => {
-    const result = nodesIn(view, walkthrough, index, known);
+    const result = resolveFindVariablesInView(view, walkthrough, index, known);
     if (typeof result === 'string') lastReason = result;
     else resolution.resolve(result);
   };
@@ -97,28 +98,28 @@ export async function findNodes(
  * Resolves a step's `find` variables in a single view of the lab. Returns a message instead if one has no matching
  * node.
  */
-export function nodesIn(
+export function resolveFindVariablesInView(
   view: LabView,
   walkthrough: WalkthroughWithFind,
   index: number,
   known: FoundNodes,
 ): FoundNodes | string {
-  const names = namesUsedAt(walkthrough, index);
+  const names = listFindVariablesUsed(walkthrough, index);
   const resolved = new Map(known);
   for (const name of names.filter((one) => !known.has(one))) {
     const missing = (why: string) => `This step needs a node as its "${name}", and there is none. ${why}`.trim();
-    const condition = parsePlainPath(fillIn(walkthrough.find?.[name] ?? '', resolved));
+    const condition = parsePlainPath(substituteVariables(walkthrough.find?.[name] ?? '', resolved));
     // This cannot happen in a valid walkthrough, because the parser rejects such a path.
     if (condition === null) return missing('');
-    const { state, message } = askView(condition, view);
-    const inView = findIn(factsOf(view), condition.path);
+    const { state, message } = evaluateViewCondition(condition, view);
+    const inView = lookUpViewPath(getLabFacts(view), condition.path);
     const [value] = inView.kind === 'values' ? inView.values : [];
     if (state !== 'done' || value === undefined) return missing(message);
     const node = chooseNode(
       value,
       names.map((other) => resolved.get(other)),
     );
-    if (node === undefined) return missing(sentence(valueWords(value, condition)));
+    if (node === undefined) return missing(toCheckSentence(describeUnmetValue(value, condition)));
     resolved.set(name, node);
   }
   return resolved;
@@ -128,7 +129,7 @@ export function nodesIn(
  * Returns the node that a value names, or the first suitable node of a list.
  * @param taken the nodes that other variables of the step have resolved to
  */
-function chooseNode({ value, list }: Value, taken: readonly (string | undefined)[]): string | undefined {
+function chooseNode({ value, list }: ViewValue, taken: readonly (string | undefined)[]): string | undefined {
   if (list === undefined) return String(value);
   // Skip items that do not respond, because their fields are stale, unless the path filters by `answers`.
   const current = list.kept.filter(
@@ -138,7 +139,7 @@ function chooseNode({ value, list }: Value, taken: readonly (string | undefined)
 }
 
 function parsePlainPath(path: string): ViewCondition | null {
-  const condition = readCondition(path);
+  const condition = parseCheckCondition(path);
   const isPath =
     typeof condition !== 'string' && condition.kind === 'view' && condition.compare === null && !condition.not;
   return isPath ? condition : null;

@@ -1,25 +1,32 @@
-import { labLinks } from '../../../../shared/links/reach.ts';
+import { listLabLinks } from '../../../../shared/links/reach.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
 import type { LabFacts } from '../../../../shared/public/index.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { summaryOf } from '../../../../shared/verdict/summary.ts';
-import { verdictOf } from '../../../../shared/verdict/verdict.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import { summariseVerdict } from '../../../../shared/verdict/summary.ts';
+import { computeVerdict } from '../../../../shared/verdict/verdict.ts';
 import { databaseKeys } from '../../../core/public-json/database.ts';
-import { isList, keysOf, publish, type AnyKeys, type Keys, type Leaf } from '../../../core/public-json/keys.ts';
-import { entityKeys, labKeys, labLinkKeys, type JudgedView } from '../../../core/public-json/lab.ts';
+import {
+  isListKeys,
+  getEntryKeys,
+  toPublicJson,
+  type AnyJsonKeys,
+  type JsonKeys,
+  type JsonLeafType,
+} from '../../../core/public-json/keys.ts';
+import { entityKeys, labJsonKeys, labLinkKeys, type LabViewWithVerdict } from '../../../core/public-json/lab.ts';
 
-interface ViewFacts extends Omit<JudgedView, 'entities'> {
+interface ViewFacts extends Omit<LabViewWithVerdict, 'entities'> {
   readonly databases: readonly (DatabaseView & { readonly quorum: Quorum })[];
   readonly entities: readonly EntityView[];
   readonly links: readonly LabLink[];
 }
 
-const factKeys: Keys<ViewFacts, LabFacts> = {
-  ...labKeys,
+const factKeys: JsonKeys<ViewFacts, LabFacts> = {
+  ...labJsonKeys,
   databases: [
     {
       ...databaseKeys,
@@ -48,51 +55,51 @@ const factsCache = new WeakMap<LabView, LabFacts>();
  * Converts the internal view of a lab to its public form, which is all that the conditions of walkthrough checks can
  * refer to.
  */
-export function factsOf(view: LabView): LabFacts {
+export function getLabFacts(view: LabView): LabFacts {
   const facts =
     factsCache.get(view) ??
-    publish<ViewFacts, LabFacts>(factKeys, {
+    toPublicJson<ViewFacts, LabFacts>(factKeys, {
       ...view,
-      databases: view.databases.map((database) => ({ ...database, quorum: quorumOf(database) })),
+      databases: view.databases.map((database) => ({ ...database, quorum: getQuorum(database) })),
       entities: view.entities?.entities ?? [],
-      links: labLinks(view),
-      verdict: summaryOf(view),
-      headline: verdictOf(view, view.at),
+      links: listLabLinks(view),
+      verdict: summariseVerdict(view),
+      headline: computeVerdict(view, view.at),
     });
   factsCache.set(view, facts);
   return facts;
 }
 
 /** The schema of a field in a condition: a plain value, a list, or an object. */
-export type Field = Leaf | { readonly items: Fields } | { readonly fields: Fields };
+export type ConditionField = JsonLeafType | { readonly items: ConditionFields } | { readonly fields: ConditionFields };
 
 /** The schemas of fields by their names. */
-export type Fields = Readonly<Record<string, Field | undefined>>;
+export type ConditionFields = Readonly<Record<string, ConditionField | undefined>>;
 
-function toField(keys: AnyKeys): Field {
+function toField(keys: AnyJsonKeys): ConditionField {
   if (typeof keys === 'string') return keys;
-  return isList(keys) ? { items: toFields(keys[0]) } : { fields: toFields(keys) };
+  return isListKeys(keys) ? { items: toFields(keys[0]) } : { fields: toFields(keys) };
 }
 
 /**
  * Converts a table of public keys to field schemas. A string in a list is treated as an item with that name, so that a
  * condition can test whether the list contains it.
  */
-const toFields = (keys: AnyKeys): Fields =>
-  typeof keys === 'string' || isList(keys)
+const toFields = (keys: AnyJsonKeys): ConditionFields =>
+  typeof keys === 'string' || isListKeys(keys)
     ? { name: 'text' }
-    : Object.fromEntries(Object.entries(keys).map(([name, entry]) => [name, toField(keysOf(entry))]));
+    : Object.fromEntries(Object.entries(keys).map(([name, entry]) => [name, toField(getEntryKeys(entry))]));
 
 /** The schema of all fields that conditions can use. */
-export const allFields: Fields = toFields(factKeys as AnyKeys);
+export const conditionFields: ConditionFields = toFields(factKeys as AnyJsonKeys);
 
 /**
  * Whether a field is a list.
  * @param path the field's path without the names of items, e.g. `databases.replicas.cutFrom`
  */
-export function isListAt(path: string): boolean {
-  const descend = (field: Field | undefined, key: string) =>
+export function isListField(path: string): boolean {
+  const descend = (field: ConditionField | undefined, key: string) =>
     typeof field === 'object' ? ('items' in field ? field.items : field.fields)[key] : undefined;
-  const field = path.split('.').reduce(descend, { fields: allFields });
+  const field = path.split('.').reduce(descend, { fields: conditionFields });
   return typeof field === 'object' && 'items' in field;
 }

@@ -1,31 +1,34 @@
 import type { List, Paragraph, PhrasingContent, RootContent, Table } from 'mdast';
-import type { Block } from '../../../../shared/walkthrough/walkthrough.ts';
-import { hasBoxes, readBoxes, warnOfMissingBox } from './boxes.ts';
-import { readFence, readMarkedCommand } from './fence.ts';
-import { withFolds, type Content, type Fold } from './folds.ts';
-import { readInline, wordsOf } from './inline.ts';
+import type { WalkthroughBlock } from '../../../../shared/walkthrough/walkthrough.ts';
+import { hasCheckboxes, parseCheckboxList, warnOfMissingCheckbox } from './checkbox-lists.ts';
+import { parseCodeFence, parseInlineCommand } from './fence.ts';
+import { nestDetailsElements, type MarkdownContent, type DetailsElement } from './folds.ts';
+import { parseInlineContent, inlineToPlainText } from './inline.ts';
 import { looksLikeCommand } from './commands/prompts.ts';
-import type { Reading } from './reading.ts';
-import { checksOf, questionsOf } from '../tasks.ts';
+import type { ParseContext } from './parse-context.ts';
+import { listStepChecks, listQuestionBlocks } from '../tasks.ts';
 
 /** Converts the Markdown nodes inside a quote or a list item to walkthrough blocks. */
-function readNodes(nodes: readonly RootContent[], context: Reading): readonly Block[] {
-  return readBlocks(withFolds(nodes, context.problems), context);
+function readNodes(nodes: readonly RootContent[], context: ParseContext): readonly WalkthroughBlock[] {
+  return parseStepBlocks(nestDetailsElements(nodes, context.problems), context);
 }
 
 /**
  * Converts the Markdown content of a walkthrough step to the blocks that the app shows: paragraphs, commands, checks,
  * questions, hints and so on. Problems are reported to `context.problems`.
  */
-export function readBlocks(contents: readonly Content[], context: Reading): readonly Block[] {
-  return contents.flatMap((node): readonly Block[] => {
+export function parseStepBlocks(
+  contents: readonly MarkdownContent[],
+  context: ParseContext,
+): readonly WalkthroughBlock[] {
+  return contents.flatMap((node): readonly WalkthroughBlock[] => {
     switch (node.type) {
       case 'paragraph':
         return readParagraph(node, context);
       case 'heading':
-        return [{ type: 'heading', content: readInline(node.children, context) }];
+        return [{ type: 'heading', content: parseInlineContent(node.children, context) }];
       case 'code':
-        return readFence(node, context);
+        return parseCodeFence(node, context);
       case 'pre':
         return [{ type: 'sample', text: node.text }];
       case 'fold':
@@ -35,9 +38,12 @@ export function readBlocks(contents: readonly Content[], context: Reading): read
       case 'table':
         return [readTable(node, context)];
       case 'list':
-        return hasBoxes(node) ? readBoxes(node, context) : [readList(node, context)];
+        return hasCheckboxes(node) ? parseCheckboxList(node, context) : [readList(node, context)];
       case 'footnoteDefinition': {
-        const label: Block = { type: 'paragraph', content: [{ type: 'text', text: `[${node.label ?? ''}]` }] };
+        const label: WalkthroughBlock = {
+          type: 'paragraph',
+          content: [{ type: 'text', text: `[${node.label ?? ''}]` }],
+        };
         return [{ type: 'quote', blocks: [label, ...readNodes(node.children, context)] }];
       }
       default:
@@ -50,18 +56,18 @@ export function readBlocks(contents: readonly Content[], context: Reading): read
  * Converts a paragraph. An inline command in Killercoda's syntax, `` `ls`{{exec}} ``, becomes a command block after the
  * paragraph.
  */
-function readParagraph({ children, position }: Paragraph, context: Reading): readonly Block[] {
-  const commands: Block[] = [];
+function readParagraph({ children, position }: Paragraph, context: ParseContext): readonly WalkthroughBlock[] {
+  const commands: WalkthroughBlock[] = [];
   const phrases = children.map((node, index): PhrasingContent => {
     const code = children[index - 1];
     if (node.type !== 'text' || code?.type !== 'inlineCode') return node;
     const [mark, action = ''] = /^\{\{([^{}]*)\}\}/.exec(node.value) ?? [];
     if (mark === undefined) return node;
-    commands.push(...readMarkedCommand(code.value, action.trim(), (code.position ?? position)?.start, context));
+    commands.push(...parseInlineCommand(code.value, action.trim(), (code.position ?? position)?.start, context));
     return { ...node, value: node.value.slice(mark.length) };
   });
-  const content = readInline(phrases, context);
-  const plainText = wordsOf(content).trim();
+  const content = parseInlineContent(phrases, context);
+  const plainText = inlineToPlainText(content).trim();
   const [command] = commands;
   if (command?.type === 'command' && command.text === plainText) return commands;
   if (commands.length === 0 && /^(?:node-\d+|\S+@\S+)?\$ /.test(plainText) && looksLikeCommand(plainText, context))
@@ -74,25 +80,28 @@ function readParagraph({ children, position }: Paragraph, context: Reading): rea
 }
 
 /** Converts a `<details>` element to a hint, or to a solution if its summary says so. */
-function readFold({ summary, children, at }: Fold, context: Reading): Block {
-  const title = wordsOf(readInline(summary, context)).trim();
-  const blocks = readBlocks(children, context);
+function readFold({ summary, children, at }: DetailsElement, context: ParseContext): WalkthroughBlock {
+  const title = inlineToPlainText(parseInlineContent(summary, context)).trim();
+  const blocks = parseStepBlocks(children, context);
   const fix = 'Move it before or after the `<details>`.';
-  for (const { line } of checksOf(blocks))
+  for (const { line } of listStepChecks(blocks))
     context.problems.add({ line, column: 1 }, 'A check cannot be folded away in `<details>`.', fix);
-  if (questionsOf(blocks).length > 0) context.problems.add(at, 'A question cannot be folded away in `<details>`.', fix);
+  if (listQuestionBlocks(blocks).length > 0)
+    context.problems.add(at, 'A question cannot be folded away in `<details>`.', fix);
   // oxlint-disable-next-line quorate/own-words -- the words of the author
   const type = !/^hint/i.test(title) && /solution|answer/i.test(title) ? 'solution' : 'hint';
   return title.toLowerCase() === type ? { type, blocks } : { type, title: title === '' ? 'Details' : title, blocks };
 }
 
-function readTable({ children }: Table, context: Reading): Block {
-  const [head = [], ...rows] = children.map((row) => row.children.map((cell) => readInline(cell.children, context)));
+function readTable({ children }: Table, context: ParseContext): WalkthroughBlock {
+  const [head = [], ...rows] = children.map((row) =>
+    row.children.map((cell) => parseInlineContent(cell.children, context)),
+  );
   return { type: 'table', head, rows };
 }
 
-function readList({ children, ordered, start }: List, context: Reading): Block {
-  for (const item of children) warnOfMissingBox(item, context);
+function readList({ children, ordered, start }: List, context: ParseContext): WalkthroughBlock {
+  for (const item of children) warnOfMissingCheckbox(item, context);
   return {
     type: 'list',
     ordered: ordered === true,

@@ -1,12 +1,12 @@
 import { genericWarnings } from '../../../../shared/model/warning-codes.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
-import { readCondition, type ViewCondition } from '../checks/conditions.ts';
-import { isAuxiliary } from './node-names.ts';
-import type { Reading } from './reading.ts';
-import { allFields, type Field, type Fields } from '../checks/view-facts.ts';
+import { parseCheckCondition, type ViewCondition } from '../checks/conditions.ts';
+import { isAuxiliaryName } from './node-names.ts';
+import type { ParseContext } from './parse-context.ts';
+import { conditionFields, type ConditionField, type ConditionFields } from '../checks/view-facts.ts';
 
 /** What is known about a walkthrough's lab before it is deployed. */
-export type Lab = Pick<Reading, 'nodes' | 'recipe' | 'recipes'>;
+export type ExpectedLab = Pick<ParseContext, 'nodes' | 'recipe' | 'recipes'>;
 
 /**
  * The keys of `quorate inspect` that conditions cannot use, because they do not follow from the state of a lab alone.
@@ -17,24 +17,28 @@ const notInConditions = ['repairs', 'followUps', 'recipe'];
  * Validates the path of a check's condition when a walkthrough is parsed. Returns a message and a fix if it names a
  * field that does not exist, or a node, database or warning that the lab cannot have; otherwise null.
  */
-export function whyNoField({ path, compare }: ViewCondition, lab: Lab): readonly [string, string] | null {
+export function validateConditionPath(
+  { path, compare }: ViewCondition,
+  lab: ExpectedLab,
+): readonly [string, string] | null {
   const root = path[0]?.name ?? '';
   if (notInConditions.includes(root))
     return [
       `Conditions cannot use "${root}".`,
       'Ask for the state of the lab, e.g. `verdict.healthy` or `warnings = 0`.',
     ];
-  let fields: Fields | null = allFields;
+  let fields: ConditionFields | null = conditionFields;
   // The name of the list that the previous segment ended at, so that this segment names one of its items.
   let list: string | null = null;
   for (const { name, where } of path) {
-    const field: Field | undefined = list === null && Object.hasOwn(fields ?? {}, name) ? fields?.[name] : undefined;
-    const itemFields: Fields | null = typeof field === 'object' && 'items' in field ? field.items : null;
+    const field: ConditionField | undefined =
+      list === null && Object.hasOwn(fields ?? {}, name) ? fields?.[name] : undefined;
+    const itemFields: ConditionFields | null = typeof field === 'object' && 'items' in field ? field.items : null;
     if (list !== null) {
       const why = validateItemName(list, name, fields ?? {}, lab);
       if (why !== null) return why;
     } else if (fields === null) return [`"${name}" is part of a plain value.`, 'Remove it.'];
-    else if (field === undefined) return unknownName(name, Object.keys(fields), 'There is no field');
+    else if (field === undefined) return describeUnknownName(name, Object.keys(fields), 'There is no field');
     else if (field === 'any') return null;
     else fields = itemFields ?? (typeof field === 'object' && 'fields' in field ? field.fields : null);
     if (itemFields === null && where.length > 0)
@@ -44,7 +48,7 @@ export function whyNoField({ path, compare }: ViewCondition, lab: Lab): readonly
       ];
     for (const { key } of where)
       if (!Object.hasOwn(itemFields ?? {}, key))
-        return unknownName(key, Object.keys(itemFields ?? {}), `"${name}" has no field`);
+        return describeUnknownName(key, Object.keys(itemFields ?? {}), `"${name}" has no field`);
     list = itemFields === null ? null : name;
   }
   if (compare !== null && list !== null && !/^\d+$/.test(compare.value))
@@ -53,15 +57,22 @@ export function whyNoField({ path, compare }: ViewCondition, lab: Lab): readonly
 }
 
 /** Validates the name of a list item in a path. @param fields the fields of the list's items */
-function validateItemName(list: string, name: string, fields: Fields, lab: Lab): readonly [string, string] | null {
-  if (name === '*' || isAuxiliary(name, lab)) return null;
+function validateItemName(
+  list: string,
+  name: string,
+  fields: ConditionFields,
+  lab: ExpectedLab,
+): readonly [string, string] | null {
+  if (name === '*' || isAuxiliaryName(name, lab)) return null;
   if (list === 'tunnels' || list === 'links')
     return [
       `${list === 'links' ? 'Links' : 'Tunnels'} have no names.`,
       `Use \`*\`, or a filter by one of these: ${Object.keys(fields).join(', ')}.`,
     ];
   const knownNames = listPossibleNames(list, lab);
-  return knownNames === null || knownNames.includes(name) ? null : unknownName(name, knownNames, `"${list}" has no`);
+  return knownNames === null || knownNames.includes(name)
+    ? null
+    : describeUnknownName(name, knownNames, `"${list}" has no`);
 }
 
 /**
@@ -87,18 +98,19 @@ const distinctiveFields = [
 export function looksLikeCondition(text: string): boolean {
   if (/^(?:node-?\d+|\$\w+)\$ /.test(text)) return true;
   const [, root = '', rest = ''] = /^(?:not\s+|!)?([A-Za-z]{4,})([.[]\S.*|\s*[!=<>]=?\s*\d+)$/s.exec(text.trim()) ?? [];
-  if (root === 'config' || root === 'request') return /\s[!=<>]/.test(rest) && typeof readCondition(text) !== 'string';
+  if (root === 'config' || root === 'request')
+    return /\s[!=<>]/.test(rest) && typeof parseCheckCondition(text) !== 'string';
   return (
     didYouMean(root, distinctiveFields) !== null && !/^\.(?:md|txt|ya?ml|json|sh|conf|py|js|ts|csv|log)$/.test(rest)
   );
 }
 
 /** Returns the possible names of a list's items, or null if they are not known before the lab is deployed. */
-function listPossibleNames(list: string, lab: Lab): readonly string[] | null {
+function listPossibleNames(list: string, lab: ExpectedLab): readonly string[] | null {
   const { nodes, recipe } = lab;
   if (recipe === null) return null;
   if (list === 'nodes' || list === 'replicas') return nodes;
-  if (list === 'warnings') return [...warningCodes(lab), ...nodes];
+  if (list === 'warnings') return [...listAllWarningCodes(lab), ...nodes];
   return list === 'databases' ? recipe.databases.map(({ id }) => id) : null;
 }
 
@@ -106,7 +118,7 @@ function listPossibleNames(list: string, lab: Lab): readonly string[] | null {
  * Returns the warning codes of all recipes, not only the lab's: a walkthrough may check that a warning is absent even
  * if its lab cannot have it.
  */
-export function warningCodes({ recipes }: Lab): readonly string[] {
+export function listAllWarningCodes({ recipes }: ExpectedLab): readonly string[] {
   const tables = [genericWarnings, ...[...recipes.values()].map(({ info }) => info.warnings ?? {})];
   return [...new Set(tables.flatMap((table) => Object.keys(table)))].toSorted();
 }
@@ -115,7 +127,7 @@ export function warningCodes({ recipes }: Lab): readonly string[] {
  * Builds the message and the fix for an unknown name, e.g. `There is no field "x".` The fix suggests the most similar
  * known name, or else lists all.
  */
-export function unknownName(
+export function describeUnknownName(
   name: string,
   knownNames: readonly string[],
   messageStart: string,

@@ -1,16 +1,16 @@
 import type { Code } from 'mdast';
 import type { TextPosition } from '../../../../shared/errors.ts';
-import type { Block } from '../../../../shared/walkthrough/walkthrough.ts';
-import { readCommands, type Asked } from './commands/commands.ts';
-import { isShell, readFenceWords } from './fence-words.ts';
+import type { WalkthroughBlock } from '../../../../shared/walkthrough/walkthrough.ts';
+import { parseCommandBlocks, type CommandSource } from './commands/commands.ts';
+import { isShellLanguage, parseFenceInfo } from './fence-info.ts';
 import { hasPrompt, looksLikeCommand } from './commands/prompts.ts';
-import type { Reading } from './reading.ts';
-import { isSqlLanguage, sqlClientOf } from './commands/sql.ts';
+import type { ParseContext } from './parse-context.ts';
+import { isSqlLanguage, findSqlClient } from './commands/sql.ts';
 
 const emptyFenceInfo = { language: '', on: null, save: null, fails: false, volatile: false } as const;
 
 /** Whether a Killercoda action in `{{…}}` runs its code, e.g. `exec` or `execute T1`. */
-export const isRun = (action: string | undefined): boolean => /^exec(?:ute)?\b/.test(action ?? '');
+export const isExecAction = (action: string | undefined): boolean => /^exec(?:ute)?\b/.test(action ?? '');
 
 /**
  * Converts a Markdown code block of a walkthrough to commands, or to a sample that is only shown. After the language,
@@ -18,26 +18,27 @@ export const isRun = (action: string | undefined): boolean => /^exec(?:ute)?\b/.
  * `quorate` instead of a node, it is one of Quorate's own commands. With neither, it is only shown, unless the front
  * matter names a default node.
  */
-export function readFence(fence: Code, context: Reading): readonly Block[] {
+export function parseCodeFence(fence: Code, context: ParseContext): readonly WalkthroughBlock[] {
   const { problems, markdown, defaultNode } = context;
   const { start: at = { line: 1, column: 1 }, end = at } = fence.position ?? {};
   const text = fence.value;
   const sample = [{ type: 'sample', text }] as const;
   const fenceMarker = /^(?:`{3,}|~{3,})/.exec(markdown.lines[at.line - 1]?.slice(at.column - 1) ?? '')?.[0];
   if (fenceMarker !== undefined && !isClosed(fence, fenceMarker, context)) return sample;
-  const info = readFenceWords(
+  const info = parseFenceInfo(
     `${fence.lang ?? ''} ${fence.meta ?? ''}`.trim(),
     (...why) => problems.add(at, ...why),
     (...why) => problems.warn(at, ...why),
   );
-  const source: Omit<Asked, 'on'> = { ...info, text, at, firstLine: at.line + 1, isGuess: false };
-  if (info.on !== null) return readCommands({ ...source, on: info.on }, context);
+  const source: Omit<CommandSource, 'on'> = { ...info, text, at, firstLine: at.line + 1, isGuess: false };
+  if (info.on !== null) return parseCommandBlocks({ ...source, on: info.on }, context);
   const action = markdown.actions.get(end.line);
-  if (isRun(action) || info.save !== null || info.fails || info.volatile) return parseOnDefaultNode(source, context);
+  if (isExecAction(action) || info.save !== null || info.fails || info.volatile)
+    return parseOnDefaultNode(source, context);
   const { language } = info;
   const isCommand =
-    isShell(language) ||
-    (isSqlLanguage(language, context) && sqlClientOf(context) !== null) ||
+    isShellLanguage(language) ||
+    (isSqlLanguage(language, context) && findSqlClient(context) !== null) ||
     (language === '' && hasPrompt(text));
   if (action !== undefined || text.trim() === '') return sample;
   if (isCommand && defaultNode !== null && fenceMarker !== undefined)
@@ -57,13 +58,13 @@ export function readFence(fence: Code, context: Reading): readonly Block[] {
  * Converts an inline command in Killercoda's syntax, `` `ls`{{exec}} ``. Returns no blocks for other actions, e.g.
  * `copy`.
  */
-export function readMarkedCommand(
+export function parseInlineCommand(
   text: string,
   action: string,
   at: TextPosition = { line: 1, column: 1 },
-  context: Reading,
-): readonly Block[] {
-  return isRun(action)
+  context: ParseContext,
+): readonly WalkthroughBlock[] {
+  return isExecAction(action)
     ? parseOnDefaultNode({ ...emptyFenceInfo, text, at, firstLine: at.line, isGuess: false }, context)
     : [];
 }
@@ -71,9 +72,9 @@ export function readMarkedCommand(
 /**
  * Converts commands that name no node. They run on the front matter's default node, unless they begin with `quorate`.
  */
-function parseOnDefaultNode(source: Omit<Asked, 'on'>, context: Reading): readonly Block[] {
+function parseOnDefaultNode(source: Omit<CommandSource, 'on'>, context: ParseContext): readonly WalkthroughBlock[] {
   const on = /^(?:\$ )?quorate /.test(source.text) ? 'quorate' : context.defaultNode;
-  if (on !== null) return readCommands({ ...source, on }, context);
+  if (on !== null) return parseCommandBlocks({ ...source, on }, context);
   const fix = 'Write it in a fence that begins with ```bash node-1, or add `node: node-1` to the front matter.';
   context.problems.add(source.at, 'This command names no node.', fix);
   return [];
@@ -83,7 +84,7 @@ function parseOnDefaultNode(source: Omit<Asked, 'on'>, context: Reading): readon
  * Detects a fence without its closing line, which extends to the end of the next fence or of the file. Reports that,
  * and returns false if the fence has swallowed more than its own lines.
  */
-function isClosed({ value, position }: Code, fenceMarker: string, { markdown, problems }: Reading): boolean {
+function isClosed({ value, position }: Code, fenceMarker: string, { markdown, problems }: ParseContext): boolean {
   const { start = { line: 1, column: 1 }, end = start } = position ?? {};
   const fix = `End it with ${fenceMarker} on a line of its own.`;
   const lines = value.split('\n');

@@ -1,11 +1,11 @@
 import type { LabState, Mark, NodeState, Quorum, ReplicaKind, Tunnel } from '../../../../shared/public/index.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
-import { unknownName, warningCodes, type Lab } from './check-fields.ts';
-import { allFields, type Field, type Fields } from '../checks/view-facts.ts';
-import type { Operator, ViewCondition } from '../checks/conditions.ts';
-import { isAuxiliary, whyNoNode } from './node-names.ts';
-import type { Why } from './problems.ts';
-import { variablesIn } from '../variables.ts';
+import { describeUnknownName, listAllWarningCodes, type ExpectedLab } from './check-fields.ts';
+import { conditionFields, type ConditionField, type ConditionFields } from '../checks/view-facts.ts';
+import type { ComparisonOperator, ViewCondition } from '../checks/conditions.ts';
+import { isAuxiliaryName, validateNodeName } from './node-names.ts';
+import type { ProblemText } from './problems.ts';
+import { listShellVariables } from '../variables.ts';
 
 /** Builds the list of all values of a union type. The compiler checks that none is missing. */
 const allValues =
@@ -35,8 +35,8 @@ const possibleValues: Readonly<Record<string, readonly string[] | 'node' | 'data
   ),
 };
 
-const getPossibleValues = (key: string, lab: Lab) =>
-  key === 'warnings.code' ? warningCodes(lab) : possibleValues[key];
+const getPossibleValues = (key: string, lab: ExpectedLab) =>
+  key === 'warnings.code' ? listAllWarningCodes(lab) : possibleValues[key];
 
 function assignToFields<T>(value: T, fields: string): Record<string, T> {
   return Object.fromEntries(fields.split(' ').map((field) => [field, value]));
@@ -62,8 +62,8 @@ const usualValues: Readonly<Record<string, readonly string[] | undefined>> = {
 interface Comparison {
   /** The field's key as `PARENT.FIELD`, e.g. `nodes.state`. */
   readonly key: string;
-  readonly field: Field | undefined;
-  readonly operator: Operator;
+  readonly field: ConditionField | undefined;
+  readonly operator: ComparisonOperator;
   readonly value: string;
 }
 
@@ -73,14 +73,14 @@ interface Comparison {
  */
 function analysePath({ path, compare }: ViewCondition) {
   const comparisons: Comparison[] = [];
-  let [fields, parent, key] = [allFields, '', ''];
-  let field: Field | undefined;
+  let [fields, parent, key] = [conditionFields, '', ''];
+  let field: ConditionField | undefined;
   let end: 'value' | 'list' | 'item' | 'any' = 'item';
   for (const { name, where } of path) {
     if (end === 'list') end = 'item';
     else if (end !== 'any') {
       [field, key] = [fields[name], `${parent}.${name}`];
-      const inner = typeof field === 'object' ? (field as { items?: Fields; fields?: Fields }) : null;
+      const inner = typeof field === 'object' ? (field as { items?: ConditionFields; fields?: ConditionFields }) : null;
       end = field === 'any' ? 'any' : inner === null ? 'value' : inner.items ? 'list' : 'item';
       [fields, parent] = [inner?.items ?? inner?.fields ?? {}, name];
       for (const one of where)
@@ -91,7 +91,7 @@ function analysePath({ path, compare }: ViewCondition) {
   return { comparisons, end, fields, key, field };
 }
 
-const answersAlwaysExists: Why = [
+const answersAlwaysExists: ProblemText = [
   '"answers" is always there.',
   'Write `answers.answers` to ask whether a node responds.',
 ];
@@ -100,7 +100,7 @@ const answersAlwaysExists: Why = [
  * Returns a message and a fix if a check's condition is true whatever happens in the lab, otherwise null. This is only
  * a warning, because released versions of Quorate accept such files.
  */
-export function whyAlwaysTrue(condition: ViewCondition, lab: Lab): Why | null {
+export function detectAlwaysTrue(condition: ViewCondition, lab: ExpectedLab): ProblemText | null {
   if (condition.compare !== null) return null;
   const { end, key } = analysePath(condition);
   const name = condition.path.at(-1)?.name ?? '';
@@ -117,7 +117,7 @@ export function whyAlwaysTrue(condition: ViewCondition, lab: Lab): Why | null {
  * Returns a message and a fix if a check's condition, whose fields exist, can never become true in the lab; otherwise
  * null.
  */
-export function whyNeverTrue(condition: ViewCondition, lab: Lab): Why | null {
+export function detectNeverTrue(condition: ViewCondition, lab: ExpectedLab): ProblemText | null {
   const { path, compare } = condition;
   const { comparisons, end, fields, key } = analysePath(condition);
   const name = path.at(-1)?.name ?? '';
@@ -125,7 +125,7 @@ export function whyNeverTrue(condition: ViewCondition, lab: Lab): Why | null {
   if (['logical', 'tunnels'].includes(root) && lab.recipe !== null && lab.recipe.hasNetwork !== true)
     return [`${lab.recipe.title} has no logical network, so "${root}" is always empty.`];
   const texts = [...path.flatMap((one) => [one.name, ...one.where.map(({ value }) => value)]), compare?.value ?? ''];
-  const unknownVariable = [...variablesIn(texts.join(' '))].find((one) => !lab.nodes.includes(`$${one}`));
+  const unknownVariable = [...listShellVariables(texts.join(' '))].find((one) => !lab.nodes.includes(`$${one}`));
   if (unknownVariable !== undefined && lab.recipe !== null)
     return [
       `$${unknownVariable} is not a name of \`find\`.`,
@@ -141,7 +141,7 @@ export function whyNeverTrue(condition: ViewCondition, lab: Lab): Why | null {
 }
 
 /** Validates the value and the operator of one comparison against the type of its field. */
-function validateComparison({ key, field, operator, value }: Comparison, lab: Lab): Why | null {
+function validateComparison({ key, field, operator, value }: Comparison, lab: ExpectedLab): ProblemText | null {
   const name = key.slice(key.indexOf('.') + 1);
   if (field === 'flag' && value.toLowerCase() === 'false')
     return [`"${name}" is true or missing, so it is never false.`, 'Compare it with `none`.'];
@@ -159,19 +159,19 @@ function validateComparison({ key, field, operator, value }: Comparison, lab: La
   if (allowed !== undefined && /[<>]/.test(operator)) return [`"${name}" is not a number.`, 'Use `=` or `!=`.'];
   // `none` is a valid value for every field except a state, which is never missing.
   if (allowed === undefined || (value === 'none' && name !== 'state')) return null;
-  if (allowed === 'node') return isAuxiliary(value, lab) ? null : whyNoNode(value, lab);
+  if (allowed === 'node') return isAuxiliaryName(value, lab) ? null : validateNodeName(value, lab);
   if (includesIgnoringCase(allowed, value)) return null;
-  return unknownName(value, allowed, `"${name}" is never`);
+  return describeUnknownName(value, allowed, `"${name}" is never`);
 }
 
 /**
  * Returns a message and a fix if a condition is probably not what the author meant, although a lab could satisfy it;
  * otherwise null.
  */
-export function whyUnlikely(condition: ViewCondition, lab: Lab): Why | null {
+export function detectUnlikelyCondition(condition: ViewCondition, lab: ExpectedLab): ProblemText | null {
   const [root, item] = condition.path;
   if (root?.name === 'members' && item !== undefined && item.name !== '*') {
-    const why = whyNoNode(item.name, lab);
+    const why = validateNodeName(item.name, lab);
     if (why !== null) return why;
   }
   for (const { key, value } of analysePath(condition).comparisons) {

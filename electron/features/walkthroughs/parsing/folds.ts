@@ -1,20 +1,23 @@
 import type { Paragraph, PhrasingContent, RootContent } from 'mdast';
 import type { TextPosition } from '../../../../shared/errors.ts';
-import { plainText, withoutHidden } from './html.ts';
-import { parsePhrases } from './markdown.ts';
-import type { Problems } from './problems.ts';
-import { deepest, tooDeep } from './tidy-markdown.ts';
+import { extractPreText, stripHiddenHtml } from './html.ts';
+import { parseHtmlAsParagraph } from './markdown.ts';
+import type { ProblemCollector } from './problems.ts';
+import { maxNestingDepth, createTooDeepProblem } from './tidy-markdown.ts';
 
 /** A `<details>` element with its summary and all content up to its end tag. */
-export interface Fold {
+export interface DetailsElement {
   readonly type: 'fold';
   readonly summary: PhrasingContent[];
-  readonly children: Content[];
+  readonly children: MarkdownContent[];
   readonly at: TextPosition | undefined;
 }
 
 /** A Markdown block after HTML blocks have been converted, so that HTML only remains inside paragraphs. */
-export type Content = Exclude<RootContent, { type: 'html' }> | Fold | { readonly type: 'pre'; readonly text: string };
+export type MarkdownContent =
+  | Exclude<RootContent, { type: 'html' }>
+  | DetailsElement
+  | { readonly type: 'pre'; readonly text: string };
 
 interface FoldTag {
   readonly type: 'details' | '/details' | 'summary' | '/summary';
@@ -25,19 +28,22 @@ interface FoldTag {
  * Nests the content of each `<details>` element inside it. The Markdown parser returns HTML tags as siblings of their
  * content.
  */
-export function withFolds(nodes: readonly RootContent[], problems: Problems): readonly Content[] {
-  const topLevel: Content[] = [];
-  const openFolds: Fold[] = [];
+export function nestDetailsElements(
+  nodes: readonly RootContent[],
+  problems: ProblemCollector,
+): readonly MarkdownContent[] {
+  const topLevel: MarkdownContent[] = [];
+  const openFolds: DetailsElement[] = [];
   let isSummary = false;
   for (const part of nodes.flatMap((node) => toParts(node, problems))) {
     const fold = openFolds.at(-1);
     switch (part.type) {
       case 'details': {
-        if (openFolds.length === deepest) {
-          problems.add(part.at, tooDeep(0).message);
+        if (openFolds.length === maxNestingDepth) {
+          problems.add(part.at, createTooDeepProblem(0).message);
           return topLevel;
         }
-        const next: Fold = { type: 'fold', summary: [], children: [], at: part.at };
+        const next: DetailsElement = { type: 'fold', summary: [], children: [], at: part.at };
         (fold?.children ?? topLevel).push(next);
         openFolds.push(next);
         break;
@@ -62,17 +68,17 @@ export function withFolds(nodes: readonly RootContent[], problems: Problems): re
 }
 
 /** Converts one Markdown node to content and fold tags. HTML blocks become paragraphs or `pre` blocks. */
-function toParts(node: RootContent, problems: Problems): readonly (Content | FoldTag)[] {
+function toParts(node: RootContent, problems: ProblemCollector): readonly (MarkdownContent | FoldTag)[] {
   if (node.type === 'paragraph') return splitAtFoldTags(node);
   if (node.type !== 'html') return [node];
-  const html = withoutHidden(node.value).trim();
+  const html = stripHiddenHtml(node.value).trim();
   const unclosedTag = /^<(?:!--|script|style|pre|textarea)/i.exec(html)?.[0];
   if (unclosedTag !== undefined && !/<\/(?:pre|textarea)>/i.test(html)) {
     problems.add(node.position?.start, `This \`${unclosedTag}\` is not closed, so it hides the rest of the file.`);
     return [];
   }
-  if (/^<pre\b/i.test(html)) return [{ type: 'pre', text: plainText(html) }];
-  return parsePhrases(html).flatMap((one) =>
+  if (/^<pre\b/i.test(html)) return [{ type: 'pre', text: extractPreText(html) }];
+  return parseHtmlAsParagraph(html).flatMap((one) =>
     one.type === 'paragraph' ? splitAtFoldTags({ ...one, position: node.position }) : [],
   );
 }

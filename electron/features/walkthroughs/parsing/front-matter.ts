@@ -1,18 +1,18 @@
 import type { Yaml } from 'mdast';
 import type { TextPosition } from '../../../../shared/errors.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
-import { nodeLimitsOf, type RequestInput } from '../../../../shared/model/request.ts';
+import { getNodeLimits, type RequestInput } from '../../../../shared/model/request.ts';
 import type { LabNeeds } from '../../../../shared/walkthrough/walkthrough.ts';
 import { checkYaml } from '../../../lib/files/shape/check-yaml.ts';
-import type { Findings } from '../../../lib/files/shape/findings.ts';
+import type { ValidationFindings } from '../../../lib/files/shape/findings.ts';
 import { YamlText } from '../../../lib/files/yaml-text.ts';
-import { AllErrors } from '../../../lib/all-errors.ts';
+import { ErrorCollector } from '../../../lib/error-collector.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
-import { labFileIn, laterMistakes } from '../../../core/requests/lab-file.ts';
+import { buildLabFile, locateRequestErrors } from '../../../core/requests/lab-file.ts';
 import { findRecipe, isRecipePath, readRequest, type RequestContext } from '../../../core/requests/request.ts';
-import { frontMatterShape, nodeKey } from './front-matter-keys.ts';
-import { nodeNames, whyNoNode } from './node-names.ts';
-import type { Problems } from './problems.ts';
+import { frontMatterShape, defaultNodeKeyPattern } from './front-matter-keys.ts';
+import { listNumberedNodeNames, validateNodeName } from './node-names.ts';
+import type { ProblemCollector } from './problems.ts';
 
 type Values = typeof frontMatterShape.blank;
 type Recipes = RequestContext['recipes'];
@@ -30,7 +30,7 @@ export interface FrontMatter {
   readonly find: Readonly<Record<string, string>>;
   readonly learned: readonly string[];
   /** Returns the position of a value in the file, e.g. for the path `find`, `leader`. */
-  placeOf(...path: readonly string[]): TextPosition;
+  findPosition(...path: readonly string[]): TextPosition;
 }
 
 /**
@@ -38,7 +38,11 @@ export interface FrontMatter {
  * the lab that it needs, in the keys of a lab file. Keys of other programs are skipped. Returns null if the recipe is
  * unknown, which is always reported as a validation error.
  */
-export function readFrontMatter(yaml: Yaml | undefined, recipes: Recipes, problems: Problems): FrontMatter | null {
+export function parseFrontMatter(
+  yaml: Yaml | undefined,
+  recipes: Recipes,
+  problems: ProblemCollector,
+): FrontMatter | null {
   if (yaml === undefined) {
     problems.add(undefined, 'The file must begin with `---`, `title`, `minutes`, `recipe` and another `---`.');
     return null;
@@ -55,25 +59,25 @@ export function readFrontMatter(yaml: Yaml | undefined, recipes: Recipes, proble
 
 function buildFrontMatter(
   values: Values,
-  findings: Findings,
+  findings: ValidationFindings,
   recipes: Recipes,
-  problems: Problems,
+  problems: ProblemCollector,
 ): FrontMatter | null {
   const { title, minutes, summary, find, learned, on, vm, nodes: count, memoryMiB, settings, then } = values;
-  const file = labFileIn({ recipe: values.recipe, nodes: count, memoryMiB, settings, then }, findings);
+  const file = buildLabFile({ recipe: values.recipe, nodes: count, memoryMiB, settings, then }, findings);
   if (file.input === null) return null;
   const input = { ...file.input, ...(on === 'vm' || vm === true ? { on: 'vm' } : {}) };
-  const errors = new AllErrors();
+  const errors = new ErrorCollector();
   const validNeeds = errors.of(() => readNeeds(input, recipes), null);
-  for (const { at = findings.placeOf([]), message, fix, reason } of laterMistakes(file, errors.all))
+  for (const { at = findings.getPosition([]), message, fix, reason } of locateRequestErrors(file, errors.all))
     problems.add(at, message, reason === 'no-machines' ? 'Add the line `on: vm`.' : fix);
   const recipe = findIntendedRecipe(input.recipe, recipes);
   if (recipe === undefined) return null;
   warnOfSkippedKeys(findings, recipe);
   const needs = validNeeds ?? { recipe: recipe.kind, nodes: guessNodeCount(count, recipe) };
-  const nodes = [...nodeNames(needs.nodes), ...Object.keys(find).map((name) => `$${name}`)];
+  const nodes = [...listNumberedNodeNames(needs.nodes), ...Object.keys(find).map((name) => `$${name}`)];
   const defaultNode = readDefaultNode(values.node, findings, { nodes, recipe });
-  const findPosition = (...path: readonly string[]) => findings.placeOfValue(path);
+  const findPosition = (...path: readonly string[]) => findings.getValuePosition(path);
   const findEntries = Object.entries(find).filter(([name]) => findings.wasRead(['find', name]));
   return {
     title,
@@ -84,7 +88,7 @@ function buildFrontMatter(
     defaultNode,
     find: Object.fromEntries(findEntries),
     learned,
-    placeOf: findPosition,
+    findPosition,
   };
 }
 
@@ -92,7 +96,7 @@ function buildFrontMatter(
  * Parses the YAML and reports its syntax errors. Returns null if they leave it unclear which lab is meant. An error in
  * the title or summary does not.
  */
-function readYaml(text: string, firstLine: number, problems: Problems): YamlText | null {
+function readYaml(text: string, firstLine: number, problems: ProblemCollector): YamlText | null {
   const source = new YamlText(text, { firstLine });
   if (source.faults.length === 0) return source;
   for (const { at, message, fix } of source.faults) problems.add(at, message, fix);
@@ -106,21 +110,27 @@ function readYaml(text: string, firstLine: number, problems: Problems): YamlText
  */
 function findIntendedRecipe(name: string, recipes: Recipes): RecipeInfo | undefined {
   const meant = isRecipePath(name) ? null : didYouMean(name, [...recipes.keys()]);
-  return (new AllErrors().of(() => findRecipe(name, { recipes }), undefined) ?? recipes.get(meant ?? ''))?.info;
+  return (new ErrorCollector().of(() => findRecipe(name, { recipes }), undefined) ?? recipes.get(meant ?? ''))?.info;
 }
 
 /** Returns the number of nodes to assume for a lab whose description is invalid. */
 const guessNodeCount = (value: Values['nodes'], recipe: RecipeInfo) =>
-  typeof value === 'number' && Number.isInteger(value) && value > 0 && value <= nodeLimitsOf(recipe).max
+  typeof value === 'number' && Number.isInteger(value) && value > 0 && value <= getNodeLimits(recipe).max
     ? value
     : recipe.defaultNodes;
 
-function readDefaultNode(node: string | null, findings: Findings, lab: Parameters<typeof whyNoNode>[1]): string | null {
+function readDefaultNode(
+  node: string | null,
+  findings: ValidationFindings,
+  lab: Parameters<typeof validateNodeName>[1],
+): string | null {
   if (node === null) return null;
-  const key = findings.has(['node']) ? 'node' : (findings.keysAt([]).find((one) => nodeKey.test(one)) ?? 'node');
+  const key = findings.has(['node'])
+    ? 'node'
+    : (findings.listKeys([]).find((one) => defaultNodeKeyPattern.test(one)) ?? 'node');
   const why = /^\d+$/.test(node)
     ? (['`node` is the node on which commands run, e.g. `node-1`.', 'Did you mean "nodes"?'] as const)
-    : whyNoNode(node, lab);
+    : validateNodeName(node, lab);
   if (why === null) return node;
   if (findings.wasRead(['node'])) findings.refuse([key], why, 0);
   return 'node-1';
@@ -130,8 +140,8 @@ function readDefaultNode(node: string | null, findings: Findings, lab: Parameter
  * Warns of unknown keys that look like a setting or a misspelt `summary`. They are not errors, because they could
  * belong to another program.
  */
-function warnOfSkippedKeys(findings: Findings, recipe: RecipeInfo): void {
-  for (const key of findings.keysAt([]).filter((one) => !Object.hasOwn(frontMatterShape.blank, one))) {
+function warnOfSkippedKeys(findings: ValidationFindings, recipe: RecipeInfo): void {
+  for (const key of findings.listKeys([]).filter((one) => !Object.hasOwn(frontMatterShape.blank, one))) {
     const message = `"${key}" is not a key of ${frontMatterShape.what}. It has no effect here.`;
     if (recipe.parameters.some((parameter) => parameter.key === key))
       findings.warn([key], [message, 'To set it for the lab, move it below `settings`.']);

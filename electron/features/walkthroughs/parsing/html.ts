@@ -1,7 +1,7 @@
-import type { Markdown } from './markdown.ts';
+import type { ParsedMarkdown } from './markdown.ts';
 
 /** An HTML start or end tag in the Markdown of a walkthrough. */
-export interface Tag {
+export interface HtmlTag {
   /** The element's name in lower case. */
   readonly name: string;
   readonly closes: boolean;
@@ -15,7 +15,7 @@ const selfContainedElements = ['br', 'hr', 'img', 'wbr', 'p', 'li', 'details', '
  * Parses an HTML tag. Returns null for a placeholder in angle brackets such as `<name>`, recognised by having no
  * attributes and no end tag in the file.
  */
-export function readTag(html: string, { closedTags }: Pick<Markdown, 'closedTags'>): Tag | null {
+export function parseHtmlTag(html: string, { closedTags }: Pick<ParsedMarkdown, 'closedTags'>): HtmlTag | null {
   const [, slash, tagName, attributes = ''] = /^<(\/?)([a-z][\w-]*)([^]*)>$/i.exec(html.trim()) ?? [];
   const name = tagName?.toLowerCase();
   if (name === undefined || !(closedTags.has(name) || selfContainedElements.includes(name) || /[=/]/.test(attributes)))
@@ -31,13 +31,13 @@ export function readTag(html: string, { closedTags }: Pick<Markdown, 'closedTags
 }
 
 /** Removes HTML comments, scripts and styles, which a page does not show. One that is not closed is kept. */
-export const withoutHidden = (html: string): string =>
+export const stripHiddenHtml = (html: string): string =>
   html.replaceAll(/<!--[^]*?-->|<(script|style)\b[^]*?<\/\1>/gi, '');
 
 const entities: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', '#39': "'", nbsp: ' ' };
 
 /** Extracts the plain text of a `<pre>` element. */
-export const plainText = (html: string): string =>
+export const extractPreText = (html: string): string =>
   html
     .replaceAll(/<\/?(?:pre|code|span|b|i|em|strong)\b[^<>]*>/gi, '')
     .replaceAll(/&(#?\w+);/g, (match, name: string) =>

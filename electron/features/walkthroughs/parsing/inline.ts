@@ -1,25 +1,28 @@
 import type { PhrasingContent } from 'mdast';
-import type { Inline } from '../../../../shared/walkthrough/walkthrough.ts';
-import { readTag, type Tag } from './html.ts';
-import { readImage, readLink } from './links.ts';
-import type { Reading } from './reading.ts';
+import type { WalkthroughInline } from '../../../../shared/walkthrough/walkthrough.ts';
+import { parseHtmlTag, type HtmlTag } from './html.ts';
+import { convertImage, convertLink } from './links.ts';
+import type { ParseContext } from './parse-context.ts';
 
-const text = (words: string): readonly Inline[] => [{ type: 'text', text: words }];
+const text = (words: string): readonly WalkthroughInline[] => [{ type: 'text', text: words }];
 
 /**
  * Converts the inline Markdown of a paragraph, list item or table cell to a walkthrough's inline content. Simple HTML
  * elements such as `<kbd>` become their Markdown equivalents, and other tags are dropped.
  */
-export function readInline(nodes: readonly PhrasingContent[], context: Reading): readonly Inline[] {
+export function parseInlineContent(
+  nodes: readonly PhrasingContent[],
+  context: ParseContext,
+): readonly WalkthroughInline[] {
   /** The stack of open HTML elements, each with its content so far. */
-  const openElements: { readonly tag: Tag; readonly content: Inline[] }[] = [];
-  const topLevel: Inline[] = [];
-  const add = (parts: readonly Inline[]) => (openElements.at(-1)?.content ?? topLevel).push(...parts);
+  const openElements: { readonly tag: HtmlTag; readonly content: WalkthroughInline[] }[] = [];
+  const topLevel: WalkthroughInline[] = [];
+  const add = (parts: readonly WalkthroughInline[]) => (openElements.at(-1)?.content ?? topLevel).push(...parts);
   for (const node of nodes) {
-    const tag = node.type === 'html' ? readTag(node.value, context.markdown) : null;
+    const tag = node.type === 'html' ? parseHtmlTag(node.value, context.markdown) : null;
     const last = openElements.at(-1);
     if (tag === null) add(readPhrase(node, context));
-    else if (tag.name === 'img') add(readImage(tag.attribute('src') ?? '', tag.attribute('alt') ?? ''));
+    else if (tag.name === 'img') add(convertImage(tag.attribute('src') ?? '', tag.attribute('alt') ?? ''));
     else if (!Object.hasOwn(inlineTypeByTag, tag.name)) add(/^(?:su[bp]|span|u|wbr)$/.test(tag.name) ? [] : text(' '));
     else if (!tag.closes && !openElements.some((one) => one.tag.name === tag.name))
       openElements.push({ tag, content: [] });
@@ -46,14 +49,19 @@ const inlineTypeByTag: Readonly<Record<string, 'code' | 'strong' | 'emphasis' | 
   a: 'link',
 };
 
-function readElement(tag: Tag, content: readonly Inline[], end: PhrasingContent, context: Reading): readonly Inline[] {
+function readElement(
+  tag: HtmlTag,
+  content: readonly WalkthroughInline[],
+  end: PhrasingContent,
+  context: ParseContext,
+): readonly WalkthroughInline[] {
   const type = inlineTypeByTag[tag.name] ?? 'emphasis';
-  if (type === 'code') return [{ type, text: wordsOf(content) }];
-  if (type === 'link') return readLink(tag.attribute('href') ?? '', content, end.position?.start, context);
+  if (type === 'code') return [{ type, text: inlineToPlainText(content) }];
+  if (type === 'link') return convertLink(tag.attribute('href') ?? '', content, end.position?.start, context);
   return [{ type, content }];
 }
 
-function readPhrase(node: PhrasingContent, context: Reading): readonly Inline[] {
+function readPhrase(node: PhrasingContent, context: ParseContext): readonly WalkthroughInline[] {
   const resolveReference = (name: string) => context.markdown.definitions.get(name) ?? '';
   switch (node.type) {
     case 'text':
@@ -64,18 +72,18 @@ function readPhrase(node: PhrasingContent, context: Reading): readonly Inline[] 
       return text(' ');
     case 'strong':
     case 'emphasis':
-      return [{ type: node.type, content: readInline(node.children, context) }];
+      return [{ type: node.type, content: parseInlineContent(node.children, context) }];
     case 'delete':
-      return [{ type: 'deleted', content: readInline(node.children, context) }];
+      return [{ type: 'deleted', content: parseInlineContent(node.children, context) }];
     case 'link':
     case 'linkReference': {
       const url = node.type === 'link' ? node.url : resolveReference(node.identifier);
-      return readLink(url, readInline(node.children, context), node.position?.start, context);
+      return convertLink(url, parseInlineContent(node.children, context), node.position?.start, context);
     }
     case 'image':
-      return readImage(node.url, node.alt ?? '');
+      return convertImage(node.url, node.alt ?? '');
     case 'imageReference':
-      return readImage(resolveReference(node.identifier), node.alt ?? '');
+      return convertImage(resolveReference(node.identifier), node.alt ?? '');
     case 'footnoteReference':
       return text(`[${node.label ?? node.identifier}]`);
     case 'html':
@@ -84,6 +92,6 @@ function readPhrase(node: PhrasingContent, context: Reading): readonly Inline[] 
 }
 
 /** Returns inline content as plain text, without formatting. */
-export function wordsOf(content: readonly Inline[]): string {
-  return content.map((part) => ('content' in part ? wordsOf(part.content) : part.text)).join('');
+export function inlineToPlainText(content: readonly WalkthroughInline[]): string {
+  return content.map((part) => ('content' in part ? inlineToPlainText(part.content) : part.text)).join('');
 }

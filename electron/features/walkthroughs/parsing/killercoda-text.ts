@@ -1,9 +1,9 @@
-import { isRun } from './fence.ts';
-import { isShell } from './fence-words.ts';
-import { Fences } from './tidy-markdown.ts';
+import { isExecAction } from './fence.ts';
+import { isShellLanguage } from './fence-info.ts';
+import { FenceTracker } from './tidy-markdown.ts';
 
 /** Wraps text in a code fence that is longer than any run of backticks in it. */
-export function fenced(info: string, text: string): string {
+export function wrapInFence(info: string, text: string): string {
   const marks = '`'.repeat(Math.max(2, ...[...text.matchAll(/`+/g)].map(([ticks]) => ticks.length)) + 1);
   return `${marks}${info}\n${text}\n${marks}`;
 }
@@ -12,15 +12,15 @@ export function fenced(info: string, text: string): string {
  * Converts the Markdown of one step of a Killercoda or Katacoda scenario to walkthrough Markdown. Code that is marked
  * `{{exec}}` becomes a command on node-1, and headings are demoted so that none begins a new step.
  */
-export function convertText(text: string): string {
-  const fences = new Fences();
+export function convertKillercodaMarkdown(text: string): string {
+  const fences = new FenceTracker();
   const lines: string[] = [];
   let fenceStart: number | null = null;
   const finishFence = (action: string | undefined) => {
     const [, before = '', language = ''] = /^(.*?(?:`{3,}|~{3,}))\s*([\w-]*)/.exec(lines[fenceStart ?? 0] ?? '') ?? [];
-    const sampleLanguage = isShell(language) || language === '' ? 'text' : language;
+    const sampleLanguage = isShellLanguage(language) || language === '' ? 'text' : language;
     lines[fenceStart ?? 0] =
-      before + (isRun(action) ? `${isShell(language) ? language : 'bash'} node-1` : sampleLanguage);
+      before + (isExecAction(action) ? `${isShellLanguage(language) ? language : 'bash'} node-1` : sampleLanguage);
     fenceStart = null;
   };
   for (const line of text.trim().split('\n')) {
@@ -39,7 +39,7 @@ function convertLine(line: string): string {
   const commands: string[] = [];
   const converted = line
     .replaceAll(/(`+)([^`]+)\1\{\{([^{}]*)\}\}/g, (_all, _marks, code: string, action: string) => {
-      if (isRun(action.trim())) commands.push(code.trim());
+      if (isExecAction(action.trim())) commands.push(code.trim());
       return `\`${code}\``;
     })
     .replace(/^ {0,3}#{1,2}(?=\s)/, '###')
@@ -47,5 +47,5 @@ function convertLine(line: string): string {
     .replace(/^(?:={3,}|-{3,})\s*$/, '\n***')
     .replace(/^(\s*[-*+] )\[[ xX]\] /, '$1');
   const text = converted.trim() === `\`${commands[0] ?? ''}\`` ? '' : converted;
-  return [text, ...commands.map((command) => `\n${fenced('bash node-1', command)}\n`)].join('\n');
+  return [text, ...commands.map((command) => `\n${wrapInFence('bash node-1', command)}\n`)].join('\n');
 }

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { recipes } from '../../../products/index.ts';
 import { importKillercoda } from './killercoda.ts';
 import { readWalkthrough } from './read-walkthrough.ts';
-import { checksOf, commandsOf } from '../tasks.ts';
+import { listStepChecks, listCommandBlocks } from '../tasks.ts';
 
 async function imported(steps: readonly object[]) {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-scenario-'));
@@ -25,8 +25,8 @@ it('converts steps, commands and scripts that verify', async () => {
   const { walkthrough, warnings } = readWalkthrough(text, recipes);
   const blocks = walkthrough?.steps[0]?.blocks ?? [];
   expect(warnings).toEqual([]);
-  expect(commandsOf(blocks).map((command) => command.text)).toEqual(['ls', 'touch a']);
-  expect(checksOf(blocks)).toMatchObject([{ condition: 'node-1$ test -e a' }]);
+  expect(listCommandBlocks(blocks).map((command) => command.text)).toEqual(['ls', 'touch a']);
+  expect(listStepChecks(blocks)).toMatchObject([{ condition: 'node-1$ test -e a' }]);
 });
 
 it('says what it cannot convert', async () => {

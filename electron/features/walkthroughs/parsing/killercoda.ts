@@ -2,9 +2,9 @@ import { realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
-import { writeYaml } from '../../../lib/files/write-yaml.ts';
+import { serialiseYaml } from '../../../lib/files/write-yaml.ts';
 import { readTextFile } from '../../../lib/files/read-text-file.ts';
-import { convertText, fenced } from './killercoda-text.ts';
+import { convertKillercodaMarkdown, wrapInFence } from './killercoda-text.ts';
 
 const optionalText = v.optional(v.string());
 const pageFiles = v.object({
@@ -63,10 +63,11 @@ export async function importKillercoda(
     parts.push(`## ${name}`);
     for (const script of [pageEntry.background ?? pageEntry.courseData, pageEntry.foreground ?? pageEntry.code]) {
       const source = await readWithin(folder, script);
-      if (/^\s*[^#\s]/m.test(source)) parts.push('First prepare the node:', fenced('bash node-1', asScript(source)));
+      if (/^\s*[^#\s]/m.test(source))
+        parts.push('First prepare the node:', wrapInFence('bash node-1', asScript(source)));
     }
     const page = await readWithin(folder, pageEntry.text);
-    const body = convertText(page);
+    const body = convertKillercodaMarkdown(page);
     for (const [pattern, note] of unsupportedFeatures) if (pattern.test(page)) notes.push(`"${name}" ${note}`);
     parts.push(body);
     const verify = await readWithin(folder, pageEntry.verify);
@@ -77,7 +78,7 @@ export async function importKillercoda(
     const command = isPlain ? lines.join('').trim() : `bash <(base64 -d <<< ${Buffer.from(verify).toString('base64')})`;
     const check = `- [ ] The step is done \`node-1$ ${command}\``;
     if (/[`~]{3}[\w-]+ node-1$/m.test(body))
-      parts.push(...(isPlain ? [] : ['This script checks the step:', fenced('text', verify)]), check);
+      parts.push(...(isPlain ? [] : ['This script checks the step:', wrapInFence('text', verify)]), check);
     else {
       parts.push(`<!--\n${check.replaceAll('-->', '-- >')}\n-->`);
       notes.push(
@@ -91,7 +92,7 @@ export async function importKillercoda(
     recipe,
     ...(description ? { summary: description } : {}),
   };
-  return { text: `---\n${writeYaml(frontMatter)}---\n\n${parts.join('\n\n')}\n`, notes };
+  return { text: `---\n${serialiseYaml(frontMatter)}---\n\n${parts.join('\n\n')}\n`, notes };
 }
 
 /** Wraps a script so that it runs in its own shell, where `exit` does not close the learner's terminal. */

@@ -1,7 +1,7 @@
 import type { TextPosition } from '../../../../shared/errors.ts';
-import type { Inline, Target } from '../../../../shared/walkthrough/walkthrough.ts';
+import type { WalkthroughInline, PointerTarget } from '../../../../shared/walkthrough/walkthrough.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
-import type { Reading } from './reading.ts';
+import type { ParseContext } from './parse-context.ts';
 
 const isWeb = (url: string) => /^https?:\/\//i.test(url);
 
@@ -9,7 +9,7 @@ const isWeb = (url: string) => /^https?:\/\//i.test(url);
  * Converts an image to its description, linked to the image. Images are never loaded, because that would tell their
  * server who reads the file.
  */
-export function readImage(url: string, description: string): readonly Inline[] {
+export function convertImage(url: string, description: string): readonly WalkthroughInline[] {
   const label = description.trim() === '' ? '[Image]' : `[Image: ${description.trim()}]`;
   const content = [{ type: 'text', text: label }] as const;
   return isWeb(url) ? [{ type: 'link', url, content }] : content;
@@ -19,12 +19,12 @@ export function readImage(url: string, description: string): readonly Inline[] {
  * Converts a Markdown link of a walkthrough. A web address stays a link, and an anchor such as `#node-1` becomes a
  * pointer to that part of the screen. Of other links, e.g. to files, headings or mail addresses, only the text is kept.
  */
-export function readLink(
+export function convertLink(
   url: string,
-  content: readonly Inline[],
+  content: readonly WalkthroughInline[],
   at: TextPosition | undefined,
-  context: Reading,
-): readonly Inline[] {
+  context: ParseContext,
+): readonly WalkthroughInline[] {
   if (isWeb(url)) return [{ type: 'link', url, content: withoutLinks(content) }];
   if (!url.startsWith('#')) return content;
   const id = url.slice(1);
@@ -35,18 +35,18 @@ export function readLink(
   const suggestion = didYouMean(id, anchors);
   if (context.recipe === null || (suggestion === null && !/^(?:node|leader|database)-\w+$|^\$/.test(id)))
     return content;
-  const isHeading = context.markdown.lines.some((line) => line.startsWith('#') && anchorOf(line) === id);
+  const isHeading = context.markdown.lines.some((line) => line.startsWith('#') && toHeadingAnchor(line) === id);
   const fix =
     suggestion === null ? `Available: ${anchors.map((one) => `#${one}`).join(', ')}.` : `Did you mean #${suggestion}?`;
   // Only an unknown node or variable is an error. Other names may be meant as anchors in the page, e.g.
   // `#database-setup`.
   const report = /^(?:node-\d+$|\$)/.test(id) ? 'add' : 'warn';
-  if (!isHeading) context.problems[report](at, `"${url}" is nothing on the screen.`, fix);
+  if (!isHeading) context.problems[report](at, `"${url}" does not name anything on the screen.`, fix);
   return content;
 }
 
 /** Returns the anchor of a heading as GitHub makes it: `Join node-2` becomes `join-node-2`. */
-export const anchorOf = (title: string): string =>
+export const toHeadingAnchor = (title: string): string =>
   title
     .replace(/^#+\s+/, '')
     .toLowerCase()
@@ -57,7 +57,7 @@ export const anchorOf = (title: string): string =>
  * Replaces nested links by their text, so that one click cannot open two pages. They occur in badges, which are images
  * in links.
  */
-function withoutLinks(content: readonly Inline[]): readonly Inline[] {
+function withoutLinks(content: readonly WalkthroughInline[]): readonly WalkthroughInline[] {
   return content.flatMap((part) => {
     if (part.type === 'link' || part.type === 'pointer') return part.content;
     return 'content' in part ? [{ ...part, content: withoutLinks(part.content) }] : [part];
@@ -65,8 +65,8 @@ function withoutLinks(content: readonly Inline[]): readonly Inline[] {
 }
 
 /** Returns the parts of the screen that a link can point to, by anchor. */
-function listPointerTargets({ recipe, nodes }: Reading): ReadonlyMap<string, Target> {
-  const targets = new Map<string, Target>([['verdict', { kind: 'verdict' }]]);
+function listPointerTargets({ recipe, nodes }: ParseContext): ReadonlyMap<string, PointerTarget> {
+  const targets = new Map<string, PointerTarget>([['verdict', { kind: 'verdict' }]]);
   for (const node of nodes) targets.set(node, { kind: 'node', node });
   for (const { id: database } of recipe?.databases ?? [])
     for (const kind of ['leader', 'database'] as const) targets.set(`${kind}-${database}`, { kind, database });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { recipes } from '../../../products/index.ts';
-import { wordsOf } from './inline.ts';
-import { readStep } from '../../../../test/fakes/walkthroughs/read.ts';
-import { notesOn, readWalkthrough } from './read-walkthrough.ts';
+import { inlineToPlainText } from './inline.ts';
+import { parseSingleStepWalkthrough } from '../../../../test/fakes/walkthroughs/read.ts';
+import { listAuthorHints, readWalkthrough } from './read-walkthrough.ts';
 
 const head = '---\ntitle: T\nminutes: 3\nrecipe: ovn-raft\n---\n\n';
 const read = (body: string) => readWalkthrough(head + body, recipes).walkthrough;
@@ -18,15 +18,15 @@ describe('ordinary Markdown is accepted', () => {
     ['![The lab](lab.png)', '[Image: The lab]'],
     ['<p align="center"><img src="a.png" alt="A"></p>', '[Image: A]'],
   ])('%j', (text, shown) => {
-    const { blocks, mistakes, warnings } = readStep(text);
+    const { blocks, mistakes, warnings } = parseSingleStepWalkthrough(text);
     expect([...mistakes, ...warnings]).toEqual([]);
-    expect(blocks[0]?.type === 'paragraph' && wordsOf(blocks[0].content).trim()).toBe(shown);
+    expect(blocks[0]?.type === 'paragraph' && inlineToPlainText(blocks[0].content).trim()).toBe(shown);
     expect(JSON.stringify(blocks)).not.toContain('"link"');
   });
 
   it('with web pages and images as links, which the learner has to open', () => {
     const text = '[a][docs] ![b](https://example.org/b.png) [![c](https://example.org/c)](https://example.org/d)';
-    expect(readStep(`${text}\n\n[docs]: https://example.org/a`).blocks).toMatchObject([
+    expect(parseSingleStepWalkthrough(`${text}\n\n[docs]: https://example.org/a`).blocks).toMatchObject([
       {
         content: [
           { type: 'link', url: 'https://example.org/a' },
@@ -44,7 +44,7 @@ describe('ordinary Markdown is accepted', () => {
     "<details open>\n  <summary>\n  <b>Show the answer</b>\n  </summary>\n'''bash node-1\nls\n'''\n</details>",
     "<br>\n<details><summary>Show the answer</summary>\n## Here\n'''bash node-1\nls\n'''\nDone.</details>",
   ])('with any summary of a fold: %j', (text) => {
-    expect(readStep(text)).toMatchObject({
+    expect(parseSingleStepWalkthrough(text)).toMatchObject({
       blocks: [{ type: 'solution', title: 'Show the answer' }],
       commands: ['node-1$ ls'],
     });
@@ -64,22 +64,28 @@ describe('ordinary Markdown is accepted', () => {
 
   it('with keys of other programs, but not with misspelt ones', () => {
     for (const front of ['notes: read this', 'tags: [a, b]', 'theme: dark', 'date: 2024-01-02'])
-      expect(readStep('A.', { front })).toMatchObject({ mistakes: [], warnings: [] });
-    expect(readStep('A.', { front: 'node: 5' }).mistakes).toEqual([expect.stringContaining('Did you mean "nodes"?')]);
-    expect(readStep('A.', { front: 'setting: { demo: no }' }).mistakes).toEqual([
+      expect(parseSingleStepWalkthrough('A.', { front })).toMatchObject({ mistakes: [], warnings: [] });
+    expect(parseSingleStepWalkthrough('A.', { front: 'node: 5' }).mistakes).toEqual([
+      expect.stringContaining('Did you mean "nodes"?'),
+    ]);
+    expect(parseSingleStepWalkthrough('A.', { front: 'setting: { demo: no }' }).mistakes).toEqual([
       expect.stringContaining('"settings"'),
     ]);
-    expect(readStep('A.', { front: 'demo: false' }).warnings).toEqual([expect.stringContaining('below `settings`')]);
+    expect(parseSingleStepWalkthrough('A.', { front: 'demo: false' }).warnings).toEqual([
+      expect.stringContaining('below `settings`'),
+    ]);
   });
 
   it('with a recipe in capitals, and on virtual machines', () => {
-    expect(readStep('A.', { recipe: 'OVN-Raft', front: 'on: vm' }).walkthrough?.needs).toEqual({
+    expect(parseSingleStepWalkthrough('A.', { recipe: 'OVN-Raft', front: 'on: vm' }).walkthrough?.needs).toEqual({
       recipe: 'ovn-raft',
       nodes: 3,
       on: 'vm',
     });
-    expect(readStep('A.', { front: 'settings: { datapath: kernel }' }).mistakes[0]).toContain('Add the line `on: vm`');
-    expect(readStep('A.', { front: 'on: incus:far' }).mistakes).toHaveLength(1);
+    expect(parseSingleStepWalkthrough('A.', { front: 'settings: { datapath: kernel }' }).mistakes[0]).toContain(
+      'Add the line `on: vm`',
+    );
+    expect(parseSingleStepWalkthrough('A.', { front: 'on: incus:far' }).mistakes).toHaveLength(1);
   });
 });
 
@@ -87,11 +93,11 @@ it('knows the names of `find` wherever a node can stand', () => {
   const body = "[It](#$leader)\n\n'''bash $leader\nls\n'''\n\n'''bash quorate\nquorate kill $lab $leader\n'''\n\n";
   const checks = '- [ ] Down `nodes.$leader.state = stopped`\n- [ ] Other `databases.nb.quorum.leader != $leader`\n';
   const front = 'find: { leader: databases.nb.quorum.leader }';
-  expect(readStep(`${body}${checks}- [ ] There \`$leader$ true\``, { front })).toMatchObject({
+  expect(parseSingleStepWalkthrough(`${body}${checks}- [ ] There \`$leader$ true\``, { front })).toMatchObject({
     mistakes: [],
     walkthrough: { find: { leader: 'databases.nb.quorum.leader' } },
   });
-  expect(readStep(body, { front: 'find: { leader: databases.nb.quorum.term }' }).mistakes).toEqual([
+  expect(parseSingleStepWalkthrough(body, { front: 'find: { leader: databases.nb.quorum.term }' }).mistakes).toEqual([
     expect.stringMatching(/^5: .*does not name a node/),
   ]);
 });
@@ -103,7 +109,7 @@ it('finds the mistakes of the steps together with those of the front matter', ()
 });
 
 it('notes that a file has no commands', () => {
-  const notes = (body: string) => notesOn(read(body) ?? expect.unreachable());
+  const notes = (body: string) => listAuthorHints(read(body) ?? expect.unreachable());
   expect(notes('## One\n\nA.')).toEqual([expect.stringContaining('no commands')]);
   expect(notes('## One\n\n```bash node-1\nls\n```')).toEqual([]);
 });
@@ -116,15 +122,17 @@ describe('limits', () => {
     ['folds', '<details>\n'.repeat(100)],
     ['emphasis', `${'*a '.repeat(200)}${'a* '.repeat(200)}`],
   ])('refuse deep %s', (_kind, text) => {
-    expect(readStep(text).mistakes).toEqual([expect.stringContaining('nested too deeply')]);
+    expect(parseSingleStepWalkthrough(text).mistakes).toEqual([expect.stringContaining('nested too deeply')]);
   });
 
   it('refuse a paragraph of brackets', () => {
-    expect(readStep('['.repeat(50_000)).mistakes).toEqual([expect.stringMatching(/^10: This paragraph has more/)]);
+    expect(parseSingleStepWalkthrough('['.repeat(50_000)).mistakes).toEqual([
+      expect.stringMatching(/^10: This paragraph has more/),
+    ]);
   });
 
   it('end the list of mistakes with the number of the rest', () => {
-    const { mistakes } = readStep('- [ ] No condition\n'.repeat(300));
+    const { mistakes } = parseSingleStepWalkthrough('- [ ] No condition\n'.repeat(300));
     expect(mistakes).toHaveLength(50);
     expect(mistakes.at(-1)).toBe('59: From here on, 251 more mistakes are not shown.');
   });

@@ -4,11 +4,11 @@ import { frontmatterFromMarkdown } from 'mdast-util-frontmatter';
 import { gfmFromMarkdown } from 'mdast-util-gfm';
 import { frontmatter } from 'micromark-extension-frontmatter';
 import { gfm } from 'micromark-extension-gfm';
-import { deepest, tidyMarkdown, tooDeep, withoutWrapping } from './tidy-markdown.ts';
-import type { Problem } from '../../../../shared/walkthrough/walkthrough.ts';
+import { maxNestingDepth, tidyMarkdown, createTooDeepProblem, unwrapHtmlLines } from './tidy-markdown.ts';
+import type { ValidationProblem } from '../../../../shared/walkthrough/walkthrough.ts';
 
 /** The syntax tree of a walkthrough's Markdown file, with indexes that the later passes need. */
-export interface Markdown {
+export interface ParsedMarkdown {
   readonly root: Root;
   /** The lines of the original file. */
   readonly lines: readonly string[];
@@ -26,7 +26,7 @@ export interface Markdown {
  * Parses GitHub Flavored Markdown with front matter. Every text is valid Markdown, so it only returns a problem for one
  * that is too deeply nested or too costly to parse.
  */
-export function parseMarkdown(text: string): Markdown | Problem {
+export function parseMarkdown(text: string): ParsedMarkdown | ValidationProblem {
   const tidy = tidyMarkdown(text);
   if ('message' in tidy) return tidy;
   const root = fromMarkdown(tidy.text, {
@@ -40,9 +40,9 @@ export function parseMarkdown(text: string): Markdown | Problem {
     const [node, depth] = next;
     // The tree may be deeper than the nesting limit: each list adds two levels, and a paragraph with its text some
     // more.
-    if (depth > 3 * deepest) return tooDeep(node.position?.start.line ?? 1);
+    if (depth > 3 * maxNestingDepth) return createTooDeepProblem(node.position?.start.line ?? 1);
     nodes.push(node);
-    if ('value' in node) node.value = withoutWrapping(node.value);
+    if ('value' in node) node.value = unwrapHtmlLines(node.value);
     if (node.type === 'definition') definitions.set(node.identifier, node.url);
     if ('children' in node) for (const child of node.children.toReversed()) stack.push([child, depth + 1]);
   }
@@ -51,7 +51,7 @@ export function parseMarkdown(text: string): Markdown | Problem {
 }
 
 /** Parses an HTML block as one paragraph with inline tags. The nodes have no position. */
-export function parsePhrases(html: string): Root['children'] {
+export function parseHtmlAsParagraph(html: string): Root['children'] {
   const { children } = fromMarkdown(html.replaceAll(/\s+/g, ' ').trim(), {
     extensions: [{ disable: { null: ['htmlFlow', 'blockQuote', 'list', 'codeFenced', 'headingAtx'] } }],
   });

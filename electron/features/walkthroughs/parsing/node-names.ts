@@ -1,13 +1,16 @@
-import { offeredWords, roleOf } from '../../../../shared/model/role-words.ts';
+import { listRoleNames, findRole } from '../../../../shared/model/role-words.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
-import type { Add, Why } from './problems.ts';
-import type { Reading } from './reading.ts';
+import type { ReportProblem, ProblemText } from './problems.ts';
+import type { ParseContext } from './parse-context.ts';
 
 /**
  * Validates a node name in a walkthrough. Returns a message and a fix if the lab has no such node. Returns null if it
  * has, or if its recipe, and so its nodes, are unknown.
  */
-export function whyNoNode(node: string, { nodes, recipe }: Pick<Reading, 'nodes' | 'recipe'>): Why | null {
+export function validateNodeName(
+  node: string,
+  { nodes, recipe }: Pick<ParseContext, 'nodes' | 'recipe'>,
+): ProblemText | null {
   if (recipe === null || nodes.includes(node)) return null;
   const suggestion = node === 'quorate' ? null : didYouMean(node, [...nodes, 'quorate']);
   const nodesHint = `This lab has ${nodes.join(', ')}.`;
@@ -21,27 +24,27 @@ export function whyNoNode(node: string, { nodes, recipe }: Pick<Reading, 'nodes'
  * Reports the node of a code block if the lab does not have it. A role is not accepted, because the terminal of a
  * command must be known before it runs.
  */
-export function refuseUnknownNode(node: string, context: Reading, add: Add): void {
-  const why = whyNoNode(node, context);
+export function reportUnknownNode(node: string, context: ParseContext, add: ReportProblem): void {
+  const why = validateNodeName(node, context);
   if (why === null) return;
   const findHint = 'Give its node a name with `find:` in the front matter, and write that name here, e.g. `$leader`.';
-  if (isRole(node, context)) add(`A block needs the name of a node, and "${node}" is a role.`, findHint);
+  if (isRoleName(node, context)) add(`A block needs the name of a node, and "${node}" is a role.`, findHint);
   else add(...why);
 }
 
 /** Whether a word names a role in the walkthrough's lab, e.g. `primary`. */
-export const isRole = (word: string, { recipe }: Pick<Reading, 'recipe'>): boolean =>
-  roleOf(word, recipe?.databases) !== undefined;
+export const isRoleName = (word: string, { recipe }: Pick<ParseContext, 'recipe'>): boolean =>
+  findRole(word, recipe?.databases) !== undefined;
 
 /** Like {@link validateNodeName}, for places where a role can stand for the node. */
-export function whyNoNodeOrRole(word: string, context: Pick<Reading, 'nodes' | 'recipe'>): Why | null {
-  const why = isRole(word, context) ? null : whyNoNode(word, context);
-  return why && [why[0], `${why[1] ?? ''} Its roles are ${offeredWords(context.recipe?.databases ?? []).join(', ')}.`];
+export function validateNodeOrRole(word: string, context: Pick<ParseContext, 'nodes' | 'recipe'>): ProblemText | null {
+  const why = isRoleName(word, context) ? null : validateNodeName(word, context);
+  return why && [why[0], `${why[1] ?? ''} Its roles are ${listRoleNames(context.recipe?.databases ?? []).join(', ')}.`];
 }
 
 /** Reports a word that is neither a node nor a role of the lab. */
-export function refuseUnknownWord(word: string, context: Reading, add: Add): void {
-  const why = whyNoNodeOrRole(word, context);
+export function reportUnknownNodeOrRole(word: string, context: ParseContext, add: ReportProblem): void {
+  const why = validateNodeOrRole(word, context);
   if (why !== null) add(...why);
 }
 
@@ -49,8 +52,9 @@ export function refuseUnknownWord(word: string, context: Reading, add: Add): voi
  * Whether a name is that of an auxiliary node of the recipe, i.e. a non-member such as a load balancer, which is named
  * after its function.
  */
-export const isAuxiliary = (node: string, { recipe }: Pick<Reading, 'recipe'>): boolean =>
+export const isAuxiliaryName = (node: string, { recipe }: Pick<ParseContext, 'recipe'>): boolean =>
   Object.hasOwn(recipe?.auxiliaryConsole ?? {}, node);
 
 /** Returns the names `node-1` to `node-COUNT`. */
-export const nodeNames = (count: number): string[] => Array.from({ length: count }, (_, index) => `node-${index + 1}`);
+export const listNumberedNodeNames = (count: number): string[] =>
+  Array.from({ length: count }, (_, index) => `node-${index + 1}`);

@@ -1,11 +1,11 @@
 import type { TextPosition } from '../../../../shared/errors.ts';
-import type { Problem } from '../../../../shared/walkthrough/walkthrough.ts';
-import { firstProblems } from '../../../lib/files/mistakes.ts';
+import type { ValidationProblem } from '../../../../shared/walkthrough/walkthrough.ts';
+import { truncateProblems } from '../../../lib/files/validation-errors.ts';
 
 /** Collects the errors and warnings of a walkthrough file, so that its author sees all of them at once. */
-export class Problems {
-  readonly #errors = new Map<string, Problem>();
-  readonly #warnings = new Map<string, Problem>();
+export class ProblemCollector {
+  readonly #errors = new Map<string, ValidationProblem>();
+  readonly #warnings = new Map<string, ValidationProblem>();
 
   /**
    * Records a validation error, which makes the file unusable.
@@ -21,14 +21,14 @@ export class Problems {
   }
 
   /** The validation errors, in the order of the file. */
-  get all(): readonly Problem[] {
+  get all(): readonly ValidationProblem[] {
     return sortAndLimit([...this.#errors.values()], 'mistake');
   }
 
   /**
    * The warnings, in the order of the file. Those on a line with an error are left out, because they mostly repeat it.
    */
-  get warnings(): readonly Problem[] {
+  get warnings(): readonly ValidationProblem[] {
     const errorLines = new Set([...this.#errors.values()].map(({ line }) => line));
     return sortAndLimit(
       [...this.#warnings.values()].filter(({ line }) => !errorLines.has(line)),
@@ -37,33 +37,45 @@ export class Problems {
   }
 }
 
-function record(problems: Map<string, Problem>, at: TextPosition | undefined, message: string, fix?: string): void {
+function record(
+  problems: Map<string, ValidationProblem>,
+  at: TextPosition | undefined,
+  message: string,
+  fix?: string,
+): void {
   const { line, column } = at ?? { line: 1, column: 1 };
   problems.set(`${line}:${column}:${message}`, { line, column, message, ...(fix === undefined ? {} : { fix }) });
 }
 
-function sortAndLimit(problems: readonly Problem[], kind: 'mistake' | 'warning'): readonly Problem[] {
-  return firstProblems(
+function sortAndLimit(
+  problems: readonly ValidationProblem[],
+  kind: 'mistake' | 'warning',
+): readonly ValidationProblem[] {
+  return truncateProblems(
     problems.toSorted((a, b) => a.line - b.line || a.column - b.column),
     kind,
   );
 }
 
 /** The text of a problem: what is wrong, and how to correct it. */
-export type Why = readonly [message: string, fix?: string];
+export type ProblemText = readonly [message: string, fix?: string];
 
 /** Reports a problem at a position that the creator of the function has chosen. */
-export type Add = (...why: Why) => void;
+export type ReportProblem = (...why: ProblemText) => void;
 
 /** Formats a problem like a compiler, e.g. `first-lab.md:12:1: This check has no condition.` */
-export const problemLine = (file: string, { line, column, message, fix }: Problem): string =>
+export const formatProblemLine = (file: string, { line, column, message, fix }: ValidationProblem): string =>
   `${file}:${line}:${column}: ${message}${fix === undefined ? '' : ` ${fix}`}`;
 
 /**
  * Formats errors and warnings in the order of the file, e.g. `first-lab.md:12:1: warning: This fence is not closed.`
  */
-export function problemLines(file: string, errors: readonly Problem[], warnings: readonly Problem[] = []): string[] {
+export function formatWalkthroughProblems(
+  file: string,
+  errors: readonly ValidationProblem[],
+  warnings: readonly ValidationProblem[] = [],
+): string[] {
   return [...errors, ...warnings.map((one) => ({ ...one, message: `warning: ${one.message}` }))]
     .sort((a, b) => a.line - b.line || a.column - b.column)
-    .map((problem) => problemLine(file, problem));
+    .map((problem) => formatProblemLine(file, problem));
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { recipes } from '../../../products/index.ts';
-import { problemLine } from './problems.ts';
+import { formatProblemLine } from './problems.ts';
 import { readWalkthrough } from './read-walkthrough.ts';
 
 const head = (more = '') => `---\ntitle: Let a second node in\nminutes: 4\nrecipe: lxd\nnodes: 2\n${more}---\n`;
@@ -33,7 +33,7 @@ join $token
 `;
 
 const read = (text: string) => readWalkthrough(text, recipes);
-const problems = (text: string) => read(text).problems.map((problem) => problemLine('a.md', problem));
+const problems = (text: string) => read(text).problems.map((problem) => formatProblemLine('a.md', problem));
 
 describe('readWalkthrough', () => {
   it('reads front matter, summary, steps, commands, checks, solutions and questions', () => {

@@ -1,69 +1,77 @@
-import { largestFile } from '../../../../shared/model/checked-file.ts';
-import type { Block, Problem, Walkthrough, WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
-import { plainLines } from '../../../lib/files/decode-text.ts';
+import { maxUserFileBytes } from '../../../../shared/model/checked-file.ts';
+import type {
+  WalkthroughBlock,
+  ValidationProblem,
+  Walkthrough,
+  WalkthroughStep,
+} from '../../../../shared/walkthrough/walkthrough.ts';
+import { normaliseLineEnds } from '../../../lib/files/decode-text.ts';
 import type { RequestContext } from '../../../core/requests/request.ts';
-import { readBlocks } from './blocks.ts';
-import { withFolds, type Content } from './folds.ts';
-import { whyNotFindable } from '../checks/found-nodes.ts';
-import { readFrontMatter, type FrontMatter } from './front-matter.ts';
-import { readInline, wordsOf } from './inline.ts';
-import { refuseLeftovers } from './leftovers.ts';
-import { anchorOf } from './links.ts';
-import { parseMarkdown, type Markdown } from './markdown.ts';
-import { nodeNames } from './node-names.ts';
-import { Problems } from './problems.ts';
-import type { Reading } from './reading.ts';
-import { sectionsOf } from './sections.ts';
-import { commandsOf, tasksOf } from '../tasks.ts';
+import { parseStepBlocks } from './blocks.ts';
+import { nestDetailsElements, type MarkdownContent } from './folds.ts';
+import { validateFindPath } from '../checks/found-nodes.ts';
+import { parseFrontMatter, type FrontMatter } from './front-matter.ts';
+import { parseInlineContent, inlineToPlainText } from './inline.ts';
+import { reportUnparsedLines } from './unparsed-lines.ts';
+import { toHeadingAnchor } from './links.ts';
+import { parseMarkdown, type ParsedMarkdown } from './markdown.ts';
+import { listNumberedNodeNames } from './node-names.ts';
+import { ProblemCollector } from './problems.ts';
+import type { ParseContext } from './parse-context.ts';
+import { splitIntoSections } from './sections.ts';
+import { listCommandBlocks, groupIntoTasks } from '../tasks.ts';
 
 /**
  * The result of parsing a walkthrough file: the walkthrough, or at least one validation error. Warnings do not prevent
  * its use.
  */
-export type ReadResult = { readonly warnings: readonly Problem[] } & (
+export type WalkthroughParseResult = { readonly warnings: readonly ValidationProblem[] } & (
   | { readonly walkthrough: Walkthrough; readonly problems: readonly [] }
-  | { readonly walkthrough: null; readonly problems: readonly Problem[] }
+  | { readonly walkthrough: null; readonly problems: readonly ValidationProblem[] }
 );
 
 /**
  * Parses and validates the Markdown file of a walkthrough: front matter, an introduction, then a step for each heading.
  */
-export function readWalkthrough(fileText: string, recipes: RequestContext['recipes']): ReadResult {
-  if (fileText.length > largestFile) {
-    const message = `The file has ${fileText.length} characters. At most ${largestFile} are allowed.`;
+export function readWalkthrough(fileText: string, recipes: RequestContext['recipes']): WalkthroughParseResult {
+  if (fileText.length > maxUserFileBytes) {
+    const message = `The file has ${fileText.length} characters. At most ${maxUserFileBytes} are allowed.`;
     return { walkthrough: null, problems: [{ line: 1, column: 1, message }], warnings: [] };
   }
-  const markdown = parseMarkdown(plainLines(fileText));
+  const markdown = parseMarkdown(normaliseLineEnds(fileText));
   if ('message' in markdown) return { walkthrough: null, problems: [markdown], warnings: [] };
-  const problems = new Problems();
+  const problems = new ProblemCollector();
   const { children } = markdown.root;
   const [first] = children;
-  const frontMatter = readFrontMatter(first?.type === 'yaml' ? first : undefined, recipes, problems);
+  const frontMatter = parseFrontMatter(first?.type === 'yaml' ? first : undefined, recipes, problems);
   const getContext = createContexts({ problems, markdown, recipes }, frontMatter);
   for (const [name, path] of Object.entries(frontMatter?.find ?? {})) {
-    const why = whyNotFindable(path, getContext(''));
-    if (why !== null) problems.add(frontMatter?.placeOf('find', name), ...why);
+    const why = validateFindPath(path, getContext(''));
+    if (why !== null) problems.add(frontMatter?.findPosition('find', name), ...why);
   }
-  const sections = sectionsOf(children.filter(({ type }) => type !== 'yaml'));
+  const sections = splitIntoSections(children.filter(({ type }) => type !== 'yaml'));
   const ids = new Set<string>();
   const headedSteps = sections.steps.map(({ heading, content }) => {
-    const title = wordsOf(readInline(heading.children, getContext(''))).trim();
+    const title = inlineToPlainText(parseInlineContent(heading.children, getContext(''))).trim();
     return { id: allocateStepId(title, ids), title, line: heading.position?.start.line ?? 1, content };
   });
   const introTitle = headedSteps.length === 0 ? (frontMatter?.title ?? '') : 'Introduction';
-  const read = (contents: readonly Content[], id: string) => readBlocks(contents, getContext(id));
+  const read = (contents: readonly MarkdownContent[], id: string) => parseStepBlocks(contents, getContext(id));
   const id = allocateStepId(introTitle, ids);
-  const intro = read(withFolds(sections.intro, problems), id);
+  const intro = read(nestDetailsElements(sections.intro, problems), id);
   // An introduction of a single paragraph is only the summary. A longer one becomes a step.
   const isOnlySummary = intro.length === 0 || (intro.length === 1 && intro[0]?.type === 'paragraph');
   const steps: readonly WalkthroughStep[] = [
     ...(isOnlySummary
       ? []
       : [{ id, title: introTitle, blocks: intro, line: sections.intro[0]?.position?.start.line ?? 1 }]),
-    ...headedSteps.map(({ content, ...step }) => ({ ...step, blocks: read(withFolds(content, problems), step.id) })),
+    ...headedSteps.map(({ content, ...step }) => ({
+      ...step,
+      blocks: read(nestDetailsElements(content, problems), step.id),
+    })),
   ];
   for (const step of steps) reportUnfulfillableChecks(step, problems);
-  refuseLeftovers(getContext(''));
+  reportUnparsedLines(getContext(''));
   if (steps.length === 0) problems.add(undefined, 'There are no steps.', 'Each step begins with a line `## Title`.');
   const { all: errors, warnings } = problems;
   if (frontMatter === null || errors.length > 0) return { walkthrough: null, problems: errors, warnings };
@@ -81,8 +89,8 @@ export function readWalkthrough(fileText: string, recipes: RequestContext['recip
 }
 
 /** Returns hints for the author of a valid walkthrough. The only one is that it has no commands. */
-export function notesOn({ steps }: Walkthrough): readonly string[] {
-  if (steps.some(({ blocks }) => commandsOf(blocks).length > 0)) return [];
+export function listAuthorHints({ steps }: Walkthrough): readonly string[] {
+  if (steps.some(({ blocks }) => listCommandBlocks(blocks).length > 0)) return [];
   return [
     'It has no commands, so nothing runs. A command is a fence that names its node, e.g. ```bash node-1. With `node: node-1` in the front matter, every fence of a shell is one.',
   ];
@@ -93,12 +101,12 @@ export function notesOn({ steps }: Walkthrough): readonly string[] {
  * saved variables, but each numbers its own blocks.
  */
 function createContexts(
-  shared: Pick<Reading, 'problems' | 'recipes'> & { readonly markdown: Markdown },
+  shared: Pick<ParseContext, 'problems' | 'recipes'> & { readonly markdown: ParsedMarkdown },
   frontMatter: FrontMatter | null,
-): (step: string) => Reading {
+): (step: string) => ParseContext {
   let recipe = frontMatter?.recipe ?? null;
   const findVariables = Object.keys(frontMatter?.find ?? {}).map((name) => `$${name}`);
-  const nodes = [...nodeNames(frontMatter?.needs.nodes ?? 0), ...findVariables];
+  const nodes = [...listNumberedNodeNames(frontMatter?.needs.nodes ?? 0), ...findVariables];
   const [saved, assigned, removed] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const boxes = new Set<number>();
   return (step) => {
@@ -117,7 +125,7 @@ function createContexts(
       replaceLab: (next, count) => {
         recipe = next;
         removed.clear();
-        nodes.splice(0, nodes.length, ...nodeNames(count), ...findVariables);
+        nodes.splice(0, nodes.length, ...listNumberedNodeNames(count), ...findVariables);
       },
       nextId: (kind) => `${step}.${kind}-${(counts[kind] += 1)}`,
     };
@@ -125,8 +133,8 @@ function createContexts(
 }
 
 /** Returns the text of the first paragraph that is more than badges. */
-function extractSummary(intro: readonly Block[]): string {
-  const texts = intro.map((block) => (block.type === 'paragraph' ? wordsOf(block.content).trim() : ''));
+function extractSummary(intro: readonly WalkthroughBlock[]): string {
+  const texts = intro.map((block) => (block.type === 'paragraph' ? inlineToPlainText(block.content).trim() : ''));
   return texts.find((text) => text.replaceAll(/\[Image[^\]]*\]/g, '').trim() !== '') ?? '';
 }
 
@@ -135,7 +143,7 @@ function extractSummary(intro: readonly Block[]): string {
  * `join-node-2-1`.
  */
 function allocateStepId(title: string, taken: Set<string>): string {
-  const plain = anchorOf(title);
+  const plain = toHeadingAnchor(title);
   let id = plain;
   for (let number = 1; taken.has(id); number += 1) id = `${plain}-${number}`;
   taken.add(id);
@@ -145,8 +153,8 @@ function allocateStepId(title: string, taken: Set<string>): string {
 /**
  * Reports checks without a command that fulfils them. Such a check can neither be solved for the learner nor be tested.
  */
-function reportUnfulfillableChecks({ blocks }: WalkthroughStep, problems: Problems): void {
-  for (const { commands, checks } of tasksOf(blocks)) {
+function reportUnfulfillableChecks({ blocks }: WalkthroughStep, problems: ProblemCollector): void {
+  for (const { commands, checks } of groupIntoTasks(blocks)) {
     const [check] = checks;
     if (check === undefined || commands.length > 0) continue;
     problems.add(

@@ -1,7 +1,7 @@
 import type { Heading, RootContent } from 'mdast';
 
 /** A heading with its content, which becomes a step of the walkthrough. */
-export interface Section {
+export interface StepSection {
   readonly heading: Heading;
   readonly content: RootContent[];
 }
@@ -14,9 +14,9 @@ const isHeading = (node: RootContent, depth: number): node is Heading =>
  * if there are several, they begin steps too. A file with neither is split at its highest headings. Headings inside
  * `<details>` do not split.
  */
-export function sectionsOf(nodes: readonly RootContent[]): {
+export function splitIntoSections(nodes: readonly RootContent[]): {
   readonly intro: readonly RootContent[];
-  readonly steps: readonly Section[];
+  readonly steps: readonly StepSection[];
 } {
   const headings = listNodesOutsideDetails(nodes).filter((node) => node.type === 'heading');
   const topHeadings = headings.filter(({ depth }) => depth === 1);
@@ -24,7 +24,7 @@ export function sectionsOf(nodes: readonly RootContent[]): {
   const depths = topHeadings.length > 1 || highestSubheadingDepth === 7 ? [1, 2] : [highestSubheadingDepth];
   const starts = new Set<RootContent>(headings.filter(({ depth }) => depths.includes(depth)));
   const intro: RootContent[] = [];
-  const steps: Section[] = [];
+  const steps: StepSection[] = [];
   for (const node of nodes) {
     if (node.type === 'heading' && starts.has(node)) steps.push({ heading: node, content: [] });
     else if (steps.length > 0 || !isHeading(node, 1)) (steps.at(-1)?.content ?? intro).push(node);

@@ -1,7 +1,7 @@
-import type { Problem } from '../../../../shared/walkthrough/walkthrough.ts';
+import type { ValidationProblem } from '../../../../shared/walkthrough/walkthrough.ts';
 
 /** The maximum nesting depth of quotes, lists and `<details>`. */
-export const deepest = 16;
+export const maxNestingDepth = 16;
 /**
  * The maximum number of brackets, stars and other inline markers in one paragraph, list item or table. The parser's
  * time grows with the square of their number.
@@ -9,10 +9,10 @@ export const deepest = 16;
 const maxInlineMarkers = 1000;
 
 /** Builds the validation error for a line that is nested too deeply. */
-export const tooDeep = (line: number): Problem => ({
+export const createTooDeepProblem = (line: number): ValidationProblem => ({
   line,
   column: 1,
-  message: `This is nested too deeply. At most ${deepest} levels are allowed.`,
+  message: `This is nested too deeply. At most ${maxNestingDepth} levels are allowed.`,
 });
 
 /** Matches the prefix of a line: the markers of the quotes and list items that contain it. */
@@ -29,12 +29,12 @@ const layoutHtml =
 const wrapHtmlLine = (html: string) => `<?\ue000${html}\ue000?>`;
 
 /** Removes the wrapper that {@link tidyMarkdown} puts around lines of HTML. */
-export const withoutWrapping = (text: string): string => text.replaceAll(/<\?\ue000|\ue000\?>/g, '');
+export const unwrapHtmlLines = (text: string): string => text.replaceAll(/<\?\ue000|\ue000\?>/g, '');
 
 /**
  * Tracks line by line whether a Markdown text is inside a code fence, regardless of the lists that contain the fence.
  */
-export class Fences {
+export class FenceTracker {
   #open: string | null = null;
 
   /**
@@ -62,10 +62,10 @@ export class Fences {
  */
 export function tidyMarkdown(
   source: string,
-): { readonly text: string; readonly actions: ReadonlyMap<number, string> } | Problem {
+): { readonly text: string; readonly actions: ReadonlyMap<number, string> } | ValidationProblem {
   const lines = withOneFrontMatter(source).split('\n');
   const actions = new Map<number, string>();
-  const fences = new Fences();
+  const fences = new FenceTracker();
   let marks = 0;
   for (const [index, line] of lines.entries()) {
     const prefix = containerPrefix.exec(line)?.[0] ?? '';
@@ -73,8 +73,9 @@ export function tidyMarkdown(
     const levels = prefix.match(/[>*+.):-]/g)?.length ?? 0;
     // Lines in a fence are limited too, though more generously, in case the parser does not recognise that fence.
     const limitFactor = is === 'content' ? 8 : 1;
-    if (levels > deepest * limitFactor && !/^[-* \t]+$/.test(line.slice(0, 200))) return tooDeep(index + 1);
-    if (levels > 200) return tooDeep(index + 1);
+    if (levels > maxNestingDepth * limitFactor && !/^[-* \t]+$/.test(line.slice(0, 200)))
+      return createTooDeepProblem(index + 1);
+    if (levels > 200) return createTooDeepProblem(index + 1);
     if (line.trim() === '' || is === 'start' || /[-*+.)]/.test(prefix)) marks = 0;
     marks += line.match(/[[*~<]|\b_|_\b/g)?.length ?? 0;
     if (marks > maxInlineMarkers * limitFactor) {

@@ -3,9 +3,9 @@ import { cluster } from '../../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { recipes } from '../../../products/index.ts';
 import { readWalkthrough } from '../parsing/read-walkthrough.ts';
-import { draftOf } from './draft.ts';
-import { readHistory } from '../../terminals/shell-history.ts';
-import { Recording } from './recording.ts';
+import { buildWalkthroughDraft } from './draft.ts';
+import { parseBashHistory } from '../../terminals/shell-history.ts';
+import { LabRecording } from './recording.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };
 
@@ -33,16 +33,16 @@ function view(at: number, members: readonly string[], down: readonly string[] = 
 const secret = `eyJzZXJ2ZXJfbmFtZSI6Im5vZGUt${'MiIsImZpbmdlcnByaW50'.repeat(3)}`;
 
 it('writes a draft from what was typed and done, with checks and without secrets', () => {
-  const recording = new Recording();
+  const recording = new LabRecording();
   recording.add(view(1_766_277_600_000, ['node-1']));
   recording.add(view(1_766_277_612_000, ['node-1', 'node-2']));
   recording.add(view(1_766_277_620_000, ['node-1', 'node-2'], ['node-1']));
   recording.add(view(1_766_277_621_000, ['node-1', 'node-2'], ['node-1']));
   const typed = [
-    ...readHistory('old\n#1766277601\nlxc cluster add node-2 --password hunter2\n', 'node-1'),
-    ...readHistory(`#1766277610\njoin ${secret}\n#1766277611\nexit\n`, 'node-2'),
+    ...parseBashHistory('old\n#1766277601\nlxc cluster add node-2 --password hunter2\n', 'node-1'),
+    ...parseBashHistory(`#1766277610\njoin ${secret}\n#1766277611\nexit\n`, 'node-2'),
   ];
-  const draft = draftOf(recording, typed, recipes.get('lxd')?.info ?? null, 3);
+  const draft = buildWalkthroughDraft(recording, typed, recipes.get('lxd')?.info ?? null, 3);
   expect(draft).not.toContain(secret);
   expect(draft).toBe(`---
 title: Draft

@@ -1,10 +1,10 @@
 import type { LabRequest, Setting } from '../../../../shared/model/request.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
-import { writeYaml } from '../../../lib/files/write-yaml.ts';
+import { serialiseYaml } from '../../../lib/files/write-yaml.ts';
 import { maskPasswords } from '../../../lib/secrets/mask-passwords.ts';
 import { tokenPattern } from '../../../lib/secrets/is-secret.ts';
-import type { Deed } from '../../terminals/shell-history.ts';
-import type { Recording } from './recording.ts';
+import type { ShellHistoryEntry } from '../../terminals/shell-history.ts';
+import type { LabRecording } from './recording.ts';
 import { proposeChecks } from './true-conditions.ts';
 
 /** The maximum length of a step title that is made from a command. */
@@ -14,7 +14,7 @@ const maxTitleLength = 60;
 const tokenCommandPattern = /\b(?:add|token|invite)\b/;
 
 /** A command of a draft, whose output can be saved for a later one. */
-interface DraftCommand extends Deed {
+interface DraftCommand extends ShellHistoryEntry {
   readonly save: string | null;
 }
 
@@ -23,13 +23,13 @@ interface DraftCommand extends Deed {
  * checks for what changed. Commands that changed nothing go into the step of the next one.
  * @param typed the commands that the user typed on nodes
  */
-export function draftOf(
-  recording: Recording,
-  typed: readonly Deed[],
+export function buildWalkthroughDraft(
+  recording: LabRecording,
+  typed: readonly ShellHistoryEntry[],
   recipe: RecipeInfo | null,
   minutes: number,
 ): string {
-  const commands = maskSecrets([...typed, ...recording.deeds].toSorted((a, b) => a.at - b.at));
+  const commands = maskSecrets([...typed, ...recording.inferredCommands].toSorted((a, b) => a.at - b.at));
   const steps: string[] = [];
   let blocks: string[] = [];
   for (const [index, command] of commands.entries()) {
@@ -37,7 +37,10 @@ export function draftOf(
     const next = commands[index + 1];
     // Compare the states just before this command and the next. A Quorate command is only detected by its effect, so
     // the state at its own time already includes that effect.
-    const checks = proposeChecks(recording.before(command.at), recording.before(next?.at ?? Infinity));
+    const checks = proposeChecks(
+      recording.getConditionsBefore(command.at),
+      recording.getConditionsBefore(next?.at ?? Infinity),
+    );
     if (checks.length === 0 && next !== undefined) continue;
     steps.push(
       [
@@ -49,7 +52,7 @@ export function draftOf(
     );
     blocks = [];
   }
-  const frontMatter = writeYaml({ title: 'Draft', minutes, ...describeLabNeeds(recording.request, recipe) });
+  const frontMatter = serialiseYaml({ title: 'Draft', minutes, ...describeLabNeeds(recording.request, recipe) });
   return `---\n${frontMatter}---\n\nSay here in one sentence what one learns.\n\n${steps.join('\n\n')}\n`;
 }
 
@@ -75,7 +78,7 @@ function formatFence({ node, text, save }: DraftCommand): string {
   return `${node === null ? '' : `On **${node}**:\n\n`}${fence}bash ${target}\n${text}\n${fence}`;
 }
 
-function deriveTitle({ text }: Deed): string {
+function deriveTitle({ text }: ShellHistoryEntry): string {
   const [line = ''] = text.replace(' $lab', '').split('\n');
   return line.length > maxTitleLength ? `${line.slice(0, maxTitleLength)}…` : line;
 }
@@ -84,7 +87,7 @@ function deriveTitle({ text }: Deed): string {
  * Replaces each token by a variable such as `$token`, which the command that printed it saves, and passwords by
  * `$PASSWORD`.
  */
-function maskSecrets(commands: readonly Deed[]): readonly DraftCommand[] {
+function maskSecrets(commands: readonly ShellHistoryEntry[]): readonly DraftCommand[] {
   const masked = commands.map((command): DraftCommand => ({ ...command, save: null }));
   const names = new Map<string, string>();
   for (const [index, command] of masked.entries()) {

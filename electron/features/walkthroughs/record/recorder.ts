@@ -1,15 +1,15 @@
 import type { WireError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import { draftOf } from './draft.ts';
-import { typedSince } from '../../terminals/shell-history.ts';
-import { Recording } from './recording.ts';
+import { buildWalkthroughDraft } from './draft.ts';
+import { readCommandsTypedSince } from '../../terminals/shell-history.ts';
+import { LabRecording } from './recording.ts';
 import type { Recipe } from '../../../core/recipes/recipe.ts';
-import { knownRecipeOf, type Catalogue } from '../../../core/recipes/catalogue.ts';
+import { findLabRecipe, type Catalogue } from '../../../core/recipes/catalogue.ts';
 
 export interface RecorderDeps {
-  readonly client: Pick<Client, 'subscribe'>;
+  readonly client: Pick<BackendClient, 'subscribe'>;
   readonly engine: Pick<Engine, 'list' | 'copyEndFrom'>;
   readonly recipes: Catalogue<Pick<Recipe, 'info' | 'version'>>;
 }
@@ -18,10 +18,10 @@ export interface RecorderDeps {
  * Records the commands and changes in one lab, from the recorder's creation until {@link close}, to draft a walkthrough
  * from them.
  */
-export class Recorder {
+export class WalkthroughRecorder {
   /** When the recording began, in milliseconds since 1970. */
   readonly since = Date.now();
-  readonly #recording = new Recording();
+  readonly #recording = new LabRecording();
   readonly #unsubscribe: () => void;
 
   /**
@@ -49,9 +49,14 @@ export class Recorder {
   async draft(): Promise<string> {
     await this.#captureCurrentView();
     const { request } = this.#recording;
-    const recipe = (request && knownRecipeOf(this.deps.recipes, request))?.info ?? null;
+    const recipe = (request && findLabRecipe(this.deps.recipes, request))?.info ?? null;
     const minutes = Math.max(1, Math.round((Date.now() - this.since) / 60_000));
-    return draftOf(this.#recording, await typedSince(this.deps.engine, this.lab, this.since), recipe, minutes);
+    return buildWalkthroughDraft(
+      this.#recording,
+      await readCommandsTypedSince(this.deps.engine, this.lab, this.since),
+      recipe,
+      minutes,
+    );
   }
 
   close(): void {

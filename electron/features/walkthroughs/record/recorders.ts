@@ -1,16 +1,16 @@
 import { fromWireError, LabError } from '../../../../shared/errors.ts';
 import type { WalkthroughDraft } from '../../../../shared/walkthrough/walkthrough.ts';
-import type { FileStore } from '../storage/file-store.ts';
-import { Recorder, type RecorderDeps } from './recorder.ts';
+import type { WalkthroughFileStore } from '../storage/file-store.ts';
+import { WalkthroughRecorder, type RecorderDeps } from './recorder.ts';
 
 /** The registry of the labs that are being recorded for the draft of a walkthrough. */
-export class Recorders {
-  readonly #recorders = new Map<string, Recorder>();
+export class WalkthroughRecorders {
+  readonly #recorders = new Map<string, WalkthroughRecorder>();
   readonly #watchers = new Set<{ readonly lab: string; readonly push: (since: number | null) => void }>();
 
   constructor(
     private readonly deps: RecorderDeps,
-    private readonly files: Pick<FileStore, 'keepDraft'>,
+    private readonly files: Pick<WalkthroughFileStore, 'storeDraft'>,
   ) {}
 
   /**
@@ -21,7 +21,7 @@ export class Recorders {
   async begin(lab: string): Promise<void> {
     if (this.#recorders.has(lab)) return;
     await new Promise<void>((resolve, reject) => {
-      const recorder: Recorder = new Recorder(lab, this.deps, resolve, (error) => {
+      const recorder: WalkthroughRecorder = new WalkthroughRecorder(lab, this.deps, resolve, (error) => {
         if (this.#recorders.get(lab) === recorder) this.#close(lab);
         if (error === null) resolve();
         else reject(fromWireError(error));
@@ -40,7 +40,7 @@ export class Recorders {
     if (recorder === undefined)
       throw new LabError('input/unknown', `${lab} is not being recorded.`, { field: 'lab', fix: 'Start a recording.' });
     const text = await recorder.draft();
-    const path = await this.files.keepDraft(lab, text);
+    const path = await this.files.storeDraft(lab, text);
     this.#close(lab);
     return { text, path };
   }

@@ -1,7 +1,7 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../shared/model/node.ts';
-import type { Deed } from '../../terminals/shell-history.ts';
-import { trueConditions, type TrueCondition } from './true-conditions.ts';
+import type { ShellHistoryEntry } from '../../terminals/shell-history.ts';
+import { listTrueConditions, type TrueCondition } from './true-conditions.ts';
 
 interface ConditionsAtTime {
   readonly at: number;
@@ -12,9 +12,9 @@ interface ConditionsAtTime {
  * The history of a lab while it is recorded for a walkthrough: which conditions were true when, and which Quorate
  * commands its changes imply.
  */
-export class Recording {
+export class LabRecording {
   readonly #history: ConditionsAtTime[] = [];
-  readonly #inferredCommands: Deed[] = [];
+  readonly #inferredCommands: ShellHistoryEntry[] = [];
   #lastView: LabView | null = null;
 
   get request(): LabView['request'] | null {
@@ -22,7 +22,7 @@ export class Recording {
   }
 
   /** The Quorate commands that were inferred from the changes between views. */
-  get deeds(): readonly Deed[] {
+  get inferredCommands(): readonly ShellHistoryEntry[] {
     return this.#inferredCommands;
   }
 
@@ -32,7 +32,7 @@ export class Recording {
     this.#lastView = view;
     if (before !== null)
       for (const text of inferCommands(before, view)) this.#inferredCommands.push({ at: view.at, node: null, text });
-    const conditions = trueConditions(view);
+    const conditions = listTrueConditions(view);
     const previousConditions = this.#history.at(-1)?.conditions;
     const isSame =
       previousConditions?.size === conditions.size &&
@@ -41,7 +41,7 @@ export class Recording {
   }
 
   /** Returns the conditions that were true just before this time. */
-  before(at: number): ReadonlyMap<string, TrueCondition> {
+  getConditionsBefore(at: number): ReadonlyMap<string, TrueCondition> {
     return (
       (this.#history.findLast((moment) => moment.at < at) ?? this.#history[0])?.conditions ??
       new Map<string, TrueCondition>()

@@ -1,5 +1,5 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 
 /** A condition that is true in a view of the lab, with the text for a check on it in `words`. */
 export interface TrueCondition {
@@ -13,7 +13,7 @@ export interface TrueCondition {
  * Lists the conditions that are true in a view and could become the checks of a recorded walkthrough, keyed by their
  * text. Parts of the lab that do not respond contribute none.
  */
-export function trueConditions(view: LabView): ReadonlyMap<string, TrueCondition> {
+export function listTrueConditions(view: LabView): ReadonlyMap<string, TrueCondition> {
   const conditions: TrueCondition[] = [];
   const add = (condition: string, words: string, gone: string | null = null) =>
     conditions.push({ condition, words, gone });
@@ -28,7 +28,7 @@ export function trueConditions(view: LabView): ReadonlyMap<string, TrueCondition
     if (role !== '') add(`members.${quoted(name)}.role = ${role}`, `${name} is ${role}`);
   }
   for (const database of view.databases) {
-    const { state, leader, canLose } = quorumOf(database);
+    const { state, leader, canLose } = getQuorum(database);
     if (state === 'unknown') continue;
     const path = `databases.${database.id}.quorum`;
     add(`${path}.state = ${state}`, `${database.short} has ${stateWords[state]}`);

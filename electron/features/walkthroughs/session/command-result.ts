@@ -2,7 +2,7 @@ import type { CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts
 import type { CommandEnd } from '../../terminals/shell-commands.ts';
 
 /** The result of running a command of a walkthrough. Secrets are masked. */
-export interface CommandResult {
+export interface WalkthroughCommandResult {
   readonly line: string;
   readonly succeeded: boolean;
   /** The exit code. Null for Quorate's own commands, and if the command did not exit by itself. */
@@ -17,7 +17,7 @@ export interface CommandResult {
 const interruptedExitCode = 130;
 
 /** Returns why a command on a node does not count as a success, or an empty string if it does. */
-export function whyFailed({ save }: CommandBlock, { exitCode, output }: CommandEnd): string {
+export function explainWalkthroughCommandFailure({ save }: CommandBlock, { exitCode, output }: CommandEnd): string {
   if (exitCode === null) return 'Its shell ended before it did.';
   if (exitCode === interruptedExitCode) return 'It was interrupted.';
   if (exitCode !== 0) return `It failed with exit code ${exitCode}.`;
@@ -29,7 +29,10 @@ export function whyFailed({ save }: CommandBlock, { exitCode, output }: CommandE
 /**
  * Whether a command had the expected outcome. One that is marked `fails` must fail by itself, not by an interruption.
  */
-export function isAsMeant({ fails, node }: CommandBlock, { succeeded, exitCode }: CommandResult): boolean {
+export function hasExpectedOutcome(
+  { fails, node }: CommandBlock,
+  { succeeded, exitCode }: WalkthroughCommandResult,
+): boolean {
   if (!fails) return succeeded;
   return !succeeded && (node === null || (exitCode !== null && exitCode !== 0 && exitCode !== interruptedExitCode));
 }

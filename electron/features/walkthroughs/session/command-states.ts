@@ -1,6 +1,6 @@
 import type { CommandState } from '../../../../shared/walkthrough/view.ts';
 import type { CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
-import { isAsMeant, type CommandResult } from './command-result.ts';
+import { hasExpectedOutcome, type WalkthroughCommandResult } from './command-result.ts';
 
 /** The number of lines at the end of an output that the walkthrough pane shows. */
 const shownLines = 40;
@@ -19,7 +19,7 @@ export class CommandStates {
 
   constructor(private readonly onChange: () => void) {}
 
-  of({ id }: CommandBlock): CommandState {
+  get({ id }: CommandBlock): CommandState {
     const last = this.#states.get(id) ?? untried;
     return (this.#running.get(id) ?? 0) > 0 ? { ...untried, state: 'running' } : last;
   }
@@ -43,8 +43,8 @@ export class CommandStates {
    * Records the result of a run. A command that has had its expected outcome once stays done.
    * @param isInTerminal whether a terminal shows the output, so that the pane only repeats it after a failure
    */
-  end(command: CommandBlock, result: CommandResult, isInTerminal: boolean): void {
-    const isExpected = isAsMeant(command, result);
+  end(command: CommandBlock, result: WalkthroughCommandResult, isInTerminal: boolean): void {
+    const isExpected = hasExpectedOutcome(command, result);
     const isDone = isExpected || this.isDone(command);
     const isShown = !isInTerminal || !isDone;
     this.#states.set(command.id, {
@@ -64,13 +64,13 @@ export class CommandStates {
   }
 }
 
-function expectedNote({ fails, text }: CommandBlock, { exitCode, output }: CommandResult): string {
+function expectedNote({ fails, text }: CommandBlock, { exitCode, output }: WalkthroughCommandResult): string {
   if (!fails || exitCode === null) return '';
-  const how = exitCode === timeoutExitCode && /\btimeout /.test(text) ? 'It ran into its time limit' : 'It failed';
+  const how = exitCode === timeoutExitCode && /\btimeout /.test(text) ? 'It timed out' : 'It failed';
   return `${how}, with exit code ${exitCode}${output === '' ? ' and without a message' : ''}.`;
 }
 
-const failureNote = ({ fails }: CommandBlock, { succeeded, why }: CommandResult): string =>
+const failureNote = ({ fails }: CommandBlock, { succeeded, why }: WalkthroughCommandResult): string =>
   fails && succeeded ? 'It was meant to fail, but it succeeded.' : why;
 
 function failedRepeatNote({ fails, save }: CommandBlock): string {

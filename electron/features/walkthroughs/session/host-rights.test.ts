@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest';
-import { askedLabs } from '../../../../shared/walkthrough/rights.ts';
+import { listRequestedLabs } from '../../../../shared/walkthrough/rights.ts';
 import { recipes } from '../../../products/index.ts';
-import { hostRightsMark, refuseHostRights, withinRights } from './host-rights.ts';
-import { readStep } from '../../../../test/fakes/walkthroughs/read.ts';
+import { hostRightsMark, refuseHostRights, enforceConfirmedRights } from './host-rights.ts';
+import { parseSingleStepWalkthrough } from '../../../../test/fakes/walkthroughs/read.ts';
 
 function file(front: string) {
-  const walkthrough = readStep('A.', { recipe: 'lxd', front }).walkthrough ?? expect.unreachable();
+  const walkthrough = parseSingleStepWalkthrough('A.', { recipe: 'lxd', front }).walkthrough ?? expect.unreachable();
   return {
     walkthrough,
     problems: [],
     shipped: false,
     commands: [],
-    labs: askedLabs(walkthrough, ({ recipe }) => recipes.get(recipe)?.info),
+    labs: listRequestedLabs(walkthrough, ({ recipe }) => recipes.get(recipe)?.info),
   };
 }
 
@@ -30,6 +30,6 @@ it('needs none on virtual machines, unless the existing lab has containers', () 
 
 it('does not use a file that asks for them after it was confirmed', () => {
   const asking = file('settings: { instances: true }');
-  expect(withinRights(asking, []).walkthrough).toBeNull();
-  expect(withinRights(asking, [hostRightsMark])).toBe(asking);
+  expect(enforceConfirmedRights(asking, []).walkthrough).toBeNull();
+  expect(enforceConfirmedRights(asking, [hostRightsMark])).toBe(asking);
 });

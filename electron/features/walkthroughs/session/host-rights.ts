@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { rightsOf, type ExistingLab } from '../../../../shared/walkthrough/rights.ts';
+import { getWalkthroughRights, type ExistingLab } from '../../../../shared/walkthrough/rights.ts';
 import type { WalkthroughFile } from '../../../../shared/walkthrough/walkthrough.ts';
 
 /**
@@ -9,7 +9,7 @@ import type { WalkthroughFile } from '../../../../shared/walkthrough/walkthrough
 export const hostRightsMark = '(rights over the host)';
 
 const listHostRights = ({ shipped, labs = [] }: WalkthroughFile, existing: ExistingLab | null = null) =>
-  shipped ? [] : rightsOf(labs, existing).overHost;
+  shipped ? [] : getWalkthroughRights(labs, existing).overHost;
 
 /**
  * Refuses a walkthrough that is not shipped with Quorate and whose labs would get privileges on the host machine.
@@ -29,7 +29,7 @@ export function refuseHostRights(file: WalkthroughFile, existing: ExistingLab | 
  * Returns the file unchanged, or as invalid if it needs privileges on the host that the user has not confirmed. That
  * happens if it is edited after the confirmation.
  */
-export function withinRights(file: WalkthroughFile, confirmed: readonly string[]): WalkthroughFile {
+export function enforceConfirmedRights(file: WalkthroughFile, confirmed: readonly string[]): WalkthroughFile {
   if (confirmed.includes(hostRightsMark) || listHostRights(file).length === 0) return file;
   const message = 'It asks for rights over this machine that were not confirmed.';
   return { ...file, walkthrough: null, problems: [{ line: 1, column: 1, message, fix: 'Open the file again.' }] };

@@ -1,19 +1,19 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
-import { nodesMeant } from '../../../../shared/rpc/nodes-meant.ts';
+import { resolveNodesViaBackend } from '../../../../shared/rpc/resolve-nodes.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import type { FoundNode } from '../../../engines/found.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
 import type { ExecOptions, ExecResult } from '../../../engines/node-access.ts';
-import { Secrets } from '../../../core/steps/secrets.ts';
+import { SecretMasker } from '../../../core/steps/secrets.ts';
 import type { IdleShell } from '../../terminals/lab-shells.ts';
-import { brokenPipe, type CommandEnd } from '../../terminals/shell-commands.ts';
-import { assignments } from '../../terminals/shell-hooks.ts';
-import { unknownNode } from '../../../lib/unknown.ts';
-import { whyFailed, type CommandResult } from './command-result.ts';
+import { brokenPipeExitCode, type CommandEnd } from '../../terminals/shell-commands.ts';
+import { formatShellAssignments } from '../../terminals/shell-hooks.ts';
+import { unknownNode } from '../../../lib/unknown-errors.ts';
+import { explainWalkthroughCommandFailure, type WalkthroughCommandResult } from './command-result.ts';
 import { isSecret } from '../../../lib/secrets/is-secret.ts';
-import { performAction, withNodesMeant } from './perform-action.ts';
-import { fillIn, variablesIn, withVariables } from '../variables.ts';
+import { performWalkthroughAction, resolveActionRoles } from './perform-action.ts';
+import { substituteVariables, listShellVariables, makeVariablesExpandable } from '../variables.ts';
 
 /** The timeout for one command. A join can wait for a slow election. */
 const commandTimeoutMs = 120_000;
@@ -24,15 +24,15 @@ const commandTimeoutMs = 120_000;
  */
 const strictShellScript = [
   'set -o pipefail',
-  `trap 'for __status in $? "\${PIPESTATUS[@]}"; do case $__status in 0 | ${brokenPipe}) ;; *) exit $__status ;; esac; done' ERR`,
-  `trap '[ $? != ${brokenPipe} ] || exit 0' EXIT`,
+  `trap 'for __status in $? "\${PIPESTATUS[@]}"; do case $__status in 0 | ${brokenPipeExitCode}) ;; *) exit $__status ;; esac; done' ERR`,
+  `trap '[ $? != ${brokenPipeExitCode} ] || exit 0' EXIT`,
   'eval "set --; $1"',
 ].join('; ');
 
-export interface RunOptions {
+export interface LabShellRunOptions {
   readonly terminal?: IdleShell | null;
   /** Receives the runs that a Quorate command starts. */
-  readonly onRun?: Parameters<typeof performAction>[4];
+  readonly onRun?: Parameters<typeof performWalkthroughAction>[4];
 }
 
 /**
@@ -40,7 +40,7 @@ export interface RunOptions {
  */
 export class LabShell {
   readonly #saved = new Map<string, string>();
-  readonly #secrets = new Secrets();
+  readonly #secrets = new SecretMasker();
   /**
    * A cache of the engine's IDs by node name. An ID can become stale, because restoring a snapshot replaces the nodes.
    */
@@ -49,7 +49,7 @@ export class LabShell {
   constructor(
     readonly lab: string,
     private readonly deps: {
-      readonly client: Pick<Client, 'call' | 'subscribe'>;
+      readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
       readonly engine: Pick<Engine, 'exec' | 'list'>;
       /** Receives a sentence about the node to which the role in a check was resolved. */
       readonly onRole?: (sentence: string) => void;
@@ -71,12 +71,12 @@ export class LabShell {
 
   /** Returns the text of a command with the saved values filled in, as Quorate types it. */
   fill({ text }: Pick<CommandBlock, 'text'>): string {
-    return fillIn(text, this.variables);
+    return substituteVariables(text, this.variables);
   }
 
   /** Returns the text of a command with the saved values left as variables, as the learner can type it. */
-  asShown({ text }: Pick<CommandBlock, 'text'>): string {
-    return withVariables(fillIn(text, new Map([['lab', this.lab]])), [...this.#saved.keys()]);
+  formatForDisplay({ text }: Pick<CommandBlock, 'text'>): string {
+    return makeVariablesExpandable(substituteVariables(text, new Map([['lab', this.lab]])), [...this.#saved.keys()]);
   }
 
   /** The variables that commands can use. */
@@ -108,29 +108,29 @@ export class LabShell {
   async run(
     command: CommandBlock,
     signal: AbortSignal,
-    { terminal = null, onRun }: RunOptions = {},
-  ): Promise<CommandResult> {
+    { terminal = null, onRun }: LabShellRunOptions = {},
+  ): Promise<WalkthroughCommandResult> {
     const line = this.fill(command);
     if (command.node === null) return this.#runAction(command, line, signal, onRun);
     const options = { timeout: commandTimeoutMs, signal };
-    const asTimedOut = (result: CommandResult) => ({
+    const asTimedOut = (result: WalkthroughCommandResult) => ({
       ...result,
       why: `It was ended after ${commandTimeoutMs / 1000} s.`,
     });
     if (terminal !== null) {
       const end = await terminal.typist.type(line, options);
-      return end.timedOut ? asTimedOut(this.take(command, end)) : this.take(command, end);
+      return end.timedOut ? asTimedOut(this.recordEnd(command, end)) : this.recordEnd(command, end);
     }
     const argv = ['bash', '-c', strictShellScript, 'bash', this.#withAssignments(line)];
     const { exitCode, stdout, stderr, timedOut } = await this.#exec(command.node, argv, options);
-    const result = this.take(command, { exitCode, output: stdout }, `${stdout}${stderr}`);
+    const result = this.recordEnd(command, { exitCode, output: stdout }, `${stdout}${stderr}`);
     return timedOut ? asTimedOut(result) : result;
   }
 
   /** Builds the result of a command that has ended on a node, and saves its output if it succeeded and has `save`. */
-  take(command: CommandBlock, end: CommandEnd, printed = end.output ?? ''): CommandResult {
+  recordEnd(command: CommandBlock, end: CommandEnd, printed = end.output ?? ''): WalkthroughCommandResult {
     const line = this.fill(command);
-    const why = whyFailed(command, end);
+    const why = explainWalkthroughCommandFailure(command, end);
     if (why === '' && command.save !== null && end.output !== null) {
       this.#save(command.save, end.output);
       this.onSaved();
@@ -144,7 +144,7 @@ export class LabShell {
    * @param nodeOrRole a node, or a role, which is resolved on each call
    */
   async exec(nodeOrRole: string, line: string, options: ExecOptions): Promise<ExecResult> {
-    const [name = nodeOrRole] = await nodesMeant(
+    const [name = nodeOrRole] = await resolveNodesViaBackend(
       this.deps.client,
       { lab: this.lab, words: [nodeOrRole] },
       this.#reportRole,
@@ -155,8 +155,8 @@ export class LabShell {
 
   /** Prefixes a command with assignments of the saved values that are still variables in it. */
   #withAssignments(line: string): string {
-    const used = variablesIn(line);
-    return `${assignments(new Map([...this.#saved].filter(([name]) => used.has(name))))}${line}`;
+    const used = listShellVariables(line);
+    return `${formatShellAssignments(new Map([...this.#saved].filter(([name]) => used.has(name))))}${line}`;
   }
 
   async #exec(name: string, command: readonly string[], options: ExecOptions): Promise<ExecResult> {
@@ -182,19 +182,19 @@ export class LabShell {
     command: CommandBlock,
     line: string,
     signal: AbortSignal,
-    onRun: RunOptions['onRun'],
-  ): Promise<CommandResult> {
+    onRun: LabShellRunOptions['onRun'],
+  ): Promise<WalkthroughCommandResult> {
     if (command.action === null) throw new LabError('internal', `"${line}" has no action.`);
     const messages: string[] = [];
     try {
-      const action = await withNodesMeant(
+      const action = await resolveActionRoles(
         this.deps.client,
         this.lab,
         command.action,
         (one) => messages.push(one),
         signal,
       );
-      await performAction(this.deps.client, this.lab, action, signal, onRun);
+      await performWalkthroughAction(this.deps.client, this.lab, action, signal, onRun);
       return { line, succeeded: true, exitCode: null, output: messages.join('\n'), why: '' };
     } catch (thrown) {
       const { code, message, fix = '' } = toWireError(thrown);

@@ -1,11 +1,11 @@
 import { toWireError } from '../../../../shared/errors.ts';
 import { followLab } from '../../../../shared/rpc/follow-lab.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { CheckView } from '../../../../shared/walkthrough/view.ts';
-import type { Check } from '../../../../shared/walkthrough/walkthrough.ts';
-import { askCommand, askView, type Answer } from '../checks/ask-view.ts';
-import { readCondition, type Condition } from '../checks/conditions.ts';
+import type { WalkthroughCheck } from '../../../../shared/walkthrough/walkthrough.ts';
+import { evaluateCommandResult, evaluateViewCondition, type CheckResult } from '../checks/evaluate-check.ts';
+import { parseCheckCondition, type CheckCondition } from '../checks/conditions.ts';
 import type { LabShell } from './lab-shell.ts';
 
 /**
@@ -20,8 +20,8 @@ const commandTimeoutMs = 5000;
 const unconfirmedMessage = 'Its command is new in the file. Start the walkthrough again to confirm it.';
 
 interface ParsedCheck {
-  readonly check: Check;
-  readonly condition: Condition;
+  readonly check: WalkthroughCheck;
+  readonly condition: CheckCondition;
 }
 
 /**
@@ -38,15 +38,15 @@ export class LiveChecks {
   constructor(
     private readonly deps: {
       readonly shell: LabShell;
-      readonly client: Pick<Client, 'subscribe'>;
-      readonly checks: readonly Check[];
+      readonly client: Pick<BackendClient, 'subscribe'>;
+      readonly checks: readonly WalkthroughCheck[];
       /** Whether the user has confirmed the command of a condition, or it needs no confirmation. */
       readonly mayRun: (condition: string) => boolean;
       readonly onChange: (views: Readonly<Record<string, CheckView>>) => void;
     },
   ) {
     this.#checks = deps.checks.flatMap((check) => {
-      const condition = readCondition(check.condition);
+      const condition = parseCheckCondition(check.condition);
       // The walkthrough's parser has already rejected invalid conditions.
       return typeof condition === 'string' ? [] : [{ check, condition }];
     });
@@ -77,8 +77,8 @@ export class LiveChecks {
   }
 
   #onView(view: LabView): void {
-    const results = this.#checks.flatMap(({ check, condition }): [string, Answer][] =>
-      condition.kind === 'view' ? [[check.id, askView(condition, view)]] : [],
+    const results = this.#checks.flatMap(({ check, condition }): [string, CheckResult][] =>
+      condition.kind === 'view' ? [[check.id, evaluateViewCondition(condition, view)]] : [],
     );
     this.#notify(results);
   }
@@ -91,12 +91,12 @@ export class LiveChecks {
     const startedAt = performance.now();
     void shell
       .exec(node, shell.fill({ text: command }), { timeout: commandTimeoutMs, signal })
-      .then(({ exitCode, stdout, stderr, timedOut }): Answer => {
+      .then(({ exitCode, stdout, stderr, timedOut }): CheckResult => {
         if (timedOut)
           return { state: 'unknown', message: `The command did not end within ${commandTimeoutMs / 1000} s.` };
-        return askCommand(node, exitCode, shell.mask(`${stdout}\n${stderr}`));
+        return evaluateCommandResult(node, exitCode, shell.mask(`${stdout}\n${stderr}`));
       })
-      .catch((thrown: unknown): Answer => ({ state: 'unknown', message: toWireError(thrown).message }))
+      .catch((thrown: unknown): CheckResult => ({ state: 'unknown', message: toWireError(thrown).message }))
       .then((result) => {
         if (signal.aborted) return;
         this.#notify([[parsedCheck.check.id, result]]);
@@ -112,11 +112,11 @@ export class LiveChecks {
       });
   }
 
-  #setAll(result: Answer): void {
+  #setAll(result: CheckResult): void {
     this.#notify(this.#checks.map(({ check }) => [check.id, result]));
   }
 
-  #notify(results: readonly (readonly [string, Answer])[]): void {
+  #notify(results: readonly (readonly [string, CheckResult])[]): void {
     let hasChanged = false;
     for (const [id, { state, message }] of results) {
       const previous = this.#views.get(id);

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { CallInput } from '../../../../shared/rpc/rpc.ts';
 import { resolveNodes } from '../../../../shared/verdict/roles.ts';
 import type { LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
 import { labView } from '../../../../test/e2e/lab/views.ts';
-import { readAction } from '../parsing/commands/quorate-action.ts';
-import { withNodesMeant } from './perform-action.ts';
+import { parseQuorateAction } from '../parsing/commands/quorate-action.ts';
+import { resolveActionRoles } from './perform-action.ts';
 
 const view = labView({ nodes: 3, leaders: { cluster: 2, nb: 2, sb: 2 } });
 const call = (_name: string, { words }: CallInput<'node.resolve'>) => Promise.resolve(resolveNodes(view, words));
-const actionOf = (words: string) => readAction(`quorate ${words}`) as LabAction;
+const actionOf = (words: string) => parseQuorateAction(`quorate ${words}`) as LabAction;
 
 it.each([
   ['kill $lab leader', 'kill $lab node-2'],
@@ -20,7 +20,13 @@ it.each([
 ])('`%s` does what `%s` does, and says so', async (withRoles, withNames) => {
   const said: string[] = [];
   const { signal } = new AbortController();
-  const action = await withNodesMeant({ call } as Client, 'a', actionOf(withRoles), (one) => said.push(one), signal);
+  const action = await resolveActionRoles(
+    { call } as BackendClient,
+    'a',
+    actionOf(withRoles),
+    (one) => said.push(one),
+    signal,
+  );
   expect(action).toEqual(actionOf(withNames));
   expect(said[0]).toMatch(/^"[a-z-]+" is node-\d/);
 });

@@ -1,7 +1,7 @@
 import { assertNever } from '../../../../shared/errors.ts';
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
-import { nodesMeant } from '../../../../shared/rpc/nodes-meant.ts';
+import { resolveNodesViaBackend } from '../../../../shared/rpc/resolve-nodes.ts';
 import { replaceLab } from './replace-lab.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 
@@ -11,8 +11,8 @@ import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
  * @param onRun receives each run that it starts, except those of drills and experiments, which have their own panels
  * @throws LabError as the command would
  */
-export async function performAction(
-  client: Pick<Client, 'call' | 'subscribe'>,
+export async function performWalkthroughAction(
+  client: Pick<BackendClient, 'call' | 'subscribe'>,
   lab: string,
   action: LabAction,
   signal: AbortSignal,
@@ -75,14 +75,15 @@ export async function performAction(
  * @param report receives a sentence for each resolved role
  * @throws LabError as the command would
  */
-export async function withNodesMeant(
-  client: Pick<Client, 'call'>,
+export async function resolveActionRoles(
+  client: Pick<BackendClient, 'call'>,
   lab: string,
   action: LabAction,
   report: (sentence: string) => void,
   signal: AbortSignal,
 ): Promise<LabAction> {
-  const resolveRoles = (...nodesOrRoles: string[]) => nodesMeant(client, { lab, words: nodesOrRoles }, report, signal);
+  const resolveRoles = (...nodesOrRoles: string[]) =>
+    resolveNodesViaBackend(client, { lab, words: nodesOrRoles }, report, signal);
   if (action.verb === 'capture')
     return { ...action, request: { ...action.request, nodes: [...(await resolveRoles(...action.request.nodes))] } };
   if (action.verb === 'link') {
@@ -96,7 +97,7 @@ export async function withNodesMeant(
   return { ...action, node };
 }
 
-async function listNodeNames(client: Pick<Client, 'call'>, lab: string): Promise<readonly string[]> {
+async function listNodeNames(client: Pick<BackendClient, 'call'>, lab: string): Promise<readonly string[]> {
   const { nodes } = await client.call('lab.inspect', { lab });
   return nodes.map(({ name }) => name);
 }

@@ -1,15 +1,15 @@
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { CheckView } from '../../../../shared/walkthrough/view.ts';
-import type { Check, CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
+import type { WalkthroughCheck, CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
 import { deferred } from '../../../lib/deferred.ts';
 import { withFallback } from '../../../lib/with-timeout.ts';
-import { isAsMeant, type CommandResult } from './command-result.ts';
+import { hasExpectedOutcome, type WalkthroughCommandResult } from './command-result.ts';
 import type { LabShell } from './lab-shell.ts';
 import { LiveChecks } from './live-checks.ts';
-import type { Task } from '../tasks.ts';
+import type { WalkthroughTask } from '../tasks.ts';
 
 /** How long to wait until every check has a known state. A check on something that does not respond never gets one. */
-export const answerTimeout = 5000;
+export const checkResultTimeoutMs = 5000;
 /**
  * How long to wait after the last command until the checks are done. Elections in MicroOVN take 16 s, and LXD notices a
  * lost member after 20 s.
@@ -21,40 +21,40 @@ type CheckViews = Readonly<Record<string, CheckView>>;
 /** A check that was already done before its commands ran (`too-early`), or that was not done after them (`open`). */
 export interface CheckFault {
   readonly kind: 'too-early' | 'open';
-  readonly check: Check;
+  readonly check: WalkthroughCheck;
   readonly view: CheckView;
 }
 
 /** The outcome of playing a task: the commands with an unexpected outcome, and the checks that misbehaved. */
 export interface TaskResult {
-  readonly failed: readonly { readonly command: CommandBlock; readonly result: CommandResult }[];
+  readonly failed: readonly { readonly command: CommandBlock; readonly result: WalkthroughCommandResult }[];
   readonly faults: readonly CheckFault[];
 }
 
 /** What is needed to play a task. `run` runs one command. */
-export interface Player {
+export interface TaskPlayer {
   readonly shell: LabShell;
-  readonly client: Pick<Client, 'subscribe'>;
+  readonly client: Pick<BackendClient, 'subscribe'>;
   readonly signal: AbortSignal;
-  readonly run: (command: CommandBlock) => Promise<CommandResult>;
+  readonly run: (command: CommandBlock) => Promise<WalkthroughCommandResult>;
 }
 
 /**
  * Plays one task of a walkthrough step: runs its commands, and verifies that its checks are unmet before and met after
  * them.
  */
-export async function playTask(task: Task, player: Player): Promise<TaskResult> {
+export async function playTask(task: WalkthroughTask, player: TaskPlayer): Promise<TaskResult> {
   const { shell, client, signal } = player;
   const checks = watchChecks(task.checks, shell, client);
   try {
-    const before = await checks.until(areAllKnown, answerTimeout, signal);
+    const before = await checks.until(areAllKnown, checkResultTimeoutMs, signal);
     const early = listFaults(task.checks, before, 'too-early');
-    const failed: { command: CommandBlock; result: CommandResult }[] = [];
+    const failed: { command: CommandBlock; result: WalkthroughCommandResult }[] = [];
     for (const command of task.commands) {
       const result = await player.run(command);
-      if (!isAsMeant(command, result)) failed.push({ command, result });
+      if (!hasExpectedOutcome(command, result)) failed.push({ command, result });
     }
-    const after = await checks.until(areAllDone, failed.length > 0 ? answerTimeout : doneTimeoutMs, signal);
+    const after = await checks.until(areAllDone, failed.length > 0 ? checkResultTimeoutMs : doneTimeoutMs, signal);
     return { failed, faults: [...early, ...listFaults(task.checks, after, 'open')] };
   } finally {
     checks.close();
@@ -65,11 +65,11 @@ export async function playTask(task: Task, player: Player): Promise<TaskResult> 
  * Evaluates checks until all have a known state (`answered`) or all are done (`done`), or until the timeout. Returns
  * those that are not done then.
  */
-export async function openChecks(
-  checks: readonly Check[],
+export async function findOpenChecks(
+  checks: readonly WalkthroughCheck[],
   until: 'answered' | 'done',
   timeoutMs: number,
-  { shell, client, signal }: Pick<Player, 'shell' | 'client' | 'signal'>,
+  { shell, client, signal }: Pick<TaskPlayer, 'shell' | 'client' | 'signal'>,
 ): Promise<readonly CheckFault[]> {
   if (checks.length === 0) return [];
   const watched = watchChecks(checks, shell, client);
@@ -87,7 +87,11 @@ export async function openChecks(
 const areAllKnown = (views: CheckViews) => Object.values(views).every(({ state }) => state !== 'unknown');
 const areAllDone = (views: CheckViews) => Object.values(views).every(({ state }) => state === 'done');
 
-function listFaults(checks: readonly Check[], views: CheckViews, kind: CheckFault['kind']): readonly CheckFault[] {
+function listFaults(
+  checks: readonly WalkthroughCheck[],
+  views: CheckViews,
+  kind: CheckFault['kind'],
+): readonly CheckFault[] {
   return checks.flatMap((check) => {
     const view = views[check.id];
     return view === undefined || (view.state === 'done') === (kind === 'open') ? [] : [{ kind, check, view }];
@@ -95,7 +99,7 @@ function listFaults(checks: readonly Check[], views: CheckViews, kind: CheckFaul
 }
 
 /** Starts evaluating checks, and returns a handle to wait for their states. */
-function watchChecks(checks: readonly Check[], shell: LabShell, client: Pick<Client, 'subscribe'>) {
+function watchChecks(checks: readonly WalkthroughCheck[], shell: LabShell, client: Pick<BackendClient, 'subscribe'>) {
   let listener: (views: CheckViews) => void = () => undefined;
   const live = new LiveChecks({ mayRun: () => true, shell, client, checks, onChange: (views) => listener(views) });
   return {

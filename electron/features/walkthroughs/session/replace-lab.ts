@@ -1,4 +1,4 @@
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { LabNeeds } from '../../../../shared/walkthrough/walkthrough.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 
@@ -8,7 +8,7 @@ import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
  * @throws LabError of the run that failed
  */
 export async function replaceLab(
-  client: Pick<Client, 'call' | 'subscribe'>,
+  client: Pick<BackendClient, 'call' | 'subscribe'>,
   lab: string,
   needs: LabNeeds,
   signal: AbortSignal,

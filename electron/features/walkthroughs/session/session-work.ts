@@ -2,10 +2,10 @@ import { LabError, toWireError, type WireError } from '../../../../shared/errors
 import type { WalkthroughWork } from '../../../../shared/walkthrough/view.ts';
 
 /** Reports the current activity of a walkthrough session to its view. */
-export type Say = (message: string, runId?: string, terminal?: WalkthroughWork['terminal']) => void;
+export type ReportSessionProgress = (message: string, runId?: string, terminal?: WalkthroughWork['terminal']) => void;
 
 /** A long operation of a session on its lab: a deployment, a jump to a step, or solving a step. */
-export type Act = (reportProgress: Say, stopped: AbortSignal) => Promise<void>;
+export type SessionOperation = (reportProgress: ReportSessionProgress, stopped: AbortSignal) => Promise<void>;
 
 /**
  * Runs the long operations of a walkthrough session, one at a time, and keeps the current activity and the last error
@@ -31,9 +31,9 @@ export class SessionWork {
    * @param operation its signal is aborted by {@link stop}
    * @throws LabError 'lab/busy' if another one is running, or what `operation` throws
    */
-  async run(kind: WalkthroughWork['kind'], operation: Act): Promise<void> {
+  async run(kind: WalkthroughWork['kind'], operation: SessionOperation): Promise<void> {
     if (this.#current !== null) throw new LabError('lab/busy', `The walkthrough is busy: ${this.#current.message}.`);
-    const reportProgress: Say = (message, runId, terminal) => {
+    const reportProgress: ReportSessionProgress = (message, runId, terminal) => {
       this.#current = { kind, message, runId: runId ?? null, ...(terminal === undefined ? {} : { terminal }) };
       this.onChange();
     };

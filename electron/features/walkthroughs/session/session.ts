@@ -1,20 +1,20 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
 import type { StepProgress, WalkthroughView, WalkthroughWork } from '../../../../shared/walkthrough/view.ts';
-import type { Problem, Walkthrough, WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
-import { Answers } from './answers.ts';
-import type { Progress } from '../storage/progress-store.ts';
+import type { ValidationProblem, Walkthrough, WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
+import { QuestionAnswers } from './answers.ts';
+import type { WalkthroughProgress } from '../storage/progress-store.ts';
 import type { LabShell } from './lab-shell.ts';
-import { SessionWork, type Act } from './session-work.ts';
-import { nextInCourse } from '../storage/shipped.ts';
+import { SessionWork, type SessionOperation } from './session-work.ts';
+import { findNextInCourse } from '../storage/shipped.ts';
 import { StepChecks } from './step-checks.ts';
 import { StepCommands, type StepCommandsDeps } from './step-commands.ts';
 import { StepNodes } from './step-nodes.ts';
 import { StepSnapshots } from './step-snapshots.ts';
-import { commandsOf } from '../tasks.ts';
+import { listCommandBlocks } from '../tasks.ts';
 
 export interface SessionDeps extends StepCommandsDeps {
   /** Stores the user's progress. */
-  readonly keep: (progress: Progress) => Promise<void>;
+  readonly saveProgress: (progress: WalkthroughProgress) => Promise<void>;
 }
 
 export interface SessionStart {
@@ -28,24 +28,24 @@ export interface SessionStart {
    */
   readonly confirmed: readonly string[] | null;
   /** The stored progress to resume, or null to start at the first step. */
-  readonly progress: Progress | null;
+  readonly progress: WalkthroughProgress | null;
 }
 
 /**
  * One open walkthrough in one lab. It tracks the current step with its commands, checks and answers, stores the
  * progress, and publishes a view. Checks are only evaluated while the view has watchers.
  */
-export class Session {
+export class WalkthroughSession {
   readonly nodes: StepNodes;
   readonly commands: StepCommands;
   readonly shell: LabShell;
   readonly snapshots: StepSnapshots;
   readonly #watchers = new Set<(view: WalkthroughView) => void>();
   readonly #done: Set<string>;
-  readonly #answers: Answers;
+  readonly #answers: QuestionAnswers;
   readonly #checks: StepChecks;
   readonly #work = new SessionWork(() => this.#notify());
-  #problems: readonly Problem[] = [];
+  #problems: readonly ValidationProblem[] = [];
   #stepIndex: number;
   /** The index of the step that the last jump went to. The lab has the changes of all steps before it. */
   #lastJumpTarget: number;
@@ -65,7 +65,7 @@ export class Session {
     this.snapshots = new StepSnapshots({ client, shell: this.shell }, () => this.walkthrough);
     this.#done = new Set(progress?.done);
     this.#lastJumpTarget = progress?.reached ?? 0;
-    this.#answers = new Answers(progress?.answers);
+    this.#answers = new QuestionAnswers(progress?.answers);
     const mayRun = (condition: string) => start.confirmed?.includes(condition) !== false;
     this.#checks = new StepChecks({ client, commands: this.commands, mayRun }, () => this.#onCheck());
     this.#stepIndex = findStepIndex(walkthrough, progress?.step, progress?.at ?? 0);
@@ -126,11 +126,11 @@ export class Session {
       firstNode: commands.current.find((one) => one.node !== null && !commands.states.isDone(one))?.node ?? null,
       checks: this.#checks.views,
       commands: Object.fromEntries(commands.current.map((command) => [command.id, commands.view(command)])),
-      answers: this.#answers.of(step),
+      answers: this.#answers.listForStep(step),
       complete: this.#isComplete(),
       missed: walkthrough.steps.flatMap((one, index) => (this.#isMissed(one, index) ? [index] : [])),
-      waiting: this.nodes.lacks(this.#stepIndex),
-      end: this.#hasEnded ? { learned: walkthrough.learned ?? [], next: nextInCourse(name) } : null,
+      waiting: this.nodes.hasUnresolvedVariables(this.#stepIndex),
+      end: this.#hasEnded ? { learned: walkthrough.learned ?? [], next: findNextInCourse(name) } : null,
       work: this.#work.current,
       error: this.#work.error,
       problems: this.#problems,
@@ -177,8 +177,8 @@ export class Session {
    * @throws LabError 'step/timeout', 'cancelled'
    */
   async ready(signal: AbortSignal): Promise<void> {
-    if (!this.nodes.lacks(this.#stepIndex)) return;
-    await this.nodes.find(this.#stepIndex, signal);
+    if (!this.nodes.hasUnresolvedVariables(this.#stepIndex)) return;
+    await this.nodes.resolve(this.#stepIndex, signal);
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     this.#saveProgress();
     this.#startChecks();
@@ -195,12 +195,12 @@ export class Session {
    * Runs a long operation on the lab, and shows its progress in the view.
    * @throws LabError 'lab/busy' if another one is running
    */
-  async work(kind: WalkthroughWork['kind'], operation: Act): Promise<void> {
+  async work(kind: WalkthroughWork['kind'], operation: SessionOperation): Promise<void> {
     this.#nodeLookup?.abort();
     try {
       await this.#work.run(kind, operation);
     } finally {
-      if (this.nodes.lacks(this.#stepIndex) && this.#work.error === null) this.#startChecks();
+      if (this.nodes.hasUnresolvedVariables(this.#stepIndex) && this.#work.error === null) this.#startChecks();
     }
   }
 
@@ -212,7 +212,7 @@ export class Session {
    * Switches to the new version after the file has changed.
    * @param walkthrough null if the file has validation errors, which keeps the old version
    */
-  replace(walkthrough: Walkthrough | null, problems: readonly Problem[]): void {
+  replace(walkthrough: Walkthrough | null, problems: readonly ValidationProblem[]): void {
     this.#problems = problems;
     if (walkthrough !== null && JSON.stringify(walkthrough) !== JSON.stringify(this.nodes.written)) {
       this.#stepIndex = findStepIndex(walkthrough, this.step.id, this.#stepIndex);
@@ -233,8 +233,8 @@ export class Session {
   #startChecks(): void {
     this.#stopChecks();
     if (!this.isWatched || this.#hasEnded) return;
-    if (this.nodes.lacks(this.#stepIndex)) this.#findNodes();
-    else this.#checks.ask(this.step);
+    if (this.nodes.hasUnresolvedVariables(this.#stepIndex)) this.#findNodes();
+    else this.#checks.start(this.step);
   }
 
   #onCommand(): void {
@@ -273,13 +273,20 @@ export class Session {
     // No step is complete during a jump, which takes the lab through states that can satisfy a check by accident, e.g.
     // one without a majority.
     if (this.#work.current?.kind === 'jump') return false;
-    return this.#answers.areRight(this.step) && !this.nodes.lacks(this.#stepIndex) && this.#checks.areDone(this.step);
+    return (
+      this.#answers.areRight(this.step) &&
+      !this.nodes.hasUnresolvedVariables(this.#stepIndex) &&
+      this.#checks.areDone(this.step)
+    );
   }
 
   /** Whether the learner has skipped this step although it has commands, so that the lab lacks its changes. */
   #isMissed({ id, blocks }: WalkthroughStep, index: number): boolean {
     return (
-      index >= this.#lastJumpTarget && index < this.#stepIndex && !this.#done.has(id) && commandsOf(blocks).length > 0
+      index >= this.#lastJumpTarget &&
+      index < this.#stepIndex &&
+      !this.#done.has(id) &&
+      listCommandBlocks(blocks).length > 0
     );
   }
 
@@ -301,7 +308,7 @@ export class Session {
       answers: this.#answers.all,
       ...(this.start.confirmed === null ? {} : { confirmed: [...this.start.confirmed] }),
     };
-    this.deps.keep(progress).catch((thrown: unknown) => {
+    this.deps.saveProgress(progress).catch((thrown: unknown) => {
       this.#work.fail({
         code: 'internal',
         message: `Your progress could not be saved: ${toWireError(thrown).message}`,

@@ -1,11 +1,11 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
-import { wordsOf } from '../parsing/inline.ts';
-import { answerTimeout, openChecks, playTask, type CheckFault, type TaskResult } from './play-task.ts';
-import type { Session } from './session.ts';
-import { tasksOf, type Task } from '../tasks.ts';
-import { variablesIn } from '../variables.ts';
+import { inlineToPlainText } from '../parsing/inline.ts';
+import { checkResultTimeoutMs, findOpenChecks, playTask, type CheckFault, type TaskResult } from './play-task.ts';
+import type { WalkthroughSession } from './session.ts';
+import { groupIntoTasks, type WalkthroughTask } from '../tasks.ts';
+import { listShellVariables } from '../variables.ts';
 
 /** How long to wait for a task's checks if all its commands have already run, before running them again. */
 const lateChecksTimeoutMs = 15_000;
@@ -15,42 +15,42 @@ const lateChecksTimeoutMs = 15_000;
  * walkthrough, the commands are typed in terminals.
  * @throws LabError 'command/failed' or 'step/timeout' if a check stays open
  */
-export async function solveStep(session: Session, client: Pick<Client, 'subscribe'>): Promise<void> {
+export async function solveStep(session: WalkthroughSession, client: Pick<BackendClient, 'subscribe'>): Promise<void> {
   await session.work('solve', async (reportProgress, signal) => {
     const { commands, shell } = session;
     const run = async (command: CommandBlock) => {
-      commands.refuseLacking(command);
+      commands.assertValuesKnown(command);
       const { node } = command;
-      const line = lineOf(session, command);
+      const line = formatCommandProgress(session, command);
       const inTerminal = node !== null && session.isWatched;
       reportProgress(line, undefined, inTerminal ? { node, key: null } : undefined);
-      const terminal = inTerminal ? await commands.terminalOn(node, signal) : null;
+      const terminal = inTerminal ? await commands.waitForTerminal(node, signal) : null;
       if (node !== null && terminal !== null) reportProgress(line, undefined, { node, key: terminal.key });
       const result = await commands.run(command, signal, { terminal, onRun: reportProgress });
       reportProgress('Waiting for the checks');
       // Fail at once if the command did not save its value, because the following commands cannot run without it.
-      if (command.save !== null && !shell.has(command.save)) refuseOpen({ checks: [] }, [{ command, result }]);
+      if (command.save !== null && !shell.has(command.save)) assertTaskCompleted({ checks: [] }, [{ command, result }]);
       return result;
     };
     const player = { shell, client, signal, run };
     reportProgress('Looking at the checks');
     await session.ready(signal);
-    for (const task of tasksOf(session.step.blocks)) {
+    for (const task of groupIntoTasks(session.step.blocks)) {
       const { checks } = task;
       const remaining = listRemainingCommands(task, session);
       const shown = session.view().checks;
       if (checks.length > 0 && checks.every(({ id }) => shown[id]?.state === 'done')) continue;
       if (checks.length > 0) {
         const open = await (remaining.length === 0
-          ? openChecks(checks, 'done', lateChecksTimeoutMs, player)
-          : openChecks(checks, 'answered', answerTimeout, player));
+          ? findOpenChecks(checks, 'done', lateChecksTimeoutMs, player)
+          : findOpenChecks(checks, 'answered', checkResultTimeoutMs, player));
         if (open.length === 0) continue;
       } else if (remaining.length === 0) continue;
       const { failed, faults } = await playTask(
         { checks, commands: remaining.length > 0 ? remaining : task.commands },
         player,
       );
-      refuseOpen(task, failed, faults);
+      assertTaskCompleted(task, failed, faults);
     }
   });
 }
@@ -59,22 +59,25 @@ export async function solveStep(session: Session, client: Pick<Client, 'subscrib
  * Returns the commands of a task that still have to run: those that are not done, and those whose output a failed
  * command has used, because e.g. a token can be spent.
  */
-function listRemainingCommands(task: Task, { commands: { states } }: Session): readonly CommandBlock[] {
-  const failed = task.commands.filter((command) => states.of(command).state === 'failed');
-  const suspectVariables = new Set(failed.flatMap(({ text }) => [...variablesIn(text)]));
+function listRemainingCommands(
+  task: WalkthroughTask,
+  { commands: { states } }: WalkthroughSession,
+): readonly CommandBlock[] {
+  const failed = task.commands.filter((command) => states.get(command).state === 'failed');
+  const suspectVariables = new Set(failed.flatMap(({ text }) => [...listShellVariables(text)]));
   return task.commands.filter((command) => !states.isDone(command) || suspectVariables.has(command.save ?? ''));
 }
 
 /** Formats a command for progress messages, e.g. `node-1: microovn cluster add node-2`. */
-export const lineOf = ({ shell }: Session, command: CommandBlock): string =>
-  `${command.node === null ? '' : `${command.node}: `}${shell.asShown(command)}`;
+export const formatCommandProgress = ({ shell }: WalkthroughSession, command: CommandBlock): string =>
+  `${command.node === null ? '' : `${command.node}: `}${shell.formatForDisplay(command)}`;
 
 /**
  * Throws if a task was not completed: a check is still open, or a command failed in a task without checks. A failed
  * command does not matter if the checks are done anyway, because the learner may have run it before.
  */
-export function refuseOpen(
-  { checks }: Pick<Task, 'checks'>,
+export function assertTaskCompleted(
+  { checks }: Pick<WalkthroughTask, 'checks'>,
   failed: TaskResult['failed'],
   faults: TaskResult['faults'] = [],
 ): void {
@@ -88,4 +91,4 @@ export function refuseOpen(
 }
 
 const describeOpenCheck = (open: CheckFault | undefined): string =>
-  `The check "${wordsOf(open?.check.content ?? [])}" is not done. ${open?.view.message ?? ''}`.trim();
+  `The check "${inlineToPlainText(open?.check.content ?? [])}" is not done. ${open?.view.message ?? ''}`.trim();

@@ -1,14 +1,14 @@
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { CheckView } from '../../../../shared/walkthrough/view.ts';
 import type { CommandBlock, WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
 import { LiveChecks } from './live-checks.ts';
 import type { StepCommands } from './step-commands.ts';
-import { checksOf, tasksOf } from '../tasks.ts';
+import { listStepChecks, groupIntoTasks } from '../tasks.ts';
 
 type CheckViews = Readonly<Record<string, CheckView>>;
 
 interface StepChecksDeps {
-  readonly client: Pick<Client, 'subscribe'>;
+  readonly client: Pick<BackendClient, 'subscribe'>;
   readonly commands: Pick<StepCommands, 'shell' | 'states'>;
   /** Whether the command of a condition is allowed to run. */
   readonly mayRun: (condition: string) => boolean;
@@ -31,13 +31,13 @@ export class StepChecks {
   }
 
   areDone({ blocks }: WalkthroughStep): boolean {
-    return checksOf(blocks).every(({ id }) => this.#views[id]?.state === 'done');
+    return listStepChecks(blocks).every(({ id }) => this.#views[id]?.state === 'done');
   }
 
   /** Starts evaluating the checks of a step, instead of those of the previous one. */
-  ask(step: WalkthroughStep): void {
+  start(step: WalkthroughStep): void {
     this.stop();
-    const checks = checksOf(step.blocks);
+    const checks = listStepChecks(step.blocks);
     if (checks.length === 0) return;
     const { client, commands, mayRun } = this.deps;
     const onChange = (views: CheckViews) => {
@@ -65,8 +65,8 @@ export class StepChecks {
    */
   #keepEarlierDone({ blocks }: WalkthroughStep, views: CheckViews): CheckViews {
     for (const [id, view] of Object.entries(views)) if (view.state === 'done') this.#wereDone.set(id, view);
-    const hasBegun = (command: CommandBlock) => this.deps.commands.states.of(command).state !== 'todo';
-    const tasks = tasksOf(blocks);
+    const hasBegun = (command: CommandBlock) => this.deps.commands.states.get(command).state !== 'todo';
+    const tasks = groupIntoTasks(blocks);
     const current = tasks.findLastIndex(({ commands, checks }) => checks.length > 0 && commands.some(hasBegun));
     const earlier = tasks.slice(0, Math.max(0, current)).flatMap(({ checks }) => checks);
     const stillDone = [...this.#wereDone].filter(([id]) => earlier.some((check) => check.id === id));

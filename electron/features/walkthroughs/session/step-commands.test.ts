@@ -24,7 +24,7 @@ let toy: ToyLab;
 let lab: string;
 const secret = 'a-secret-token';
 
-const seen = (fits: (view: WalkthroughView) => boolean = () => true) => toy.seen(lab, fits);
+const seen = (fits: (view: WalkthroughView) => boolean = () => true) => toy.waitForView(lab, fits);
 const commands = async () => Object.values((await seen()).commands);
 const states = async () => (await commands()).map(({ state }) => state);
 const show = (step: number) => toy.client.call('walkthrough.show', { lab, step });
@@ -167,7 +167,7 @@ it('stops "Do it for me" when it is asked to', async () => {
 
 it('keeps the saved values when the walkthrough is continued from Home', async () => {
   toy.type('node-1', 'token', { output: secret });
-  await toy.progress.written();
+  await toy.progress.flush();
   await toy.client.call('walkthrough.start', { name: 'toys' });
   expect(await states()).toEqual(['done', 'todo', 'todo']);
 });

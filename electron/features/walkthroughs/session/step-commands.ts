@@ -1,16 +1,16 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
-import type { CommandView, SavedValue } from '../../../../shared/walkthrough/view.ts';
+import type { WalkthroughCommandView, SavedValue } from '../../../../shared/walkthrough/view.ts';
 import type { CommandBlock, WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
 import type { IdleShell, LabShells } from '../../terminals/lab-shells.ts';
-import type { CommandResult } from './command-result.ts';
+import type { WalkthroughCommandResult } from './command-result.ts';
 import { CommandStates } from './command-states.ts';
-import { LabShell, type RunOptions } from './lab-shell.ts';
-import { commandsOf } from '../tasks.ts';
+import { LabShell, type LabShellRunOptions } from './lab-shell.ts';
+import { listCommandBlocks } from '../tasks.ts';
 import { TerminalWatch } from './terminal-watch.ts';
-import { variablesIn } from '../variables.ts';
+import { listShellVariables } from '../variables.ts';
 
 export type StepCommandsDeps = ConstructorParameters<typeof LabShell>[1] & {
-  readonly terminals: Pick<LabShells, 'watch' | 'share' | 'idleOn' | 'busyOn'>;
+  readonly terminals: Pick<LabShells, 'watch' | 'share' | 'waitForIdleShell' | 'listBusyTerminalKeys'>;
 };
 
 /** The steps of the walkthrough, and the index of the one that is shown. */
@@ -36,7 +36,7 @@ export class StepCommands {
     private readonly place: () => StepPosition,
     onChange: () => void,
   ) {
-    this.shell = new LabShell(lab, deps, () => void this.shared());
+    this.shell = new LabShell(lab, deps, () => void this.shareVariables());
     this.states = new CommandStates(onChange);
     // Do not recognise a command whose saved values are missing: it would fail for another reason than its step
     // describes, or succeed without doing anything.
@@ -44,33 +44,37 @@ export class StepCommands {
       this.current.filter((one) => !this.#hasUnknownValues(one)),
     );
     this.#unwatch = deps.terminals.watch(lab, (typed) => this.#watch.started(typed));
-    void this.shared();
+    void this.shareVariables();
   }
 
   /** The commands of the step that is shown. */
   get current(): readonly CommandBlock[] {
     const { steps, at } = this.place();
-    return commandsOf(steps[at]?.blocks ?? []);
+    return listCommandBlocks(steps[at]?.blocks ?? []);
   }
 
   /** Returns the command with this ID in the step that is shown. @throws LabError 'input/unknown' */
-  withId(id: string): CommandBlock {
+  getById(id: string): CommandBlock {
     const match = this.current.find((command) => command.id === id);
     if (match !== undefined) return match;
     throw new LabError('input/unknown', 'There is no such command in this step.', { field: 'command' });
   }
 
   /** Sets the saved values as variables in the lab's terminals. */
-  shared(): Promise<void> {
+  shareVariables(): Promise<void> {
     return this.deps.terminals.share(this.lab, this.shell.variables);
   }
 
-  view(command: CommandBlock): CommandView {
-    return { ...this.states.of(command), line: this.shell.asShown(command), values: this.#listSavedValues(command) };
+  view(command: CommandBlock): WalkthroughCommandView {
+    return {
+      ...this.states.get(command),
+      line: this.shell.formatForDisplay(command),
+      values: this.#listSavedValues(command),
+    };
   }
 
   /** @throws LabError 'input/invalid' if the command uses a saved output that is not known yet */
-  refuseLacking(command: CommandBlock): void {
+  assertValuesKnown(command: CommandBlock): void {
     const value = this.#listSavedValues(command).find(({ shown }) => shown === null);
     if (value === undefined) return;
     throw new LabError('input/invalid', `The value of $${value.name} is not known yet.`, {
@@ -82,19 +86,23 @@ export class StepCommands {
   /**
    * Waits for an idle terminal on the node, in which the learner can see a command run. Returns null if there is none.
    */
-  terminalOn(node: string, signal: AbortSignal): Promise<IdleShell | null> {
-    return this.deps.terminals.idleOn(this.lab, node, signal);
+  waitForTerminal(node: string, signal: AbortSignal): Promise<IdleShell | null> {
+    return this.deps.terminals.waitForIdleShell(this.lab, node, signal);
   }
 
   /**
    * Runs a command for the learner, and records its outcome.
    * @throws LabError as {@link LabShell.run}
    */
-  async run(command: CommandBlock, signal: AbortSignal, options: RunOptions = {}): Promise<CommandResult> {
+  async run(
+    command: CommandBlock,
+    signal: AbortSignal,
+    options: LabShellRunOptions = {},
+  ): Promise<WalkthroughCommandResult> {
     const { terminal = null } = options;
     const stop = this.states.begin(command);
     try {
-      if (terminal !== null) await this.shared();
+      if (terminal !== null) await this.shareVariables();
       const result = await this.shell.run(command, signal, options);
       this.states.end(command, result, terminal !== null);
       return result;
@@ -115,7 +123,7 @@ export class StepCommands {
    */
   forgetFrom(step: number): void {
     const later = this.place().steps.slice(step);
-    this.states.forget(later.flatMap(({ blocks }) => commandsOf(blocks)));
+    this.states.forget(later.flatMap(({ blocks }) => listCommandBlocks(blocks)));
     this.#watch.clear();
   }
 
@@ -130,8 +138,8 @@ export class StepCommands {
   #listSavedValues({ text }: CommandBlock): readonly SavedValue[] {
     const { steps, at } = this.place();
     const { saved } = this.shell;
-    return [...variablesIn(text)].flatMap((name) => {
-      const saves = steps.map(({ blocks }) => commandsOf(blocks).some(({ save }) => save === name));
+    return [...listShellVariables(text)].flatMap((name) => {
+      const saves = steps.map(({ blocks }) => listCommandBlocks(blocks).some(({ save }) => save === name));
       const step = saves.lastIndexOf(true, at);
       const value = saved.get(name);
       return step === -1 ? [] : [{ name, step, shown: value === undefined ? null : this.shell.mask(value) }];

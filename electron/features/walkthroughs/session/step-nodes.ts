@@ -1,6 +1,12 @@
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { Walkthrough } from '../../../../shared/walkthrough/walkthrough.ts';
-import { findNodes, namesFoundAt, namesUsedAt, withNodes, type FoundNodes } from '../checks/found-nodes.ts';
+import {
+  resolveFindVariables,
+  listFindVariablesIntroduced,
+  listFindVariablesUsed,
+  substituteFoundNodes,
+  type FoundNodes,
+} from '../checks/found-nodes.ts';
 
 /**
  * Resolves a walkthrough's `find` variables, such as `$leader`, to nodes of its lab, and provides the walkthrough with
@@ -12,7 +18,7 @@ export class StepNodes {
   #walkthrough: Walkthrough | null = null;
 
   constructor(
-    private readonly deps: { readonly client: Pick<Client, 'subscribe'>; readonly lab: string },
+    private readonly deps: { readonly client: Pick<BackendClient, 'subscribe'>; readonly lab: string },
     written: Walkthrough,
     found: Readonly<Record<string, string>> = {},
   ) {
@@ -32,7 +38,10 @@ export class StepNodes {
 
   get walkthrough(): Walkthrough {
     const { steps } = this.#written;
-    return (this.#walkthrough ??= { ...this.#written, steps: steps.map((step) => withNodes(step, this.#found)) });
+    return (this.#walkthrough ??= {
+      ...this.#written,
+      steps: steps.map((step) => substituteFoundNodes(step, this.#found)),
+    });
   }
 
   get found(): Record<string, string> {
@@ -40,16 +49,16 @@ export class StepNodes {
   }
 
   /** Whether a step uses a variable that has not been resolved. */
-  lacks(step: number): boolean {
-    return namesUsedAt(this.#written, step).some((name) => !this.#found.has(name));
+  hasUnresolvedVariables(step: number): boolean {
+    return listFindVariablesUsed(this.#written, step).some((name) => !this.#found.has(name));
   }
 
   /**
    * Resolves the variables that a step uses.
    * @throws LabError 'step/timeout' with the last reason why no node matched, or 'cancelled'
    */
-  async find(step: number, signal: AbortSignal): Promise<void> {
-    const resolved = await findNodes(this.#written, step, this.#found, { ...this.deps, signal });
+  async resolve(step: number, signal: AbortSignal): Promise<void> {
+    const resolved = await resolveFindVariables(this.#written, step, this.#found, { ...this.deps, signal });
     if (!signal.aborted) this.#set(new Map([...resolved, ...this.#found]));
   }
 
@@ -58,7 +67,9 @@ export class StepNodes {
    * before them.
    */
   forgetFrom(step: number): void {
-    const later = this.#written.steps.flatMap((_, index) => (index < step ? [] : namesFoundAt(this.#written, index)));
+    const later = this.#written.steps.flatMap((_, index) =>
+      index < step ? [] : listFindVariablesIntroduced(this.#written, index),
+    );
     this.#set(new Map([...this.#found].filter(([name]) => !later.includes(name))));
   }
 

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
-import type { Client } from '../../../../shared/rpc/client.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { Walkthrough } from '../../../../shared/walkthrough/walkthrough.ts';
 import type { LabShell } from './lab-shell.ts';
-import { lastingChecks } from '../checks/lasting-checks.ts';
-import { openChecks } from './play-task.ts';
-import { commandsOf } from '../tasks.ts';
-import { variablesIn } from '../variables.ts';
+import { listRestartSafeChecks } from '../checks/restart-safe-checks.ts';
+import { findOpenChecks } from './play-task.ts';
+import { listCommandBlocks } from '../tasks.ts';
+import { listShellVariables } from '../variables.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 
 /**
@@ -30,7 +30,7 @@ export class StepSnapshots {
   #existing: ReadonlySet<string> = new Set();
 
   constructor(
-    private readonly deps: { readonly client: Pick<Client, 'call' | 'subscribe'>; readonly shell: LabShell },
+    private readonly deps: { readonly client: Pick<BackendClient, 'call' | 'subscribe'>; readonly shell: LabShell },
     private readonly walkthrough: () => Walkthrough,
   ) {}
 
@@ -48,7 +48,7 @@ export class StepSnapshots {
   canSave(step: number): boolean {
     const before = this.walkthrough()
       .steps.slice(0, step)
-      .flatMap(({ blocks }) => commandsOf(blocks));
+      .flatMap(({ blocks }) => listCommandBlocks(blocks));
     return before.findLast(({ volatile, action }) => volatile || action?.verb === 'deploy')?.volatile !== true;
   }
 
@@ -60,10 +60,12 @@ export class StepSnapshots {
     const name = this.#name(step);
     if (!this.#existing.has(name) || !this.canSave(step)) return false;
     const { steps } = this.walkthrough();
-    const before = steps.slice(0, step).flatMap(({ blocks }) => commandsOf(blocks));
+    const before = steps.slice(0, step).flatMap(({ blocks }) => listCommandBlocks(blocks));
     const names = before.flatMap(({ save }) => save ?? []);
     const used = new Set(
-      steps.slice(step).flatMap(({ blocks }) => commandsOf(blocks).flatMap(({ text }) => [...variablesIn(text)])),
+      steps
+        .slice(step)
+        .flatMap(({ blocks }) => listCommandBlocks(blocks).flatMap(({ text }) => [...listShellVariables(text)])),
     );
     const saved = this.#saved.get(name);
     return names.every((one) => !used.has(one) || saved?.has(one) === true);
@@ -81,8 +83,8 @@ export class StepSnapshots {
     await waitForRun(client, runId, signal);
     // Evaluate the checks only after the snapshot, because observers need a moment to see what the last command has
     // undone.
-    const { all } = lastingChecks(this.walkthrough().steps, step);
-    const undone = await openChecks(all, 'answered', checkTimeoutsMs.take, { client, shell, signal });
+    const { all } = listRestartSafeChecks(this.walkthrough().steps, step);
+    const undone = await findOpenChecks(all, 'answered', checkTimeoutsMs.take, { client, shell, signal });
     const trueConditions = all
       .filter((one) => !undone.some(({ check }) => check === one))
       .map(({ condition }) => condition);
@@ -113,11 +115,11 @@ export class StepSnapshots {
   async verify(step: number, signal: AbortSignal): Promise<void> {
     const { client, shell } = this.deps;
     const name = this.#name(step);
-    const { all, final } = lastingChecks(this.walkthrough().steps, step);
+    const { all, final } = listRestartSafeChecks(this.walkthrough().steps, step);
     const trueConditions = this.#trueConditions.get(name);
     const checks =
       trueConditions === undefined ? final : all.filter(({ condition }) => trueConditions.includes(condition));
-    const [open] = await openChecks(checks, 'done', checkTimeoutsMs.restore, { client, shell, signal });
+    const [open] = await findOpenChecks(checks, 'done', checkTimeoutsMs.restore, { client, shell, signal });
     if (open === undefined) return;
     await client.call('snapshot.remove', { lab: shell.lab, name });
     await this.refresh();
@@ -133,7 +135,7 @@ export class StepSnapshots {
     const { needs, steps } = this.walkthrough();
     const before = JSON.stringify([
       needs,
-      steps.slice(0, step).map(({ blocks }) => commandsOf(blocks).map(({ text }) => text)),
+      steps.slice(0, step).map(({ blocks }) => listCommandBlocks(blocks).map(({ text }) => text)),
     ]);
     return `step-${step + 1}-${createHash('sha256').update(before).digest('hex').slice(0, 6)}`;
   }

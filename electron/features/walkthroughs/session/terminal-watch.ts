@@ -1,7 +1,7 @@
 import type { CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
 import type { TypedCommand } from '../../terminals/lab-shells.ts';
 import type { CommandEnd } from '../../terminals/shell-commands.ts';
-import { joined } from '../../terminals/typist.ts';
+import { combineCommandEnds } from '../../terminals/typist.ts';
 import type { CommandStates } from './command-states.ts';
 import type { LabShell } from './lab-shell.ts';
 
@@ -55,7 +55,11 @@ export class TerminalWatch {
       const ended = matches.filter(({ isWhole }) => isWhole || end.exitCode !== 0);
       const match = this.#chooseMatch(ended, end);
       if (match !== undefined)
-        this.states.end(match.command, this.shell.take(match.command, joined([...match.ends, end], 0)), true);
+        this.states.end(
+          match.command,
+          this.shell.recordEnd(match.command, combineCommandEnds([...match.ends, end], 0)),
+          true,
+        );
       for (const stop of stops) stop();
     };
   }
@@ -67,7 +71,7 @@ export class TerminalWatch {
   #match(command: CommandBlock, { terminalId, node, text }: TypedCommand): Match | null {
     if (command.node !== node) return null;
     const typed = normaliseLines(text.replace(/^(?:\s*(?:clear|reset)\s*(?:;|&&))+/, ''));
-    const forms = [this.shell.fill(command), this.shell.asShown(command)].map(normaliseLines);
+    const forms = [this.shell.fill(command), this.shell.formatForDisplay(command)].map(normaliseLines);
     const key = `${terminalId} ${command.id}`;
     for (const { lines, ends } of [this.#partialBlocks.get(key) ?? [], { lines: 0, ends: [] }].flat()) {
       const form = forms.find(

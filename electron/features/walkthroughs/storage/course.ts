@@ -2,7 +2,7 @@
  * The shipped walkthroughs as a course: its parts, each with its walkthroughs in the order in which they build on each
  * other.
  */
-export const course: readonly { readonly title: string; readonly names: readonly string[] }[] = [
+export const walkthroughCourse: readonly { readonly title: string; readonly names: readonly string[] }[] = [
   { title: 'Start here', names: ['first-lab'] },
   {
     title: 'MicroOVN: form, break and shrink a cluster',
@@ -23,7 +23,7 @@ export const course: readonly { readonly title: string; readonly names: readonly
 ];
 
 /** Maps the step IDs in stored progress from earlier releases to the current ones, by the name of the walkthrough. */
-export const renamed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+export const renamedStepIds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'first-lab': {
     'how-many-nodes-can-it-lose-now': 'what-if-a-second-node-failed-now',
   },
@@ -59,7 +59,7 @@ export const renamed: Readonly<Record<string, Readonly<Record<string, string>>>>
  * The values of `find` variables for stored progress from releases whose walkthroughs named fixed nodes, by the name of
  * the walkthrough. A lab that was left halfway has to continue with these nodes.
  */
-export const assumed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+export const legacyFoundNodes: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'first-lab': { leader: 'node-1', other: 'node-2' },
   'ovn-leaders': { leader: 'node-1', nb_leader: 'node-1', sb_leader: 'node-1', second: 'node-2', last: 'node-3' },
   'active-backup': { active: 'node-1', backup: 'node-2', other: 'node-3' },

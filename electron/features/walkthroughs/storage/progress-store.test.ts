@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { damagedFiles } from '../../../lib/state/damaged-files.ts';
+import { listDamagedFiles } from '../../../lib/state/damaged-files.ts';
 import { ProgressStore } from './progress-store.ts';
 
 const progress = { lab: 'a', step: 'one', at: 0, done: ['one'], answers: { question: [1] } };
@@ -16,14 +16,14 @@ async function open() {
 
 it('keeps the progress of each walkthrough for the next start', async () => {
   const { file, kept } = await open();
-  await Promise.all([kept.keep('first', progress), kept.keep('second', { ...progress, lab: null })]);
-  await kept.keep('first', null);
+  await Promise.all([kept.save('first', progress), kept.save('second', { ...progress, lab: null })]);
+  await kept.save('first', null);
   expect(await new ProgressStore(file).all()).toEqual({ second: { ...progress, lab: null } });
 });
 
 it('reads what it is still writing', async () => {
   const { kept } = await open();
-  const writing = kept.keep('first', progress);
+  const writing = kept.save('first', progress);
   expect(await kept.all()).toEqual({ first: progress });
   await writing;
 });
@@ -36,22 +36,22 @@ it('tells other instances of a change', async () => {
     });
     onTestFinished(unwatch);
   });
-  await kept.keep('second', progress);
-  await kept.keep('first', progress);
+  await kept.save('second', progress);
+  await kept.save('first', progress);
   expect(await notified).toHaveProperty('first');
 });
 
 it('leaves nothing behind but the whole file', async () => {
   const { file, kept } = await open();
-  await kept.keep('first', progress);
+  await kept.save('first', progress);
   expect(await readdir(join(file, '..'))).toEqual(['walkthroughs.json']);
 });
 
 it('does not change the file of a later version', async () => {
   const { file, kept } = await open();
-  await kept.keep('first', progress);
+  await kept.save('first', progress);
   await writeFile(file, '{"version":2}');
-  await expect(kept.keep('first', progress)).rejects.toThrow('later version');
+  await expect(kept.save('first', progress)).rejects.toThrow('later version');
   expect(await readFile(file, 'utf8')).toBe('{"version":2}');
   expect(await kept.all()).toEqual({});
 });
@@ -60,7 +60,7 @@ it('loses no entry if two instances write at the same time', async () => {
   const { file, kept } = await open();
   const other = new ProgressStore(file);
   const names = Array.from({ length: 40 }, (_, index) => `w${index}`);
-  await Promise.all(names.map((name, index) => (index % 2 === 0 ? kept : other).keep(name, progress)));
+  await Promise.all(names.map((name, index) => (index % 2 === 0 ? kept : other).save(name, progress)));
   expect(Object.keys(await kept.all()).toSorted()).toEqual(names.toSorted());
 });
 
@@ -73,12 +73,12 @@ it.each([
   ],
 ])('keeps %s aside, says so, and goes on with what it can read', async (_what, text, names) => {
   const { file, kept } = await open();
-  await kept.keep('first', progress);
+  await kept.save('first', progress);
   await writeFile(file, text);
   const said = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   onTestFinished(() => said.mockRestore());
-  await kept.keep('first', progress);
-  const [aside = ''] = await damagedFiles(join(file, '..'));
+  await kept.save('first', progress);
+  const [aside = ''] = await listDamagedFiles(join(file, '..'));
   expect(await readFile(aside, 'utf8')).toBe(text);
   expect(said).toHaveBeenCalledWith(expect.stringContaining(aside));
   expect(Object.keys(await kept.all())).toEqual(names);
@@ -86,9 +86,9 @@ it.each([
 
 it('reads a file that an editor has saved, and keeps the keys of a later version', async () => {
   const { file, kept } = await open();
-  await kept.keep('first', progress);
+  await kept.save('first', progress);
   const later = { version: 1, course: 'x', walkthroughs: { first: { ...progress, stars: 3 } } };
   await writeFile(file, `\uFEFF${JSON.stringify(later, null, 2).replaceAll('\n', '\r\n')}`);
-  await kept.keep('first', progress);
+  await kept.save('first', progress);
   expect(JSON.parse(await readFile(file, 'utf8'))).toEqual(later);
 });

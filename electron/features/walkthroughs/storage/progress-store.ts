@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { parsed, StateFile } from '../../../lib/state/state-file.ts';
+import { tryParseJson, StateFile } from '../../../lib/state/state-file.ts';
 
 /** A user's stored progress in one walkthrough. */
 const progressSchema = v.object({
@@ -22,14 +22,14 @@ const progressSchema = v.object({
    */
   found: v.optional(v.record(v.string(), v.string())),
 });
-export type Progress = v.InferOutput<typeof progressSchema>;
+export type WalkthroughProgress = v.InferOutput<typeof progressSchema>;
 
 /** The schema of the file. It is loose, so that keys which a later version has added are preserved. */
 const fileSchema = v.looseObject({ version: v.literal(1), walkthroughs: v.record(v.string(), v.unknown()) });
 const laterVersionSchema = v.object({ version: v.pipe(v.number(), v.gtValue(1)) });
 
 /** The progress in all walkthroughs, by the name of the walkthrough. */
-export type AllProgress = Readonly<Record<string, Progress>>;
+export type AllProgress = Readonly<Record<string, WalkthroughProgress>>;
 
 /**
  * Stores the user's progress in all walkthroughs in one JSON file, which all running instances of Quorate read and
@@ -57,11 +57,11 @@ export class ProgressStore {
    * Stores the progress in one walkthrough; null removes it.
    * @throws Error of the file system if the file cannot be written, or an Error if a later version of Quorate wrote it
    */
-  keep(name: string, progress: Progress | null): Promise<void> {
+  save(name: string, progress: WalkthroughProgress | null): Promise<void> {
     const write = async () => {
       let walkthroughs: AllProgress = {};
       await this.#file.change((text) => {
-        if (v.is(laterVersionSchema, parsed(text ?? '')))
+        if (v.is(laterVersionSchema, tryParseJson(text ?? '')))
           throw new Error(`${this.#file.path} was written by a later version of Quorate, so it is not changed.`);
         const { rest, isDamaged, ...before } = parseFile(text);
         const { [name]: previousEntry, ...others } = before.walkthroughs;
@@ -79,7 +79,7 @@ export class ProgressStore {
   }
 
   /** Resolves when all pending writes are done. */
-  written(): Promise<void> {
+  flush(): Promise<void> {
     return this.#writing;
   }
 
@@ -107,7 +107,7 @@ function parseFile(text: string | null): {
   readonly rest: object;
   readonly isDamaged: boolean;
 } {
-  const file = v.safeParse(fileSchema, parsed(text ?? ''));
+  const file = v.safeParse(fileSchema, tryParseJson(text ?? ''));
   if (!file.success) return { walkthroughs: {}, rest: {}, isDamaged: text !== null };
   const entries = Object.entries(file.output.walkthroughs);
   const validEntries = entries.flatMap(([name, one]) => (v.is(progressSchema, one) ? [[name, one] as const] : []));
@@ -119,14 +119,14 @@ function parseFile(text: string | null): {
 }
 
 /** Returns the keys of an entry that a later version of Quorate has added, so that they are written back. */
-const pickUnknownKeys = (progress: Progress | undefined): object =>
+const pickUnknownKeys = (progress: WalkthroughProgress | undefined): object =>
   Object.fromEntries(Object.entries(progress ?? {}).filter(([key]) => !(key in progressSchema.entries)));
 
 /** Detaches a lab from all these walkthroughs, because a lab has only one walkthrough at a time. */
-function withoutLab(all: AllProgress, lab: string | null): Record<string, Progress> {
+function withoutLab(all: AllProgress, lab: string | null): Record<string, WalkthroughProgress> {
   const entries = Object.entries(all).map(([name, progress]) => [
     name,
     lab !== null && progress.lab === lab ? { ...progress, lab: null } : progress,
   ]);
-  return Object.fromEntries(entries) as Record<string, Progress>;
+  return Object.fromEntries(entries) as Record<string, WalkthroughProgress>;
 }

@@ -1,16 +1,16 @@
-import type { Progress } from './progress-store.ts';
-import { assumed, renamed } from './course.ts';
+import type { WalkthroughProgress } from './progress-store.ts';
+import { legacyFoundNodes, renamedStepIds } from './course.ts';
 
 /**
  * Migrates stored progress to the current steps of a shipped walkthrough. Answers to the questions of a renamed step
  * are dropped, because its choices may have changed too.
  */
-export function currentProgress(name: string, progress: Progress): Progress {
-  const ids = new Map(Object.entries(renamed[name] ?? {}));
+export function migrateProgress(name: string, progress: WalkthroughProgress): WalkthroughProgress {
+  const ids = new Map(Object.entries(renamedStepIds[name] ?? {}));
   const toCurrentId = (id: string) => ids.get(id) ?? id;
   const answers = Object.entries(progress.answers).filter(([id]) => !ids.has(id.replace(/\.question-\d+$/, '')));
   // Progress without `found` is from a release that named fixed nodes, so its lab continues with those.
-  const found = progress.found !== undefined || progress.lab === null ? undefined : assumed[name];
+  const found = progress.found !== undefined || progress.lab === null ? undefined : legacyFoundNodes[name];
   return {
     ...progress,
     ...(found === undefined ? {} : { found }),

@@ -1,28 +1,31 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Walkthrough } from '../../../../shared/walkthrough/walkthrough.ts';
-import { allRecipes } from '../../../backend/all-recipes.ts';
-import { readCondition } from '../checks/conditions.ts';
+import { createRecipeStore } from '../../../backend/all-recipes.ts';
+import { parseCheckCondition } from '../checks/conditions.ts';
 import { readWalkthrough } from '../parsing/read-walkthrough.ts';
-import { currentProgress } from './shipped-progress.ts';
-import { nextInCourse, pathOf, shippedNames, textOf } from './shipped.ts';
-import { checksOf } from '../tasks.ts';
-import { course } from './course.ts';
+import { migrateProgress } from './shipped-progress.ts';
+import { findNextInCourse, resolveWalkthroughPath, listShippedWalkthroughs, readWalkthroughText } from './shipped.ts';
+import { listStepChecks } from '../tasks.ts';
+import { walkthroughCourse } from './course.ts';
 
-const names = await shippedNames();
-const recipes = allRecipes();
+const names = await listShippedWalkthroughs();
+const recipes = createRecipeStore();
 
 async function shipped(name: string): Promise<Walkthrough> {
-  const { walkthrough, problems } = readWalkthrough(await textOf(await pathOf(name)), recipes);
+  const { walkthrough, problems } = readWalkthrough(
+    await readWalkthroughText(await resolveWalkthroughPath(name)),
+    recipes,
+  );
   expect(problems).toEqual([]);
   return walkthrough ?? expect.fail(`${name} cannot be read.`);
 }
 
 describe('the walkthroughs of Quorate', () => {
   it('are all part of the course, which begins with the first lab', () => {
-    expect(course.flatMap((part) => part.names)).toEqual(names);
+    expect(walkthroughCourse.flatMap((part) => part.names)).toEqual(names);
     expect(names[0]).toBe('first-lab');
-    expect([...names, '/my/own.md'].map(nextInCourse)).toEqual([...names.slice(1), null, null]);
+    expect([...names, '/my/own.md'].map(findNextInCourse)).toEqual([...names.slice(1), null, null]);
   });
 
   it.each(names)('%s has a summary, says what it taught, and takes at most 15 minutes', async (name) => {
@@ -34,8 +37,8 @@ describe('the walkthroughs of Quorate', () => {
 
   it.each(names)('%s has no step that wants two values of one field', async (name) => {
     for (const { blocks } of (await shipped(name)).steps) {
-      const fields = checksOf(blocks).map(({ condition }) => {
-        const read = readCondition(condition);
+      const fields = listStepChecks(blocks).map(({ condition }) => {
+        const read = parseCheckCondition(condition);
         return typeof read === 'string' || read.kind === 'command' ? condition : JSON.stringify(read.path);
       });
       expect(fields).toEqual([...new Set(fields)]);
@@ -43,7 +46,7 @@ describe('the walkthroughs of Quorate', () => {
   });
 
   it('are suggested if a name is misspelt', async () => {
-    await expect(pathOf('frist-lab')).rejects.toMatchObject({ fix: 'Did you mean first-lab?' });
+    await expect(resolveWalkthroughPath('frist-lab')).rejects.toMatchObject({ fix: 'Did you mean first-lab?' });
   });
 });
 
@@ -54,7 +57,7 @@ describe('progress that a release has stored', () => {
   it.each(Object.entries(released))('in %s names the same steps, and has every node', async (name, done) => {
     const { steps, find = {} } = await shipped(name);
     const at = done.length - 1;
-    const now = currentProgress(name, { lab: 'lab', step: done[at] ?? '', at, done, answers: {} });
+    const now = migrateProgress(name, { lab: 'lab', step: done[at] ?? '', at, done, answers: {} });
     expect(now.done).toEqual(steps.slice(0, done.length).map(({ id }) => id));
     expect(now.step).toBe(steps[at]?.id);
     expect(Object.keys(now.found ?? {})).toEqual(Object.keys(find));
@@ -63,6 +66,6 @@ describe('progress that a release has stored', () => {
   it('loses only the answers to questions that were replaced, and never changes nodes that were found', () => {
     const answers = { 'how-many-nodes-can-it-lose-now.question-1': [0], 'look-around.question-1': [1] };
     const progress = { lab: 'lab', step: 'look-around', at: 0, done: [], answers, found: {} };
-    expect(currentProgress('first-lab', progress)).toEqual({ ...progress, answers: { 'look-around.question-1': [1] } });
+    expect(migrateProgress('first-lab', progress)).toEqual({ ...progress, answers: { 'look-around.question-1': [1] } });
   });
 });

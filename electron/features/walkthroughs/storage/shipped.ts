@@ -4,25 +4,25 @@ import { LabError } from '../../../../shared/errors.ts';
 import { readTextFile } from '../../../lib/files/read-text-file.ts';
 import { packageRoot } from '../../../lib/package-root.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
-import { course } from './course.ts';
+import { walkthroughCourse } from './course.ts';
 
 /** The folder with the walkthroughs that are shipped with Quorate. */
-export const shippedFolder = join(packageRoot, 'resources', 'walkthroughs');
+export const shippedWalkthroughsFolder = join(packageRoot, 'resources', 'walkthroughs');
 
-const order = course.flatMap(({ names }) => names);
+const order = walkthroughCourse.flatMap(({ names }) => names);
 
 /** Returns the walkthrough that follows in the course. Null after the last one, and for a user's file. */
-export const nextInCourse = (name: string): string | null =>
+export const findNextInCourse = (name: string): string | null =>
   order.includes(name) ? (order[order.indexOf(name) + 1] ?? null) : null;
 
 /**
  * Whether a walkthrough's name is the path of a user's file. The names of shipped walkthroughs have neither slashes nor
  * dots.
  */
-export const isFile = (name: string): boolean => /[./\\]/.test(name);
+export const isUserWalkthroughPath = (name: string): boolean => /[./\\]/.test(name);
 
 /** Returns the names of the shipped walkthroughs, in the order of the course. */
-export async function shippedNames(folder = shippedFolder): Promise<readonly string[]> {
+export async function listShippedWalkthroughs(folder = shippedWalkthroughsFolder): Promise<readonly string[]> {
   return [...(await shippedFiles(folder)).keys()].sort((a, b) => order.indexOf(a) - order.indexOf(b));
 }
 
@@ -32,8 +32,8 @@ async function shippedFiles(folder: string): Promise<ReadonlyMap<string, string>
 }
 
 /** Returns the path of a walkthrough's file. @throws LabError 'input/unknown' with the most similar name */
-export async function pathOf(name: string, folder = shippedFolder): Promise<string> {
-  if (isFile(name)) return name;
+export async function resolveWalkthroughPath(name: string, folder = shippedWalkthroughsFolder): Promise<string> {
+  if (isUserWalkthroughPath(name)) return name;
   const files = await shippedFiles(folder);
   const path = files.get(name);
   if (path !== undefined) return path;
@@ -45,6 +45,6 @@ export async function pathOf(name: string, folder = shippedFolder): Promise<stri
 }
 
 /** Reads the text of a walkthrough's file. @throws LabError 'input/invalid' if the file cannot be read */
-export async function textOf(path: string): Promise<string> {
+export async function readWalkthroughText(path: string): Promise<string> {
   return (await readTextFile(path, 'the walkthrough', 'name')).text;
 }

@@ -1,15 +1,21 @@
 import { watch } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { toWireError } from '../../../../shared/errors.ts';
-import { askedLabs } from '../../../../shared/walkthrough/rights.ts';
+import { listRequestedLabs } from '../../../../shared/walkthrough/rights.ts';
 import type { Walkthrough, WalkthroughFile } from '../../../../shared/walkthrough/walkthrough.ts';
 import type { RequestContext } from '../../../core/requests/request.ts';
 import { readWalkthrough } from '../parsing/read-walkthrough.ts';
-import { isFile, pathOf, shippedFolder, shippedNames, textOf } from './shipped.ts';
-import { checksOf, commandsOf } from '../tasks.ts';
-import { readCondition } from '../checks/conditions.ts';
-import { neededRecipe } from '../needed-recipe.ts';
-import { beside } from '../../../core/recipes/catalogue.ts';
+import {
+  isUserWalkthroughPath,
+  resolveWalkthroughPath,
+  shippedWalkthroughsFolder,
+  listShippedWalkthroughs,
+  readWalkthroughText,
+} from './shipped.ts';
+import { listStepChecks, listCommandBlocks } from '../tasks.ts';
+import { parseCheckCondition } from '../checks/conditions.ts';
+import { findNeededRecipe } from '../needed-recipe.ts';
+import { withBaseDirectory } from '../../../core/recipes/catalogue.ts';
 
 /** The delay between a change of a file and reading it, because editors write a file in several steps. */
 const debounceMs = 100;
@@ -18,12 +24,12 @@ const debounceMs = 100;
 export class WalkthroughFiles {
   constructor(
     private readonly recipes: RequestContext['recipes'],
-    private readonly folder = shippedFolder,
+    private readonly folder = shippedWalkthroughsFolder,
   ) {}
 
   /** Returns the names of the shipped walkthroughs, in the order in which they are shown. */
   names(): Promise<readonly string[]> {
-    return shippedNames(this.folder);
+    return listShippedWalkthroughs(this.folder);
   }
 
   /**
@@ -31,16 +37,18 @@ export class WalkthroughFiles {
    * @throws LabError 'input/unknown' | 'input/invalid' if there is no such file
    */
   async read(name: string): Promise<WalkthroughFile> {
-    const path = await pathOf(name, this.folder);
-    const recipes = beside(this.recipes, dirname(path));
-    const { walkthrough, problems, warnings } = readWalkthrough(await textOf(path), recipes);
+    const path = await resolveWalkthroughPath(name, this.folder);
+    const recipes = withBaseDirectory(this.recipes, dirname(path));
+    const { walkthrough, problems, warnings } = readWalkthrough(await readWalkthroughText(path), recipes);
     return {
       walkthrough,
       problems,
       warnings,
-      ...(walkthrough === null ? {} : { labs: askedLabs(walkthrough, (needs) => neededRecipe(recipes, needs)) }),
-      shipped: !isFile(name),
-      commands: walkthrough === null ? [] : commandsIn(walkthrough),
+      ...(walkthrough === null
+        ? {}
+        : { labs: listRequestedLabs(walkthrough, (needs) => findNeededRecipe(recipes, needs)) }),
+      shipped: !isUserWalkthroughPath(name),
+      commands: walkthrough === null ? [] : listRunnableCommands(walkthrough),
     };
   }
 
@@ -52,7 +60,12 @@ export class WalkthroughFiles {
     const read = async () => {
       const file = await this.read(name).catch((thrown: unknown): WalkthroughFile => {
         const { message } = toWireError(thrown);
-        return { walkthrough: null, problems: [{ line: 1, column: 1, message }], shipped: !isFile(name), commands: [] };
+        return {
+          walkthrough: null,
+          problems: [{ line: 1, column: 1, message }],
+          shipped: !isUserWalkthroughPath(name),
+          commands: [],
+        };
       });
       // Discard the result if the file changed while it was read, because it may have been incomplete. The timer reads
       // it again.
@@ -61,7 +74,7 @@ export class WalkthroughFiles {
       if (isOpen && text !== lastSentJson) onFile(file);
       lastSentJson = text;
     };
-    const watching = pathOf(name, this.folder).then((path) => {
+    const watching = resolveWalkthroughPath(name, this.folder).then((path) => {
       if (!isOpen) return null;
       // Watch the folder instead of the file, because many editors replace the file.
       return watch(dirname(path), { persistent: false }, (_event, changed) => {
@@ -86,11 +99,11 @@ export class WalkthroughFiles {
  * Lists every command that a walkthrough can run in a lab, for the user to confirm. Those of checks have `byItself`,
  * because they run without being started.
  */
-export function commandsIn({ steps }: Walkthrough): WalkthroughFile['commands'] {
+export function listRunnableCommands({ steps }: Walkthrough): WalkthroughFile['commands'] {
   return steps.flatMap(({ blocks }) => [
-    ...commandsOf(blocks).map(({ node, text }) => ({ on: node ?? 'quorate', text, byItself: false })),
-    ...checksOf(blocks).flatMap((check) => {
-      const condition = readCondition(check.condition);
+    ...listCommandBlocks(blocks).map(({ node, text }) => ({ on: node ?? 'quorate', text, byItself: false })),
+    ...listStepChecks(blocks).flatMap((check) => {
+      const condition = parseCheckCondition(check.condition);
       if (typeof condition === 'string' || condition.kind === 'view') return [];
       return [{ on: condition.node, text: condition.command, byItself: true }];
     }),

@@ -1,28 +1,28 @@
 import type { YamlText } from '../yaml-text.ts';
-import { Findings } from './findings.ts';
-import type { Shape } from './shape.ts';
-import { treeOf } from './tree.ts';
+import { ValidationFindings } from './findings.ts';
+import type { YamlShape } from './shape.ts';
+import { buildYamlTree } from './tree.ts';
 
 /** The result of validating a YAML file against a shape. */
 export interface CheckedYaml<T> {
   /** The parsed value, with placeholders for invalid values. Null if the YAML is broken, or is not a map. */
   readonly value: T | null;
   /** The validation errors. Further checks add theirs. */
-  readonly found: Findings;
+  readonly found: ValidationFindings;
 }
 
 /**
  * Validates a YAML file against its shape (schema), and collects all errors instead of stopping at the first. It reads
  * lab files, experiments, `recipe.yaml` and the front matter of walkthroughs.
  */
-export function checkYaml<T>(yaml: YamlText, shape: Shape<T>): CheckedYaml<T> {
-  const { tree, faults } = treeOf(yaml);
-  const found = new Findings(yaml, tree);
-  for (const { at, message, fix } of [...yaml.faults, ...faults]) found.unreadable([], at, [message, fix]);
+export function checkYaml<T>(yaml: YamlText, shape: YamlShape<T>): CheckedYaml<T> {
+  const { tree, faults } = buildYamlTree(yaml);
+  const found = new ValidationFindings(yaml, tree);
+  for (const { at, message, fix } of [...yaml.faults, ...faults]) found.reportUnreadable([], at, [message, fix]);
   if (found.mistakes.length > 0) return { value: null, found };
   if (tree.kind === 'map') return { value: shape.read(tree, { path: [], at: tree.at, found }), found };
   const requiredKeys = Object.entries(shape.section?.keys ?? {}).filter(([, { otherwise }]) => otherwise === undefined);
-  found.unreadable([], tree.at, [
+  found.reportUnreadable([], tree.at, [
     `${shape.what.replace(/^./, (letter) => letter.toUpperCase())} consists of lines \`key: value\`.`,
     `It needs ${requiredKeys.map(([key]) => `\`${key}\``).join(', ')}.`,
   ]);

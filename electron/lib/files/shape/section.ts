@@ -1,22 +1,31 @@
-import { shown } from '../../../../shared/text/printable.ts';
+import { sanitiseInput } from '../../../../shared/text/printable.ts';
 import { didYouMean } from '../../did-you-mean.ts';
-import { inside, isNothing, refuseForm, refuseValue, type Key, type Section, type Shape, type Spot } from './shape.ts';
-import type { MapTree, Tree } from './tree.ts';
+import {
+  getChildLocation,
+  isEmptyValue,
+  refuseForm,
+  refuseValue,
+  type KeyDefinition,
+  type SectionDefinition,
+  type YamlShape,
+  type ValueLocation,
+} from './shape.ts';
+import type { YamlMapTree, YamlTree } from './tree.ts';
 
 /** Declares a key of a {@link section} that a file must have. */
-export const required = <T>(shape: Shape<T>, help: string): Key<T> => ({ shape, help });
+export const required = <T>(shape: YamlShape<T>, help: string): KeyDefinition<T> => ({ shape, help });
 
 /** Declares an optional key of a {@link section}, with its default value. */
-export const optional = <T, const D>(shape: Shape<T>, value: D, help: string): Key<T | D> => ({
+export const optional = <T, const D>(shape: YamlShape<T>, value: D, help: string): KeyDefinition<T | D> => ({
   shape,
   help,
   otherwise: { value },
 });
 
 /** Whether a key is the author's own (`x-…`), e.g. to hold an anchor. Every section skips these. */
-export const isExtension = (key: string): boolean => key.startsWith('x-');
+export const isExtensionKey = (key: string): boolean => key.startsWith('x-');
 
-type Values<K> = { readonly [Name in keyof K]: K[Name] extends Key<infer T> ? T : never };
+type Values<K> = { readonly [Name in keyof K]: K[Name] extends KeyDefinition<infer T> ? T : never };
 
 interface SectionOptions {
   /**
@@ -31,7 +40,7 @@ interface SectionOptions {
    * misspelled if its value also passes the test given here for the similar key: `nods: 5` does, but `notes: …` does
    * not.
    */
-  readonly resembles?: Readonly<Record<string, (value: Tree) => boolean>>;
+  readonly resembles?: Readonly<Record<string, (value: YamlTree) => boolean>>;
 }
 
 /**
@@ -39,14 +48,14 @@ interface SectionOptions {
  * missing.
  * @param name names the map in messages, after "a key of"
  */
-export function section<K extends Section['keys']>(
+export function section<K extends SectionDefinition['keys']>(
   name: string,
   keys: K,
   options: SectionOptions = {},
-): Shape<Values<K>> {
+): YamlShape<Values<K>> {
   const keyEntries = Object.entries(keys);
   const requiredKeys = keyEntries.flatMap(([key, { otherwise }]) => (otherwise === undefined ? [key] : []));
-  const mapKeys = (value: (key: string, definition: Key<unknown>) => unknown) =>
+  const mapKeys = (value: (key: string, definition: KeyDefinition<unknown>) => unknown) =>
     Object.fromEntries(keyEntries.map(([key, definition]) => [key, value(key, definition)])) as Values<K>;
   const blank = mapKeys((_key, { shape, otherwise }) => (otherwise === undefined ? shape.blank : otherwise.value));
   return {
@@ -71,9 +80,9 @@ export function section<K extends Section['keys']>(
       const writtenKeyByIntended = refuseUnknownKeys(tree, spot, { name, keys }, options);
       return mapKeys((key, { shape, help, otherwise }) => {
         const branch = tree.entries.get(key) ?? tree.entries.get(writtenKeyByIntended.get(key) ?? key);
-        if (otherwise !== undefined && (branch === undefined || isNothing(branch.value))) return otherwise.value;
-        if (branch !== undefined) return shape.read(branch.value, inside(spot, key, branch.at));
-        refuseValue(inside(spot, key, spot.at), spot.at, 'is missing', `Add it (${summariseHelp(help)}).`);
+        if (otherwise !== undefined && (branch === undefined || isEmptyValue(branch.value))) return otherwise.value;
+        if (branch !== undefined) return shape.read(branch.value, getChildLocation(spot, key, branch.at));
+        refuseValue(getChildLocation(spot, key, spot.at), spot.at, 'is missing', `Add it (${summariseHelp(help)}).`);
         return shape.blank;
       });
     },
@@ -81,14 +90,17 @@ export function section<K extends Section['keys']>(
 }
 
 /** Returns only the values of a map that the file has and that could be read, without defaults and placeholders. */
-export function onlyWritten<T extends object>(values: T, { path, found }: Pick<Spot, 'path' | 'found'>): Written<T> {
+export function pickWrittenValues<T extends object>(
+  values: T,
+  { path, found }: Pick<ValueLocation, 'path' | 'found'>,
+): WrittenValues<T> {
   const isWritten = ([key, value]: readonly [string, unknown]) =>
     value !== null && found.has([...path, key]) && found.wasRead([...path, key]);
-  return Object.fromEntries(Object.entries(values).filter(isWritten)) as Written<T>;
+  return Object.fromEntries(Object.entries(values).filter(isWritten)) as WrittenValues<T>;
 }
 
 /** The result of {@link pickWrittenValues}. */
-export type Written<T> = { readonly [Name in keyof T]?: NonNullable<T[Name]> };
+export type WrittenValues<T> = { readonly [Name in keyof T]?: NonNullable<T[Name]> };
 
 /** Returns the first sentence of a help text, for use in the middle of another sentence. */
 const summariseHelp = (help: string) =>
@@ -100,16 +112,16 @@ const summariseHelp = (help: string) =>
  *   typo causes only one error
  */
 function refuseUnknownKeys(
-  tree: MapTree,
-  { path, found }: Spot,
-  { name, keys }: Section,
+  tree: YamlMapTree,
+  { path, found }: ValueLocation,
+  { name, keys }: SectionDefinition,
   { synonyms = {}, spellings = {}, resembles }: SectionOptions,
 ): ReadonlyMap<string, string> {
   const known = Object.keys(keys);
   const unused = known.filter((one) => !tree.entries.has(one));
   const writtenKeyByIntended = new Map<string, string>();
   for (const [key, { at, value }] of tree.entries) {
-    if (known.includes(key) || isExtension(key)) continue;
+    if (known.includes(key) || isExtensionKey(key)) continue;
     const spelled = known.find((one) => spellings[one]?.test(key));
     if (spelled !== undefined) {
       if (!writtenKeyByIntended.has(spelled)) writtenKeyByIntended.set(spelled, key);
@@ -118,14 +130,14 @@ function refuseUnknownKeys(
     const candidates = resembles === undefined ? unused : unused.filter((one) => resembles[one]?.(value));
     const suggestion = Object.hasOwn(synonyms, key) ? synonyms[key] : didYouMean(key, candidates);
     if (suggestion == null && resembles !== undefined) continue;
-    const isTextAfterComma = tree.inBraces && isNothing(value);
+    const isTextAfterComma = tree.inBraces && isEmptyValue(value);
     const fix = isTextAfterComma
       ? 'Between braces, a comma ends a value. Put the text before it in quotes, together with this part.'
       : suggestion == null
         ? `Its keys: ${known.join(', ')}.`
         : `Did you mean "${suggestion}"?`;
     if (suggestion != null && !isTextAfterComma) writtenKeyByIntended.set(suggestion, key);
-    found.unreadable([...path, key], at, [`"${shown(key)}" is not a key of ${name}.`, fix]);
+    found.reportUnreadable([...path, key], at, [`"${sanitiseInput(key)}" is not a key of ${name}.`, fix]);
   }
   return writtenKeyByIntended;
 }

@@ -1,45 +1,45 @@
 import type { TextPosition } from '../../../../shared/errors.ts';
-import { shown } from '../../../../shared/text/printable.ts';
+import { sanitiseInput } from '../../../../shared/text/printable.ts';
 import { didYouMean } from '../../did-you-mean.ts';
-import type { Findings } from './findings.ts';
-import type { Path, Tree } from './tree.ts';
+import type { ValidationFindings } from './findings.ts';
+import type { YamlPath, YamlTree } from './tree.ts';
 
 /** A part of a JSON Schema. */
-export type Schema = Readonly<Record<string, unknown>>;
+export type JsonSchemaFragment = Readonly<Record<string, unknown>>;
 
 /** Where a value is in the file, and the collector (`found`) for its validation errors. */
-export interface Spot {
-  readonly path: Path;
+export interface ValueLocation {
+  readonly path: YamlPath;
   /** The position of the value's key. */
   readonly at: TextPosition;
-  readonly found: Findings;
+  readonly found: ValidationFindings;
 }
 
 /**
  * Describes a valid value in one of Quorate's YAML files. This one definition parses the value with helpful errors, and
  * produces the JSON Schema and the reference manual.
  */
-export interface Shape<T> {
+export interface YamlShape<T> {
   /** A description for the reference and for messages, e.g. `a number from 1 to 9`. */
   readonly what: string;
-  readonly schema: Schema;
+  readonly schema: JsonSchemaFragment;
   /** The placeholder for a value that is invalid or missing, so that the rest of the file can still be checked. */
   readonly blank: T;
   /** The map with fixed keys that the value is or contains, if any. */
-  readonly section?: Section;
-  read(tree: Tree, location: Spot): T;
+  readonly section?: SectionDefinition;
+  read(tree: YamlTree, location: ValueLocation): T;
 }
 
 /** A map with fixed keys. */
-export interface Section {
+export interface SectionDefinition {
   /** Names the map in messages, after "a key of", e.g. `a step`. */
   readonly name: string;
-  readonly keys: Readonly<Record<string, Key<unknown>>>;
+  readonly keys: Readonly<Record<string, KeyDefinition<unknown>>>;
 }
 
 /** A key of a {@link SectionDefinition}. */
-export interface Key<T> {
-  readonly shape: Shape<T>;
+export interface KeyDefinition<T> {
+  readonly shape: YamlShape<T>;
   /** The help text for authors, in Markdown. */
   readonly help: string;
   /** The default value. Absent if the key is required. */
@@ -47,35 +47,35 @@ export interface Key<T> {
 }
 
 /** Formats a value's path for messages, e.g. `` `join.2.run` ``. Items of lists are counted from 1. */
-export const nameOf = (path: Path): string =>
-  `\`${path.map((key) => (typeof key === 'number' ? key + 1 : shown(key))).join('.')}\``;
+export const formatValuePath = (path: YamlPath): string =>
+  `\`${path.map((key) => (typeof key === 'number' ? key + 1 : sanitiseInput(key))).join('.')}\``;
 
 /**
  * Returns the advice for an unknown word: the most similar known one, or else all of them.
  * @param listLabel introduces the list, e.g. `Its keys`
  */
-export function suggest(word: string, known: readonly string[], listLabel: string): string {
+export function suggestKnownWord(word: string, known: readonly string[], listLabel: string): string {
   const suggestion = didYouMean(word, known);
   return suggestion === null ? `${listLabel}: ${known.join(', ')}.` : `Did you mean "${suggestion}"?`;
 }
 
 /** Reports that a value cannot be read. @param why follows the value's name in the message, e.g. `is empty` */
-export function refuseValue({ path, found }: Spot, at: TextPosition, why: string, fix?: string): void {
-  found.unreadable(path, at, [`${nameOf(path)} ${why}.`, fix]);
+export function refuseValue({ path, found }: ValueLocation, at: TextPosition, why: string, fix?: string): void {
+  found.reportUnreadable(path, at, [`${formatValuePath(path)} ${why}.`, fix]);
 }
 
 /** Reports that a value has the wrong type, e.g. a list instead of a text. */
-export function refuseForm(tree: Tree, location: Spot, what: string, fix: string): void {
-  if (isNothing(tree)) return refuseValue(location, location.at, 'has no value', fix);
-  const written = tree.kind === 'leaf' ? `"${shown(tree.text)}"` : `a ${tree.kind}`;
+export function refuseForm(tree: YamlTree, location: ValueLocation, what: string, fix: string): void {
+  if (isEmptyValue(tree)) return refuseValue(location, location.at, 'has no value', fix);
+  const written = tree.kind === 'leaf' ? `"${sanitiseInput(tree.text)}"` : `a ${tree.kind}`;
   refuseValue(location, tree.at, `must be ${what}, not ${written}`, fix);
 }
 
 /** Whether a key was written without a value. */
-export const isNothing = (tree: Tree): boolean => tree.kind === 'leaf' && tree.value === null;
+export const isEmptyValue = (tree: YamlTree): boolean => tree.kind === 'leaf' && tree.value === null;
 
 /** Returns the location of a key or an item inside a value. */
-export const inside = (location: Spot, key: string | number, at: TextPosition): Spot => ({
+export const getChildLocation = (location: ValueLocation, key: string | number, at: TextPosition): ValueLocation => ({
   ...location,
   path: [...location.path, key],
   at,
@@ -86,13 +86,13 @@ interface CountLimits {
   readonly most?: number;
 }
 
-function refuseCount(count: number, { least, most = Infinity }: CountLimits, location: Spot): void {
+function refuseCount(count: number, { least, most = Infinity }: CountLimits, location: ValueLocation): void {
   if (count === 0 && least === 1) refuseValue(location, location.at, 'is empty', 'Add at least one entry.');
   if (count > most) refuseValue(location, location.at, `has ${count} entries`, `Keep at most ${most}.`);
 }
 
 /** The shape of a list whose items all have one shape. */
-export function listOf<T>(item: Shape<T>, what: string, count: CountLimits = {}): Shape<readonly T[]> {
+export function listShape<T>(item: YamlShape<T>, what: string, count: CountLimits = {}): YamlShape<readonly T[]> {
   return {
     what,
     blank: [],
@@ -104,18 +104,18 @@ export function listOf<T>(item: Shape<T>, what: string, count: CountLimits = {})
         return [];
       }
       refuseCount(tree.items.length, count, location);
-      return tree.items.map((one, index) => item.read(one, inside(location, index, one.at)));
+      return tree.items.map((one, index) => item.read(one, getChildLocation(location, index, one.at)));
     },
   };
 }
 
 /** The shape of a map whose keys the author chooses. It is read as pairs, in the order of the file. */
-export function mapOf<N extends string, T>(
-  name: Shape<N>,
-  item: Shape<T>,
+export function mapShape<N extends string, T>(
+  name: YamlShape<N>,
+  item: YamlShape<T>,
   what: string,
   count: CountLimits = {},
-): Shape<readonly (readonly [N, T])[]> {
+): YamlShape<readonly (readonly [N, T])[]> {
   return {
     what,
     blank: [],
@@ -134,7 +134,7 @@ export function mapOf<N extends string, T>(
       }
       refuseCount(tree.entries.size, count, location);
       return [...tree.entries].map(([key, { at, value }]) => {
-        const entryLocation = inside(location, key, at);
+        const entryLocation = getChildLocation(location, key, at);
         name.read({ kind: 'leaf', at, size: key.length, value: key, text: key, scalar: null }, entryLocation);
         return [key as N, item.read(value, entryLocation)] as const;
       });
@@ -143,12 +143,12 @@ export function mapOf<N extends string, T>(
 }
 
 /** Returns the same shape with a converted result, e.g. with defaults that depend on other keys. */
-export function mapped<T, U>(shape: Shape<T>, convert: (value: T) => U): Shape<U> {
+export function transformShape<T, U>(shape: YamlShape<T>, convert: (value: T) => U): YamlShape<U> {
   return { ...shape, blank: convert(shape.blank), read: (tree, location) => convert(shape.read(tree, location)) };
 }
 
 /** The shape of a value that is either a scalar (`short`), or a longer form with a list or map. */
-export function shortOrLong<S, L>(short: Shape<S>, long: Shape<L>): Shape<S | L> {
+export function shortOrLong<S, L>(short: YamlShape<S>, long: YamlShape<L>): YamlShape<S | L> {
   return {
     ...long,
     what: `${short.what}, or ${long.what}`,
@@ -158,6 +158,10 @@ export function shortOrLong<S, L>(short: Shape<S>, long: Shape<L>): Shape<S | L>
 }
 
 /** Like {@link transformShape}, for rules about several keys: the conversion can report validation errors. */
-export function refined<T, U>(shape: Shape<T>, blank: U, convert: (value: T, location: Spot) => U): Shape<U> {
+export function refineShape<T, U>(
+  shape: YamlShape<T>,
+  blank: U,
+  convert: (value: T, location: ValueLocation) => U,
+): YamlShape<U> {
   return { ...shape, blank, read: (tree, location) => convert(shape.read(tree, location), location) };
 }

@@ -12,7 +12,7 @@ interface Part {
 }
 
 /** A scalar value. */
-export interface Leaf extends Part {
+export interface YamlLeaf extends Part {
   readonly kind: 'leaf';
   /** The parsed value. Null if nothing is written there. */
   readonly value: unknown;
@@ -22,38 +22,45 @@ export interface Leaf extends Part {
 }
 
 /** A value with the position of its key. */
-export interface Branch {
+export interface YamlBranch {
   readonly at: TextPosition;
-  readonly value: Tree;
+  readonly value: YamlTree;
 }
 
 /** A map, with its entries in the order of the file. */
-export interface MapTree extends Part {
+export interface YamlMapTree extends Part {
   readonly kind: 'map';
-  readonly entries: ReadonlyMap<string, Branch>;
+  readonly entries: ReadonlyMap<string, YamlBranch>;
   /** Whether the map is written in flow style, between braces. */
   readonly inBraces: boolean;
 }
 
 /** A YAML node whose aliases and merges (`<<`) are resolved, with the position of each part. */
-export type Tree = Leaf | MapTree | (Part & { readonly kind: 'list'; readonly items: readonly Tree[] });
+export type YamlTree = YamlLeaf | YamlMapTree | (Part & { readonly kind: 'list'; readonly items: readonly YamlTree[] });
 
 /** The keys and indexes that lead to a value. */
-export type Path = readonly (string | number)[];
+export type YamlPath = readonly (string | number)[];
 
 /**
  * Builds the tree of a YAML document for validation, resolving aliases and merges. The time is proportional to the
  * length of the text, because an alias shares the tree of its anchor.
  */
-export function treeOf(yaml: YamlText): { readonly tree: Tree; readonly faults: readonly YamlFault[] } {
-  const anchors = new Map<string, Tree>();
+export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readonly faults: readonly YamlFault[] } {
+  const anchors = new Map<string, YamlTree>();
   const faults: YamlFault[] = [];
   const refuse = (at: TextPosition, message: string, fix: string) => faults.push({ at, message, fix });
-  const emptyLeaf = (at: TextPosition): Leaf => ({ kind: 'leaf', at, size: 1, value: null, text: '', scalar: null });
-  const sum = (parts: readonly Tree[]) => parts.reduce((size, part) => size + part.size, 1);
+  const emptyLeaf = (at: TextPosition): YamlLeaf => ({
+    kind: 'leaf',
+    at,
+    size: 1,
+    value: null,
+    text: '',
+    scalar: null,
+  });
+  const sum = (parts: readonly YamlTree[]) => parts.reduce((size, part) => size + part.size, 1);
   let aliasedSize = 0;
 
-  function resolve(name: string, at: TextPosition): Tree {
+  function resolve(name: string, at: TextPosition): YamlTree {
     const tree = anchors.get(name);
     if (tree === undefined) {
       const fix = `Write \`&${name}\` before the value that it repeats. If the \`*\` is part of a text, put that in quotes.`;
@@ -68,10 +75,10 @@ export function treeOf(yaml: YamlText): { readonly tree: Tree; readonly faults: 
     return emptyLeaf(at);
   }
 
-  function buildEntries(map: unknown): ReadonlyMap<string, Branch> {
-    const entries = new Map<string, Branch>();
+  function buildEntries(map: unknown): ReadonlyMap<string, YamlBranch> {
+    const entries = new Map<string, YamlBranch>();
     for (const { key, keyNode, value } of yaml.entries(map)) {
-      const at = yaml.placeOf(keyNode);
+      const at = yaml.getPosition(keyNode);
       const tree = build(value, at);
       if (key !== '<<') entries.set(key, { at, value: tree });
       else for (const merged of tree.kind === 'list' ? tree.items : [tree]) merge(entries, merged, at);
@@ -79,22 +86,22 @@ export function treeOf(yaml: YamlText): { readonly tree: Tree; readonly faults: 
     return entries;
   }
 
-  function merge(entries: Map<string, Branch>, merged: Tree, at: TextPosition): void {
+  function merge(entries: Map<string, YamlBranch>, merged: YamlTree, at: TextPosition): void {
     if (merged.kind === 'map') {
       for (const [key, branch] of merged.entries) if (!entries.has(key)) entries.set(key, branch);
     } else if (faults.length === 0) refuse(at, '`<<` can only take over the keys of a map.', 'Write `<<: *NAME`.');
   }
 
-  function build(node: unknown, fallbackAt: TextPosition): Tree {
-    if (isAlias(node)) return resolve(node.source, yaml.placeOf(node));
+  function build(node: unknown, fallbackAt: TextPosition): YamlTree {
+    if (isAlias(node)) return resolve(node.source, yaml.getPosition(node));
     if (!isMap(node) && !isSeq(node) && !isScalar(node)) return emptyLeaf(fallbackAt);
     const tree = buildNode(node, fallbackAt);
     if (node.anchor !== undefined) anchors.set(node.anchor, tree);
     return tree;
   }
 
-  function buildNode(node: unknown, fallbackAt: TextPosition): Tree {
-    const at = yaml.placeOf(node);
+  function buildNode(node: unknown, fallbackAt: TextPosition): YamlTree {
+    const at = yaml.getPosition(node);
     if (isSeq(node)) {
       const items = node.items.map((item) => build(item, at));
       return { kind: 'list', at, size: sum(items), items };
@@ -115,12 +122,12 @@ export function treeOf(yaml: YamlText): { readonly tree: Tree; readonly faults: 
     return { kind: 'map', at, size, entries, inBraces: isMap(node) && node.flow === true };
   }
 
-  return { tree: build(yaml.map, yaml.placeOf(null)), faults };
+  return { tree: build(yaml.map, yaml.getPosition(null)), faults };
 }
 
 /** Returns the node at this path with the position of its key, or else its nearest existing ancestor. */
-export function nearest(tree: Tree, path: Path): Branch & { readonly exists: boolean } {
-  let branch: Branch = { at: tree.at, value: tree };
+export function findNearestBranch(tree: YamlTree, path: YamlPath): YamlBranch & { readonly exists: boolean } {
+  let branch: YamlBranch = { at: tree.at, value: tree };
   for (const key of path) {
     const next = findChild(branch.value, key);
     if (next === undefined) return { ...branch, exists: false };
@@ -129,7 +136,7 @@ export function nearest(tree: Tree, path: Path): Branch & { readonly exists: boo
   return { ...branch, exists: true };
 }
 
-function findChild(tree: Tree, key: string | number): Branch | undefined {
+function findChild(tree: YamlTree, key: string | number): YamlBranch | undefined {
   if (tree.kind === 'map') return tree.entries.get(String(key));
   const item = tree.kind === 'list' ? tree.items[Number(key)] : undefined;
   return item && { at: item.at, value: item };

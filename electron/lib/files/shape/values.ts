@@ -1,11 +1,19 @@
-import { amountText, readAmount, type Wanted } from '../../../../shared/amounts/read-amount.ts';
-import { measureOf } from '../../../../shared/amounts/units.ts';
+import { formatAmount, parseAmount, type AmountSpec } from '../../../../shared/amounts/parse-amount.ts';
+import { findMeasure } from '../../../../shared/amounts/units.ts';
 import type { Setting } from '../../../../shared/model/request.ts';
-import { shown } from '../../../../shared/text/printable.ts';
-import { asTyped, truthIn } from '../typed-values.ts';
-import { onlyWritten } from './section.ts';
-import { mapOf, refined, refuseForm, refuseValue, suggest, type Shape, type Spot } from './shape.ts';
-import type { Leaf, Tree } from './tree.ts';
+import { sanitiseInput } from '../../../../shared/text/printable.ts';
+import { preserveSpelling, parseBooleanWord } from '../typed-values.ts';
+import { pickWrittenValues } from './section.ts';
+import {
+  mapShape,
+  refineShape,
+  refuseForm,
+  refuseValue,
+  suggestKnownWord,
+  type YamlShape,
+  type ValueLocation,
+} from './shape.ts';
+import type { YamlLeaf, YamlTree } from './tree.ts';
 
 /**
  * Matches characters that act on a terminal, or hide and reorder text. They are refused, because whoever approves a
@@ -14,41 +22,41 @@ import type { Leaf, Tree } from './tree.ts';
 const hiddenCharacter = /(?![\t\n])[\p{Cc}\p{Zl}\p{Zp}\u00ad\u061c\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]/u;
 
 /** Formats a character's code point, e.g. `U+001B`. */
-export const codeOf = (character: string): string =>
+export const formatCodePoint = (character: string): string =>
   `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
 
 /** Returns the index of the first invisible character, or -1. */
-export const firstHidden = (text: string): number => text.search(hiddenCharacter);
+export const findHiddenCharacter = (text: string): number => text.search(hiddenCharacter);
 
 /** Returns the tree if it is a non-empty scalar. Otherwise reports an error, and returns null. */
-function requireLeaf(tree: Tree, spot: Spot, what: string, fix: string): Leaf | null {
+function requireLeaf(tree: YamlTree, spot: ValueLocation, what: string, fix: string): YamlLeaf | null {
   if (tree.kind === 'leaf' && tree.value !== null) return tree;
   refuseForm(tree, spot, what, fix);
   return null;
 }
 
-const getTextFix = (tree: Tree) =>
+const getTextFix = (tree: YamlTree) =>
   tree.kind === 'leaf' ? 'Write the text after the colon.' : 'If it is a text with `: `, `[` or `{`, put it in quotes.';
 
 /** The shape of any text, exactly as it is written. */
-export const text: Shape<string> = {
+export const text: YamlShape<string> = {
   what: 'text',
   blank: '',
   schema: { type: 'string' },
   read: (tree, spot) => requireLeaf(tree, spot, 'text', getTextFix(tree))?.text ?? '',
 };
 
-function oneLine(maxLength: number, tidy: (written: string) => string, refusesHidden: boolean): Shape<string> {
+function oneLine(maxLength: number, tidy: (written: string) => string, refusesHidden: boolean): YamlShape<string> {
   return {
     ...text,
-    schema: { type: ['string', 'number'], minLength: 1, ...(maxLength === Infinity ? {} : { maxLength: maxLength }) },
+    schema: { type: ['string', 'number'], minLength: 1, ...(maxLength === Infinity ? {} : { maxLength }) },
     read(tree, spot) {
       const leaf = requireLeaf(tree, spot, 'text', getTextFix(tree));
       if (leaf === null) return '';
       const tidied = tidy(leaf.text);
       const refuse = (why: string, fix: string) => refuseValue(spot, leaf.at, why, fix);
-      const control = refusesHidden ? tidied[firstHidden(tidied)] : undefined;
-      if (control !== undefined) refuse(`has the invisible character ${codeOf(control)}`, 'Remove it.');
+      const control = refusesHidden ? tidied[findHiddenCharacter(tidied)] : undefined;
+      if (control !== undefined) refuse(`has the invisible character ${formatCodePoint(control)}`, 'Remove it.');
       else if (tidied === '') refuse('is empty', 'Write a text.');
       else if (tidied.length > maxLength) refuse(`has ${tidied.length} characters`, `Shorten it to ${maxLength}.`);
       return tidied;
@@ -60,18 +68,18 @@ function oneLine(maxLength: number, tidy: (written: string) => string, refusesHi
  * The shape of one line of text for people, in a file that has to be approved, so invisible characters are refused.
  * YAML can fold it over several lines.
  */
-export const line = (maxLength: number): Shape<string> =>
+export const lineShape = (maxLength: number): YamlShape<string> =>
   oneLine(maxLength, (written) => written.trim().replaceAll(/[\t\n]+/g, ' '), true);
 
 /**
  * The shape of one line of text in any other file. Control characters become spaces, because it is printed on
  * terminals.
  */
-export const phrase = (maxLength = Infinity): Shape<string> =>
+export const phraseShape = (maxLength = Infinity): YamlShape<string> =>
   oneLine(maxLength, (written) => written.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(), false);
 
 /** The shape of a non-empty script. `check-recipe-file.ts` checks its content. */
-export const script: Shape<string> = {
+export const scriptShape: YamlShape<string> = {
   what: 'script',
   blank: '',
   schema: { type: ['string', 'boolean'], minLength: 1 },
@@ -84,7 +92,7 @@ export const script: Shape<string> = {
 };
 
 /** The shape of a word that matches a pattern. @param rule describes the pattern in messages, after "Use" */
-export function word(what: string, pattern: RegExp, rule: string): Shape<string> {
+export function wordShape(what: string, pattern: RegExp, rule: string): YamlShape<string> {
   return {
     what,
     blank: '',
@@ -93,14 +101,17 @@ export function word(what: string, pattern: RegExp, rule: string): Shape<string>
       const leaf = requireLeaf(tree, spot, `a ${what}`, `Use ${rule}.`);
       if (leaf === null) return '';
       if (!pattern.test(leaf.text))
-        spot.found.unreadable(spot.path, leaf.at, [`"${shown(leaf.text)}" is not a valid ${what}.`, `Use ${rule}.`]);
+        spot.found.reportUnreadable(spot.path, leaf.at, [
+          `"${sanitiseInput(leaf.text)}" is not a valid ${what}.`,
+          `Use ${rule}.`,
+        ]);
       return leaf.text;
     },
   };
 }
 
 /** The shape of one of these words. */
-export function oneOf<const W extends string>(...words: readonly [W, ...W[]]): Shape<W> {
+export function enumShape<const W extends string>(...words: readonly [W, ...W[]]): YamlShape<W> {
   const what = words.map((one) => `\`${one}\``).join(', ');
   return {
     what,
@@ -109,22 +120,23 @@ export function oneOf<const W extends string>(...words: readonly [W, ...W[]]): S
     read(tree, spot) {
       const text = tree.kind === 'leaf' ? tree.text : '';
       const match = words.find((one) => one === text);
-      if (match === undefined) refuseForm(tree, spot, `one of ${what}`, suggest(text, words, 'Use one of these'));
+      if (match === undefined)
+        refuseForm(tree, spot, `one of ${what}`, suggestKnownWord(text, words, 'Use one of these'));
       return match ?? words[0];
     },
   };
 }
 
-/** The shape of a duration, size, rate or count, as {@link readAmount} reads it. */
-export function amount(limitsAndUnit: Wanted): Shape<number> {
+/** The shape of a duration, size, rate or count, as {@link parseAmount} reads it. */
+export function amountShape(limitsAndUnit: AmountSpec): YamlShape<number> {
   const { unit, min, max, needsUnit } = limitsAndUnit;
-  const measure = measureOf(unit);
+  const measure = findMeasure(unit);
   const number = limitsAndUnit.fractions ? 'number' : 'integer';
   const limits = { minimum: min, maximum: max };
   const pattern = `^(?:[0-9.]+ ?(?:${measure?.pattern}) ?)${measure?.hasSums ? '+' : ''}$`;
   return {
     what: needsUnit
-      ? `${amountText(min, unit)} to ${amountText(max, unit)}, with a unit`
+      ? `${formatAmount(min, unit)} to ${formatAmount(max, unit)}, with a unit`
       : `${min} to ${max} ${unit}`.trim(),
     blank: min,
     schema:
@@ -136,7 +148,7 @@ export function amount(limitsAndUnit: Wanted): Shape<number> {
     read(tree, spot) {
       const leaf = requireLeaf(tree, spot, measure?.what ?? 'a number', 'Write one after the colon.');
       if (leaf === null) return min;
-      const parsed = readAmount(leaf.text, limitsAndUnit);
+      const parsed = parseAmount(leaf.text, limitsAndUnit);
       if ('value' in parsed) return parsed.value;
       refuseValue(spot, leaf.at, parsed.why, parsed.fix);
       return min;
@@ -145,10 +157,10 @@ export function amount(limitsAndUnit: Wanted): Shape<number> {
 }
 
 /** The shape of a whole number. With a unit, it can also be written in other units, e.g. `2m` for 120 s. */
-export const integer = (min: number, max: number, unit = ''): Shape<number> => amount({ unit, min, max });
+export const integer = (min: number, max: number, unit = ''): YamlShape<number> => amountShape({ unit, min, max });
 
 /** The shape of a number, or of a word that does not begin with a digit. */
-export function numberOr<W extends string>(number: Shape<number>, other: Shape<W>): Shape<number | W> {
+export function numberOr<W extends string>(number: YamlShape<number>, other: YamlShape<W>): YamlShape<number | W> {
   return {
     what: `number, or ${other.what}`,
     blank: number.blank,
@@ -158,31 +170,31 @@ export function numberOr<W extends string>(number: Shape<number>, other: Shape<W
 }
 
 /** The shape of a boolean. It also accepts `yes`, `no`, `on`, `off`, 1 and 0. */
-export const truth: Shape<boolean> = {
+export const booleanShape: YamlShape<boolean> = {
   what: '`true`, `false`',
   blank: false,
   schema: { type: 'boolean' },
   read(tree, spot) {
-    const value = tree.kind === 'leaf' ? truthIn(tree.text) : undefined;
+    const value = tree.kind === 'leaf' ? parseBooleanWord(tree.text) : undefined;
     if (value === undefined) refuseForm(tree, spot, 'true or false', 'Write `true` or `false`.');
     return value ?? false;
   },
 };
 
 /** The shape of a setting's value, which preserves its spelling, since only the setting knows its type. */
-export const settingValue: Shape<Setting> = {
+export const settingValue: YamlShape<Setting> = {
   what: 'value',
   blank: '',
   schema: { type: ['string', 'number', 'boolean'] },
   read(tree, spot) {
     const leaf = requireLeaf(tree, spot, 'one value', 'Write a text, a number, `true` or `false`.');
-    return leaf === null ? '' : asTyped(leaf.value, leaf.text);
+    return leaf === null ? '' : preserveSpelling(leaf.value, leaf.text);
   },
 };
 
 /** The shape of the settings of a lab or of an action. Invalid ones are left out. */
-export const settingValues: Shape<Readonly<Record<string, Setting>>> = refined(
-  mapOf(text, settingValue, 'values by name'),
+export const settingValues: YamlShape<Readonly<Record<string, Setting>>> = refineShape(
+  mapShape(text, settingValue, 'values by name'),
   {},
-  (entries, spot) => onlyWritten(Object.fromEntries(entries), spot) as Record<string, Setting>,
+  (entries, spot) => pickWrittenValues(Object.fromEntries(entries), spot) as Record<string, Setting>,
 );

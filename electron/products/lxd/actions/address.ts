@@ -1,17 +1,17 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
-import { waitReady } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
-import { killAndStart } from './daemon.ts';
-import { databaseOf } from './facts.ts';
+import { waitReadyCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { killAndRestartDaemon } from './daemon.ts';
+import { findDqliteDatabase } from './action-helpers.ts';
 
 /**
  * Returns the action that restores a member's `cluster.https_address` to the address by which the other members know
  * it. `config set` refuses to change that setting, so people edit the local database instead, which leaves the other
  * members with the old address.
  */
-export function addressAction(dialect: Dialect): RecipeAction {
+export function restoreAddressAction(dialect: LxdDialect): RecipeAction {
   return nodeAction({
     info: {
       id: 'restore-address',
@@ -21,7 +21,7 @@ export function addressAction(dialect: Dialect): RecipeAction {
       parameters: [],
     },
     plan: ({ node, view }) => {
-      const servers = databaseOf(view)?.replicas.flatMap((one) =>
+      const servers = findDqliteDatabase(view)?.replicas.flatMap((one) =>
         one.node === node || !one.answers ? [] : one.servers,
       );
       const address = servers?.find((one) => one.node === node)?.address;
@@ -35,7 +35,7 @@ export function addressAction(dialect: Dialect): RecipeAction {
         commandsStep(
           'start',
           `Start the daemon of ${node} again`,
-          [[...killAndStart(dialect, node), waitReady(dialect, node, 90)]],
+          [[...killAndRestartDaemon(dialect, node), waitReadyCommand(dialect, node, 90)]],
           {
             timeout: 100_000,
           },

@@ -1,22 +1,22 @@
 import { X509Certificate } from 'node:crypto';
 import { actionField, LabError } from '../../../../shared/errors.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { commandsStep, on, procedureStep } from '../../../core/recipes/commands.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import type { NodeCommand, Operator, Step } from '../../../core/steps/step.ts';
-import { client, sql, waitReady } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
-import { memberOn, serving } from '../members.ts';
-import { readCertificate } from '../observe/member-files.ts';
-import { killAndStart } from './daemon.ts';
-import { databaseOf, quorumIn } from './facts.ts';
+import { lxdClientCommand, lxdSqlCommand, waitReadyCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { getMemberName, listNodesServingApi } from '../members.ts';
+import { parseCertificate } from '../observe/member-files.ts';
+import { killAndRestartDaemon } from './daemon.ts';
+import { findDqliteDatabase, findDqliteQuorum } from './action-helpers.ts';
 
 /**
  * Returns the actions that repair the TLS certificates with which the members of an LXD or Incus cluster authenticate
  * each other.
  */
-export function certificateActions(dialect: Dialect): readonly RecipeAction[] {
+export function certificateActions(dialect: LxdDialect): readonly RecipeAction[] {
   const { folder } = dialect;
   return [
     {
@@ -48,7 +48,7 @@ export function certificateActions(dialect: Dialect): readonly RecipeAction[] {
           commandsStep('renew', `Let the daemon of ${node} create a certificate`, [
             [
               ...files.map((file) => on(node, 'mv', file, `${file}.old`)),
-              ...killAndStart(dialect, node),
+              ...killAndRestartDaemon(dialect, node),
               on(node, 'timeout', '30', 'sh', '-c', waitForFilesScript, ...files),
             ],
           ]),
@@ -85,7 +85,7 @@ export function certificateActions(dialect: Dialect): readonly RecipeAction[] {
           commandsStep(
             'start',
             `Start the daemon of ${node} again`,
-            [[...killAndStart(dialect, node), waitReady(dialect, node, 90)]],
+            [[...killAndRestartDaemon(dialect, node), waitReadyCommand(dialect, node, 90)]],
             {
               timeout: 100_000,
             },
@@ -102,7 +102,7 @@ export function certificateActions(dialect: Dialect): readonly RecipeAction[] {
  */
 function runningMembers({ found, view }: ActionRequest): readonly string[] {
   const isMember = (node: string) =>
-    databaseOf(view)?.replicas.some(
+    findDqliteDatabase(view)?.replicas.some(
       (one) => one.node === node && one.address !== null && one.role !== 'removed' && one.role !== 'leftover',
     ) === true;
   return found.nodes.filter(({ node, state }) => state === 'running' && isMember(node)).map(({ node }) => node);
@@ -112,7 +112,8 @@ function runningMembers({ found, view }: ActionRequest): readonly string[] {
  * Whether too few members are running for a majority. Restarted daemons would then never become ready, whatever they
  * trust.
  */
-const lacksMajority = (lab: ActionRequest): boolean => runningMembers(lab).length < (quorumIn(lab.view)?.needed ?? 0);
+const lacksMajority = (lab: ActionRequest): boolean =>
+  runningMembers(lab).length < (findDqliteQuorum(lab.view)?.needed ?? 0);
 
 function requireMember(lab: ActionRequest, node: string): void {
   if (!runningMembers(lab).includes(node))
@@ -126,7 +127,7 @@ function requireMember(lab: ActionRequest, node: string): void {
 function chooseCertificateSource(lab: ActionRequest, node: string): string {
   const warned = (lab.view?.warnings ?? []).filter(({ code }) => code === 'replica/blocked').map((one) => one.node);
   const source = runningMembers(lab).find(
-    (one) => one !== node && serving(lab.view).includes(one) && !warned.includes(one),
+    (one) => one !== node && listNodesServingApi(lab.view).includes(one) && !warned.includes(one),
   );
   if (source !== undefined) return source;
   throw new LabError('input/invalid', 'No other member works, so it is not known which certificate is right.', {
@@ -148,7 +149,7 @@ interface MemberCertificate {
  * rows are inserted with SQL, first into each member's local copy of the trust store, which its daemon reads at
  * startup.
  */
-function trustSteps(dialect: Dialect, lab: ActionRequest): readonly Step[] {
+function trustSteps(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
   const nodes = runningMembers(lab);
   if (nodes.length === 0) throw new LabError('node/not-running', 'No member is running.', { field: actionField });
   if (lacksMajority(lab))
@@ -158,37 +159,39 @@ function trustSteps(dialect: Dialect, lab: ActionRequest): readonly Step[] {
     });
   const trust = async (operator: Operator) => {
     const certificates = await Promise.all(
-      nodes.map((node) => readMemberCertificate(operator, dialect, node, memberOn(lab.view, node))),
+      nodes.map((node) => readMemberCertificate(operator, dialect, node, getMemberName(lab.view, node))),
     );
     const insert = `INSERT OR IGNORE INTO certificates (fingerprint, type, name, certificate) VALUES ${certificates.map(({ values }) => values).join(', ')}`;
     for (const node of nodes)
       await operator.run(on(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, insert));
     const canQuery = async (node: string) =>
-      (await operator.attempt(withTimeout(10, client(dialect, node, 'query', '/1.0/projects')))).exitCode === 0;
+      (await operator.attempt(withTimeout(10, lxdClientCommand(dialect, node, 'query', '/1.0/projects')))).exitCode ===
+      0;
     const results = await Promise.all(nodes.map(canQuery));
     const working = certificates.filter((_, index) => results[index] === true);
     const hasFallback = await Promise.all(nodes.map((node) => hasFallenBack(operator, dialect, lab, node)));
     const toRestart = nodes.filter((_, index) => results[index] !== true || hasFallback[index] === true);
-    if (working[0] !== undefined) await operator.run(withRetries(sql(dialect, working[0].node, 'global', insert)));
+    if (working[0] !== undefined)
+      await operator.run(withRetries(lxdSqlCommand(dialect, working[0].node, 'global', insert)));
     for (const one of working) await operator.run(reloadTrustStore(dialect, one));
     // Daemons that cannot reach the cluster are restarted. A daemon overwrites its local copy with the global trust
     // store as soon as it reaches the database, so the rows also go into the patch file, which it runs before that and
     // then deletes.
     const patch = `${dialect.folder}/database/patch.global.sql`;
     for (const node of toRestart) await operator.read({ ...on(node, 'tee', '-a', patch), stdin: [`${insert};`] });
-    for (const command of toRestart.flatMap((node) => killAndStart(dialect, node))) await operator.run(command);
+    for (const command of toRestart.flatMap((node) => killAndRestartDaemon(dialect, node))) await operator.run(command);
     const restartNote =
       toRestart.length === 0
         ? ''
-        : `; started the ${plural(toRestart.length, 'daemon', 'daemons')} of ${listed(toRestart)} again`;
-    return `The cluster trusts ${listed(nodes)}${restartNote}`;
+        : `; started the ${plural(toRestart.length, 'daemon', 'daemons')} of ${formatList(toRestart)} again`;
+    return `The cluster trusts ${formatList(nodes)}${restartNote}`;
   };
   return [
     procedureStep('trust', 'Add the certificates of the members', trust),
     commandsStep(
       'ready',
       'Wait for the daemons',
-      nodes.map((node) => [waitReady(dialect, node, 90)]),
+      nodes.map((node) => [waitReadyCommand(dialect, node, 90)]),
       { timeout: 100_000 },
     ),
   ];
@@ -201,11 +204,11 @@ function trustSteps(dialect: Dialect, lab: ActionRequest): readonly Step[] {
  */
 async function hasFallenBack(
   operator: Operator,
-  { folder }: Dialect,
+  { folder }: LxdDialect,
   lab: ActionRequest,
   node: string,
 ): Promise<boolean> {
-  const address = databaseOf(lab.view)?.replicas.find((one) => one.node === node)?.address;
+  const address = findDqliteDatabase(lab.view)?.replicas.find((one) => one.node === node)?.address;
   const login = ['--cert', `${folder}/cluster.crt`, '--key', `${folder}/cluster.key`];
   const { stdout } = await operator.attempt(
     on(node, 'curl', '-sk', '-m', '10', ...login, `https://${address}/internal/database`),
@@ -216,12 +219,12 @@ async function hasFallenBack(
 /** Reads a node's server certificate and prepares it for the trust store. */
 async function readMemberCertificate(
   operator: Operator,
-  { folder }: Dialect,
+  { folder }: LxdDialect,
   node: string,
   name: string,
 ): Promise<MemberCertificate> {
   const text = await operator.read(on(node, 'cat', `${folder}/server.crt`));
-  const fingerprint = readCertificate(text)?.fingerprint;
+  const fingerprint = parseCertificate(text)?.fingerprint;
   if (fingerprint === undefined)
     throw new LabError('command/failed', `${folder}/server.crt on ${node} is not a certificate.`);
   const certificate = new X509Certificate(text);
@@ -238,7 +241,7 @@ async function readMemberCertificate(
  * Builds the command that makes a daemon reload its trust store, by imitating the notification that members send each
  * other about a new certificate. The notification changes nothing in the store.
  */
-const reloadTrustStore = ({ kind, socket }: Dialect, { node, body }: MemberCertificate): NodeCommand =>
+const reloadTrustStore = ({ kind, socket }: LxdDialect, { node, body }: MemberCertificate): NodeCommand =>
   on(
     node,
     'curl',

@@ -2,16 +2,16 @@ import type { NodeCommand } from '../../../core/steps/step.ts';
 import type { NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { waitReady } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
-import { serving } from '../members.ts';
-import { databaseOf } from './facts.ts';
+import { waitReadyCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { listNodesServingApi } from '../members.ts';
+import { findDqliteDatabase } from './action-helpers.ts';
 
 /**
  * Builds the command that stops the daemon with SIGTERM and waits for it to exit. The daemon first transfers its
  * database roles to other members, which takes 0.5 s if there is a majority.
  */
-export const stopDaemon = (dialect: Dialect, node: string): readonly NodeCommand[] => [
+export const stopDaemon = (dialect: LxdDialect, node: string): readonly NodeCommand[] => [
   on(node, 'sv', '-w', '30', 'down', dialect.service),
 ];
 
@@ -19,17 +19,17 @@ export const stopDaemon = (dialect: Dialect, node: string): readonly NodeCommand
  * Builds the commands that kill the daemon with SIGKILL, so that it cannot transfer its roles. `sv once` keeps runit
  * from restarting it.
  */
-export const killDaemon = (dialect: Dialect, node: string): readonly NodeCommand[] => [
+export const killDaemon = (dialect: LxdDialect, node: string): readonly NodeCommand[] => [
   on(node, 'sv', 'once', dialect.service),
   on(node, 'pkill', '-KILL', '-x', dialect.daemon),
 ];
 
 /** Builds the commands that kill the daemon if `kill` is set, and otherwise stop it gracefully. */
-export const stopOrKill = (dialect: Dialect, node: string, kill: boolean): readonly NodeCommand[] =>
+export const stopOrKillDaemon = (dialect: LxdDialect, node: string, kill: boolean): readonly NodeCommand[] =>
   kill ? killDaemon(dialect, node) : stopDaemon(dialect, node);
 
 /** Builds the command that starts a stopped or killed daemon. */
-export const startAgain = (dialect: Dialect, node: string): readonly NodeCommand[] => [
+export const startLxdDaemon = (dialect: LxdDialect, node: string): readonly NodeCommand[] => [
   on(node, 'sv', '-w', '30', 'up', dialect.service),
 ];
 
@@ -37,19 +37,19 @@ export const startAgain = (dialect: Dialect, node: string): readonly NodeCommand
  * Builds the commands that restart the daemon with SIGKILL, because a daemon that cannot reach the other members
  * ignores SIGTERM.
  */
-export const killAndStart = ({ service }: Dialect, node: string): readonly NodeCommand[] => [
+export const killAndRestartDaemon = ({ service }: LxdDialect, node: string): readonly NodeCommand[] => [
   on(node, 'sv', 'kill', service),
   on(node, 'sv', '-w', '30', 'up', service),
 ];
 
-const isServing = (lab: NodeActionRequest): boolean => serving(lab.view).includes(lab.node);
+const isServing = (lab: NodeActionRequest): boolean => listNodesServingApi(lab.view).includes(lab.node);
 
 /**
  * Whether the node's replica of the database responds. It does even without quorum, when the running daemon serves no
  * API requests.
  */
 const isListening = (lab: NodeActionRequest): boolean =>
-  databaseOf(lab.view)?.replicas.some(({ node, answers }) => node === lab.node && answers) === true;
+  findDqliteDatabase(lab.view)?.replicas.some(({ node, answers }) => node === lab.node && answers) === true;
 
 const isRunning = (lab: NodeActionRequest): boolean =>
   lab.found.nodes.some(({ node, state }) => node === lab.node && state === 'running');
@@ -58,7 +58,7 @@ const isRunning = (lab: NodeActionRequest): boolean =>
  * Returns the actions that stop and start the LXD or Incus daemon of a running node, as `systemctl` would on a real
  * host.
  */
-export function daemonActions(dialect: Dialect): readonly RecipeAction[] {
+export function daemonActions(dialect: LxdDialect): readonly RecipeAction[] {
   const { title } = dialect;
   return [
     nodeAction({
@@ -82,7 +82,9 @@ export function daemonActions(dialect: Dialect): readonly RecipeAction[] {
         const { node } = lab;
         const kill = lab.settings.kill === true;
         return [
-          commandsStep('stop', `${kill ? 'Kill' : 'Stop'} the daemon of ${node}`, [stopOrKill(dialect, node, kill)]),
+          commandsStep('stop', `${kill ? 'Kill' : 'Stop'} the daemon of ${node}`, [
+            stopOrKillDaemon(dialect, node, kill),
+          ]),
         ];
       },
     }),
@@ -90,7 +92,7 @@ export function daemonActions(dialect: Dialect): readonly RecipeAction[] {
       info: {
         id: 'start-daemon',
         title: `Start ${title} on NODE`,
-        help: `Starts the daemon again after it was stopped or killed, and lets one continue that got SIGSTOP.`,
+        help: `Starts the daemon again after it was stopped or killed, or resumes it after SIGSTOP.`,
         group: 'Failures',
         repairs: 'server',
         parameters: [],
@@ -102,7 +104,13 @@ export function daemonActions(dialect: Dialect): readonly RecipeAction[] {
           commandsStep(
             'start',
             `Start the daemon of ${node}`,
-            [[...startAgain(dialect, node), on(node, 'sv', 'cont', dialect.service), waitReady(dialect, node, 60)]],
+            [
+              [
+                ...startLxdDaemon(dialect, node),
+                on(node, 'sv', 'cont', dialect.service),
+                waitReadyCommand(dialect, node, 60),
+              ],
+            ],
             { timeout: 100_000 },
           ),
         ];

@@ -1,19 +1,19 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import { client } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
-import { byNode, memberOn } from '../members.ts';
-import { peerOf } from './facts.ts';
+import { lxdClientCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { withMembersNamedByNode, getMemberName } from '../members.ts';
+import { chooseCommandNode } from './action-helpers.ts';
 
 const findMemberStatus = (view: LabView | null, node: string): string | null =>
-  (view === null ? undefined : byNode(view).members.find(({ name }) => name === node))?.status ?? null;
+  (view === null ? undefined : withMembersNamedByNode(view).members.find(({ name }) => name === node))?.status ?? null;
 
 /**
  * Returns the actions that evacuate a member for maintenance and restore it afterwards. The `--force` of these commands
  * only skips the confirmation prompt.
  */
-export function evacuateActions(dialect: Dialect): readonly RecipeAction[] {
+export function evacuateActions(dialect: LxdDialect): readonly RecipeAction[] {
   const newerVersionNote = dialect.kind === 'lxd' ? ' From LXD 6.9 on, it hands that over, too.' : '';
   const action = (verb: 'evacuate' | 'restore', title: string, help: string): RecipeAction =>
     nodeAction({
@@ -22,12 +22,12 @@ export function evacuateActions(dialect: Dialect): readonly RecipeAction[] {
       plan: (lab) => {
         const { node } = lab;
         const targetStatus = verb === 'evacuate' ? 'Evacuated' : 'Online';
-        const peer = peerOf(lab, ...(verb === 'evacuate' ? [node] : []));
+        const peer = chooseCommandNode(lab, ...(verb === 'evacuate' ? [node] : []));
         return [
           commandsStep(
             verb,
             `${verb === 'evacuate' ? 'Evacuate' : 'Restore'} ${node}`,
-            [[client(dialect, peer, 'cluster', verb, memberOn(lab.view, node), '--force')]],
+            [[lxdClientCommand(dialect, peer, 'cluster', verb, getMemberName(lab.view, node), '--force')]],
             { timeout: 180_000 },
           ),
           {
@@ -40,9 +40,9 @@ export function evacuateActions(dialect: Dialect): readonly RecipeAction[] {
               findMemberStatus(view, node) === targetStatus
                 ? null
                 : `${node} is ${findMemberStatus(view, node) ?? 'not listed'}`,
-            script: [client(dialect, peer, 'cluster', 'list')],
+            script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
           },
-          commandsStep('list', 'List the members', [[client(dialect, peer, 'cluster', 'list')]]),
+          commandsStep('list', 'List the members', [[lxdClientCommand(dialect, peer, 'cluster', 'list')]]),
         ];
       },
     });

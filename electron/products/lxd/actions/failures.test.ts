@@ -2,20 +2,20 @@ import { describe, expect, it } from 'vitest';
 import type { StepOf } from '../../../core/steps/step.ts';
 import { incusDialect } from '../dialect.ts';
 import {
-  address,
-  lines,
-  plan,
-  refusal,
-  three,
-  typed,
-  viewOf,
-  waitOf,
-  type NodeRole,
+  lxdRaftAddress,
+  listLedgerLines,
+  planLxdAction,
+  getLxdActionRefusal,
+  healthyLxdRoles,
+  listLxdActionCommands,
+  buildLxdView,
+  getFirstWaitStep,
+  type SampleLxdRole,
 } from '../../../../test/fakes/products/lxd-action-plans.ts';
 
 describe('an action that depends on the quorum', () => {
   it('says that there is no response yet, instead of a reason that nobody knows', () => {
-    const view = viewOf(three);
+    const view = buildLxdView(healthyLxdRoles);
     const databases = view.databases.map((one) => ({
       ...one,
       replicas: one.replicas.map((replica, i) =>
@@ -23,7 +23,7 @@ describe('an action that depends on the quorum', () => {
       ),
     }));
     for (const id of ['stop-leader', 'move-role', 'leave-raft-node', 'remove-raft-node'])
-      expect(refusal(id, { node: 'node-2', view: { ...view, databases } }).message).toBe(
+      expect(getLxdActionRefusal(id, { node: 'node-2', view: { ...view, databases } }).message).toBe(
         'No response yet from the LXD database.',
       );
   });
@@ -31,7 +31,7 @@ describe('an action that depends on the quorum', () => {
 
 describe('the leader', () => {
   it('is stopped while another member is called', () => {
-    const [stop] = plan('stop-leader') as readonly StepOf<'commands'>[];
+    const [stop] = planLxdAction('stop-leader') as readonly StepOf<'commands'>[];
     expect(
       stop?.chains.map((chain) => chain.map(({ node, words }) => `${node}: ${words.slice(0, 5).join(' ')}`)),
     ).toEqual([['node-1: sv -w 30 down lxd'], [expect.stringMatching(/^node-2: bash -c failed=0; /)]]);
@@ -39,37 +39,40 @@ describe('the leader', () => {
   });
 
   it('is killed without a restart by its supervisor', () => {
-    expect(typed('kill-leader', { roles: ['voter', 'leader', 'voter'] }).slice(0, 2)).toEqual([
+    expect(listLxdActionCommands('kill-leader', { roles: ['voter', 'leader', 'voter'] }).slice(0, 2)).toEqual([
       'node-2: sv once lxd',
       'node-2: pkill -KILL -x lxd',
     ]);
-    expect(typed('kill-leader', { dialect: incusDialect })[1]).toBe('node-1: pkill -KILL -x incusd');
+    expect(listLxdActionCommands('kill-leader', { dialect: incusDialect })[1]).toBe('node-1: pkill -KILL -x incusd');
   });
 
   it('is killed through the engine', () => {
-    const steps = plan('cut-leader');
-    expect(lines(steps)[0]).toBe('engine: docker kill a-node-1');
-    expect(lines(steps)[1]).toMatch(/^node-2: bash -c .*lxc query \/1.0\/cluster\/members/);
-    const wait = waitOf(steps);
-    expect(wait.unmet(viewOf(three))).toBe('node-1 still leads');
-    expect(wait.tells?.(viewOf(['dead', 'voter', 'leader']))).toBe('node-3 is the new leader');
+    const steps = planLxdAction('cut-leader');
+    expect(listLedgerLines(steps)[0]).toBe('engine: docker kill a-node-1');
+    expect(listLedgerLines(steps)[1]).toMatch(/^node-2: bash -c .*lxc query \/1.0\/cluster\/members/);
+    const wait = getFirstWaitStep(steps);
+    expect(wait.unmet(buildLxdView(healthyLxdRoles))).toBe('node-1 still leads');
+    expect(wait.tells?.(buildLxdView(['dead', 'voter', 'leader']))).toBe('node-3 is the new leader');
   });
 
-  it.each<[string, readonly NodeRole[], string]>([
+  it.each<[string, readonly SampleLxdRole[], string]>([
     ['there is none', ['voter', 'voter', 'voter'], 'has no leader now'],
     ['there would be no majority', ['leader', 'voter', 'dead'], 'there is no majority'],
     ['it is the only member', ['leader'], 'there is no majority'],
   ])('is not stopped if %s', (_what, roles, says) => {
     for (const id of ['stop-leader', 'kill-leader', 'cut-leader'])
-      expect(refusal(id, { roles })).toMatchObject({ code: 'input/invalid', message: expect.stringContaining(says) });
+      expect(getLxdActionRefusal(id, { roles })).toMatchObject({
+        code: 'input/invalid',
+        message: expect.stringContaining(says),
+      });
   });
 });
 
 describe('recovery', () => {
-  const lost: readonly NodeRole[] = ['dead', 'voter', 'dead'];
+  const lost: readonly SampleLxdRole[] = ['dead', 'voter', 'dead'];
 
   it('runs the documented commands and removes the lost members', () => {
-    expect(typed('recover-quorum', { roles: lost, node: 'node-2' })).toEqual([
+    expect(listLxdActionCommands('recover-quorum', { roles: lost, node: 'node-2' })).toEqual([
       'node-2: lxd cluster list-database',
       'node-2: sv down lxd',
       'node-2: sv kill lxd',
@@ -84,24 +87,29 @@ describe('recovery', () => {
       'engine: docker rm --force --volumes a-node-3',
       'node-2: lxc cluster list',
     ]);
-    const kept = typed('recover-quorum', { roles: lost, node: 'node-2', set: { containers: false } });
+    const kept = listLxdActionCommands('recover-quorum', { roles: lost, node: 'node-2', set: { containers: false } });
     expect(kept.filter((line) => line.startsWith('engine'))).toEqual([]);
   });
 
   it('works with Incus', () => {
-    const incus = typed('recover-quorum', { roles: lost, node: 'node-2', dialect: incusDialect });
+    const incus = listLxdActionCommands('recover-quorum', { roles: lost, node: 'node-2', dialect: incusDialect });
     expect(incus[0]).toBe('node-2: incus admin cluster list-database');
     expect(incus[4]).toMatch(/^node-2: incus admin cluster recover-from-quorum-loss <<\S+\nyes\n/);
     expect(incus[8]).toBe('node-2: incus cluster remove node-1 --force --yes');
   });
 
-  it.each<[string, readonly NodeRole[], string, string]>([
-    ['there is a majority', three, 'node-1', 'There is still a majority (3 of 3 voters respond, 2 are needed)'],
+  it.each<[string, readonly SampleLxdRole[], string, string]>([
+    [
+      'there is a majority',
+      healthyLxdRoles,
+      'node-1',
+      'There is still a majority (3 of 3 voters respond, 2 are needed)',
+    ],
     ['the majority has no leader', ['voter', 'voter', 'dead'], 'node-1', 'There is still a majority (2 of 3'],
     ['the node is stopped', lost, 'node-1', 'node-1 is not running'],
     ['the node has no copy of the database', ['voter', 'dead', 'dead', 'spare'], 'node-4', 'has no copy'],
   ])('is not possible if %s', (_what, roles, node, says) => {
-    const error = refusal('recover-quorum', { roles, node });
+    const error = getLxdActionRefusal('recover-quorum', { roles, node });
     expect(error).toMatchObject({ code: 'input/invalid', field: 'node', fix: expect.any(String) as string });
     expect(error.message).toContain(says);
   });
@@ -111,24 +119,24 @@ describe('recovery', () => {
     ['cannot-write', 'node-2 cannot write: disk full'],
     ['behind', 'node-2 does not keep up'],
   ] as const)('is not possible while a majority responds, but is %s', (cause, message) => {
-    const view = viewOf(['leader', 'voter', 'dead']);
+    const view = buildLxdView(['leader', 'voter', 'dead']);
     const impaired = { cause, message };
     const databases = view.databases.map((one) => ({
       ...one,
       replicas: one.replicas.map((replica) => ({ ...replica, impaired })),
     }));
     const given = { node: 'node-1', roles: ['leader', 'voter', 'dead'] as const, view: { ...view, databases } };
-    expect(refusal('recover-quorum', given)).toMatchObject({
+    expect(getLxdActionRefusal('recover-quorum', given)).toMatchObject({
       message: expect.stringContaining('There is still a majority (2 of 3') as string,
       fix: `Repair that first: ${message}.`,
     });
   });
 
   it('ends when the node leads and is Online', () => {
-    const wait = waitOf(plan('recover-quorum', { roles: lost, node: 'node-2' }));
-    expect(wait.unmet(viewOf(['dead', 'leader', 'dead']))).toBe('node-1, node-3 still count');
-    const only = (kind: NodeRole) => {
-      const [first, second] = [viewOf([kind]), viewOf(['dead', kind])];
+    const wait = getFirstWaitStep(planLxdAction('recover-quorum', { roles: lost, node: 'node-2' }));
+    expect(wait.unmet(buildLxdView(['dead', 'leader', 'dead']))).toBe('node-1, node-3 still count');
+    const only = (kind: SampleLxdRole) => {
+      const [first, second] = [buildLxdView([kind]), buildLxdView(['dead', kind])];
       const databases = second.databases.map((one) => ({
         ...one,
         replicas: one.replicas.slice(1).map((replica) => ({ ...replica, servers: replica.servers.slice(1) })),
@@ -144,50 +152,52 @@ describe('recovery', () => {
 
 describe('a leftover in Raft', () => {
   it('is created by deleting a row', () => {
-    expect(typed('leave-raft-node', { node: 'node-3' }).slice(0, 3)).toEqual([
+    expect(listLxdActionCommands('leave-raft-node', { node: 'node-3' }).slice(0, 3)).toEqual([
       'node-3: sv once lxd',
       'node-3: pkill -KILL -x lxd',
       `node-1: lxd sql global 'DELETE FROM nodes WHERE name = '\\''node-3'\\'''`,
     ]);
     // After the next heartbeat, only the leader has it in its list.
-    const led = typed('leave-raft-node', { node: 'node-3', roles: ['voter', 'leader', 'voter'] });
+    const led = listLxdActionCommands('leave-raft-node', { node: 'node-3', roles: ['voter', 'leader', 'voter'] });
     expect(led.at(-1)).toBe("node-2: lxd sql local 'SELECT * FROM raft_nodes'");
-    const deletion = plan('leave-raft-node', { node: 'node-3' }).find(({ id }) => id === 'delete');
+    const deletion = planLxdAction('leave-raft-node', { node: 'node-3' }).find(({ id }) => id === 'delete');
     const refused = 'Error: Failed to exec query: database is locked';
     expect(deletion?.kind === 'commands' && deletion.busy?.(refused)).toBe(true);
-    const wait = waitOf(plan('leave-raft-node', { node: 'node-3' }));
-    expect([wait.unmet(viewOf(three)), wait.unmet(viewOf(['leader', 'voter']))]).toEqual([
+    const wait = getFirstWaitStep(planLxdAction('leave-raft-node', { node: 'node-3' }));
+    expect([wait.unmet(buildLxdView(healthyLxdRoles)), wait.unmet(buildLxdView(['leader', 'voter']))]).toEqual([
       'node-3 is still in the list',
       null,
     ]);
-    expect(refusal('leave-raft-node', { node: 'node-1' }).message).toContain('node-1 leads');
-    expect(refusal('leave-raft-node', { node: 'node-2', roles: ['leader', 'voter', 'dead'] }).code).toBe(
+    expect(getLxdActionRefusal('leave-raft-node', { node: 'node-1' }).message).toContain('node-1 leads');
+    expect(getLxdActionRefusal('leave-raft-node', { node: 'node-2', roles: ['leader', 'voter', 'dead'] }).code).toBe(
       'input/invalid',
     );
   });
 
   it('is found and removed on the leader', () => {
-    const view = viewOf(['voter', 'leader', 'dead']);
+    const view = buildLxdView(['voter', 'leader', 'dead']);
     const left = { ...view, members: view.members.filter(({ name }) => name !== 'node-3') };
-    const steps = plan('remove-raft-node', { view: left });
-    expect(lines(steps)[1]).toBe(`node-2: lxd cluster remove-raft-node -q ${address(3)}`);
+    const steps = planLxdAction('remove-raft-node', { view: left });
+    expect(listLedgerLines(steps)[1]).toBe(`node-2: lxd cluster remove-raft-node -q ${lxdRaftAddress(3)}`);
     const removal = steps.find(({ id }) => id === 'remove');
     const busy = removal?.kind === 'commands' ? removal.busy : undefined;
     expect(busy?.('Error: a configuration change is already in progress (5)')).toBe(true);
     expect(busy?.('Error: not leader')).toBe(false);
-    expect(waitOf(steps).unmet(left)).toBe(`node-2 still lists ${address(3)}`);
-    expect(waitOf(steps).unmet(viewOf(['voter', 'leader']))).toBeNull();
+    expect(getFirstWaitStep(steps).unmet(left)).toBe(`node-2 still lists ${lxdRaftAddress(3)}`);
+    expect(getFirstWaitStep(steps).unmet(buildLxdView(['voter', 'leader']))).toBeNull();
   });
 
   it('is only removed if it is clear which one', () => {
-    expect(refusal('remove-raft-node').message).toContain('There is no leftover');
-    const none = { ...viewOf(three), members: viewOf(['leader']).members };
-    expect(refusal('remove-raft-node', { view: none })).toMatchObject({ fix: `One of ${address(2)}, ${address(3)}` });
-    expect(refusal('remove-raft-node', { set: { address: '--help' } }).field).toBe('settings.address');
+    expect(getLxdActionRefusal('remove-raft-node').message).toContain('There is no leftover');
+    const none = { ...buildLxdView(healthyLxdRoles), members: buildLxdView(['leader']).members };
+    expect(getLxdActionRefusal('remove-raft-node', { view: none })).toMatchObject({
+      fix: `One of ${lxdRaftAddress(2)}, ${lxdRaftAddress(3)}`,
+    });
+    expect(getLxdActionRefusal('remove-raft-node', { set: { address: '--help' } }).field).toBe('settings.address');
   });
 });
 
 it('does not repair the trust store without a majority, which could not commit it', () => {
-  const { message } = refusal('trust-members', { roles: ['voter', 'dead', 'dead'] });
+  const { message } = getLxdActionRefusal('trust-members', { roles: ['voter', 'dead', 'dead'] });
   expect(message).toBe('Too few members are running for a majority.');
 });

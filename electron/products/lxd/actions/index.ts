@@ -1,6 +1,6 @@
-import { needing, type RecipeAction } from '../../../core/recipes/recipe.ts';
-import type { Dialect } from '../dialect.ts';
-import { addressAction } from './address.ts';
+import { requiringDatabase, type RecipeAction } from '../../../core/recipes/recipe.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { restoreAddressAction } from './address.ts';
 import { certificateActions } from './certificates.ts';
 import { daemonActions } from './daemon.ts';
 import { networkActions, poolActions } from './resources.ts';
@@ -8,28 +8,28 @@ import { evacuateActions } from './evacuate.ts';
 import { instanceActions } from './instances.ts';
 import { leaderActions } from './leader.ts';
 import { leftoverActions } from './leftover.ts';
-import { recoverAction } from './recover.ts';
+import { recoverLxdQuorumAction } from './recover.ts';
 import { roleActions } from './roles.ts';
-import { settingActions } from './settings.ts';
+import { clusterSettingActions } from './settings.ts';
 import { volumeActions } from './volumes.ts';
 
 /**
  * Returns all actions of an LXD or Incus lab, which cover the tasks in LXD's documentation on clustering. Menus use
  * this order, so the actions of a group must be adjacent.
  */
-export const lxdActions = (dialect: Dialect): readonly RecipeAction[] => [
-  ...needing('dqlite', [
-    ...settingActions(dialect),
+export const lxdActions = (dialect: LxdDialect): readonly RecipeAction[] => [
+  ...requiringDatabase('dqlite', [
+    ...clusterSettingActions(dialect),
     ...roleActions(dialect),
     ...evacuateActions(dialect),
     ...leaderActions(dialect),
   ]),
   ...daemonActions(dialect),
-  recoverAction(dialect),
+  recoverLxdQuorumAction(dialect),
   ...certificateActions(dialect),
-  addressAction(dialect),
-  ...needing('dqlite', leftoverActions(dialect)),
-  ...needing('dqlite', [
+  restoreAddressAction(dialect),
+  ...requiringDatabase('dqlite', leftoverActions(dialect)),
+  ...requiringDatabase('dqlite', [
     ...poolActions(dialect),
     ...volumeActions(dialect),
     ...networkActions(dialect),

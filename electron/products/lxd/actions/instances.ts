@@ -1,15 +1,21 @@
 import { actionField, LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
-import { roleOf } from '../../../../shared/model/role-words.ts';
+import { findRole } from '../../../../shared/model/role-words.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { client } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
-import { memberOn } from '../members.ts';
-import { checkName, isFree, nameFrom, peerOf, undoneBy } from './facts.ts';
-import { nodeInSetting } from '../../../core/recipes/node-in-setting.ts';
+import { lxdClientCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { getMemberName } from '../members.ts';
+import {
+  checkNameSetting,
+  checkNameIsFree,
+  readNameSetting,
+  chooseCommandNode,
+  withUndoCommands,
+} from './action-helpers.ts';
+import { resolveNodeSetting } from '../../../core/recipes/resolve-node-setting.ts';
 
 /** The small instance image (busybox, 1 MB) that ships inside the node image, and its alias in LXD. */
 const tinyImage = { file: '/usr/local/share/quorate/tiny.tar.gz', alias: 'tiny' } as const;
@@ -34,8 +40,8 @@ const hasNoInstance = ({ view }: ActionRequest): boolean =>
  * Returns the actions that create, use, stop and delete the instances of an LXD or Incus cluster. They work from any
  * member.
  */
-export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
-  const clientCommand = (node: string, ...args: readonly string[]) => client(dialect, node, ...args);
+export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
+  const clientCommand = (node: string, ...args: readonly string[]) => lxdClientCommand(dialect, node, ...args);
   const listStep = (peer: string) =>
     commandsStep('list', 'List the instances of all members', [[clientCommand(peer, 'list')]]);
   return [
@@ -50,7 +56,7 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
       },
       check: (lab) => {
         assertCanRunInstances(lab);
-        checkName(lab);
+        checkNameSetting(lab);
       },
       plan: (lab) => planInstanceCreation(dialect, lab, 'launch'),
     },
@@ -63,7 +69,7 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
         on: 'lab',
         parameters: [name, target],
       },
-      check: checkName,
+      check: checkNameSetting,
       plan: (lab) => planInstanceCreation(dialect, lab, 'init'),
     },
     nodeAction({
@@ -96,7 +102,7 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
       hasNothingToDo: hasNoInstance,
       plan: (lab) => {
         const command = String(lab.settings.command ?? '').trim();
-        const args = [nameFrom(lab, 'name'), '--', ...command.split(/\s+/)];
+        const args = [readNameSetting(lab, 'name'), '--', ...command.split(/\s+/)];
         return [commandsStep('exec', `Run the command from ${lab.node}`, [[clientCommand(lab.node, 'exec', ...args)]])];
       },
     }),
@@ -116,7 +122,7 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
         const path = String(lab.settings.path ?? '')
           .trim()
           .replace(/^\/*/, '/');
-        const from = `${nameFrom(lab, 'name')}${path}`;
+        const from = `${readNameSetting(lab, 'name')}${path}`;
         return [
           commandsStep('pull', `Pull ${path} to ${lab.node}`, [[clientCommand(lab.node, 'file', 'pull', from, '-')]]),
         ];
@@ -134,7 +140,7 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
           {
             key: 'force',
             title: 'By force',
-            help: 'Ends it immediately, without a clean shutdown.',
+            help: 'Stops it immediately, without a clean shutdown.',
             type: 'boolean',
             default: false,
           },
@@ -142,11 +148,11 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
       },
       hasNothingToDo: hasNoInstance,
       plan: (lab) => {
-        const peer = peerOf(lab);
+        const peer = chooseCommandNode(lab);
         const force = lab.settings.force === true ? ['--force'] : [];
         return [
-          commandsStep('stop', `Stop ${nameFrom(lab, 'name')}`, [
-            [clientCommand(peer, 'stop', nameFrom(lab, 'name'), ...force)],
+          commandsStep('stop', `Stop ${readNameSetting(lab, 'name')}`, [
+            [clientCommand(peer, 'stop', readNameSetting(lab, 'name'), ...force)],
           ]),
           listStep(peer),
         ];
@@ -164,10 +170,10 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
       },
       hasNothingToDo: hasNoInstance,
       plan: (lab) => {
-        const peer = peerOf(lab);
+        const peer = chooseCommandNode(lab);
         return [
-          commandsStep('delete', `Delete ${nameFrom(lab, 'name')}`, [
-            [clientCommand(peer, 'delete', nameFrom(lab, 'name'))],
+          commandsStep('delete', `Delete ${readNameSetting(lab, 'name')}`, [
+            [clientCommand(peer, 'delete', readNameSetting(lab, 'name'))],
           ]),
           listStep(peer),
         ];
@@ -181,33 +187,36 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
  * name takes precedence over a role, because members of a cluster that was formed by hand can have any name.
  */
 function resolveTargetMember(lab: ActionRequest): string {
-  const targetName = nameFrom(lab, 'target');
+  const targetName = readNameSetting(lab, 'target');
   const isRole =
-    roleOf(targetName, lab.view?.databases) !== undefined && !lab.view?.members.some(({ name }) => name === targetName);
-  return memberOn(lab.view, isRole ? nodeInSetting(lab, 'target') : targetName);
+    findRole(targetName, lab.view?.databases) !== undefined &&
+    !lab.view?.members.some(({ name }) => name === targetName);
+  return getMemberName(lab.view, isRole ? resolveNodeSetting(lab, 'target') : targetName);
 }
 
 /** Plans the creation of an instance: `launch` also starts it, `init` does not. */
-function planInstanceCreation(dialect: Dialect, lab: ActionRequest, verb: 'launch' | 'init'): readonly Step[] {
-  const peer = peerOf(lab);
-  const instance = nameFrom(lab, 'name');
+function planInstanceCreation(dialect: LxdDialect, lab: ActionRequest, verb: 'launch' | 'init'): readonly Step[] {
+  const peer = chooseCommandNode(lab);
+  const instance = readNameSetting(lab, 'name');
   const targetArgs = String(lab.settings.target ?? '').trim() === '' ? [] : ['--target', resolveTargetMember(lab)];
   const undo =
-    isFree(lab, 'instance', instance) === true ? undoneBy([client(dialect, peer, 'delete', '--force', instance)]) : {};
+    checkNameIsFree(lab, 'instance', instance) === true
+      ? withUndoCommands([lxdClientCommand(dialect, peer, 'delete', '--force', instance)])
+      : {};
   return [
     commandsStep('image', 'Import the image', [[importTiny(dialect, peer)]]),
     commandsStep(
       verb,
       `${verb === 'launch' ? 'Launch' : 'Create'} ${instance}`,
-      [[client(dialect, peer, verb, '-q', tinyImage.alias, instance, ...targetArgs)]],
+      [[lxdClientCommand(dialect, peer, verb, '-q', tinyImage.alias, instance, ...targetArgs)]],
       undo,
     ),
-    commandsStep('list', 'List the instances of all members', [[client(dialect, peer, 'list')]]),
+    commandsStep('list', 'List the instances of all members', [[lxdClientCommand(dialect, peer, 'list')]]),
   ];
 }
 
 /** Builds the command that imports the busybox image unless it exists, because a second import would fail. */
-function importTiny({ client: program }: Dialect, peer: string): NodeCommand {
+function importTiny({ client: program }: LxdDialect, peer: string): NodeCommand {
   const { file, alias } = tinyImage;
   const script = `${program} image show ${alias} >/dev/null 2>&1 || ${program} image import -q ${file} --alias ${alias}`;
   return on(peer, 'sh', '-c', script);

@@ -4,10 +4,10 @@ import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { client } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
-import { leaderOf, peerOf, quorumIn, undoneBy } from './facts.ts';
-import { killDaemon, startAgain, stopDaemon } from './daemon.ts';
+import { lxdClientCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { requireDqliteLeader, chooseCommandNode, findDqliteQuorum, withUndoCommands } from './action-helpers.ts';
+import { killDaemon, startLxdDaemon, stopDaemon } from './daemon.ts';
 
 /**
  * How long to wait until an API call succeeds again. After a kill of the leader's node, outages of 10 to 40 s were
@@ -22,7 +22,7 @@ const probeCallCount = 40;
  * Returns three actions that take down the dqlite leader: stopping its daemon, killing its daemon, and killing its
  * node. Each shows the effect on a client that calls the API of another member.
  */
-export function leaderActions(dialect: Dialect): readonly RecipeAction[] {
+export function leaderActions(dialect: LxdDialect): readonly RecipeAction[] {
   const action = (
     id: string,
     title: string,
@@ -31,9 +31,9 @@ export function leaderActions(dialect: Dialect): readonly RecipeAction[] {
   ) => ({
     info: { id, title, help, group: 'Failures', on: 'lab' as const, parameters: [] },
     plan: (lab: ActionRequest) => {
-      const leader = leaderOf(lab, dialect);
+      const leader = requireDqliteLeader(lab, dialect);
       assertQuorumWithoutLeader(lab, leader);
-      const peer = peerOf(lab, leader);
+      const peer = chooseCommandNode(lab, leader);
       return [...plan(leader, peer), newLeaderStep(dialect, leader, peer)];
     },
   });
@@ -41,12 +41,12 @@ export function leaderActions(dialect: Dialect): readonly RecipeAction[] {
     action(
       'stop-leader',
       'Stop the leader gracefully',
-      `Sends SIGTERM, so the leader hands over before it ends. Meanwhile, ${probeCallCount} calls to another member show whether clients notice.`,
+      `Sends SIGTERM, so the leader transfers its role before it exits. Meanwhile, ${probeCallCount} calls to another member show whether clients notice.`,
       (leader, peer) => [
         {
           ...commandsStep('stop', `Stop ${leader} and call the API of ${peer} meanwhile`, []),
           chains: [stopDaemon(dialect, leader), [countFailures(dialect, peer)]],
-          undo: startAgain(dialect, leader),
+          undo: startLxdDaemon(dialect, leader),
         },
       ],
     ),
@@ -56,7 +56,7 @@ export function leaderActions(dialect: Dialect): readonly RecipeAction[] {
       'Sends SIGKILL, so connections break immediately and the others elect a new leader. Measures how long calls to another member fail.',
       (leader, peer) => [
         commandsStep('kill', `Kill the daemon of ${leader}`, [killDaemon(dialect, leader)], {
-          ...undoneBy(startAgain(dialect, leader)),
+          ...withUndoCommands(startLxdDaemon(dialect, leader)),
         }),
         measureOutageStep(dialect, peer),
       ],
@@ -74,7 +74,7 @@ export function leaderActions(dialect: Dialect): readonly RecipeAction[] {
 }
 
 function assertQuorumWithoutLeader(lab: ActionRequest, leader: string): void {
-  const quorum = quorumIn(lab.view);
+  const quorum = findDqliteQuorum(lab.view);
   if (quorum?.state === 'quorum' && keepsQuorum(quorum, [leader])) return;
   throw new LabError('input/invalid', `Without ${leader} there is no majority, so no other member can lead.`, {
     field: actionField,
@@ -83,7 +83,7 @@ function assertQuorumWithoutLeader(lab: ActionRequest, leader: string): void {
 }
 
 /** Builds the command that calls the API repeatedly and prints, e.g., `0 of 40 calls failed.` */
-function countFailures({ client: program }: Dialect, peer: string): NodeCommand {
+function countFailures({ client: program }: LxdDialect, peer: string): NodeCommand {
   const script =
     `failed=0; for call in {1..${probeCallCount}}; do ` +
     `timeout 2 ${program} query /1.0/cluster/members >/dev/null || failed=$((failed + 1)); sleep 0.1; done; ` +
@@ -95,7 +95,7 @@ function countFailures({ client: program }: Dialect, peer: string): NodeCommand 
  * Returns the step that repeats an API call until it succeeds, and prints the duration of the outage and the last
  * error.
  */
-function measureOutageStep({ client: program }: Dialect, peer: string): Step {
+function measureOutageStep({ client: program }: LxdDialect, peer: string): Step {
   const script =
     `TIMEFORMAT='The API answered after %R s.'; ` +
     `time until said=$(timeout 2 ${program} query /1.0/cluster/members 2>&1); do last=\${said:-no answer within 2 s}; sleep 0.2; done; ` +
@@ -106,21 +106,21 @@ function measureOutageStep({ client: program }: Dialect, peer: string): Step {
 }
 
 /** Returns the step that waits until a member other than `oldLeader` leads. */
-function newLeaderStep(dialect: Dialect, oldLeader: string, peer: string): StepOf<'wait'> {
+function newLeaderStep(dialect: LxdDialect, oldLeader: string, peer: string): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'leader',
     title: 'Wait until another member leads',
     timeout: outageTimeoutMs,
     unmet: (view) => {
-      const leader = quorumIn(view)?.leader ?? null;
+      const leader = findDqliteQuorum(view)?.leader ?? null;
       return leader === null || leader === oldLeader
         ? leader === null
           ? 'no leader yet'
           : `${leader} still leads`
         : null;
     },
-    tells: (view) => `${quorumIn(view)?.leader} is the new leader`,
-    script: [client(dialect, peer, 'cluster', 'list')],
+    tells: (view) => `${findDqliteQuorum(view)?.leader} is the new leader`,
+    script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
   };
 }

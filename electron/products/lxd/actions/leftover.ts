@@ -4,14 +4,21 @@ import type { Step } from '../../../core/steps/step.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import { giveUpStored } from '../../../core/recipes/guard/stored.ts';
-import { consentTo, forceParameter } from '../../../core/recipes/losses.ts';
-import { client, locked, sql } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
-import { memberOn } from '../members.ts';
-import { storedKinds } from '../stored.ts';
-import { answered, databaseOf, knownQuorum, leaderOf, peerOf, undoneBy } from './facts.ts';
-import { killDaemon, startAgain } from './daemon.ts';
+import { guardNodeLocalEntities } from '../../../core/recipes/guard/node-local-entities.ts';
+import { getActionConsent, forceParameter } from '../../../core/recipes/losses.ts';
+import { lxdClientCommand, isDatabaseLocked, lxdSqlCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { getMemberName } from '../members.ts';
+import { memberLocalKinds } from '../local-data.ts';
+import {
+  confirmedClusterCommand,
+  findDqliteDatabase,
+  requireKnownQuorum,
+  requireDqliteLeader,
+  chooseCommandNode,
+  withUndoCommands,
+} from './action-helpers.ts';
+import { killDaemon, startLxdDaemon } from './daemon.ts';
 
 /**
  * dqlite's error while the leader changes the role of another server. Only one configuration change is possible at a
@@ -25,7 +32,7 @@ const raftNodesQuery = 'SELECT * FROM raft_nodes';
  * Returns the actions for leftovers, i.e. servers that are in dqlite's Raft configuration but are not members of the
  * LXD cluster. One creates a leftover as an exercise, and the other removes it.
  */
-export function leftoverActions(dialect: Dialect): readonly RecipeAction[] {
+export function leftoverActions(dialect: LxdDialect): readonly RecipeAction[] {
   return [
     nodeAction({
       info: {
@@ -61,9 +68,9 @@ export function leftoverActions(dialect: Dialect): readonly RecipeAction[] {
   ];
 }
 
-function planLeftoverCreation(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
+function planLeftoverCreation(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
-  const { leader, canLose } = knownQuorum(lab, dialect);
+  const { leader, canLose } = requireKnownQuorum(lab, dialect);
   if (leader === node || canLose === 0) {
     const why = leader === node ? `${node} leads` : `without ${node} there may be no majority`;
     throw new LabError('input/invalid', `${why}, so its row cannot be deleted.`, {
@@ -71,19 +78,27 @@ function planLeftoverCreation(dialect: Dialect, lab: NodeActionRequest): readonl
       fix: 'Choose a member other than the leader, in a lab with at least three voters.',
     });
   }
-  const peer = peerOf(lab, node);
-  const member = memberOn(lab.view, node);
+  const peer = chooseCommandNode(lab, node);
+  const member = getMemberName(lab.view, node);
   return [
-    ...giveUpStored({ ...lab, node }, storedKinds, consentTo('leave-raft-node', lab), 'Choose a member without any.'),
+    ...guardNodeLocalEntities(
+      { ...lab, node },
+      memberLocalKinds,
+      getActionConsent('leave-raft-node', lab),
+      'Choose a member without any.',
+    ),
     commandsStep('kill', `Kill the daemon of ${node}`, [killDaemon(dialect, node)], {
-      ...undoneBy(startAgain(dialect, node)),
+      ...withUndoCommands(startLxdDaemon(dialect, node)),
       undoAtOnce: true,
     }),
     commandsStep(
       'delete',
       `Delete the row of ${node}`,
-      [[sql(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${member}'`)]],
-      { busy: locked, noWayBack: { hadNoEffect: client(dialect, peer, 'cluster', 'show', member) } },
+      [[lxdSqlCommand(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${member}'`)]],
+      {
+        busy: isDatabaseLocked,
+        noWayBack: { hadNoEffect: lxdClientCommand(dialect, peer, 'cluster', 'show', member) },
+      },
     ),
     {
       kind: 'wait',
@@ -92,25 +107,28 @@ function planLeftoverCreation(dialect: Dialect, lab: NodeActionRequest): readonl
       node,
       timeout: 30_000,
       unmet: ({ members }) => (members.some(({ name }) => name === member) ? `${member} is still in the list` : null),
-      script: [client(dialect, peer, 'cluster', 'list')],
+      script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
     },
     // Query the leader, because the other members drop the server from `raft_nodes` with the next heartbeat, which only
     // lists members.
     commandsStep('show', 'Show that it is not a member but still in Raft', [
-      [client(dialect, peer, 'cluster', 'list'), sql(dialect, leaderOf(lab, dialect), 'local', raftNodesQuery)],
+      [
+        lxdClientCommand(dialect, peer, 'cluster', 'list'),
+        lxdSqlCommand(dialect, requireDqliteLeader(lab, dialect), 'local', raftNodesQuery),
+      ],
     ]),
   ];
 }
 
-function planLeftoverRemoval(dialect: Dialect, lab: ActionRequest): readonly Step[] {
-  const leader = leaderOf(lab, dialect);
+function planLeftoverRemoval(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
+  const leader = requireDqliteLeader(lab, dialect);
   const address = resolveLeftoverAddress(lab, leader);
   return [
-    commandsStep('before', 'Show the Raft servers', [[sql(dialect, leader, 'local', raftNodesQuery)]]),
+    commandsStep('before', 'Show the Raft servers', [[lxdSqlCommand(dialect, leader, 'local', raftNodesQuery)]]),
     commandsStep(
       'remove',
       `Remove ${address} from Raft on the leader`,
-      [[answered(dialect, leader, 'remove-raft-node', address)]],
+      [[confirmedClusterCommand(dialect, leader, 'remove-raft-node', address)]],
       { busy: (output) => output.includes(changeInProgressError) },
     ),
     {
@@ -119,10 +137,10 @@ function planLeftoverRemoval(dialect: Dialect, lab: ActionRequest): readonly Ste
       title: `Wait until ${address} is removed from Raft`,
       timeout: 60_000,
       unmet: (view) => (listRaftAddresses(view, leader).includes(address) ? `${leader} still lists ${address}` : null),
-      script: [sql(dialect, leader, 'local', raftNodesQuery)],
+      script: [lxdSqlCommand(dialect, leader, 'local', raftNodesQuery)],
     },
     commandsStep('after', 'Show the table of Raft servers, which is updated with the next heartbeat', [
-      [sql(dialect, leader, 'local', raftNodesQuery)],
+      [lxdSqlCommand(dialect, leader, 'local', raftNodesQuery)],
     ]),
   ];
 }
@@ -154,7 +172,7 @@ function resolveLeftoverAddress({ settings, view }: ActionRequest, leader: strin
 }
 
 const listRaftAddresses = (view: LabView | null, node: string): readonly string[] =>
-  databaseOf(view)
+  findDqliteDatabase(view)
     ?.replicas.find((replica) => replica.node === node)
     ?.servers.map(({ address }) => stripScheme(address)) ?? [];
 

@@ -1,17 +1,17 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../core/steps/step.ts';
-import { placeOf } from '../../../core/recipes/lab-objects.ts';
+import { getNodeAddresses } from '../../../core/recipes/lab-objects.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import { forceParameter } from '../../../core/recipes/losses.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { admin, apiPort, client, removeMember, waitReady } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
+import { lxdAdminCommand, apiPort, lxdClientCommand, removeMember, waitReadyCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
 import { missingOnlineStatus } from '../health.ts';
-import { byNode, memberOn } from '../members.ts';
-import { answered, databaseOf, quorumIn, undoneBy } from './facts.ts';
-import { startAgain } from './daemon.ts';
-import { compareStep } from './recovery-losses.ts';
+import { withMembersNamedByNode, getMemberName } from '../members.ts';
+import { confirmedClusterCommand, findDqliteDatabase, findDqliteQuorum, withUndoCommands } from './action-helpers.ts';
+import { startLxdDaemon } from './daemon.ts';
+import { checkRecoveryLossesStep } from './recovery-losses.ts';
 import { recoveryInfo, refuseRecovery } from '../../../core/recipes/recover-quorum.ts';
 
 /**
@@ -19,7 +19,7 @@ import { recoveryInfo, refuseRecovery } from '../../../core/recipes/recover-quor
  * documentation describes: `recover-from-quorum-loss` makes the chosen node the only voter, and the lost members are
  * then removed by force.
  */
-export function recoverAction(dialect: Dialect): RecipeAction {
+export function recoverLxdQuorumAction(dialect: LxdDialect): RecipeAction {
   return nodeAction({
     info: {
       ...recoveryInfo,
@@ -36,24 +36,24 @@ export function recoverAction(dialect: Dialect): RecipeAction {
       loses:
         'The lost members. Their instances and volumes, and writes that had not reached this node, are only given up with Force.',
     },
-    givesUp: (lab) => listLostNodes(lab, lab.node),
+    listDeletedNodes: (lab) => listLostNodes(lab, lab.node),
     plan: (lab) => planRecovery(dialect, lab),
   });
 }
 
-function planRecovery(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
+function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
   // An interrupted recovery has passed its checks already, and may have removed some of the lost members.
   const isResumed = lab.gaveUp !== undefined;
   if (!isResumed) refuseRecovery(lab);
   const lost = listLostNodes(lab, node);
   const removesContainers = lab.settings.containers === true && lost.length > 0;
-  const members = isResumed && lab.view !== null ? byNode(lab.view).members : [];
+  const members = isResumed && lab.view !== null ? withMembersNamedByNode(lab.view).members : [];
   const isListed = (one: string) => members.length === 0 || members.some(({ name }) => name === one);
   return [
-    ...(isResumed ? [] : [compareStep(dialect, lab, lost)]),
+    ...(isResumed ? [] : [checkRecoveryLossesStep(dialect, lab, lost)]),
     commandsStep('list-database', 'List the database members from local data', [
-      [admin(dialect, node, 'cluster', 'list-database')],
+      [lxdAdminCommand(dialect, node, 'cluster', 'list-database')],
     ]),
     // Without a majority, the daemon ignores SIGTERM: it was still running after 60 s (LXD 5.0.2).
     commandsStep(
@@ -66,25 +66,27 @@ function planRecovery(dialect: Dialect, lab: NodeActionRequest): readonly Step[]
           on(node, 'sv', '-w', '10', 'down', dialect.service),
         ],
       ],
-      { ...undoneBy(startAgain(dialect, node)), undoAtOnce: true },
+      { ...withUndoCommands(startLxdDaemon(dialect, node)), undoAtOnce: true },
     ),
-    commandsStep('recover', `Make ${node} the only voter`, [[answered(dialect, node, 'recover-from-quorum-loss')]]),
+    commandsStep('recover', `Make ${node} the only voter`, [
+      [confirmedClusterCommand(dialect, node, 'recover-from-quorum-loss')],
+    ]),
     // The timeout is long because a starting daemon contacts all other members in turn, and each lost one whose address
     // is gone takes up to 20 s (Incus 6.0.4).
     commandsStep(
       'start',
       `Start the daemon of ${node}`,
-      [[...startAgain(dialect, node), waitReady(dialect, node, 200)]],
+      [[...startLxdDaemon(dialect, node), waitReadyCommand(dialect, node, 200)]],
       { timeout: 210_000, noWayBack: {} },
     ),
     commandsStep('list', 'List the members, which still include the lost ones', [
-      [client(dialect, node, 'cluster', 'list')],
+      [lxdClientCommand(dialect, node, 'cluster', 'list')],
     ]),
     ...lost
       .filter(isListed)
       .map((one) =>
         commandsStep(`remove:${one}`, `Remove the lost member ${one}`, [
-          [removeMember(dialect, node, memberOn(lab.view, one), true)],
+          [removeMember(dialect, node, getMemberName(lab.view, one), true)],
         ]),
       ),
     {
@@ -97,14 +99,14 @@ function planRecovery(dialect: Dialect, lab: NodeActionRequest): readonly Step[]
         const stillPresent = listStillPresent(view, lost, lab);
         if (stillPresent.length > 0)
           return `${stillPresent.join(', ')} still ${stillPresent.length === 1 ? 'counts' : 'count'}`;
-        const leader = quorumIn(view)?.leader ?? null;
+        const leader = findDqliteQuorum(view)?.leader ?? null;
         if (leader === node) return missingOnlineStatus(view, node);
         return leader === null ? 'no leader yet' : `${leader} leads`;
       },
-      script: [client(dialect, node, 'cluster', 'list')],
+      script: [lxdClientCommand(dialect, node, 'cluster', 'list')],
     },
     ...(removesContainers ? removeContainerSteps(lab, lost) : []),
-    commandsStep('after', 'List the members', [[client(dialect, node, 'cluster', 'list')]]),
+    commandsStep('after', 'List the members', [[lxdClientCommand(dialect, node, 'cluster', 'list')]]),
   ];
 }
 
@@ -127,11 +129,12 @@ function removeContainerSteps(lab: ActionRequest, lost: readonly string[]): read
  * be recognised by its address.
  */
 function listStillPresent(view: LabView, lost: readonly string[], { subnets }: ActionRequest): readonly string[] {
-  const servers = databaseOf(view)?.replicas.flatMap((replica) => (replica.answers ? replica.servers : [])) ?? [];
+  const servers =
+    findDqliteDatabase(view)?.replicas.flatMap((replica) => (replica.answers ? replica.servers : [])) ?? [];
   return lost.filter((one) => {
-    const addresses = Object.values(placeOf(one, subnets).address).map((host) => `${host}:${apiPort}`);
+    const addresses = Object.values(getNodeAddresses(one, subnets).address).map((host) => `${host}:${apiPort}`);
     const isServer = servers.some(({ address }) => addresses.includes(address));
-    return isServer || byNode(view).members.some(({ name }) => name === one);
+    return isServer || withMembersNamedByNode(view).members.some(({ name }) => name === one);
   });
 }
 
@@ -143,12 +146,12 @@ function listLostNodes(lab: ActionRequest, survivor: string): readonly string[] 
   const { found, view, gaveUp } = lab;
   if (gaveUp !== undefined) return gaveUp;
   const responsive = new Set(
-    databaseOf(view)
+    findDqliteDatabase(view)
       ?.replicas.filter(({ answers }) => answers)
       .map(({ node }) => node),
   );
   const running = new Set(found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node));
-  const members = view === null ? [] : byNode(view).members;
+  const members = view === null ? [] : withMembersNamedByNode(view).members;
   const allNodes = new Set([...members.map(({ name }) => name), ...found.nodes.map(({ node }) => node)]);
   return [...allNodes].filter((one) => one !== survivor && !(running.has(one) && responsive.has(one))).toSorted();
 }

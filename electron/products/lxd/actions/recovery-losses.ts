@@ -1,33 +1,42 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
-import { hostOf, labelledAddresses } from '../../../engines/nodes/addresses.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import { actionRemedy, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
+import { parseRaftHost, getLabelledAddresses } from '../../../engines/nodes/addresses.ts';
 import { procedureStep } from '../../../core/recipes/commands.ts';
-import type { Change } from '../../../core/recipes/guard/changes.ts';
-import type { Copies } from '../../../core/recipes/guard/copies.ts';
-import { guard } from '../../../core/recipes/guard/guard.ts';
-import { consentTo } from '../../../core/recipes/losses.ts';
+import type { GuardedChange } from '../../../core/recipes/guard/changes.ts';
+import type { ReplicaComparer } from '../../../core/recipes/guard/replica-comparer.ts';
+import { runGuard } from '../../../core/recipes/guard/guard.ts';
+import { getActionConsent } from '../../../core/recipes/losses.ts';
 import type { NodeActionRequest } from '../../../core/recipes/lab.ts';
 import type { Operator, Step } from '../../../core/steps/step.ts';
-import { compareCopies, storedOn, type Comparison, type Copy } from '../copies/compare.ts';
-import { readRaftLog } from '../copies/raft-log.ts';
-import type { Dialect } from '../dialect.ts';
-import { databaseOf } from './facts.ts';
+import {
+  compareDqliteReplicas,
+  describeMemberLocalData,
+  type DqliteComparison,
+  type DqliteReplica,
+} from '../replicas/compare.ts';
+import { readRaftLog } from '../replicas/raft-log.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { findDqliteDatabase } from './action-helpers.ts';
 
 /**
  * Returns the first step of a quorum recovery on `lab.node`. It compares the dqlite replicas on the nodes' disks, and
  * fails without `force` if the recovery would discard acknowledged writes, or the instances and volumes of the `lost`
  * members.
  */
-export function compareStep(dialect: Dialect, lab: NodeActionRequest, lost: readonly string[]): Step {
+export function checkRecoveryLossesStep(dialect: LxdDialect, lab: NodeActionRequest, lost: readonly string[]): Step {
   const { node } = lab;
-  const consent = consentTo('recover-quorum', lab, lab.settings.containers === false ? { containers: false } : {});
-  const database = databaseOf(lab.view);
+  const consent = getActionConsent(
+    'recover-quorum',
+    lab,
+    lab.settings.containers === false ? { containers: false } : {},
+  );
+  const database = findDqliteDatabase(lab.view);
   if (database === undefined) throw new LabError('source/silent', 'The members of the database are unknown.');
   const others = new Set([...lost, ...lab.found.nodes.map((one) => one.node).filter((one) => one !== node)]);
   const changes = [
-    ...[...others].map((source): Change => ({ does: 'replace', database, source, keeper: node })),
-    ...lost.map((one): Change => ({ does: 'remove', node: one })),
+    ...[...others].map((source): GuardedChange => ({ does: 'replace', database, source, survivor: node })),
+    ...lost.map((one): GuardedChange => ({ does: 'remove', node: one })),
   ];
   return procedureStep('compare', 'Compare the copies of the database', async (operator) => {
     const comparison = await compareReplicas(operator, dialect, lab);
@@ -36,8 +45,8 @@ export function compareStep(dialect: Dialect, lab: NodeActionRequest, lost: read
     const instead =
       betterSurvivor === undefined
         ? 'To keep everything, bring back enough members for a majority.'
-        : `${betterSurvivor} has these writes: ${quoted(lab.request.name, actionRemedy('recover-quorum', betterSurvivor))}.`;
-    const acceptedLosses = await guard(operator, {
+        : `${betterSurvivor} has these writes: ${quoteRemedy(lab.request.name, actionRemedy('recover-quorum', betterSurvivor))}.`;
+    const acceptedLosses = await runGuard(operator, {
       changes,
       copies: createComparer(comparison, lab),
       consent,
@@ -51,18 +60,21 @@ export function compareStep(dialect: Dialect, lab: NodeActionRequest, lost: read
  * Adapts a finished comparison to the interface that the data-loss guard queries for each node. Only all Raft logs
  * together show which writes were acknowledged, so they are compared once instead of pair by pair.
  */
-function createComparer(comparison: Comparison | string, lab: NodeActionRequest): Copies {
-  if (typeof comparison === 'string') return { lacks: () => Promise.resolve(comparison) };
-  const { ahead, lacks: missingWrites, uncertain, tables } = comparison;
+function createComparer(comparison: DqliteComparison | string, lab: NodeActionRequest): ReplicaComparer {
+  if (typeof comparison === 'string') return { findMissingWrites: () => Promise.resolve(comparison) };
+  const { ahead, missingWrites, uncertain, tables } = comparison;
   return {
-    lacks: async (_operator, { source, keeper }) => {
+    findMissingWrites: async (_operator, { source, survivor }) => {
       if (uncertain.includes(source))
-        return `The database of ${listed(uncertain)} cannot be read, and can have writes that ${keeper} lacks`;
+        return `The database of ${formatList(uncertain)} cannot be read, and can have writes that ${survivor} lacks`;
       if (missingWrites === null) return null;
-      return `${listed(ahead)} ${plural(ahead.length, 'has', 'have')} acknowledged writes that ${keeper} lacks: ${missingWrites}`;
+      return `${formatList(ahead)} ${plural(ahead.length, 'has', 'have')} acknowledged writes that ${survivor} lacks: ${missingWrites}`;
     },
-    stored: async (_operator, node) => {
-      const stored = storedOn(tables, ({ name, address }) => (findNodeByAddress(lab, address ?? '') ?? name) === node);
+    findNodeLocalData: async (_operator, node) => {
+      const stored = describeMemberLocalData(
+        tables,
+        ({ name, address }) => (findNodeByAddress(lab, address ?? '') ?? name) === node,
+      );
       return stored === null
         ? null
         : { what: `${node} has the only copy of ${stored}`, instead: `Bring ${node} back.` };
@@ -77,10 +89,10 @@ function createComparer(comparison: Comparison | string, lab: NodeActionRequest)
  */
 async function compareReplicas(
   operator: Operator,
-  { folder }: Dialect,
+  { folder }: LxdDialect,
   lab: NodeActionRequest,
-): Promise<Comparison | string> {
-  const replicas: Copy[] = [];
+): Promise<DqliteComparison | string> {
+  const replicas: DqliteReplica[] = [];
   const unreadable: string[] = [];
   for (const { node } of lab.found.nodes) {
     try {
@@ -97,7 +109,12 @@ async function compareReplicas(
   if (survivor === undefined) return `${unknownPrefix}, because its database cannot be read`;
   try {
     const others = replicas.filter((one) => one !== survivor);
-    return compareCopies({ survivor, others, unreadable, nodeAt: (address) => findNodeByAddress(lab, address) });
+    return compareDqliteReplicas({
+      survivor,
+      others,
+      unreadable,
+      findNode: (address) => findNodeByAddress(lab, address),
+    });
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return `${unknownPrefix}, because a copy is damaged (${error.message})`;
@@ -106,9 +123,9 @@ async function compareReplicas(
 
 /** Finds the node with this Raft address, by what the replicas report or else by the labels of the containers. */
 function findNodeByAddress({ view, found }: NodeActionRequest, address: string): string | null {
-  const reported = databaseOf(view)?.replicas.find((one) => one.address === address);
+  const reported = findDqliteDatabase(view)?.replicas.find((one) => one.address === address);
   return (
-    (reported ?? found.nodes.find((one) => [...labelledAddresses(one).values()].includes(hostOf(address))))?.node ??
-    null
+    (reported ?? found.nodes.find((one) => [...getLabelledAddresses(one).values()].includes(parseRaftHost(address))))
+      ?.node ?? null
   );
 }

@@ -2,11 +2,18 @@ import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { StepOf } from '../../../core/steps/step.ts';
 import { incusDialect } from '../dialect.ts';
-import { lines, plan, refusal, three, typed, viewOf } from '../../../../test/fakes/products/lxd-action-plans.ts';
+import {
+  listLedgerLines,
+  planLxdAction,
+  getLxdActionRefusal,
+  healthyLxdRoles,
+  listLxdActionCommands,
+  buildLxdView,
+} from '../../../../test/fakes/products/lxd-action-plans.ts';
 
 describe('storage pools and networks', () => {
   it('are defined on each member, then created', () => {
-    expect(typed('storage-pool')).toEqual([
+    expect(listLxdActionCommands('storage-pool')).toEqual([
       'node-1: lxc storage create --target node-1 data dir',
       'node-1: lxc storage create --target node-2 data dir',
       'node-1: lxc storage create --target node-3 data dir',
@@ -15,7 +22,7 @@ describe('storage pools and networks', () => {
       'node-1: lxc storage create data dir',
       'node-1: lxc storage list',
     ]);
-    expect(typed('network', { dialect: incusDialect }).slice(2, 6)).toEqual([
+    expect(listLxdActionCommands('network', { dialect: incusDialect }).slice(2, 6)).toEqual([
       'node-1: incus network create --target node-3 my-network',
       'node-1: incus network list',
       'node-1: incus network show my-network',
@@ -25,16 +32,16 @@ describe('storage pools and networks', () => {
 
   it('can have another source, size or interface on each member', () => {
     const set = { driver: 'btrfs', size: 'node-1=1GiB node-3=2GiB' };
-    expect(typed('storage-pool', { instances: true, set }).slice(0, 3)).toEqual([
+    expect(listLxdActionCommands('storage-pool', { instances: true, set }).slice(0, 3)).toEqual([
       'node-1: lxc storage create --target node-1 data btrfs size=1GiB',
       'node-1: lxc storage create --target node-2 data btrfs',
       'node-1: lxc storage create --target node-3 data btrfs size=2GiB',
     ]);
-    expect(typed('storage-pool', { set: { source: '/srv/data' } })[1]).toBe(
+    expect(listLxdActionCommands('storage-pool', { set: { source: '/srv/data' } })[1]).toBe(
       'node-1: lxc storage create --target node-2 data dir source=/srv/data',
     );
     const interfaces = { externalInterfaces: 'node-2=eth2,eth3' };
-    expect(typed('network', { set: interfaces }).slice(0, 2)).toEqual([
+    expect(listLxdActionCommands('network', { set: interfaces }).slice(0, 2)).toEqual([
       'node-1: lxc network create --target node-1 my-network',
       'node-1: lxc network create --target node-2 my-network bridge.external_interfaces=eth2,eth3',
     ]);
@@ -51,36 +58,40 @@ describe('storage pools and networks', () => {
       'a was deployed without "Run instances", so its nodes cannot mount btrfs.',
     ],
   ])('refuses %o', (set, field, message) => {
-    expect(refusal('storage-pool', { set })).toMatchObject({ field, message });
+    expect(getLxdActionRefusal('storage-pool', { set })).toMatchObject({ field, message });
   });
 
   it('can be created in the wrong order, which fails first', () => {
-    const steps = plan('network-too-early') as readonly StepOf<'commands'>[];
+    const steps = planLxdAction('network-too-early') as readonly StepOf<'commands'>[];
     expect(steps.map(({ id }) => id)).toEqual(['define', 'pending', 'refused', 'define-last', 'create', 'list']);
     expect(steps[2]?.chains[0]).toEqual([
       { node: 'node-1', words: ['lxc', 'network', 'create', 'my-network', 'ipv6.address=none'], refused: true },
     ]);
-    expect(lines(steps.slice(3, 4))).toEqual(['node-1: lxc network create --target node-3 my-network']);
-    expect(refusal('network-too-early', { roles: ['leader'] }).code).toBe('input/invalid');
+    expect(listLedgerLines(steps.slice(3, 4))).toEqual(['node-1: lxc network create --target node-3 my-network']);
+    expect(getLxdActionRefusal('network-too-early', { roles: ['leader'] }).code).toBe('input/invalid');
   });
 
   it('that already exist are not created again or removed by an undo', () => {
     const there = { kind: 'storage pool', name: 'data', state: 'Created', pending: false, on: [], facts: [] };
-    expect(refusal('storage-pool', { view: viewOf(three, [there]) })).toMatchObject({
+    expect(getLxdActionRefusal('storage-pool', { view: buildLxdView(healthyLxdRoles, [there]) })).toMatchObject({
       code: 'input/taken',
       message: 'Storage pool data already exists.',
       field: 'settings.name',
     });
-    const undo = (view: LabView) => (plan('storage-pool', { view })[0] as StepOf<'commands'>).undo;
-    expect(undo(viewOf(three))?.map(({ words }) => words.join(' '))).toEqual(['lxc storage delete data']);
-    expect(undo(viewOf(three, null))).toBeUndefined();
+    const undo = (view: LabView) => (planLxdAction('storage-pool', { view })[0] as StepOf<'commands'>).undo;
+    expect(undo(buildLxdView(healthyLxdRoles))?.map(({ words }) => words.join(' '))).toEqual([
+      'lxc storage delete data',
+    ]);
+    expect(undo(buildLxdView(healthyLxdRoles, null))).toBeUndefined();
   });
 
   it('that are pending on some members are only defined on the others, and not removed by an undo', () => {
     const on = [{ node: 'node-1', state: 'Pending' }];
     const half = { kind: 'storage pool', name: 'data', state: 'Pending', pending: true, on, facts: [] };
-    const steps = plan('storage-pool', { view: viewOf(three, [half]) }) as readonly StepOf<'commands'>[];
-    expect(lines(steps.slice(0, 1))).toEqual([
+    const steps = planLxdAction('storage-pool', {
+      view: buildLxdView(healthyLxdRoles, [half]),
+    }) as readonly StepOf<'commands'>[];
+    expect(listLedgerLines(steps.slice(0, 1))).toEqual([
       'node-1: lxc storage create --target node-2 data dir',
       'node-1: lxc storage create --target node-3 data dir',
     ]);
@@ -88,14 +99,17 @@ describe('storage pools and networks', () => {
   });
 
   it.each(['-x', 'a b', 'r:a', 'a/b', ''])('cannot have the name "%s"', (name) => {
-    expect(refusal('storage-pool', { set: { name } })).toMatchObject({ code: 'input/invalid', field: 'settings.name' });
+    expect(getLxdActionRefusal('storage-pool', { set: { name } })).toMatchObject({
+      code: 'input/invalid',
+      field: 'settings.name',
+    });
   });
 });
 
 describe('volumes with the same name', () => {
   it('need a target', () => {
-    const steps = plan('same-volumes') as readonly StepOf<'commands'>[];
-    expect(lines(steps)).toEqual([
+    const steps = planLxdAction('same-volumes') as readonly StepOf<'commands'>[];
+    expect(listLedgerLines(steps)).toEqual([
       'node-1: lxc storage volume create default web --target node-1',
       'node-1: lxc storage volume create default web --target node-2',
       'node-1: lxc storage volume list default',
@@ -114,28 +128,28 @@ describe('instances', () => {
     "node-1: sh -c 'lxc image show tiny >/dev/null 2>&1 || lxc image import -q /usr/local/share/quorate/tiny.tar.gz --alias tiny'";
 
   it('are launched on the given member, or on one that the cluster chooses', () => {
-    expect(typed('launch', { instances: true, set: { target: 'node-2' } })).toEqual([
+    expect(listLxdActionCommands('launch', { instances: true, set: { target: 'node-2' } })).toEqual([
       image,
       'node-1: lxc launch -q tiny c1 --target node-2',
       'node-1: lxc list',
     ]);
-    expect(typed('launch', { instances: true })[1]).toBe('node-1: lxc launch -q tiny c1');
-    expect(typed('create-instance')[1]).toBe('node-1: lxc init -q tiny c1');
+    expect(listLxdActionCommands('launch', { instances: true })[1]).toBe('node-1: lxc launch -q tiny c1');
+    expect(listLxdActionCommands('create-instance')[1]).toBe('node-1: lxc init -q tiny c1');
   });
 
   it('are not launched in a lab that cannot run them', () => {
-    const error = refusal('launch');
+    const error = getLxdActionRefusal('launch');
     expect(error.message).toBe('a was deployed without "Run instances", so its nodes cannot start any.');
     expect(error.fix).toContain('create the instance without starting it');
   });
 
   it('can be used from any node', () => {
-    expect(typed('exec', { node: 'node-3', set: { command: ' cat  /etc/hosts ' } })).toEqual([
+    expect(listLxdActionCommands('exec', { node: 'node-3', set: { command: ' cat  /etc/hosts ' } })).toEqual([
       'node-3: lxc exec c1 -- cat /etc/hosts',
     ]);
-    expect(typed('pull-file', { node: 'node-2' })).toEqual(['node-2: lxc file pull c1/etc/hosts -']);
-    expect(typed('list-instances', { node: 'node-2' })).toEqual(['node-2: lxc list']);
-    expect(typed('stop-instance', { set: { force: true } })[0]).toBe('node-1: lxc stop c1 --force');
-    expect(typed('delete-instance')[0]).toBe('node-1: lxc delete c1');
+    expect(listLxdActionCommands('pull-file', { node: 'node-2' })).toEqual(['node-2: lxc file pull c1/etc/hosts -']);
+    expect(listLxdActionCommands('list-instances', { node: 'node-2' })).toEqual(['node-2: lxc list']);
+    expect(listLxdActionCommands('stop-instance', { set: { force: true } })[0]).toBe('node-1: lxc stop c1 --force');
+    expect(listLxdActionCommands('delete-instance')[0]).toBe('node-1: lxc delete c1');
   });
 });

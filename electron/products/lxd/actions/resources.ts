@@ -4,10 +4,19 @@ import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../../core/recipes/recipe.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import { client } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
-import { memberOn } from '../members.ts';
-import { checkName, entityOf, isFree, membersOf, nameFrom, requireMembers, peerOf, undoneBy } from './facts.ts';
+import { lxdClientCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { getMemberName } from '../members.ts';
+import {
+  checkNameSetting,
+  findLxdEntity,
+  checkNameIsFree,
+  listLxdMemberNames,
+  readNameSetting,
+  requireReachableMembers,
+  chooseCommandNode,
+  withUndoCommands,
+} from './action-helpers.ts';
 
 /**
  * Describes storage pools or networks, which an LXD cluster creates in two phases: they are first defined on each
@@ -107,11 +116,11 @@ function poolDriver({ settings, request }: Pick<ActionRequest, 'settings' | 'req
 }
 
 /** Returns the actions that create and delete storage pools. */
-export const poolActions = (dialect: Dialect): readonly RecipeAction[] => buildResourceActions(dialect, pool);
+export const poolActions = (dialect: LxdDialect): readonly RecipeAction[] => buildResourceActions(dialect, pool);
 /** Returns the actions that create and delete networks. */
-export const networkActions = (dialect: Dialect): readonly RecipeAction[] => buildResourceActions(dialect, network);
+export const networkActions = (dialect: LxdDialect): readonly RecipeAction[] => buildResourceActions(dialect, network);
 
-function buildResourceActions(dialect: Dialect, resource: ResourceKind): readonly RecipeAction[] {
+function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): readonly RecipeAction[] {
   const { noun, group, id } = resource;
   const parameters: readonly Parameter[] = [
     { key: 'name', title: 'Name', help: '', type: 'text', default: resource.name, max: 63, required: true },
@@ -125,7 +134,7 @@ function buildResourceActions(dialect: Dialect, resource: ResourceKind): readonl
         title: `Create a ${noun}`,
         help: `Defines the ${noun} on every member, where it is pending, and then creates it on all of them.`,
       },
-      check: checkName,
+      check: checkNameSetting,
       plan: (lab) => planCreation(dialect, resource, lab, false),
     },
     {
@@ -135,7 +144,7 @@ function buildResourceActions(dialect: Dialect, resource: ResourceKind): readonl
         title: `Create a ${noun} in the wrong order`,
         help: `Tries to create the ${noun} before the last member has defined it, and shows the error. Then does it in the right order.`,
       },
-      check: checkName,
+      check: checkNameSetting,
       plan: (lab) => planCreation(dialect, resource, lab, true),
     },
     {
@@ -144,16 +153,16 @@ function buildResourceActions(dialect: Dialect, resource: ResourceKind): readonl
         parameters,
         id: `delete-${id}`,
         title: `Delete a ${noun}`,
-        help: `Deletes the ${noun} on all members, also if it is pending. This fails if it is in use.`,
+        help: `Deletes the ${noun} on all members, even if it is pending. This fails if it is in use.`,
         loses: `The ${noun} on every member.`,
       },
       plan: (lab) => {
-        requireMembers(lab, membersOf(lab), `A ${noun} is deleted on all members`);
-        const peer = peerOf(lab);
-        const name = nameFrom(lab, 'name');
+        requireReachableMembers(lab, listLxdMemberNames(lab), `A ${noun} is deleted on all members`);
+        const peer = chooseCommandNode(lab);
+        const name = readNameSetting(lab, 'name');
         return [
-          commandsStep('delete', `Delete ${name}`, [[client(dialect, peer, resource.verb, 'delete', name)]]),
-          commandsStep('list', `List the ${noun}s`, [[client(dialect, peer, resource.verb, 'list')]]),
+          commandsStep('delete', `Delete ${name}`, [[lxdClientCommand(dialect, peer, resource.verb, 'delete', name)]]),
+          commandsStep('list', `List the ${noun}s`, [[lxdClientCommand(dialect, peer, resource.verb, 'list')]]),
         ];
       },
     },
@@ -165,21 +174,21 @@ function buildResourceActions(dialect: Dialect, resource: ResourceKind): readonl
  * before the last member has its definition, to show the error.
  */
 function planCreation(
-  dialect: Dialect,
+  dialect: LxdDialect,
   resource: ResourceKind,
   lab: ActionRequest,
   inWrongOrder: boolean,
 ): readonly Step[] {
-  const peer = peerOf(lab);
-  const name = nameFrom(lab, 'name');
-  const members = membersOf(lab);
+  const peer = chooseCommandNode(lab);
+  const name = readNameSetting(lab, 'name');
+  const members = listLxdMemberNames(lab);
   if (inWrongOrder && members.length < 2)
     throw new LabError('input/invalid', 'With a single member, there is no wrong order.', {
       field: actionField,
       fix: 'Add a node.',
     });
-  requireMembers(lab, members, `A ${resource.noun} is created on all members`);
-  const clientCommand = (...args: string[]): NodeCommand => client(dialect, peer, resource.verb, ...args);
+  requireReachableMembers(lab, members, `A ${resource.noun} is created on all members`);
+  const clientCommand = (...args: string[]): NodeCommand => lxdClientCommand(dialect, peer, resource.verb, ...args);
   const type = resource.type(lab);
   const perMemberSettings = Object.entries(resource.memberConfig).map(
     ([key, config]) => [config, readPerMemberSetting(lab, key)] as const,
@@ -192,13 +201,16 @@ function planCreation(
   const define = (member: string) =>
     clientCommand('create', '--target', member, name, ...type, ...getMemberConfigArgs(member));
   const finalCommand = clientCommand('create', name, ...type, ...resource.config);
-  const existing = entityOf(lab, resource.noun, name);
+  const existing = findLxdEntity(lab, resource.noun, name);
   // In a retry, the resource is pending and some members have already defined it. The rollback must only remove what
   // did not exist before.
   const pending = existing?.pending === true;
-  const undo = !pending && isFree(lab, resource.noun, name) === true ? undoneBy([clientCommand('delete', name)]) : {};
+  const undo =
+    !pending && checkNameIsFree(lab, resource.noun, name) === true
+      ? withUndoCommands([clientCommand('delete', name)])
+      : {};
   const isMissing = (member: string) =>
-    !pending || !existing.on.some(({ node }) => memberOn(lab.view, node) === member);
+    !pending || !existing.on.some(({ node }) => getMemberName(lab.view, node) === member);
   const definedFirst = (inWrongOrder ? members.slice(0, -1) : members).filter(isMissing);
   const definedLate = inWrongOrder ? members.slice(-1).filter(isMissing) : [];
   return [
@@ -226,7 +238,7 @@ function readPerMemberSetting(lab: ActionRequest, key: string): (member: string)
   const entries = String(lab.settings[key] ?? '')
     .split(/\s+/)
     .filter((word) => word !== '');
-  const members = membersOf(lab);
+  const members = listLxdMemberNames(lab);
   const matches = entries.map((word) => /^([\w.-]+)=(.+)$/.exec(word));
   const [only] = entries;
   if (entries.length === 1 && matches[0] === null) return () => only ?? null;

@@ -1,16 +1,22 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';
 import type { NodeCommand, StepOf } from '../../../core/steps/step.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { client } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
-import { byNode, memberOn } from '../members.ts';
-import { databaseOf, knownQuorum, peerOf, quorumIn, undoneBy } from './facts.ts';
-import { startAgain, stopOrKill } from './daemon.ts';
+import { lxdClientCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { withMembersNamedByNode, getMemberName } from '../members.ts';
+import {
+  findDqliteDatabase,
+  requireKnownQuorum,
+  chooseCommandNode,
+  findDqliteQuorum,
+  withUndoCommands,
+} from './action-helpers.ts';
+import { startLxdDaemon, stopOrKillDaemon } from './daemon.ts';
 
 /**
  * How long to wait until the database roles are reassigned. With an offline threshold of 20 s, LXD 5.0 replaced a
@@ -22,7 +28,7 @@ const rolesTimeoutMs = 150_000;
  * Returns the actions that set a member's failure domain, and that stop a voter to show which member takes over its
  * vote.
  */
-export function roleActions(dialect: Dialect): readonly RecipeAction[] {
+export function roleActions(dialect: LxdDialect): readonly RecipeAction[] {
   return [
     nodeAction({
       info: {
@@ -45,12 +51,12 @@ export function roleActions(dialect: Dialect): readonly RecipeAction[] {
       check: (lab) => void readDomainSetting(lab),
       plan: (lab) => {
         const { node } = lab;
-        const peer = peerOf(lab);
+        const peer = chooseCommandNode(lab);
         return [
           commandsStep('edit', `Set the failure domain of ${node}`, [
-            editDomain(dialect, peer, memberOn(lab.view, node), readDomainSetting(lab)),
+            editDomain(dialect, peer, getMemberName(lab.view, node), readDomainSetting(lab)),
           ]),
-          commandsStep('list', 'List the members', [[client(dialect, peer, 'cluster', 'list')]]),
+          commandsStep('list', 'List the members', [[lxdClientCommand(dialect, peer, 'cluster', 'list')]]),
         ];
       },
     }),
@@ -83,16 +89,16 @@ export function roleActions(dialect: Dialect): readonly RecipeAction[] {
  * Builds `show | sed | edit` to set a failure domain, as in LXD's documentation, because LXD 5.0 has no command that
  * sets a single property.
  */
-function editDomain(dialect: Dialect, peer: string, member: string, domain: string): readonly NodeCommand[] {
+function editDomain(dialect: LxdDialect, peer: string, member: string, domain: string): readonly NodeCommand[] {
   const capture = (name: string) => ({ name, secret: false });
   return [
-    { ...client(dialect, peer, 'cluster', 'show', member), capture: capture('member') },
+    { ...lxdClientCommand(dialect, peer, 'cluster', 'show', member), capture: capture('member') },
     {
       ...on(peer, 'sed', `s/^failure_domain: .*/failure_domain: "${domain}"/`),
       stdin: [{ captured: 'member' }],
       capture: capture('edited'),
     },
-    { ...client(dialect, peer, 'cluster', 'edit', member), stdin: [{ captured: 'edited' }] },
+    { ...lxdClientCommand(dialect, peer, 'cluster', 'edit', member), stdin: [{ captured: 'edited' }] },
   ];
 }
 
@@ -109,11 +115,11 @@ function readDomainSetting({ settings }: Pick<ActionRequest, 'settings'>): strin
   });
 }
 
-function planRoleHandover(dialect: Dialect, lab: NodeActionRequest) {
+function planRoleHandover(dialect: LxdDialect, lab: NodeActionRequest) {
   const { node } = lab;
-  const peer = peerOf(lab, node);
+  const peer = chooseCommandNode(lab, node);
   const { view } = lab;
-  const quorum = knownQuorum(lab, dialect);
+  const quorum = requireKnownQuorum(lab, dialect);
   const votersBefore = listVoters(view);
   if (!votersBefore.includes(node)) {
     throw new LabError('input/invalid', `${node} has no vote that another member could take over.`, {
@@ -127,11 +133,11 @@ function planRoleHandover(dialect: Dialect, lab: NodeActionRequest) {
       fix: 'Add members, or start those that are down.',
     });
   }
-  const listCommand = client(dialect, peer, 'cluster', 'list');
+  const listCommand = lxdClientCommand(dialect, peer, 'cluster', 'list');
   return [
     commandsStep('before', 'List the members', [[listCommand]]),
-    commandsStep('stop', `Stop ${node}`, [stopOrKill(dialect, node, lab.settings.how === 'kill')], {
-      ...undoneBy(startAgain(dialect, node)),
+    commandsStep('stop', `Stop ${node}`, [stopOrKillDaemon(dialect, node, lab.settings.how === 'kill')], {
+      ...withUndoCommands(startLxdDaemon(dialect, node)),
     }),
     voteTakeoverStep(lab, node, votersBefore, listCommand),
     commandsStep('after', 'List the members', [[listCommand]]),
@@ -161,7 +167,7 @@ function voteTakeoverStep(
     node,
     timeout: rolesTimeoutMs,
     unmet: (currentView) => {
-      const leader = quorumIn(currentView)?.leader ?? null;
+      const leader = findDqliteQuorum(currentView)?.leader ?? null;
       if (leader === null || leader === node) return 'no other member leads yet';
       if (nonVoters.length === 0 || listNewVoters(currentView).length > 0) return null;
       return `${nonVoters.join(', ')} ${nonVoters.length === 1 ? 'has' : 'have'} no vote yet`;
@@ -169,7 +175,7 @@ function voteTakeoverStep(
     tells: (currentView) => {
       const newVoters = listNewVoters(currentView);
       if (newVoters.length === 0)
-        return `No member could take over the vote of ${node}: ${listed(others)} already had one`;
+        return `No member could take over the vote of ${node}: ${formatList(others)} already had one`;
       return newVoters
         .map((one) => {
           const newVoterDomain = findFailureDomain(currentView, one) ?? findFailureDomain(view, one);
@@ -185,11 +191,11 @@ function voteTakeoverStep(
 }
 
 function listVoters(view: LabView | null): readonly string[] {
-  const replicas = databaseOf(view)?.replicas ?? [];
+  const replicas = findDqliteDatabase(view)?.replicas ?? [];
   return replicas.filter(({ answers, votes }) => answers && votes === true).map(({ node }) => node);
 }
 
 function findFailureDomain(view: LabView | null, node: string): string | null {
-  const members = view === null ? [] : byNode(view).members;
+  const members = view === null ? [] : withMembersNamedByNode(view).members;
   return members.find(({ name }) => name === node)?.failureDomain ?? null;
 }

@@ -1,10 +1,10 @@
-import type { Explanation } from '../../../core/steps/step.ts';
+import type { FailureExplanation } from '../../../core/steps/step.ts';
 import { clusterDefaults } from '../observe/cluster-config.ts';
 import type { RecipeAction } from '../../../core/recipes/recipe.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import { client } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
-import { peerOf } from './facts.ts';
+import { lxdClientCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { chooseCommandNode } from './action-helpers.ts';
 
 /** The cluster-wide settings that have an action, with the values that LXD 5.0.2 and Incus 6.0.4 accept. */
 const clusterSettings = [
@@ -38,7 +38,7 @@ const clusterSettings = [
  * Returns one action for each cluster-wide setting. The value is left to the product to validate, so that users see its
  * own error message.
  */
-export function settingActions(dialect: Dialect): readonly RecipeAction[] {
+export function clusterSettingActions(dialect: LxdDialect): readonly RecipeAction[] {
   return clusterSettings.map(({ id, key, range, help }) => {
     const defaultValue = clusterDefaults[key];
     const allowed = `Allowed: ${range}. Default: ${defaultValue}.`;
@@ -54,14 +54,19 @@ export function settingActions(dialect: Dialect): readonly RecipeAction[] {
         ],
       },
       plan: (lab) => {
-        const peer = peerOf(lab);
+        const peer = chooseCommandNode(lab);
         const value = String(lab.settings.value ?? '');
         return [
-          commandsStep('set', `Set ${key} to ${value}`, [[client(dialect, peer, 'config', 'set', `${key}=${value}`)]], {
-            explain: (output) => explainRejectedValue(output, allowed),
-          }),
+          commandsStep(
+            'set',
+            `Set ${key} to ${value}`,
+            [[lxdClientCommand(dialect, peer, 'config', 'set', `${key}=${value}`)]],
+            {
+              explain: (output) => explainRejectedValue(output, allowed),
+            },
+          ),
           commandsStep('show', 'Show the new value and the members', [
-            [client(dialect, peer, 'config', 'get', key), client(dialect, peer, 'cluster', 'list')],
+            [lxdClientCommand(dialect, peer, 'config', 'get', key), lxdClientCommand(dialect, peer, 'cluster', 'list')],
           ]),
         ];
       },
@@ -73,7 +78,7 @@ export function settingActions(dialect: Dialect): readonly RecipeAction[] {
  * Extracts the product's message from output such as `Error: cannot set 'cluster.max_voters' to '2': Value must be an
  * odd number equal to or higher than 3`. Returns null for other errors.
  */
-function explainRejectedValue(output: string, allowed: string): Explanation | null {
+function explainRejectedValue(output: string, allowed: string): FailureExplanation | null {
   const message = /^Error: (cannot set .*|.*[Ii]nvalid value.*)$/m.exec(output)?.[1];
   return message === undefined ? null : { message, fix: allowed };
 }

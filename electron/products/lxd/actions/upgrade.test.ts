@@ -1,15 +1,21 @@
 import { expect, it } from 'vitest';
-import type { FoundNode } from '../../../engines/found.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
 import { incusDialect, lxdDialect } from '../dialect.ts';
-import { lines, plan, refusal, viewOf, type NodeRole } from '../../../../test/fakes/products/lxd-action-plans.ts';
+import {
+  listLedgerLines,
+  planLxdAction,
+  getLxdActionRefusal,
+  buildLxdView,
+  type SampleLxdRole,
+} from '../../../../test/fakes/products/lxd-action-plans.ts';
 import { upgradeAction as actionOf } from '../../../core/recipes/upgrade.ts';
-import { versionsOf } from './upgrade.ts';
+import { describeLxdVersions } from './upgrade.ts';
 
-const upgradeAction = (dialect: typeof lxdDialect) => actionOf(versionsOf(dialect));
+const upgradeAction = (dialect: typeof lxdDialect) => actionOf(describeLxdVersions(dialect));
 
 it('replaces the container by one of the next image and keeps the data', () => {
-  const steps = plan('upgrade', { node: 'node-2' });
-  const typed = lines(steps);
+  const steps = planLxdAction('upgrade', { node: 'node-2' });
+  const typed = listLedgerLines(steps);
   expect(steps.map(({ id }) => id)).toEqual(['image', 'versions', 'stop', 'container', 'nodes:node-2', 'begun']);
   expect(typed.join('\n')).not.toMatch(/docker volume|--volumes/);
   const create = typed.find((line) => line.startsWith('engine: docker create')) ?? '';
@@ -17,7 +23,9 @@ it('replaces the container by one of the next image and keeps the data', () => {
   expect(create).toMatch(/ quorate\/lxd-next:1$/);
   expect(typed.indexOf('node-2: sv -w 30 down lxd')).toBeLessThan(typed.indexOf('engine: docker rm --force a-node-2'));
   expect(typed.at(-1)).toContain('lxd waitready');
-  expect(lines(plan('upgrade', { node: 'node-2', dialect: incusDialect })).at(-1)).toContain('incus admin waitready');
+  expect(listLedgerLines(planLxdAction('upgrade', { node: 'node-2', dialect: incusDialect })).at(-1)).toContain(
+    'incus admin waitready',
+  );
 });
 
 it('refuses a node with data in its container, and an upgraded one, except for a retry, which only waits', () => {
@@ -37,19 +45,19 @@ it('refuses a node with data in its container, and an upgraded one, except for a
 });
 
 it('refuses to start while another member does not respond', () => {
-  const roles: readonly NodeRole[] = ['leader', 'voter', 'dead'];
-  expect(refusal('upgrade', { node: 'node-1', roles })).toMatchObject({
+  const roles: readonly SampleLxdRole[] = ['leader', 'voter', 'dead'];
+  expect(getLxdActionRefusal('upgrade', { node: 'node-1', roles })).toMatchObject({
     code: 'input/invalid',
     field: 'settings.force',
     message: 'node-3 does not respond. node-1 would wait for the upgrade of node-3 and serve no requests until then.',
   });
-  expect(plan('upgrade', { node: 'node-1', roles, set: { force: true } })[0]?.id).toBe('image');
+  expect(planLxdAction('upgrade', { node: 'node-1', roles, set: { force: true } })[0]?.id).toBe('image');
 });
 
 it('upgrades the last member, even if it is stopped and no other responds', () => {
-  const view = viewOf(['leader', 'voter', 'dead']);
+  const view = buildLxdView(['leader', 'voter', 'dead']);
   const nodes = view.nodes.map((node) => ({ ...node, answers: { ...node.answers, answers: false } }));
   const given = { node: 'node-3', roles: ['leader', 'voter', 'dead'] as const, view: { ...view, nodes } };
-  const steps = plan('upgrade', { ...given, upgraded: ['node-1', 'node-2'] });
+  const steps = planLxdAction('upgrade', { ...given, upgraded: ['node-1', 'node-2'] });
   expect(steps.map(({ id }) => id)).toEqual(['image', 'container', 'nodes:node-3', 'begun', 'serving']);
 });

@@ -1,18 +1,18 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { label } from '../../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
-import { nodeSpec, nodesStep, placeOf } from '../../../core/recipes/lab-objects.ts';
+import { nodeSpec, nodesStep, getNodeAddresses } from '../../../core/recipes/lab-objects.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
-import type { Versions } from '../../../core/recipes/versions.ts';
+import type { ProductVersions } from '../../../core/recipes/versions.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { sql } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
+import { lxdSqlCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
 import { lxdNode } from '../nodes.ts';
-import { serving } from '../members.ts';
-import { undoneBy } from './facts.ts';
-import { startAgain, stopDaemon } from './daemon.ts';
+import { listNodesServingApi } from '../members.ts';
+import { withUndoCommands } from './action-helpers.ts';
+import { startLxdDaemon, stopDaemon } from './daemon.ts';
 
 /**
  * The line that an upgraded daemon logs while other members have an older version (lxd/daemon.go, LXD 5.0, Incus 6.0
@@ -24,7 +24,7 @@ const waitingLogLine = 'Wait for other cluster nodes to upgrade their versions';
  * Describes the two versions of LXD or Incus and the rolling upgrade between them. Upgrading a member replaces its
  * container by one with the next version and the same data volume.
  */
-export function versionsOf(dialect: Dialect): Versions {
+export function describeLxdVersions(dialect: LxdDialect): ProductVersions {
   const blockedStatusNote =
     dialect.kind === 'incus'
       ? 'Incus calls members with the older version Blocked'
@@ -49,10 +49,10 @@ export function versionsOf(dialect: Dialect): Versions {
 function allServingStep({ found, node }: NodeActionRequest): Step {
   const running = found.nodes.filter((one) => one.state === 'running' || one.node === node).map((one) => one.node);
   const unmet = (view: LabView) => {
-    const waiting = running.filter((one) => !serving(view).includes(one));
+    const waiting = running.filter((one) => !listNodesServingApi(view).includes(one));
     return waiting.length === 0
       ? null
-      : `${listed(waiting)} ${plural(waiting.length, 'serves', 'serve')} no requests yet`;
+      : `${formatList(waiting)} ${plural(waiting.length, 'serves', 'serve')} no requests yet`;
   };
   return {
     kind: 'wait',
@@ -68,7 +68,7 @@ function allServingStep({ found, node }: NodeActionRequest): Step {
  * Plans the upgrade of one member. If its container already has the next version, the plan only starts it and waits for
  * its daemon.
  */
-function planUpgrade(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
+function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
   const { request, nextImage, found, view, subnets } = lab;
   if (nextImage === undefined) throw new LabError('internal', `There is no next image of ${dialect.title}.`);
@@ -76,9 +76,9 @@ function planUpgrade(dialect: Dialect, lab: NodeActionRequest): readonly Step[] 
   const isUpgraded = lab.upgraded?.includes(node) === true;
   if (lab.again !== true && lab.settings.force !== true) assertOthersRespond(lab, node);
   const kind = { ...lxdNode(request, nextImage), takesOver: true };
-  const addresses = placeOf(node, subnets);
+  const addresses = getNodeAddresses(node, subnets);
   const otherNodeCount = found.nodes.length - 1;
-  const servingNodes = serving(view);
+  const servingNodes = listNodesServingApi(view);
   // Query the versions on the node itself, unless its daemon is already down, e.g. after an interrupted upgrade.
   const queryNode = servingNodes.includes(node) ? node : servingNodes[0];
   const isRunning = found.nodes.some((one) => one.node === node && one.state === 'running');
@@ -109,14 +109,14 @@ function planUpgrade(dialect: Dialect, lab: NodeActionRequest): readonly Step[] 
           commandsStep(
             'versions',
             'Show the version of each member',
-            [[sql(dialect, queryNode, 'global', 'SELECT name, schema, api_extensions FROM nodes')]],
+            [[lxdSqlCommand(dialect, queryNode, 'global', 'SELECT name, schema, api_extensions FROM nodes')]],
             { timeout: 20_000 },
           ),
         ]),
     ...(isRunning
       ? [
           commandsStep('stop', `Stop the daemon of ${node}, which hands over its roles`, [stopDaemon(dialect, node)], {
-            ...undoneBy(startAgain(dialect, node)),
+            ...withUndoCommands(startLxdDaemon(dialect, node)),
           }),
         ]
       : []),
@@ -142,9 +142,9 @@ function assertOthersRespond({ found, view, upgraded = [] }: ActionRequest, node
   if (view === null) return;
   const unresponsive = found.nodes
     .map((one) => one.node)
-    .filter((one) => one !== node && !upgraded.includes(one) && !serving(view).includes(one));
+    .filter((one) => one !== node && !upgraded.includes(one) && !listNodesServingApi(view).includes(one));
   if (unresponsive.length === 0) return;
-  const names = listed(unresponsive);
+  const names = formatList(unresponsive);
   throw new LabError(
     'input/invalid',
     `${names} ${plural(unresponsive.length, 'does', 'do')} not respond. ${node} would wait for the upgrade of ${names} and serve no requests until then.`,
@@ -159,7 +159,7 @@ function assertOthersRespond({ found, view, upgraded = [] }: ActionRequest, node
  * Builds the command that waits until the daemon is ready or is waiting for the upgrade of the others. It prints
  * `ready` or that log line.
  */
-function waitUntilReadyOrBlocked({ admin, log }: Dialect, node: string): NodeCommand {
+function waitUntilReadyOrBlocked({ admin, log }: LxdDialect, node: string): NodeCommand {
   const script = `until ${admin.join(' ')} waitready --timeout=1 2>/dev/null && echo ready || grep -m 1 '${waitingLogLine}' ${log}; do sleep 0.2; done`;
   return on(node, 'bash', '-c', script);
 }

@@ -3,20 +3,20 @@ import type { Parameter } from '../../../../shared/model/request.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../../core/recipes/recipe.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import { client } from '../commands.ts';
-import type { Dialect } from '../dialect.ts';
-import { memberOn } from '../members.ts';
+import { lxdClientCommand } from '../commands.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { getMemberName } from '../members.ts';
 import {
-  absentMembers,
-  checkName,
-  entityOf,
-  isFree,
-  membersOf,
-  nameFrom,
-  requireMembers,
-  peerOf,
-  undoneBy,
-} from './facts.ts';
+  listUnavailableMembers,
+  checkNameSetting,
+  findLxdEntity,
+  checkNameIsFree,
+  listLxdMemberNames,
+  readNameSetting,
+  requireReachableMembers,
+  chooseCommandNode,
+  withUndoCommands,
+} from './action-helpers.ts';
 
 const text = { type: 'text', max: 63, required: true, help: '' } as const;
 const parameters: readonly Parameter[] = [
@@ -28,9 +28,9 @@ const parameters: readonly Parameter[] = [
  * Returns the actions that create and delete two custom volumes with the same name on two members. They show that
  * commands then need `--target`.
  */
-export function volumeActions(dialect: Dialect): readonly RecipeAction[] {
+export function volumeActions(dialect: LxdDialect): readonly RecipeAction[] {
   const volumeCommand = (peer: string, ...args: readonly string[]) =>
-    client(dialect, peer, 'storage', 'volume', ...args);
+    lxdClientCommand(dialect, peer, 'storage', 'volume', ...args);
   return [
     {
       info: {
@@ -41,16 +41,16 @@ export function volumeActions(dialect: Dialect): readonly RecipeAction[] {
         on: 'lab',
         parameters,
       },
-      check: checkName,
+      check: checkNameSetting,
       plan: (lab) => {
-        const [peer, pool, name] = [peerOf(lab), nameFrom(lab, 'pool'), nameFrom(lab, 'name')];
+        const [peer, pool, name] = [chooseCommandNode(lab), readNameSetting(lab, 'pool'), readNameSetting(lab, 'name')];
         const members = chooseTwoMembers(lab);
-        const isNameFree = isFree(lab, 'custom volume', `${pool}/${name}`) === true;
+        const isNameFree = checkNameIsFree(lab, 'custom volume', `${pool}/${name}`) === true;
         const targeted = (verb: string) =>
           members.map((member) => volumeCommand(peer, verb, pool, name, '--target', member));
         return [
           commandsStep('create', `Create ${name} on ${members.join(' and ')}`, [targeted('create')], {
-            ...(isNameFree ? undoneBy(targeted('delete')) : {}),
+            ...(isNameFree ? withUndoCommands(targeted('delete')) : {}),
           }),
           commandsStep('list', 'List the volumes', [[volumeCommand(peer, 'list', pool)]]),
           commandsStep('refused', `Try to show ${name} without a target`, [
@@ -71,12 +71,12 @@ export function volumeActions(dialect: Dialect): readonly RecipeAction[] {
         loses: 'Both volumes with their contents.',
       },
       plan: (lab) => {
-        const [peer, pool, name] = [peerOf(lab), nameFrom(lab, 'pool'), nameFrom(lab, 'name')];
-        const knownHolders = entityOf(lab, 'custom volume', `${pool}/${name}`)?.on.map(({ node }) =>
-          memberOn(lab.view, node),
+        const [peer, pool, name] = [chooseCommandNode(lab), readNameSetting(lab, 'pool'), readNameSetting(lab, 'name')];
+        const knownHolders = findLxdEntity(lab, 'custom volume', `${pool}/${name}`)?.on.map(({ node }) =>
+          getMemberName(lab.view, node),
         );
         const holders = knownHolders ?? chooseTwoMembers(lab);
-        requireMembers(lab, holders, 'A volume is deleted on each member that has it');
+        requireReachableMembers(lab, holders, 'A volume is deleted on each member that has it');
         const commands = holders.map((member) => volumeCommand(peer, 'delete', pool, name, '--target', member));
         return [
           commandsStep('delete', `Delete ${name} on both members`, [commands]),
@@ -88,8 +88,8 @@ export function volumeActions(dialect: Dialect): readonly RecipeAction[] {
 }
 
 function chooseTwoMembers(lab: ActionRequest): readonly string[] {
-  const unavailable = absentMembers(lab);
-  const members = membersOf(lab)
+  const unavailable = listUnavailableMembers(lab);
+  const members = listLxdMemberNames(lab)
     .filter((name) => !unavailable.includes(name))
     .slice(0, 2);
   if (members.length === 2) return members;

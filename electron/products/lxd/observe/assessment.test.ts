@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { FoundNode } from '../../../engines/found.ts';
-import { evidenceOf } from '../../../../test/fakes/products/lxd-evidence.ts';
-import { assess, type AssessmentFacts } from './assessment.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import { buildLxdEvidence } from '../../../../test/fakes/products/lxd-evidence.ts';
+import { assessCluster, type AssessmentFacts } from './assessment.ts';
 import { clusterDefaults } from './cluster-config.ts';
-import type { DaemonFacts, Server } from './database-view.ts';
-import { Lasting } from '../../../core/observers/lasting.ts';
+import type { DaemonFacts, LxdServer } from './database-view.ts';
+import { ProblemDebouncer } from '../../../core/observers/problem-debouncer.ts';
 import type { RaftNode } from './raft-node.ts';
-import { dqlite } from '../traits.ts';
+import { dqliteReplication } from '../traits.ts';
 
 const addressOf = (n: number) => `172.28.31.1${n}:8443`;
 const raftOf = (...addresses: readonly string[]): readonly RaftNode[] =>
@@ -21,7 +21,7 @@ function server(
   n: number,
   raft: readonly RaftNode[],
   more: Partial<DaemonFacts> & { readonly serves?: false } = {},
-): Server {
+): LxdServer {
   const labels = { 'io.quorate.addresses': JSON.stringify({ mgmt: `172.28.31.1${n}` }) };
   const attached = [{ network: 'mgmt' }];
   const node = { node: `node-${n}`, state: 'running', labels, attached } as unknown as FoundNode;
@@ -42,8 +42,8 @@ function server(
   return { node, api: { source: '', observedAt: 1, answers: more.serves !== false }, daemon };
 }
 
-function assessed(servers: readonly Server[], more: Partial<AssessmentFacts> = {}) {
-  const about = { id: 'dqlite', title: '', short: 'dqlite', ...dqlite, electionTimer: null } as const;
+function assessed(servers: readonly LxdServer[], more: Partial<AssessmentFacts> = {}) {
+  const about = { id: 'dqlite', title: '', short: 'dqlite', ...dqliteReplication, electionTimer: null } as const;
   const facts = {
     lab: 'a',
     config: clusterDefaults,
@@ -52,13 +52,13 @@ function assessed(servers: readonly Server[], more: Partial<AssessmentFacts> = {
     servers,
     rows: rowsOf(three),
     members: null,
-    evidence: evidenceOf(),
+    evidence: buildLxdEvidence(),
     folder: '/db',
     now: 0,
   };
   const unreachable = new Set<string>();
-  const { reported, database } = assess({ ...facts, unreachable, lasting: new Lasting(), ...more });
-  const { state, voters, answering, canLose, impaired } = quorumOf(database);
+  const { reported, database } = assessCluster({ ...facts, unreachable, lasting: new ProblemDebouncer(), ...more });
+  const { state, voters, answering, canLose, impaired } = getQuorum(database);
   const follows = reported.replicas.map(({ leader }) => leader);
   const kinds = reported.replicas.map(({ kind, role }) => `${kind} ${role ?? ''}`);
   return { state, voters, answering, canLose, impaired, follows, kinds, outage: database.outage };

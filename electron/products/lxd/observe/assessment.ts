@@ -1,15 +1,20 @@
-import type { DatabaseView, Outage } from '../../../../shared/model/database.ts';
+import type { DatabaseView, DatabaseOutage } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { ClusterConfig } from './cluster-config.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { ClusterMember } from './cluster-members.ts';
-import { databaseView, nodeAt, leaderServerList, type Server } from './database-view.ts';
-import type { Evidence } from './evidence.ts';
+import {
+  buildDqliteDatabaseView,
+  findLxdNodeByAddress,
+  findLeaderServerList,
+  type LxdServer,
+} from './database-view.ts';
+import type { ClusterEvidence } from './evidence.ts';
 import type { MemberFault } from './member-faults.ts';
-import { impairmentsOf, withImpairments } from './impairments.ts';
-import type { Lasting, Lasts } from '../../../core/observers/lasting.ts';
-import { rollingUpgrade, type RollingUpgrade } from './rolling-upgrade.ts';
-import type { Row } from './sql-results.ts';
+import { findMemberImpairments, applyMemberFaults } from './impairments.ts';
+import type { ProblemDebouncer, HasPersisted } from '../../../core/observers/problem-debouncer.ts';
+import { detectRollingUpgrade, type RollingUpgrade } from './rolling-upgrade.ts';
+import type { SqlResultRow } from './sql-results.ts';
 
 /** Everything that was observed about an LXD or Incus cluster, as the input of {@link assessCluster}. */
 export interface AssessmentFacts {
@@ -19,25 +24,25 @@ export interface AssessmentFacts {
   /** The product's name, e.g. `LXD`. */
   readonly product: string;
   readonly about: Omit<DatabaseView, 'replicas'>;
-  readonly servers: readonly Server[];
+  readonly servers: readonly LxdServer[];
   /** The rows of the table `nodes`, or null while they are unknown. */
-  readonly rows: readonly Row[] | null;
+  readonly rows: readonly SqlResultRow[] | null;
   /** The product's own member list, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
   /** Addresses of members that the leader cannot reach. */
   readonly unreachable: ReadonlySet<string>;
-  readonly evidence: Evidence;
+  readonly evidence: ClusterEvidence;
   /** The path of dqlite's data directory. */
   readonly folder: string;
   /**
    * Debounces conditions that must persist before they are reported. It must be the same object in each call for a lab.
    */
-  readonly lasting: Lasting;
+  readonly lasting: ProblemDebouncer;
   readonly now: Millis;
 }
 
 /** The state of the dqlite database after the reports of all sources have been cross-checked. */
-export interface Assessment {
+export interface ClusterAssessment {
   /** The database as its servers, the leader and the table of members report it. */
   readonly reported: DatabaseView;
   /** The reason why a server that responds cannot vote, by node. */
@@ -52,23 +57,23 @@ export interface Assessment {
  * Cross-checks what each dqlite server reports against what the leader and the product know, to find the members whose
  * votes do not count.
  */
-export function assess(facts: AssessmentFacts): Assessment {
-  const isComplete = facts.rows !== null && leaderServerList(facts.servers) !== null;
+export function assessCluster(facts: AssessmentFacts): ClusterAssessment {
+  const isComplete = facts.rows !== null && findLeaderServerList(facts.servers) !== null;
   return facts.lasting.round(facts.now, (lasts) => crossCheck(facts, lasts), { isComplete });
 }
 
-function crossCheck(facts: AssessmentFacts, lasts: Lasts): Assessment {
+function crossCheck(facts: AssessmentFacts, lasts: HasPersisted): ClusterAssessment {
   const { lab, config, product, about, servers, rows, members, unreachable, evidence, folder } = facts;
-  const reported = databaseView({ servers, rows, lasts, about });
-  const findNode = (address: string) => nodeAt(servers, address);
-  const upgrade = rollingUpgrade({
+  const reported = buildDqliteDatabaseView({ servers, rows, lasts, about });
+  const findNode = (address: string) => findLxdNodeByAddress(servers, address);
+  const upgrade = detectRollingUpgrade({
     notServing: servers
       .filter(({ api, daemon }) => daemon?.answers === true && !api.answers)
       .map(({ node }) => node.node),
     rows,
     nodeAt: findNode,
   });
-  const impairments = impairmentsOf({
+  const impairments = findMemberImpairments({
     lab,
     offlineThreshold: Number(config['cluster.offline_threshold']),
     database: reported,
@@ -85,7 +90,7 @@ function crossCheck(facts: AssessmentFacts, lasts: Lasts): Assessment {
     lasts,
   });
   const isAnyMemberServing = servers.some(({ api, daemon }) => api.answers && daemon?.self !== null);
-  const database = withImpairments(reported, impairments, isAnyMemberServing);
+  const database = applyMemberFaults(reported, impairments, isAnyMemberServing);
   const outage = isAnyMemberServing || upgrade !== null ? null : findStartupOutage(product, servers, database);
   return { reported, impairments, upgrade, database: outage === null ? database : { ...database, outage } };
 }
@@ -94,7 +99,11 @@ function crossCheck(facts: AssessmentFacts, lasts: Lasts): Assessment {
  * Returns the outage during startup, or null if there is none. After a restart, dqlite has a leader some seconds before
  * any member serves API requests.
  */
-function findStartupOutage(product: string, servers: readonly Server[], database: DatabaseView): Outage | null {
-  if (quorumOf(database).state !== 'quorum' || servers.some(({ api }) => api.asking === true)) return null;
+function findStartupOutage(
+  product: string,
+  servers: readonly LxdServer[],
+  database: DatabaseView,
+): DatabaseOutage | null {
+  if (getQuorum(database).state !== 'quorum' || servers.some(({ api }) => api.asking === true)) return null;
   return { why: `${product} is still starting on all members` };
 }

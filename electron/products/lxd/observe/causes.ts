@@ -1,13 +1,19 @@
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { hostOf } from '../../../engines/nodes/addresses.ts';
+import { parseRaftHost } from '../../../engines/nodes/addresses.ts';
 import type { KnownCause } from '../../../core/recipes/causes.ts';
-import { logged, outOfDate, untrusted, withOtherCertificate, type Evidence } from './evidence.ts';
+import {
+  findLoggedError,
+  listNodesWithInvalidCertificate,
+  listUntrustedNodes,
+  listNodesWithOtherCertificate,
+  type ClusterEvidence,
+} from './evidence.ts';
 
 /** What is needed to find the cause of an LXD error and to advise on it. */
-export interface CauseFacts {
+export interface LxdCauseFacts {
   /** Name of the lab. */
   readonly lab: string;
-  readonly evidence: Evidence;
+  readonly evidence: ClusterEvidence;
   readonly leader: string | null;
 }
 
@@ -38,22 +44,24 @@ export const addressAdvice = (lab: string, node: string, isOwnAddress: boolean):
 
 /** Returns the advice for a node to which packets are lost or delayed. */
 export const networkAdvice = (node: string): Advice => ({
-  fix: `Packets to ${node} are lost or late. Check routes, firewall rules and delays on the way.`,
+  fix: `Packets to ${node} are lost or late. Check routes, firewall rules and delays on the path.`,
 });
 
 /**
  * Returns the errors of LXD 5.0 and Incus 6.0 that have one known cause, each with the advice for a problem on `node`.
  * An error only leads to a repair action if the other evidence confirms the cause.
  */
-export function knownCauses({ lab, evidence, leader }: CauseFacts, node: string): readonly KnownCause[] {
+export function listLxdKnownCauses({ lab, evidence, leader }: LxdCauseFacts, node: string): readonly KnownCause[] {
   const refusedPattern = /403 Forbidden|Invalid client certificate|not authorized/;
-  const [expiredNode] = outOfDate(evidence);
-  const [mismatchedNode] = withOtherCertificate(evidence, leader);
+  const [expiredNode] = listNodesWithInvalidCertificate(evidence);
+  const [mismatchedNode] = listNodesWithOtherCertificate(evidence, leader);
   const causeIf = (applies: boolean, pattern: RegExp, advice: () => Advice) => (applies ? [{ pattern, advice }] : []);
   const copyCertificate = () => clusterCertificateAdvice(lab, mismatchedNode ?? node);
   return [
     ...causeIf(expiredNode !== undefined, refusedPattern, () => renewalAdvice(lab, expiredNode ?? node)),
-    ...causeIf(untrusted(evidence).length > 0 || hasFallenBack(evidence), refusedPattern, () => trustAdvice(lab)),
+    ...causeIf(listUntrustedNodes(evidence).length > 0 || hasFallenBack(evidence), refusedPattern, () =>
+      trustAdvice(lab),
+    ),
     {
       pattern: /certificate has expired or is not yet valid/,
       advice: () => ({ fix: 'Compare the clocks of the members with the dates in `cluster.crt`.' }),
@@ -86,9 +94,9 @@ export function knownCauses({ lab, evidence, leader }: CauseFacts, node: string)
  * Whether a log shows a daemon that authenticates with the cluster certificate, which the others refuse. A daemon falls
  * back to that certificate if it starts without any trusted member.
  */
-const hasFallenBack = (evidence: Evidence): boolean =>
+const hasFallenBack = (evidence: ClusterEvidence): boolean =>
   evidence.members.some(({ node, address, clusterCertificate }) => {
     const fromOther = (text: string) =>
-      text.includes(`(${clusterCertificate}) from`) && !text.includes(`from ${hostOf(address)}:`);
-    return logged(evidence, fromOther, node) !== null;
+      text.includes(`(${clusterCertificate}) from`) && !text.includes(`from ${parseRaftHost(address)}:`);
+    return findLoggedError(evidence, fromOther, node) !== null;
   });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clientUrl } from './client-request.ts';
+import { getClientUrl } from './client-request.ts';
 
 test.each([
   ['172.28.32.11:9443', 'https://172.28.32.11:9443'],
@@ -10,9 +10,9 @@ test.each([
   ['node-1:8444', 'https://172.28.31.11:8443'],
   [null, 'https://172.28.31.11:8443'],
 ])('clients reach a member with core.https_address %s at %s', (setting, url) => {
-  expect(clientUrl(setting, '172.28.31.11:8443')).toBe(url);
+  expect(getClientUrl(setting, '172.28.31.11:8443')).toBe(url);
 });
 
 test('a member that only has host names is not asked', () => {
-  expect(clientUrl(null, 'node-1:8443')).toBeNull();
+  expect(getClientUrl(null, 'node-1:8443')).toBeNull();
 });

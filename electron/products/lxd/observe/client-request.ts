@@ -2,12 +2,12 @@ import { X509Certificate } from 'node:crypto';
 import { connect, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { LabError, type ErrorReason } from '../../../../shared/errors.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
-import { readFile } from '../../../engines/nodes/read-file.ts';
-import type { Attempt } from '../../../core/observers/client-probe.ts';
-import { askOver, type Question } from './ask-daemon.ts';
+import { readNodeFile } from '../../../engines/nodes/read-file.ts';
+import type { ClientAttempt } from '../../../core/observers/client-probe.ts';
+import { requestOverConnection, type DaemonRequest } from './daemon-request.ts';
 import type { LxdSources } from './sources.ts';
-import { withoutPath } from '../../../engines/nodes/byte-stream.ts';
-import { unverified } from '../../../lib/unverified.ts';
+import { stripSocketPath } from '../../../engines/nodes/byte-stream.ts';
+import { unverifiedTlsOptions } from '../../../lib/unverified-tls.ts';
 
 /**
  * The request that tests whether a write works without changing anything. The daemon runs `DELETE FROM warnings` for
@@ -27,21 +27,22 @@ const roundTrips = 10;
  * which the cluster trusts as that of a member.
  * @throws LabError 'source/unreadable' with the daemon's error, 'source/silent' if the daemon is not reached
  */
-export const tryWrite = (attempt: Route, sources: LxdSources): Promise<void> =>
+export const tryLxdWrite = (attempt: Route, sources: LxdSources): Promise<void> =>
   send(attempt, sources, testWriteRequest);
 
 /**
  * Like {@link tryLxdWrite}, but with a request that the daemon serves without its database, so it only tests
  * reachability.
  */
-export const tryToReach = (attempt: Route, sources: LxdSources): Promise<void> => send(attempt, sources, { path: '/' });
+export const tryToReachDaemon = (attempt: Route, sources: LxdSources): Promise<void> =>
+  send(attempt, sources, { path: '/' });
 
-type Route = Pick<Attempt, 'sockets' | 'address' | 'timeout'>;
+type Route = Pick<ClientAttempt, 'sockets' | 'address' | 'timeout'>;
 
-async function send(attempt: Route, sources: LxdSources, request: Omit<Question, 'timeout'>): Promise<void> {
+async function send(attempt: Route, sources: LxdSources, request: Omit<DaemonRequest, 'timeoutMs'>): Promise<void> {
   const { sockets, timeout: timeoutMs } = attempt;
   const read = async (path: string) => {
-    const content = await readFile(sockets, `file:${path}`, timeoutMs);
+    const content = await readNodeFile(sockets, `file:${path}`, timeoutMs);
     if (content === null) throw new LabError('source/silent', `${path} does not exist`);
     return content;
   };
@@ -54,7 +55,7 @@ async function send(attempt: Route, sources: LxdSources, request: Omit<Question,
   const socket = await connectTls(attempt, { cert, key, cluster });
   try {
     const timeoutSeconds = Math.round((timeoutMs + roundTrips * (performance.now() - startedAt)) / 1000);
-    await askOver(() => socket, { ...request, timeout: timeoutSeconds * 1000 });
+    await requestOverConnection(() => socket, { ...request, timeoutMs: timeoutSeconds * 1000 });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     // "Not found" is the expected result of the test write.
@@ -73,7 +74,7 @@ interface TlsCredentials {
   readonly text: string;
   readonly secureContext: SecureContext;
   /** The cluster's certificate in DER format, which the server must present. */
-  readonly known: Buffer;
+  readonly clusterCertificate: Buffer;
 }
 
 const credentialsCache = new WeakMap<Route['sockets'], TlsCredentials>();
@@ -88,8 +89,8 @@ function getCredentials(sockets: Route['sockets'], { cert, key, cluster }: Certi
   if (cached?.text === text) return cached;
   const credentials = {
     text,
-    known: new X509Certificate(cluster).raw,
-    secureContext: createSecureContext({ cert, key, ...unverified }),
+    clusterCertificate: new X509Certificate(cluster).raw,
+    secureContext: createSecureContext({ cert, key, ...unverifiedTlsOptions }),
   };
   credentialsCache.set(sockets, credentials);
   return credentials;
@@ -106,13 +107,13 @@ function connectTls({ sockets, address, timeout: timeoutMs }: Route, files: Cert
       stopTimer();
       tcpStream.destroy();
       const text = error instanceof Error ? error.message : String(error);
-      reject(error instanceof LabError ? withoutPath(error) : new LabError('source/silent', text, { reason }));
+      reject(error instanceof LabError ? stripSocketPath(error) : new LabError('source/silent', text, { reason }));
     };
     const stopTimer = nodeTimers.after(timeoutMs, () => fail('Connection timed out', 'no-response'));
     tcpStream.on('error', fail);
     try {
-      const { known: clusterCertificate, secureContext } = getCredentials(sockets, files);
-      const socket = connect({ socket: tcpStream, secureContext, ...unverified }, () => {
+      const { clusterCertificate, secureContext } = getCredentials(sockets, files);
+      const socket = connect({ socket: tcpStream, secureContext, ...unverifiedTlsOptions }, () => {
         stopTimer();
         if (socket.getPeerX509Certificate()?.raw.equals(clusterCertificate) === true) resolve(socket);
         else fail("The server's certificate is not that of the cluster", 'other-certificate');
@@ -132,7 +133,7 @@ function connectTls({ sockets, address, timeout: timeoutMs }: Route, files: Cert
  * @param clusterAddress the member's cluster address, e.g. `172.28.31.11:8443`
  * @returns null if neither has an IPv4 address
  */
-export function clientUrl(setting: string | null, clusterAddress: string): string | null {
+export function getClientUrl(setting: string | null, clusterAddress: string): string | null {
   const [, host = '', port = '8443'] = /^(.*?)(?::(\d+))?$/.exec(setting ?? clusterAddress) ?? [];
   const isWildcard = ['', '0.0.0.0', '[::]'].includes(host);
   const address = isWildcard

@@ -1,4 +1,4 @@
-import { textOf, type Row } from './sql-results.ts';
+import { getCellText, type SqlResultRow } from './sql-results.ts';
 
 /**
  * The cluster-wide settings for database roles and images, with the defaults of LXD 5.0 and Incus 6
@@ -19,7 +19,7 @@ export type ClusterConfig = Readonly<Record<keyof typeof clusterDefaults, string
  * Returns the effective cluster settings.
  * @param rows the rows of the table `config`, which only has the settings that were set explicitly
  */
-export function clusterConfig(rows: readonly Row[]): ClusterConfig {
-  const entries = rows.map((row) => [textOf(row, 'key'), textOf(row, 'value')] as const);
+export function readClusterConfig(rows: readonly SqlResultRow[]): ClusterConfig {
+  const entries = rows.map((row) => [getCellText(row, 'key'), getCellText(row, 'value')] as const);
   return { ...clusterDefaults, ...Object.fromEntries(entries.filter(([key]) => Object.hasOwn(clusterDefaults, key))) };
 }

@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
-import { recordedAnswer } from '../../../../test/fakes/products/recorded-lxd.ts';
-import { memberView, readClusterMembers } from './cluster-members.ts';
-import { roleName } from './raft-node.ts';
+import { readRecordedLxdResponse } from '../../../../test/fakes/products/recorded-lxd.ts';
+import { buildLxdMemberView, readClusterMembers } from './cluster-members.ts';
+import { getDqliteRoleName } from './raft-node.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };
 const own = { waiting: [], nodeAt: () => null };
-const members = readClusterMembers(recordedAnswer('members-7nodes.txt'));
+const members = readClusterMembers(readRecordedLxdResponse('members-7nodes.txt'));
 const raft = [0, 0, 0, 1, 0, 0, 1].map((role, i) => ({
   id: String(i + 1),
   address: `10.55.60.17${i + 1}:8443`,
-  role: roleName(role),
+  role: getDqliteRoleName(role),
 }));
 
 test('shows members in the words of LXD, also running ones that it calls Offline', () => {
-  const views = members.map((member) => memberView(member, { observed, raft, rows: [], ...own }));
+  const views = members.map((member) => buildLxdMemberView(member, { observed, raft, rows: [], ...own }));
   expect(views.map(({ name, role, status }) => `${name} ${role} ${status ?? ''}`)).toEqual([
     'node1 leader Offline',
     'node2 voter Online',
@@ -45,7 +45,7 @@ test('a member without a database role has the one that the servers report, or i
   const [first] = members;
   if (first === undefined) throw new Error('members are recorded');
   const role = (roles: readonly string[], word = 'spare') =>
-    memberView(
+    buildLxdMemberView(
       { ...first, roles },
       { observed, raft: [{ id: '9', address: first.address, role: word }], rows: [], ...own },
     ).role;
@@ -55,21 +55,21 @@ test('a member without a database role has the one that the servers report, or i
     'voter',
     'voter',
   ]);
-  expect(memberView({ ...first, roles: [] }, { observed, raft: [], rows: [], ...own }).role).toBe('spare');
+  expect(buildLxdMemberView({ ...first, roles: [] }, { observed, raft: [], rows: [], ...own }).role).toBe('spare');
 });
 
 test('shows the versions that a rolling upgrade compares', () => {
   const [first] = members;
   if (first === undefined) throw new Error('members are recorded');
   const rows = [{ name: 'node1', schema: 60, api_extensions: 318 }];
-  expect(memberView(first, { observed, raft, rows, ...own }).facts?.slice(-2)).toEqual([
+  expect(buildLxdMemberView(first, { observed, raft, rows, ...own }).facts?.slice(-2)).toEqual([
     { label: 'Schema', value: '60' },
     { label: 'API extensions', value: '318' },
   ]);
 });
 
 test('a daemon that is not clustered refuses with its own message', () => {
-  expect(() => recordedAnswer('members-standalone.txt')).toThrow('Server is not clustered');
+  expect(() => readRecordedLxdResponse('members-standalone.txt')).toThrow('Server is not clustered');
   expect(() => readClusterMembers(null)).toThrow(/unknown format/);
 });
 
@@ -77,7 +77,7 @@ test('shows the node of a member with another name, and that an upgraded one wai
   const [first] = members;
   if (first === undefined) throw new Error('members are recorded');
   const view = (node: string | null, waiting: readonly string[] = []) =>
-    memberView(first, { observed, raft, rows: [], waiting, nodeAt: () => node });
+    buildLxdMemberView(first, { observed, raft, rows: [], waiting, nodeAt: () => node });
   expect(view('node-1')).toMatchObject({ name: 'node1', node: 'node-1' });
   expect(view('node1')).not.toHaveProperty('node');
   expect(view('node-1', ['node-1']).message).toBe('Waits for the upgrade of the others');

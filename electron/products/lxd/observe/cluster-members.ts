@@ -1,9 +1,9 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Fact } from '../../../../shared/model/entity.ts';
+import type { EntityFact } from '../../../../shared/model/entity.ts';
 import type { MemberView } from '../../../../shared/model/member-view.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
 import type { RaftNode } from './raft-node.ts';
-import { textOf, type Row } from './sql-results.ts';
+import { getCellText, type SqlResultRow } from './sql-results.ts';
 
 /** A member as listed by `GET /1.0/cluster/members?recursion=1` (LXD 5.0, Incus 6). */
 export interface ClusterMember {
@@ -59,11 +59,11 @@ export interface MemberSources {
   /** The Raft servers according to the most credible node. */
   readonly raft: readonly RaftNode[];
   /** The rows of the table `nodes`. */
-  readonly rows: readonly Row[];
+  readonly rows: readonly SqlResultRow[];
   /** The nodes that wait for the upgrade of others. The list reports them as Online, but they serve no requests. */
   readonly waiting: readonly string[];
   /** The nodes that respond and are able to vote. If the list reports one as Offline, that status is out of date. */
-  readonly sound?: readonly string[];
+  readonly healthy?: readonly string[];
   /** Returns the lab node that has this address, or null. */
   readonly nodeAt: (address: string) => string | null;
 }
@@ -72,20 +72,20 @@ export interface MemberSources {
  * Builds the view of one member, with LXD's own status and message. `role` is its database role as in
  * `lxd cluster show`, because the member list has no role name for a spare.
  */
-export function memberView(member: ClusterMember, sources: MemberSources): MemberView {
-  const { observed, raft, rows, waiting, sound: healthy = [], nodeAt } = sources;
+export function buildLxdMemberView(member: ClusterMember, sources: MemberSources): MemberView {
+  const { observed, raft, rows, waiting, healthy = [], nodeAt } = sources;
   const node = nodeAt(member.address);
   const server = raft.find(({ address }) => address === member.address);
-  const row = rows.find((one) => textOf(one, 'name') === member.name);
+  const row = rows.find((one) => getCellText(one, 'name') === member.name);
   const nonDatabaseRoles = member.roles.filter((role) => !databaseRoles.some(([name]) => name === role));
-  const facts: Fact[] = [
+  const facts: EntityFact[] = [
     { label: 'Roles', value: member.roles.join(', ') },
     { label: 'Raft ID', value: server?.id ?? '' },
     { label: 'Failure domain', value: member.failureDomain },
     { label: 'Groups', value: member.groups.join(', ') },
     { label: 'Architecture', value: member.architecture },
-    { label: 'Schema', value: row === undefined ? '' : textOf(row, 'schema') },
-    { label: 'API extensions', value: row === undefined ? '' : textOf(row, 'api_extensions') },
+    { label: 'Schema', value: row === undefined ? '' : getCellText(row, 'schema') },
+    { label: 'API extensions', value: row === undefined ? '' : getCellText(row, 'api_extensions') },
   ];
   return {
     ...observed,

@@ -6,13 +6,13 @@ it('asks a calm cluster less often, until there is an event or another answer', 
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const ask = vi.fn(async () => 'Online');
-  const pace = { every: 1000, calm: 5000, answer: 1000, retry: 1000 };
+  const pace = { intervalMs: 1000, idleIntervalMs: 5000, timeoutMs: 1000, retryDelayMs: 1000 };
   const query = new ClusterQuery({
     source: '',
-    pace,
+    timing: pace,
     now: () => Date.now(),
     nodes: () => [1],
-    ask,
+    query: ask,
     onChange: () => {},
   });
   const inTenSeconds = async () => {
@@ -20,9 +20,9 @@ it('asks a calm cluster less often, until there is an event or another answer', 
     await vi.advanceTimersByTimeAsync(10_000);
     return ask.mock.calls.length;
   };
-  query.now();
+  query.pollNow();
   expect([await inTenSeconds(), await inTenSeconds(), await inTenSeconds()]).toEqual([10, 6, 2]);
-  query.now();
+  query.pollNow();
   expect([await inTenSeconds(), await inTenSeconds(), await inTenSeconds()]).toEqual([10, 6, 2]);
   ask.mockResolvedValue('Offline');
   expect([await inTenSeconds(), await inTenSeconds()]).toEqual([6, 10]);
@@ -35,17 +35,17 @@ function threeNodes(working: string[]) {
   const asked: string[] = [];
   const query = new ClusterQuery({
     source: '',
-    pace: { every: 1000, calm: 1000, answer: 1000, retry: 1000 },
+    timing: { intervalMs: 1000, idleIntervalMs: 1000, timeoutMs: 1000, retryDelayMs: 1000 },
     now: () => Date.now(),
     nodes: () => ['a', 'b', 'c'],
-    ask: async (node) => {
+    query: async (node) => {
       asked.push(node);
       if (!working.includes(node)) throw new LabError('step/timeout', `${node} does not respond`);
       return 'Online';
     },
     onChange: () => {},
   });
-  query.now();
+  query.pollNow();
   return { query, asked };
 }
 

@@ -6,26 +6,26 @@ import { nodeTimers } from '../../../lib/node-timers.ts';
 const idleAfterMs = 15_000;
 
 /** The timing of a polled query, in milliseconds. */
-export interface Pace {
+export interface PollTiming {
   /** The interval between two polls. */
-  readonly every: number;
+  readonly intervalMs: number;
   /** The interval while the cluster is idle. */
-  readonly calm: number;
+  readonly idleIntervalMs: number;
   /** The timeout for a response. */
-  readonly answer: number;
+  readonly timeoutMs: number;
   /** The delay after a failure until another node is queried. */
-  readonly retry: number;
+  readonly retryDelayMs: number;
 }
 
 export interface ClusterQueryOptions<N, T> {
   /** The text that is shown as the source, e.g. `GET /1.0/cluster/members`. */
   readonly source: string;
-  readonly pace: Pace;
+  readonly timing: PollTiming;
   readonly now: () => Millis;
   /** Returns the nodes that can be queried, the best one first. */
   readonly nodes: () => readonly N[];
   /** Runs the query on one node. @throws LabError if the node does not respond */
-  readonly ask: (node: N, timeout: number) => Promise<T>;
+  readonly query: (node: N, timeout: number) => Promise<T>;
   readonly onChange: () => void;
 }
 
@@ -75,7 +75,7 @@ export class ClusterQuery<N, T> {
    * Polls immediately. If a query is in flight, its response may predate the reason for this call, so another poll
    * follows it.
    */
-  now(): void {
+  pollNow(): void {
     this.#lastActivityAt = this.options.now();
     if (this.#isPolling) this.#isPollRequested = true;
     else void this.#poll();
@@ -89,7 +89,7 @@ export class ClusterQuery<N, T> {
   async #poll(): Promise<void> {
     if (this.#closed || this.#isPolling) return;
     this.#stopTimer();
-    const { pace: timing, now, ask: query } = this.options;
+    const { timing, now, query } = this.options;
     const node = this.#nextNode();
     if (node === undefined) {
       this.#recordOutcome(false);
@@ -98,12 +98,12 @@ export class ClusterQuery<N, T> {
     this.#isPolling = true;
     this.#isPollRequested = false;
     const hadFailures = this.#failedNodes.length > 0;
-    let nextDelayMs = timing.every;
+    let nextDelayMs = timing.intervalMs;
     try {
-      const value = await query(node, timing.answer);
+      const value = await query(node, timing.timeoutMs);
       const hasChanged = JSON.stringify(value) !== JSON.stringify(this.#value);
       if (hasChanged || hadFailures) this.#lastActivityAt = now();
-      if (now() - this.#lastActivityAt >= idleAfterMs) nextDelayMs = timing.calm;
+      if (now() - this.#lastActivityAt >= idleAfterMs) nextDelayMs = timing.idleIntervalMs;
       this.#value = value;
       this.#observedAt = now();
       this.#failedNodes = [];
@@ -113,7 +113,7 @@ export class ClusterQuery<N, T> {
       if (!(error instanceof LabError)) throw error;
       this.#failedNodes = [...this.#failedNodes.filter((one) => one !== node), node];
       this.#error = error.message;
-      nextDelayMs = timing.retry;
+      nextDelayMs = timing.retryDelayMs;
       // Do not report a first failure if another poll is already requested, because a better node may have been found
       // in the meantime.
       if (!this.#isPollRequested || hadFailures) this.#recordOutcome(false);

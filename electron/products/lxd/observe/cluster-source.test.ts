@@ -51,7 +51,7 @@ const quiet = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 it('asks once for an event that every member sends', async () => {
   for (let member = 1; member <= 7; member++) {
-    source.event('cluster-member-added');
+    source.handleEvent('cluster-member-added');
     await quiet(3);
   }
   await expect.poll(() => source.members.value).not.toBeNull();
@@ -60,18 +60,18 @@ it('asks once for an event that every member sends', async () => {
 });
 
 it('does not ask for the members because of other events', async () => {
-  source.event('instance-created');
+  source.handleEvent('instance-created');
   await quiet(200);
   expect(asked).toEqual([]);
   // Null means that some may have been missed.
-  source.event(null);
+  source.handleEvent(null);
   await expect.poll(() => source.members.value).not.toBeNull();
   expect(asked).toHaveLength(1);
 });
 
 it('does not ask a member that knows no leader while another knows one', async () => {
   members = [member('missing', null), member('sock', '10.0.0.2:8443')];
-  source.members.now();
+  source.members.pollNow();
   await expect.poll(() => source.members.settled).toBe(true);
   expect([source.members.failure, source.members.value]).toEqual([null, []]);
 });

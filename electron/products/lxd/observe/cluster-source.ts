@@ -1,19 +1,19 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
-import { askDaemon, type Question } from './ask-daemon.ts';
+import { requestDaemon, type DaemonRequest } from './daemon-request.ts';
 import { readClusterMembers, type ClusterMember } from './cluster-members.ts';
 import { ClusterQuery } from './cluster-query.ts';
 import type { DaemonSource } from './daemon-source.ts';
-import { globalRows, readStatuses, type GlobalRows } from './entities.ts';
+import { groupResultsByTable, readInstanceStatuses, type GlobalRows } from './entities.ts';
 import { globalQuery } from './global-query.ts';
 import type { LxdSources } from './sources.ts';
-import { readResults } from './sql-results.ts';
+import { parseSqlResults } from './sql-results.ts';
 
 /** All events within this time are coalesced into a single poll. */
 const eventDebounceMs = 50;
 
-export interface ClusterOptions {
+export interface ClusterSourceOptions {
   readonly sources: LxdSources;
   readonly now: () => Millis;
   /** Returns the members whose API responds, the best one first. */
@@ -24,7 +24,7 @@ export interface ClusterOptions {
 }
 
 /** The contents of the global database, with the statuses of the instances. */
-export interface Contents {
+export interface GlobalDatabaseContents {
   readonly rows: GlobalRows;
   /** The statuses of the instances, see `readStatuses`; empty if the members did not respond in time. */
   readonly statuses: Readonly<Record<string, string>>;
@@ -45,20 +45,20 @@ function preferMembersWithLeader(members: readonly DaemonSource[]): readonly Dae
  */
 export class ClusterSource {
   readonly members: ClusterQuery<DaemonSource, readonly ClusterMember[]>;
-  readonly contents: ClusterQuery<DaemonSource, Contents>;
+  readonly contents: ClusterQuery<DaemonSource, GlobalDatabaseContents>;
   #stopTimer: (() => void) | null = null;
   #shouldPollMembers = false;
 
-  constructor({ sources, now, members, steadyMembers, onChange }: ClusterOptions) {
-    const query = (node: DaemonSource, request: Question) => askDaemon(node.sockets, sources.socket, request);
+  constructor({ sources, now, members, steadyMembers, onChange }: ClusterSourceOptions) {
+    const query = (node: DaemonSource, request: DaemonRequest) => requestDaemon(node.sockets, sources.socket, request);
     this.members = new ClusterQuery({
       now,
       onChange,
       nodes: () => preferMembersWithLeader(members()),
       source: `GET /1.0/cluster/members`,
-      pace: { every: 1000, calm: 4000, answer: 2000, retry: 1000 },
-      ask: async (node, timeoutMs) =>
-        readClusterMembers(await query(node, { path: '/1.0/cluster/members?recursion=1', timeout: timeoutMs })),
+      timing: { intervalMs: 1000, idleIntervalMs: 4000, timeoutMs: 2000, retryDelayMs: 1000 },
+      query: async (node, timeoutMs) =>
+        readClusterMembers(await query(node, { path: '/1.0/cluster/members?recursion=1', timeoutMs })),
     });
     // The global database is only queried on members whose dqlite server is stable. While LXD reconfigures that server
     // (bootstrap, join), an SQL query can deadlock the daemon: `DialFunc` holds `Gateway.lock` and waits for the
@@ -69,19 +69,22 @@ export class ClusterSource {
       onChange,
       nodes: steadyMembers,
       source: `${sources.admin} sql global`,
-      pace: { every: 2000, calm: 6000, answer: 3000, retry: 2000 },
-      ask: async (node, timeoutMs) => {
-        const response = await query(node, { path: '/internal/sql', body: globalQuery, timeout: timeoutMs });
-        const rows = globalRows(readResults(response));
+      timing: { intervalMs: 2000, idleIntervalMs: 6000, timeoutMs: 3000, retryDelayMs: 2000 },
+      query: async (node, timeoutMs) => {
+        const response = await query(node, { path: '/internal/sql', body: globalQuery, timeoutMs });
+        const rows = groupResultsByTable(parseSqlResults(response));
         return { rows, statuses: rows.instances.length === 0 ? {} : await fetchStatuses(node, timeoutMs) };
       },
     });
     // For this request, the member queries all others, so one that hangs can make it time out. The statuses are then
     // left empty.
-    const fetchStatuses = async (node: DaemonSource, timeoutMs: number): Promise<Contents['statuses']> => {
+    const fetchStatuses = async (
+      node: DaemonSource,
+      timeoutMs: number,
+    ): Promise<GlobalDatabaseContents['statuses']> => {
       try {
-        return readStatuses(
-          await query(node, { path: '/1.0/instances?recursion=1&all-projects=true', timeout: timeoutMs }),
+        return readInstanceStatuses(
+          await query(node, { path: '/1.0/instances?recursion=1&all-projects=true', timeoutMs }),
         );
       } catch (error) {
         if (!(error instanceof LabError)) throw error;
@@ -94,7 +97,7 @@ export class ClusterSource {
    * Schedules a poll after a lifecycle event.
    * @param action the event's action, or null if events may have been missed
    */
-  event(action: string | null): void {
+  handleEvent(action: string | null): void {
     // Ignore profiles: Quorate does not show them, and a drill creates five per second.
     if (action?.startsWith('profile-') === true) return;
     this.#shouldPollMembers ||= action === null || action.startsWith('cluster-');
@@ -102,9 +105,9 @@ export class ClusterSource {
     // cause seven polls.
     this.#stopTimer ??= nodeTimers.after(eventDebounceMs, () => {
       this.#stopTimer = null;
-      if (this.#shouldPollMembers) this.members.now();
+      if (this.#shouldPollMembers) this.members.pollNow();
       this.#shouldPollMembers = false;
-      this.contents.now();
+      this.contents.pollNow();
     });
   }
 

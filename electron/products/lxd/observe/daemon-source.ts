@@ -3,19 +3,25 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { NodeAccess } from '../../../engines/node-access.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
-import { readFile } from '../../../engines/nodes/read-file.ts';
+import { readNodeFile } from '../../../engines/nodes/read-file.ts';
 import type { SourceOptions } from '../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../core/observers/polled-source.ts';
-import { lastLines } from '../../../core/recipes/causes.ts';
-import { askDaemon } from './ask-daemon.ts';
+import { readLastLogLines } from '../../../core/recipes/causes.ts';
+import { requestDaemon } from './daemon-request.ts';
 import { DqliteSource, type DqliteStatus } from './dqlite-source.ts';
 import { LifecycleEvents } from './lifecycle-events.ts';
-import { localCommand, localQuestion, readLocalFacts, readLocalLines, type LocalFacts } from './local-database.ts';
-import { waitsForUpgrade } from './log-errors.ts';
+import {
+  localDatabaseCommand,
+  localDatabaseQuery,
+  readLocalFacts,
+  parseLocalDatabaseOutput,
+  type LocalDatabaseFacts,
+} from './local-database.ts';
+import { isWaitingForUpgrade } from './log-errors.ts';
 import type { RaftNode } from './raft-node.ts';
 import { readRaftMetadata, type RaftMetadata } from './raft-metadata.ts';
 import type { LxdSources } from './sources.ts';
-import { ifReadable } from '../../../core/recipes/losses.ts';
+import { tryRead } from '../../../core/recipes/losses.ts';
 
 /**
  * The intervals and timeouts for polling a daemon.
@@ -52,7 +58,7 @@ const startupGraceMs = 5000;
 const pollsPerVersionRequest = 20;
 const serverInfoSchema = v.object({ environment: v.object({ server_version: v.string() }) });
 
-export interface DaemonOptions extends SourceOptions {
+export interface DaemonSourceOptions extends SourceOptions {
   readonly engine: NodeAccess;
   readonly sources: LxdSources;
   /** The engine's ID of the node. */
@@ -90,12 +96,12 @@ export class DaemonSource extends PolledSource {
    */
   #waitsForUpgrade = false;
   /** The contents of the local database, or null until they are read. */
-  #local: LocalFacts | null = null;
+  #local: LocalDatabaseFacts | null = null;
   #metadata: RaftMetadata | null = null;
   /** The status of the dqlite server. It is only updated once the matching Raft metadata has been read. */
   #dqliteStatus: DqliteStatus | null = null;
 
-  constructor(private readonly options: DaemonOptions) {
+  constructor(private readonly options: DaemonSourceOptions) {
     const { sockets, sources, now, onEvent } = options;
     super(now);
     const onTrouble = () => void this.poll();
@@ -206,7 +212,7 @@ export class DaemonSource extends PolledSource {
     this.#events.follow(false);
   }
 
-  protected async ask(): Promise<void> {
+  protected async pollOnce(): Promise<void> {
     const { sockets, sources, now } = this.options;
     if (this.asking) await this.#readMetadata(timingMs.nodeResponse);
     try {
@@ -215,10 +221,10 @@ export class DaemonSource extends PolledSource {
         : this.self === null
           ? timingMs.standaloneResponse
           : timingMs.response;
-      const response = await askDaemon(sockets, sources.socket, {
+      const response = await requestDaemon(sockets, sources.socket, {
         path: '/internal/sql',
-        body: localQuestion,
-        timeout: timeoutMs,
+        body: localDatabaseQuery,
+        timeoutMs,
       });
       this.#local = readLocalFacts(response);
       const isReady = this.#isReady || (await this.#queryReady());
@@ -227,7 +233,10 @@ export class DaemonSource extends PolledSource {
       // null.
       this.#isReady ||= isReady;
       if (!this.#isReady && this.self !== null)
-        this.#waitsForUpgrade ||= waitsForUpgrade((await lastLines(sockets, this.node, sources.log)) ?? [], now());
+        this.#waitsForUpgrade ||= isWaitingForUpgrade(
+          (await readLastLogLines(sockets, this.node, sources.log)) ?? [],
+          now(),
+        );
       this.#markResponsive();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -238,18 +247,18 @@ export class DaemonSource extends PolledSource {
     await this.#readMetadata();
   }
 
-  protected asked(): void {
+  protected afterPoll(): void {
     this.#updateSubscriptions();
     this.#report();
   }
 
-  protected pause(): number {
+  protected getPollIntervalMs(): number {
     if (this.self === null) return timingMs.standaloneInterval;
     return this.serves && this.dqlite?.steady === true ? timingMs.steadyInterval : timingMs.interval;
   }
 
   #markResponsive(): void {
-    this.heard();
+    this.recordResponse();
     if (this.#isReady) this.#servedAt = this.lastAnswerAt;
     this.#absent = false;
     this.#hasReadFile = false;
@@ -259,7 +268,7 @@ export class DaemonSource extends PolledSource {
   async #queryReady(): Promise<boolean> {
     const { sockets, sources } = this.options;
     try {
-      await askDaemon(sockets, sources.socket, { path: '/internal/ready', timeout: timingMs.response });
+      await requestDaemon(sockets, sources.socket, { path: '/internal/ready', timeoutMs: timingMs.response });
       return true;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -274,12 +283,12 @@ export class DaemonSource extends PolledSource {
   async #queryVersion(): Promise<string | null> {
     const { sockets, sources } = this.options;
     if (this.#versionAttempts++ % pollsPerVersionRequest !== 0) return null;
-    const server = await ifReadable(askDaemon(sockets, sources.socket, { path: '/1.0', timeout: timingMs.file }));
+    const server = await tryRead(requestDaemon(sockets, sources.socket, { path: '/1.0', timeoutMs: timingMs.file }));
     return v.is(serverInfoSchema, server) ? server.environment.server_version : null;
   }
 
   async #markUnresponsive(error: LabError): Promise<void> {
-    this.silent();
+    this.recordNoResponse();
     const absent = error.reason === 'no-listener';
     // Read the file again when the daemon changes between stopped and hanging, because it may have been edited before a
     // start.
@@ -294,10 +303,10 @@ export class DaemonSource extends PolledSource {
     // The local database contains the Raft servers that the daemon knew. It is an SQLite file, so reading it takes a
     // command.
     try {
-      const { exitCode, stdout } = await engine.exec(nodeId, localCommand(sources.localDatabase), {
+      const { exitCode, stdout } = await engine.exec(nodeId, localDatabaseCommand(sources.localDatabase), {
         timeout: timingMs.command,
       });
-      if (exitCode === 0) this.#local = readLocalLines(stdout);
+      if (exitCode === 0) this.#local = parseLocalDatabaseOutput(stdout);
     } catch (execError) {
       if (!(execError instanceof LabError)) throw execError;
     }
@@ -307,7 +316,7 @@ export class DaemonSource extends PolledSource {
     const { sockets, sources } = this.options;
     // If the files cannot be read, keep the last known values.
     const read = (name: string) =>
-      readFile(sockets, `file:${sources.globalDatabase}/${name}`, timeoutMs).catch(() => null);
+      readNodeFile(sockets, `file:${sources.globalDatabase}/${name}`, timeoutMs).catch(() => null);
     const metadata = readRaftMetadata(await Promise.all(['metadata1', 'metadata2'].map(read)));
     if (metadata !== null) this.#metadata = metadata;
   }
@@ -355,7 +364,7 @@ export class DaemonSource extends PolledSource {
     if (this.closed) return;
     const { answers, databaseAnswers, absent, serves, hasGlobalDatabase, settled, raft, dqlite, metadata } = this;
     const state = [answers, databaseAnswers, absent, serves, hasGlobalDatabase, settled];
-    if (this.isNews(state, this.#local, raft, dqlite, metadata)) this.options.onChange();
+    if (this.hasResultChanged(state, this.#local, raft, dqlite, metadata)) this.options.onChange();
   }
 }
 

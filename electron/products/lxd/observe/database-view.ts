@@ -1,13 +1,13 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
-import { withoutForeign } from '../../../../shared/verdict/foreign.ts';
-import type { FoundNode } from '../../../engines/found.ts';
-import { detachedAddresses, hostOf, labelledAddresses } from '../../../engines/nodes/addresses.ts';
+import { markForeignReplicas } from '../../../../shared/verdict/foreign.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import { listDetachedAddresses, parseRaftHost, getLabelledAddresses } from '../../../engines/nodes/addresses.ts';
 import type { DaemonSource } from './daemon-source.ts';
-import type { Lasts } from '../../../core/observers/lasting.ts';
+import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import type { RaftNode } from './raft-node.ts';
-import { replicaOf, type FormerMember } from './replica.ts';
-import { textOf, type Row } from './sql-results.ts';
+import { buildDqliteReplica, type FormerMember } from './replica.ts';
+import { getCellText, type SqlResultRow } from './sql-results.ts';
 
 /**
  * A Raft server only counts as a former member after it has had no row in the table `nodes` for this long. Until then
@@ -22,7 +22,7 @@ export type DaemonFacts = Pick<
 >;
 
 /** A node of the lab and its daemon. */
-export interface Server {
+export interface LxdServer {
   readonly node: FoundNode;
   /** Whether the node's API responds. */
   readonly api: Observed;
@@ -30,27 +30,27 @@ export interface Server {
   readonly daemon: DaemonFacts | null;
 }
 
-export interface DatabaseFacts {
-  readonly servers: readonly Server[];
+export interface DqliteDatabaseFacts {
+  readonly servers: readonly LxdServer[];
   /** The rows of the table `nodes`, or null while they are unknown. */
-  readonly rows: readonly Row[] | null;
+  readonly rows: readonly SqlResultRow[] | null;
   /** Returns whether the named condition has persisted for the given number of milliseconds. */
-  readonly lasts: Lasts;
+  readonly lasts: HasPersisted;
   readonly about: Omit<DatabaseView, 'replicas'>;
 }
 
 /**
  * Finds the lab node with this address: the one that reports it as its own, or else the one that was created with it.
  */
-export function nodeAt(servers: readonly Server[], address: string): string | null {
-  const host = hostOf(address);
+export function findLxdNodeByAddress(servers: readonly LxdServer[], address: string): string | null {
+  const host = parseRaftHost(address);
   const reported = servers.find(({ daemon }) => daemon?.address === address);
-  const server = reported ?? servers.find(({ node }) => [...labelledAddresses(node).values()].includes(host));
+  const server = reported ?? servers.find(({ node }) => [...getLabelledAddresses(node).values()].includes(host));
   return server?.node.node ?? null;
 }
 
 /** Whether this server is the leader according to its own dqlite, which notices when it loses the majority. */
-export function leads({ dqlite, self }: Pick<DaemonFacts, 'dqlite' | 'self'>): boolean {
+export function isDqliteLeader({ dqlite, self }: Pick<DaemonFacts, 'dqlite' | 'self'>): boolean {
   return dqlite !== null && self !== null && dqlite.leader === self.address;
 }
 
@@ -59,12 +59,12 @@ export function leads({ dqlite, self }: Pick<DaemonFacts, 'dqlite' | 'self'>): b
  * cluster ID, and every first server has the ID 1. So two leaders count as separate clusters if one does not list the
  * other, and the one with more servers is taken as the lab's cluster.
  */
-export function foreignNodes(servers: readonly Server[]): readonly string[] {
+export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly string[] {
   const running = servers.flatMap(({ node, daemon }) =>
     node.state === 'running' && daemon?.answers === true ? [{ node, daemon }] : [],
   );
   const [labLeader, ...otherLeaders] = running
-    .filter(({ node, daemon }) => leads(daemon) && detachedAddresses(node).length === 0)
+    .filter(({ node, daemon }) => isDqliteLeader(daemon) && listDetachedAddresses(node).length === 0)
     .map(({ daemon }) => daemon)
     .toSorted((a, b) => (b.raft?.length ?? 0) - (a.raft?.length ?? 0));
   if (labLeader === undefined) return [];
@@ -80,18 +80,18 @@ export function foreignNodes(servers: readonly Server[]): readonly string[] {
       ({ daemon }) =>
         daemon !== labLeader &&
         foreignLeaderAddresses.includes(daemon.dqlite?.leader ?? '') &&
-        (leads(daemon) || omits(daemon, labLeader)),
+        (isDqliteLeader(daemon) || omits(daemon, labLeader)),
     )
     .map(({ node }) => node.node);
 }
 
 /** Returns the Raft servers according to the leader, or null if there is no leader. */
-export function leaderServerList(servers: readonly Server[]): readonly RaftNode[] | null {
-  const foreign = foreignNodes(servers);
+export function findLeaderServerList(servers: readonly LxdServer[]): readonly RaftNode[] | null {
+  const foreign = listForeignLxdNodes(servers);
   const leading = servers
     .filter(({ node }) => node.state === 'running' && !foreign.includes(node.node))
-    .toSorted((a, b) => detachedAddresses(a.node).length - detachedAddresses(b.node).length)
-    .find(({ daemon }) => daemon !== null && leads(daemon));
+    .toSorted((a, b) => listDetachedAddresses(a.node).length - listDetachedAddresses(b.node).length)
+    .find(({ daemon }) => daemon !== null && isDqliteLeader(daemon));
   return leading?.daemon?.raft ?? null;
 }
 
@@ -99,9 +99,9 @@ export function leaderServerList(servers: readonly Server[]): readonly RaftNode[
  * Builds the view of the dqlite database from what each server reports, corrected by the leader's list of servers and
  * by the table of members, which are more current.
  */
-export function databaseView({ servers, rows, lasts, about }: DatabaseFacts): DatabaseView {
-  const raft = leaderServerList(servers);
-  const isListed = (address: string) => rows?.some((row) => textOf(row, 'address') === address) === true;
+export function buildDqliteDatabaseView({ servers, rows, lasts, about }: DqliteDatabaseFacts): DatabaseView {
+  const raft = findLeaderServerList(servers);
+  const isListed = (address: string) => rows?.some((row) => getCellText(row, 'address') === address) === true;
   const classifyFormerMember = (
     name: string,
     ownEntry: RaftNode | null,
@@ -112,26 +112,26 @@ export function databaseView({ servers, rows, lasts, about }: DatabaseFacts): Da
     if (!lasts(`${name} has no row`, missingRowGraceMs)) return null;
     return leaderEntry === null ? 'removed' : 'leftover';
   };
-  const isRowOfNode = (row: Row, name: string) =>
-    textOf(row, 'name') === name || nodeAt(servers, textOf(row, 'address')) === name;
-  const foreign = foreignNodes(servers);
+  const isRowOfNode = (row: SqlResultRow, name: string) =>
+    getCellText(row, 'name') === name || findLxdNodeByAddress(servers, getCellText(row, 'address')) === name;
+  const foreign = listForeignLxdNodes(servers);
   const view: DatabaseView = {
     ...about,
     replicas: servers.map(({ node, api, daemon }) => {
       const ownEntry = daemon?.self ?? null;
       // Prefer the leader's entry, because a server that was demoted while it was down may not know it yet.
-      const leaderEntry = raft?.find(({ address }) => nodeAt(servers, address) === node.node) ?? null;
+      const leaderEntry = raft?.find(({ address }) => findLxdNodeByAddress(servers, address) === node.node) ?? null;
       const former = foreign.includes(node.node) ? null : classifyFormerMember(node.node, ownEntry, leaderEntry);
-      return replicaOf({
+      return buildDqliteReplica({
         node: node.node,
         state: node.state,
-        detached: detachedAddresses(node),
+        detached: listDetachedAddresses(node),
         // While the daemon starts, or waits for the upgrade of other members, its database responds and the API does
         // not. The dqlite server of a disconnected node cannot be polled, because the node's address is gone, so the
         // daemon's response counts there.
         answers:
           node.state === 'running' &&
-          (detachedAddresses(node).length > 0 ? daemon?.answers : daemon?.databaseAnswers) === true,
+          (listDetachedAddresses(node).length > 0 ? daemon?.answers : daemon?.databaseAnswers) === true,
         asking: api.asking === true,
         lastAnswerAt: daemon?.lastAnswerAt ?? null,
         raft: daemon?.raft ?? null,
@@ -140,9 +140,9 @@ export function databaseView({ servers, rows, lasts, about }: DatabaseFacts): Da
         metadata: daemon?.metadata ?? null,
         ...(former === null ? {} : { former }),
         pending: rows?.some((row) => row['state'] === 1 && isRowOfNode(row, node.node)) === true,
-        nodeAt: (address) => nodeAt(servers, address),
+        nodeAt: (address) => findLxdNodeByAddress(servers, address),
       });
     }),
   };
-  return withoutForeign(view, foreign);
+  return markForeignReplicas(view, foreign);
 }

@@ -3,11 +3,17 @@ import { connect } from 'node:tls';
 import type { Duplex } from 'node:stream';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
-import { nodeTimers, untilBeat } from '../../../lib/node-timers.ts';
-import { DqliteReader, handshake, leaderQuestion, serversQuestion, type DqliteAnswer } from './dqlite-wire.ts';
+import { nodeTimers, getMsUntilAlignedTick } from '../../../lib/node-timers.ts';
+import {
+  DqliteReader,
+  dqliteHandshake,
+  dqliteLeaderRequest,
+  dqliteServersRequest,
+  type DqliteResponse,
+} from './dqlite-wire.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { LxdSources } from './sources.ts';
-import { unverified } from '../../../lib/unverified.ts';
+import { unverifiedTlsOptions } from '../../../lib/unverified-tls.ts';
 
 /**
  * The intervals and timeouts for polling a dqlite server.
@@ -32,7 +38,7 @@ export interface DqliteStatus {
   readonly servers: readonly RaftNode[] | null;
 }
 
-export interface DqliteOptions {
+export interface DqliteSourceOptions {
   readonly sockets: NodeSockets;
   readonly sources: LxdSources;
   readonly now: () => Millis;
@@ -65,7 +71,7 @@ export class DqliteSource {
   #attempt = 0;
   #stopTimer: () => void = () => {};
 
-  constructor(private readonly options: DqliteOptions) {}
+  constructor(private readonly options: DqliteSourceOptions) {}
 
   /** The server's status, or null while it does not respond. */
   get status(): DqliteStatus | null {
@@ -107,7 +113,7 @@ export class DqliteSource {
       if (attempt !== this.#attempt) return;
       // The server's certificate is not verified: it contains no address, and the node only connects to itself.
       const tcpStream = sockets.stream(`tcp:${address}`);
-      const socket = connect({ socket: tcpStream, cert, key, ...unverified });
+      const socket = connect({ socket: tcpStream, cert, key, ...unverifiedTlsOptions });
       this.#socket = socket;
       socket.on('close', () => tcpStream.destroy());
       socket.on('error', () => this.#handleClose(socket));
@@ -134,7 +140,7 @@ export class DqliteSource {
           return;
         }
         httpHeader = null;
-        socket.write(handshake);
+        socket.write(dqliteHandshake);
         this.#sendRequests();
       });
       socket.write(
@@ -150,7 +156,9 @@ export class DqliteSource {
     const { now } = this.options;
     const areServersDue = now() - this.#serversRequestedAt >= timingMs.servers;
     if (areServersDue) this.#serversRequestedAt = now();
-    this.#socket?.write(areServersDue ? Buffer.concat([serversQuestion, leaderQuestion]) : leaderQuestion);
+    this.#socket?.write(
+      areServersDue ? Buffer.concat([dqliteServersRequest, dqliteLeaderRequest]) : dqliteLeaderRequest,
+    );
     this.#awaitResponse();
   }
 
@@ -178,7 +186,7 @@ export class DqliteSource {
   }
 
   #read(reader: DqliteReader, bytes: Uint8Array): void {
-    let responses: readonly DqliteAnswer[];
+    let responses: readonly DqliteResponse[];
     try {
       responses = reader.read(bytes);
     } catch {
@@ -196,7 +204,7 @@ export class DqliteSource {
         this.#report({ leader: response.leader, steady, servers: this.#servers ?? this.#status?.servers ?? null });
         this.#servers = null;
         this.#stopTimer();
-        this.#stopTimer = nodeTimers.after(untilBeat(timingMs.leader), () => this.#sendRequests());
+        this.#stopTimer = nodeTimers.after(getMsUntilAlignedTick(timingMs.leader), () => this.#sendRequests());
       }
     }
   }

@@ -1,20 +1,20 @@
-import { roleName, type RaftNode } from './raft-node.ts';
+import { getDqliteRoleName, type RaftNode } from './raft-node.ts';
 
 /** A response in dqlite's wire protocol. `leader` is null if the server knows no leader. */
-export type DqliteAnswer =
+export type DqliteResponse =
   | { readonly kind: 'leader'; readonly leader: string | null }
   | { readonly kind: 'servers'; readonly servers: readonly RaftNode[] }
   | { readonly kind: 'failure'; readonly message: string };
 
 /** The first bytes that a client sends: version 1 of the protocol (src/protocol.h of dqlite). */
-export const handshake: Uint8Array = Uint8Array.from([1, 0, 0, 0, 0, 0, 0, 0]);
+export const dqliteHandshake: Uint8Array = Uint8Array.from([1, 0, 0, 0, 0, 0, 0, 0]);
 /**
  * The request for the leader in the server's own Raft state. The response comes immediately, even if there is no
  * leader.
  */
-export const leaderQuestion: Uint8Array = encodeRequest(0, 0);
+export const dqliteLeaderRequest: Uint8Array = encodeRequest(0, 0);
 /** The request for the servers in the server's own Raft configuration, in format 1 (with roles). */
-export const serversQuestion: Uint8Array = encodeRequest(16, 1);
+export const dqliteServersRequest: Uint8Array = encodeRequest(16, 1);
 
 const responseTypes = { failure: 0, leader: 1, servers: 3 };
 
@@ -34,9 +34,9 @@ export class DqliteReader {
    * Adds a chunk and returns the responses that are complete.
    * @throws RangeError if a message is shorter than its header says
    */
-  read(bytes: Uint8Array): readonly DqliteAnswer[] {
+  read(bytes: Uint8Array): readonly DqliteResponse[] {
     this.#pending = Buffer.concat([this.#pending, bytes]);
-    const responses: DqliteAnswer[] = [];
+    const responses: DqliteResponse[] = [];
     while (this.#pending.length >= 8) {
       const length = 8 + this.#pending.readUInt32LE(0) * 8;
       if (this.#pending.length < length) break;
@@ -48,7 +48,7 @@ export class DqliteReader {
   }
 }
 
-function readBody(type: number, body: Buffer): DqliteAnswer | null {
+function readBody(type: number, body: Buffer): DqliteResponse | null {
   let offset = 0;
   const readUint64 = () => {
     offset += 8;
@@ -74,7 +74,7 @@ function readBody(type: number, body: Buffer): DqliteAnswer | null {
   const servers = Array.from({ length: Number(readUint64()) }, () => ({
     id: String(readUint64()),
     address: readString(),
-    role: roleName(Number(readUint64())),
+    role: getDqliteRoleName(Number(readUint64())),
   }));
   return { kind: 'servers', servers };
 }

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { recordedAnswer, recordedBytes } from '../../../../test/fakes/products/recorded-lxd.ts';
+import { readRecordedLxdResponse, readRecordedLxdBytes } from '../../../../test/fakes/products/recorded-lxd.ts';
 import { DqliteReader } from './dqlite-wire.ts';
 import { readRaftMetadata } from './raft-metadata.ts';
-import { readRaftLines, readRaftNodes } from './raft-node.ts';
-import { readResults } from './sql-results.ts';
+import { parseRaftNodeLines, readRaftNodes } from './raft-node.ts';
+import { parseSqlResults } from './sql-results.ts';
 
-const bytes = (word: string) => recordedBytes('dqlite-answers.txt', word);
+const bytes = (word: string) => readRecordedLxdBytes('dqlite-answers.txt', word);
 const server = (n: number) => ({ id: String(n), address: `10.77.8.1${n}:8443`, role: 'voter' });
 
 describe('DqliteReader', () => {
@@ -35,7 +35,7 @@ describe('DqliteReader', () => {
 });
 
 test('reads term and vote from the newer of two metadata files', () => {
-  const [first, second] = ['metadata1', 'metadata2'].map((word) => recordedBytes('raft-metadata.txt', word));
+  const [first, second] = ['metadata1', 'metadata2'].map((word) => readRecordedLxdBytes('raft-metadata.txt', word));
   if (first === undefined || second === undefined) throw new Error('both are recorded');
   expect(readRaftMetadata([first, second])).toEqual({ term: 2, vote: null });
   const voted = Uint8Array.from(second);
@@ -52,16 +52,16 @@ test('reads term and vote from the newer of two metadata files', () => {
 });
 
 test('reads the local copy of the servers from the daemon or from the output of sqlite3', () => {
-  const rows = readResults(recordedAnswer('sql-raft-nodes.txt'))[0] ?? [];
+  const rows = parseSqlResults(readRecordedLxdResponse('sql-raft-nodes.txt'))[0] ?? [];
   expect(readRaftNodes(rows)).toEqual([1, 2, 3].map(server));
-  expect(readRaftLines('1|10.77.8.11:8443|0\n2|10.77.8.12:8443|0\n3|10.77.8.13:8443|0\n')).toEqual(
+  expect(parseRaftNodeLines('1|10.77.8.11:8443|0\n2|10.77.8.12:8443|0\n3|10.77.8.13:8443|0\n')).toEqual(
     [1, 2, 3].map(server),
   );
-  expect(readRaftLines('4|10.77.8.14:8443|1\n5|10.77.8.15:8443|2\n').map(({ role }) => role)).toEqual([
+  expect(parseRaftNodeLines('4|10.77.8.14:8443|1\n5|10.77.8.15:8443|2\n').map(({ role }) => role)).toEqual([
     'stand-by',
     'spare',
   ]);
-  expect(readRaftNodes(readResults(recordedAnswer('sql-raft-nodes-standalone.txt'))[0] ?? [])).toEqual([]);
-  expect(readRaftLines('')).toEqual([]);
-  expect(() => readResults({ Results: [{ columns: ['id'] }] })).toThrow(/unknown format/);
+  expect(readRaftNodes(parseSqlResults(readRecordedLxdResponse('sql-raft-nodes-standalone.txt'))[0] ?? [])).toEqual([]);
+  expect(parseRaftNodeLines('')).toEqual([]);
+  expect(() => parseSqlResults({ Results: [{ columns: ['id'] }] })).toThrow(/unknown format/);
 });

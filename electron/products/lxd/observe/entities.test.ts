@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { recorded, recordedAnswer } from '../../../../test/fakes/products/recorded-lxd.ts';
-import { globalRows, onNodes, readEntities, readStatuses } from './entities.ts';
-import { readAction } from './lifecycle-events.ts';
-import { readResults } from './sql-results.ts';
+import { readLxdFixtureLines, readRecordedLxdResponse } from '../../../../test/fakes/products/recorded-lxd.ts';
+import { groupResultsByTable, mapEntitiesToNodes, buildLxdEntities, readInstanceStatuses } from './entities.ts';
+import { parseLifecycleAction } from './lifecycle-events.ts';
+import { parseSqlResults } from './sql-results.ts';
 
-const rows = globalRows(readResults(recordedAnswer('sql-global.txt')));
-const statuses = readStatuses(recordedAnswer('instances.txt'));
+const rows = groupResultsByTable(parseSqlResults(readRecordedLxdResponse('sql-global.txt')));
+const statuses = readInstanceStatuses(readRecordedLxdResponse('instances.txt'));
 
 test('lists the contents of the cluster with their members, and what is pending', () => {
-  const entities = readEntities(rows, statuses, 'lxc').map(
+  const entities = buildLxdEntities(rows, statuses, 'lxc').map(
     ({ kind, name, state, pending, on }) =>
       `${kind} ${name}: ${state ?? '-'}${pending ? ' (pending)' : ''} on ${on.map((one) => `${one.node} ${one.state ?? '-'}`).join(', ')}`,
   );
@@ -22,14 +22,14 @@ test('lists the contents of the cluster with their members, and what is pending'
     'image tiny: - on node-1 -, node-2 -, node-3 -',
     'custom volume default/web: - on node-1 -, node-2 -',
   ]);
-  expect(readEntities(rows, statuses, 'lxc').find(({ kind }) => kind === 'image')?.facts).toEqual([
+  expect(buildLxdEntities(rows, statuses, 'lxc').find(({ kind }) => kind === 'image')?.facts).toEqual([
     { label: 'Fingerprint', value: '66ed04856b54' },
     { label: 'Size', value: '1.03 MB' },
   ]);
 });
 
 test('has the command that shows each object', () => {
-  const commands = new Map(readEntities(rows, statuses, 'incus').map(({ kind, command }) => [kind, command]));
+  const commands = new Map(buildLxdEntities(rows, statuses, 'incus').map(({ kind, command }) => [kind, command]));
   expect([...commands.values()]).toEqual([
     'incus info c2',
     'incus storage show default',
@@ -41,7 +41,7 @@ test('has the command that shows each object', () => {
 
 test('an instance has no state if its member does not report one; only the default project is not named', () => {
   const instance = { name: 'c1', type: 1, project: 'other', node: 'node-1' };
-  expect(readEntities({ ...rows, instances: [instance] }, statuses, 'lxc')[0]).toEqual({
+  expect(buildLxdEntities({ ...rows, instances: [instance] }, statuses, 'lxc')[0]).toEqual({
     kind: 'instance',
     name: 'c1 (project other)',
     command: 'lxc info c1 --project other',
@@ -50,12 +50,12 @@ test('an instance has no state if its member does not report one; only the defau
     on: [{ node: 'node-1', state: null }],
     facts: [{ label: 'Type', value: 'virtual-machine' }],
   });
-  expect(readStatuses(null)).toEqual({});
+  expect(readInstanceStatuses(null)).toEqual({});
 });
 
 test('Incus has the same tables', () => {
-  const incus = globalRows(readResults(recordedAnswer('incus-sql-global.txt')));
-  expect(readEntities(incus, {}, 'incus').map(({ kind, name, on }) => `${kind} ${name} ${on.length}`)).toEqual([
+  const incus = groupResultsByTable(parseSqlResults(readRecordedLxdResponse('incus-sql-global.txt')));
+  expect(buildLxdEntities(incus, {}, 'incus').map(({ kind, name, on }) => `${kind} ${name} ${on.length}`)).toEqual([
     'storage pool default 3',
     'network incusbr0 3',
   ]);
@@ -63,20 +63,24 @@ test('Incus has the same tables', () => {
 });
 
 test('reads the action of lifecycle events and ignores other messages', () => {
-  const lines = recorded('monitor-lifecycle.txt').filter((line) => line !== '');
-  expect(lines.map(readAction)).toEqual(['config-updated', 'cluster-member-removed', 'cluster-token-created']);
-  expect([readAction(''), readAction('{"type":"logging","metadata":{"action":"x"}}'), readAction('null')]).toEqual([
-    null,
-    null,
-    null,
+  const lines = readLxdFixtureLines('monitor-lifecycle.txt').filter((line) => line !== '');
+  expect(lines.map(parseLifecycleAction)).toEqual([
+    'config-updated',
+    'cluster-member-removed',
+    'cluster-token-created',
   ]);
+  expect([
+    parseLifecycleAction(''),
+    parseLifecycleAction('{"type":"logging","metadata":{"action":"x"}}'),
+    parseLifecycleAction('null'),
+  ]).toEqual([null, null, null]);
 });
 
 test('shows the names of nodes where members have other names', () => {
-  const [pool] = readEntities(rows, statuses, 'lxc').filter(({ kind }) => kind === 'storage pool');
+  const [pool] = buildLxdEntities(rows, statuses, 'lxc').filter(({ kind }) => kind === 'storage pool');
   if (pool === undefined) throw new Error('a pool is recorded');
   const members = [{ name: 'node-1', address: '172.28.31.11:8443' }];
-  const [renamed] = onNodes([pool], members, () => 'node-7');
+  const [renamed] = mapEntitiesToNodes([pool], members, () => 'node-7');
   expect(renamed?.on.map(({ node }) => node)).toEqual(pool.on.map(({ node }) => (node === 'node-1' ? 'node-7' : node)));
   expect(renamed?.on.map(({ node }) => node)).toContain('node-7');
 });

@@ -1,11 +1,11 @@
 import { compareNames } from '../../../../shared/text/name-order.ts';
-import { shellLine } from '../../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import type { EntityView } from '../../../../shared/model/entity.ts';
 import { globalTables, type GlobalTable } from './global-query.ts';
-import { textOf, type Row } from './sql-results.ts';
+import { getCellText, type SqlResultRow } from './sql-results.ts';
 
 /** The contents of the global database, by table; see `global-query.ts`. */
-export type GlobalRows = Readonly<Record<GlobalTable, readonly Row[]>>;
+export type GlobalRows = Readonly<Record<GlobalTable, readonly SqlResultRow[]>>;
 
 /**
  * LXD's names for the numeric codes in its tables (lxd/db of LXD 5.0: storage_pools.go, networks.go, instances.go,
@@ -19,7 +19,7 @@ const codeNames = {
 } as const;
 
 /** Assigns the query results, which are in the order of the statements, to their tables. */
-export function globalRows(results: readonly (readonly Row[])[]): GlobalRows {
+export function groupResultsByTable(results: readonly (readonly SqlResultRow[])[]): GlobalRows {
   return Object.fromEntries(globalTables.map((table, at) => [table, results[at] ?? []])) as GlobalRows;
 }
 
@@ -29,22 +29,22 @@ export function globalRows(results: readonly (readonly Row[])[]): GlobalRows {
  * @param statuses the statuses of instances by {@link getProjectKey}, e.g. `Running`, which no table has
  * @param client the client command, e.g. `lxc`
  */
-export function readEntities(
+export function buildLxdEntities(
   rows: GlobalRows,
   statuses: Readonly<Record<string, string>>,
   client: string,
 ): readonly EntityView[] {
-  const command = (row: Row, ...args: readonly string[]): string => {
+  const command = (row: SqlResultRow, ...args: readonly string[]): string => {
     const project = row['project'] ?? 'default';
-    return shellLine([client, ...args, ...(project === 'default' ? [] : ['--project', String(project)])]);
+    return formatShellLine([client, ...args, ...(project === 'default' ? [] : ['--project', String(project)])]);
   };
   // A volume's command needs `--target`, because members can have different volumes with the same name.
-  const target = (row: Row) => (row['node'] === null ? [] : ['--target', textOf(row, 'node')]);
+  const target = (row: SqlResultRow) => (row['node'] === null ? [] : ['--target', getCellText(row, 'node')]);
   return [
     ...groupIntoEntities(rows.instances, getProjectKey, (row) => ({
       kind: 'instance',
       command: command(row, 'info', getName(row)),
-      name: withProject(row, textOf(row, 'name')),
+      name: withProject(row, getCellText(row, 'name')),
       state: statuses[getProjectKey(row)] ?? null,
       facts: [fact('Type', decode('instance', row['type']))],
     })),
@@ -53,7 +53,7 @@ export function readEntities(
       command: command(row, 'storage', 'show', getName(row)),
       name: getName(row),
       state: decode('state', row['state']),
-      facts: [fact('Driver', textOf(row, 'driver'))],
+      facts: [fact('Driver', getCellText(row, 'driver'))],
     })),
     ...groupIntoEntities(rows.networks, getProjectKey, (row) => ({
       kind: 'network',
@@ -64,18 +64,21 @@ export function readEntities(
     })),
     ...groupIntoEntities(rows.images, imageKey, (row) => ({
       kind: 'image',
-      command: command(row, 'image', 'info', textOf(row, 'fingerprint').slice(0, 12)),
-      name: withProject(row, textOf(row, 'aliases').split(',').join(', ') || textOf(row, 'fingerprint').slice(0, 12)),
+      command: command(row, 'image', 'info', getCellText(row, 'fingerprint').slice(0, 12)),
+      name: withProject(
+        row,
+        getCellText(row, 'aliases').split(',').join(', ') || getCellText(row, 'fingerprint').slice(0, 12),
+      ),
       state: null,
       facts: [
-        fact('Fingerprint', textOf(row, 'fingerprint').slice(0, 12)),
+        fact('Fingerprint', getCellText(row, 'fingerprint').slice(0, 12)),
         fact('Size', `${(Number(row['size']) / 1e6).toFixed(2)} MB`),
       ],
     })),
     ...groupIntoEntities(rows.volumes, volumeKey, (row) => ({
       kind: 'custom volume',
-      command: command(row, 'storage', 'volume', 'show', textOf(row, 'pool'), getName(row), ...target(row)),
-      name: withProject(row, `${textOf(row, 'pool')}/${getName(row)}`),
+      command: command(row, 'storage', 'volume', 'show', getCellText(row, 'pool'), getName(row), ...target(row)),
+      name: withProject(row, `${getCellText(row, 'pool')}/${getName(row)}`),
       state: null,
       facts: [fact('Content type', decode('content', row['content_type']))],
     })),
@@ -83,32 +86,32 @@ export function readEntities(
 }
 
 /** Returns the key of an instance or a network, e.g. `default c1`. Names are only unique within a project. */
-function getProjectKey(row: Row): string {
-  return `${textOf(row, 'project')} ${getName(row)}`;
+function getProjectKey(row: SqlResultRow): string {
+  return `${getCellText(row, 'project')} ${getName(row)}`;
 }
 
-const imageKey = (row: Row) => `${textOf(row, 'project')} ${textOf(row, 'fingerprint')}`;
-const volumeKey = (row: Row) => `${textOf(row, 'pool')} ${getProjectKey(row)}`;
-const getName = (row: Row) => textOf(row, 'name');
+const imageKey = (row: SqlResultRow) => `${getCellText(row, 'project')} ${getCellText(row, 'fingerprint')}`;
+const volumeKey = (row: SqlResultRow) => `${getCellText(row, 'pool')} ${getProjectKey(row)}`;
+const getName = (row: SqlResultRow) => getCellText(row, 'name');
 const fact = (label: string, value: string) => ({ label, value });
 
 /** Appends the project to a name, unless it is the default project. */
-function withProject(row: Row, name: string): string {
-  const project = textOf(row, 'project');
+function withProject(row: SqlResultRow, name: string): string {
+  const project = getCellText(row, 'project');
   return project === 'default' ? name : `${name} (project ${project})`;
 }
 
-function decode(kind: keyof typeof codeNames, number: Row[string] | undefined): string {
+function decode(kind: keyof typeof codeNames, number: SqlResultRow[string] | undefined): string {
   return codeNames[kind][Number(number)] ?? String(number);
 }
 
 /** Combines the rows with the same key into one entity. There is one row for each member that has the entity. */
 function groupIntoEntities(
-  rows: readonly Row[],
-  key: (row: Row) => string,
-  describe: (row: Row) => Pick<EntityView, 'kind' | 'name' | 'state' | 'facts' | 'command'>,
+  rows: readonly SqlResultRow[],
+  key: (row: SqlResultRow) => string,
+  describe: (row: SqlResultRow) => Pick<EntityView, 'kind' | 'name' | 'state' | 'facts' | 'command'>,
 ): readonly EntityView[] {
-  const groups = new Map<string, Row[]>();
+  const groups = new Map<string, SqlResultRow[]>();
   for (const row of rows) groups.set(key(row), [...(groups.get(key(row)) ?? []), row]);
   return [...groups.values()]
     .flatMap((group) => {
@@ -117,7 +120,7 @@ function groupIntoEntities(
       const on = group
         .filter((row) => row['node'] !== null)
         .map((row) => ({
-          node: textOf(row, 'node'),
+          node: getCellText(row, 'node'),
           state: row['node_state'] === undefined ? null : decode('state', row['node_state']),
         }))
         .toSorted((a, b) => compareNames(a.node, b.node));
@@ -131,12 +134,12 @@ function groupIntoEntities(
  * Replaces the member names in the entities by the names of their nodes. They differ if the cluster was formed by hand.
  * @param members the rows of the table `nodes`
  */
-export function onNodes(
+export function mapEntitiesToNodes(
   entities: readonly EntityView[],
-  members: readonly Row[],
+  members: readonly SqlResultRow[],
   nodeAt: (address: string) => string | null,
 ): readonly EntityView[] {
-  const nodes = new Map(members.map((row) => [textOf(row, 'name'), nodeAt(textOf(row, 'address'))]));
+  const nodes = new Map(members.map((row) => [getCellText(row, 'name'), nodeAt(getCellText(row, 'address'))]));
   return entities.map((entity) => ({
     ...entity,
     on: entity.on.map((location) => ({ ...location, node: nodes.get(location.node) ?? location.node })),
@@ -147,7 +150,7 @@ export function onNodes(
  * Extracts the statuses of instances from the response to `GET /1.0/instances?recursion=1&all-projects=true`, by
  * {@link getProjectKey}.
  */
-export function readStatuses(metadata: unknown): Readonly<Record<string, string>> {
+export function readInstanceStatuses(metadata: unknown): Readonly<Record<string, string>> {
   const instances: unknown[] = Array.isArray(metadata) ? metadata : [];
   return Object.fromEntries(
     instances.flatMap((value) => {

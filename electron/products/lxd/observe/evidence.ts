@@ -1,10 +1,10 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
-import { quoteOf } from '../../../core/recipes/causes.ts';
-import type { FileFacts } from './member-files.ts';
+import { quoteLogLine } from '../../../core/recipes/causes.ts';
+import type { MemberFileFacts } from './member-files.ts';
 
 /** What the files and the daemon of a running node show about its cluster member. */
-export interface MemberEvidence extends FileFacts {
+export interface MemberEvidence extends MemberFileFacts {
   readonly node: string;
   /** The member's cluster address, e.g. `172.28.31.12:8443`. */
   readonly address: string;
@@ -19,7 +19,7 @@ export interface MemberEvidence extends FileFacts {
 }
 
 /** An unresolved entry of `lxc warning list` about a failed heartbeat or clock skew. */
-export interface Report {
+export interface ProductWarning {
   /** The node that recorded the warning. */
   readonly node: string;
   /** The node whose heartbeat failed, or null for clock skew. */
@@ -28,12 +28,12 @@ export interface Report {
 }
 
 /** Everything that was collected to diagnose a problem of an LXD or Incus cluster. */
-export interface Evidence {
+export interface ClusterEvidence {
   readonly members: readonly MemberEvidence[];
   /** The fingerprints of the member certificates in the cluster's trust store, or null while unknown. */
   readonly trustStore: readonly string[] | null;
   /** The product's own warnings, the newest first. */
-  readonly reports: readonly Report[];
+  readonly reports: readonly ProductWarning[];
   readonly now: Millis;
 }
 
@@ -42,7 +42,7 @@ export interface Evidence {
  * keep working, so the effect may only appear when a member restarts or fails. A member that is starting has an old
  * copy, which only counts if the trust store cannot be read.
  */
-export function untrusted({ members, trustStore }: Evidence): readonly string[] {
+export function listUntrustedNodes({ members, trustStore }: ClusterEvidence): readonly string[] {
   const localTrustLists = members.filter(({ serves }) => serves || trustStore === null).map(({ trusts }) => trusts);
   const lists = [trustStore, ...localTrustLists].filter((list) => list !== null);
   return members
@@ -54,7 +54,7 @@ export function untrusted({ members, trustStore }: Evidence): readonly string[] 
  * Returns the nodes whose `cluster.crt` differs from the one that most members have. In a tie, the leader's counts as
  * correct; without a leader, none of the tied ones is reported.
  */
-export function withOtherCertificate({ members }: Evidence, leader: string | null): readonly string[] {
+export function listNodesWithOtherCertificate({ members }: ClusterEvidence, leader: string | null): readonly string[] {
   const withCertificate = members.filter(({ clusterCertificate }) => clusterCertificate !== null);
   const weights = withCertificate.map(({ clusterCertificate }) => {
     const alike = withCertificate.filter((other) => other.clusterCertificate === clusterCertificate);
@@ -64,7 +64,7 @@ export function withOtherCertificate({ members }: Evidence, leader: string | nul
 }
 
 /** Returns the nodes whose server certificate has expired or is not valid yet. */
-export const outOfDate = ({ members, now }: Evidence): readonly string[] =>
+export const listNodesWithInvalidCertificate = ({ members, now }: ClusterEvidence): readonly string[] =>
   members
     .filter(
       ({ certificate }) =>
@@ -82,8 +82,12 @@ const clockSkewToleranceMs = 3600_000;
  * Returns the nodes whose certificates all members accept. Probes only run on these: on any other node they would fail
  * because of its certificates, and fill the logs.
  */
-export function credibleMembers(evidence: Evidence, leader: string | null): readonly string[] {
-  const suspects = [...untrusted(evidence), ...outOfDate(evidence), ...withOtherCertificate(evidence, leader)];
+export function listNodesWithAcceptedCertificates(evidence: ClusterEvidence, leader: string | null): readonly string[] {
+  const suspects = [
+    ...listUntrustedNodes(evidence),
+    ...listNodesWithInvalidCertificate(evidence),
+    ...listNodesWithOtherCertificate(evidence, leader),
+  ];
   return evidence.members
     .filter(
       ({ node, certificate, clusterCertificate }) =>
@@ -96,8 +100,8 @@ export function credibleMembers(evidence: Evidence, leader: string | null): read
  * Returns the newest recent error that matches in the logs of these nodes, or of all nodes if none is given. Null if
  * there is none.
  */
-export function logged(
-  { members }: Evidence,
+export function findLoggedError(
+  { members }: ClusterEvidence,
   matches: (text: string) => boolean,
   ...nodes: readonly string[]
 ): Quote | null {
@@ -105,21 +109,21 @@ export function logged(
     .filter(({ node }) => nodes.length === 0 || nodes.includes(node))
     .flatMap(({ errors }) => errors.find(({ text }) => matches(text)) ?? [])
     .toSorted((a, b) => b.at - a.at);
-  return line === undefined ? null : quoteOf(line);
+  return line === undefined ? null : quoteLogLine(line);
 }
 
 /**
  * Finds the most telling error about a member: the error of the leader's heartbeat to it, or else what the leader
  * logged about it, or else what it logged itself.
  */
-export function errorAbout(evidence: Evidence, node: string, leader: string | null): Quote | null {
+export function findErrorAboutMember(evidence: ClusterEvidence, node: string, leader: string | null): Quote | null {
   const report = evidence.reports.find((one) => one.about === node && one.node === leader);
   const address = evidence.members.find((one) => one.node === node)?.address;
   const findInLeaderLog = (text: string) =>
-    leader === null || leader === node ? null : logged(evidence, (line) => line.includes(text), leader);
+    leader === null || leader === node ? null : findLoggedError(evidence, (line) => line.includes(text), leader);
   return (
     (report === undefined ? null : { node: report.node, text: report.text }) ??
     (address === undefined ? null : findInLeaderLog(address)) ??
-    logged(evidence, () => true, node)
+    findLoggedError(evidence, () => true, node)
   );
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { dqlite } from '../../../../test/fakes/shared/replicas.ts';
 import type { ClusterMember } from './cluster-members.ts';
-import { domainWarning } from './failure-domains.ts';
+import { buildFailureDomainWarnings } from './failure-domains.ts';
 
 const nodeAt = (address: string) => `node-${Number(/\.1(\d):/.exec(address)?.[1])}`;
 
@@ -12,7 +12,7 @@ const warned = (...domains: readonly string[]) => {
   const members = domains.map(
     (failureDomain, i) => ({ failureDomain, address: `172.28.31.1${i + 1}:8443` }) as ClusterMember,
   );
-  return domainWarning({ lab: 'a', database, members, nodeAt });
+  return buildFailureDomainWarnings({ lab: 'a', database, members, nodeAt });
 };
 const three = 'With two failure domains, one of them always has the majority: use three.';
 

@@ -1,14 +1,14 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import { actionRemedy, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';
 import type { ClusterMember } from './cluster-members.ts';
 
 /** The failure domain of members that were not assigned one. They do not necessarily fail together. */
 const defaultDomain = 'default';
 
-export interface DomainFacts {
+export interface FailureDomainFacts {
   readonly lab: string;
   readonly database: DatabaseView;
   /** The product's member list, or null while it is unknown. */
@@ -21,8 +21,8 @@ export interface DomainFacts {
  * Returns a warning if one failure domain has so many voters that losing it would lose the quorum. The fix says how to
  * move a vote out of it.
  */
-export function domainWarning({ lab, database, members, nodeAt }: DomainFacts): readonly Warning[] {
-  const quorum = quorumOf(database);
+export function buildFailureDomainWarnings({ lab, database, members, nodeAt }: FailureDomainFacts): readonly Warning[] {
+  const quorum = getQuorum(database);
   const { voting, state, leader } = quorum;
   const domains = new Map(
     (members ?? []).map(({ address, failureDomain }) => [nodeAt(address), failureDomain || defaultDomain] as const),
@@ -54,7 +54,7 @@ export function domainWarning({ lab, database, members, nodeAt }: DomainFacts): 
         listVoters(domain).length + 1 < criticalVoters.length && nonVoters.some((node) => domains.get(node) === domain),
     );
     const voterToMove = criticalVoters.find((node) => node !== leader) ?? criticalDomain;
-    const moveHint = `To move a vote out of ${criticalDomain}: ${quoted(lab, actionRemedy('move-role', voterToMove))}, then ${quoted(lab, actionRemedy('start-daemon', voterToMove))}.`;
+    const moveHint = `To move a vote out of ${criticalDomain}: ${quoteRemedy(lab, actionRemedy('move-role', voterToMove))}, then ${quoteRemedy(lab, actionRemedy('start-daemon', voterToMove))}.`;
     const thirdDomainHint =
       domainNames.length === 2 ? 'With two failure domains, one of them always has the majority: use three.' : '';
     if (candidates.length > 0) return `${moveHint} ${thirdDomainHint}`.trimEnd();

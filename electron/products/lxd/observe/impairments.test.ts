@@ -1,15 +1,20 @@
 import { describe, expect, test } from 'vitest';
-import { recorded, recordedAnswer } from '../../../../test/fakes/products/recorded-lxd.ts';
-import { errorOn, evidenceOf } from '../../../../test/fakes/products/lxd-evidence.ts';
+import { readLxdFixtureLines, readRecordedLxdResponse } from '../../../../test/fakes/products/recorded-lxd.ts';
+import { buildLxdErrorLine, buildLxdEvidence } from '../../../../test/fakes/products/lxd-evidence.ts';
 import { dqlite } from '../../../../test/fakes/shared/replicas.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { verdictOf } from '../../../../shared/verdict/verdict.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import { computeVerdict } from '../../../../shared/verdict/verdict.ts';
 import { readClusterMembers, type ClusterMember } from './cluster-members.ts';
-import { impairmentsOf, secondsSinceHeartbeat, withImpairments, type ImpairmentFacts } from './impairments.ts';
-import { Lasting } from '../../../core/observers/lasting.ts';
-import { diskProblem } from './member-files.ts';
-import { credibleMembers } from './evidence.ts';
-import { rollingUpgrade } from './rolling-upgrade.ts';
+import {
+  findMemberImpairments,
+  parseSecondsSinceHeartbeat,
+  applyMemberFaults,
+  type ImpairmentFacts,
+} from './impairments.ts';
+import { ProblemDebouncer } from '../../../core/observers/problem-debouncer.ts';
+import { findDqliteDiskProblem } from './member-files.ts';
+import { listNodesWithAcceptedCertificates } from './evidence.ts';
+import { detectRollingUpgrade } from './rolling-upgrade.ts';
 
 const nodes = ['node-1', 'node-2', 'node-3'];
 const nodeAt = (address: string) => `node-${Number(/\.\d*(\d):8443$/.exec(address)?.[1])}`;
@@ -31,17 +36,17 @@ function look(more: Partial<ImpairmentFacts>, serves = true) {
     members: null,
     unclustered: [],
     upgrade: null,
-    evidence: evidenceOf(),
+    evidence: buildLxdEvidence(),
     folder: '/db',
     lasts: () => true,
     nodeAt,
     unreachable: new Set<string>(),
   };
-  const impairments = impairmentsOf({ ...facts, database, ...more });
-  const assessed = withImpairments(database, impairments, serves);
-  const { state, answering, canLose } = quorumOf(assessed);
+  const impairments = findMemberImpairments({ ...facts, database, ...more });
+  const assessed = applyMemberFaults(database, impairments, serves);
+  const { state, answering, canLose } = getQuorum(assessed);
   const lab = { state: 'complete' as const, nodes: nodes.map((name) => ({ name, state: 'running' as const })) };
-  const { text, detail } = verdictOf({ ...lab, databases: [assessed] }, 0);
+  const { text, detail } = computeVerdict({ ...lab, databases: [assessed] }, 0);
   return { impairments, state, answering, canLose, text, detail };
 }
 
@@ -101,7 +106,7 @@ test('a voter that knows no leader, although there is one, does not count; right
   const isolated = replicas.map((one) => (one.node === 'node-3' ? { ...one, leader: null } : one));
   const database = { ...rest, replicas: isolated };
   expect(look({ database })).toMatchObject({ canLose: 0, detail: 'node-3 receives nothing from the leader, node-1' });
-  const lasting = new Lasting();
+  const lasting = new ProblemDebouncer();
   const round = (now: number, has: typeof database) =>
     lasting.round(now, (lasts) => look({ database: has, lasts }).canLose);
   expect([round(0, { ...rest, replicas: [...replicas] }), round(100, database), round(2100, database)]).toEqual([
@@ -111,30 +116,30 @@ test('a voter that knows no leader, although there is one, does not count; right
 
 describe('a disk', () => {
   const folder = { names: ['metadata1'], freeBytes: 2 ** 30, freeInodes: 1000, refusal: null };
-  const full = { disk: diskProblem({ ...folder, freeBytes: 2 ** 21 }) };
-  const filling = { disk: diskProblem({ ...folder, names: ['open-7'], freeBytes: 0 }) };
+  const full = { disk: findDqliteDiskProblem({ ...folder, freeBytes: 2 ** 21 }) };
+  const filling = { disk: findDqliteDiskProblem({ ...folder, names: ['open-7'], freeBytes: 0 }) };
 
   test.each([
     [{ freeBytes: 2 ** 23 - 1 }, 'its disk is full (less than 8 MiB free)'],
     [{ freeInodes: 0 }, 'its disk has no free inodes'],
     [{ refusal: 'Read-only file system' }, 'its database folder is not writable (Read-only file system)'],
   ])('with %o costs a vote', (more, why) => {
-    const evidence = evidenceOf({ 3: { disk: diskProblem({ ...folder, ...more }) } });
+    const evidence = buildLxdEvidence({ 3: { disk: findDqliteDiskProblem({ ...folder, ...more }) } });
     expect(look({ evidence })).toMatchObject({ state: 'quorum', canLose: 0, detail: `node-3 cannot write: ${why}` });
   });
 
   test('has no problem with room for a segment, also if it does not count inodes', () => {
-    expect(diskProblem({ ...folder, freeBytes: 2 ** 23, freeInodes: null })).toBeNull();
+    expect(findDqliteDiskProblem({ ...folder, freeBytes: 2 ** 23, freeInodes: null })).toBeNull();
   });
 
   test('ends the quorum on two members, although the API still reads', () => {
-    expect(look({ evidence: evidenceOf({ 2: full, 3: full }) })).toMatchObject({ state: 'lost', answering: 1 });
+    expect(look({ evidence: buildLxdEvidence({ 2: full, 3: full }) })).toMatchObject({ state: 'lost', answering: 1 });
   });
 
   test('leaves the cluster working while all members have segments left', () => {
-    const evidence = evidenceOf({ 1: filling, 2: filling, 3: filling });
+    const evidence = buildLxdEvidence({ 1: filling, 2: filling, 3: filling });
     expect(look({ evidence })).toMatchObject({ state: 'quorum', canLose: 0 });
-    const leader = look({ evidence: evidenceOf({ 1: filling }) });
+    const leader = look({ evidence: buildLxdEvidence({ 1: filling }) });
     expect([leader.state, leader.impairments.get('node-1')?.message]).toEqual([
       'quorum',
       expect.stringContaining('node-1 will soon be unable to write'),
@@ -150,31 +155,33 @@ describe('a cause', () => {
 
   test('is a certificate that the store or any one member lacks, before anything fails', () => {
     for (const evidence of [
-      evidenceOf({}, { trustStore: ['f1', 'f2'] }),
-      evidenceOf({ 2: { trusts: ['f1', 'f2'] } }),
+      buildLxdEvidence({}, { trustStore: ['f1', 'f2'] }),
+      buildLxdEvidence({ 2: { trusts: ['f1', 'f2'] } }),
     ]) {
       expect(look({ evidence })).toMatchObject({
         canLose: 0,
         detail: 'The cluster does not trust the certificate of node-3',
       });
       expect(remediesOf({ evidence }, 'node-3')).toEqual(trust);
-      expect(credibleMembers(evidence, 'node-1')).toEqual(['node-1', 'node-2']);
+      expect(listNodesWithAcceptedCertificates(evidence, 'node-1')).toEqual(['node-1', 'node-2']);
     }
   });
 
   test('that only stops new connections ends the quorum with the leader', () => {
-    const evidence = evidenceOf({}, { trustStore: [] });
+    const evidence = buildLxdEvidence({}, { trustStore: [] });
     expect(look({ evidence })).toMatchObject({ state: 'quorum', canLose: 0 });
     expect(look({ evidence, database: dqlite(['up', 'up', 'up'], false) }).state).toBe('lost');
   });
 
   test('is not the old copy of the store on a member that is starting', () => {
-    expect(look({ evidence: evidenceOf({ 2: { serves: false, trusts: ['f1', 'f2'] } }) }).impairments.size).toBe(0);
+    expect(look({ evidence: buildLxdEvidence({ 2: { serves: false, trusts: ['f1', 'f2'] } }) }).impairments.size).toBe(
+      0,
+    );
   });
 
   test('of a refused heartbeat is only the trust store if that lacks a member', () => {
     const text = 'Heartbeat request failed with status: 403 Forbidden';
-    const evidence = evidenceOf({}, heartbeat(text));
+    const evidence = buildLxdEvidence({}, heartbeat(text));
     expect(remediesOf({ members: offline, evidence: { ...evidence, trustStore: ['f2', 'f3'] } }, 'node-2')).toEqual(
       trust,
     );
@@ -188,23 +195,26 @@ describe('a cause', () => {
   });
 
   test('is the cluster certificate that fewer members have, also on the leader', () => {
-    const evidence = evidenceOf({ 1: { clusterCertificate: 'other' } });
+    const evidence = buildLxdEvidence({ 1: { clusterCertificate: 'other' } });
     expect([...look({ evidence }).impairments.keys()]).toEqual(['node-1']);
     expect(remediesOf({ evidence }, 'node-1')).toEqual([{ do: 'action', action: 'copy-certificate', node: 'node-1' }]);
   });
 
   test('is a missing address, which a restart only brings back if the node was created with it', () => {
     const gone = (isOwnAddress: boolean) => ({
-      evidence: evidenceOf({ 2: { addressError: 'Cannot assign requested address', isOwnAddress } }),
+      evidence: buildLxdEvidence({ 2: { addressError: 'Cannot assign requested address', isOwnAddress } }),
     });
     expect(remediesOf(gone(true), 'node-2')).toEqual([{ do: 'restart', nodes: ['node-2'] }]);
     expect(remediesOf(gone(false), 'node-2')).toBeUndefined();
   });
 
   test('is quoted from the log of a daemon that fails at each start, but not after a single failure', () => {
-    const line = errorOn(3, 'level=error msg="Failed to start the daemon" err="raft_start(): io: load closed segment"');
+    const line = buildLxdErrorLine(
+      3,
+      'level=error msg="Failed to start the daemon" err="raft_start(): io: load closed segment"',
+    );
     const after = (...errors: (typeof line)[]) =>
-      look({ database: dqlite(['up', 'up', 'silent']), evidence: evidenceOf({ 3: { serves: false, errors } }) });
+      look({ database: dqlite(['up', 'up', 'silent']), evidence: buildLxdEvidence({ 3: { serves: false, errors } }) });
     expect(after(line).impairments.size).toBe(0);
     expect(after(line, line).impairments.get('node-3')).toMatchObject({
       cause: 'damaged',
@@ -218,7 +228,7 @@ describe('an upgrade', () => {
   /** What node-1 of Incus 6.0 reported after this many of three members had 7.0. */
   const blocked = (upgraded: number) =>
     readClusterMembers(
-      recorded('upgrade-incus.txt')
+      readLxdFixtureLines('upgrade-incus.txt')
         .filter((line) => line.startsWith('{"server_name"'))
         .slice(3 * (upgraded - 1), 3 * upgraded)
         .map((line) => {
@@ -227,7 +237,7 @@ describe('an upgrade', () => {
         }),
     );
   const upgraded = (...numbers: readonly number[]) =>
-    rollingUpgrade({
+    detectRollingUpgrade({
       notServing: numbers.map((n) => `node-${n}`),
       rows: nodes.map((name, i) => ({
         name,
@@ -278,8 +288,8 @@ describe('an upgrade', () => {
 });
 
 test('reads for how long a member has sent no heartbeat', () => {
-  const [first] = readClusterMembers(recordedAnswer('members-7nodes.txt'));
-  expect(secondsSinceHeartbeat(first?.message ?? '')).toBeCloseTo(11.199);
-  expect(secondsSinceHeartbeat('No heartbeat for 1h2m3.5s (2026-11-20)')).toBe(3723.5);
-  expect(secondsSinceHeartbeat('Fully operational')).toBeNull();
+  const [first] = readClusterMembers(readRecordedLxdResponse('members-7nodes.txt'));
+  expect(parseSecondsSinceHeartbeat(first?.message ?? '')).toBeCloseTo(11.199);
+  expect(parseSecondsSinceHeartbeat('No heartbeat for 1h2m3.5s (2026-11-20)')).toBe(3723.5);
+  expect(parseSecondsSinceHeartbeat('Fully operational')).toBeNull();
 });

@@ -1,13 +1,13 @@
 import type { DatabaseView, Impairment, Replica } from '../../../../shared/model/database.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { advise, actionRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import type { ClusterMember } from './cluster-members.ts';
-import type { Lasts } from '../../../core/observers/lasting.ts';
-import { explain } from '../../../core/recipes/causes.ts';
-import { knownCauses, networkAdvice } from './causes.ts';
-import { errorAbout, type Evidence } from './evidence.ts';
-import { faultOf, type MemberFault } from './member-faults.ts';
+import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
+import { explainError } from '../../../core/recipes/causes.ts';
+import { listLxdKnownCauses, networkAdvice } from './causes.ts';
+import { findErrorAboutMember, type ClusterEvidence } from './evidence.ts';
+import { diagnoseMember, type MemberFault } from './member-faults.ts';
 import type { RollingUpgrade } from './rolling-upgrade.ts';
 
 /** The observations from which {@link findMemberImpairments} decides which votes count. */
@@ -26,11 +26,11 @@ export interface ImpairmentFacts {
   /** The nodes whose daemon reports that it is not clustered. */
   readonly unclustered: readonly string[];
   readonly upgrade: RollingUpgrade | null;
-  readonly evidence: Evidence;
+  readonly evidence: ClusterEvidence;
   /** The path of dqlite's data directory. */
   readonly folder: string;
   /** Returns whether the named condition has persisted for the given number of milliseconds. */
-  readonly lasts: Lasts;
+  readonly lasts: HasPersisted;
   /** Returns the lab node that has this address, or null. */
   readonly nodeAt: (address: string) => string | null;
 }
@@ -52,9 +52,9 @@ const newMemberGraceMs = 2000;
  * by node. Causes from files and logs take precedence over symptoms such as a missing heartbeat. A disconnected node is
  * skipped, because it needs no further reason, and an unresponsive one is only included if a cause is known.
  */
-export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
+export function findMemberImpairments(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
   const { database, members, nodeAt } = facts;
-  const { leader } = quorumOf(database);
+  const { leader } = getQuorum(database);
   const findMember = (node: string | null) => members?.find(({ address }) => nodeAt(address) === node);
   // If the list reports the leader itself as Offline, the leader has not recorded any heartbeats yet, so the statuses
   // predate its election and are ignored.
@@ -65,7 +65,7 @@ export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, Membe
     const evidence = facts.evidence.members.find(({ node }) => node === replica.node);
     const fault =
       detectLostData(facts, replica, member) ??
-      (evidence === undefined ? null : faultOf({ ...facts, leader }, evidence));
+      (evidence === undefined ? null : diagnoseMember({ ...facts, leader }, evidence));
     // During a rolling upgrade, a daemon that fails to start because of its version is reported as part of the upgrade.
     const isOutdatedDaemon = fault?.cause === 'blocked' && fault.effect === 'now' && facts.upgrade !== null;
     if (fault !== null && !isOutdatedDaemon) return [[replica.node, fault] as const];
@@ -126,7 +126,7 @@ function detectUpgradeWait({ lab, upgrade }: ImpairmentFacts, node: string, isBe
     cause: 'blocked',
     message: upgrade.sentence,
     ...advise(lab, '', actionRemedy('upgrade', next)),
-    waitsFor: `the upgrade of ${listed(upgrade.behind)}`,
+    waitsFor: `the upgrade of ${formatList(upgrade.behind)}`,
   };
 }
 
@@ -144,7 +144,10 @@ function detectBadStatus(
       message: `${product} calls ${node} Blocked: ${message.toLowerCase()}`,
       ...advise(lab, '', actionRemedy('upgrade', node)),
     };
-  if (status !== 'Offline' || (secondsSinceHeartbeat(message) ?? Infinity) < offlineThreshold + heartbeatGraceSeconds)
+  if (
+    status !== 'Offline' ||
+    (parseSecondsSinceHeartbeat(message) ?? Infinity) < offlineThreshold + heartbeatGraceSeconds
+  )
     return null;
   return {
     cause: 'offline',
@@ -161,7 +164,7 @@ function detectUnreachableVoter(
 ): Impairment | null {
   if (leader === null || leader === node || votes !== true || address === null || !facts.unreachable.has(address))
     return null;
-  const quote = errorAbout(facts.evidence, node, leader);
+  const quote = findErrorAboutMember(facts.evidence, node, leader);
   return {
     cause: 'unreachable',
     message: `${node} does not respond to the leader, ${leader}`,
@@ -186,13 +189,13 @@ function detectLeaderlessVoter(
 }
 
 const adviseOnMember = ({ lab, evidence }: ImpairmentFacts, node: string, leader: string | null): Advice =>
-  explain(errorAbout(evidence, node, leader), knownCauses({ lab, evidence, leader }, node));
+  explainError(findErrorAboutMember(evidence, node, leader), listLxdKnownCauses({ lab, evidence, leader }, node));
 
 /**
  * Parses the seconds from LXD's status message, e.g. `No heartbeat for 1m11.198987574s (2026-11-20 12:03:04 +0000
  * UTC)`. Returns null for any other message.
  */
-export function secondsSinceHeartbeat(message: string): number | null {
+export function parseSecondsSinceHeartbeat(message: string): number | null {
   // oxlint-disable-next-line quorate/own-words -- the words of LXD
   const [, hours = 0, minutes = 0, seconds] = /^No heartbeat for (?:(\d+)h)?(?:(\d+)m)?([\d.]+)s/.exec(message) ?? [];
   return seconds === undefined ? null : Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds);
@@ -204,7 +207,7 @@ export function secondsSinceHeartbeat(message: string): number | null {
  * @param serves whether the product's API responds on some node. That proves that there is a majority, so enough votes
  *   for one are kept, including the leader's. Votes that are known to take no part in commits are never kept.
  */
-export function withImpairments(
+export function applyMemberFaults(
   database: DatabaseView,
   faults: ReadonlyMap<string, MemberFault>,
   serves: boolean,
@@ -222,7 +225,7 @@ export function withImpairments(
       return shouldImpair(replica.node, impaired.cause, effect) ? { ...replica, impaired } : replica;
     }),
   });
-  const { answering, needed, voting, leader, state } = quorumOf(impair((_node, _cause, effect) => effect === 'now'));
+  const { answering, needed, voting, leader, state } = getQuorum(impair((_node, _cause, effect) => effect === 'now'));
   if (!serves || (state !== 'quorum' && state !== 'no-leader')) return impair(() => true);
   const suspectedVoters = voting.filter((node) => faults.has(node) && !keepsVote(faults.get(node)));
   const leaderLast = [

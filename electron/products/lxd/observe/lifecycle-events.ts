@@ -47,7 +47,7 @@ export class LifecycleEvents {
     this.#socket = socket;
     socket.on('open', () => onEvent(null));
     socket.on('message', (data: Buffer) => {
-      const action = readAction(data.toString());
+      const action = parseLifecycleAction(data.toString());
       if (action !== null) onEvent(action);
     });
     // Errors are ignored, because a `close` event follows each one.
@@ -71,7 +71,7 @@ export class LifecycleEvents {
  * Extracts the action, e.g. `cluster-member-removed`, from `{"metadata": {"action": …}, "type": "lifecycle"}`. Returns
  * null for any other message.
  */
-export function readAction(message: string): string | null {
+export function parseLifecycleAction(message: string): string | null {
   try {
     const value = JSON.parse(message) as { type?: unknown; metadata?: { action?: unknown } | null } | null;
     const action = value?.type === 'lifecycle' ? value.metadata?.action : null;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readLocalFacts, readLocalLines } from './local-database.ts';
+import { readLocalFacts, parseLocalDatabaseOutput } from './local-database.ts';
 
 const raft = [
   { id: '1', address: '172.28.31.11:8443', role: 'voter' },
@@ -12,7 +12,7 @@ test('reads the servers and the own address from a response and from a file', ()
     { columns: ['value'], rows: [['172.28.31.32:8443']] },
   ];
   expect(readLocalFacts({ Results: results })).toEqual({ raft, address: '172.28.31.32:8443' });
-  expect(readLocalLines('1|172.28.31.11:8443|0\n2|172.28.31.32:8443|1\n172.28.31.32:8443\n')).toEqual({
+  expect(parseLocalDatabaseOutput('1|172.28.31.11:8443|0\n2|172.28.31.32:8443|1\n172.28.31.32:8443\n')).toEqual({
     raft,
     address: '172.28.31.32:8443',
   });
@@ -24,5 +24,5 @@ test('finds neither if the server is not clustered', () => {
     { columns: ['value'], rows: null },
   ];
   expect(readLocalFacts({ Results: none })).toEqual({ raft: [], address: null });
-  expect(readLocalLines('1||0\n')).toEqual({ raft: [], address: null });
+  expect(parseLocalDatabaseOutput('1||0\n')).toEqual({ raft: [], address: null });
 });

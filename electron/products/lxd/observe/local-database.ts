@@ -1,8 +1,8 @@
-import { readRaftLines, readRaftNodes, type RaftNode } from './raft-node.ts';
-import { readResults, textOf } from './sql-results.ts';
+import { parseRaftNodeLines, readRaftNodes, type RaftNode } from './raft-node.ts';
+import { parseSqlResults, getCellText } from './sql-results.ts';
 
 /** The contents of a node's local SQLite database, which LXD can read without the other members. */
-export interface LocalFacts {
+export interface LocalDatabaseFacts {
   /** The Raft servers as the node knows them; empty if it is not clustered. */
   readonly raft: readonly RaftNode[];
   /** The address at which other members reach the node, e.g. `172.28.31.12:8443`; null if it is not clustered. */
@@ -21,15 +21,15 @@ const extraColumns =
   "(SELECT value FROM config WHERE key = 'core.https_address') AS clients, (SELECT coalesce(group_concat(fingerprint), '') FROM certificates) AS trusts";
 
 /** The body of `POST /internal/sql` that reads the local database. */
-export const localQuestion = { database: 'local', query: buildQuery(`value, ${extraColumns}`) };
+export const localDatabaseQuery = { database: 'local', query: buildQuery(`value, ${extraColumns}`) };
 
 /** Parses the response to {@link localDatabaseQuery}. @throws LabError 'source/unreadable' */
-export function readLocalFacts(metadata: unknown): LocalFacts {
-  const [servers = [], [configRow] = []] = readResults(metadata);
+export function readLocalFacts(metadata: unknown): LocalDatabaseFacts {
+  const [servers = [], [configRow] = []] = parseSqlResults(metadata);
   const { clients, trusts } = configRow ?? {};
   return {
     raft: readRaftNodes(servers),
-    address: configRow === undefined ? null : textOf(configRow, 'value'),
+    address: configRow === undefined ? null : getCellText(configRow, 'value'),
     ...(typeof clients === 'string' ? { clientAddress: clients } : {}),
     ...(typeof trusts === 'string' ? { trusts: trusts.split(',').filter((one) => one !== '') } : {}),
   };
@@ -39,7 +39,7 @@ export function readLocalFacts(metadata: unknown): LocalFacts {
  * Builds the `sqlite3` command that prints the Raft servers and the node's address from the file, for a daemon that is
  * not running.
  */
-export const localCommand = (file: string): readonly string[] => [
+export const localDatabaseCommand = (file: string): readonly string[] => [
   ...['sqlite3', '-readonly', '-separator', '|'],
   ...[file, buildQuery('value')],
 ];
@@ -48,7 +48,7 @@ export const localCommand = (file: string): readonly string[] => [
  * Parses the output of {@link localDatabaseCommand}: e.g. `1|172.28.31.11:8443|0` for each server, then
  * `172.28.31.11:8443`.
  */
-export function readLocalLines(printed: string): LocalFacts {
+export function parseLocalDatabaseOutput(printed: string): LocalDatabaseFacts {
   const ownAddress = printed.split('\n').find((line) => line !== '' && !line.includes('|'));
-  return { raft: readRaftLines(printed), address: ownAddress ?? null };
+  return { raft: parseRaftNodeLines(printed), address: ownAddress ?? null };
 }

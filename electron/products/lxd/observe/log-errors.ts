@@ -12,7 +12,7 @@ const clusterMessages =
   /heartbeat|time skew|Wait for other cluster|dqlite|cowsql|raft|transaction|global database|^Error: |^panic: |Assertion /i;
 
 /** Selects the recent lines of a daemon's log that can explain a problem of the cluster, the newest first. */
-export function recentErrors(lines: readonly LogLine[], now: Millis): readonly LogLine[] {
+export function selectRecentErrors(lines: readonly LogLine[], now: Millis): readonly LogLine[] {
   return lines
     .filter(
       ({ at, level, text }) =>
@@ -24,8 +24,8 @@ export function recentErrors(lines: readonly LogLine[], now: Millis): readonly L
 /**
  * Whether the daemon has recently logged that it waits for older members to be upgraded. It repeats that once a minute.
  */
-export const waitsForUpgrade = (lines: readonly LogLine[], now: Millis): boolean =>
-  recentErrors(lines, now).some(({ text }) => text.includes('Wait for other cluster'));
+export const isWaitingForUpgrade = (lines: readonly LogLine[], now: Millis): boolean =>
+  selectRecentErrors(lines, now).some(({ text }) => text.includes('Wait for other cluster'));
 
 const failedStart = /Failed to start the daemon|^panic: |Assertion /;
 
@@ -33,7 +33,7 @@ const failedStart = /Failed to start the daemon|^panic: |Assertion /;
  * Returns the error of a daemon in a crash loop, or null unless it has failed to start twice in the last 15 s. Its
  * supervisor restarts it once a second.
  */
-export function startError(errors: readonly LogLine[], now: Millis): LogLine | null {
+export function findCrashLoopError(errors: readonly LogLine[], now: Millis): LogLine | null {
   const [last, previous] = errors.filter(({ at, text }) => now - at < 15_000 && failedStart.test(text));
   return previous === undefined ? null : (last ?? null);
 }

@@ -1,17 +1,17 @@
-import { detachedAddresses, hostOf } from '../../../engines/nodes/addresses.ts';
+import { listDetachedAddresses, parseRaftHost } from '../../../engines/nodes/addresses.ts';
 import type { NodeSources } from '../../../core/observers/node-sources.ts';
-import type { ObservedLab, Part } from '../../../core/observers/observed-lab.ts';
+import type { ObservedLab, ObserverPart } from '../../../core/observers/observed-lab.ts';
 import type { DaemonSource } from './daemon-source.ts';
 import type { GlobalRows } from './entities.ts';
-import type { Evidence, MemberEvidence } from './evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from './evidence.ts';
 import { MemberFiles } from './member-files.ts';
-import { textOf } from './sql-results.ts';
+import { getCellText } from './sql-results.ts';
 import type { LxdSources } from './sources.ts';
 
 /**
  * Collects the evidence for diagnosing LXD members, from the files of the nodes, their daemons and the global database.
  */
-export class EvidenceSource implements Part {
+export class EvidenceSource implements ObserverPart {
   readonly #files: NodeSources<MemberFiles>;
   /**
    * The nodes that were serving members at the last change. The files of a new member are read at once, because a node
@@ -38,7 +38,7 @@ export class EvidenceSource implements Part {
     const members = this.lab.nodes.running.filter(
       (node) => this.daemons.of(node)?.serves === true && this.#isMember(node),
     );
-    for (const node of members) if (!this.#members.includes(node)) this.#files.of(node)?.look();
+    for (const node of members) if (!this.#members.includes(node)) this.#files.of(node)?.refresh();
     this.#members = members;
   }
 
@@ -52,18 +52,18 @@ export class EvidenceSource implements Part {
    * @param rows the contents of the global database, or null while they are unknown
    * @param nodeAt returns the lab node that has an address
    */
-  current(rows: GlobalRows | null, nodeAt: (address: string) => string | null): Evidence {
-    const joinedAddresses = rows?.nodes.filter((row) => row['state'] !== 1).map((row) => textOf(row, 'address'));
+  current(rows: GlobalRows | null, nodeAt: (address: string) => string | null): ClusterEvidence {
+    const joinedAddresses = rows?.nodes.filter((row) => row['state'] !== 1).map((row) => getCellText(row, 'address'));
     return {
       members: this.lab.nodes.running
         .flatMap((node) => this.#buildMemberEvidence(node) ?? [])
         .filter(({ address }) => joinedAddresses?.includes(address) !== false),
-      trustStore: rows?.certificates.map((row) => textOf(row, 'fingerprint')) ?? null,
+      trustStore: rows?.certificates.map((row) => getCellText(row, 'fingerprint')) ?? null,
       reports: (rows?.warnings ?? []).flatMap((row) => {
-        const node = nodeAt(textOf(row, 'reporter'));
-        const text = textOf(row, 'message');
+        const node = nodeAt(getCellText(row, 'reporter'));
+        const text = getCellText(row, 'message');
         const isClock = text.startsWith('leaderTime:');
-        const about = isClock ? null : nodeAt(textOf(row, 'subject'));
+        const about = isClock ? null : nodeAt(getCellText(row, 'subject'));
         return node === null || (about === null && !isClock) ? [] : [{ node, about, text }];
       }),
       now: this.lab.now(),
@@ -80,24 +80,25 @@ export class EvidenceSource implements Part {
    */
   #findRaftAddress(node: string): string | null {
     const daemon = this.daemons.of(node);
-    const nodeAddresses = this.lab.nodes.addressesOf(node);
+    const nodeAddresses = this.lab.nodes.listAddresses(node);
     return (
-      (daemon?.self ?? daemon?.raft?.find(({ address }) => nodeAddresses.includes(hostOf(address))))?.address ?? null
+      (daemon?.self ?? daemon?.raft?.find(({ address }) => nodeAddresses.includes(parseRaftHost(address))))?.address ??
+      null
     );
   }
 
   #buildMemberEvidence(node: string): MemberEvidence | null {
     const daemon = this.daemons.of(node);
     const facts = this.#files.of(node)?.facts ?? null;
-    const container = this.lab.nodes.named(node);
+    const container = this.lab.nodes.findByName(node);
     const address = this.#findRaftAddress(node);
     if (daemon === undefined || address === null || facts === null || container === undefined) return null;
     return {
       ...facts,
-      ...(detachedAddresses(container).length > 0 ? { addressError: null } : {}),
+      ...(listDetachedAddresses(container).length > 0 ? { addressError: null } : {}),
       node,
       address,
-      isOwnAddress: this.lab.nodes.addressesOf(node).includes(hostOf(address)),
+      isOwnAddress: this.lab.nodes.listAddresses(node).includes(parseRaftHost(address)),
       otherSetting: daemon.self === null ? daemon.address : null,
       serves: daemon.serves,
       trusts: daemon.trusts,

@@ -1,18 +1,24 @@
 import type { Impairment } from '../../../../shared/model/database.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { actionRemedy, advise } from '../../../../shared/verdict/remedy.ts';
-import type { Lasts } from '../../../core/observers/lasting.ts';
-import { explain, quoteOf } from '../../../core/recipes/causes.ts';
+import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
+import { explainError, quoteLogLine } from '../../../core/recipes/causes.ts';
 import {
   addressAdvice,
   clusterCertificateAdvice,
-  knownCauses,
+  listLxdKnownCauses,
   renewalAdvice,
   trustAdvice,
-  type CauseFacts,
+  type LxdCauseFacts,
 } from './causes.ts';
-import { logged, outOfDate, untrusted, withOtherCertificate, type MemberEvidence } from './evidence.ts';
-import { startError } from './log-errors.ts';
+import {
+  findLoggedError,
+  listNodesWithInvalidCertificate,
+  listUntrustedNodes,
+  listNodesWithOtherCertificate,
+  type MemberEvidence,
+} from './evidence.ts';
+import { findCrashLoopError } from './log-errors.ts';
 
 /**
  * An impairment of a member, with its known effect. Without `effect`, it is only a symptom, which a working cluster can
@@ -30,12 +36,12 @@ export interface MemberFault extends Impairment {
   readonly effect?: 'now' | 'later' | 'clients' | 'none';
 }
 
-export interface FaultFacts extends CauseFacts {
+export interface MemberFaultFacts extends LxdCauseFacts {
   readonly product: string;
   /** The path of dqlite's data directory. */
   readonly folder: string;
   /** Returns whether the named condition has persisted for the given number of milliseconds. */
-  readonly lasts: Lasts;
+  readonly lasts: HasPersisted;
 }
 
 /** The time within which all members learn of a certificate that was properly added or replaced. */
@@ -45,7 +51,7 @@ const certificatePropagationMs = 5000;
  * Diagnoses an LXD member from its files and its log: a full disk, a missing or changed address, bad certificates, or a
  * crash loop. Returns the first fault found, or null. These are root causes, so they take precedence over any symptom.
  */
-export function faultOf(facts: FaultFacts, member: MemberEvidence): MemberFault | null {
+export function diagnoseMember(facts: MemberFaultFacts, member: MemberEvidence): MemberFault | null {
   return (
     detectDiskFault(facts, member) ??
     detectMissingAddress(facts, member) ??
@@ -55,9 +61,9 @@ export function faultOf(facts: FaultFacts, member: MemberEvidence): MemberFault 
   );
 }
 
-function detectDiskFault({ evidence, folder }: FaultFacts, { node, disk }: MemberEvidence): MemberFault | null {
+function detectDiskFault({ evidence, folder }: MemberFaultFacts, { node, disk }: MemberEvidence): MemberFault | null {
   if (disk === null) return null;
-  const quote = logged(
+  const quote = findLoggedError(
     evidence,
     (text) => /no space|not enough space|disk is full|read-only|not writable/i.test(text),
     node,
@@ -72,7 +78,7 @@ function detectDiskFault({ evidence, folder }: FaultFacts, { node, disk }: Membe
 }
 
 function detectMissingAddress(
-  { lab }: FaultFacts,
+  { lab }: MemberFaultFacts,
   { node, address, addressError, isOwnAddress }: MemberEvidence,
 ): MemberFault | null {
   if (addressError === null) return null;
@@ -86,11 +92,11 @@ function detectMissingAddress(
 }
 
 function detectChangedAddress(
-  { lab, evidence }: FaultFacts,
+  { lab, evidence }: MemberFaultFacts,
   { node, address, otherSetting }: MemberEvidence,
 ): MemberFault | null {
   if (otherSetting === null) return null;
-  const quote = logged(evidence, () => true, node);
+  const quote = findLoggedError(evidence, () => true, node);
   return {
     cause: 'unreachable',
     effect: 'now',
@@ -100,14 +106,14 @@ function detectChangedAddress(
   };
 }
 
-function detectCertificateFault(facts: FaultFacts, { node, certificate }: MemberEvidence): MemberFault | null {
+function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: MemberEvidence): MemberFault | null {
   const { lab, evidence, leader, lasts } = facts;
   const fault = (message: string, pattern: RegExp) => {
-    const quote = logged(evidence, (text) => pattern.test(text));
+    const quote = findLoggedError(evidence, (text) => pattern.test(text));
     return { cause: 'blocked', effect: 'later', message, ...(quote === null ? {} : { quote }) } as const;
   };
   const refusedPattern = /Invalid client certificate|403 Forbidden/;
-  if (certificate !== null && outOfDate(evidence).includes(node)) {
+  if (certificate !== null && listNodesWithInvalidCertificate(evidence).includes(node)) {
     const [from, to] = [certificate.validFrom, certificate.validTo].map((at) =>
       new Date(at).toISOString().slice(0, 10),
     );
@@ -117,26 +123,28 @@ function detectCertificateFault(facts: FaultFacts, { node, certificate }: Member
     };
   }
   if (
-    withOtherCertificate(evidence, leader).includes(node) &&
+    listNodesWithOtherCertificate(evidence, leader).includes(node) &&
     lasts(`${node} has another certificate`, certificatePropagationMs)
   )
     return {
       ...fault(`${node} has another cluster certificate than the other members`, /x509: |bad certificate/),
       ...clusterCertificateAdvice(lab, node),
     };
-  const untrustedNodes = untrusted(evidence).filter((one) => lasts(`${one} is not trusted`, certificatePropagationMs));
+  const untrustedNodes = listUntrustedNodes(evidence).filter((one) =>
+    lasts(`${one} is not trusted`, certificatePropagationMs),
+  );
   if (!untrustedNodes.includes(node)) return null;
-  const message = `The cluster does not trust the ${plural(untrustedNodes.length, 'certificate', 'certificates')} of ${listed(untrustedNodes)}`;
+  const message = `The cluster does not trust the ${plural(untrustedNodes.length, 'certificate', 'certificates')} of ${formatList(untrustedNodes)}`;
   return { ...fault(message, refusedPattern), ...trustAdvice(lab) };
 }
 
-function detectCrashLoop(facts: FaultFacts, { node, errors, serves }: MemberEvidence): MemberFault | null {
-  const line = serves ? null : startError(errors, facts.evidence.now);
+function detectCrashLoop(facts: MemberFaultFacts, { node, errors, serves }: MemberEvidence): MemberFault | null {
+  const line = serves ? null : findCrashLoopError(errors, facts.evidence.now);
   if (line === null) return null;
   return {
     cause: line.text.includes('version is behind') ? 'blocked' : 'damaged',
     effect: 'now',
     message: `${facts.product} does not start on ${node}`,
-    ...explain(quoteOf(line), knownCauses(facts, node)),
+    ...explainError(quoteLogLine(line), listLxdKnownCauses(facts, node)),
   };
 }

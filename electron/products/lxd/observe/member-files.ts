@@ -2,18 +2,18 @@ import { X509Certificate } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { LogLine } from '../../../../shared/model/logs.ts';
-import { readFile } from '../../../engines/nodes/read-file.ts';
-import { readFolder, type Folder } from '../../../engines/nodes/read-folder.ts';
+import { readNodeFile } from '../../../engines/nodes/read-file.ts';
+import { readNodeFolder, type NodeFolder } from '../../../engines/nodes/read-folder.ts';
 import type { SourceOptions } from '../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../core/observers/polled-source.ts';
-import { lastLines } from '../../../core/recipes/causes.ts';
-import { recentErrors } from './log-errors.ts';
+import { readLastLogLines } from '../../../core/recipes/causes.ts';
+import { selectRecentErrors } from './log-errors.ts';
 import type { LxdSources } from './sources.ts';
 
 /** The interval between two polls, the interval while the lab has a problem, and the timeout for reading a file. */
 const timingMs = { interval: 5000, troubledInterval: 2000, file: 3000 };
 
-export interface Certificate {
+export interface CertificateSummary {
   /** The SHA-256 fingerprint in hexadecimal digits, as the trust store has it. */
   readonly fingerprint: string;
   readonly validFrom: Millis;
@@ -40,9 +40,9 @@ interface DiskProblem {
 }
 
 /** What the files of a node show about its member. The daemon's API reports none of it. */
-export interface FileFacts {
+export interface MemberFileFacts {
   /** The server certificate, with which the member authenticates to the others. Null if there is none. */
-  readonly certificate: Certificate | null;
+  readonly certificate: CertificateSummary | null;
   /** The fingerprint of the cluster certificate, which the member presents to others. Null if there is none. */
   readonly clusterCertificate: string | null;
   readonly disk: DiskProblem | null;
@@ -52,7 +52,7 @@ export interface FileFacts {
   readonly addressError: string | null;
 }
 
-export interface FilesOptions extends SourceOptions {
+export interface MemberFilesOptions extends SourceOptions {
   readonly sources: LxdSources;
   /** Returns the member's cluster address, or null while it is unknown. */
   readonly address: () => string | null;
@@ -60,22 +60,22 @@ export interface FilesOptions extends SourceOptions {
 
 /** Polls the certificates and the database directory of an LXD node, and also its log while the lab has a problem. */
 export class MemberFiles extends PolledSource {
-  #facts: FileFacts | null = null;
+  #facts: MemberFileFacts | null = null;
   #isTroubled = false;
   /** Whether the current facts include the log. */
   #hasLog = false;
   /** Whether a new poll is due, because one that is in flight may have missed a change. */
   #isStale = false;
   /** The parsed certificates by path. They are cached because parsing costs more than reading. */
-  readonly #parsed = new Map<string, { readonly text: string; readonly certificate: Certificate | null }>();
+  readonly #parsed = new Map<string, { readonly text: string; readonly certificate: CertificateSummary | null }>();
 
-  constructor(private readonly options: FilesOptions) {
+  constructor(private readonly options: MemberFilesOptions) {
     super(options.now);
     void this.poll();
   }
 
   /** The latest facts, or null while they are unknown. */
-  get facts(): FileFacts | null {
+  get facts(): MemberFileFacts | null {
     return this.open ? this.#facts : null;
   }
 
@@ -88,16 +88,16 @@ export class MemberFiles extends PolledSource {
     if (isTroubled === this.#isTroubled) return;
     this.#isTroubled = isTroubled;
     this.#hasLog = false;
-    this.look();
+    this.refresh();
   }
 
   /** Polls again at once, after a change that the files may show. */
-  look(): void {
+  refresh(): void {
     this.#isStale = true;
     void this.poll();
   }
 
-  protected async ask(): Promise<void> {
+  protected async pollOnce(): Promise<void> {
     const { sockets, sources, node, now } = this.options;
     const isTroubled = this.#isTroubled;
     this.#isStale = false;
@@ -106,14 +106,14 @@ export class MemberFiles extends PolledSource {
         this.#loadCertificate(sources.certificate),
         this.#loadCertificate(sources.clusterCertificate),
         this.#readDatabaseFolder(),
-        isTroubled ? lastLines(sockets, node, sources.log) : null,
+        isTroubled ? readLastLogLines(sockets, node, sources.log) : null,
         isTroubled ? this.#testAddress() : null,
       ]);
       this.#facts = {
         certificate,
         clusterCertificate: cluster?.fingerprint ?? null,
-        disk: folder === null ? null : diskProblem(folder),
-        errors: recentErrors(lines ?? [], now()),
+        disk: folder === null ? null : findDqliteDiskProblem(folder),
+        errors: selectRecentErrors(lines ?? [], now()),
         addressError,
       };
     } catch (error) {
@@ -123,23 +123,23 @@ export class MemberFiles extends PolledSource {
     this.#hasLog = isTroubled && this.#isTroubled;
   }
 
-  protected asked(): void {
-    if (this.isNews(this.#facts, this.isReading)) this.options.onChange();
+  protected afterPoll(): void {
+    if (this.hasResultChanged(this.#facts, this.isReading)) this.options.onChange();
   }
 
-  protected pause(): number {
+  protected getPollIntervalMs(): number {
     return this.isReading || this.#isStale ? 0 : this.#isTroubled ? timingMs.troubledInterval : timingMs.interval;
   }
 
-  #readDatabaseFolder(): Promise<Folder | null> {
+  #readDatabaseFolder(): Promise<NodeFolder | null> {
     const { sockets, sources } = this.options;
-    return readFolder(sockets, sources.globalDatabase, timingMs.file * sockets.timeoutFactor);
+    return readNodeFolder(sockets, sources.globalDatabase, timingMs.file * sockets.timeoutFactor);
   }
 
-  async #loadCertificate(path: string): Promise<Certificate | null> {
+  async #loadCertificate(path: string): Promise<CertificateSummary | null> {
     const { sockets } = this.options;
-    const text = (await readFile(sockets, `file:${path}`, timingMs.file * sockets.timeoutFactor))?.toString() ?? '';
-    if (this.#parsed.get(path)?.text !== text) this.#parsed.set(path, { text, certificate: readCertificate(text) });
+    const text = (await readNodeFile(sockets, `file:${path}`, timingMs.file * sockets.timeoutFactor))?.toString() ?? '';
+    if (this.#parsed.get(path)?.text !== text) this.#parsed.set(path, { text, certificate: parseCertificate(text) });
     return this.#parsed.get(path)?.certificate ?? null;
   }
 
@@ -151,7 +151,7 @@ export class MemberFiles extends PolledSource {
     const host = /^[\d.]+(?=:)/.exec(this.options.address() ?? '')?.[0];
     if (host === undefined) return null;
     try {
-      await readFile(this.options.sockets, `tcp:${host}:1`, timingMs.file);
+      await readNodeFile(this.options.sockets, `tcp:${host}:1`, timingMs.file);
       return null;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -162,7 +162,7 @@ export class MemberFiles extends PolledSource {
 }
 
 /** Parses a certificate in PEM format, or returns null if the text is not one. */
-export function readCertificate(text: string): Certificate | null {
+export function parseCertificate(text: string): CertificateSummary | null {
   try {
     const { fingerprint256, validFrom, validTo } = new X509Certificate(text);
     const fingerprint = fingerprint256.replaceAll(':', '').toLowerCase();
@@ -173,7 +173,7 @@ export function readCertificate(text: string): Certificate | null {
 }
 
 /** Returns why dqlite cannot create a segment in this directory, or null if it can. */
-export function diskProblem({ names, freeBytes, freeInodes, refusal }: Folder): DiskProblem | null {
+export function findDqliteDiskProblem({ names, freeBytes, freeInodes, refusal }: NodeFolder): DiskProblem | null {
   const isStopped = !names.some((name) => name.startsWith('open-'));
   if (refusal !== null)
     return { why: `its database folder is not writable (${refusal})`, help: 'Allow writes to', isStopped };

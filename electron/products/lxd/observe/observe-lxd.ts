@@ -1,39 +1,45 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { EntitiesView } from '../../../../shared/model/entity.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { FoundNode } from '../../../engines/found.ts';
-import { detachedAddresses } from '../../../engines/nodes/addresses.ts';
-import { Leaderless } from '../../../core/observers/leaderless.ts';
-import { Lasting, type Lasts } from '../../../core/observers/lasting.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import { listDetachedAddresses } from '../../../engines/nodes/addresses.ts';
+import { LeaderlessTimer } from '../../../core/observers/leaderless.ts';
+import { ProblemDebouncer, type HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import type { NodeSources } from '../../../core/observers/node-sources.ts';
-import type { ObservedLab, Watch } from '../../../core/observers/observed-lab.ts';
+import type { ObservedLab, ProductWatch } from '../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../core/observers/observer.ts';
-import { observedBy } from '../../../core/observers/poll-nodes.ts';
-import { askDaemon } from './ask-daemon.ts';
-import { assess, type Assessment } from './assessment.ts';
-import { probeMembers, type ProbeMembers } from './probe-members.ts';
-import type { Evidence } from './evidence.ts';
+import { toObserved } from '../../../core/observers/poll-nodes.ts';
+import { requestDaemon } from './daemon-request.ts';
+import { assessCluster, type ClusterAssessment } from './assessment.ts';
+import { createMemberProbe, type MemberProbe } from './probe-members.ts';
+import type { ClusterEvidence } from './evidence.ts';
 import { EvidenceSource } from './member-evidence.ts';
-import { clusterConfig } from './cluster-config.ts';
+import { readClusterConfig } from './cluster-config.ts';
 import { ClusterSource } from './cluster-source.ts';
-import { memberView } from './cluster-members.ts';
+import { buildLxdMemberView } from './cluster-members.ts';
 import { DaemonSource } from './daemon-source.ts';
-import { foreignNodes, leads, nodeAt, leaderServerList, type Server } from './database-view.ts';
-import { onNodes, readEntities } from './entities.ts';
+import {
+  listForeignLxdNodes,
+  isDqliteLeader,
+  findLxdNodeByAddress,
+  findLeaderServerList,
+  type LxdServer,
+} from './database-view.ts';
+import { mapEntitiesToNodes, buildLxdEntities } from './entities.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { LxdSources } from './sources.ts';
-import type { Row } from './sql-results.ts';
+import type { SqlResultRow } from './sql-results.ts';
 import { StuckMembers } from './stuck-members.ts';
 import { UnreachablePeers } from './unreachable-peers.ts';
-import { findLeftovers, lxdWarnings } from './warnings.ts';
-import { dqlite, ports } from '../traits.ts';
+import { findLeftovers, buildLxdWarnings } from './warnings.ts';
+import { dqliteReplication, lxdPorts } from '../traits.ts';
 
 /**
  * Starts observing a lab with LXD or Incus: the daemon and the dqlite server of each node, and through one of them the
  * whole cluster.
  */
-export function watchLxd(lab: ObservedLab, sources: LxdSources): Watch {
+export function watchLxd(lab: ObservedLab, sources: LxdSources): ProductWatch {
   return new LxdWatch(lab, sources);
 }
 
@@ -41,23 +47,23 @@ export function watchLxd(lab: ObservedLab, sources: LxdSources): Watch {
  * Owns the sources of an LXD lab. `react` steers them after each change, and `current` combines their state into the
  * lab's observations.
  */
-class LxdWatch implements Watch {
+class LxdWatch implements ProductWatch {
   readonly #daemons: NodeSources<DaemonSource>;
   readonly #cluster: ClusterSource;
   readonly #evidence: EvidenceSource;
-  readonly #probe: ProbeMembers;
+  readonly #probe: MemberProbe;
   readonly #unreachable: UnreachablePeers;
   readonly #stuck: StuckMembers<DaemonSource>;
   /**
    * Debouncers for lost votes and leftover Raft servers. A problem that exists at the initial poll is reported at once.
    */
-  readonly #lasting: { readonly votes: Lasting; readonly leftovers: Lasting };
+  readonly #lasting: { readonly votes: ProblemDebouncer; readonly leftovers: ProblemDebouncer };
   /**
    * A key of the leader and the responsive members at the last poll of the cluster. When it changes, the cluster is
    * polled again.
    */
   #lastPollKey = '';
-  readonly #leaderless = new Leaderless();
+  readonly #leaderless = new LeaderlessTimer();
 
   constructor(
     private readonly lab: ObservedLab,
@@ -73,14 +79,16 @@ class LxdWatch implements Watch {
         onChange,
       }),
     );
-    this.#unreachable = lab.add(new UnreachablePeers(onChange, () => lab.links.slowest));
+    this.#unreachable = lab.add(new UnreachablePeers(onChange, () => lab.links.slowestMs));
     this.#stuck = new StuckMembers({
       now,
-      ask: ({ sockets }, timeoutMs) =>
-        askDaemon(sockets, sources.socket, { path: '/1.0/projects', timeout: timeoutMs }),
+      query: ({ sockets }, timeoutMs) => requestDaemon(sockets, sources.socket, { path: '/1.0/projects', timeoutMs }),
       onChange,
     });
-    this.#lasting = { votes: lab.add(new Lasting(onChange)), leftovers: lab.add(new Lasting(onChange)) };
+    this.#lasting = {
+      votes: lab.add(new ProblemDebouncer(onChange)),
+      leftovers: lab.add(new ProblemDebouncer(onChange)),
+    };
     this.#daemons = lab.sources(
       (options, { id, name, since }) =>
         new DaemonSource({
@@ -89,12 +97,12 @@ class LxdWatch implements Watch {
           sources,
           nodeId: id,
           since,
-          addresses: lab.nodes.addressesOf(name),
-          onEvent: (action) => this.#cluster.event(action),
+          addresses: lab.nodes.listAddresses(name),
+          onEvent: (action) => this.#cluster.handleEvent(action),
         }),
     );
     this.#evidence = lab.add(new EvidenceSource(lab, sources, this.#daemons));
-    this.#probe = probeMembers(lab, sources, this.#daemons);
+    this.#probe = createMemberProbe(lab, sources, this.#daemons);
   }
 
   get settled(): boolean {
@@ -108,7 +116,7 @@ class LxdWatch implements Watch {
   }
 
   get waiting(): boolean {
-    return this.#stuck.isAsking;
+    return this.#stuck.isInitialPollPending;
   }
 
   close(): void {
@@ -117,9 +125,9 @@ class LxdWatch implements Watch {
 
   react(): void {
     const { reported, impairments } = this.#assess(this.#servers());
-    const { leader } = quorumOf(reported);
+    const { leader } = getQuorum(reported);
     this.#evidence.setTroubled(impairments.size > 0 || this.#lasting.votes.waiting || this.#hasSymptoms(reported));
-    this.#leaderless.see(leader !== null, this.lab.now());
+    this.#leaderless.record(leader !== null, this.lab.now());
     this.#unreachable.watch(leader === null ? null : (this.#daemons.of(leader)?.sockets ?? null));
     const followers = this.#listResponsiveMembers().filter(({ serves, dqlite }) => serves && dqlite?.steady === true);
     // While a node hangs, test whether the API of the other members is stuck too.
@@ -130,29 +138,29 @@ class LxdWatch implements Watch {
     const pollKey = [leader ?? '', ...members].join(' ');
     if (pollKey !== this.#lastPollKey) {
       this.#lastPollKey = pollKey;
-      this.#cluster.members.now();
-      this.#cluster.contents.now();
+      this.#cluster.members.pollNow();
+      this.#cluster.contents.pollNow();
     }
   }
 
-  current(lasts: Lasts): Observations {
+  current(lasts: HasPersisted): Observations {
     const servers = this.#servers();
     const { reported, impairments, upgrade, database } = this.#assess(servers);
     const evidence = this.#collectEvidence(servers);
-    const probed = this.#probe(database, evidence, quorumOf(reported).leader);
+    const probed = this.#probe(database, evidence, getQuorum(reported).leader);
     const { members, contents } = this.#cluster;
     const rows = contents.value?.rows ?? null;
-    const findNode = (address: string) => nodeAt(servers, address);
+    const findNode = (address: string) => findLxdNodeByAddress(servers, address);
     const answers = new Map(servers.map(({ node, api }) => [node.node, api] as const));
     const servingNodes = servers.filter(({ api }) => api.answers).map(({ node }) => node.node);
     const formsCluster = this.lab.request.settings['form'] !== false;
-    const raft = leaderServerList(servers);
+    const raft = findLeaderServerList(servers);
     const memberSources = {
       observed: members.observed,
       raft: raft ?? this.#listResponsiveMembers()[0]?.raft ?? [],
       rows: rows?.nodes ?? [],
       waiting: upgrade?.waiting ?? [],
-      sound: reported.replicas
+      healthy: reported.replicas
         .filter(({ node, cut }) => servingNodes.includes(node) && cut !== true && !impairments.has(node))
         .map(({ node }) => node),
       nodeAt: findNode,
@@ -162,15 +170,15 @@ class LxdWatch implements Watch {
         ? null
         : {
             ...contents.observed,
-            entities: onNodes(
-              readEntities(rows, contents.value?.statuses ?? {}, this.sources.client),
+            entities: mapEntitiesToNodes(
+              buildLxdEntities(rows, contents.value?.statuses ?? {}, this.sources.client),
               rows.nodes,
               findNode,
             ),
           };
     const { failure } = members;
-    const stuck = this.#stuck.nodes.map((one) => ({ node: one.node, text: this.#stuck.errorOf(one) ?? '' }));
-    const warnings = lxdWarnings(
+    const stuck = this.#stuck.nodes.map((one) => ({ node: one.node, text: this.#stuck.getLastError(one) ?? '' }));
+    const warnings = buildLxdWarnings(
       {
         lab: this.lab.request.name,
         sources: this.sources,
@@ -194,9 +202,9 @@ class LxdWatch implements Watch {
         (one) => one.code === 'database/api-silent' || (one.code === 'node/api-silent' && one.node === node),
       );
     return {
-      ...(rows === null ? {} : { config: clusterConfig(rows.config) }),
+      ...(rows === null ? {} : { config: readClusterConfig(rows.config) }),
       databases: [probed.database],
-      members: (members.value ?? []).map((member) => memberView(member, memberSources)),
+      members: (members.value ?? []).map((member) => buildLxdMemberView(member, memberSources)),
       entities,
       services: new Map(servingNodes.map((node) => [node, [this.sources.service]])),
       versions: new Map(
@@ -213,12 +221,12 @@ class LxdWatch implements Watch {
    * left out.
    */
   #listResponsiveMembers(): readonly DaemonSource[] {
-    const foreign = foreignNodes(this.#servers());
+    const foreign = listForeignLxdNodes(this.#servers());
     const ranked = this.lab.nodes.all.flatMap((node) => {
       const daemon = this.#findResponsiveDaemon(node);
       if (daemon === null || daemon.self === null || foreign.includes(node.node)) return [];
-      const isCut = detachedAddresses(node).length > 0;
-      return [{ daemon, rank: (daemon.serves ? 0 : 4) + (isCut ? 2 : 0) + (leads(daemon) ? 0 : 1) }];
+      const isCut = listDetachedAddresses(node).length > 0;
+      return [{ daemon, rank: (daemon.serves ? 0 : 4) + (isCut ? 2 : 0) + (isDqliteLeader(daemon) ? 0 : 1) }];
     });
     return ranked.toSorted((a, b) => a.rank - b.rank).map(({ daemon }) => daemon);
   }
@@ -246,15 +254,15 @@ class LxdWatch implements Watch {
     const daemon = this.#daemons.of(node.node);
     // The dqlite server is polled more often than the API, so it reveals a hang first. It cannot be polled on a
     // disconnected node.
-    const hangs = daemon?.databaseAnswers === false && detachedAddresses(node).length === 0;
-    return observedBy(this.sources.service, {
+    const hangs = daemon?.databaseAnswers === false && listDetachedAddresses(node).length === 0;
+    return toObserved(this.sources.service, {
       lastAnswerAt: daemon?.servedAt ?? null,
       answers: this.#findResponsiveDaemon(node)?.serves === true && !hangs,
       asking: this.#daemons.asking(node.node),
     });
   }
 
-  #servers(): readonly Server[] {
+  #servers(): readonly LxdServer[] {
     return this.lab.nodes.all.map((node) => {
       const daemon = this.#daemons.of(node.node) ?? null;
       return { node, api: this.#getApiStatus(node), daemon };
@@ -262,18 +270,18 @@ class LxdWatch implements Watch {
   }
 
   /** Returns the rows of the table `nodes`, or null while they are unknown. */
-  #getMemberRows(): readonly Row[] | null {
+  #getMemberRows(): readonly SqlResultRow[] | null {
     const { value, observed } = this.#cluster.contents;
     return observed.answers ? (value?.rows.nodes ?? null) : null;
   }
 
-  #collectEvidence(servers: readonly Server[]): Evidence {
+  #collectEvidence(servers: readonly LxdServer[]): ClusterEvidence {
     const { value, observed } = this.#cluster.contents;
     const evidence = this.#evidence.current(observed.answers ? (value?.rows ?? null) : null, (address) =>
-      nodeAt(servers, address),
+      findLxdNodeByAddress(servers, address),
     );
     // Leave out members of a foreign cluster, whose certificates are irrelevant to this one.
-    const foreign = foreignNodes(servers);
+    const foreign = listForeignLxdNodes(servers);
     return { ...evidence, members: evidence.members.filter(({ node }) => !foreign.includes(node)) };
   }
 
@@ -282,7 +290,7 @@ class LxdWatch implements Watch {
    * needs none.
    */
   #hasSymptoms(reported: DatabaseView): boolean {
-    const { state, asking } = quorumOf(reported);
+    const { state, asking } = getQuorum(reported);
     const isDown = (node: string) => {
       const daemon = this.#daemons.of(node);
       return daemon !== undefined && !daemon.asking && !(daemon.serves && daemon.databaseAnswers);
@@ -301,17 +309,17 @@ class LxdWatch implements Watch {
     return this.#lasting.leftovers.round(this.lab.now(), (lasts) => findLeftovers(raft, rows, lasts), { isComplete });
   }
 
-  #assess(servers: readonly Server[]): Assessment {
+  #assess(servers: readonly LxdServer[]): ClusterAssessment {
     const { members } = this.#cluster;
     const since = this.#leaderless.since;
-    return assess({
+    return assessCluster({
       lab: this.lab.request.name,
-      config: clusterConfig(this.#cluster.contents.value?.rows.config ?? []),
+      config: readClusterConfig(this.#cluster.contents.value?.rows.config ?? []),
       product: this.sources.product,
       about: {
         ...this.sources.database,
-        ...dqlite,
-        ports,
+        ...dqliteReplication,
+        ports: lxdPorts,
         electionTimer: null,
         ...(since === null ? {} : { leaderlessSince: since }),
       },

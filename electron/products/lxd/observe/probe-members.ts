@@ -1,14 +1,14 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { probeClients, type Probed } from '../../../core/observers/client-probe.ts';
+import { probeClients, type ProbedDatabase } from '../../../core/observers/client-probe.ts';
 import type { NodeSources } from '../../../core/observers/node-sources.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
 import { probePeers } from '../../../core/observers/peer-probe.ts';
-import { explain } from '../../../core/recipes/causes.ts';
-import { knownCauses } from './causes.ts';
-import { clientUrl, tryToReach, tryWrite } from './client-request.ts';
+import { explainError } from '../../../core/recipes/causes.ts';
+import { listLxdKnownCauses } from './causes.ts';
+import { getClientUrl, tryToReachDaemon, tryLxdWrite } from './client-request.ts';
 import type { DaemonSource } from './daemon-source.ts';
-import { credibleMembers, type Evidence } from './evidence.ts';
+import { listNodesWithAcceptedCertificates, type ClusterEvidence } from './evidence.ts';
 import type { LxdSources } from './sources.ts';
 
 /** The timeout for a probe from one follower to another. */
@@ -18,30 +18,34 @@ const linkTimeoutMs = 8000;
  * Adds the results of the network probes to the database view, and returns it with their warnings. The watch calls it
  * for every observation.
  */
-export type ProbeMembers = (database: DatabaseView, evidence: Evidence, leader: string | null) => Probed;
+export type MemberProbe = (database: DatabaseView, evidence: ClusterEvidence, leader: string | null) => ProbedDatabase;
 
 /**
  * Starts the network probes of an LXD lab: test writes from a client to the voters, and connections between the
  * followers. They only run from nodes whose certificates the cluster accepts.
  */
-export function probeMembers(lab: ObservedLab, sources: LxdSources, daemons: NodeSources<DaemonSource>): ProbeMembers {
+export function createMemberProbe(
+  lab: ObservedLab,
+  sources: LxdSources,
+  daemons: NodeSources<DaemonSource>,
+): MemberProbe {
   let nodesWithAcceptedCertificates: readonly string[] = [];
-  let listCauses: (node: string) => ReturnType<typeof knownCauses> = () => [];
+  let listCauses: (node: string) => ReturnType<typeof listLxdKnownCauses> = () => [];
   const serves = (node: string) => daemons.of(node)?.serves === true;
   const clients = probeClients(lab, {
-    addressOf: ({ node, address }) =>
-      serves(node) && address !== null ? clientUrl(daemons.of(node)?.clientAddress ?? null, address) : null,
-    attempt: (attempt) => tryWrite(attempt, sources),
-    explain: ({ node, quote, error }) => explain(quote, listCauses(node), error.reason),
+    getAddress: ({ node, address }) =>
+      serves(node) && address !== null ? getClientUrl(daemons.of(node)?.clientAddress ?? null, address) : null,
+    attempt: (attempt) => tryLxdWrite(attempt, sources),
+    explain: ({ node, quote, error }) => explainError(quote, listCauses(node), error.reason),
     canRunOn: (node) => nodesWithAcceptedCertificates.includes(node),
   });
   const peers = probePeers(lab, {
     code: 'member/no-link',
     isCheap: false,
     includes: (node) => nodesWithAcceptedCertificates.includes(node) && serves(node),
-    whyBlocked: async ({ address }, sockets) => {
+    findBlockage: async ({ address }, sockets) => {
       try {
-        await tryToReach(
+        await tryToReachDaemon(
           { sockets, address: `https://${address}`, timeout: linkTimeoutMs * sockets.timeoutFactor },
           sources,
         );
@@ -53,8 +57,8 @@ export function probeMembers(lab: ObservedLab, sources: LxdSources, daemons: Nod
     },
   });
   return (database, evidence, leader) => {
-    nodesWithAcceptedCertificates = credibleMembers(evidence, leader);
-    listCauses = (node) => knownCauses({ lab: lab.request.name, evidence, leader }, node);
+    nodesWithAcceptedCertificates = listNodesWithAcceptedCertificates(evidence, leader);
+    listCauses = (node) => listLxdKnownCauses({ lab: lab.request.name, evidence, leader }, node);
     const probed = clients(database);
     const { databases, warnings } = peers({ databases: [probed.database], warnings: probed.warnings });
     return { database: databases[0] ?? database, warnings };

@@ -1,5 +1,5 @@
-import type { Row } from './sql-results.ts';
-import { textOf } from './sql-results.ts';
+import type { SqlResultRow } from './sql-results.ts';
+import { getCellText } from './sql-results.ts';
 
 /** LXD's names for dqlite's roles, by number (as printed by `lxd cluster show` of LXD 5.0). */
 const roles = ['voter', 'stand-by', 'spare'];
@@ -15,7 +15,7 @@ export interface RaftNode {
 }
 
 /** Returns LXD's name for the number of a dqlite role. */
-export function roleName(role: number): string {
+export function getDqliteRoleName(role: number): string {
   return roles[role] ?? `role ${role}`;
 }
 
@@ -23,13 +23,13 @@ export function roleName(role: number): string {
  * Converts the rows of `SELECT * FROM raft_nodes` on the local database (`id|address|role|name`). Returns none if the
  * node is not clustered.
  */
-export function readRaftNodes(rows: readonly Row[]): readonly RaftNode[] {
+export function readRaftNodes(rows: readonly SqlResultRow[]): readonly RaftNode[] {
   return rows
-    .filter((row) => textOf(row, 'address').includes(':'))
+    .filter((row) => getCellText(row, 'address').includes(':'))
     .map((row) => ({
-      id: textOf(row, 'id'),
-      address: textOf(row, 'address'),
-      role: roleName(Number(row['role'])),
+      id: getCellText(row, 'id'),
+      address: getCellText(row, 'address'),
+      role: getDqliteRoleName(Number(row['role'])),
     }));
 }
 
@@ -37,7 +37,7 @@ export function readRaftNodes(rows: readonly Row[]): readonly RaftNode[] {
  * Parses the output of `sqlite3 -readonly -separator '|' local.db 'SELECT id, address, role FROM
  * raft_nodes'`, e.g. `1|172.28.31.11:8443|0`.
  */
-export function readRaftLines(printed: string): readonly RaftNode[] {
+export function parseRaftNodeLines(printed: string): readonly RaftNode[] {
   return readRaftNodes(
     printed
       .split('\n')

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { replicaOf, type ReplicaFacts } from './replica.ts';
+import { buildDqliteReplica, type DqliteReplicaFacts } from './replica.ts';
 
 const raft = [1, 2, 3, 4].map((n) => ({
   id: String(n),
   address: `172.28.31.1${n}:8443`,
   role: n === 4 ? 'stand-by' : 'voter',
 }));
-const facts = (n: number, more: Partial<ReplicaFacts> = {}): ReplicaFacts => ({
+const facts = (n: number, more: Partial<DqliteReplicaFacts> = {}): DqliteReplicaFacts => ({
   node: `node-${n}`,
   state: 'running',
   detached: [],
@@ -23,7 +23,7 @@ const facts = (n: number, more: Partial<ReplicaFacts> = {}): ReplicaFacts => ({
 });
 
 test('combines what a node, its dqlite server and its files report', () => {
-  expect(replicaOf(facts(1))).toMatchObject({
+  expect(buildDqliteReplica(facts(1))).toMatchObject({
     kind: 'leader',
     role: 'leader',
     leads: true,
@@ -38,26 +38,26 @@ test('combines what a node, its dqlite server and its files report', () => {
     observedAt: 7,
     answers: true,
   });
-  expect(replicaOf(facts(2))).toMatchObject({ kind: 'voter', role: 'voter', leads: false, leader: 'node-1' });
-  expect(replicaOf(facts(4))).toMatchObject({ kind: 'standby', role: 'stand-by', votes: false });
+  expect(buildDqliteReplica(facts(2))).toMatchObject({ kind: 'voter', role: 'voter', leads: false, leader: 'node-1' });
+  expect(buildDqliteReplica(facts(4))).toMatchObject({ kind: 'standby', role: 'stand-by', votes: false });
   const spare = { ...raft[3]!, role: 'spare' };
-  expect(replicaOf(facts(4, { self: spare }))).toMatchObject({ kind: 'spare', role: 'spare', votes: false });
+  expect(buildDqliteReplica(facts(4, { self: spare }))).toMatchObject({ kind: 'spare', role: 'spare', votes: false });
 });
 
 test('a dqlite server that does not respond or knows no leader reports none', () => {
-  expect(replicaOf(facts(1, { dqlite: null }))).toMatchObject({
+  expect(buildDqliteReplica(facts(1, { dqlite: null }))).toMatchObject({
     kind: 'voter',
     role: 'voter',
     leads: null,
     leader: null,
   });
   const none = { leader: null, steady: false, servers: raft };
-  expect(replicaOf(facts(1, { dqlite: none }))).toMatchObject({ kind: 'voter', leads: false, leader: null });
+  expect(buildDqliteReplica(facts(1, { dqlite: none }))).toMatchObject({ kind: 'voter', leads: false, leader: null });
 });
 
 test('a node that does not respond keeps its role, and its kind says why it does not', () => {
   const silent = { answers: false, dqlite: null };
-  const kind = (state: ReplicaFacts['state']) => replicaOf(facts(2, { ...silent, state })).kind;
+  const kind = (state: DqliteReplicaFacts['state']) => buildDqliteReplica(facts(2, { ...silent, state })).kind;
   expect((['paused', 'stopped', 'gone', 'running', 'unreachable'] as const).map(kind)).toEqual([
     'frozen',
     'gone',
@@ -65,23 +65,28 @@ test('a node that does not respond keeps its role, and its kind says why it does
     'unknown',
     'unknown',
   ]);
-  expect(replicaOf(facts(2, silent))).toMatchObject({ role: 'voter', votes: true, answers: false, leads: null });
+  expect(buildDqliteReplica(facts(2, silent))).toMatchObject({
+    role: 'voter',
+    votes: true,
+    answers: false,
+    leads: null,
+  });
 });
 
 test('a node outside of a cluster has no copy, and one that is joining is shown as such', () => {
   const alone = { raft: [], self: null, dqlite: null };
-  expect(replicaOf(facts(3, alone))).toMatchObject({
+  expect(buildDqliteReplica(facts(3, alone))).toMatchObject({
     kind: 'none',
     role: null,
     votes: false,
     term: null,
     serverId: null,
   });
-  expect(replicaOf(facts(3, { ...alone, pending: true })).kind).toBe('joining');
-  expect(replicaOf(facts(3, { ...alone, raft: null }))).toMatchObject({ kind: 'unknown', votes: null });
+  expect(buildDqliteReplica(facts(3, { ...alone, pending: true })).kind).toBe('joining');
+  expect(buildDqliteReplica(facts(3, { ...alone, raft: null }))).toMatchObject({ kind: 'unknown', votes: null });
 });
 
 test('a node is disconnected if it lacks the network of its Raft address', () => {
-  expect(replicaOf(facts(2, { detached: ['172.28.31.12'] })).cut).toBe(true);
-  expect(replicaOf(facts(2, { detached: ['172.28.32.12'] })).cut).toBeUndefined();
+  expect(buildDqliteReplica(facts(2, { detached: ['172.28.31.12'] })).cut).toBe(true);
+  expect(buildDqliteReplica(facts(2, { detached: ['172.28.32.12'] })).cut).toBeUndefined();
 });

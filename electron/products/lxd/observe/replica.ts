@@ -1,7 +1,7 @@
-import { replicaWith, type Replica, type ReplicaKind } from '../../../../shared/model/database.ts';
+import { createReplica, type Replica, type ReplicaKind } from '../../../../shared/model/database.ts';
 import type { NodeState } from '../../../../shared/model/node.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
-import { hostOf } from '../../../engines/nodes/addresses.ts';
+import { parseRaftHost } from '../../../engines/nodes/addresses.ts';
 import type { DqliteStatus } from './dqlite-source.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { RaftMetadata } from './raft-metadata.ts';
@@ -19,7 +19,7 @@ const statuses: Readonly<Record<FormerMember, string>> = {
 };
 
 /** Everything that is known about the dqlite replica on one node. */
-export interface ReplicaFacts {
+export interface DqliteReplicaFacts {
   readonly node: string;
   /** The node's state according to the engine. */
   readonly state: NodeState;
@@ -46,13 +46,13 @@ export interface ReplicaFacts {
  * Builds the view of the dqlite replica on one node. While the node does not respond, the view keeps the last known
  * facts, and its `kind` shows the node's state.
  */
-export function replicaOf(facts: ReplicaFacts): Replica {
+export function buildDqliteReplica(facts: DqliteReplicaFacts): Replica {
   const { node, answers, raft, self, dqlite, metadata, detached, former } = facts;
   const leads = dqlite === null || self === null ? null : dqlite.leader === self.address;
   const votes = self === null ? (raft === null ? null : false) : self.role === 'voter' && former !== 'removed';
   const servers = (raft ?? []).map((server) => ({ ...server, node: facts.nodeAt(server.address) }));
-  const isCut = self !== null && detached.includes(hostOf(self.address));
-  return replicaWith({
+  const isCut = self !== null && detached.includes(parseRaftHost(self.address));
+  return createReplica({
     node,
     kind: classifyReplica(facts, leads === true),
     role: former ?? (leads === true ? 'leader' : (self?.role ?? null)),
@@ -73,7 +73,10 @@ export function replicaOf(facts: ReplicaFacts): Replica {
   });
 }
 
-function classifyReplica({ state, answers, raft, self, pending, former }: ReplicaFacts, leads: boolean): ReplicaKind {
+function classifyReplica(
+  { state, answers, raft, self, pending, former }: DqliteReplicaFacts,
+  leads: boolean,
+): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running' || !answers) return 'unknown';

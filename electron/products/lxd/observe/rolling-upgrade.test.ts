@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { rollingUpgrade } from './rolling-upgrade.ts';
+import { detectRollingUpgrade } from './rolling-upgrade.ts';
 
 /** Members with Incus 6.0, or 7.0 if they are upgraded; see `upgrade-incus.txt`. */
 const rowsOf = (...upgraded: readonly number[]) =>
@@ -10,10 +10,10 @@ const rowsOf = (...upgraded: readonly number[]) =>
   }));
 const nodeAt = (address: string) => `node-${/\.1(\d):/.exec(address)?.[1]}`;
 const sentence = (notServing: readonly string[], ...upgraded: readonly number[]) =>
-  rollingUpgrade({ notServing, rows: rowsOf(...upgraded), nodeAt })?.sentence;
+  detectRollingUpgrade({ notServing, rows: rowsOf(...upgraded), nodeAt })?.sentence;
 
 test('finds out from the versions of the members which ones wait for which others', () => {
-  expect(rollingUpgrade({ notServing: ['node-3'], rows: rowsOf(3), nodeAt })).toEqual({
+  expect(detectRollingUpgrade({ notServing: ['node-3'], rows: rowsOf(3), nodeAt })).toEqual({
     waiting: ['node-3'],
     behind: ['node-1', 'node-2'],
     sentence: 'node-3 waits for the upgrade of node-1 and node-2',
@@ -21,12 +21,12 @@ test('finds out from the versions of the members which ones wait for which other
   expect(sentence(['node-1', 'node-2'], 1, 2)).toBe('node-1 and node-2 wait for the upgrade of node-3');
   // API extensions alone differ between the versions of LXD.
   const rows = rowsOf(1, 2, 3).map((row, i) => (i === 0 ? { ...row, api_extensions: 318 } : row));
-  expect(rollingUpgrade({ notServing: ['node-2'], rows, nodeAt })?.behind).toEqual(['node-1']);
+  expect(detectRollingUpgrade({ notServing: ['node-2'], rows, nodeAt })?.behind).toEqual(['node-1']);
 });
 
 test('a daemon that serves no requests for another reason does not wait for an upgrade', () => {
   expect(sentence(['node-1'])).toBeUndefined();
   expect(sentence(['node-1'], 3)).toBeUndefined();
   expect(sentence([], 3)).toBeUndefined();
-  expect(rollingUpgrade({ notServing: ['node-1'], rows: null, nodeAt })).toBeNull();
+  expect(detectRollingUpgrade({ notServing: ['node-1'], rows: null, nodeAt })).toBeNull();
 });

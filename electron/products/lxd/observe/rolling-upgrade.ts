@@ -1,5 +1,5 @@
-import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { textOf, type Row } from './sql-results.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import { getCellText, type SqlResultRow } from './sql-results.ts';
 
 /** A rolling upgrade in progress. The upgraded members serve no requests until all others are upgraded too. */
 export interface RollingUpgrade {
@@ -11,11 +11,11 @@ export interface RollingUpgrade {
   readonly sentence: string;
 }
 
-export interface UpgradeFacts {
+export interface RollingUpgradeFacts {
   /** Nodes whose daemon runs but serves no requests. */
   readonly notServing: readonly string[];
   /** The rows of the table `nodes`, which has the versions of the members, or null while they are unknown. */
-  readonly rows: readonly Row[] | null;
+  readonly rows: readonly SqlResultRow[] | null;
   /** Returns the lab node that has this address, or null. */
   readonly nodeAt: (address: string) => string | null;
 }
@@ -24,9 +24,9 @@ export interface UpgradeFacts {
  * Detects a rolling upgrade, or returns null if no member is waiting. A daemon waits while another member has an older
  * schema or fewer API extensions than itself (lxd/db/cluster/open.go).
  */
-export function rollingUpgrade({ notServing, rows, nodeAt }: UpgradeFacts): RollingUpgrade | null {
+export function detectRollingUpgrade({ notServing, rows, nodeAt }: RollingUpgradeFacts): RollingUpgrade | null {
   const members = (rows ?? []).map((row) => ({
-    node: nodeAt(textOf(row, 'address')) ?? textOf(row, 'name'),
+    node: nodeAt(getCellText(row, 'address')) ?? getCellText(row, 'name'),
     versions: [Number(row['schema']), Number(row['api_extensions'])] as const,
   }));
   const newest = [0, 1].map((index) => Math.max(...members.map(({ versions }) => versions[index] ?? 0)));
@@ -34,6 +34,6 @@ export function rollingUpgrade({ notServing, rows, nodeAt }: UpgradeFacts): Roll
   const behind = members.filter(({ versions }) => !isNewest(versions)).map(({ node }) => node);
   const waiting = notServing.filter((node) => !behind.includes(node) && members.some((member) => member.node === node));
   if (waiting.length === 0 || behind.length === 0) return null;
-  const sentence = `${listed(waiting)} ${plural(waiting.length, 'waits', 'wait')} for the upgrade of ${listed(behind)}`;
+  const sentence = `${formatList(waiting)} ${plural(waiting.length, 'waits', 'wait')} for the upgrade of ${formatList(behind)}`;
   return { waiting, behind, sentence };
 }

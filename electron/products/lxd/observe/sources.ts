@@ -1,6 +1,6 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LogFile } from '../../../core/recipes/log-file.ts';
-import { logOf } from '../logs.ts';
+import { getLxdLogFile } from '../logs.ts';
 
 /**
  * The paths and names that the observer needs inside an LXD or Incus node. They are all that differs between the two
@@ -38,7 +38,7 @@ export const lxdSources: LxdSources = {
   service: 'lxd',
   admin: 'lxd',
   client: 'lxc',
-  log: logOf('lxd'),
+  log: getLxdLogFile('lxd'),
   ...getDataPaths('/var/lib/lxd'),
 };
 
@@ -49,7 +49,7 @@ export const incusSources: LxdSources = {
   service: 'incus',
   admin: 'incus admin',
   client: 'incus',
-  log: logOf('incus'),
+  log: getLxdLogFile('incus'),
   ...getDataPaths('/var/lib/incus'),
 };
 

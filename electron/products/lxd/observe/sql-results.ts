@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 
 /** A row of an SQL result, by column name. Columns that the database does not have are missing. */
-export type Row = Readonly<Record<string, string | number | null>>;
+export type SqlResultRow = Readonly<Record<string, string | number | null>>;
 
 /**
  * Parses the response to `POST /internal/sql` (what `lxd sql` sends) into the rows of each statement, in the order of
@@ -10,7 +10,7 @@ export type Row = Readonly<Record<string, string | number | null>>;
  *   "rows_affected": 0}]}`; `rows` is null if there are none
  * @throws LabError 'source/unreadable'
  */
-export function readResults(metadata: unknown): readonly (readonly Row[])[] {
+export function parseSqlResults(metadata: unknown): readonly (readonly SqlResultRow[])[] {
   const results = typeof metadata === 'object' && metadata !== null && 'Results' in metadata ? metadata.Results : null;
   if (!Array.isArray(results)) throw createFormatError(metadata);
   return results.map((result: unknown) => {
@@ -25,7 +25,7 @@ export function readResults(metadata: unknown): readonly (readonly Row[])[] {
 }
 
 /** Returns a cell as text, or an empty string for NULL. */
-export function textOf(row: Row, column: string): string {
+export function getCellText(row: SqlResultRow, column: string): string {
   return String(row[column] ?? '');
 }
 

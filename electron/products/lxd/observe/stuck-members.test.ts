@@ -5,10 +5,10 @@ import { StuckMembers } from './stuck-members.ts';
 it('names a member only after its request has failed, and only while it is followed', async () => {
   const ask = (node: string) =>
     node === 'node-2' ? Promise.reject(new LabError('source/silent', 'No response.')) : Promise.resolve([]);
-  const stuck = new StuckMembers({ now: () => 1, ask, onChange: () => undefined });
+  const stuck = new StuckMembers({ now: () => 1, query: ask, onChange: () => undefined });
   stuck.follow(['node-2', 'node-3']);
-  expect([stuck.nodes, stuck.isAsking]).toEqual([[], true]);
-  await vi.waitUntil(() => !stuck.isAsking);
+  expect([stuck.nodes, stuck.isInitialPollPending]).toEqual([[], true]);
+  await vi.waitUntil(() => !stuck.isInitialPollPending);
   expect(stuck.nodes).toEqual(['node-2']);
   stuck.follow([]);
   expect(stuck.nodes).toEqual([]);

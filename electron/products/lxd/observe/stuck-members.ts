@@ -1,12 +1,12 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { ClusterQuery } from './cluster-query.ts';
 
-const timing = { every: 3000, calm: 3000, answer: 4000, retry: 1000 };
+const timing = { intervalMs: 3000, idleIntervalMs: 3000, timeoutMs: 4000, retryDelayMs: 1000 };
 
-export interface StuckOptions<N> {
+export interface StuckMembersOptions<N> {
   readonly now: () => Millis;
   /** Sends a request that needs the global database. @throws LabError if the node does not respond */
-  readonly ask: (member: N, timeout: number) => Promise<unknown>;
+  readonly query: (member: N, timeout: number) => Promise<unknown>;
   readonly onChange: () => void;
 }
 
@@ -18,7 +18,7 @@ export interface StuckOptions<N> {
 export class StuckMembers<N> {
   readonly #queries = new Map<N, ClusterQuery<N, unknown>>();
 
-  constructor(private readonly options: StuckOptions<N>) {}
+  constructor(private readonly options: StuckMembersOptions<N>) {}
 
   /** The members whose last request failed. */
   get nodes(): readonly N[] {
@@ -26,11 +26,11 @@ export class StuckMembers<N> {
   }
 
   /** Returns the error of the last request to this member, or null if it succeeded. */
-  errorOf(node: N): string | null {
+  getLastError(node: N): string | null {
     return this.#queries.get(node)?.failure?.text ?? null;
   }
 
-  get isAsking(): boolean {
+  get isInitialPollPending(): boolean {
     return [...this.#queries.values()].some(({ settled }) => !settled);
   }
 
@@ -42,9 +42,9 @@ export class StuckMembers<N> {
       this.#queries.delete(node);
     }
     for (const node of nodes.filter((one) => !this.#queries.has(one))) {
-      const query = new ClusterQuery({ ...this.options, source: 'API', pace: timing, nodes: () => [node] });
+      const query = new ClusterQuery({ ...this.options, source: 'API', timing, nodes: () => [node] });
       this.#queries.set(node, query);
-      query.now();
+      query.pollNow();
     }
   }
 }

@@ -1,34 +1,34 @@
 import { describe, expect, it, test } from 'vitest';
-import { Reachability, readConnections, type Connection } from './unreachable-peers.ts';
+import { PeerReachability, parseTcpConnections, type TcpConnection } from './unreachable-peers.ts';
 
 test('reads the connections of a node from /proc/net/tcp', () => {
   const text = `  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
    0: 0B1F1CAC:A3C2 0C1F1CAC:20FB 01 000001F4:00000000 01:00000021 00000003     0        0 512 3 0000000000000000 20 4 24 10 -1
    1: 0B1F1CAC:A3C4 0D1F1CAC:20FB 02 00000001:00000000 01:00000063 00000000     0        0 513 2 0000000000000000 100 0 0 10 -1
 `;
-  expect(readConnections(text)).toEqual([
+  expect(parseTcpConnections(text)).toEqual([
     { local: '0B1F1CAC:A3C2', peer: '172.28.31.12:8443', established: true, resent: 3 },
     { local: '0B1F1CAC:A3C4', peer: '172.28.31.13:8443', established: false, resent: 0 },
   ]);
 });
 
 describe('a peer', () => {
-  const connection = (local: string, resent: number, established = true): Connection => ({
+  const connection = (local: string, resent: number, established = true): TcpConnection => ({
     local,
     peer: 'node-2',
     established,
-    resent,
+    retransmissions: resent,
   });
 
   it('is given more attempts while links are slow', () => {
-    const isLost = (resent: number) => new Reachability().look([connection('a', resent)], 600).has('node-2');
+    const isLost = (resent: number) => new PeerReachability().update([connection('a', resent)], 600).has('node-2');
     expect([isLost(2), isLost(5)]).toEqual([false, true]);
   });
 
   /** Whether the peer is unreachable after each look. */
-  const looks = (...all: readonly (readonly Connection[])[]) => {
-    const reachability = new Reachability();
-    return all.map((connections) => reachability.look(connections).has('node-2'));
+  const looks = (...all: readonly (readonly TcpConnection[])[]) => {
+    const reachability = new PeerReachability();
+    return all.map((connections) => reachability.update(connections).has('node-2'));
   };
 
   it('is unreachable once data was sent again twice, although an unused connection shows nothing', () => {

@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
-import { nodeTimers, untilBeat } from '../../../lib/node-timers.ts';
+import { nodeTimers, getMsUntilAlignedTick } from '../../../lib/node-timers.ts';
 
 /**
  * The interval between two polls, the shorter one after a poll that saw a retransmission, and the timeout for a poll.
@@ -23,14 +23,14 @@ const countExtraRetransmissions = (linkDelayMs: number): number =>
   linkDelayMs === 0 ? 0 : 1 + Math.floor(Math.log2(1 + linkDelayMs / 200));
 
 /** A TCP connection that a node has opened. */
-export interface Connection {
+export interface TcpConnection {
   /** The local address and port as printed. Together with `peer`, they identify the connection. */
   readonly local: string;
   /** The remote address, e.g. `172.28.31.12:8443`. */
   readonly peer: string;
   readonly established: boolean;
   /** How often the oldest unacknowledged segment was retransmitted. */
-  readonly resent: number;
+  readonly retransmissions: number;
 }
 
 /**
@@ -38,14 +38,14 @@ export interface Connection {
  * 000001F4:00000000 01:00000021 00000003 …`: local address, peer, state (`01` established, `02` connecting), queues,
  * timer, retransmissions. Numbers are hexadecimal, and addresses in host byte order.
  */
-export function readConnections(text: string): readonly Connection[] {
+export function parseTcpConnections(text: string): readonly TcpConnection[] {
   return text.split('\n').flatMap((line) => {
     const [, local = '', remote = '', state = '', , , retransmissions = ''] = line.trim().split(/\s+/);
     const [, address, port] = /^([0-9A-F]{8}):([0-9A-F]{4})$/.exec(remote) ?? [];
     if (address === undefined || port === undefined) return [];
     const bytes = address.match(/../g)?.toReversed() ?? [];
     const peer = `${bytes.map((byte) => Number.parseInt(byte, 16)).join('.')}:${Number.parseInt(port, 16)}`;
-    return [{ local, peer, established: state === '01', resent: Number.parseInt(retransmissions, 16) }];
+    return [{ local, peer, established: state === '01', retransmissions: Number.parseInt(retransmissions, 16) }];
   });
 }
 
@@ -53,7 +53,7 @@ export function readConnections(text: string): readonly Connection[] {
  * Decides from successive polls of a node's TCP connections which peers it cannot reach. An old connection to a
  * restarted peer may keep failing after new ones work, so the connection that changed its state last decides.
  */
-export class Reachability {
+export class PeerReachability {
   #pollNumber = 0;
   /** By connection: whether it works, and the number of the poll since which that has been so. */
   #connectionStates = new Map<string, { readonly works: boolean; readonly since: number }>();
@@ -64,11 +64,11 @@ export class Reachability {
    * Takes the connections of the next poll, and returns the peers that the node cannot reach.
    * @param linkDelayMs see `KnownLinks.slowest`
    */
-  look(connections: readonly Connection[], linkDelayMs = 0): ReadonlySet<string> {
+  update(connections: readonly TcpConnection[], linkDelayMs = 0): ReadonlySet<string> {
     this.#pollNumber++;
     const connectionStates = new Map<string, { works: boolean; since: number }>();
     const newest = new Map<string, { works: number; fails: number }>();
-    for (const { local, peer, established, resent: retransmitCount } of connections) {
+    for (const { local, peer, established, retransmissions: retransmitCount } of connections) {
       const fails =
         retransmitCount >=
         (established ? retransmissionLimits.established : retransmissionLimits.connecting) +
@@ -104,7 +104,7 @@ export class Reachability {
  */
 export class UnreachablePeers {
   #sockets: NodeSockets | null = null;
-  #reachability = new Reachability();
+  #reachability = new PeerReachability();
   #peers: ReadonlySet<string> = new Set();
   #stop: () => void = () => {};
 
@@ -123,7 +123,7 @@ export class UnreachablePeers {
     if (sockets === this.#sockets) return;
     this.#stop();
     this.#sockets = sockets;
-    this.#reachability = new Reachability();
+    this.#reachability = new PeerReachability();
     this.#peers = new Set();
     if (sockets !== null) void this.#poll(sockets);
   }
@@ -139,22 +139,22 @@ export class UnreachablePeers {
       stopTimer();
       stream.destroy();
     };
-    let connections: readonly Connection[] | null = null;
+    let connections: readonly TcpConnection[] | null = null;
     try {
-      connections = readConnections((await buffer(stream)).toString('latin1'));
+      connections = parseTcpConnections((await buffer(stream)).toString('latin1'));
     } catch {
       // The node does not respond. Other sources report that, so the error is ignored here.
     }
     if (sockets !== this.#sockets) return;
     this.#stop();
-    const hasRetransmission = connections?.some((one) => one.established && one.resent === 1) === true;
+    const hasRetransmission = connections?.some((one) => one.established && one.retransmissions === 1) === true;
     this.#stop = nodeTimers.after(
-      hasRetransmission ? timingMs.shortInterval : untilBeat(timingMs.interval),
+      hasRetransmission ? timingMs.shortInterval : getMsUntilAlignedTick(timingMs.interval),
       () => void this.#poll(sockets),
     );
     if (connections === null) return;
     const previousPeers = [...this.#peers].join();
-    this.#peers = this.#reachability.look(connections, this.linkDelay());
+    this.#peers = this.#reachability.update(connections, this.linkDelay());
     if ([...this.#peers].join() !== previousPeers) this.onChange();
   }
 }

@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { evidenceOf } from '../../../../test/fakes/products/lxd-evidence.ts';
+import { buildLxdEvidence } from '../../../../test/fakes/products/lxd-evidence.ts';
 import { dqlite } from '../../../../test/fakes/shared/replicas.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { lxdSources } from './sources.ts';
-import { Lasting } from '../../../core/observers/lasting.ts';
-import { findLeftovers, lxdWarnings, type WarningFacts } from './warnings.ts';
+import { ProblemDebouncer } from '../../../core/observers/problem-debouncer.ts';
+import { findLeftovers, buildLxdWarnings, type LxdWarningFacts } from './warnings.ts';
 
 const database = dqlite(['up', 'up', 'up']);
 const raft = (database.replicas[0]?.servers ?? []).map(({ id, address }) => ({ id, address, role: 'voter' }));
 const rows = raft.map(({ address }, i) => ({ name: `node-${i + 1}`, address, state: 0 }));
 const names = ['node-1', 'node-2', 'node-3'];
 const members = raft.map(({ address }) => ({ address, failureDomain: 'default' }) as ClusterMember);
-const facts = (more: Partial<WarningFacts>): WarningFacts => ({
+const facts = (more: Partial<LxdWarningFacts>): LxdWarningFacts => ({
   lab: 'a',
   sources: lxdSources,
   database,
@@ -19,7 +19,7 @@ const facts = (more: Partial<WarningFacts>): WarningFacts => ({
   upgrade: null,
   leftovers: [],
   apiError: null,
-  evidence: evidenceOf(),
+  evidence: buildLxdEvidence(),
   rows,
   members,
   nodeAt: (address) => {
@@ -31,11 +31,11 @@ const facts = (more: Partial<WarningFacts>): WarningFacts => ({
 });
 /** Returns the warnings of one lab at a time. */
 const make =
-  (lasting = new Lasting()) =>
-  (now: number, more: Partial<WarningFacts> = {}) =>
-    lasting.round(now, (lasts) => lxdWarnings(facts(more), lasts));
+  (lasting = new ProblemDebouncer()) =>
+  (now: number, more: Partial<LxdWarningFacts> = {}) =>
+    lasting.round(now, (lasts) => buildLxdWarnings(facts(more), lasts));
 /** The warnings after a condition has lasted this long. */
-const after = (ms: number, more: Partial<WarningFacts>) => {
+const after = (ms: number, more: Partial<LxdWarningFacts>) => {
   const warnings = make();
   expect(warnings(0, more).filter(({ code }) => code !== 'database/no-quorum')).toEqual([]);
   return warnings(ms, more);
@@ -71,7 +71,7 @@ describe('the warnings of LXD', () => {
       database: 'dqlite',
     };
     expect(make()(0, { leftovers: [left] })).toEqual([warning]);
-    const lasting = new Lasting();
+    const lasting = new ProblemDebouncer();
     const at = (now: number) => lasting.round(now, (lasts) => findLeftovers([...raft, left], rows, lasts));
     // While a member is removed, this is normal.
     expect([at(1000), at(5999), at(6000)]).toEqual([[], [], [left]]);
@@ -104,7 +104,7 @@ describe('the warnings of LXD', () => {
 
   test('quote what a member reports about its clock', () => {
     const text = 'leaderTime: 2026-12-26 10:00:00 +0000 UTC, localTime: 2026-12-26 10:07:00 +0000 UTC';
-    const evidence = evidenceOf({}, { reports: [{ node: 'node-2', about: null, text }] });
+    const evidence = buildLxdEvidence({}, { reports: [{ node: 'node-2', about: null, text }] });
     expect(make()(0, { evidence })).toMatchObject([{ code: 'member/clock', node: 'node-2', quote: { text } }]);
   });
 

@@ -1,28 +1,28 @@
 import type { DatabaseView, Impairment } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
 import { advise, actionRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import type { Lasts } from '../../../core/observers/lasting.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import {
-  disagreement,
+  disagreementWarnings,
   foreignWarnings,
-  impairments,
+  listImpairmentWarnings,
   joinAdvice,
-  remedies,
-} from '../../../core/observers/quorum-remedies.ts';
-import { explain } from '../../../core/recipes/causes.ts';
-import { knownCauses } from './causes.ts';
-import { logged, type Evidence } from './evidence.ts';
+  describeMissingVoterRepairs,
+} from '../../../core/observers/quorum-warnings.ts';
+import { explainError } from '../../../core/recipes/causes.ts';
+import { listLxdKnownCauses } from './causes.ts';
+import { findLoggedError, type ClusterEvidence } from './evidence.ts';
 import type { ClusterMember } from './cluster-members.ts';
-import { domainWarning } from './failure-domains.ts';
-import { withImpairments } from './impairments.ts';
+import { buildFailureDomainWarnings } from './failure-domains.ts';
+import { applyMemberFaults } from './impairments.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { RollingUpgrade } from './rolling-upgrade.ts';
 import type { LxdSources } from './sources.ts';
-import { textOf, type Row } from './sql-results.ts';
+import { getCellText, type SqlResultRow } from './sql-results.ts';
 
 /**
  * How long each condition must persist before it causes a warning. Members join and leave in several steps, and a join
@@ -30,7 +30,7 @@ import { textOf, type Row } from './sql-results.ts';
  */
 const debounceMs = { leftover: 5000, pending: 15_000, member: 5000, silent: 3000 };
 
-export interface WarningFacts {
+export interface LxdWarningFacts {
   /** The name of the lab, for the commands in the advice. */
   readonly lab: string;
   readonly sources: LxdSources;
@@ -43,7 +43,7 @@ export interface WarningFacts {
   /** The Raft servers that are not members, see {@link findLeftovers}. */
   readonly leftovers: readonly RaftNode[];
   /** The rows of the table `nodes`, or null while they are unknown. */
-  readonly rows: readonly Row[] | null;
+  readonly rows: readonly SqlResultRow[] | null;
   /** LXD's member list, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
   /** Returns the lab node that has this address, or null. */
@@ -54,19 +54,19 @@ export interface WarningFacts {
   readonly stuck?: { readonly errors: readonly Quote[]; readonly hanging: readonly string[] };
   /** The error of the last request for the member list, or null if it succeeded. */
   readonly apiError: Quote | null;
-  readonly evidence: Evidence;
+  readonly evidence: ClusterEvidence;
 }
 
 /**
  * Returns all warnings about an LXD or Incus lab. `lasts` debounces conditions that occur briefly in normal operation.
  */
-export function lxdWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+export function buildLxdWarnings(facts: LxdWarningFacts, lasts: HasPersisted): readonly Warning[] {
   return [
     ...quorumWarning(facts),
     ...foreignWarnings(facts.lab, facts.database),
     ...impairmentWarnings(facts),
-    ...domainWarning(facts),
-    ...disagreement(facts.database, lasts),
+    ...buildFailureDomainWarnings(facts),
+    ...disagreementWarnings(facts.database, lasts),
     ...apiUnresponsiveWarnings(facts, lasts),
     ...stuckWarnings(facts),
     ...removedWarnings(facts),
@@ -81,9 +81,9 @@ export function lxdWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning
  * Warns if no API responds although there is a leader. dqlite elects a new leader within seconds, but LXD may keep its
  * connection to one that has vanished (30 to 40 s were measured).
  */
-function apiUnresponsiveWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+function apiUnresponsiveWarnings(facts: LxdWarningFacts, lasts: HasPersisted): readonly Warning[] {
   const { database, members, sources, upgrade } = facts;
-  const { leader } = quorumOf(database);
+  const { leader } = getQuorum(database);
   if (leader === null || members !== null || upgrade !== null || !lasts('silent', debounceMs.silent)) return [];
   return [
     {
@@ -95,10 +95,10 @@ function apiUnresponsiveWarnings(facts: WarningFacts, lasts: Lasts): readonly Wa
   ];
 }
 
-function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: WarningFacts, leader: string): Advice {
-  const quote = logged(evidence, (text) => /transaction|database/i.test(text)) ?? apiError;
+function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: LxdWarningFacts, leader: string): Advice {
+  const quote = findLoggedError(evidence, (text) => /transaction|database/i.test(text)) ?? apiError;
   const hasVanished = database.replicas.some(({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true));
-  if (!hasVanished) return explain(quote, knownCauses({ lab, evidence, leader }, quote?.node ?? leader));
+  if (!hasVanished) return explainError(quote, listLxdKnownCauses({ lab, evidence, leader }, quote?.node ?? leader));
   return {
     fix: 'Wait: after the machine of a leader vanished, this took up to 40 s.',
     ...(quote === null ? {} : { quote }),
@@ -109,22 +109,22 @@ function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: WarningF
  * Warns of clock skew that a member has reported. Each member compares its clock with the time in every heartbeat, and
  * allows 5 s (`nodeHeartbeatHandler` of LXD 5.0 and Incus 6.0).
  */
-function clockWarnings({ evidence, sources }: WarningFacts): readonly Warning[] {
+function clockWarnings({ evidence, sources }: LxdWarningFacts): readonly Warning[] {
   return evidence.reports
     .filter(({ node, about }) => about === null && evidence.members.some((member) => member.node === node))
     .map(({ node, text }) => ({
       code: 'member/clock',
-      message: `The clock of ${node} differs from the leader's. ${sources.product} can then call working members Offline.`,
+      message: `The clock of ${node} differs from the leader's. ${sources.product} can then report working members as Offline.`,
       fix: 'Set the clock that is wrong. The next heartbeat ends this warning.',
-      quote: logged(evidence, (line) => line.includes('Time skew detected'), node) ?? { node, text },
+      quote: findLoggedError(evidence, (line) => line.includes('Time skew detected'), node) ?? { node, text },
       node,
     }));
 }
 
 /** Warns of each running node that is not in the member list. */
 function nonMemberWarnings(
-  { lab, members, running, sources, database, nodeAt }: WarningFacts,
-  lasts: Lasts,
+  { lab, members, running, sources, database, nodeAt }: LxdWarningFacts,
+  lasts: HasPersisted,
 ): readonly Warning[] {
   if (members === null) return [];
   const accountedFor = new Set([
@@ -151,17 +151,17 @@ function nonMemberWarnings(
  */
 export function findLeftovers(
   raft: readonly RaftNode[] | null,
-  rows: readonly Row[] | null,
-  lasts: Lasts,
+  rows: readonly SqlResultRow[] | null,
+  lasts: HasPersisted,
 ): readonly RaftNode[] {
   if (raft === null || rows === null) return [];
-  const addresses = rows.map((row) => textOf(row, 'address'));
+  const addresses = rows.map((row) => getCellText(row, 'address'));
   return raft.filter(
     ({ address }) => !addresses.includes(address) && lasts(`leftover ${address}`, debounceMs.leftover),
   );
 }
 
-function leftoverWarnings({ lab, leftovers, nodeAt, database }: WarningFacts): readonly Warning[] {
+function leftoverWarnings({ lab, leftovers, nodeAt, database }: LxdWarningFacts): readonly Warning[] {
   return leftovers.map(({ address, role }) => {
     const node = nodeAt(address);
     return {
@@ -178,10 +178,10 @@ function leftoverWarnings({ lab, leftovers, nodeAt, database }: WarningFacts): r
  * Warns of joins that have not finished. A join begins with a row in state 1 (pending) of the table `nodes`, which no
  * member list shows.
  */
-function pendingJoinWarnings({ rows, sources }: WarningFacts, lasts: Lasts): readonly Warning[] {
+function pendingJoinWarnings({ rows, sources }: LxdWarningFacts, lasts: HasPersisted): readonly Warning[] {
   return (rows ?? [])
     .filter((row) => row['state'] === 1)
-    .map((row) => textOf(row, 'name'))
+    .map((row) => getCellText(row, 'name'))
     .filter((name) => lasts(`pending ${name}`, debounceMs.pending))
     .map((name) => ({
       code: 'member/pending',
@@ -195,12 +195,12 @@ function pendingJoinWarnings({ rows, sources }: WarningFacts, lasts: Lasts): rea
  * Warns of each member whose API hangs. If no member responds at all, `apiUnresponsiveWarnings` gives one warning for
  * all instead.
  */
-function stuckWarnings({ stuck, members, sources }: WarningFacts): readonly Warning[] {
+function stuckWarnings({ stuck, members, sources }: LxdWarningFacts): readonly Warning[] {
   if (stuck === undefined || members === null) return [];
   return stuck.errors.map((quote) => ({
     code: 'node/api-silent',
     message: `${sources.product}'s API hangs on ${quote.node}, although the database has a leader.`,
-    fix: `It may still wait for ${listed(stuck.hanging)}. Use another member, or resume or kill ${listed(stuck.hanging)}.`,
+    fix: `It may still wait for ${formatList(stuck.hanging)}. Use another member, or resume or kill ${formatList(stuck.hanging)}.`,
     node: quote.node,
     peers: [],
     quote,
@@ -212,13 +212,13 @@ const wasRemoved = ({ role }: DatabaseView['replicas'][number]) => role === 'rem
 /**
  * Warns of impaired members. Duplicates are removed, because all members in a rolling upgrade have the same message.
  */
-function impairmentWarnings({ database, impairments: faults }: WarningFacts): readonly Warning[] {
-  const warnings = impairments(withImpairments(database, faults, false));
+function impairmentWarnings({ database, impairments: faults }: LxdWarningFacts): readonly Warning[] {
+  const warnings = listImpairmentWarnings(applyMemberFaults(database, faults, false));
   return warnings.filter(({ message }, index) => warnings.findIndex((one) => one.message === message) === index);
 }
 
 /** Warns of members that were removed by force while they were down, and have started again with their old replica. */
-function removedWarnings({ lab, sources, database }: WarningFacts): readonly Warning[] {
+function removedWarnings({ lab, sources, database }: LxdWarningFacts): readonly Warning[] {
   return database.replicas.filter(wasRemoved).map(({ node }) => ({
     code: 'node/removed',
     message: `${node} was removed from the ${sources.product} cluster and still has its old database.`,
@@ -227,12 +227,12 @@ function removedWarnings({ lab, sources, database }: WarningFacts): readonly War
   }));
 }
 
-function quorumWarning({ lab, database, sources, impairments: faults, evidence }: WarningFacts): readonly Warning[] {
-  const quorum = quorumOf(database);
+function quorumWarning({ lab, database, sources, impairments: faults, evidence }: LxdWarningFacts): readonly Warning[] {
+  const quorum = getQuorum(database);
   if (quorum.state !== 'lost') return [];
   const verb = quorum.answering === 1 ? 'responds' : 'respond';
   const fix = describeVoterRepairs(database, quorum, faults);
-  const quote = logged(evidence, (text) => /leader|transaction|global database/i.test(text), ...quorum.voting);
+  const quote = findLoggedError(evidence, (text) => /leader|transaction|global database/i.test(text), ...quorum.voting);
   const survivor = chooseSurvivor(database, quorum);
   const recover =
     survivor === null ? null : advise(lab, 'If they are lost for good', actionRemedy('recover-quorum', survivor));
@@ -254,13 +254,13 @@ function quorumWarning({ lab, database, sources, impairments: faults, evidence }
  * Describes how to bring back each missing voter. Restarting a node is not suggested, because it only helps with causes
  * that have their own warning.
  */
-function describeVoterRepairs(database: DatabaseView, quorum: Quorum, faults: WarningFacts['impairments']): string {
+function describeVoterRepairs(database: DatabaseView, quorum: Quorum, faults: LxdWarningFacts['impairments']): string {
   return database.replicas
     .filter(({ node }) => quorum.members.includes(node) && !quorum.voting.includes(node))
     .map(({ node, kind, answers }) => {
       if (faults.has(node)) return `See the warning about ${node}`;
       if (kind === 'unknown' && !answers) return `Start the daemon of ${node}`;
-      return remedies(database, { ...quorum, members: [node] });
+      return describeMissingVoterRepairs(database, { ...quorum, members: [node] });
     })
     .filter((text) => text !== '')
     .join(' · ');

@@ -1,12 +1,12 @@
 import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { cutLinks, delayLinks, exactTrouble } from '../../../core/recipes/troubles/verdict-troubles.ts';
-import type { Dialect } from '../dialect.ts';
+import type { LxdDialect } from '../dialect.ts';
 
 /**
  * Returns the troubles with partitions and slow links in an LXD or Incus cluster, each with its expected headline and
  * the expected outcome of further actions.
  */
-export const linkTroubles = ({ client }: Dialect): readonly Trouble[] => [
+export const lxdLinkTroubles = ({ client }: LxdDialect): readonly Trouble[] => [
   exactTrouble({
     name: 'followers-cut',
     title: 'The link between the followers is cut',

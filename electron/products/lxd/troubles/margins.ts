@@ -1,17 +1,23 @@
-import type { Move, Trouble } from '../../../core/recipes/troubles/trouble.ts';
-import { anyNode, dropRoutes, marginTrouble, needs, outage } from '../../../core/recipes/troubles/verdict-troubles.ts';
-import type { Dialect } from '../dialect.ts';
-import { breaksOf } from './breaks.ts';
+import type { FaultStep, Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import {
+  survivesAnyNode,
+  dropRoutes,
+  marginTrouble,
+  dependsOnNodes,
+  expectsOutage,
+} from '../../../core/recipes/troubles/verdict-troubles.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { buildLxdFaultScripts } from './fault-scripts.ts';
 
 /**
  * Returns the troubles that test the verdict on an LXD or Incus cluster in states where a running member may or may not
  * still vote. `margin` is the expected number of nodes, or the particular nodes, that the cluster can still lose.
  */
-export function marginTroubles(dialect: Dialect): readonly Trouble[] {
-  const scripts = breaksOf(dialect);
+export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
+  const scripts = buildLxdFaultScripts(dialect);
   const killDaemon = `pkill -KILL -x ${dialect.daemon}`;
-  const outdate = (members: string): Move => ({ on: 'leader', run: scripts.outdated(members) });
-  const withoutFollower = needs('leader', 'other');
+  const outdate = (members: string): FaultStep => ({ on: 'leader', run: scripts.outdated(members) });
+  const withoutFollower = dependsOnNodes('leader', 'other');
   return [
     marginTrouble({
       name: 'peers-unreachable',
@@ -24,7 +30,7 @@ export function marginTroubles(dialect: Dialect): readonly Trouble[] {
       name: 'upgrade-waits',
       title: 'An upgraded member waits for the others',
       stage: [outdate("name != '$follower'"), { on: 'follower', run: killDaemon }],
-      margin: anyNode,
+      margin: survivesAnyNode,
       warning: 'replica/blocked',
     }),
     marginTrouble({
@@ -36,7 +42,7 @@ export function marginTroubles(dialect: Dialect): readonly Trouble[] {
         { on: 'leader', run: killDaemon },
         { on: 'other', run: killDaemon },
       ],
-      margin: outage,
+      margin: expectsOutage,
       warning: 'replica/blocked',
     }),
     marginTrouble({
@@ -49,7 +55,7 @@ export function marginTroubles(dialect: Dialect): readonly Trouble[] {
       name: 'all-disks-full',
       title: 'The disks of all members are full',
       stage: (['follower', 'other', 'leader'] as const).map((on) => ({ on, run: scripts.fullDisk })),
-      margin: outage,
+      margin: expectsOutage,
       warning: 'replica/cannot-write',
       also: ['replica/damaged'],
     }),
@@ -64,7 +70,7 @@ export function marginTroubles(dialect: Dialect): readonly Trouble[] {
       name: 'leader-port-blocked',
       title: "The leader's port for clients is blocked",
       stage: [{ on: 'leader', run: scripts.clientPortBlocked }],
-      margin: anyNode,
+      margin: survivesAnyNode,
       warning: 'client/unreachable',
     }),
   ];

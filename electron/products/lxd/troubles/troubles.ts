@@ -1,30 +1,35 @@
-import { raftWords } from '../../../../shared/model/database.ts';
-import { clientTimeout, nodeTroubles, serviceTroubles } from '../../../core/recipes/troubles/common.ts';
-import type { ClientScripts, RecipeTroubles, Says, Trouble } from '../../../core/recipes/troubles/trouble.ts';
-import type { Dialect } from '../dialect.ts';
-import { breaksOf } from './breaks.ts';
-import { linkTroubles } from './links.ts';
-import { marginTroubles } from './margins.ts';
-import { advisesInWords } from '../../../core/recipes/troubles/claims.ts';
+import { raftRoleNames } from '../../../../shared/model/database.ts';
+import { clientTimeoutExpression, nodeTroubles, serviceTroubles } from '../../../core/recipes/troubles/common.ts';
+import type {
+  ClientScripts,
+  RecipeTroubles,
+  ExpectedWarning,
+  Trouble,
+} from '../../../core/recipes/troubles/trouble.ts';
+import type { LxdDialect } from '../dialect.ts';
+import { buildLxdFaultScripts } from './fault-scripts.ts';
+import { lxdLinkTroubles } from './links.ts';
+import { lxdMarginTroubles } from './margins.ts';
+import { advisesWithoutButton } from '../../../core/recipes/troubles/claims.ts';
 
 /**
  * Returns all troubles of the LXD and Incus recipes: the faults that `quorate recipe test` injects, each with the
  * warning that Quorate must show.
  */
-export function troublesOf(dialect: Dialect): RecipeTroubles {
+export function buildLxdTroubles(dialect: LxdDialect): RecipeTroubles {
   const { service, daemon } = dialect;
   return {
     client: buildClientScripts(dialect),
     settings: { offlineThreshold: 11 },
     troubles: [
-      ...nodeTroubles(raftWords),
+      ...nodeTroubles(raftRoleNames),
       ...serviceTroubles({ name: 'daemon', stop: `sv -w 30 stop ${service}`, freeze: `pkill -STOP -x ${daemon}` }),
       ...memberTroubles(dialect),
       ...certificateTroubles(dialect),
       ...networkTroubles(dialect),
       ...mountTroubles(dialect),
-      ...marginTroubles(dialect),
-      ...linkTroubles(dialect),
+      ...lxdMarginTroubles(dialect),
+      ...lxdLinkTroubles(dialect),
     ],
   };
 }
@@ -33,20 +38,26 @@ export function troublesOf(dialect: Dialect): RecipeTroubles {
  * Returns the shell scripts of the test client. Each write creates a profile. No command reads a member's own replica,
  * so `has` searches its Raft log, which contains the name verbatim.
  */
-const buildClientScripts = ({ client, folder }: Dialect): ClientScripts => ({
+const buildClientScripts = ({ client, folder }: LxdDialect): ClientScripts => ({
   database: 'dqlite',
   // After the node of a leader has vanished, a daemon keeps its connection to it for up to 40 s.
   failover: 60,
-  write: `timeout ${clientTimeout(8)} ${client} profile create "q.$drill.$n.row"`,
+  write: `timeout ${clientTimeoutExpression(8)} ${client} profile create "q.$drill.$n.row"`,
   has: `grep -RqaF "q.$drill.$n.row" ${folder}/database/global/`,
-  list: `timeout ${clientTimeout(8)} ${client} query /1.0/profiles | sed -n 's|.*/q[.]\\(.*\\)[.]\\([0-9]*\\)[.]row".*|\\1 \\2|p'`,
+  list: `timeout ${clientTimeoutExpression(8)} ${client} query /1.0/profiles | sed -n 's|.*/q[.]\\(.*\\)[.]\\([0-9]*\\)[.]row".*|\\1 \\2|p'`,
 });
 
 /**
  * Declares a trouble that runs one script on a follower.
  * @param repairScript does what the warning's advice describes, if that is not an action
  */
-const onFollower = (name: string, title: string, run: string, says: Says, repairScript?: string): Trouble => ({
+const onFollower = (
+  name: string,
+  title: string,
+  run: string,
+  says: ExpectedWarning,
+  repairScript?: string,
+): Trouble => ({
   name,
   title,
   stage: [{ on: 'follower', run }],
@@ -54,8 +65,8 @@ const onFollower = (name: string, title: string, run: string, says: Says, repair
   ...(repairScript === undefined ? {} : { mend: [{ on: 'follower', run: repairScript }] }),
 });
 
-function memberTroubles(dialect: Dialect): readonly Trouble[] {
-  const scripts = breaksOf(dialect);
+function memberTroubles(dialect: LxdDialect): readonly Trouble[] {
+  const scripts = buildLxdFaultScripts(dialect);
   const diskFullWarning = { code: 'replica/cannot-write', texts: ['its disk is full', 'Free at least'] } as const;
   return [
     {
@@ -98,12 +109,12 @@ function memberTroubles(dialect: Dialect): readonly Trouble[] {
 }
 
 /** Returns the troubles that mount file systems, which needs a lab with the setting `instances`. */
-function mountTroubles(dialect: Dialect): readonly Trouble[] {
-  const { readOnly, writable, noInodes, freeInodes } = breaksOf(dialect);
+function mountTroubles(dialect: LxdDialect): readonly Trouble[] {
+  const { readOnly, writable, noInodes, freeInodes } = buildLxdFaultScripts(dialect);
   return [
     {
       ...onFollower('folder-read-only', 'The database folder of a follower is read-only', readOnly, {}, writable),
-      claims: [advisesInWords('follower', 'Read-only file system', 'Allow writes')],
+      claims: [advisesWithoutButton('follower', 'Read-only file system', 'Allow writes')],
     },
     onFollower(
       'no-inodes',
@@ -115,8 +126,8 @@ function mountTroubles(dialect: Dialect): readonly Trouble[] {
   ].map((trouble) => ({ ...trouble, settings: { instances: true } }));
 }
 
-function certificateTroubles(dialect: Dialect): readonly Trouble[] {
-  const scripts = breaksOf(dialect);
+function certificateTroubles(dialect: LxdDialect): readonly Trouble[] {
+  const scripts = buildLxdFaultScripts(dialect);
   const certificateTrouble = (name: string, title: string, run: string, text: string) =>
     onFollower(name, title, run, { texts: [text] });
   return [
@@ -157,8 +168,8 @@ function certificateTroubles(dialect: Dialect): readonly Trouble[] {
 }
 
 /** Returns the troubles with blocked ports, missing routes and changed addresses. */
-function networkTroubles(dialect: Dialect): readonly Trouble[] {
-  const scripts = breaksOf(dialect);
+function networkTroubles(dialect: LxdDialect): readonly Trouble[] {
+  const scripts = buildLxdFaultScripts(dialect);
   const route = (verb: string) => `ip route ${verb} blackhole "$otherAddress"`;
   return [
     {
@@ -171,7 +182,7 @@ function networkTroubles(dialect: Dialect): readonly Trouble[] {
         {},
         scripts.openPorts,
       ),
-      claims: [advisesInWords('follower', 'cannot reach', 'firewall')],
+      claims: [advisesWithoutButton('follower', 'cannot reach', 'firewall')],
     },
     onFollower('other-address', 'A member has another address', scripts.otherAddress, {
       texts: ['does not have its cluster address'],

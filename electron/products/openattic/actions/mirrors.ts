@@ -1,12 +1,12 @@
 import { actionField, LabError } from '../../../../shared/errors.ts';
-import { hasMachines } from '../../../../shared/model/request.ts';
+import { usesVirtualMachines } from '../../../../shared/model/request.ts';
 import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { hostOf } from '../../postgres/server-state.ts';
+import { getPostgresHost } from '../../postgres/server-state.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../../core/recipes/recipe.ts';
-import { group, megs, name, nameFrom } from './parameters.ts';
+import { storageMenuGroup, sizeParameter, objectNameParameter, readObjectName } from './parameters.ts';
 
 /** As in openATTIC, DRBD's minor numbers start at 10, and each device uses the port 7700 plus its minor number. */
 const firstMinor = 10;
@@ -27,13 +27,13 @@ export const createMirrorAction: RecipeAction = {
   info: {
     id: 'create-mirror',
     title: 'Create a DRBD mirror',
-    group,
+    group: storageMenuGroup,
     on: 'lab',
     help: 'Creates a volume in pools on two hosts. DRBD copies every write from the first to the second. Needs virtual machines.',
     parameters: [
-      { ...name('mirror', 'mirror1'), type: 'text', default: 'mirror1', max: 32 },
+      { ...objectNameParameter('mirror', 'mirror1'), type: 'text', default: 'mirror1', max: 32 },
       {
-        ...megs(32),
+        ...sizeParameter(32),
         type: 'integer',
         default: 32,
         min: 4,
@@ -41,20 +41,20 @@ export const createMirrorAction: RecipeAction = {
         unit: 'MB',
         help: 'DRBD first copies all of it.',
       },
-      { ...name('pool', 'pool1'), key: 'pool', title: 'Pool', help: 'Its host becomes the primary.' },
-      { ...name('pool', 'pool2'), key: 'peer', title: 'Second pool', help: 'A pool on another host.' },
+      { ...objectNameParameter('pool', 'pool1'), key: 'pool', title: 'Pool', help: 'Its host becomes the primary.' },
+      { ...objectNameParameter('pool', 'pool2'), key: 'peer', title: 'Second pool', help: 'A pool on another host.' },
     ],
   },
   check: (actionRequest) => {
-    for (const key of ['name', 'pool', 'peer']) nameFrom(actionRequest, key);
-    if (hasMachines(actionRequest.request)) return;
+    for (const key of ['name', 'pool', 'peer']) readObjectName(actionRequest, key);
+    if (usesVirtualMachines(actionRequest.request)) return;
     throw new LabError('input/invalid', 'DRBD needs virtual machines: containers use the kernel of your machine.', {
       field: actionField,
       fix: 'Deploy with `--on vm`',
     });
   },
   plan: (actionRequest) => {
-    const mirror = nameFrom(actionRequest);
+    const mirror = readObjectName(actionRequest);
     const [first, second] = [resolveSide(actionRequest, 'pool'), resolveSide(actionRequest, 'peer')];
     if (first.node === second.node)
       throw new LabError('input/invalid', `Both pools are on ${first.node}.`, {
@@ -77,7 +77,7 @@ export const createMirrorAction: RecipeAction = {
       '  meta-disk internal;',
       ...sides.map(
         ({ node, pool }) =>
-          `  floating ${hostOf(actionRequest, node)}:${firstPort + minor} { disk /dev/${pool}/${getBackingVolume(mirror, node)}; }`,
+          `  floating ${getPostgresHost(actionRequest, node)}:${firstPort + minor} { disk /dev/${pool}/${getBackingVolume(mirror, node)}; }`,
       ),
       '}',
     ].join('\n');
@@ -137,16 +137,16 @@ export const deleteMirrorAction: RecipeAction = {
   info: {
     id: 'delete-mirror',
     title: 'Delete a DRBD mirror',
-    group,
+    group: storageMenuGroup,
     on: 'lab',
     help: 'Stops DRBD on both hosts, and deletes both volumes.',
-    parameters: [name('mirror', 'mirror1')],
+    parameters: [objectNameParameter('mirror', 'mirror1')],
     loses: 'Everything in it.',
   },
-  check: (actionRequest) => void nameFrom(actionRequest),
+  check: (actionRequest) => void readObjectName(actionRequest),
   hasNothingToDo: ({ view }) => listEntities(view, 'mirror').length === 0,
   plan: (actionRequest) => {
-    const mirror = nameFrom(actionRequest);
+    const mirror = readObjectName(actionRequest);
     const entity = listEntities(actionRequest.view, 'mirror').find((one) => one.name === mirror);
     if (entity === undefined)
       throw new LabError('input/unknown', `There is no mirror "${mirror}".`, { field: 'settings.name' });
@@ -174,7 +174,7 @@ const deleteVolume = (mirror: string, node: string) =>
  * @throws LabError 'input/*' if the pool does not exist or DRBD cannot run there
  */
 function resolveSide(actionRequest: ActionRequest, key: string): { readonly pool: string; readonly node: string } {
-  const pool = nameFrom(actionRequest, key);
+  const pool = readObjectName(actionRequest, key);
   const field = `settings.${key}`;
   const node = listEntities(actionRequest.view, 'pool').find((one) => one.name === pool)?.on[0]?.node;
   if (node === undefined)

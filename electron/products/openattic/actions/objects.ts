@@ -1,8 +1,8 @@
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
-import { hostNameOf } from '../hosts.ts';
-import { group, megs, name, nameFrom } from './parameters.ts';
-import { nodeInSetting } from '../../../core/recipes/node-in-setting.ts';
+import { getOpenatticHostName } from '../hosts.ts';
+import { storageMenuGroup, sizeParameter, objectNameParameter, readObjectName } from './parameters.ts';
+import { resolveNodeSetting } from '../../../core/recipes/resolve-node-setting.ts';
 
 const forwardingHelp = 'The command is given on this node, and carried out by the owner.';
 
@@ -12,10 +12,10 @@ export const createPoolAction = nodeAction({
     id: 'create-pool',
     title: 'Create a pool',
     help: `Creates a pool on any host. ${forwardingHelp}`,
-    group,
+    group: storageMenuGroup,
     parameters: [
-      name('pool', 'pool1'),
-      megs(1000),
+      objectNameParameter('pool', 'pool1'),
+      sizeParameter(1000),
       {
         key: 'owner',
         title: 'Owner',
@@ -27,15 +27,15 @@ export const createPoolAction = nodeAction({
       },
     ],
   },
-  check: (actionRequest) => void nameFrom(actionRequest),
+  check: (actionRequest) => void readObjectName(actionRequest),
   plan: (actionRequest) => {
-    const owner = nodeInSetting(actionRequest, 'owner');
+    const owner = resolveNodeSetting(actionRequest, 'owner');
     const args = [
       'pools',
       'create',
-      nameFrom(actionRequest),
+      readObjectName(actionRequest),
       String(actionRequest.settings['megs']),
-      hostNameOf(owner),
+      getOpenatticHostName(owner),
     ];
     return [commandsStep('create', `Create a pool on ${owner}`, [[on(actionRequest.node, 'oaconfig', ...args)]])];
   },
@@ -47,33 +47,33 @@ export const createVolumeAction = nodeAction({
     id: 'create-volume',
     title: 'Create a volume',
     help: `Creates a volume in any pool. ${forwardingHelp}`,
-    group,
+    group: storageMenuGroup,
     parameters: [
-      name('volume', 'volume1'),
-      megs(20),
-      { ...name('pool', 'pool1'), key: 'pool', title: 'Pool', help: 'The pool that gets the volume.' },
+      objectNameParameter('volume', 'volume1'),
+      sizeParameter(20),
+      { ...objectNameParameter('pool', 'pool1'), key: 'pool', title: 'Pool', help: 'The pool that gets the volume.' },
     ],
   },
-  check: (actionRequest) => void [nameFrom(actionRequest), nameFrom(actionRequest, 'pool')],
+  check: (actionRequest) => void [readObjectName(actionRequest), readObjectName(actionRequest, 'pool')],
   plan: (actionRequest) => {
     const args = [
       'volumes',
       'create',
-      nameFrom(actionRequest),
+      readObjectName(actionRequest),
       String(actionRequest.settings['megs']),
-      nameFrom(actionRequest, 'pool'),
+      readObjectName(actionRequest, 'pool'),
     ];
     return [commandsStep('create', 'Create a volume', [[on(actionRequest.node, 'oaconfig', ...args)]])];
   },
 });
 
 /** The action that deletes a pool or a volume, from any node. */
-export const deleteAction = nodeAction({
+export const deleteStorageObjectAction = nodeAction({
   info: {
     id: 'delete',
     title: 'Delete a pool or volume',
     help: `Deletes it on its host. ${forwardingHelp}`,
-    group,
+    group: storageMenuGroup,
     parameters: [
       {
         key: 'kind',
@@ -86,15 +86,17 @@ export const deleteAction = nodeAction({
           { value: 'pools', title: 'Pool' },
         ],
       },
-      name('pool or volume', 'volume1'),
+      objectNameParameter('pool or volume', 'volume1'),
     ],
     loses: 'Everything in it.',
   },
-  check: (actionRequest) => void nameFrom(actionRequest),
+  check: (actionRequest) => void readObjectName(actionRequest),
   plan: (actionRequest) => {
-    const args = [String(actionRequest.settings['kind']), 'delete', nameFrom(actionRequest)];
+    const args = [String(actionRequest.settings['kind']), 'delete', readObjectName(actionRequest)];
     return [
-      commandsStep('delete', `Delete ${nameFrom(actionRequest)}`, [[on(actionRequest.node, 'oaconfig', ...args)]]),
+      commandsStep('delete', `Delete ${readObjectName(actionRequest)}`, [
+        [on(actionRequest.node, 'oaconfig', ...args)],
+      ]),
     ];
   },
 });

@@ -3,7 +3,7 @@ import type { Parameter } from '../../../../shared/model/request.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 
 /** Declares the action parameter for the name of a pool, volume or mirror. */
-export const name = (noun: string, example: string): Parameter => ({
+export const objectNameParameter = (noun: string, example: string): Parameter => ({
   key: 'name',
   title: 'Name',
   help: `Name of the ${noun}.`,
@@ -14,7 +14,7 @@ export const name = (noun: string, example: string): Parameter => ({
 });
 
 /** Declares the action parameter for a size in megabytes, with this default. */
-export const megs = (defaultMegabytes: number): Parameter => ({
+export const sizeParameter = (defaultMegabytes: number): Parameter => ({
   key: 'megs',
   title: 'Size',
   help: 'Only takes the space that is written. Snapshots of containers store volumes in full.',
@@ -29,7 +29,7 @@ export const megs = (defaultMegabytes: number): Parameter => ({
  * Reads a setting that names a pool, volume or mirror.
  * @throws LabError 'input/invalid' unless it consists of at most 40 letters, digits, `-` and `_`
  */
-export function nameFrom({ settings }: Pick<ActionRequest, 'settings'>, key = 'name'): string {
+export function readObjectName({ settings }: Pick<ActionRequest, 'settings'>, key = 'name'): string {
   const value = String(settings[key] ?? '').trim();
   if (/^[a-z0-9][a-z0-9_-]{0,39}$/i.test(value)) return value;
   throw new LabError('input/invalid', `"${value.slice(0, 40)}" is not a valid name.`, {
@@ -39,4 +39,4 @@ export function nameFrom({ settings }: Pick<ActionRequest, 'settings'>, key = 'n
 }
 
 /** The menu group of openATTIC's storage actions. */
-export const group = 'Storage';
+export const storageMenuGroup = 'Storage';

@@ -4,25 +4,25 @@ import type { Step } from '../../../core/steps/step.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
 import {
   allowClients,
-  completePasswords,
+  ensurePasswordFiles,
   createRoles,
-  keepLogs,
-  knownPasswords,
+  retainWalCommand,
+  capturePasswords,
   reloadServer,
 } from '../../postgres/commands.ts';
-import { copyStep, passwordStep } from '../../postgres/deploy.ts';
-import { runningNode } from '../../postgres/actions/guards.ts';
+import { createStandbysStep, capturePasswordsStep } from '../../postgres/deploy.ts';
+import { requireRunningActionNode } from '../../postgres/actions/guards.ts';
 import { promoteAction } from '../../postgres/actions/promote.ts';
-import { otherPrimary, rejoinAction } from '../../postgres/actions/rejoin.ts';
-import { missingStandby, status } from '../../postgres/health-step.ts';
-import { databaseOf, primaryOf } from '../../postgres/server-state.ts';
+import { requirePrimaryToFollow, rejoinAction } from '../../postgres/actions/rejoin.ts';
+import { missingStandby, replicationStatusCommand } from '../../postgres/health-step.ts';
+import { requirePostgresDatabase, requirePrimaryNode } from '../../postgres/server-state.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
-import { client } from '../commands.ts';
-import { healthStep, pointStep } from '../deploy.ts';
-import { registered } from '../hosts.ts';
-import { replicaOn } from '../../../core/recipes/promote-by-hand.ts';
-import { beyondCut, cutError } from '../../../core/recipes/across-cuts.ts';
+import { openatticDatabaseName } from '../commands.ts';
+import { openatticHealthStep, pointHostsStep } from '../deploy.ts';
+import { listRegisteredHosts } from '../hosts.ts';
+import { findReplica } from '../../../core/recipes/manual-promotion.ts';
+import { listNodesBeyondCut, createCutLinkError } from '../../../core/recipes/across-cuts.ts';
 import { KnownLinks } from '../../../../shared/verdict/known-links.ts';
 
 /**
@@ -38,31 +38,31 @@ export const addStandbyAction = nodeAction({
     parameters: [],
   },
   plan: (actionRequest) => {
-    const node = runningNode(actionRequest);
-    const database = databaseOf(actionRequest);
-    if (replicaOn(database, node)?.kind !== 'none')
+    const node = requireRunningActionNode(actionRequest);
+    const database = requirePostgresDatabase(actionRequest);
+    if (findReplica(database, node)?.kind !== 'none')
       throw new LabError('input/invalid', `${node} already has a copy of the database.`, {
         field: 'node',
         fix: 'If it does not replicate, run `rejoin`.',
       });
-    const primary = primaryOf(database);
+    const primary = requirePrimaryNode(database);
     if (!canReach(actionRequest, node, primary))
-      throw cutError(
+      throw createCutLinkError(
         actionRequest.request.name,
         `${node} cannot copy the database from ${primary}, because their link is cut`,
       );
     const isFirstStandby = database.replicas.filter(({ kind }) => kind !== 'none').length === 1;
     return [
-      isFirstStandby ? prepareStep(primary) : passwordStep(primary),
-      copyStep(actionRequest, primary, [node], { user: client }),
+      isFirstStandby ? prepareStep(primary) : capturePasswordsStep(primary),
+      createStandbysStep(actionRequest, primary, [node], { user: openatticDatabaseName }),
       {
         kind: 'wait',
         id: 'settled',
         title: `Wait until ${node} replicates`,
         node,
         timeout: 60_000,
-        unmet: (view: LabView) => missingStandby(databaseOf({ view }), node),
-        script: [status(primary)],
+        unmet: (view: LabView) => missingStandby(requirePostgresDatabase({ view }), node),
+        script: [replicationStatusCommand(primary)],
       },
     ];
   },
@@ -75,11 +75,11 @@ export const addStandbyAction = nodeAction({
 const prepareStep = (primary: string): Step =>
   commandsStep('prepare', `Prepare ${primary} for standbys`, [
     [
-      ...completePasswords(primary, client),
-      ...knownPasswords(primary),
+      ...ensurePasswordFiles(primary, openatticDatabaseName),
+      ...capturePasswords(primary),
       createRoles(primary, null),
-      allowClients(primary, client),
-      keepLogs(primary),
+      allowClients(primary, openatticDatabaseName),
+      retainWalCommand(primary),
       reloadServer(primary),
     ],
   ]);
@@ -107,9 +107,11 @@ export const rejoinAndPointAction: RecipeAction = {
   ...rejoinAction,
   plan: (actionRequest) => {
     const steps = rejoinAction.plan(actionRequest);
-    const hosts = registered(actionRequest.view).filter((host) => host === actionRequest.node);
+    const hosts = listRegisteredHosts(actionRequest.view).filter((host) => host === actionRequest.node);
     const [host] = hosts;
-    return host === undefined ? steps : [...steps, pointStep(hosts, otherPrimary(databaseOf(actionRequest), host))];
+    return host === undefined
+      ? steps
+      : [...steps, pointHostsStep(hosts, requirePrimaryToFollow(requirePostgresDatabase(actionRequest), host))];
   },
 };
 
@@ -117,7 +119,7 @@ export const rejoinAndPointAction: RecipeAction = {
  * The action that points every running host to the current primary. It is for hosts that were not running during a
  * promotion.
  */
-export const pointAction: RecipeAction = {
+export const usePrimaryAction: RecipeAction = {
   info: {
     id: 'use-primary',
     title: 'Use the current primary',
@@ -126,18 +128,21 @@ export const pointAction: RecipeAction = {
     on: 'lab',
     parameters: [],
   },
-  plan: (actionRequest) => pointSteps(actionRequest, primaryOf(databaseOf(actionRequest))),
+  plan: (actionRequest) => pointSteps(actionRequest, requirePrimaryNode(requirePostgresDatabase(actionRequest))),
 };
 
 /** Points the running hosts to `primary`, except those that are partitioned from it, and waits until they use it. */
 function pointSteps(actionRequest: ActionRequest, primary: string): readonly Step[] {
   const running = actionRequest.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
-  const partitioned = beyondCut(actionRequest.view, primary);
-  const hosts = running.filter((node) => registered(actionRequest.view).includes(node) && !partitioned.includes(node));
+  const partitioned = listNodesBeyondCut(actionRequest.view, primary);
+  const hosts = running.filter(
+    (node) => listRegisteredHosts(actionRequest.view).includes(node) && !partitioned.includes(node),
+  );
   const reaching = hosts.filter((node) => canReach(actionRequest, node, primary));
-  return [pointStep(hosts, primary), { ...healthStep(reaching), id: 'hosts' }];
+  return [pointHostsStep(hosts, primary), { ...openatticHealthStep(reaching), id: 'hosts' }];
 }
 
 /** Whether `host` can reach the database on the node `server`, i.e. no cut link is in the way. */
 const canReach = ({ view }: ActionRequest, host: string, server: string): boolean =>
-  view === null || !new KnownLinks(view).isCut(host, server, { port: databaseOf({ view }).ports?.clients });
+  view === null ||
+  !new KnownLinks(view).isCut(host, server, { port: requirePostgresDatabase({ view }).ports?.clients });

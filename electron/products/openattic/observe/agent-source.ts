@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
-import { askSocket } from '../../../engines/nodes/ask-socket.ts';
-import type { Poll } from '../../../core/observers/poll-nodes.ts';
+import { querySocket } from '../../../engines/nodes/query-socket.ts';
+import type { NodePoll } from '../../../core/observers/poll-nodes.ts';
 
 /**
  * The interval between two polls, and the timeout for a response. The agent itself waits up to 5 s for the database.
@@ -47,10 +47,10 @@ const statusSchema = v.object({
 export type AgentStatus = v.InferOutput<typeof statusSchema>;
 
 /** Polls the management agent of an openATTIC host for its status. */
-export const agentPoll: Poll<AgentStatus> = {
+export const agentPoll: NodePoll<AgentStatus> = {
   every: timingMs.interval,
   probe: async ({ node, sockets }) => {
-    const text = await askSocket(sockets, { node, socket, line: 'status', timeout: timingMs.timeout });
+    const text = await querySocket(sockets, { node, socket, line: 'status', timeout: timingMs.timeout });
     const result = v.safeParse(v.pipe(v.string(), v.parseJson(), statusSchema), text);
     if (!result.success) throw new LabError('source/unreadable', `${node}: ${socket}: ${result.issues[0].message}`);
     return result.output;

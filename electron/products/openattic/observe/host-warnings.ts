@@ -1,6 +1,6 @@
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
-import type { Lasts } from '../../../core/observers/lasting.ts';
+import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import type { AgentFacts } from './inventory.ts';
 
 /**
@@ -18,14 +18,14 @@ export interface HostFacts {
   /** The node with the primary database. Null if there is none, or several. */
   readonly primary: string | null;
   /** Returns the node that a host name in `database.ini` refers to, or null if it is unknown. */
-  readonly nodeOf: (host: string) => string | null;
+  readonly findNode: (host: string) => string | null;
 }
 
 /**
  * Warns of openATTIC hosts that cannot manage any storage, not even their own: their agent does not respond, or cannot
  * reach the shared database.
  */
-export function hostWarnings(facts: HostFacts, lasts: Lasts): readonly Warning[] {
+export function buildHostWarnings(facts: HostFacts, lasts: HasPersisted): readonly Warning[] {
   return facts.hosts.flatMap((host): readonly Warning[] => {
     const { node, answers, status } = host;
     if (!answers) {
@@ -39,7 +39,7 @@ export function hostWarnings(facts: HostFacts, lasts: Lasts): readonly Warning[]
   });
 }
 
-function adviseOnLostDatabase({ lab, primary, nodeOf: findNode }: HostFacts, { node, status }: AgentFacts): Advice {
+function adviseOnLostDatabase({ lab, primary, findNode }: HostFacts, { node, status }: AgentFacts): Advice {
   // An agent that cannot reach its database only names the database host in its error, which is libpq's message.
   const databaseHost = /server at "([^"]+)"/.exec(status?.error ?? '')?.[1] ?? '';
   const databaseNode = databaseHost === 'localhost' ? node : findNode(databaseHost);

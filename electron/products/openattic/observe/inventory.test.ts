@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { hostWarnings } from './host-warnings.ts';
-import { possibleHosts, readEntities, readMembers, type AgentFacts } from './inventory.ts';
+import { buildHostWarnings } from './host-warnings.ts';
+import { listPossibleHosts, buildStorageEntities, buildHostMembers, type AgentFacts } from './inventory.ts';
 
 const hosts = [1, 2].map((n) => ({ name: `openattic0${n}`, address: `172.28.0.1${n}`, version: '2.0.20' }));
 const volume = { name: 'data', host: 'openattic02', megs: 100, type: 'sparse file', pool: 'pool2' };
@@ -16,16 +16,18 @@ const agent = (n: number, error: string | null): AgentFacts => ({
 
 it('shows each object on the host that owns it, and hosts that lost the database', () => {
   const all = [agent(1, null), agent(2, 'Connection refused')];
-  expect(readMembers(all, nodeAt).map(({ name, status }) => `${name} ${status}`)).toEqual([
+  expect(buildHostMembers(all, nodeAt).map(({ name, status }) => `${name} ${status}`)).toEqual([
     'node-1 online',
     'node-2 no database',
   ]);
-  expect(readEntities(all, nodeAt).entities.map(({ name, on }) => [name, on[0]?.node])).toEqual([['data', 'node-2']]);
+  expect(buildStorageEntities(all, nodeAt).entities.map(({ name, on }) => [name, on[0]?.node])).toEqual([
+    ['data', 'node-2'],
+  ]);
 });
 
 it('warns of a host without the database or an agent, and points it at the primary if it names another node', () => {
   const warned = (hosts: AgentFacts[], meant: string) =>
-    hostWarnings({ lab: 'oa', hosts, primary: 'node-1', nodeOf: () => meant }, () => true).map(
+    buildHostWarnings({ lab: 'oa', hosts, primary: 'node-1', findNode: () => meant }, () => true).map(
       ({ code, node, remedies }) => [code, node, remedies?.[0]?.do],
     );
   const blind = [agent(1, null), agent(2, 'connection to server at "a", port 5432 failed')];
@@ -36,13 +38,13 @@ it('warns of a host without the database or an agent, and points it at the prima
 
 it('still knows its hosts without any database, but none of their objects', () => {
   const all = [agent(1, 'Connection refused'), agent(2, 'Connection refused')];
-  expect(readMembers(all, nodeAt).map(({ name }) => name)).toEqual(['node-1', 'node-2']);
-  expect(readEntities(all, nodeAt)).toMatchObject({ answers: false, entities: [] });
+  expect(buildHostMembers(all, nodeAt).map(({ name }) => name)).toEqual(['node-1', 'node-2']);
+  expect(buildStorageEntities(all, nodeAt)).toMatchObject({ answers: false, entities: [] });
 });
 
 it('only rules out that a silent node is a host if it has read the shared list', () => {
   const silent = { node: 'node-1', answers: false, lastAnswerAt: null, status: null };
-  expect(possibleHosts([silent, agent(2, 'timeout expired')])).toEqual(['node-1']);
-  expect(possibleHosts([silent, agent(2, null)])).toEqual([]);
-  expect(possibleHosts([silent])).toEqual([]);
+  expect(listPossibleHosts([silent, agent(2, 'timeout expired')])).toEqual(['node-1']);
+  expect(listPossibleHosts([silent, agent(2, null)])).toEqual([]);
+  expect(listPossibleHosts([silent])).toEqual([]);
 });

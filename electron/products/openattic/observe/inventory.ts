@@ -1,4 +1,4 @@
-import type { EntitiesView, EntityView, Fact } from '../../../../shared/model/entity.ts';
+import type { EntitiesView, EntityView, EntityFact } from '../../../../shared/model/entity.ts';
 import type { MemberView } from '../../../../shared/model/member-view.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { AgentStatus } from './agent-source.ts';
@@ -31,7 +31,7 @@ const describeSource = (best: AgentFacts | undefined) => ({
  * are the hosts whose agents report that they were set up.
  * @param nodeAt returns the node with an address
  */
-export function readMembers(
+export function buildHostMembers(
   agents: readonly AgentFacts[],
   nodeAt: (address: string) => string | null,
 ): readonly MemberView[] {
@@ -56,19 +56,22 @@ export function readMembers(
  * Returns the nodes that may be hosts too. Without the shared list, that is unknown for every node whose agent has
  * never responded.
  */
-export function possibleHosts(agents: readonly AgentFacts[]): readonly string[] {
+export function listPossibleHosts(agents: readonly AgentFacts[]): readonly string[] {
   if (chooseInventorySource(agents) !== undefined || agents.every(({ status }) => status?.isSetUp !== true)) return [];
   return agents.filter(({ status }) => status === null).map(({ node }) => node);
 }
 
 /** Builds the views of the disks, pools and volumes of all hosts, each placed on the node that owns it. */
-export function readEntities(agents: readonly AgentFacts[], findNode: (host: string) => string | null): EntitiesView {
+export function buildStorageEntities(
+  agents: readonly AgentFacts[],
+  findNode: (host: string) => string | null,
+): EntitiesView {
   const best = chooseInventorySource(agents);
   const inventory = best?.status?.inventory;
   const entity = (
     kind: string,
     object: { readonly name: string; readonly host: string; readonly megs: number; readonly type: string },
-    extraFacts: readonly Fact[] = [],
+    extraFacts: readonly EntityFact[] = [],
   ): EntityView => {
     const node = findNode(object.host);
     return {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { AgentFacts } from './inventory.ts';
-import { mirrorEntities } from './mirrors.ts';
+import { buildMirrorEntities } from './mirrors.ts';
 
 const host = (node: string, role: string, answers: boolean): AgentFacts => ({
   node,
@@ -18,7 +18,7 @@ const host = (node: string, role: string, answers: boolean): AgentFacts => ({
 
 it('shows a mirror as connected only while both hosts say so', () => {
   const seen = (answers: boolean) =>
-    mirrorEntities([host('node-1', 'Primary', true), host('node-2', 'Secondary', answers)]);
+    buildMirrorEntities([host('node-1', 'Primary', true), host('node-2', 'Secondary', answers)]);
   expect(seen(true)).toMatchObject([
     { state: 'Connected', on: [{ state: 'Primary, UpToDate' }, { state: 'Secondary, UpToDate' }] },
   ]);

@@ -12,7 +12,7 @@ const listSides = (agents: readonly AgentFacts[]) =>
  * Builds an entity for each DRBD resource, as the kernels of its hosts report it. Hosts that do not respond have no
  * state.
  */
-export function mirrorEntities(agents: readonly AgentFacts[]): readonly EntityView[] {
+export function buildMirrorEntities(agents: readonly AgentFacts[]): readonly EntityView[] {
   const sides = listSides(agents);
   return [...new Map(sides.map(({ name, minor }) => [name, minor]))].map(([name, minor]) => {
     const mirrorSides = sides.filter((side) => side.name === name);
@@ -38,7 +38,7 @@ export function mirrorEntities(agents: readonly AgentFacts[]): readonly EntityVi
 }
 
 /** Warns of DRBD mirrors that are disconnected from their peer, so that writes are not replicated. */
-export function mirrorWarnings(agents: readonly AgentFacts[]): readonly Warning[] {
+export function buildMirrorWarnings(agents: readonly AgentFacts[]): readonly Warning[] {
   return listSides(agents)
     .filter(
       ({ answers, connection, disk }) =>

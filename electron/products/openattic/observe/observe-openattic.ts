@@ -1,24 +1,24 @@
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { ObservedLab, Watch } from '../../../core/observers/observed-lab.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import type { ObservedLab, ProductWatch } from '../../../core/observers/observed-lab.ts';
 import { pollNodes } from '../../../core/observers/poll-nodes.ts';
 import { watchPostgres, type PostgresSubject } from '../../postgres/observe/observe-postgres.ts';
-import { client, databaseIni } from '../commands.ts';
+import { openatticDatabaseName, databaseIni } from '../commands.ts';
 import { agentPoll } from './agent-source.ts';
-import { hostWarnings } from './host-warnings.ts';
-import { possibleHosts, readEntities, readMembers, type AgentFacts } from './inventory.ts';
-import { mirrorEntities, mirrorWarnings } from './mirrors.ts';
+import { buildHostWarnings } from './host-warnings.ts';
+import { listPossibleHosts, buildStorageEntities, buildHostMembers, type AgentFacts } from './inventory.ts';
+import { buildMirrorEntities, buildMirrorWarnings } from './mirrors.ts';
 
 /**
  * Starts observing an openATTIC lab: polls the management agent of each host, and merges the results with those of a
  * nested PostgreSQL watch on the shared database.
  */
-export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Watch {
+export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): ProductWatch {
   const agents = pollNodes(lab, agentPoll);
   const postgres = lab.nest((inner) =>
     watchPostgres(inner, subject, {
-      name: client,
+      name: openatticDatabaseName,
       passwordFile: databaseIni,
-      passwordIn: (text) => /^[ \t]*password[ \t]*=[ \t]*(.*?)[ \t]*$/m.exec(text)?.[1] ?? null,
+      findPassword: (text) => /^[ \t]*password[ \t]*=[ \t]*(.*?)[ \t]*$/m.exec(text)?.[1] ?? null,
       printPassword: `sed -n 's/^password *= *//p' ${databaseIni}`,
       canRunOn: (node) => agents().some(({ name, report }) => name === node && report?.isSetUp === true),
       useLoopback: true,
@@ -33,15 +33,15 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Watc
         status: report,
         lastAnswerAt,
       }));
-      const members = readMembers(facts, (address) => lab.nodes.at(address));
+      const members = buildHostMembers(facts, (address) => lab.nodes.findByAddress(address));
       const findNodeByHostName = (host: string) => members.find(({ address }) => address === host)?.name ?? null;
-      const objects = readEntities(facts, findNodeByHostName);
+      const objects = buildStorageEntities(facts, findNodeByHostName);
       const hasBeenPolled = (node: string) =>
         agents().some((one) => one.name === node && one.state === 'running' && !one.asking);
       const hosts = facts.filter(({ node }) => hasBeenPolled(node) && members.some(({ name }) => name === node));
-      const [primary = null] = database.databases.map((one) => quorumOf(one).leader);
-      const warningsAboutHosts = hostWarnings(
-        { lab: lab.request.name, hosts, primary, nodeOf: findNodeByHostName },
+      const [primary = null] = database.databases.map((one) => getQuorum(one).leader);
+      const warningsAboutHosts = buildHostWarnings(
+        { lab: lab.request.name, hosts, primary, findNode: findNodeByHostName },
         lasts,
       );
       const listServices = ({ node, answers, status }: AgentFacts) => [
@@ -52,11 +52,11 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Watc
       return {
         ...database,
         members,
-        possibleMembers: possibleHosts(facts),
+        possibleMembers: listPossibleHosts(facts),
         clients: members.map(({ name }) => name),
-        entities: { ...objects, entities: [...objects.entities, ...mirrorEntities(facts)] },
+        entities: { ...objects, entities: [...objects.entities, ...buildMirrorEntities(facts)] },
         services: new Map(facts.map((agent) => [agent.node, listServices(agent)])),
-        warnings: [...warningsAboutHosts, ...database.warnings, ...mirrorWarnings(facts)],
+        warnings: [...warningsAboutHosts, ...database.warnings, ...buildMirrorWarnings(facts)],
       };
     },
   };

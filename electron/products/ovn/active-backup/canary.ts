@@ -1,26 +1,33 @@
 import { createHash } from 'node:crypto';
-import { followers } from '../../../../shared/verdict/activity.ts';
+import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand, Operator } from '../../../core/steps/step.ts';
-import type { ClientSpec, DrillRequest } from '../../../core/recipes/recipe.ts';
+import type { CanarySpec, DrillRequest } from '../../../core/recipes/recipe.ts';
 import { on } from '../../../core/recipes/commands.ts';
-import { northboundClient } from '../client/test-client.ts';
-import { workloads } from '../client/workloads.ts';
-import type { Rows } from '../observe/sync/rows.ts';
-import { rowsOn, withoutTestRows } from '../ovsdb-copies.ts';
+import { createNorthboundClient } from '../client/test-client.ts';
+import { ovnDrillWorkloads } from '../client/workloads.ts';
+import type { OvsdbRowDigests } from '../observe/sync/rows.ts';
+import { readOvsdbRows, excludeTestRows } from '../ovsdb-replica-comparer.ts';
 import {
-  control,
-  databases,
+  getControlSocket,
+  activeBackupDatabases,
   northdPid,
   startWithSavedOptions,
   startNorthd,
   stopNorthd,
   type OvnDatabase,
-  type Server,
+  type ActiveBackupNode,
 } from './commands.ts';
-import { placeFor } from './actions/guards.ts';
-import { activeAfter, follow as followSource, saveRoles, promote, repoint, sourcesNow } from './actions/change.ts';
-import { activeNodes, reaches } from './server-state.ts';
+import { getActiveBackupNode } from './actions/guards.ts';
+import {
+  predictActiveNodes,
+  buildFollowCommands as followSource,
+  saveRoles,
+  buildPromoteCommand,
+  buildRepointCommands,
+  getCurrentSources,
+} from './actions/change.ts';
+import { listActiveNodes, isNodeReachable } from './server-state.ts';
 import { holdWrites } from './actions/keep-rows.ts';
 
 /** The columns in which northd reports the state of the Southbound (ovn-nb(5)). They change without any client. */
@@ -36,28 +43,28 @@ const statusColumns: Readonly<Record<string, readonly string[]>> = {
  * @throws LabError 'command/*' | 'source/unreadable'
  */
 const readDigest = async (operator: Operator, node: string): Promise<string> =>
-  digestOfRows(await rowsOn(operator, node, { id: 'nb', short: 'OVN NB' }));
+  computeNorthboundDigest(await readOvsdbRows(operator, node, { id: 'nb', short: 'OVN NB' }));
 
 /**
  * Tells drills how to write to, kill and fail over the Northbound of the active-backup recipe. The test client knows
  * all servers, and backups refuse its writes. Nothing fails over automatically, so a drill promotes a backup with the
  * commands that an administrator would run.
  */
-export const canary: ClientSpec = {
+export const activeBackupCanary: CanarySpec = {
   database: 'nb',
-  client: (from) => northboundClient(from, null),
-  workloads,
+  client: (from) => createNorthboundClient(from, null),
+  workloads: ovnDrillWorkloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
   startServer: startWithSavedOptions,
   byHand: {
     promote: 'promote',
-    follow: (node, keeper, leads) =>
-      leads ? { action: 'mend', node: keeper } : { action: 'repoint', node, settings: { source: keeper } },
+    follow: (node, survivor, leads) =>
+      leads ? { action: 'mend', node: survivor } : { action: 'repoint', node, settings: { source: survivor } },
     replaceCopies: ['mend', 'demote'],
     digest: readDigest,
-    holdWrites: (node) => holdWrites({ node, database: databases[0] }),
+    holdWrites: (node) => holdWrites({ node, database: activeBackupDatabases[0] }),
   },
-  heir: (drill) => planPromotion(drill)?.successor ?? null,
+  chooseCandidate: (drill) => planPromotion(drill)?.successor ?? null,
   promote: (drill) => {
     const promotion = planPromotion(drill);
     return promotion === null ? [] : buildPromotionCommands(drill, promotion);
@@ -71,7 +78,7 @@ export const canary: ClientSpec = {
 interface Promotion {
   readonly successor: string;
   /** The databases that the successor takes over. */
-  readonly which: readonly OvnDatabase[];
+  readonly promotedDatabases: readonly OvnDatabase[];
 }
 
 /**
@@ -79,12 +86,12 @@ interface Promotion {
  * none, or if no backup is in sync. If only the Northbound server was killed, the Southbound stays on its node.
  */
 function planPromotion({ view, target, fault }: DrillRequest): Promotion | null {
-  const promotedDatabases = databases.filter(
-    (database) => activeNodes(view, database).join() === target && (fault !== 'process' || database.id === 'nb'),
+  const promotedDatabases = activeBackupDatabases.filter(
+    (database) => listActiveNodes(view, database).join() === target && (fault !== 'process' || database.id === 'nb'),
   );
   const [candidates = [], ...others] = promotedDatabases.map((database) => listCompleteBackups(view, database));
   const successor = candidates.find((node) => others.every((nodes) => nodes.includes(node)));
-  return successor === undefined ? null : { successor, which: promotedDatabases };
+  return successor === undefined ? null : { successor, promotedDatabases };
 }
 
 /**
@@ -92,33 +99,37 @@ function planPromotion({ view, target, fault }: DrillRequest): Promotion | null 
  * northd does not move), and a function that builds the command which saves a node's roles. That function takes the
  * node's source, or null for the active node.
  */
-function describeStateAfterPromotion(drill: DrillRequest, { successor, which: promotedDatabases }: Promotion) {
-  const successorServer = placeFor(drill, successor);
-  const active = activeAfter(drill, drill.view, promotedDatabases, successorServer);
+function describeStateAfterPromotion(drill: DrillRequest, { successor, promotedDatabases }: Promotion) {
+  const successorServer = getActiveBackupNode(drill, successor);
+  const active = predictActiveNodes(drill, drill.view, promotedDatabases, successorServer);
   const northd = active?.nb.node === successor ? active : null;
-  const roles = (node: string, source: Server | null) => {
+  const roles = (node: string, source: ActiveBackupNode | null) => {
     const changed = Object.fromEntries(promotedDatabases.map(({ id }) => [id, source]));
-    return saveRoles(node, { ...sourcesNow(drill, drill.view, node), ...changed }, source === null ? northd : null);
+    return saveRoles(
+      node,
+      { ...getCurrentSources(drill, drill.view, node), ...changed },
+      source === null ? northd : null,
+    );
   };
   return { there: successorServer, northd, roles };
 }
 
 function buildPromotionCommands(
   drill: DrillRequest,
-  { successor, which: promotedDatabases }: Promotion,
+  { successor, promotedDatabases }: Promotion,
 ): readonly NodeCommand[] {
   const { view, nodes, target: lost, fault } = drill;
   const {
     there: successorServer,
     northd,
     roles,
-  } = describeStateAfterPromotion(drill, { successor, which: promotedDatabases });
+  } = describeStateAfterPromotion(drill, { successor, promotedDatabases });
   // Skip nodes that are unreachable, since commands cannot run on them.
-  const others = nodes.filter((node) => node !== successor && node !== lost && reaches(view, node));
+  const others = nodes.filter((node) => node !== successor && node !== lost && isNodeReachable(view, node));
   return [
-    ...promotedDatabases.map((database) => promote(successor, database)),
+    ...promotedDatabases.map((database) => buildPromoteCommand(successor, database)),
     ...others.flatMap((node) =>
-      promotedDatabases.flatMap((database) => repoint(view, node, database, successorServer)),
+      promotedDatabases.flatMap((database) => buildRepointCommands(view, node, database, successorServer)),
     ),
     ...(northd === null
       ? []
@@ -138,14 +149,18 @@ function buildPromotionCommands(
  */
 function buildRejoinCommands(
   drill: DrillRequest,
-  { successor, which: promotedDatabases }: Promotion,
+  { successor, promotedDatabases }: Promotion,
   executed: readonly NodeCommand[],
 ): readonly NodeCommand[] {
   const { target: lost, fault } = drill;
   const done = new Set(executed.map((command) => JSON.stringify(command)));
   const isDone = (command: NodeCommand) => done.has(JSON.stringify(command));
-  const promoted = promotedDatabases.filter((database) => isDone(promote(successor, database)));
-  const { there: successorServer, northd, roles } = describeStateAfterPromotion(drill, { successor, which: promoted });
+  const promoted = promotedDatabases.filter((database) => isDone(buildPromoteCommand(successor, database)));
+  const {
+    there: successorServer,
+    northd,
+    roles,
+  } = describeStateAfterPromotion(drill, { successor, promotedDatabases: promoted });
   // If the lost node's options were already changed, its server has started as a backup, and nothing remains to be
   // done.
   if (promoted.length === 0 || (fault === 'process' && isDone(roles(lost, successorServer)))) return [];
@@ -157,7 +172,7 @@ function buildRejoinCommands(
     // The node is still starting. northd can only be stopped once it runs.
     ...(fault === 'process'
       ? []
-      : [on(lost, 'wait-for', ...promoted.map(control), ...(northd === null ? [] : [northdPid]))]),
+      : [on(lost, 'wait-for', ...promoted.map(getControlSocket), ...(northd === null ? [] : [northdPid]))]),
     ...(northd === null ? [] : [stopNorthd(lost)]),
     ...promoted.flatMap((database) => followSource(drill.view, lost, database, successorServer)),
     roles(lost, successorServer),
@@ -172,15 +187,15 @@ function buildRejoinCommands(
 function listCompleteBackups(view: LabView, { id }: OvnDatabase): readonly string[] {
   const database = view.databases.find((one) => one.id === id);
   const copiesAll = (node: string) => database?.replicas.find((one) => one.node === node)?.sync?.exclude.length === 0;
-  return database === undefined ? [] : followers(database).filter(copiesAll);
+  return database === undefined ? [] : listFailoverReadyNodes(database).filter(copiesAll);
 }
 
 /**
  * Returns a hash of what clients other than the test client have written to the Northbound.
  * @param rows the result of `parseOvsdbBackup`
  */
-export function digestOfRows(rows: Rows): string {
-  const lines = [...withoutTestRows(rows)].map(([uuid, { table, digest }]) => {
+export function computeNorthboundDigest(rows: OvsdbRowDigests): string {
+  const lines = [...excludeTestRows(rows)].map(([uuid, { table, digest }]) => {
     const columns = JSON.parse(digest) as readonly (readonly [string, unknown])[];
     const written = columns.filter(([name]) => statusColumns[table]?.includes(name) !== true);
     return `${uuid} ${JSON.stringify(written)}`;

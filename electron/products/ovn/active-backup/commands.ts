@@ -1,12 +1,12 @@
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import type { NodeAddresses } from '../../../core/recipes/lab-objects.ts';
 import { on } from '../../../core/recipes/commands.ts';
-import { logicalPorts } from '../workloads/demo-ports.ts';
+import { buildDemoSwitchArgs } from '../workloads/demo-ports.ts';
 
 /** The only network of an active-backup lab, which clients, servers and replication share. */
-export const networks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
+export const activeBackupNetworks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
 /** A node of an active-backup lab, with its address. */
-export type Server = NodeAddresses<'mgmt'>;
+export type ActiveBackupNode = NodeAddresses<'mgmt'>;
 
 /** One of OVN's two databases, with the names and ports of ovn-ctl(8). */
 export interface OvnDatabase {
@@ -18,7 +18,7 @@ export interface OvnDatabase {
 }
 
 /** The Northbound and the Southbound, in this order. */
-export const databases: readonly [OvnDatabase, OvnDatabase] = [
+export const activeBackupDatabases: readonly [OvnDatabase, OvnDatabase] = [
   { id: 'nb', short: 'OVN NB', name: 'OVN_Northbound', port: 6641 },
   { id: 'sb', short: 'OVN SB', name: 'OVN_Southbound', port: 6642 },
 ];
@@ -29,62 +29,63 @@ export const ovnCtl = '/usr/share/ovn/scripts/ovn-ctl';
 export const northdPid = '/var/run/ovn/ovn-northd.pid';
 
 /** Returns the path of the control socket of a database's server, for `ovn-appctl -t`. */
-export const control = ({ id }: OvnDatabase) => `/var/run/ovn/ovn${id}_db.ctl`;
+export const getControlSocket = ({ id }: OvnDatabase) => `/var/run/ovn/ovn${id}_db.ctl`;
 
 /** Formats the OVSDB remote of a database on a server, e.g. `tcp:172.28.31.12:6641`. */
-export const remoteOf = ({ port }: OvnDatabase, { address }: Server) => `tcp:${address.mgmt}:${port}`;
+export const formatOvsdbRemote = ({ port }: OvnDatabase, { address }: ActiveBackupNode) =>
+  `tcp:${address.mgmt}:${port}`;
 
 /** Builds an `ovn-appctl` command for one database server, e.g. `ovsdb-server/sync-status`. */
-export const appctl = (node: string, database: OvnDatabase, verb: string, ...args: string[]) =>
-  on(node, 'ovn-appctl', '-t', control(database), `ovsdb-server/${verb}`, ...args);
+export const ovsdbServerCommand = (node: string, database: OvnDatabase, verb: string, ...args: string[]) =>
+  on(node, 'ovn-appctl', '-t', getControlSocket(database), `ovsdb-server/${verb}`, ...args);
 
 /** The options of `ovn-ctl` that make the servers listen on every address with plain TCP, as in OVN's documentation. */
-export const insecure = databases.map(({ id }) => `--db-${id}-create-insecure-remote=yes`);
+export const insecureRemoteOptions = activeBackupDatabases.map(({ id }) => `--db-${id}-create-insecure-remote=yes`);
 
 /** The source from which each of a node's two servers replicates, or null for a server that is active. */
-export type Sources = Readonly<Record<'nb' | 'sb', Server | null>>;
+export type ReplicationSources = Readonly<Record<'nb' | 'sb', ActiveBackupNode | null>>;
 
 /** Options of `ovn-ctl` that start a node's servers in these roles. */
-export function serverOptions(sources: Sources): readonly string[] {
-  const sync = databases.flatMap(({ id }) => {
+export function serverOptions(sources: ReplicationSources): readonly string[] {
+  const sync = activeBackupDatabases.flatMap(({ id }) => {
     const source = sources[id];
     return source === null ? [] : [`--db-${id}-sync-from-addr=${source.address.mgmt}`];
   });
-  return [...sync, ...insecure];
+  return [...sync, ...insecureRemoteOptions];
 }
 
 /**
  * Returns the options of `ovn-ctl` with which northd connects to the active servers. The priority is set to 0, because
  * the default of -10 needs a privilege that the nodes do not have.
  */
-export function northdOptions(nb: Server, sb: Server): readonly string[] {
-  const [north, south] = databases;
+export function northdOptions(nb: ActiveBackupNode, sb: ActiveBackupNode): readonly string[] {
+  const [north, south] = activeBackupDatabases;
   if (north === undefined || south === undefined) return [];
   return [
-    `--ovn-northd-nb-db=${remoteOf(north, nb)}`,
-    `--ovn-northd-sb-db=${remoteOf(south, sb)}`,
+    `--ovn-northd-nb-db=${formatOvsdbRemote(north, nb)}`,
+    `--ovn-northd-sb-db=${formatOvsdbRemote(south, sb)}`,
     '--ovn-northd-priority=0',
   ];
 }
 
 /** The file from which Debian's units read the options of `ovn-ctl`. */
-export const optionsFile = '/etc/default/ovn-central';
+export const ovnCentralOptionsFile = '/etc/default/ovn-central';
 
 export const databaseFile = ({ id }: { readonly id: string }) => `/var/lib/ovn/ovn${id}_db.db`;
 
 /**
  * Builds a command that backs up the file of a stopped server. The server discards its rows if it starts as a backup.
  */
-export const keepFile = (node: string, database: OvnDatabase) =>
+export const backUpDatabaseFile = (node: string, database: OvnDatabase) =>
   on(node, 'cp', '--backup=numbered', databaseFile(database), `/var/lib/ovn/ovn${database.id}_db.backup`);
 
 /** Saves options for the next start of the node in the file that Debian's units read. */
 export function saveOptions(node: string, options: readonly string[]): NodeCommand {
-  return { ...on(node, 'tee', optionsFile), stdin: [`OVN_CTL_OPTS="${options.join(' ')}"`] };
+  return { ...on(node, 'tee', ovnCentralOptionsFile), stdin: [`OVN_CTL_OPTS="${options.join(' ')}"`] };
 }
 
 /** Builds a command that starts both database servers of a node in the roles that `sources` gives them. */
-export const startServers = (node: string, sources: Sources) =>
+export const startServers = (node: string, sources: ReplicationSources) =>
   on(node, ovnCtl, ...serverOptions(sources), 'start_ovsdb');
 
 /**
@@ -94,7 +95,7 @@ export const startServers = (node: string, sources: Sources) =>
 export const startWithSavedOptions = (node: string) =>
   on(node, 'sh', '-c', `. /etc/default/ovn-central && ${ovnCtl} $OVN_CTL_OPTS start_ovsdb`);
 
-export const startNorthd = (node: string, nb: Server, sb: Server) =>
+export const startNorthd = (node: string, nb: ActiveBackupNode, sb: ActiveBackupNode) =>
   on(node, ovnCtl, '--ovn-manage-ovsdb=no', ...northdOptions(nb, sb), 'start_northd');
 
 export const stopNorthd = (node: string) => on(node, ovnCtl, '--ovn-manage-ovsdb=no', 'stop_northd');
@@ -110,5 +111,5 @@ export const awaitStart = (node: string) =>
  * Builds a command that creates the logical switch ls0 with a port for each node, unless they exist, and waits until
  * northd has processed them.
  */
-export const logicalSwitch = (node: string, labNodes: readonly Server[]): NodeCommand =>
-  on(node, 'ovn-nbctl', '--timeout=20', '--wait=sb', ...logicalPorts(labNodes));
+export const createDemoSwitch = (node: string, labNodes: readonly ActiveBackupNode[]): NodeCommand =>
+  on(node, 'ovn-nbctl', '--timeout=20', '--wait=sb', ...buildDemoSwitchArgs(labNodes));

@@ -1,54 +1,64 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../../../core/recipes/lab-objects.ts';
-import type { Lab, LabNow } from '../../../core/recipes/lab.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { replicaOn } from '../../../core/recipes/promote-by-hand.ts';
 import {
-  databases,
-  keepFile,
+  imageAndNetworkSteps,
+  nodesStep,
+  listNodesToDeploy,
+  type NodeKind,
+} from '../../../core/recipes/lab-objects.ts';
+import type { LabContext, CurrentLabState } from '../../../core/recipes/lab.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { findReplica } from '../../../core/recipes/manual-promotion.ts';
+import {
+  activeBackupDatabases,
+  backUpDatabaseFile,
   saveOptions,
-  logicalSwitch,
-  networks,
+  createDemoSwitch,
+  activeBackupNetworks,
   northdOptions,
   serverOptions,
   startNorthd,
   startServers,
   type OvnDatabase,
-  type Server,
-  type Sources,
+  type ActiveBackupNode,
+  type ReplicationSources,
 } from './commands.ts';
-import { healthStep } from './health-step.ts';
-import { activeNodes, databaseIn, places as placesOf } from './server-state.ts';
+import { activeBackupHealthStep } from './health-step.ts';
+import { listActiveNodes, findOvnDatabaseView, getActiveBackupNodes as placesOf } from './server-state.ts';
 
 /** Declares the container of an active-backup node, which needs no privileges. */
-export const nodeKind = (image: string): NodeKind => ({ image, networks, needs: [], pids: 256 });
+export const activeBackupNodeKind = (image: string): NodeKind => ({
+  image,
+  networks: activeBackupNetworks,
+  needs: [],
+  pids: 256,
+});
 
 /** The active node of each database. */
-export type Active = Readonly<Record<'nb' | 'sb', Server>>;
+export type ActiveNodeByDatabase = Readonly<Record<'nb' | 'sb', ActiveBackupNode>>;
 
 /**
  * Plans the deploy of an active-backup lab, or the completion of an interrupted one. Nodes whose servers respond are
  * not changed.
  */
-export function deploySteps(lab: Lab): readonly Step[] {
+export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
-  const labNodes = placesOf(requestedNodes(request, lab.found), subnets);
+  const labNodes = placesOf(listNodesToDeploy(request, lab.found), subnets);
   const active = chooseActiveNodes(labNodes, lab);
   const unstartedNodes = labNodes.filter((labNode) => needsServerStart(labNode, lab));
   const hasNorthd = isNorthdRunning(lab, active.nb);
   const chains = unstartedNodes.map((labNode) => [
     ...backUpStoppedServers(labNode, active, lab),
-    ...formChain(labNode, active),
+    ...buildServerStartChain(labNode, active),
     ...(labNode === active.nb ? northdChain(active, labNodes, request.settings['demo'] === true) : []),
-    ...(isSource(labNode, active) ? [keep(labNode, active)] : []),
+    ...(isSource(labNode, active) ? [saveNodeOptions(labNode, active)] : []),
   ]);
   const northdOnlyChains =
     unstartedNodes.includes(active.nb) || hasNorthd ? [] : [northdChain(active, labNodes, false)];
   return [
-    ...imageAndNetworkSteps(request, subnets, 'ovn-active-backup', nodeKind(image)),
-    nodesStep(request, labNodes, nodeKind(image), active.nb.node),
+    ...imageAndNetworkSteps(request, subnets, 'ovn-active-backup', activeBackupNodeKind(image)),
+    nodesStep(request, labNodes, activeBackupNodeKind(image), active.nb.node),
     commandsStep(
       'form',
       `Start the servers with ${active.nb.node} as the active one`,
@@ -57,7 +67,7 @@ export function deploySteps(lab: Lab): readonly Step[] {
         asNodesStart: true,
       },
     ),
-    healthStep(labNodes),
+    activeBackupHealthStep(labNodes),
   ];
 }
 
@@ -66,39 +76,44 @@ export function deploySteps(lab: Lab): readonly Step[] {
  * backup first waits for its source. For a node that is active for both databases, the caller saves the options later,
  * once northd runs.
  */
-export function formChain(labNode: Server, active: Active): readonly NodeCommand[] {
+export function buildServerStartChain(labNode: ActiveBackupNode, active: ActiveNodeByDatabase): readonly NodeCommand[] {
   const sources = getSources(labNode, active);
-  const waits = databases.flatMap(({ id, port }) => {
+  const waits = activeBackupDatabases.flatMap(({ id, port }) => {
     const source = sources[id];
     return source === null ? [] : [on(labNode.node, 'await-server', source.address.mgmt, String(port))];
   });
   const start = startServers(labNode.node, sources);
   // A backup saves its options and then waits for its source. If it connected too early, it would only retry a second
   // later.
-  return waits.length === 0 ? [start] : [keep(labNode, active), ...waits.slice(-1), start];
+  return waits.length === 0 ? [start] : [saveNodeOptions(labNode, active), ...waits.slice(-1), start];
 }
 
 /**
  * Returns the commands that back up the files of a node's stopped servers. Such a server may have been active, and
  * discards its rows when it starts as a backup.
  */
-function backUpStoppedServers(labNode: Server, active: Active, { view }: LabNow): readonly NodeCommand[] {
-  return databases
+function backUpStoppedServers(
+  labNode: ActiveBackupNode,
+  active: ActiveNodeByDatabase,
+  { view }: CurrentLabState,
+): readonly NodeCommand[] {
+  return activeBackupDatabases
     .filter(
       (database) =>
-        active[database.id] !== labNode && replicaOn(databaseIn(view, database), labNode.node)?.kind === 'stopped',
+        active[database.id] !== labNode &&
+        findReplica(findOvnDatabaseView(view, database), labNode.node)?.kind === 'stopped',
     )
-    .map((database) => keepFile(labNode.node, database));
+    .map((database) => backUpDatabaseFile(labNode.node, database));
 }
 
 /** Whether both servers of the node are active. */
-const isSource = (labNode: Server, active: Active) =>
+const isSource = (labNode: ActiveBackupNode, active: ActiveNodeByDatabase) =>
   Object.values(getSources(labNode, active)).every((one) => one === null);
 
 /** Returns the node from which each server of this node replicates. */
-function getSources(labNode: Server, active: Active): Sources {
+function getSources(labNode: ActiveBackupNode, active: ActiveNodeByDatabase): ReplicationSources {
   const source = ({ id }: OvnDatabase) => (active[id].node === labNode.node ? null : active[id]);
-  const [nb, sb] = databases.map(source);
+  const [nb, sb] = activeBackupDatabases.map(source);
   return { nb: nb ?? null, sb: sb ?? null };
 }
 
@@ -106,14 +121,18 @@ function getSources(labNode: Server, active: Active): Sources {
  * Builds the command that saves a node's `ovn-ctl` options for its next start. They include northd's on the node with
  * the active Northbound.
  */
-export function keep(labNode: Server, active: Active): NodeCommand {
+export function saveNodeOptions(labNode: ActiveBackupNode, active: ActiveNodeByDatabase): NodeCommand {
   const northd = labNode.node === active.nb.node ? northdOptions(active.nb, active.sb) : [];
   return saveOptions(labNode.node, [...serverOptions(getSources(labNode, active)), ...northd]);
 }
 
-function northdChain(active: Active, labNodes: readonly Server[], demo: boolean): readonly NodeCommand[] {
+function northdChain(
+  active: ActiveNodeByDatabase,
+  labNodes: readonly ActiveBackupNode[],
+  demo: boolean,
+): readonly NodeCommand[] {
   const { node } = active.nb;
-  return [startNorthd(node, active.nb, active.sb), ...(demo ? [logicalSwitch(node, labNodes)] : [])];
+  return [startNorthd(node, active.nb, active.sb), ...(demo ? [createDemoSwitch(node, labNodes)] : [])];
 }
 
 /**
@@ -122,18 +141,20 @@ function northdChain(active: Active, labNodes: readonly Server[], demo: boolean)
  * @throws LabError 'input/invalid' if the user must first decide which rows to keep: in a split brain, or if several
  *   servers are stopped
  */
-function chooseActiveNodes(labNodes: readonly Server[], { view }: LabNow): Active {
+function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: CurrentLabState): ActiveNodeByDatabase {
   const [first] = labNodes;
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const chooseActiveNode = (database: OvnDatabase) => {
-    const [node, other] = activeNodes(view, database);
+    const [node, other] = listActiveNodes(view, database);
     if (other !== undefined) {
       throw new LabError('input/invalid', `${database.short} is split.`, {
         field: 'lab',
         fix: 'Repair the split first.',
       });
     }
-    const replicas = labNodes.flatMap((labNode) => replicaOn(databaseIn(view, database), labNode.node) ?? []);
+    const replicas = labNodes.flatMap(
+      (labNode) => findReplica(findOvnDatabaseView(view, database), labNode.node) ?? [],
+    );
     const withRows = replicas.filter(({ kind }) => kind === 'stopped' || kind === 'standby');
     const stopped = withRows.filter(({ kind }) => kind === 'stopped').map((one) => one.node);
     const [stoppedNode, secondStoppedNode] = stopped;
@@ -143,7 +164,7 @@ function chooseActiveNodes(labNodes: readonly Server[], { view }: LabNow): Activ
       secondStoppedNode === undefined &&
       withRows.every((one) => (one.kind === 'stopped' ? one.node : one.sync?.node) === stoppedNode);
     if (node === undefined && withRows.length > 0 && !(stoppedNode !== undefined && isUnambiguous)) {
-      const where = stopped.length === 0 ? '' : `: stopped on ${listed(stopped)}`;
+      const where = stopped.length === 0 ? '' : `: stopped on ${formatList(stopped)}`;
       throw new LabError('input/invalid', `${database.short} has no active copy${where}.`, {
         field: 'lab',
         fix: 'Start or promote the servers of the node whose rows you want to keep, then finish the lab.',
@@ -151,7 +172,7 @@ function chooseActiveNodes(labNodes: readonly Server[], { view }: LabNow): Activ
     }
     return labNodes.find((labNode) => labNode.node === (node ?? stoppedNode)) ?? first;
   };
-  const [nb = first, sb = first] = databases.map(chooseActiveNode);
+  const [nb = first, sb = first] = activeBackupDatabases.map(chooseActiveNode);
   return { nb, sb };
 }
 
@@ -159,11 +180,11 @@ function chooseActiveNodes(labNodes: readonly Server[], { view }: LabNow): Activ
  * Whether the servers of a node must still be started.
  * @throws LabError 'source/silent' if a server may be running but does not respond, because it must not be set up again
  */
-function needsServerStart({ node }: Server, { found, view }: LabNow): boolean {
+function needsServerStart({ node }: ActiveBackupNode, { found, view }: CurrentLabState): boolean {
   const ran = found.nodes.some((one) => one.node === node && one.state !== 'created');
   if (!ran || view === null) return true;
-  return databases.some((database) => {
-    const replica = replicaOn(databaseIn(view, database), node);
+  return activeBackupDatabases.some((database) => {
+    const replica = findReplica(findOvnDatabaseView(view, database), node);
     if (replica?.kind === 'none' || replica?.kind === 'stopped') return true;
     if (replica?.answers === true) return false;
     throw new LabError('source/silent', `It is unknown whether the servers of ${node} run.`, {
@@ -172,6 +193,6 @@ function needsServerStart({ node }: Server, { found, view }: LabNow): boolean {
   });
 }
 
-function isNorthdRunning({ view }: LabNow, { node }: Server): boolean {
+function isNorthdRunning({ view }: CurrentLabState, { node }: ActiveBackupNode): boolean {
   return view?.nodes.some(({ name, services }) => name === node && services.includes('northd')) === true;
 }

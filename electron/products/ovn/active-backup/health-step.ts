@@ -1,27 +1,27 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { NodeCommand, StepOf } from '../../../core/steps/step.ts';
-import { missingActive, missingFollowing, replicaOn } from '../../../core/recipes/promote-by-hand.ts';
-import { roleWords } from './server-state.ts';
-import { appctl, databases, type Server } from './commands.ts';
+import { checkActiveWithFollowers, checkFollowing, findReplica } from '../../../core/recipes/manual-promotion.ts';
+import { getActiveBackupRoleNames } from './server-state.ts';
+import { ovsdbServerCommand, activeBackupDatabases, type ActiveBackupNode } from './commands.ts';
 
 /**
  * A wait condition: one of `nodes` is active for the database `id`, and all others have its rows. Returns null if that
  * holds, otherwise what is missing.
  */
-export function missingRoles(view: LabView, id: string, nodes: readonly string[]): string | null {
+export function describeMissingSyncRoles(view: LabView, id: string, nodes: readonly string[]): string | null {
   const database = view.databases.find((one) => one.id === id);
   if (database === undefined) return `${id} is not observed yet`;
-  return missingActive(database, nodes, roleWords(database), (node) => missingBackup(database, node));
+  return checkActiveWithFollowers(database, nodes, getActiveBackupRoleNames(database), (node) =>
+    describeUnsyncedBackup(database, node),
+  );
 }
 
 /** Describes why a backup does not have all rows of its source yet, or returns null if it has them. */
-export function missingBackup(database: DatabaseView, node: string): string | null {
-  const isCompared = replicaOn(database, node)?.sync?.behind !== null;
-  return (
-    missingFollowing(database, node) ?? (isCompared ? null : 'its rows have not been compared with the source yet')
-  );
+export function describeUnsyncedBackup(database: DatabaseView, node: string): string | null {
+  const isCompared = findReplica(database, node)?.sync?.behind !== null;
+  return checkFollowing(database, node) ?? (isCompared ? null : 'its rows have not been compared with the source yet');
 }
 
 /**
@@ -29,25 +29,28 @@ export function missingBackup(database: DatabaseView, node: string): string | nu
  */
 function describeMissingNorthd(view: LabView): string | null {
   const north = view.databases.find(({ id }) => id === 'nb');
-  const active = north === undefined ? null : quorumOf(north).leader;
+  const active = north === undefined ? null : getQuorum(north).leader;
   const runs = view.nodes.some(({ name, services }) => name === active && services.includes('northd'));
   return runs ? null : `no ovn-northd on ${active ?? 'any node'}`;
 }
 
 /** Waits until one server of each database is active, all others have its rows, and northd runs on the active node. */
-export function healthStep(labNodes: readonly Server[]): StepOf<'wait'> {
+export function activeBackupHealthStep(labNodes: readonly ActiveBackupNode[]): StepOf<'wait'> {
   const nodes = labNodes.map(({ node }) => node);
   return {
     kind: 'wait',
     id: 'health',
     title: 'Wait until one server is active and the others have its rows',
     timeout: 60_000,
-    unmet: (view) => missingRoles(view, 'nb', nodes) ?? missingRoles(view, 'sb', nodes) ?? describeMissingNorthd(view),
-    script: nodes.flatMap(statusOf),
+    unmet: (view) =>
+      describeMissingSyncRoles(view, 'nb', nodes) ??
+      describeMissingSyncRoles(view, 'sb', nodes) ??
+      describeMissingNorthd(view),
+    script: nodes.flatMap(syncStatusCommands),
   };
 }
 
 /** Returns the commands that print the replication status of both servers of a node. */
-export function statusOf(node: string): readonly NodeCommand[] {
-  return databases.map((database) => appctl(node, database, 'sync-status'));
+export function syncStatusCommands(node: string): readonly NodeCommand[] {
+  return activeBackupDatabases.map((database) => ovsdbServerCommand(node, database, 'sync-status'));
 }

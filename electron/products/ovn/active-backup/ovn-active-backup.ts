@@ -5,19 +5,19 @@ import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { ovnPurpose } from '../info.ts';
 import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
-import { canary } from './canary.ts';
-import { networks } from './commands.ts';
-import { deploySteps } from './deploy.ts';
-import { actions } from './actions/index.ts';
-import { addSteps, removeSteps } from './resize.ts';
-import { startsActive } from './server-state.ts';
+import { activeBackupCanary } from './canary.ts';
+import { activeBackupNetworks } from './commands.ts';
+import { planActiveBackupDeploy } from './deploy.ts';
+import { activeBackupActions } from './actions/index.ts';
+import { planActiveBackupAddNode, planActiveBackupRemoveNode } from './resize.ts';
+import { listDatabasesStartingActive } from './server-state.ts';
 import { centralLogs } from '../logs.ts';
 import { ovsdbSync, syncPorts } from '../traits.ts';
 import { syncWarnings } from '../warning-codes.ts';
 import { ovnPorts } from '../traffic/ports.ts';
 import { ovnConnection } from '../connections.ts';
-import { activeBackupCopies } from './copies.ts';
-import { troubles } from './troubles.ts';
+import { activeBackupReplicaComparer } from './replica-comparer.ts';
+import { activeBackupTroubles } from './troubles.ts';
 import { ovsdbDisk } from '../disk.ts';
 
 const northbound = {
@@ -92,7 +92,7 @@ const sources: OvnSources = {
   ],
   chassis: null,
   sync: {},
-  clients: { tlsOf: () => null, listens: 'by option' },
+  clients: { getTls: () => null, listens: 'by option' },
   northd: { run: runFolder, log: '/var/log/ovn/ovn-northd.log', startedBy: 'user' },
 };
 
@@ -105,16 +105,16 @@ export const ovnActiveBackup = defineRecipe({
   image: 'ovn-active-backup',
   logs: centralLogs,
   ports: () => ovnPorts(),
-  networks: () => networks,
-  deploy: deploySteps,
-  startsActive,
-  addMember: addSteps,
-  removeMember: removeSteps,
-  actions,
-  troubles,
-  canary,
+  networks: () => activeBackupNetworks,
+  deploy: planActiveBackupDeploy,
+  startsActive: listDatabasesStartingActive,
+  addMember: planActiveBackupAddNode,
+  removeMember: planActiveBackupRemoveNode,
+  actions: activeBackupActions,
+  troubles: activeBackupTroubles,
+  canary: activeBackupCanary,
   data: northboundData({ idleMiB: 20 }),
-  copies: () => activeBackupCopies,
+  copies: () => activeBackupReplicaComparer,
   disk: ovsdbDisk('/var/lib/ovn'),
   observe: observeWith((lab) => watchOvn(lab, sources)),
 });

@@ -1,19 +1,34 @@
 import { describe, expect, it } from 'vitest';
-import { dockerLines } from '../../../engines/docker/lines.ts';
+import { createDockerCommandLines } from '../../../engines/docker/command-lines.ts';
 import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
 import type { Setting } from '../../../../shared/model/request.ts';
-import { ledger } from '../../../core/steps/ledger.ts';
+import { listLedgerCommands } from '../../../core/steps/ledger.ts';
 import type { Step } from '../../../core/steps/step.ts';
-import { ctl, lab, none, of, request, subnets, type Lab } from '../../../../test/fakes/products/active-backup-lab.ts';
+import {
+  ovnCtlPath,
+  buildActiveBackupLab,
+  emptyListing,
+  buildLabFromSyncConditions,
+  request,
+  subnets,
+  type SampleActiveBackupLab,
+} from '../../../../test/fakes/products/active-backup-lab.ts';
 import { ovnActiveBackup } from './ovn-active-backup.ts';
 
 /** Lines as typed, without `docker exec` before them. */
 const typed = (steps: readonly Step[]) =>
   steps
     .filter(({ kind }) => kind === 'commands')
-    .flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
+    .flatMap((step) =>
+      listLedgerCommands(step, createDockerCommandLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`),
+    );
 
-function plan(id: string, present: Lab, node: string | null, settings: Record<string, Setting> = {}): readonly Step[] {
+function plan(
+  id: string,
+  present: SampleActiveBackupLab,
+  node: string | null,
+  settings: Record<string, Setting> = {},
+): readonly Step[] {
   const action = ovnActiveBackup.actions.find(({ info }) => info.id === id) ?? expect.fail(`no action ${id}`);
   const defaults = Object.fromEntries(action.info.parameters.map((one) => [one.key, one.default]));
   return action.plan({ request, subnets, image: 'tag', ...present, node, settings: { ...defaults, ...settings } });
@@ -32,12 +47,12 @@ const insecure = '--db-nb-create-insecure-remote=yes --db-sb-create-insecure-rem
 
 describe('deploy', () => {
   it('starts one active server and its backups with ovn-ctl', () => {
-    const lines = typed(ovnActiveBackup.deploy({ request, subnets, image: 'tag', found: none, view: null }));
-    expect(lines[0]).toBe(`node-1: ${ctl} ${insecure} start_ovsdb`);
+    const lines = typed(ovnActiveBackup.deploy({ request, subnets, image: 'tag', found: emptyListing, view: null }));
+    expect(lines[0]).toBe(`node-1: ${ovnCtlPath} ${insecure} start_ovsdb`);
     expect(lines.filter((line) => line.startsWith('node-2'))).toEqual([
       expect.stringContaining('tee /etc/default/ovn-central'),
       'node-2: await-server 172.28.31.11 6642',
-      `node-2: ${ctl} --db-nb-sync-from-addr=172.28.31.11 --db-sb-sync-from-addr=172.28.31.11 ${insecure} start_ovsdb`,
+      `node-2: ${ovnCtlPath} --db-nb-sync-from-addr=172.28.31.11 --db-sb-sync-from-addr=172.28.31.11 ${insecure} start_ovsdb`,
     ]);
     expect(lines.join('\n')).toContain(`OVN_CTL_OPTS="${insecure} --ovn-northd-nb-db=tcp:172.28.31.11:6641`);
     expect(lines.some((line) => line.includes('start_northd'))).toBe(true);
@@ -52,26 +67,36 @@ describe('deploy', () => {
         request,
         subnets,
         image: 'tag',
-        ...lab({ ...base, replicas: fresh }, undefined, 'node-2'),
+        ...buildActiveBackupLab({ ...base, replicas: fresh }, undefined, 'node-2'),
       }),
     );
     expect(lines.filter((line) => line.includes('start_'))).toEqual([
-      `node-3: ${ctl} --db-nb-sync-from-addr=172.28.31.12 --db-sb-sync-from-addr=172.28.31.12 ${insecure} start_ovsdb`,
+      `node-3: ${ovnCtlPath} --db-nb-sync-from-addr=172.28.31.12 --db-sb-sync-from-addr=172.28.31.12 ${insecure} start_ovsdb`,
     ]);
   });
 
   it('starts the stopped server that the backups follow as the active one, and keeps the file of any other', () => {
-    const deploy = (present: Lab) => typed(ovnActiveBackup.deploy({ request, subnets, image: 'tag', ...present }));
-    expect(deploy(of(['backup', 'stopped', 'backup'], 2))[0]).toBe(`node-2: ${ctl} ${insecure} start_ovsdb`);
-    expect(refusal(() => deploy(of(['backup', 'backup', 'stopped'], 2))).message).toContain('no active copy');
-    expect(deploy(of(['stopped', 'active', 'backup'], 2))[0]).toMatch(/^node-1: cp .*ovnnb_db\.backup$/);
+    const deploy = (present: SampleActiveBackupLab) =>
+      typed(ovnActiveBackup.deploy({ request, subnets, image: 'tag', ...present }));
+    expect(deploy(buildLabFromSyncConditions(['backup', 'stopped', 'backup'], 2))[0]).toBe(
+      `node-2: ${ovnCtlPath} ${insecure} start_ovsdb`,
+    );
+    expect(refusal(() => deploy(buildLabFromSyncConditions(['backup', 'backup', 'stopped'], 2))).message).toContain(
+      'no active copy',
+    );
+    expect(deploy(buildLabFromSyncConditions(['stopped', 'active', 'backup'], 2))[0]).toMatch(
+      /^node-1: cp .*ovnnb_db\.backup$/,
+    );
   });
 
   it('refuses to finish a split lab, and one with a server that does not respond', () => {
-    const deploy = (present: Lab) => () => ovnActiveBackup.deploy({ request, subnets, image: 'tag', ...present });
-    expect(refusal(deploy(of(['active', 'active', 'backup'])))).toMatchObject({ code: 'input/invalid' });
-    expect(refusal(deploy(of(['active', 'silent'])))).toMatchObject({ code: 'source/silent' });
-    expect(refusal(deploy(of(['stopped', 'stopped', 'backup'])))).toMatchObject({
+    const deploy = (present: SampleActiveBackupLab) => () =>
+      ovnActiveBackup.deploy({ request, subnets, image: 'tag', ...present });
+    expect(refusal(deploy(buildLabFromSyncConditions(['active', 'active', 'backup'])))).toMatchObject({
+      code: 'input/invalid',
+    });
+    expect(refusal(deploy(buildLabFromSyncConditions(['active', 'silent'])))).toMatchObject({ code: 'source/silent' });
+    expect(refusal(deploy(buildLabFromSyncConditions(['stopped', 'stopped', 'backup'])))).toMatchObject({
       code: 'input/invalid',
       message: 'OVN NB has no active copy: stopped on node-1 and node-2.',
     });
@@ -81,28 +106,39 @@ describe('deploy', () => {
 describe('resize', () => {
   it('adds a backup of the active server', () => {
     const lines = typed(
-      ovnActiveBackup.addMember({ request, subnets, image: 'tag', ...of(['backup', 'active'], 2), node: 'node-3' }),
+      ovnActiveBackup.addMember({
+        request,
+        subnets,
+        image: 'tag',
+        ...buildLabFromSyncConditions(['backup', 'active'], 2),
+        node: 'node-3',
+      }),
     );
     expect(lines.at(-1)).toContain('--db-nb-sync-from-addr=172.28.31.12 --db-sb-sync-from-addr=172.28.31.12');
   });
 
   it('removes a backup, or an old active node after another was promoted, but never the only active node', () => {
-    const remove = (present: Lab, node: string) => () =>
+    const remove = (present: SampleActiveBackupLab, node: string) => () =>
       ovnActiveBackup.removeMember({ request, subnets, ...present, node, force: true, image: '' });
-    expect(remove(of(['active', 'backup']), 'node-2')().map(({ kind }) => kind)).toEqual(['procedure', 'remove-nodes']);
-    expect(remove(of(['dead', 'active', 'backup'], 2), 'node-1')().at(-1)?.kind).toBe('remove-nodes');
-    expect(refusal(remove(of(['active', 'backup']), 'node-1'))).toMatchObject({
+    expect(remove(buildLabFromSyncConditions(['active', 'backup']), 'node-2')().map(({ kind }) => kind)).toEqual([
+      'procedure',
+      'remove-nodes',
+    ]);
+    expect(remove(buildLabFromSyncConditions(['dead', 'active', 'backup'], 2), 'node-1')().at(-1)?.kind).toBe(
+      'remove-nodes',
+    );
+    expect(refusal(remove(buildLabFromSyncConditions(['active', 'backup']), 'node-1'))).toMatchObject({
       field: 'node',
       message: 'node-1 is active for OVN NB and OVN SB.',
     });
-    expect(refusal(remove(of(['active']), 'node-1')).message).toBe('node-1 is the only node.');
+    expect(refusal(remove(buildLabFromSyncConditions(['active']), 'node-1')).message).toBe('node-1 is the only node.');
   });
 });
 
 describe('promote', () => {
   it('promotes a backup after the active node died; the other backup follows it, and northd moves', () => {
-    const lines = typed(plan('promote', of(['dead', 'backup', 'backup']), 'node-2'));
-    expect(lines.slice(0, 2)).toEqual([`node-2: ${ctl} promote_ovnnb`, `node-2: ${ctl} promote_ovnsb`]);
+    const lines = typed(plan('promote', buildLabFromSyncConditions(['dead', 'backup', 'backup']), 'node-2'));
+    expect(lines.slice(0, 2)).toEqual([`node-2: ${ovnCtlPath} promote_ovnnb`, `node-2: ${ovnCtlPath} promote_ovnsb`]);
     // These commands change the source of a backup in OVS 3.5 without making it active in between.
     expect(lines.filter((line) => line.includes('ovnnb_db.ctl'))).toEqual([
       'node-3: ovn-appctl -t /var/run/ovn/ovnnb_db.ctl ovsdb-server/set-active-ovsdb-server tcp:172.28.31.12:6641',
@@ -114,44 +150,57 @@ describe('promote', () => {
   });
 
   it('demotes the old active server if it is running', () => {
-    const lines = typed(plan('promote', of(['active', 'backup', 'backup']), 'node-3'));
-    expect(lines[0]).toContain('node-1: ' + ctl);
+    const lines = typed(plan('promote', buildLabFromSyncConditions(['active', 'backup', 'backup']), 'node-3'));
+    expect(lines[0]).toContain('node-1: ' + ovnCtlPath);
     expect(lines[0]).toContain('stop_northd');
-    expect(lines).toContain(`node-1: ${ctl} --db-nb-sync-from-addr=172.28.31.13 demote_ovnnb`);
+    expect(lines).toContain(`node-1: ${ovnCtlPath} --db-nb-sync-from-addr=172.28.31.13 demote_ovnnb`);
   });
 
   it('also demotes a server whose node has lost the other one', () => {
-    const half = lab(activeBackup(['active', 'backup', 'backup']), activeBackup(['stopped', 'backup', 'backup']));
+    const half = buildActiveBackupLab(
+      activeBackup(['active', 'backup', 'backup']),
+      activeBackup(['stopped', 'backup', 'backup']),
+    );
     const demoted = typed(plan('promote', half, 'node-2')).filter((line) => line.includes('demote_'));
-    expect(demoted).toEqual([`node-1: ${ctl} --db-nb-sync-from-addr=172.28.31.12 demote_ovnnb`]);
+    expect(demoted).toEqual([`node-1: ${ovnCtlPath} --db-nb-sync-from-addr=172.28.31.12 demote_ovnnb`]);
   });
 
   it('is refused for a backup that is disconnected', () => {
     const base = activeBackup(['active', 'backup', 'backup']);
     const replicas = base.replicas.map((one) => (one.node === 'node-2' ? { ...one, cut: true as const } : one));
-    expect(refusal(() => plan('promote', lab({ ...base, replicas }), 'node-2')).message).toContain('is disconnected');
+    expect(refusal(() => plan('promote', buildActiveBackupLab({ ...base, replicas }), 'node-2')).message).toContain(
+      'is disconnected',
+    );
   });
 
   it('can promote a single database', () => {
-    const lines = typed(plan('promote', of(['active', 'backup']), 'node-2', { database: 'sb', others: false }));
-    expect(lines.filter((line) => /mote_ovn/.test(line))).toEqual([`node-2: ${ctl} promote_ovnsb`]);
+    const lines = typed(
+      plan('promote', buildLabFromSyncConditions(['active', 'backup']), 'node-2', { database: 'sb', others: false }),
+    );
+    expect(lines.filter((line) => /mote_ovn/.test(line))).toEqual([`node-2: ${ovnCtlPath} promote_ovnsb`]);
     expect(lines.at(-1)).toContain('--ovn-northd-nb-db=tcp:172.28.31.11:6641 --ovn-northd-sb-db=tcp:172.28.31.12:6642');
   });
 
   it('is refused if the node is already active or does not respond', () => {
-    expect(refusal(() => plan('promote', of(['active', 'backup']), 'node-1')).message).toContain('active for OVN NB');
-    expect(refusal(() => plan('promote', of(['active', 'silent']), 'node-2')).code).toBe('node/not-running');
+    expect(
+      refusal(() => plan('promote', buildLabFromSyncConditions(['active', 'backup']), 'node-1')).message,
+    ).toContain('active for OVN NB');
+    expect(refusal(() => plan('promote', buildLabFromSyncConditions(['active', 'silent']), 'node-2')).code).toBe(
+      'node/not-running',
+    );
   });
 });
 
 describe('demote, repoint and mend', () => {
   it('are refused if no active server would remain, because all rows would be lost', () => {
-    const refused = refusal(() => plan('demote', of(['active', 'backup']), 'node-1', { source: 'node-2' }));
+    const refused = refusal(() =>
+      plan('demote', buildLabFromSyncConditions(['active', 'backup']), 'node-1', { source: 'node-2' }),
+    );
     expect(refused).toMatchObject({ field: 'node', fix: 'Promote node-2 instead. node-1 then replicates from it.' });
   });
 
   it('are refused for the node itself, an unknown node and the wrong role', () => {
-    const present = of(['active', 'backup', 'backup']);
+    const present = buildLabFromSyncConditions(['active', 'backup', 'backup']);
     const asked = (id: string, node: string, source: string) => refusal(() => plan(id, present, node, { source }));
     expect(asked('repoint', 'node-2', 'node-2')).toMatchObject({ field: 'settings.source' });
     expect(asked('repoint', 'node-2', '; rm -rf /')).toMatchObject({ code: 'input/unknown', field: 'settings.source' });
@@ -160,29 +209,31 @@ describe('demote, repoint and mend', () => {
   });
 
   it('stop the northd that an old active node is about to start', () => {
-    const split = lab(activeBackup(['active', 'active', 'backup']), undefined, 'node-2');
+    const split = buildActiveBackupLab(activeBackup(['active', 'active', 'backup']), undefined, 'node-2');
     for (const steps of [plan('mend', split, 'node-2'), plan('demote', split, 'node-1', { source: 'node-2' })]) {
       const stop = steps.filter(({ id }) => id === 'stop-northd');
       expect(typed(stop).filter((line) => line.startsWith('node-1'))).toEqual([
         expect.stringContaining('until pgrep'),
-        `node-1: ${ctl} --ovn-manage-ovsdb=no stop_northd`,
+        `node-1: ${ovnCtlPath} --ovn-manage-ovsdb=no stop_northd`,
       ]);
     }
   });
 
   it('repair a split by demoting the other server, also for its next start', () => {
-    const split = of(['active', 'active', 'backup']);
+    const split = buildLabFromSyncConditions(['active', 'active', 'backup']);
     const lines = typed(plan('mend', split, 'node-2'));
-    expect(lines).toContain(`node-1: ${ctl} --db-sb-sync-from-addr=172.28.31.12 demote_ovnsb`);
+    expect(lines).toContain(`node-1: ${ovnCtlPath} --db-sb-sync-from-addr=172.28.31.12 demote_ovnsb`);
     expect(lines.find((line) => line.startsWith('node-1: tee'))).toContain('--db-nb-sync-from-addr=172.28.31.12');
     expect(refusal(() => plan('mend', split, 'node-3')).fix).toBe('Keep the rows of node-1 or node-2.');
-    expect(refusal(() => plan('mend', of(['active', 'backup']), 'node-1')).message).toBe('There is no split.');
+    expect(refusal(() => plan('mend', buildLabFromSyncConditions(['active', 'backup']), 'node-1')).message).toBe(
+      'There is no split.',
+    );
   });
 });
 
 describe('exclude and the restarts', () => {
   it('only accept tables of OVN NB', () => {
-    const present = of(['active', 'backup']);
+    const present = buildLabFromSyncConditions(['active', 'backup']);
     const lines = typed(
       plan('exclude', present, 'node-2', { tables: 'OVN_Northbound:Meter, OVN_Northbound:ACL', show: false }),
     );
@@ -193,7 +244,9 @@ describe('exclude and the restarts', () => {
 
   it('write a row to show the effect if Address_Set is excluded, and remove it otherwise', () => {
     const shows = (settings: Record<string, Setting>) =>
-      typed(plan('exclude', of(['active', 'backup']), 'node-2', settings)).filter((line) => line.includes('ovn-nbctl'));
+      typed(plan('exclude', buildLabFromSyncConditions(['active', 'backup']), 'node-2', settings)).filter((line) =>
+        line.includes('ovn-nbctl'),
+      );
     expect(shows({})).toEqual([
       'node-1: ovn-nbctl --if-exists destroy Address_Set shown_on_node_2',
       'node-1: ovn-nbctl create Address_Set name=shown_on_node_2 addresses=192.0.2.1',
@@ -207,12 +260,12 @@ describe('exclude and the restarts', () => {
   });
 
   it('restart a server with `--active` after the `--` of ovn-ctl, or without a source', () => {
-    const present = of(['active', 'backup']);
+    const present = buildLabFromSyncConditions(['active', 'backup']);
     expect(typed(plan('start-active', present, 'node-2', { database: 'nb' }))).toEqual([
-      `node-2: ${ctl} --db-nb-sync-from-addr=172.28.31.11 ${insecure} restart_nb_ovsdb -- --active`,
+      `node-2: ${ovnCtlPath} --db-nb-sync-from-addr=172.28.31.11 ${insecure} restart_nb_ovsdb -- --active`,
     ]);
     expect(typed(plan('restart-alone', present, 'node-2', { database: 'sb' }))).toEqual([
-      `node-2: ${ctl} ${insecure} restart_sb_ovsdb`,
+      `node-2: ${ovnCtlPath} ${insecure} restart_sb_ovsdb`,
     ]);
   });
 });

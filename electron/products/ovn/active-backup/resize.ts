@@ -1,59 +1,64 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import { nodesStep } from '../../../core/recipes/lab-objects.ts';
-import type { Subnets } from '../../../engines/subnets.ts';
-import type { Lab } from '../../../core/recipes/lab.ts';
+import type { LabSubnets } from '../../../engines/subnets.ts';
+import type { LabContext } from '../../../core/recipes/lab.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
 import { guardSteps } from '../../../core/recipes/guard/guard.ts';
-import { consentToRemove } from '../../../core/recipes/losses.ts';
-import { databases } from './commands.ts';
-import { formChain, nodeKind, type Active } from './deploy.ts';
-import { activeBackupCopies } from './copies.ts';
-import { healthStep } from './health-step.ts';
-import { activeNodes, activeOf, places as placesOf, viewOf } from './server-state.ts';
-import type { Leaving } from '../../../core/recipes/lab.ts';
+import { getRemovalConsent } from '../../../core/recipes/losses.ts';
+import { activeBackupDatabases } from './commands.ts';
+import { buildServerStartChain, activeBackupNodeKind, type ActiveNodeByDatabase } from './deploy.ts';
+import { activeBackupReplicaComparer } from './replica-comparer.ts';
+import { activeBackupHealthStep } from './health-step.ts';
+import {
+  listActiveNodes,
+  getActiveNode,
+  getActiveBackupNodes as placesOf,
+  requireActiveBackupView,
+} from './server-state.ts';
+import type { RemovalRequest } from '../../../core/recipes/lab.ts';
 
 /** Plans the addition of a node to an active-backup lab. Its servers start as backups of the active ones. */
-export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
+export function planActiveBackupAddNode(lab: LabContext & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
-  const active = activePlaces(viewOf(lab), subnets);
+  const active = getActiveNodeAddresses(requireActiveBackupView(lab), subnets);
   const added = placesOf([node], subnets);
   return [
-    nodesStep(request, added, nodeKind(image)),
+    nodesStep(request, added, activeBackupNodeKind(image)),
     commandsStep(
       `join:${node}`,
       `Start the servers of ${node} as backups`,
-      added.map((labNode) => formChain(labNode, active)),
+      added.map((labNode) => buildServerStartChain(labNode, active)),
     ),
     // Wait only for the new node, so that another, broken backup does not make the join fail.
-    healthStep(added),
+    activeBackupHealthStep(added),
   ];
 }
 
-type Removal = Lab & Leaving;
+type Removal = LabContext & RemovalRequest;
 
 /**
  * Plans the removal of a node. A backup has no vote and no other server lists it, so the only preparation is a check
  * that no write is lost.
  * @throws LabError 'input/invalid' with field `node` for the last node, and for the only active server of a database
  */
-export function removeSteps(lab: Removal): readonly Step[] {
+export function planActiveBackupRemoveNode(lab: Removal): readonly Step[] {
   const { node } = lab;
-  const view = viewOf(lab);
+  const view = requireActiveBackupView(lab);
   if (view.nodes.length <= 1) {
     throw new LabError('input/invalid', `${node} is the only node.`, {
       field: 'node',
       fix: `Destroy ${view.name} instead.`,
     });
   }
-  const activeDatabases = databases.filter((database) => activeNodes(view, database).includes(node));
-  const solelyActiveDatabases = activeDatabases.filter((database) => activeNodes(view, database).length === 1);
+  const activeDatabases = activeBackupDatabases.filter((database) => listActiveNodes(view, database).includes(node));
+  const solelyActiveDatabases = activeDatabases.filter((database) => listActiveNodes(view, database).length === 1);
   if (solelyActiveDatabases.length > 0) {
     throw new LabError(
       'input/invalid',
-      `${node} is active for ${listed(solelyActiveDatabases.map(({ short }) => short))}.`,
+      `${node} is active for ${formatList(solelyActiveDatabases.map(({ short }) => short))}.`,
       {
         field: 'node',
         fix: 'Promote another node first.',
@@ -73,8 +78,8 @@ function planWriteLossGuard(lab: Removal, view: LabView): readonly Step[] {
   const changes = view.databases.map((database) => ({ does: 'erase', database, node }) as const);
   return guardSteps('compare', {
     changes,
-    copies: activeBackupCopies,
-    consent: consentToRemove(lab),
+    copies: activeBackupReplicaComparer,
+    consent: getRemovalConsent(lab),
   });
 }
 
@@ -82,9 +87,9 @@ function planWriteLossGuard(lab: Removal, view: LabView): readonly Step[] {
  * Returns the addresses of the node that is active for each database.
  * @throws LabError 'input/invalid' if a database has no active server, or more than one
  */
-export function activePlaces(view: LabView, subnets: Subnets): Active {
+export function getActiveNodeAddresses(view: LabView, subnets: LabSubnets): ActiveNodeByDatabase {
   const [nb, sb] = placesOf(
-    databases.map((database) => activeOf(view, database)),
+    activeBackupDatabases.map((database) => getActiveNode(view, database)),
     subnets,
   );
   if (nb === undefined || sb === undefined) throw new LabError('internal', 'The database has no address.');

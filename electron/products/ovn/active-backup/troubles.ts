@@ -1,16 +1,24 @@
 import { freeSmallDisk, nodeTroubles, serviceTroubles } from '../../../core/recipes/troubles/common.ts';
-import type { RecipeTroubles, Says, Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import type { RecipeTroubles, ExpectedWarning, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { activeBackupClient } from '../troubles/client.ts';
-import { pausedNorthd } from '../troubles/daemons.ts';
-import { control, debian, fillDisk, removeRemote, signal, writeMuch, type OvnLayout } from '../troubles/layout.ts';
-import { verdictTroubles } from './verdict-troubles.ts';
+import { pausedNorthdChallenge } from '../troubles/daemons.ts';
+import {
+  appctlScript,
+  debianOvnFolders,
+  fillNorthboundDiskScript,
+  removeRemoteScript,
+  signalNorthboundScript,
+  bulkWriteScript,
+  type OvnLayout,
+} from '../troubles/layout.ts';
+import { activeBackupVerdictTroubles } from './verdict-troubles.ts';
 
 /**
  * The paths of OVN in the nodes of the active-backup recipe, and the commands that stop and start the Northbound
  * server.
  */
-export const layout: OvnLayout = {
-  ...debian,
+export const activeBackupLayout: OvnLayout = {
+  ...debianOvnFolders,
   remote: 'ptcp:6641:0.0.0.0',
   stop: 'ovn-ctl stop_nb_ovsdb',
   start: '. /etc/default/ovn-central && ovn-ctl $OVN_CTL_OPTS start_nb_ovsdb',
@@ -19,7 +27,7 @@ export const layout: OvnLayout = {
 const northdCtl = 'ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0';
 
 /** Declares a trouble that runs one command on the active node, after which clients' changes do not take effect. */
-const activeNodeTrouble = (name: string, title: string, run: string, diagnosis: Says): Trouble => ({
+const activeNodeTrouble = (name: string, title: string, run: string, diagnosis: ExpectedWarning): Trouble => ({
   name,
   title,
   stage: [{ on: 'leader', run }],
@@ -29,18 +37,23 @@ const activeNodeTrouble = (name: string, title: string, run: string, diagnosis: 
 });
 
 const activeTroubles: readonly Trouble[] = [
-  activeNodeTrouble('active-killed', 'The active server was killed', signal(layout, 'KILL'), {}),
+  activeNodeTrouble(
+    'active-killed',
+    'The active server was killed',
+    signalNorthboundScript(activeBackupLayout, 'KILL'),
+    {},
+  ),
   {
     name: 'active-hangs',
     title: 'The active server hangs',
-    stage: [{ on: 'leader', run: signal(layout, 'STOP') }],
+    stage: [{ on: 'leader', run: signalNorthboundScript(activeBackupLayout, 'STOP') }],
     says: { about: 'leader', code: 'database/active-silent' },
   },
   {
     ...activeNodeTrouble(
       'active-without-remote',
       'The active server does not listen for clients',
-      removeRemote(layout),
+      removeRemoteScript(activeBackupLayout),
       {
         code: 'client/unreachable',
         texts: ['add-remote'],
@@ -49,10 +62,10 @@ const activeTroubles: readonly Trouble[] = [
     challenge: {
       level: 'easy',
       report: 'Clients on other machines find no server that takes a write.',
-      look: `Compare what the servers listen on: \`${control(layout)} ovsdb-server/list-remotes\``,
+      look: `Compare what the servers listen on: \`${appctlScript(activeBackupLayout)} ovsdb-server/list-remotes\``,
     },
   },
-  activeNodeTrouble('northd-killed', 'northd was killed', `pkill -KILL -F ${layout.run}/ovn-northd.pid`, {
+  activeNodeTrouble('northd-killed', 'northd was killed', `pkill -KILL -F ${activeBackupLayout.run}/ovn-northd.pid`, {
     code: 'northd/absent',
     texts: ['start-northd'],
   }),
@@ -60,7 +73,7 @@ const activeTroubles: readonly Trouble[] = [
     ...activeNodeTrouble('northd-paused', 'northd is paused', 'ovn-appctl -t ovn-northd pause', {
       texts: ['is paused'],
     }),
-    challenge: { ...pausedNorthd, report: 'New switches are stored, but never take effect.' },
+    challenge: { ...pausedNorthdChallenge, report: 'New switches are stored, but never take effect.' },
   },
   activeNodeTrouble(
     'northd-misdirected',
@@ -74,8 +87,8 @@ const diskFull = (on: 'leader' | 'follower'): Trouble => ({
   name: on === 'leader' ? 'active-disk-full' : 'disk-full',
   title: `The disk of ${on === 'leader' ? 'the active server' : 'a backup'} is full`,
   stage: [
-    { on, run: fillDisk(layout) },
-    { on: 'leader', run: writeMuch },
+    { on, run: fillNorthboundDiskScript(activeBackupLayout) },
+    { on: 'leader', run: bulkWriteScript },
   ],
   says: { about: on, code: 'replica/cannot-write', texts: ['disk full', 'Free'] },
   expect: on === 'leader' ? 'no-writes' : 'followers',
@@ -86,7 +99,7 @@ const backupTroubles: readonly Trouble[] = [
   {
     name: 'backup-without-remote',
     title: 'A backup does not listen for clients',
-    stage: [{ on: 'follower', run: removeRemote(layout) }],
+    stage: [{ on: 'follower', run: removeRemoteScript(activeBackupLayout) }],
     says: { about: 'follower', code: 'client/unreachable', texts: ['add-remote'] },
     leavesNoTrace: true,
   },
@@ -96,22 +109,22 @@ const backupTroubles: readonly Trouble[] = [
     stage: [
       {
         on: 'follower',
-        run: `${control(layout)} ovsdb-server/set-active-ovsdb-server "tcp:\${address%.*}.99:6641"
-${control(layout)} ovsdb-server/set-sync-exclude-tables ''`,
+        run: `${appctlScript(activeBackupLayout)} ovsdb-server/set-active-ovsdb-server "tcp:\${address%.*}.99:6641"
+${appctlScript(activeBackupLayout)} ovsdb-server/set-sync-exclude-tables ''`,
       },
     ],
     says: { about: 'follower', code: 'replica/not-in-sync' },
     challenge: {
       level: 'easy',
       report: 'Writes work, but one of the backups lacks the newest ones.',
-      look: `Ask each server what it copies: \`${control(layout)} ovsdb-server/sync-status\``,
+      look: `Ask each server what it copies: \`${appctlScript(activeBackupLayout)} ovsdb-server/sync-status\``,
     },
     expect: 'followers',
   },
   {
     name: 'two-active',
     title: 'A backup was made active by hand',
-    stage: [{ on: 'follower', run: `${control(layout)} ovsdb-server/disconnect-active-ovsdb-server` }],
+    stage: [{ on: 'follower', run: `${appctlScript(activeBackupLayout)} ovsdb-server/disconnect-active-ovsdb-server` }],
     says: { about: 'follower', code: 'database/split' },
     expect: 'split',
     loses: true,
@@ -122,15 +135,19 @@ ${control(layout)} ovsdb-server/set-sync-exclude-tables ''`,
  * The troubles (staged faults, each with the diagnosis that Quorate must give) of the active-backup recipe, for
  * `quorate recipe test`.
  */
-export const troubles: RecipeTroubles = {
-  client: activeBackupClient(layout.run),
+export const activeBackupTroubles: RecipeTroubles = {
+  client: activeBackupClient(activeBackupLayout.run),
   troubles: [
     ...nodeTroubles({ leader: 'active server' }),
-    ...serviceTroubles({ name: 'backup', stop: layout.stop, freeze: signal(layout, 'STOP') }),
+    ...serviceTroubles({
+      name: 'backup',
+      stop: activeBackupLayout.stop,
+      freeze: signalNorthboundScript(activeBackupLayout, 'STOP'),
+    }),
     ...activeTroubles,
     diskFull('follower'),
     diskFull('leader'),
     ...backupTroubles,
-    ...verdictTroubles,
+    ...activeBackupVerdictTroubles,
   ],
 };

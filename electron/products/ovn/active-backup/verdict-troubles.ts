@@ -1,19 +1,19 @@
-import type { Move, Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import type { FaultStep, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import {
-  afterPromotion,
+  resumesAfterPromotion,
   cutLinks,
   exactTrouble,
   marginTrouble,
 } from '../../../core/recipes/troubles/verdict-troubles.ts';
-import { control, debian, signal } from '../troubles/layout.ts';
+import { appctlScript, debianOvnFolders, signalNorthboundScript } from '../troubles/layout.ts';
 import { nodeLosses } from '../../../core/recipes/troubles/common.ts';
 
-const promoteScript = `${control(debian)} ovsdb-server/disconnect-active-ovsdb-server
-${control(debian, 'sb')} ovsdb-server/disconnect-active-ovsdb-server
+const promoteScript = `${appctlScript(debianOvnFolders)} ovsdb-server/disconnect-active-ovsdb-server
+${appctlScript(debianOvnFolders, 'sb')} ovsdb-server/disconnect-active-ovsdb-server
 ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0 start_northd`;
 
 const isolateActive = cutLinks('leader', 'followers');
-const splitBrainSteps: readonly Move[] = [
+const splitBrainSteps: readonly FaultStep[] = [
   isolateActive,
   { on: 'follower', do: 'promote', reports: 'is beyond the cut and still active' },
 ];
@@ -23,13 +23,13 @@ const noWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as co
  * Troubles that check the headline of an active-backup lab after lost backups and partitions, and the effect of a
  * promotion in those states.
  */
-export const verdictTroubles: readonly Trouble[] = [
+export const activeBackupVerdictTroubles: readonly Trouble[] = [
   ...nodeLosses.map(([act, state]) =>
     marginTrouble({
       name: `backup-node-${state}`,
       title: `A backup's node is ${state}`,
       stage: [{ on: 'follower', act }],
-      margin: afterPromotion(promoteScript, 1, 'lost'),
+      margin: resumesAfterPromotion(promoteScript, 1, 'lost'),
       // The server of a cut node still responds to the observer, and reports after a few seconds that it has lost its
       // source.
       also: act === 'cut' ? ['replica/not-in-sync'] : [],
@@ -70,12 +70,12 @@ export const verdictTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'promoted-beside-hang',
     title: 'The active server hangs, and a promotion has to kill it',
-    stage: [{ on: 'leader', run: signal(debian, 'STOP') }],
+    stage: [{ on: 'leader', run: signalNorthboundScript(debianOvnFolders, 'STOP') }],
     ...noWrites,
     warnings: ['database/active-silent'],
     sequel: [
       { on: 'follower', do: 'promote' },
-      { on: 'leader', run: `! ${signal(debian, 'CONT')}` },
+      { on: 'leader', run: `! ${signalNorthboundScript(debianOvnFolders, 'CONT')}` },
       { writeOn: ['followers'] },
     ],
   }),
@@ -90,8 +90,8 @@ export const verdictTroubles: readonly Trouble[] = [
     name: 'repointed-backup-hangs',
     title: 'A backup hangs after it was pointed at the active server again',
     stage: [
-      ...['$follower', '$leader'].map((source): Move => ({ on: 'other', do: 'repoint', with: { source } })),
-      { on: 'other', run: signal(debian, 'STOP') },
+      ...['$follower', '$leader'].map((source): FaultStep => ({ on: 'other', do: 'repoint', with: { source } })),
+      { on: 'other', run: signalNorthboundScript(debianOvnFolders, 'STOP') },
     ],
     headline: 'Can lose only',
     warnings: ['replica/stopped'],

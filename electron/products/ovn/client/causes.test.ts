@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { explain } from '../../../core/recipes/causes.ts';
+import { explainError } from '../../../core/recipes/causes.ts';
 import { southbound } from '../info.ts';
-import { certificateCauses, listenerAdvice, type FailedServer, type OvsdbClients } from './causes.ts';
+import { listCertificateCauses, suggestListenerRepair, type FailedServer, type OvsdbClients } from './causes.ts';
 
 const serverOf = (listens: NonNullable<OvsdbClients['listens']>): FailedServer => ({
   lab: 'a',
   node: 'node-1',
   address: 'ssl:172.28.31.11:6642',
   database: { ...southbound, name: 'OVN_Southbound', socket: '/sb.sock', ctl: '/sb.ctl' },
-  clients: { tlsOf: () => null, listens, renew: (node, owner) => ({ do: 'type', node, command: `renew ${owner}` }) },
+  clients: { getTls: () => null, listens, renew: (node, owner) => ({ do: 'type', node, command: `renew ${owner}` }) },
 });
 const table = 'db:OVN_Southbound,SB_Global,connections';
 const row = (target: string, readOnly = false) => ({ uuid: 'u', target, readOnly });
@@ -40,7 +40,7 @@ test.each([
 ] as const)(
   'the repair of a server that listens %s, after "%s" with %j',
   (listens, error, remotes, connections, command) => {
-    const advice = listenerAdvice(serverOf(listens), error, { remotes, connections });
+    const advice = suggestListenerRepair(serverOf(listens), error, { remotes, connections });
     expect(advice?.remedies ?? null).toEqual(command && [{ do: 'type', node: 'node-1', command }]);
   },
 );
@@ -52,6 +52,6 @@ test.each([
   // Either side can have the wrong authority.
   ['tlsv1 alert unknown ca', undefined],
 ])('whose certificate is renewed after "%s"', (text, remedies) => {
-  const causes = certificateCauses(serverOf('by option'), 'node-2');
-  expect(explain({ node: 'node-2', text }, causes).remedies).toEqual(remedies);
+  const causes = listCertificateCauses(serverOf('by option'), 'node-2');
+  expect(explainError({ node: 'node-2', text }, causes).remedies).toEqual(remedies);
 });

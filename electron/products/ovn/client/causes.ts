@@ -1,11 +1,11 @@
 import { hasVotes } from '../../../../shared/model/database.ts';
-import { shellLine } from '../../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { advise, type Advice, type Remedy } from '../../../../shared/verdict/remedy.ts';
 import type { KnownCause } from '../../../core/recipes/causes.ts';
-import { control, localCtl } from '../observe/ovsdb/appctl.ts';
-import type { OvnDatabase } from '../observe/ovsdb/database-server.ts';
-import type { Listeners } from './listeners.ts';
-import type { Tls } from './test-client.ts';
+import { formatAppctlPrefix, formatLocalCtlCommand } from '../observe/ovsdb/appctl.ts';
+import type { ObservedOvnDatabase } from '../observe/ovsdb/database-server.ts';
+import type { OvsdbListeners } from './listeners.ts';
+import type { TlsFiles } from './test-client.ts';
 
 /**
  * Describes how clients connect to the OVSDB servers in the labs of a recipe. The observer uses it to probe the servers
@@ -13,7 +13,7 @@ import type { Tls } from './test-client.ts';
  */
 export interface OvsdbClients {
   /** Returns the paths of the TLS files of a client on this node, or null for plain TCP. */
-  tlsOf(node: string): Tls | null;
+  getTls(node: string): TlsFiles | null;
   /**
    * Returns the path of a server's certificate. Omitted if servers use the same certificate as the clients on their
    * node.
@@ -27,7 +27,7 @@ export interface OvsdbClients {
    */
   readonly listens?: 'by option' | 'by table';
   /** Returns the remedy that gives a node a new certificate, for the server of a database or for its clients. */
-  renew?(node: string, owner: OvnDatabase['id'] | 'client'): Remedy;
+  renew?(node: string, owner: ObservedOvnDatabase['id'] | 'client'): Remedy;
 }
 
 /** A server that a client could not use. */
@@ -37,7 +37,7 @@ export interface FailedServer {
   readonly node: string;
   /** The server's address, e.g. `ssl:172.28.31.11:6641`. */
   readonly address: string;
-  readonly database: OvnDatabase;
+  readonly database: ObservedOvnDatabase;
   readonly clients: OvsdbClients;
 }
 
@@ -46,7 +46,10 @@ export interface FailedServer {
  * and those of BoringSSL in the desktop app.
  * @param from the node of the client
  */
-export function certificateCauses({ lab, node, database, clients }: FailedServer, from: string): readonly KnownCause[] {
+export function listCertificateCauses(
+  { lab, node, database, clients }: FailedServer,
+  from: string,
+): readonly KnownCause[] {
   const renewal = (pattern: RegExp, cause: string, remedy: Remedy | undefined): KnownCause => ({
     pattern,
     advice: () => (remedy === undefined ? { fix: cause } : advise(lab, `${cause} Renew it`, remedy)),
@@ -70,10 +73,10 @@ export function certificateCauses({ lab, node, database, clients }: FailedServer
  * Suggests a repair if the server's own listener settings explain a client's error: a read-only connection, or no
  * remote on the port. Returns null for other causes, e.g. a firewall.
  */
-export function listenerAdvice(
+export function suggestListenerRepair(
   server: FailedServer,
   error: string,
-  { remotes, connections }: Listeners,
+  { remotes, connections }: OvsdbListeners,
 ): Advice | null {
   const { lab, node, address, database, clients } = server;
   const [protocol, , port] = address.split(':');
@@ -88,20 +91,21 @@ export function listenerAdvice(
     const target = respellWildcardTarget(row.target);
     if (target === null)
       return { fix: `${cause} Set read_only=false in the table Connection, and restart the servers.` };
-    const change = shellLine(['set', 'Connection', row.uuid, 'read_only=false', `target="${target}"`]);
+    const change = formatShellLine(['set', 'Connection', row.uuid, 'read_only=false', `target="${target}"`]);
     return adviseCommand(
       `${cause} It only applies a change together with a new target`,
-      `${localCtl(database)} ${change}`,
+      `${formatLocalCtlCommand(database)} ${change}`,
     );
   }
   if (clients.listens === undefined || remotes.some(isOnPort) || (usesTable && row !== undefined)) return null;
   const lead = `The server has no remote on port ${port}. Add it`;
-  const add = (remote: string) => adviseCommand(lead, `${control(database)} ovsdb-server/add-remote ${remote}`);
+  const add = (remote: string) =>
+    adviseCommand(lead, `${formatAppctlPrefix(database)} ovsdb-server/add-remote ${remote}`);
   if (clients.listens === 'by option') return add(`p${protocol}:${port}:0.0.0.0`);
   if (!usesTable) return add(`db:${database.name},${database.id.toUpperCase()}_Global,connections`);
   // `set-connection` replaces all rows, so the existing targets are repeated.
   const targets = [...connections.map(({ target }) => target), `p${protocol}:${port}`];
-  return adviseCommand(lead, `${localCtl(database)} set-connection ${shellLine(targets)}`);
+  return adviseCommand(lead, `${formatLocalCtlCommand(database)} set-connection ${formatShellLine(targets)}`);
 }
 
 /**

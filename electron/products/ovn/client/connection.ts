@@ -1,21 +1,21 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Tables } from '../../../../shared/ovsdb/rows.ts';
+import type { OvsdbTables } from '../../../../shared/ovsdb/rows.ts';
 import { JsonRpcSession, type Json } from '../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import {
-  bySeries,
-  clientTimeouts,
+  groupBySeries,
+  clientTimeoutsMs,
   type ClientTimeouts,
-  type Connection,
+  type TestConnection,
   type ConnectionEvents,
 } from '../../../core/recipes/test-client.ts';
-import { Monitors } from '../observe/ovsdb/monitors.ts';
+import { OvsdbMonitors } from '../observe/ovsdb/monitors.ts';
 import { readServerRow, serverRowRequest } from '../observe/ovsdb/server-row.ts';
-import * as rows from './rows.ts';
+import * as rows from './canary-rows.ts';
 import { withArrivalTimes, type TimedStream } from './timed-stream.ts';
 
 /** The name of the database that the test client writes to (ovn-nb(5)). */
-export const schema = 'OVN_Northbound';
+export const northboundSchemaName = 'OVN_Northbound';
 
 /**
  * Opens a test client's connection to a Northbound server over `stream`. The client writes, reads and cleans up its
@@ -26,27 +26,27 @@ export function connectOvsdb(
   address: string,
   stream: TimedStream,
   events: ConnectionEvents,
-  timeouts: ClientTimeouts = clientTimeouts,
-): Connection {
+  timeouts: ClientTimeouts = clientTimeoutsMs,
+): TestConnection {
   const session = new JsonRpcSession(address, withArrivalTimes(stream, events.arrived), nodeTimers);
   session.onClose(events.ended);
   void monitorRole(session, events, timeouts.greeting);
   const transact = async (...operations: readonly Json[]) =>
-    rows.resultsOf(await session.call('transact', [schema, ...operations], timeouts.request));
+    rows.parseTransactResults(await session.call('transact', [northboundSchemaName, ...operations], timeouts.request));
   return {
-    mark: async (series) => void (await transact(rows.insertMark(series))),
+    mark: async (series) => void (await transact(rows.insertSeriesMarker(series))),
     write: async (series, n) => {
       try {
-        await transact(...rows.writeRow(series, n));
+        await transact(...rows.insertCanaryRow(series, n));
         return true;
       } catch (error) {
-        if (rows.isMarkMissing(error)) return false;
+        if (rows.isSeriesMarkerMissing(error)) return false;
         throw error;
       }
     },
-    read: async (series, n) => rows.rowsIn((await transact(rows.seekRow(series, n)))[0]).length > 0,
-    list: async () => bySeries(rows.recordsIn((await transact(rows.selectAll()))[0])),
-    cleanUp: async (series) => void (await transact(...series.map(rows.deleteRows))),
+    read: async (series, n) => rows.getSelectedRows((await transact(rows.selectCanaryRow(series, n)))[0]).length > 0,
+    list: async () => groupBySeries(rows.parseCanaryRecords((await transact(rows.selectCanaryTable()))[0])),
+    cleanUp: async (series) => void (await transact(...series.map(rows.deleteSeriesRows))),
     close: () => session.close(),
   };
 }
@@ -60,14 +60,21 @@ async function monitorRole(
   events: ConnectionEvents,
   greetingTimeoutMs: number,
 ): Promise<void> {
-  const changed = (tables: Tables) => {
+  const changed = (tables: OvsdbTables) => {
     const row = readServerRow(tables);
     if (row === null) events.serves(null);
     else events.serves(row.model !== 'clustered' ? 'standalone' : row.leads ? 'leader' : 'follower');
   };
   try {
     await session.call('set_db_change_aware', [true], greetingTimeoutMs);
-    changed(await new Monitors(session).follow('_Server', serverRowRequest(schema), changed, greetingTimeoutMs));
+    changed(
+      await new OvsdbMonitors(session).follow(
+        '_Server',
+        serverRowRequest(northboundSchemaName),
+        changed,
+        greetingTimeoutMs,
+      ),
+    );
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     session.close();

@@ -1,13 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { references, text, type Row } from '../../../../shared/ovsdb/rows.ts';
+import { readUuidColumn, readStringColumn, type OvsdbRow } from '../../../../shared/ovsdb/rows.ts';
 import { JsonRpcSession, type Json } from '../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
-import type { OvnDatabase } from '../observe/ovsdb/database-server.ts';
-import { resultsOf, rowsIn } from './rows.ts';
+import type { ObservedOvnDatabase } from '../observe/ovsdb/database-server.ts';
+import { parseTransactResults, getSelectedRows } from './canary-rows.ts';
 
 /** The addresses on which an OVSDB server is configured to listen. */
-export interface Listeners {
+export interface OvsdbListeners {
   /**
    * The remotes as `ovsdb-server/list-remotes` prints them, e.g. `ptcp:6641:0.0.0.0`, or
    * `db:OVN_Northbound,NB_Global,connections` if they come from the table.
@@ -23,7 +23,10 @@ const requestTimeoutMs = 1000;
  * Queries a server's listener settings through the Unix sockets on its own node.
  * @returns null if the server does not respond
  */
-export async function readListeners(sockets: NodeSockets, database: OvnDatabase): Promise<Listeners | null> {
+export async function readListeners(
+  sockets: NodeSockets,
+  database: ObservedOvnDatabase,
+): Promise<OvsdbListeners | null> {
   const request = async (socket: string, method: string, params: Json) => {
     const session = new JsonRpcSession(socket, sockets.open(socket), nodeTimers);
     return session.call(method, params, requestTimeoutMs * sockets.timeoutFactor).finally(() => session.close());
@@ -33,12 +36,12 @@ export async function readListeners(sockets: NodeSockets, database: OvnDatabase)
       request(database.ctl, 'ovsdb-server/list-remotes', []),
       request(database.socket, 'transact', [database.name, { op: 'select', table: 'Connection', where: [] }]),
     ]);
-    const rows: readonly Row[] = rowsIn(resultsOf(selected)[0]);
+    const rows: readonly OvsdbRow[] = getSelectedRows(parseTransactResults(selected)[0]);
     return {
-      remotes: text(remotes).split('\n'),
+      remotes: readStringColumn(remotes).split('\n'),
       connections: rows.map((row) => ({
-        uuid: references(row['_uuid'])[0] ?? '',
-        target: text(row['target']),
+        uuid: readUuidColumn(row['_uuid'])[0] ?? '',
+        target: readStringColumn(row['target']),
         readOnly: row['read_only'] === true,
       })),
     };

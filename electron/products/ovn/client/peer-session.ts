@@ -5,9 +5,9 @@ import { LabError } from '../../../../shared/errors.ts';
 import { JsonRpcSession, type Json } from '../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
-import { readFile } from '../../../engines/nodes/read-file.ts';
-import type { Tls } from './test-client.ts';
-import { withoutPath } from '../../../engines/nodes/byte-stream.ts';
+import { readNodeFile } from '../../../engines/nodes/read-file.ts';
+import type { TlsFiles } from './test-client.ts';
+import { stripSocketPath } from '../../../engines/nodes/byte-stream.ts';
 
 /** One JSON-RPC request from a client on one node to an OVSDB server on another. */
 export interface PeerRequest {
@@ -16,7 +16,7 @@ export interface PeerRequest {
   /** The server's address, e.g. `ssl:172.28.31.11:6641`. */
   readonly address: string;
   /** The paths of the client's TLS files, for an address with `ssl:`. */
-  readonly tls: Tls | null;
+  readonly tls: TlsFiles | null;
   readonly method: string;
   readonly params: Json;
   /** The timeout in milliseconds. Connecting may take half of it. */
@@ -28,7 +28,7 @@ export interface PeerRequest {
  * with the node's files: that starts no program in the node, and reveals why a handshake failed.
  * @throws LabError 'source/unreadable' if the server or the handshake refuses, 'source/silent' if there is no response
  */
-export async function askPeer(request: PeerRequest): Promise<Json> {
+export async function requestFromPeer(request: PeerRequest): Promise<Json> {
   const { sockets, address, tls, method, params, timeout: timeoutMs } = request;
   const context = tls !== null && address.startsWith('ssl:') ? await loadSecureContext(sockets, tls, timeoutMs) : null;
   const plain = sockets.stream(`peer:${address.replace(/^ssl:/, 'tcp:')} ${Math.ceil(timeoutMs / 2000)}`);
@@ -94,7 +94,7 @@ function toLabError(error: Error & { readonly reason?: string }): LabError {
       error.reason === undefined ? 'source/silent' : 'source/unreadable',
       error.reason ?? error.message,
     );
-  return withoutPath(error);
+  return stripSocketPath(error);
 }
 
 /** The last TLS context of each node, cached because loading a key takes longer than a handshake. */
@@ -104,9 +104,9 @@ const contexts = new WeakMap<NodeSockets, { readonly digest: string; readonly co
  * Returns the TLS context for a node's files. They are read on each call, as every new `ovn-nbctl` would, and the
  * cached context is reused if they are unchanged.
  */
-async function loadSecureContext(sockets: NodeSockets, tls: Tls, timeoutMs: number): Promise<SecureContext> {
+async function loadSecureContext(sockets: NodeSockets, tls: TlsFiles, timeoutMs: number): Promise<SecureContext> {
   const read = async (path: string) => {
-    const contents = await readFile(sockets, `file:${path}`, timeoutMs);
+    const contents = await readNodeFile(sockets, `file:${path}`, timeoutMs);
     if (contents === null) throw new LabError('source/unreadable', `${path}: No such file or directory`);
     return contents;
   };

@@ -4,16 +4,16 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { localNode, type LocalNode } from '../../../../test/fakes/engines/local-node.ts';
+import { startLocalNode, type LocalNode } from '../../../../test/fakes/engines/local-node.ts';
 import { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
-import { attemptOvsdb, Handshakes, type OvsdbAttempt } from './probe.ts';
+import { attemptOvsdb, TlsProbeThrottle, type OvsdbAttempt } from './probe.ts';
 
 let node: LocalNode;
 let sockets: NodeSockets;
 const path = (name: string) => join(node.folder, name);
 
 beforeAll(async () => {
-  node = await localNode();
+  node = await startLocalNode();
   sockets = new NodeSockets(node.engine, node.id);
   const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes'.split(' ');
   for (const name of ['ours', 'foreign'])
@@ -104,7 +104,7 @@ test('a server that hangs up after the handshake has refused', async () => {
 
 test('an attempt is only spared after a recent success in the same state', async () => {
   let now = 0;
-  const handshakes = new Handshakes(() => now);
+  const handshakes = new TlsProbeThrottle(() => now);
   const attempt = vi.fn(() => Promise.resolve());
   const callsAfter = async (at: number, state: string) => {
     now = at;

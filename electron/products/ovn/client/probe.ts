@@ -1,23 +1,23 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { shellLine } from '../../../../shared/text/shell-line.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import type { Json } from '../../../../shared/ovsdb/session.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
-import { addressOn } from '../../../engines/nodes/addresses.ts';
+import { findNodeAddress } from '../../../engines/nodes/addresses.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
-import { readFile } from '../../../engines/nodes/read-file.ts';
-import type { ClientProbe, Target, Attempt } from '../../../core/observers/client-probe.ts';
+import { readNodeFile } from '../../../engines/nodes/read-file.ts';
+import type { ClientProbe, ClientTarget, ClientAttempt } from '../../../core/observers/client-probe.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
-import { explain } from '../../../core/recipes/causes.ts';
-import type { OvnDatabase } from '../observe/ovsdb/database-server.ts';
-import { certificateCauses, listenerAdvice, type OvsdbClients } from './causes.ts';
+import { explainError } from '../../../core/recipes/causes.ts';
+import type { ObservedOvnDatabase } from '../observe/ovsdb/database-server.ts';
+import { listCertificateCauses, suggestListenerRepair, type OvsdbClients } from './causes.ts';
 import { readListeners } from './listeners.ts';
-import { askPeer } from './peer-session.ts';
-import { resultsOf } from './rows.ts';
-import type { Tls } from './test-client.ts';
+import { requestFromPeer } from './peer-session.ts';
+import { parseTransactResults } from './canary-rows.ts';
+import type { TlsFiles } from './test-client.ts';
 
 const ports = { nb: 6641, sb: 6642 } as const;
 /**
@@ -30,12 +30,12 @@ const successValidityMs = { nb: 9000, sb: 19_000, follower: 59_000, client: 600_
 export const remoteKeys = { nb: 'ovn-nb', sb: 'ovn-remote' } as const;
 
 /** Formats the shell command that sets a key in `external_ids` of a node's Open vSwitch. */
-export const settingLine = (key: string, value: string): string =>
-  shellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${key}=${value}`]);
+export const formatSetExternalIdCommand = (key: string, value: string): string =>
+  formatShellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${key}=${value}`]);
 
 /** Formats the shell command that sets one of {@link remoteKeys} on a node. */
-export const setRemotesLine = (id: keyof typeof remoteKeys, remotes: string): string =>
-  settingLine(remoteKeys[id], `"${remotes}"`);
+export const formatSetRemotesCommand = (id: keyof typeof remoteKeys, remotes: string): string =>
+  formatSetExternalIdCommand(remoteKeys[id], `"${remotes}"`);
 
 /**
  * The table into which the probe inserts, for each database. Every chassis may add to `MAC_Binding`, even with
@@ -50,7 +50,7 @@ const probeTables = {
 export interface OvsdbAttempt {
   readonly database: keyof typeof probeTables;
   /** The paths of the client's TLS files in its node, or null for plain TCP. */
-  readonly tls: Tls | null;
+  readonly tls: TlsFiles | null;
   /** Whether the server is a backup. A backup refuses every write, so it is only sent an empty transaction. */
   readonly isBackup: boolean;
 }
@@ -59,7 +59,7 @@ export interface OvsdbAttempt {
  * Rate-limits probes over TLS by remembering their last success. A handshake takes 30 times the processor time of a
  * request on an open socket, which an idle lab must not spend every few seconds for each server.
  */
-export class Handshakes {
+export class TlsProbeThrottle {
   readonly #lastSuccess = new Map<string, { readonly at: Millis; readonly state: string }>();
 
   constructor(private readonly now: () => Millis) {}
@@ -81,24 +81,29 @@ export class Handshakes {
  * Returns the default address at which clients reach a node's server, e.g. `tcp:172.28.31.11:6641`, or null if there is
  * no such node.
  */
-export function clientAddress(
+export function getOvsdbClientAddress(
   { nodes }: ObservedLab,
   clients: OvsdbClients,
   id: 'nb' | 'sb',
   node: string,
 ): string | null {
-  const host = addressOn(nodes.named(node), 'mgmt');
-  return host === null ? null : `${clients.tlsOf(node) === null ? 'tcp' : 'ssl'}:${host}:${ports[id]}`;
+  const host = findNodeAddress(nodes.findByName(node), 'mgmt');
+  return host === null ? null : `${clients.getTls(node) === null ? 'tcp' : 'ssl'}:${host}:${ports[id]}`;
 }
 
 /**
  * Formats the addresses of all servers of a database as a list like that in `ovn-remote`. Returns null if clients do
  * not use the servers' own addresses.
  */
-export function allRemotes(lab: ObservedLab, clients: OvsdbClients | undefined, database: DatabaseView): string | null {
+export function formatAllRemotes(
+  lab: ObservedLab,
+  clients: OvsdbClients | undefined,
+  database: DatabaseView,
+): string | null {
   if (clients === undefined) return null;
-  const getRemote = (node: string) => clientAddress(lab, clients, database.id === 'sb' ? 'sb' : 'nb', node) ?? [];
-  return quorumOf(database).members.flatMap(getRemote).join(',');
+  const getRemote = (node: string) =>
+    getOvsdbClientAddress(lab, clients, database.id === 'sb' ? 'sb' : 'nb', node) ?? [];
+  return getQuorum(database).members.flatMap(getRemote).join(',');
 }
 
 /**
@@ -107,9 +112,9 @@ export function allRemotes(lab: ObservedLab, clients: OvsdbClients | undefined, 
  * clients use another address.
  * @param getRemotes returns the setting of a node that {@link remoteKeys} names, if the node's clients use it
  */
-export function ovsdbProbe(
+export function createOvsdbProbe(
   lab: ObservedLab,
-  database: OvnDatabase,
+  database: ObservedOvnDatabase,
   clients: OvsdbClients,
   getRemotes: (node: string) => string | undefined = () => undefined,
 ): ClientProbe {
@@ -117,34 +122,34 @@ export function ovsdbProbe(
   /** The advice derived from a server's listener settings when an attempt failed, by the attempt's error. */
   const adviceByError = new WeakMap<LabError, Advice>();
   const { name } = lab.request;
-  const throttle = new Handshakes(lab.now);
+  const throttle = new TlsProbeThrottle(lab.now);
   /**
    * Returns the fingerprint for `TlsProbeThrottle`. The server that accepts writes is probed often enough that its
    * settings need not be read.
    */
-  const readFingerprint = async ({ node, address, writes }: Target) => {
-    const { id: nodeId = '', since } = lab.nodes.named(node) ?? {};
+  const readFingerprint = async ({ node, address, writes }: ClientTarget) => {
+    const { id: nodeId = '', since } = lab.nodes.findByName(node) ?? {};
     const sockets = lab.sockets(nodeId);
-    const certificate = clients.serverCertificate?.(id) ?? clients.tlsOf(node)?.certificate ?? '';
+    const certificate = clients.serverCertificate?.(id) ?? clients.getTls(node)?.certificate ?? '';
     const settings = writes
       ? null
       : await Promise.all([readListeners(sockets, database), readCertificate(sockets, certificate)]);
     return JSON.stringify([address, nodeId, since, settings]);
   };
-  const getAddress = (node: string) => clientAddress(lab, clients, id, node);
+  const getAddress = (node: string) => getOvsdbClientAddress(lab, clients, id, node);
   return {
-    addressOf: ({ node }) => getAddress(node),
-    configured: (from, { address }) => otherRemote(getRemotes(from), address),
+    getAddress: ({ node }) => getAddress(node),
+    configured: (from, { address }) => findMismatchedRemote(getRemotes(from), address),
     hasOwnLogin: clients.serverCertificate !== undefined,
     sharesLogins: id === 'sb',
     attempt: async (attempt) => {
       const { node, address, from, writes, own, sockets } = attempt;
       try {
         const isBackup = !writes && !hasVotes(database);
-        const run = () => attemptOvsdb(attempt, { database: id, tls: clients.tlsOf(from), isBackup });
+        const run = () => attemptOvsdb(attempt, { database: id, tls: clients.getTls(from), isBackup });
         if (!address.startsWith('ssl:') || attempt.only !== undefined) await run();
         else if (own !== undefined) {
-          const certificate = await readCertificate(sockets, clients.tlsOf(own)?.certificate ?? '');
+          const certificate = await readCertificate(sockets, clients.getTls(own)?.certificate ?? '');
           await throttle.run(`${own} to ${node}`, certificate ?? '', successValidityMs.client, run);
         } else
           await throttle.run(
@@ -156,10 +161,10 @@ export function ovsdbProbe(
       } catch (error) {
         // oxlint-disable-next-line quorate/own-words -- the words of the C library and of ovsdb-server
         if (!(error instanceof LabError) || !/Connection refused|read only mode/.test(error.message)) throw error;
-        const server = lab.nodes.named(node);
+        const server = lab.nodes.findByName(node);
         const listeners = server === undefined ? null : await readListeners(lab.sockets(server.id), database);
         const facts = { lab: name, node, address, database, clients };
-        const advice = listeners === null ? null : listenerAdvice(facts, error.message, listeners);
+        const advice = listeners === null ? null : suggestListenerRepair(facts, error.message, listeners);
         if (advice !== null) adviceByError.set(error, advice);
         throw error;
       }
@@ -168,16 +173,16 @@ export function ovsdbProbe(
       if (only === undefined)
         return (
           adviceByError.get(error) ??
-          explain(quote, certificateCauses({ lab: name, node, address, database, clients }, quote.node))
+          explainError(quote, listCertificateCauses({ lab: name, node, address, database, clients }, quote.node))
         );
       const client = only.includes(quote.node) ? quote.node : (only[0] ?? quote.node);
       const correctedRemotes = (getRemotes(client) ?? '').replaceAll(
         /(?:tcp|ssl):([\d.]+):\d+/g,
-        (remote, host: string) => getAddress(lab.nodes.at(host) ?? '') ?? remote,
+        (remote, host: string) => getAddress(lab.nodes.findByAddress(host) ?? '') ?? remote,
       );
       const key = remoteKeys[id];
-      const command = setRemotesLine(id, correctedRemotes);
-      const cause = `${key} on ${listed(only)} has ${address}, but the server listens for clients on ${getAddress(node)}.`;
+      const command = formatSetRemotesCommand(id, correctedRemotes);
+      const cause = `${key} on ${formatList(only)} has ${address}, but the server listens for clients on ${getAddress(node)}.`;
       return advise(name, `${cause} Set it${only.length > 1 ? ' on each' : ''}`, { do: 'type', node: client, command });
     },
   };
@@ -187,7 +192,7 @@ export function ovsdbProbe(
  * Finds the entry in a list of remotes that has the same host as `defaultRemote`, but another protocol or port. Finds
  * nothing if the list also contains `defaultRemote` itself.
  */
-export function otherRemote(list: string | undefined, defaultRemote: string): string | undefined {
+export function findMismatchedRemote(list: string | undefined, defaultRemote: string): string | undefined {
   const remotes = list?.split(/[, ]+/) ?? [];
   const host = defaultRemote.split(':')[1];
   return remotes.includes(defaultRemote)
@@ -201,7 +206,7 @@ export function otherRemote(list: string | undefined, defaultRemote: string): st
  */
 async function readCertificate(sockets: NodeSockets, path: string): Promise<string | null> {
   try {
-    return (await readFile(sockets, `file:${path}`, 1000 * sockets.timeoutFactor))?.toString() ?? null;
+    return (await readNodeFile(sockets, `file:${path}`, 1000 * sockets.timeoutFactor))?.toString() ?? null;
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return null;
@@ -214,11 +219,11 @@ async function readCertificate(sockets: NodeSockets, path: string): Promise<stri
  * a follower handles it without its leader.
  * @throws LabError as `ClientProbe.attempt` describes
  */
-export async function attemptOvsdb(attempt: Attempt, { database, tls, isBackup }: OvsdbAttempt): Promise<void> {
+export async function attemptOvsdb(attempt: ClientAttempt, { database, tls, isBackup }: OvsdbAttempt): Promise<void> {
   const { sockets, address, timeout } = attempt;
   const { schema, table } = probeTables[database];
   const operations: readonly Json[] = isBackup ? [] : [{ op: 'insert', table, row: {} }, { op: 'abort' }];
-  const response = await askPeer({
+  const response = await requestFromPeer({
     sockets,
     address,
     tls,
@@ -227,7 +232,7 @@ export async function attemptOvsdb(attempt: Attempt, { database, tls, isBackup }
     params: [schema, ...operations],
   });
   try {
-    resultsOf(response);
+    parseTransactResults(response);
   } catch (error) {
     if (!(error instanceof LabError) || error.detail !== 'aborted') throw error;
   }

@@ -1,10 +1,15 @@
-import { placeOf } from '../../../core/recipes/lab-objects.ts';
-import { timeoutsOf, type ClientNode, type Remote, type TestClient } from '../../../core/recipes/test-client.ts';
-import { connectOvsdb, schema } from './connection.ts';
-import { deleteRows } from './rows.ts';
+import { getNodeAddresses } from '../../../core/recipes/lab-objects.ts';
+import {
+  getClientTimeouts,
+  type ClientNode,
+  type ServerEndpoint,
+  type TestClient,
+} from '../../../core/recipes/test-client.ts';
+import { connectOvsdb, northboundSchemaName } from './connection.ts';
+import { deleteSeriesRows } from './canary-rows.ts';
 
 /** The absolute paths, in a node, of a client's certificate, private key and CA certificate. */
-export interface Tls {
+export interface TlsFiles {
   readonly certificate: string;
   readonly key: string;
   readonly authority: string;
@@ -16,9 +21,9 @@ export interface Tls {
  * @param endpoints `address` is the only address that clients know; by default they know all servers. `socket` is the
  *   path of the server's Unix socket in its node
  */
-export function northboundClient(
+export function createNorthboundClient(
   from: ClientNode,
-  tls: Tls | null,
+  tls: TlsFiles | null,
   endpoints: { readonly address?: string; readonly socket?: string } = {},
 ): TestClient {
   const { address, socket = '/var/run/ovn/ovnnb_db.sock' } = endpoints;
@@ -27,19 +32,23 @@ export function northboundClient(
   const transport = tls === null ? 'tcp' : 'ssl';
   const remotes =
     address === undefined
-      ? nodes.map((node) => ({ address: `${transport}:${placeOf(node, subnets).address['mgmt']}:6641`, node }))
+      ? nodes.map((node) => ({ address: `${transport}:${getNodeAddresses(node, subnets).address['mgmt']}:6641`, node }))
       : [{ address, node: null }];
   const files = tls === null ? '' : ` ${tls.certificate} ${tls.key} ${tls.authority}`;
-  const getSocketPath = (remote: Remote) => (remote === local ? socket : `peer:${remote.address}${files}`);
+  const getSocketPath = (remote: ServerEndpoint) => (remote === local ? socket : `peer:${remote.address}${files}`);
   return {
     remotes,
     local,
     connect: (remote, events) =>
-      connectOvsdb(remote.address, sockets.open(getSocketPath(remote)), events, timeoutsOf(from)),
+      connectOvsdb(remote.address, sockets.open(getSocketPath(remote)), events, getClientTimeouts(from)),
     cleanUpIfKilled: (series) => {
-      const request = { id: 'clean-up', method: 'transact', params: [schema, ...series.map(deleteRows)] };
+      const request = {
+        id: 'clean-up',
+        method: 'transact',
+        params: [northboundSchemaName, ...series.map(deleteSeriesRows)],
+      };
       // The response to a deletion contains a count, and an error contains details (RFC 7047, 5.2.5 and 3.1).
-      sockets.leave({
+      sockets.setRequestOnDisconnect({
         text: JSON.stringify(request),
         paths: remotes.map(getSocketPath),
         done: '"count":',

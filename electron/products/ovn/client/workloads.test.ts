@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { viewOf } from '../../../../test/fakes/trials/drill.ts';
-import { workloads } from './workloads.ts';
+import { buildDrillView } from '../../../../test/fakes/trials/drill.ts';
+import { ovnDrillWorkloads } from './workloads.ts';
 
 test('pings between ports on two surviving nodes, if possible from the node that the canary writes from', () => {
   const port = (name: string, node: string | null, facts = {}) => ({
@@ -13,27 +13,27 @@ test('pings between ports on two surviving nodes, if possible from the node that
     up: true,
     ...facts,
   });
-  const view = (...ports: readonly object[]) => ({ ...viewOf([]), logical: { ports } }) as unknown as LabView;
+  const view = (...ports: readonly object[]) => ({ ...buildDrillView([]), logical: { ports } }) as unknown as LabView;
   const all = view(port('vm1', 'node-1'), port('vm2', 'node-2'), port('vm3', 'node-3'));
   const to = { port: 'vm2', address: '10.0.0.2' };
-  expect(workloads.ping(all, 'node-1', 'node-3')).toEqual({ from: { port: 'vm3', node: 'node-3' }, to });
-  expect(workloads.ping(view(port('vm1', 'node-1'), port('vm2', 'node-2')), 'node-1', 'node-2')).toBeNull();
+  expect(ovnDrillWorkloads.ping(all, 'node-1', 'node-3')).toEqual({ from: { port: 'vm3', node: 'node-3' }, to });
+  expect(ovnDrillWorkloads.ping(view(port('vm1', 'node-1'), port('vm2', 'node-2')), 'node-1', 'node-2')).toBeNull();
   expect(
-    workloads.ping(view(port('vm2', 'node-2'), port('vm3', 'node-3', { up: false })), 'node-1', 'node-2'),
+    ovnDrillWorkloads.ping(view(port('vm2', 'node-2'), port('vm3', 'node-3', { up: false })), 'node-1', 'node-2'),
   ).toBeNull();
   expect(
-    workloads.ping(view(port('vm2', 'node-2'), port('vm3', 'node-3', { parent: 'ls1' })), 'node-1', 'node-2'),
+    ovnDrillWorkloads.ping(view(port('vm2', 'node-2'), port('vm3', 'node-3', { parent: 'ls1' })), 'node-1', 'node-2'),
   ).toBeNull();
 });
 
 test('a gateway has to leave the broken node only if another chassis can take it', () => {
   const view = (node: string | null, ...standby: string[]) =>
     ({ name: 'a', logical: { gateways: [{ port: 'lr0-public', node, standby }] } }) as unknown as LabView;
-  const moves = workloads.movesFrom(view('node-1', 'node-2'), 'node-1');
-  expect(moves.map(({ name, nodeIn }) => [name, nodeIn(view(null)), nodeIn(view('node-2'))])).toEqual([
+  const moves = ovnDrillWorkloads.listFailovers(view('node-1', 'node-2'), 'node-1');
+  expect(moves.map(({ name, findHost }) => [name, findHost(view(null)), findHost(view('node-2'))])).toEqual([
     ['lr0-public', null, 'node-2'],
   ]);
-  expect(workloads.movesFrom(view('node-1'), 'node-1')).toEqual([]);
-  expect(() => workloads.targets['gateway']?.(view('node-1', 'node-2'), 'kill')).not.toThrow();
-  expect(() => workloads.targets['gateway']?.(view('node-1'), 'kill')).toThrow('No other chassis');
+  expect(ovnDrillWorkloads.listFailovers(view('node-1'), 'node-1')).toEqual([]);
+  expect(() => ovnDrillWorkloads.targets['gateway']?.(view('node-1', 'node-2'), 'kill')).not.toThrow();
+  expect(() => ovnDrillWorkloads.targets['gateway']?.(view('node-1'), 'kill')).toThrow('No other chassis');
 });

@@ -1,21 +1,21 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Fault } from '../../../../shared/model/drill.ts';
+import type { DrillFault } from '../../../../shared/model/drill.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { GatewayView, LogicalPortView } from '../../../../shared/model/logical-view.ts';
-import type { PingEndpoints, Workloads } from '../../../core/recipes/workloads.ts';
+import type { PingEndpoints, DrillWorkloads } from '../../../core/recipes/workloads.ts';
 
 /**
  * Tells drills how to measure the effect of a fault on OVN's data plane: they ping between logical ports, and wait
  * until the Southbound names another chassis for each gateway of the broken node.
  */
-export const workloads: Workloads = {
+export const ovnDrillWorkloads: DrillWorkloads = {
   targets: { gateway: assertGatewayCanMove },
   ping: choosePingEndpoints,
-  movesFrom: (view, broken) =>
+  listFailovers: (view, broken) =>
     listMovableGateways(view, broken).map(({ port }) => ({
       kind: 'gateway',
       name: port,
-      nodeIn: ({ logical }) => logical.gateways?.find((one) => one.port === port)?.node,
+      findHost: ({ logical }) => logical.gateways?.find((one) => one.port === port)?.node,
     })),
 };
 
@@ -23,7 +23,7 @@ export const workloads: Workloads = {
 const listMovableGateways = ({ logical }: LabView, node: string): readonly GatewayView[] =>
   logical.gateways?.filter((one) => one.node === node && one.standby.length > 0) ?? [];
 
-function assertGatewayCanMove({ logical }: LabView, fault: Fault): void {
+function assertGatewayCanMove({ logical }: LabView, fault: DrillFault): void {
   const refuse = (message: string, field: string) => new LabError('input/invalid', message, { field });
   if (fault === 'process') throw refuse('A gateway does not move when only a database server is killed.', 'fault');
   if (logical.gateways?.some(({ node, standby }) => node !== null && standby.length > 0) !== true)

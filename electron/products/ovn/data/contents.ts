@@ -1,20 +1,20 @@
-import { elements, type Row } from '../../../../shared/ovsdb/rows.ts';
+import { readSetColumn, type OvsdbRow } from '../../../../shared/ovsdb/rows.ts';
 import type { Json } from '../../../../shared/ovsdb/session.ts';
-import { referencesOf, type Schema } from './schema.ts';
-import { recordText } from './records.ts';
+import { listReferenceColumns, type OvsdbSchema } from './schema.ts';
+import { formatOvsdbRecord } from './records.ts';
 
 /**
  * An editable in-memory copy of an OVSDB database: its schema and all rows. It is used to adapt a user's Northbound
  * file before it is loaded into a lab.
  */
-export class Contents {
-  readonly #tables = new Map<string, Map<string, Row>>();
+export class OvsdbContents {
+  readonly #tables = new Map<string, Map<string, OvsdbRow>>();
 
-  constructor(public schema: Schema) {}
+  constructor(public schema: OvsdbSchema) {}
 
   /** Returns the mutable map of a table's rows by UUID. */
-  rows(table: string): Map<string, Row> {
-    const rows = this.#tables.get(table) ?? new Map<string, Row>();
+  rows(table: string): Map<string, OvsdbRow> {
+    const rows = this.#tables.get(table) ?? new Map<string, OvsdbRow>();
     this.#tables.set(table, rows);
     return rows;
   }
@@ -25,7 +25,7 @@ export class Contents {
   }
 
   /** Removes the rows of a table that match, by default all. @returns how many rows were removed */
-  remove(table: string, matches: (row: Row) => boolean = () => true): number {
+  remove(table: string, matches: (row: OvsdbRow) => boolean = () => true): number {
     const rows = this.rows(table);
     const before = rows.size;
     for (const [uuid, row] of rows) if (matches(row)) rows.delete(uuid);
@@ -33,7 +33,7 @@ export class Contents {
   }
 
   /** Replaces each row of a table with the result of `change`. */
-  edit(table: string, change: (row: Row) => Row): void {
+  edit(table: string, change: (row: OvsdbRow) => OvsdbRow): void {
     const rows = this.rows(table);
     for (const [uuid, row] of rows) rows.set(uuid, change(row));
   }
@@ -42,7 +42,7 @@ export class Contents {
    * Changes the schema as `ovsdb-tool convert` does: tables and columns that the new schema lacks are dropped.
    * @returns the names of the dropped tables and columns that had values, e.g. `QoS` or `ACL.tier`
    */
-  convert(schema: Schema): readonly string[] {
+  convert(schema: OvsdbSchema): readonly string[] {
     const dropped = new Set<string>();
     for (const table of this.tables) {
       const columns = schema.tables[table]?.columns;
@@ -54,7 +54,7 @@ export class Contents {
       this.edit(table, (row) => {
         const gone = Object.keys(row).filter((column) => !Object.hasOwn(columns, column));
         for (const column of gone) if (!isDefault(row[column])) dropped.add(`${table}.${column}`);
-        return without(row, gone);
+        return omitColumns(row, gone);
       });
     }
     this.schema = schema;
@@ -64,10 +64,10 @@ export class Contents {
   /** Removes the references to rows that are gone. */
   dropDanglingReferences(): void {
     for (const [name, table] of Object.entries(this.schema.tables)) {
-      for (const [column, target] of referencesOf(table)) {
+      for (const [column, target] of listReferenceColumns(table)) {
         const exists = (reference: Json) => Array.isArray(reference) && this.rows(target).has(String(reference[1]));
         this.edit(name, (row) => {
-          const referenceList = elements(row[column]);
+          const referenceList = readSetColumn(row[column]);
           return referenceList.every(exists) ? row : { ...row, [column]: ['set', referenceList.filter(exists)] };
         });
       }
@@ -80,7 +80,7 @@ export class Contents {
    */
   toFile(): string {
     const tables = this.tables.map((table) => [table, Object.fromEntries(this.rows(table))] as const);
-    return recordText(this.schema) + recordText({ ...Object.fromEntries(tables), _date: Date.now() });
+    return formatOvsdbRecord(this.schema) + formatOvsdbRecord({ ...Object.fromEntries(tables), _date: Date.now() });
   }
 }
 
@@ -91,7 +91,7 @@ const isDefault = (value: Json | undefined): boolean =>
     : value === '' || value === 0 || value === false;
 
 /** Returns the row without these columns, which resets them to their default values. */
-export const without = (row: Row, columns: readonly string[]): Row =>
+export const omitColumns = (row: OvsdbRow, columns: readonly string[]): OvsdbRow =>
   columns.some((column) => column in row)
     ? Object.fromEntries(Object.entries(row).filter(([column]) => !columns.includes(column)))
     : row;

@@ -1,11 +1,11 @@
 import { buffer } from 'node:stream/consumers';
 import { on } from '../../../core/recipes/commands.ts';
-import { descriptionOrRefusal } from '../../../core/recipes/data/commands.ts';
+import { requireDataDescription } from '../../../core/recipes/data/commands.ts';
 import type { DataServer } from '../../../core/recipes/data/data.ts';
 import type { DataDescription } from '../../../core/recipes/data/description.ts';
-import { largestOutput } from '../../../core/steps/step.ts';
-import type { DataFile } from './read-northbound.ts';
-import { howToBackUp } from './records.ts';
+import { maxReadOutputChars } from '../../../core/steps/step.ts';
+import type { NorthboundFile } from './read-northbound.ts';
+import { northboundBackupAdvice } from './records.ts';
 
 /**
  * A shell script that links the Northbound database file to `$work/file`. If the user gave a folder, such as
@@ -20,7 +20,7 @@ if [ -d "$1" ]; then
   file=\${found[0]}
   echo "left-out All files but \${file#"$1"/}: Only the Northbound is loaded."
 fi
-[ "$(stat -c %s "$file")" -le ${largestOutput} ] || refuse 'it is larger than ${largestOutput / 2 ** 20} MiB' '${howToBackUp}'
+[ "$(stat -c %s "$file")" -le ${maxReadOutputChars} ] || refuse 'it is larger than ${maxReadOutputChars / 2 ** 20} MiB' '${northboundBackupAdvice}'
 ln -s "$file" "$work/file"`;
 
 /**
@@ -28,11 +28,11 @@ ln -s "$file" "$work/file"`;
  * to remove those with addresses of the user's real site.
  * @throws LabError 'input/invalid'
  */
-export async function fetchFile(
+export async function fetchNorthboundFile(
   { workspace, operator, signal }: DataServer,
   name: string,
-): Promise<DataFile & { readonly description: DataDescription }> {
+): Promise<NorthboundFile & { readonly description: DataDescription }> {
   const printed = await operator.attempt(on(workspace.node, ...workspace.scriptCommand('run', findNorthboundScript)));
-  const description = descriptionOrRefusal(printed, name, workspace.node);
+  const description = requireDataDescription(printed, name, workspace.node);
   return { name, description, content: await buffer(workspace.read('cat "$work/file"', signal)) };
 }

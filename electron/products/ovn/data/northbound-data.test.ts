@@ -5,22 +5,23 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { elements, stringMap, type Row } from '../../../../shared/ovsdb/rows.ts';
+import { readSetColumn, readMapColumn, type OvsdbRow } from '../../../../shared/ovsdb/rows.ts';
 import { northboundFile } from '../../../../test/fakes/products/northbound-files.ts';
-import type { Contents } from './contents.ts';
-import { isLoaded } from './loaded-mark.ts';
-import { fitInto, fromInput, northboundData } from './northbound-data.ts';
-import { readDatabase } from './read-database.ts';
+import type { OvsdbContents } from './contents.ts';
+import { hasLoadedMarker } from './loaded-mark.ts';
+import { adaptFileToLab, buildSpooledInputScript, northboundData } from './northbound-data.ts';
+import { parseOvsdbFile } from './read-database.ts';
 import type { DataServer } from '../../../core/recipes/data/data.ts';
 
-const lab = () => readDatabase(northboundFile('lab-25.03-standalone'));
+const lab = () => parseOvsdbFile(northboundFile('lab-25.03-standalone'));
 const site = { name: 'site.db', content: northboundFile('site-23.03-clustered') };
-const all = (contents: Contents, table: string) => [...contents.rows(table).values()];
+const all = (contents: OvsdbContents, table: string) => [...contents.rows(table).values()];
 const map = (entries: Readonly<Record<string, string>>) => ['map', Object.entries(entries)];
-const optionsOf = (contents: Contents) => Object.fromEntries(stringMap(all(contents, 'NB_Global')[0]?.['options']));
+const optionsOf = (contents: OvsdbContents) =>
+  Object.fromEntries(readMapColumn(all(contents, 'NB_Global')[0]?.['options']));
 
 /** A file of the lab's version, with more rows. */
-function fileWith(rows: Readonly<Record<string, Readonly<Record<string, Row>>>>, schema: object = {}) {
+function fileWith(rows: Readonly<Record<string, Readonly<Record<string, OvsdbRow>>>>, schema: object = {}) {
   const contents = lab();
   contents.schema = { ...contents.schema, ...schema };
   for (const [table, added] of Object.entries(rows))
@@ -30,7 +31,7 @@ function fileWith(rows: Readonly<Record<string, Readonly<Record<string, Row>>>>,
 
 describe('the file of a real site', () => {
   it('names everything that is left out', () => {
-    const { format, leftOut } = fitInto(lab(), site);
+    const { format, leftOut } = adaptFileToLab(lab(), site);
     expect([format, ...leftOut.map(({ what }) => what)]).toEqual([
       'clustered database, schema 7.0.0, converted to 7.11.0',
       '1 listener (Connection)',
@@ -43,7 +44,7 @@ describe('the file of a real site', () => {
   });
 
   it('brings its network, and none of the addresses and files of the site', () => {
-    const { contents } = fitInto(lab(), site);
+    const { contents } = adaptFileToLab(lab(), site);
     expect(all(contents, 'Logical_Switch_Port').map(({ name, up }) => [name, up])).toEqual([
       ['a', undefined],
       ['b', undefined],
@@ -58,10 +59,10 @@ describe('the file of a real site', () => {
   });
 
   it("keeps the lab's listeners and options, apart from those that decide about packets", () => {
-    const { contents } = fitInto(lab(), site);
+    const { contents } = adaptFileToLab(lab(), site);
     const [global] = all(contents, 'NB_Global');
     expect(contents.rows('Connection')).toEqual(lab().rows('Connection'));
-    expect([elements(global?.['connections']).length, isLoaded(global)]).toEqual([1, true]);
+    expect([readSetColumn(global?.['connections']).length, hasLoadedMarker(global)]).toEqual([1, true]);
     expect(optionsOf(contents)).toEqual({
       mac_prefix: 'f2:93:5d',
       northd_probe_interval: '1000',
@@ -74,11 +75,11 @@ it('takes the MAC prefix of a file with dynamic addresses', () => {
   const own = lab();
   own.edit('NB_Global', (row) => ({ ...row, options: map({ mac_prefix: '0a:00:02' }) }));
   const file = fileWith({ Logical_Switch_Port: { p: { dynamic_addresses: 'f2:93:5d:00:00:01 10.0.0.2' } } });
-  expect(optionsOf(fitInto(own, file).contents)['mac_prefix']).toBe('f2:93:5d');
+  expect(optionsOf(adaptFileToLab(own, file).contents)['mac_prefix']).toBe('f2:93:5d');
 });
 
 it('leaves out what newer versions can send, but keeps a local mirror', () => {
-  const { contents, leftOut } = fitInto(
+  const { contents, leftOut } = adaptFileToLab(
     lab(),
     fileWith({
       Mirror: { m: { name: 'near', type: 'local', sink: 'vm1' } },
@@ -103,7 +104,7 @@ it('leaves out what newer versions can send, but keeps a local mirror', () => {
 });
 
 it("names the columns with values that the lab's schema lacks", () => {
-  const { leftOut } = fitInto(lab(), fileWith({ ACL: { a: { former: 'x', unused: ['set', []] } } }));
+  const { leftOut } = adaptFileToLab(lab(), fileWith({ ACL: { a: { former: 'x', unused: ['set', []] } } }));
   expect(leftOut.at(-1)).toEqual({ what: 'ACL.former', why: 'Not in the schema 7.11.0.' });
 });
 
@@ -113,7 +114,7 @@ it('converts a newer schema, and names the rows with values that only it allows'
     QoS: { q: { action: ['map', [['later', 1]]] } },
     Logical_Switch: { s: { acls: ['set', ['old', 'action', 'tier'].map((id) => ['uuid', id])] } },
   };
-  const { format, leftOut, contents } = fitInto(lab(), fileWith(rows, { version: '7.100.0' }));
+  const { format, leftOut, contents } = adaptFileToLab(lab(), fileWith(rows, { version: '7.100.0' }));
   expect(format).toBe('standalone database, schema 7.100.0, converted to 7.11.0');
   expect(
     leftOut
@@ -131,7 +132,7 @@ it.each([
   ['is the database Open_vSwitch', fileWith({}, { name: 'Open_vSwitch' })],
   ['has a schema but no rows', { name: 'nb.db', content: backup.subarray(0, backup.indexOf('OVSDB JSON', 1)) }],
 ])('refuses a file that %s', (why, file) => {
-  expect(() => fitInto(lab(), file)).toThrow(
+  expect(() => adaptFileToLab(lab(), file)).toThrow(
     expect.objectContaining({ code: 'input/invalid', message: expect.stringContaining(`nb.db ${why}`) }),
   );
 });
@@ -144,7 +145,7 @@ const serverWith = ({ content }: { readonly content: Buffer }, file = Buffer.of(
 const dataInput = { name: 'nb.db', add: false, requireMemory: () => {} };
 
 it('saves neither the rows of test clients nor the mark of a load', async () => {
-  const { contents } = fitInto(lab(), site);
+  const { contents } = adaptFileToLab(lab(), site);
   contents.rows('DNS').set('test', { external_ids: map({ 'quorate-canary': 'a' }) });
   contents.rows('DNS').set('own', { records: map({ web: '10.1.0.11' }) });
   const { content } = await northboundData({ idleMiB: 0 }).save(
@@ -152,7 +153,7 @@ it('saves neither the rows of test clients nor the mark of a load', async () => 
   );
   expect((await buffer(Readable.from(content))).toString()).not.toContain('quorate');
   expect([
-    ...readDatabase(await buffer(Readable.from(content)))
+    ...parseOvsdbFile(await buffer(Readable.from(content)))
       .rows('DNS')
       .keys(),
   ]).toEqual(['own']);
@@ -177,7 +178,11 @@ it('restores nothing of an input that ends early, and leaves no file', ({ skip }
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const given = (input: string) => {
     const env = { ...process.env, TMPDIR: folder };
-    const { status, stdout } = spawnSync('sh', ['-c', fromInput(['cat'], 5)], { input, env, timeout: 20_000 });
+    const { status, stdout } = spawnSync('sh', ['-c', buildSpooledInputScript(['cat'], 5)], {
+      input,
+      env,
+      timeout: 20_000,
+    });
     return [status, stdout.toString()];
   };
   expect([given('whole'), given('who'), readdirSync(folder)]).toEqual([[0, 'whole'], [1, ''], []]);

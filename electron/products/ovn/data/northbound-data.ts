@@ -1,10 +1,10 @@
-import { countWords, rollbackStepId, type LeftOut } from '../../../../shared/model/data.ts';
-import { shown } from '../../../../shared/text/printable.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { shellLine } from '../../../../shared/text/shell-line.ts';
+import { formatDataCounts, rollbackStepId, type OmittedData } from '../../../../shared/model/data.ts';
+import { sanitiseInput } from '../../../../shared/text/printable.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import {
-  oneLoadAtATime,
+  withLoadLock,
   type DataLoad,
   type DataServer,
   type LoadContext,
@@ -13,14 +13,14 @@ import {
 import type { NodeCommand, Operator, Step, StepOf } from '../../../core/steps/step.ts';
 import { hasNoLeader } from '../health.ts';
 import { northbound } from '../info.ts';
-import { backupWords } from '../ovsdb-copies.ts';
-import type { Prefix } from '../workloads/workload.ts';
-import type { Contents } from './contents.ts';
-import { fetchFile } from './fetch-file.ts';
-import { readOwnBackup, readUserFile, type DataFile } from './read-northbound.ts';
-import { isClustered } from './records.ts';
+import { buildOvsdbBackupArgv } from '../ovsdb-replica-comparer.ts';
+import type { OvnProgramPrefix } from '../workloads/workload.ts';
+import type { OvsdbContents } from './contents.ts';
+import { fetchNorthboundFile } from './fetch-file.ts';
+import { parseLabBackup, parseUserNorthbound, type NorthboundFile } from './read-northbound.ts';
+import { isClusteredFile } from './records.ts';
 import { replaceSiteSettings } from './site-settings.ts';
-import { countsOf, memoryToLoad } from './size.ts';
+import { countNorthboundObjects, estimateLoadMemoryMiB } from './size.ts';
 import { dropUnsupportedRows } from './unsupported-rows.ts';
 
 /** The settings for saving and loading data that differ between OVN recipes. */
@@ -28,7 +28,7 @@ interface NorthboundDataOptions {
   /** The memory that a node uses with an empty Northbound. */
   readonly idleMiB: number;
   readonly socket?: string;
-  readonly prefix?: Prefix;
+  readonly prefix?: OvnProgramPrefix;
 }
 
 /** The timeout of the restore transaction, and separately of the wait for ovn-northd. */
@@ -40,8 +40,8 @@ const timeoutSeconds = 300;
  * Its size is checked because the input also ends if Quorate is killed, and a backup without its second record would
  * empty the database. The command comes first in the script, since screens truncate long lines.
  */
-export const fromInput = (argv: readonly string[], bytes: number) =>
-  `load() { exec ${shellLine(argv)}; }; f=$(mktemp) && exec 3>"$f" 4<"$f" && rm "$f" && cat >&3 && test "$(stat -Lc %s /dev/fd/4)" = ${bytes} && load <&4`;
+export const buildSpooledInputScript = (argv: readonly string[], bytes: number) =>
+  `load() { exec ${formatShellLine(argv)}; }; f=$(mktemp) && exec 3>"$f" 4<"$f" && rm "$f" && cat >&3 && test "$(stat -Lc %s /dev/fd/4)" = ${bytes} && load <&4`;
 
 const northdTimeoutExplanation = {
   message: 'ovn-northd has not confirmed that the Southbound has the new network.',
@@ -60,7 +60,7 @@ const procedure = (id: string, title: string, run: StepOf<'procedure'>['run']): 
  * Returns the UUID of NB_Global in a backup. It changes with every restore, because a restore gives every row a new
  * UUID.
  */
-const getGlobalUuid = (backup: string) => [...readOwnBackup(backup).rows('NB_Global').keys()].join();
+const getGlobalUuid = (backup: string) => [...parseLabBackup(backup).rows('NB_Global').keys()].join();
 
 /**
  * Implements saving and loading a lab's data for OVN recipes, with `ovsdb-client backup` and `restore` of the
@@ -71,15 +71,16 @@ export function northboundData({
   socket = '/var/run/ovn/ovnnb_db.sock',
   prefix = '',
 }: NorthboundDataOptions): RecipeData {
-  const backup = (node: string, operator: Operator) => operator.read(on(node, ...backupWords(northbound, socket)));
+  const backup = (node: string, operator: Operator) =>
+    operator.read(on(node, ...buildOvsdbBackupArgv(northbound, socket)));
   const readCurrentContents = async ({ workspace, operator }: DataServer) =>
-    readOwnBackup(await backup(workspace.node, operator));
+    parseLabBackup(await backup(workspace.node, operator));
 
   function restore(node: string, name: string, text: string): NodeCommand {
     // With `--no-leader-only`, a server that has meanwhile lost its leadership forwards the transaction.
     const argv = [`${prefix}ovsdb-client`, '--no-leader-only', 'restore', `unix:${socket}`];
     return {
-      ...oneLoadAtATime(on(node, 'sh', '-c', fromInput(argv, Buffer.byteLength(text)))),
+      ...withLoadLock(on(node, 'sh', '-c', buildSpooledInputScript(argv, Buffer.byteLength(text)))),
       input: { name, text },
     };
   }
@@ -92,7 +93,7 @@ export function northboundData({
       { timeout: timeoutSeconds * 1000, busy: hasNoLeader, explain: () => northdTimeoutExplanation },
     );
 
-  function planLoad(context: LoadContext, loaded: Contents): DataLoad {
+  function planLoad(context: LoadContext, loaded: OvsdbContents): DataLoad {
     const node = context.writer;
     let previousBackup: string | null = null;
     const replace = procedure('restore', "Replace the Northbound, and keep the lab's settings", async (operator) => {
@@ -100,14 +101,14 @@ export function northboundData({
       await context.earlierData.write([Buffer.from(previousBackup)]);
       await context.noteSwitch(true);
       await operator.run(restore(node, 'northbound-for-lab.db', loaded.toFile()));
-      return countWords(countsOf(loaded));
+      return formatDataCounts(countNorthboundObjects(loaded));
     });
     const undo = (writer: string) =>
-      procedure(rollbackStepId, 'Put the earlier Northbound back', async (operator) => {
+      procedure(rollbackStepId, 'Restore the earlier Northbound', async (operator) => {
         if (previousBackup === null || getGlobalUuid(previousBackup) === getGlobalUuid(await backup(writer, operator)))
           return 'it was not replaced';
         await operator.run(restore(writer, 'earlier-northbound.db', previousBackup));
-        return countWords(countsOf(readOwnBackup(previousBackup)));
+        return formatDataCounts(countNorthboundObjects(parseLabBackup(previousBackup)));
       });
     return { prepare: [], replace: [replace], confirm: [sync(node)], rollBack: (writer) => [undo(writer)] };
   }
@@ -118,19 +119,25 @@ export function northboundData({
     save: async (server) => {
       const contents = await readCurrentContents(server);
       const format = `standalone database, schema ${contents.schema.version}`;
-      return { format, has: countsOf(contents), leftOut: [], notes: [], content: [Buffer.from(contents.toFile())] };
+      return {
+        format,
+        has: countNorthboundObjects(contents),
+        leftOut: [],
+        notes: [],
+        content: [Buffer.from(contents.toFile())],
+      };
     },
     check: async (server, { name }) => {
-      const file = await fetchFile(server, name);
+      const file = await fetchNorthboundFile(server, name);
       const lab = await readCurrentContents(server);
-      const { contents, format, leftOut } = fitInto(lab, file);
+      const { contents, format, leftOut } = adaptFileToLab(lab, file);
       const description = {
         ...file.description,
         format,
-        has: countsOf(contents),
-        replaces: countsOf(lab),
+        has: countNorthboundObjects(contents),
+        replaces: countNorthboundObjects(lab),
         leftOut: [...leftOut, ...file.description.leftOut],
-        memoryMiB: idleMiB + memoryToLoad(contents, lab),
+        memoryMiB: idleMiB + estimateLoadMemoryMiB(contents, lab),
       };
       return { description, plan: (context) => planLoad(context, contents) };
     },
@@ -142,16 +149,16 @@ export function northboundData({
  * Returns the contents to load, a description of the file's format, and what was left out.
  * @throws LabError 'input/invalid'
  */
-export function fitInto(
-  lab: Contents,
-  file: DataFile,
-): { readonly contents: Contents; readonly format: string; readonly leftOut: readonly LeftOut[] } {
+export function adaptFileToLab(
+  lab: OvsdbContents,
+  file: NorthboundFile,
+): { readonly contents: OvsdbContents; readonly format: string; readonly leftOut: readonly OmittedData[] } {
   const labVersion = lab.schema.version;
-  const contents = readUserFile(file);
+  const contents = parseUserNorthbound(file);
   const { version } = contents.schema;
-  const kind = isClustered(file.content) ? 'clustered' : 'standalone';
+  const kind = isClusteredFile(file.content) ? 'clustered' : 'standalone';
   const format = `${kind} database, schema ${version}${version === labVersion ? '' : `, converted to ${labVersion}`}`;
-  const dropped = [...contents.convert(lab.schema), ...dropUnsupportedRows(contents)].map(shown);
-  const unknown = dropped.length === 0 ? [] : [{ what: listed(dropped), why: `Not in the schema ${labVersion}.` }];
+  const dropped = [...contents.convert(lab.schema), ...dropUnsupportedRows(contents)].map(sanitiseInput);
+  const unknown = dropped.length === 0 ? [] : [{ what: formatList(dropped), why: `Not in the schema ${labVersion}.` }];
   return { contents, format, leftOut: [...replaceSiteSettings(contents, lab), ...unknown] };
 }

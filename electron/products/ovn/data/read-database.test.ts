@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
-import { elements, stringMap } from '../../../../shared/ovsdb/rows.ts';
+import { readSetColumn, readMapColumn } from '../../../../shared/ovsdb/rows.ts';
 import { northboundFile } from '../../../../test/fakes/products/northbound-files.ts';
-import type { Contents } from './contents.ts';
-import { readDatabase } from './read-database.ts';
-import { recordText } from './records.ts';
+import type { OvsdbContents } from './contents.ts';
+import { parseOvsdbFile } from './read-database.ts';
+import { formatOvsdbRecord } from './records.ts';
 
 /** Without default values, which only a backup lists, and with the elements of sets and maps in order. */
-function plain(contents: Contents) {
+function plain(contents: OvsdbContents) {
   const entries = contents.tables.flatMap((table) =>
     [...contents.rows(table)].flatMap(([uuid, row]) =>
       Object.entries(row).map(([column, value]) => {
-        const items = stringMap(value).size > 0 ? [...stringMap(value)] : elements(value);
+        const items = readMapColumn(value).size > 0 ? [...readMapColumn(value)] : readSetColumn(value);
         return [
           `${table} ${uuid} ${column}`,
           items
@@ -29,21 +29,21 @@ function plain(contents: Contents) {
 }
 
 it('replays the log of a clustered file to the rows that its server had', () => {
-  const replayed = readDatabase(northboundFile('site-23.03-clustered'));
+  const replayed = parseOvsdbFile(northboundFile('site-23.03-clustered'));
   expect([...replayed.rows('Logical_Switch').values()].map(({ name }) => name)).toEqual(['ls0', 'büro']);
-  expect(plain(replayed)).toEqual(plain(readDatabase(northboundFile('site-23.03-backup'))));
+  expect(plain(replayed)).toEqual(plain(parseOvsdbFile(northboundFile('site-23.03-backup'))));
 });
 
 it('reads what it has written', () => {
-  const contents = readDatabase(northboundFile('site-23.03-clustered'));
-  const again = readDatabase(Buffer.from(contents.toFile()));
+  const contents = parseOvsdbFile(northboundFile('site-23.03-clustered'));
+  const again = parseOvsdbFile(Buffer.from(contents.toFile()));
   expect([again.schema, plain(again)]).toEqual([contents.schema, plain(contents)]);
 });
 
 const column = { type: 'string' };
 const schema = (version: string, columns: object) => ({ name: 'D', version, tables: { T: { columns } } });
 const cluster = (...records: readonly object[]) =>
-  Buffer.from(records.map((record) => recordText(record).replace('JSON', 'CLUSTER')).join(''));
+  Buffer.from(records.map((record) => formatOvsdbRecord(record).replace('JSON', 'CLUSTER')).join(''));
 const start = {
   prev_index: 1,
   prev_data: [schema('1.0.0', { a: column, b: column }), { T: { x: { a: '1', b: '2' } } }],
@@ -59,11 +59,11 @@ it('drops the entries that a later leader has overwritten', () => {
     { term: 3 },
     insert(3, 'new'),
   );
-  expect([...readDatabase(file).rows('T').keys()]).toEqual(['x', 'kept', 'new']);
+  expect([...parseOvsdbFile(file).rows('T').keys()]).toEqual(['x', 'kept', 'new']);
 });
 
 it('keeps the rows over a conversion that does not repeat them', () => {
-  const contents = readDatabase(cluster(start, { index: 2, data: [schema('2.0.0', { a: column }), null] }));
+  const contents = parseOvsdbFile(cluster(start, { index: 2, data: [schema('2.0.0', { a: column }), null] }));
   expect([contents.schema.version, [...contents.rows('T')]]).toEqual(['2.0.0', [['x', { a: '1' }]]]);
 });
 
@@ -78,9 +78,9 @@ it.each([
   [northboundFile('site-23.03-clustered').subarray(0, -5), 'is truncated'],
   [Buffer.from(backup.toString().replace('10.1.0.11', '10.1.0.99')), 'does not match its checksum'],
   [Buffer.from(backup.toString().replaceAll('\n', '\r\n')), 'has no valid header'],
-  [Buffer.from(recordText([1])), 'neither a schema nor a transaction'],
+  [Buffer.from(formatOvsdbRecord([1])), 'neither a schema nor a transaction'],
   [cluster({ name: 'D', remote_addresses: ['tcp:192.0.2.1:6643'] }), 'had not joined its cluster'],
   [cluster(start, insert(3, 'gap')), 'entry 3 of its Raft log is out of order'],
 ])('refuses the bad file %#', (file, why) => {
-  expect(() => readDatabase(file)).toThrow(why);
+  expect(() => parseOvsdbFile(file)).toThrow(why);
 });

@@ -1,14 +1,14 @@
 import * as v from 'valibot';
-import { modified, type Row } from '../../../../shared/ovsdb/rows.ts';
-import { Contents } from './contents.ts';
-import { howToBackUp, isClustered, recordsOf, UnreadableFile } from './records.ts';
-import { schemaShape, setsOf } from './schema.ts';
+import { applyRowDiff, type OvsdbRow } from '../../../../shared/ovsdb/rows.ts';
+import { OvsdbContents } from './contents.ts';
+import { northboundBackupAdvice, isClusteredFile, parseOvsdbRecords, UnreadableFile } from './records.ts';
+import { ovsdbSchemaShape, listSetColumns } from './schema.ts';
 
 const object = v.record(v.string(), v.unknown());
 const changedRows = v.record(v.string(), v.nullable(object));
 
 /** The data of a log entry: a new schema, a transaction, or both. */
-const entryData = v.tuple([v.nullable(schemaShape), v.nullable(object)]);
+const entryData = v.tuple([v.nullable(ovsdbSchemaShape), v.nullable(object)]);
 type Entry = v.InferOutput<typeof entryData>;
 
 const raftHeader = v.object({
@@ -28,19 +28,19 @@ const raftRecord = v.object({
  * does.
  * @throws UnreadableFile
  */
-export function readDatabase(file: Buffer): Contents {
-  let contents: Contents | null = null;
+export function parseOvsdbFile(file: Buffer): OvsdbContents {
+  let contents: OvsdbContents | null = null;
   try {
-    for (const [schema, transaction] of isClustered(file) ? raftEntries(file) : standaloneEntries(file)) {
+    for (const [schema, transaction] of isClusteredFile(file) ? raftEntries(file) : standaloneEntries(file)) {
       // Since Open vSwitch 3.2, the entry of a schema conversion does not repeat the rows, so the existing ones are
       // converted.
       if (schema !== null && transaction === null && contents !== null) contents.convert(schema);
-      else if (schema !== null) contents = new Contents(schema);
+      else if (schema !== null) contents = new OvsdbContents(schema);
       if (transaction !== null && contents !== null) applyTransaction(contents, transaction);
     }
   } catch (error) {
     if (!v.isValiError(error)) throw error;
-    throw new UnreadableFile('is damaged: a record is neither a schema nor a transaction', howToBackUp);
+    throw new UnreadableFile('is damaged: a record is neither a schema nor a transaction', northboundBackupAdvice);
   }
   if (contents !== null) return contents;
   throw new UnreadableFile(
@@ -51,14 +51,14 @@ export function readDatabase(file: Buffer): Contents {
 
 function* standaloneEntries(file: Buffer): Generator<Entry> {
   let isFirst = true;
-  for (const record of recordsOf(file)) {
-    yield isFirst ? [v.parse(schemaShape, record), null] : [null, v.parse(object, record)];
+  for (const record of parseOvsdbRecords(file)) {
+    yield isFirst ? [v.parse(ovsdbSchemaShape, record), null] : [null, v.parse(object, record)];
     isFirst = false;
   }
 }
 
 const raftEntries = (file: Buffer): readonly Entry[] =>
-  raftLog(file).flatMap(({ data }) => (data === undefined ? [] : [data]));
+  parseRaftLog(file).flatMap(({ data }) => (data === undefined ? [] : [data]));
 
 /** One entry of a Raft log. Entries for elections and membership changes have no data. */
 export interface RaftEntry {
@@ -71,15 +71,15 @@ export interface RaftEntry {
  * Parses the Raft log of a clustered database file. The first entry is its snapshot.
  * @throws UnreadableFile, ValiError
  */
-export function raftLog(file: Buffer): readonly RaftEntry[] {
-  const [first, ...records] = recordsOf(file);
+export function parseRaftLog(file: Buffer): readonly RaftEntry[] {
+  const [first, ...records] = parseOvsdbRecords(file);
   const { prev_index: start, prev_term: firstTerm, prev_data: snapshot } = v.parse(raftHeader, first);
   const log: RaftEntry[] = [{ term: firstTerm, index: start, data: snapshot }];
   for (const record of records) {
     const { term, index, data } = v.parse(raftRecord, record);
     if (index === undefined) continue;
     if (index <= start || index > start + log.length)
-      throw new UnreadableFile(`is damaged: entry ${index} of its Raft log is out of order`, howToBackUp);
+      throw new UnreadableFile(`is damaged: entry ${index} of its Raft log is out of order`, northboundBackupAdvice);
     // An entry with an existing index truncates the log: a new leader has overwritten what an earlier one could not
     // commit.
     log.length = index - start;
@@ -88,22 +88,22 @@ export function raftLog(file: Buffer): readonly RaftEntry[] {
   return log;
 }
 
-function applyTransaction(contents: Contents, transaction: Readonly<Record<string, unknown>>): void {
+function applyTransaction(contents: OvsdbContents, transaction: Readonly<Record<string, unknown>>): void {
   for (const [name, changes] of Object.entries(transaction)) {
     if (name.startsWith('_')) continue;
     const table = Object.hasOwn(contents.schema.tables, name) ? contents.schema.tables[name] : undefined;
     if (table === undefined)
-      throw new UnreadableFile('is damaged: it has rows of a table that is not in its schema', howToBackUp);
-    const [rows, sets] = [contents.rows(name), setsOf(table)];
+      throw new UnreadableFile('is damaged: it has rows of a table that is not in its schema', northboundBackupAdvice);
+    const [rows, sets] = [contents.rows(name), listSetColumns(table)];
     for (const [uuid, columns] of Object.entries(v.parse(changedRows, changes))) {
       if (columns === null) {
         rows.delete(uuid);
         continue;
       }
-      const change = Object.fromEntries(Object.entries(columns).filter(([key]) => !key.startsWith('_'))) as Row;
+      const change = Object.fromEntries(Object.entries(columns).filter(([key]) => !key.startsWith('_'))) as OvsdbRow;
       const old = rows.get(uuid);
       const isDifference = old !== undefined && transaction['_is_diff'] === true;
-      rows.set(uuid, isDifference ? modified(old, change, sets) : { ...old, ...change });
+      rows.set(uuid, isDifference ? applyRowDiff(old, change, sets) : { ...old, ...change });
     }
   }
 }

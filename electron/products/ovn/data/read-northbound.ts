@@ -1,13 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { shown } from '../../../../shared/text/printable.ts';
-import { isCanaryRow } from '../client/rows.ts';
-import type { Contents } from './contents.ts';
-import { unmarked } from './loaded-mark.ts';
-import { readDatabase } from './read-database.ts';
-import { howToBackUp, UnreadableFile } from './records.ts';
+import { sanitiseInput } from '../../../../shared/text/printable.ts';
+import { isCanaryRow } from '../client/canary-rows.ts';
+import type { OvsdbContents } from './contents.ts';
+import { removeLoadedMarker } from './loaded-mark.ts';
+import { parseOvsdbFile } from './read-database.ts';
+import { northboundBackupAdvice, UnreadableFile } from './records.ts';
 
 /** A database file that the user wants to load into a lab. */
-export interface DataFile {
+export interface NorthboundFile {
   /** The file's name, for messages. */
   readonly name: string;
   readonly content: Buffer;
@@ -17,9 +17,9 @@ export interface DataFile {
  * Parses a user's Northbound file, and removes what Quorate and its test clients have written.
  * @throws LabError 'input/invalid' if the file is damaged or is not a Northbound
  */
-export function readUserFile({ name, content }: DataFile): Contents {
+export function parseUserNorthbound({ name, content }: NorthboundFile): OvsdbContents {
   try {
-    const contents = readDatabase(content);
+    const contents = parseOvsdbFile(content);
     assertIsNorthbound(contents);
     return removeQuorateRows(contents);
   } catch (cause) {
@@ -34,29 +34,30 @@ export function readUserFile({ name, content }: DataFile): Contents {
  * have written.
  * @throws LabError 'source/unreadable'
  */
-export function readOwnBackup(printed: string): Contents {
+export function parseLabBackup(printed: string): OvsdbContents {
   try {
-    return removeQuorateRows(readDatabase(Buffer.from(printed)));
+    return removeQuorateRows(parseOvsdbFile(Buffer.from(printed)));
   } catch (cause) {
     if (!(cause instanceof UnreadableFile)) throw cause;
     throw new LabError('source/unreadable', `The output of \`ovsdb-client backup\` ${cause.message}.`, { cause });
   }
 }
 
-function removeQuorateRows(contents: Contents): Contents {
-  contents.edit('NB_Global', unmarked);
+function removeQuorateRows(contents: OvsdbContents): OvsdbContents {
+  contents.edit('NB_Global', removeLoadedMarker);
   for (const table of contents.tables) contents.remove(table, (row) => isCanaryRow(table, row));
   return contents;
 }
 
-function assertIsNorthbound({ schema: { name }, tables }: Contents): void {
+function assertIsNorthbound({ schema: { name }, tables }: OvsdbContents): void {
   if (name === 'OVN_Southbound')
     throw new UnreadableFile(
       'is a Southbound database',
       'Load the Northbound, usually `ovnnb_db.db`. ovn-northd makes the Southbound from it.',
     );
   if (name !== 'OVN_Northbound')
-    throw new UnreadableFile(`is the database ${shown(name)}, not OVN_Northbound`, howToBackUp);
+    throw new UnreadableFile(`is the database ${sanitiseInput(name)}, not OVN_Northbound`, northboundBackupAdvice);
   // A backup that was truncated after its first record has a schema but no rows.
-  if (tables.length === 0) throw new UnreadableFile('has a schema but no rows, so it may be truncated', howToBackUp);
+  if (tables.length === 0)
+    throw new UnreadableFile('has a schema but no rows, so it may be truncated', northboundBackupAdvice);
 }

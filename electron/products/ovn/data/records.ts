@@ -18,13 +18,13 @@ const header = /^OVSDB (JSON|CLUSTER) (\d{1,15}) ([0-9a-f]{40})$/;
 const maxHeaderBytes = 128;
 
 /** The advice shown with a damaged file: how to get a valid one. */
-export const howToBackUp =
+export const northboundBackupAdvice =
   'Make a backup on the real site: `ovsdb-client backup unix:/var/run/ovn/ovnnb_db.sock > nb.db`';
 
 const sha1 = (bytes: Uint8Array | string) => createHash('sha1').update(bytes).digest('hex');
 
 /** Whether a database file belongs to a clustered (Raft) server. */
-export const isClustered = (file: Buffer): boolean => file.toString('latin1', 0, 14) === 'OVSDB CLUSTER ';
+export const isClusteredFile = (file: Buffer): boolean => file.toString('latin1', 0, 14) === 'OVSDB CLUSTER ';
 
 /**
  * Yields the parsed records of a database file. Each has the line `OVSDB JSON LENGTH SHA1` or
@@ -32,13 +32,13 @@ export const isClustered = (file: Buffer): boolean => file.toString('latin1', 0,
  * later ones, which would silently load an older state of the network.
  * @throws UnreadableFile
  */
-export function* recordsOf(file: Buffer): Generator<unknown> {
-  if (file.length === 0) throw new UnreadableFile('is empty', howToBackUp);
-  if (!isClustered(file) && file.toString('latin1', 0, 11) !== 'OVSDB JSON ')
-    throw new UnreadableFile('is not an OVSDB database file or backup', howToBackUp);
+export function* parseOvsdbRecords(file: Buffer): Generator<unknown> {
+  if (file.length === 0) throw new UnreadableFile('is empty', northboundBackupAdvice);
+  if (!isClusteredFile(file) && file.toString('latin1', 0, 11) !== 'OVSDB JSON ')
+    throw new UnreadableFile('is not an OVSDB database file or backup', northboundBackupAdvice);
   for (let offset = 0, number = 1; offset < file.length; number++) {
     const recordError = (how: string, why: string) =>
-      new UnreadableFile(`is ${how}: record ${number}, at byte ${offset}, ${why}`, howToBackUp);
+      new UnreadableFile(`is ${how}: record ${number}, at byte ${offset}, ${why}`, northboundBackupAdvice);
     const lineEnd = file.subarray(offset, offset + maxHeaderBytes).indexOf('\n');
     if (lineEnd === -1 && file.length - offset < maxHeaderBytes) throw recordError('truncated', 'ends in its header');
     const [, , length, hash] = header.exec(file.toString('latin1', offset, offset + Math.max(lineEnd, 0))) ?? [];
@@ -58,7 +58,7 @@ export function* recordsOf(file: Buffer): Generator<unknown> {
 }
 
 /** Serialises one record of a standalone database file, with its header. */
-export function recordText(record: unknown): string {
+export function formatOvsdbRecord(record: unknown): string {
   const body = `${JSON.stringify(record)}\n`;
   return `OVSDB JSON ${Buffer.byteLength(body)} ${sha1(body)}\n${body}`;
 }

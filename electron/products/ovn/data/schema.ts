@@ -23,20 +23,20 @@ const table = v.looseObject({ columns: v.record(v.string(), v.looseObject({ type
  * Validates the schema of an OVSDB database (RFC 7047, 3.2). Properties that are not named here are preserved, so that
  * the schema can be written back unchanged.
  */
-export const schemaShape = v.looseObject({
+export const ovsdbSchemaShape = v.looseObject({
   name: v.string(),
   version: v.pipe(v.string(), v.regex(/^\d+\.\d+\.\d+$/)),
   tables: v.record(v.string(), table),
 });
-export type Schema = v.InferOutput<typeof schemaShape>;
+export type OvsdbSchema = v.InferOutput<typeof ovsdbSchemaShape>;
 /** The type of a column. */
 export type ColumnType = v.InferOutput<typeof columnType>;
 /** The type of a column's keys or values. */
 export type BaseType = v.InferOutput<typeof baseType>;
-type TableSchema = Schema['tables'][string];
+type TableSchema = OvsdbSchema['tables'][string];
 
 /** Lists the columns of a table that can have several elements. */
-export const setsOf = ({ columns }: TableSchema): readonly string[] =>
+export const listSetColumns = ({ columns }: TableSchema): readonly string[] =>
   Object.entries(columns).flatMap(([name, { type }]) =>
     typeof type !== 'string' && (type.max ?? 1) !== 1 ? [name] : [],
   );
@@ -45,7 +45,7 @@ export const setsOf = ({ columns }: TableSchema): readonly string[] =>
  * Lists the columns of a table that refer to rows, each with the referenced table. Maps are ignored, because the
  * Northbound has no references in them.
  */
-export const referencesOf = ({ columns }: TableSchema): readonly (readonly [column: string, table: string])[] =>
+export const listReferenceColumns = ({ columns }: TableSchema): readonly (readonly [column: string, table: string])[] =>
   Object.entries(columns).flatMap(([name, { type }]) => {
     const target = typeof type === 'string' || typeof type.key === 'string' ? undefined : type.key.refTable;
     return target === undefined ? [] : [[name, target] as const];

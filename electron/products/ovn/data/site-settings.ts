@@ -1,19 +1,19 @@
-import type { LeftOut } from '../../../../shared/model/data.ts';
-import { stringMap, text, type Row } from '../../../../shared/ovsdb/rows.ts';
-import { shown } from '../../../../shared/text/printable.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { without, type Contents } from './contents.ts';
-import { marked } from './loaded-mark.ts';
+import type { OmittedData } from '../../../../shared/model/data.ts';
+import { readMapColumn, readStringColumn, type OvsdbRow } from '../../../../shared/ovsdb/rows.ts';
+import { sanitiseInput } from '../../../../shared/text/printable.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import { omitColumns, type OvsdbContents } from './contents.ts';
+import { addLoadedMarker } from './loaded-mark.ts';
 
 const keepsOwn = 'The lab keeps its own.';
 const noCollector = 'Samples would go to the collectors of the real site.';
 
 interface SiteTable {
   readonly table: string;
-  readonly words: readonly [one: string, many: string];
+  readonly noun: readonly [one: string, many: string];
   readonly why: string;
   /** Selects the rows to remove. By default, all rows are removed. */
-  readonly which?: (row: Row) => boolean;
+  readonly matches?: (row: OvsdbRow) => boolean;
 }
 
 /**
@@ -21,28 +21,28 @@ interface SiteTable {
  * chassis send packets to an address of the real site on its own initiative.
  */
 const siteTables: readonly SiteTable[] = [
-  { table: 'Connection', words: ['listener', 'listeners'], why: keepsOwn },
-  { table: 'SSL', words: ['TLS configuration', 'TLS configurations'], why: keepsOwn },
+  { table: 'Connection', noun: ['listener', 'listeners'], why: keepsOwn },
+  { table: 'SSL', noun: ['TLS configuration', 'TLS configurations'], why: keepsOwn },
   {
     table: 'Mirror',
-    words: ['remote mirror', 'remote mirrors'],
+    noun: ['remote mirror', 'remote mirrors'],
     why: 'A node would open a tunnel to the sink.',
-    which: (row) => text(row['type']) !== 'local',
+    matches: (row) => readStringColumn(row['type']) !== 'local',
   },
   {
     table: 'BFD',
-    words: ['BFD session', 'BFD sessions'],
+    noun: ['BFD session', 'BFD sessions'],
     why: 'A node would probe the next hop. Routes and policies are loaded without BFD.',
   },
   {
     table: 'Load_Balancer_Health_Check',
-    words: ['health check', 'health checks'],
+    noun: ['health check', 'health checks'],
     why: 'A node would probe the backends. All backends count as online.',
   },
-  { table: 'DHCP_Relay', words: ['DHCP relay', 'DHCP relays'], why: 'A node would pass requests to the real server.' },
-  { table: 'Sample_Collector', words: ['sample collector', 'sample collectors'], why: noCollector },
-  { table: 'Sample', words: ['sampling rule', 'sampling rules'], why: noCollector },
-  { table: 'Sampling_App', words: ['sampling application', 'sampling applications'], why: noCollector },
+  { table: 'DHCP_Relay', noun: ['DHCP relay', 'DHCP relays'], why: 'A node would pass requests to the real server.' },
+  { table: 'Sample_Collector', noun: ['sample collector', 'sample collectors'], why: noCollector },
+  { table: 'Sample', noun: ['sampling rule', 'sampling rules'], why: noCollector },
+  { table: 'Sampling_App', noun: ['sampling application', 'sampling applications'], why: noCollector },
 ];
 
 /**
@@ -57,16 +57,16 @@ const generatedOptions = ['mac_prefix', 'svc_monitor_mac', 'max_tunid', 'northd_
  * Removes from a user's Northbound what belongs to the real site that it came from, and inserts the lab's own settings.
  * Both arguments have the lab's schema, and `file` is changed in place. Returns what was left out.
  */
-export function replaceSiteSettings(file: Contents, lab: Contents): readonly LeftOut[] {
-  const tables = siteTables.flatMap(({ table, words, why, which }) => {
-    const count = file.remove(table, which);
-    return count === 0 ? [] : [{ what: `${count} ${plural(count, ...words)} (${table})`, why }];
+export function replaceSiteSettings(file: OvsdbContents, lab: OvsdbContents): readonly OmittedData[] {
+  const tables = siteTables.flatMap(({ table, noun, why, matches }) => {
+    const count = file.remove(table, matches);
+    return count === 0 ? [] : [{ what: `${count} ${plural(count, ...noun)} (${table})`, why }];
   });
   const leftOut = [...tables, ...replaceGlobal(file, lab), ...removeDynamicRouting(file)];
   removeKeys(file, 'Logical_Switch', 'other_config', (key) => key === 'dhcp_relay_port');
   // These columns report what the real site's chassis have bound. ovn-northd sets them again.
-  file.edit('Logical_Switch_Port', (row) => without(row, ['up']));
-  file.edit('Logical_Router_Port', (row) => without(row, ['status']));
+  file.edit('Logical_Switch_Port', (row) => omitColumns(row, ['up']));
+  file.edit('Logical_Router_Port', (row) => omitColumns(row, ['status']));
   for (const table of ['Connection', 'SSL']) for (const [uuid, row] of lab.rows(table)) file.rows(table).set(uuid, row);
   file.dropDanglingReferences();
   return leftOut;
@@ -76,36 +76,38 @@ export function replaceSiteSettings(file: Contents, lab: Contents): readonly Lef
  * Replaces the file's NB_Global row with the lab's, except for the options that belong to the network. Returns what was
  * left out.
  */
-function replaceGlobal(file: Contents, lab: Contents): readonly LeftOut[] {
-  const [[fileId, fileGlobal] = [null, {} as Row]] = file.rows('NB_Global');
-  const [[labId, labGlobal] = [fileId, {} as Row]] = lab.rows('NB_Global');
-  const [fileOptions, labOptions] = [stringMap(fileGlobal['options']), stringMap(labGlobal['options'])];
+function replaceGlobal(file: OvsdbContents, lab: OvsdbContents): readonly OmittedData[] {
+  const [[fileId, fileGlobal] = [null, {} as OvsdbRow]] = file.rows('NB_Global');
+  const [[labId, labGlobal] = [fileId, {} as OvsdbRow]] = lab.rows('NB_Global');
+  const [fileOptions, labOptions] = [readMapColumn(fileGlobal['options']), readMapColumn(labGlobal['options'])];
   // If ports have dynamic addresses, the file's `mac_prefix` is kept. With another prefix, ovn-northd would give them
   // new MAC addresses.
-  const isDynamic = [...file.rows('Logical_Switch_Port').values()].some((row) => text(row['dynamic_addresses']) !== '');
+  const isDynamic = [...file.rows('Logical_Switch_Port').values()].some(
+    (row) => readStringColumn(row['dynamic_addresses']) !== '',
+  );
   const isTakenFromFile = (key: string) => networkOptions.includes(key) || (key === 'mac_prefix' && isDynamic);
   const options = [
     ...[...labOptions].filter(([key]) => !isTakenFromFile(key)),
     ...[...fileOptions].filter(([key]) => isTakenFromFile(key)),
   ];
   file.remove('NB_Global');
-  if (labId !== null) file.rows('NB_Global').set(labId, marked({ ...labGlobal, options: ['map', options] }));
+  if (labId !== null) file.rows('NB_Global').set(labId, addLoadedMarker({ ...labGlobal, options: ['map', options] }));
 
   const differing = (column: string) =>
-    [...stringMap(fileGlobal[column])]
-      .filter(([key, value]) => stringMap(labGlobal[column]).get(key) !== value)
+    [...readMapColumn(fileGlobal[column])]
+      .filter(([key, value]) => readMapColumn(labGlobal[column]).get(key) !== value)
       .map(([key]) => key);
   const names = [
     ...['name', 'ipsec'].filter((column) => Boolean(fileGlobal[column]) && fileGlobal[column] !== labGlobal[column]),
     ...differing('options')
       .filter((key) => !isTakenFromFile(key) && !generatedOptions.includes(key))
-      .map((key) => `options:${shown(key)}`),
+      .map((key) => `options:${sanitiseInput(key)}`),
     ...(differing('external_ids').length === 0 ? [] : ['external_ids']),
   ];
-  return names.length === 0 ? [] : [{ what: `${listed(names)} of NB_Global`, why: keepsOwn }];
+  return names.length === 0 ? [] : [{ what: `${formatList(names)} of NB_Global`, why: keepsOwn }];
 }
 
-function removeDynamicRouting(file: Contents): readonly LeftOut[] {
+function removeDynamicRouting(file: OvsdbContents): readonly OmittedData[] {
   const isDynamic = (key: string) => key.startsWith('dynamic-routing');
   const count =
     removeKeys(file, 'Logical_Router', 'options', isDynamic) +
@@ -115,10 +117,10 @@ function removeDynamicRouting(file: Contents): readonly LeftOut[] {
 }
 
 /** Removes the matching keys from a map column in every row of a table. @returns how many keys were removed */
-function removeKeys(file: Contents, table: string, column: string, matches: (key: string) => boolean): number {
+function removeKeys(file: OvsdbContents, table: string, column: string, matches: (key: string) => boolean): number {
   let count = 0;
   file.edit(table, (row) => {
-    const entries = [...stringMap(row[column])];
+    const entries = [...readMapColumn(row[column])];
     const kept = entries.filter(([key]) => !matches(key));
     count += entries.length - kept.length;
     return kept.length === entries.length ? row : { ...row, [column]: ['map', kept] };

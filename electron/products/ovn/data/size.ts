@@ -1,7 +1,7 @@
 import type { DataCount } from '../../../../shared/model/data.ts';
-import { stringMap } from '../../../../shared/ovsdb/rows.ts';
+import { readMapColumn } from '../../../../shared/ovsdb/rows.ts';
 import { plural } from '../../../../shared/text/sentences.ts';
-import type { Contents } from './contents.ts';
+import type { OvsdbContents } from './contents.ts';
 
 /** The tables by which users recognise their network, each with the singular and plural of its rows. */
 const mainTables: readonly (readonly [table: string, one: string, many: string])[] = [
@@ -19,7 +19,7 @@ const mainTables: readonly (readonly [table: string, one: string, many: string])
  * Counts the main objects of a Northbound, for summaries such as `3 switches`. If it has none of them, counts its other
  * rows.
  */
-export function countsOf(contents: Contents): readonly DataCount[] {
+export function countNorthboundObjects(contents: OvsdbContents): readonly DataCount[] {
   const others = contents.tables
     .filter((table) => !['NB_Global', 'Connection', 'SSL'].includes(table))
     .map((table) => [table, `row of ${table}`, `rows of ${table}`] as const);
@@ -71,16 +71,16 @@ const overlapFraction = 0.45;
  * | a cloud of 600 ports; the same in place of itself | 127; 207 |
  * | a cloud of 6,000 ports | 1,610 |
  */
-export const memoryToLoad = (loaded: Contents, replaced: Contents): number =>
+export const estimateLoadMemoryMiB = (loaded: OvsdbContents, replaced: OvsdbContents): number =>
   Math.ceil(estimateMemoryMiB(loaded) + overlapFraction * estimateMemoryMiB(replaced));
 
-function estimateMemoryMiB(contents: Contents): number {
+function estimateMemoryMiB(contents: OvsdbContents): number {
   let kiB = 0;
   for (const table of contents.tables)
     for (const row of contents.rows(table).values())
       kiB +=
         (rowKiB[table] ?? otherRowKiB) +
-        stringMap(row['vips']).size * vipKiB +
+        readMapColumn(row['vips']).size * vipKiB +
         (JSON.stringify(row).length * textFactor) / 1024;
   const miB = kiB / 1024;
   return miB * (1 + miB / doublingPointMiB);

@@ -1,7 +1,7 @@
-import { elements } from '../../../../shared/ovsdb/rows.ts';
+import { readSetColumn } from '../../../../shared/ovsdb/rows.ts';
 import type { Json } from '../../../../shared/ovsdb/session.ts';
 import { plural } from '../../../../shared/text/sentences.ts';
-import type { Contents } from './contents.ts';
+import type { OvsdbContents } from './contents.ts';
 import type { BaseType, ColumnType } from './schema.ts';
 
 /**
@@ -9,7 +9,7 @@ import type { BaseType, ColumnType } from './schema.ts';
  * such row would make the server refuse the whole file (RFC 7047, 3.2).
  * @returns what was removed, e.g. `2 rows with another ACL.action`
  */
-export function dropUnsupportedRows(contents: Contents): readonly string[] {
+export function dropUnsupportedRows(contents: OvsdbContents): readonly string[] {
   const dropped = contents.tables.flatMap((table) =>
     Object.entries(contents.schema.tables[table]?.columns ?? {}).flatMap(([column, { type }]) => {
       const count = contents.remove(table, (row) => !fitsColumn(row[column], type));
@@ -25,7 +25,7 @@ function fitsColumn(value: Json | undefined, type: ColumnType): boolean {
   if (value === undefined || typeof type === 'string') return true;
   const { key, value: valueType, max = 1 } = type;
   const isMap = Array.isArray(value) && value[0] === 'map';
-  const items = isMap ? (value[1] as readonly Json[]) : elements(value);
+  const items = isMap ? (value[1] as readonly Json[]) : readSetColumn(value);
   const fits = (item: Json) =>
     isMap && Array.isArray(item) ? fitsBase(item[0], key) && fitsBase(item[1], valueType) : fitsBase(item, key);
   return (max === 'unlimited' || items.length <= max) && items.every(fits);
@@ -35,6 +35,6 @@ function fitsColumn(value: Json | undefined, type: ColumnType): boolean {
 function fitsBase(atom: Json | undefined, type: BaseType | undefined): boolean {
   if (atom === undefined || typeof type !== 'object') return true;
   const { minInteger = -Infinity, maxInteger = Infinity } = type;
-  if (type.enum !== undefined) return elements(type.enum as Json).includes(atom);
+  if (type.enum !== undefined) return readSetColumn(type.enum as Json).includes(atom);
   return typeof atom !== 'number' || (atom >= minInteger && atom <= maxInteger);
 }

@@ -1,36 +1,36 @@
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import type { DatapathType } from '../datapath.ts';
-import type { OvnPlace } from '../info.ts';
-import { logicalPorts, workloadPort } from '../workloads/demo-ports.ts';
-import { mtuCommand } from '../workloads/mtu.ts';
+import type { OvnNodeAddresses } from '../info.ts';
+import { buildDemoSwitchArgs, buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
+import { buildWorkloadMtuCommand } from '../workloads/mtu.ts';
 import { on } from '../../../core/recipes/commands.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { leftoversOf } from '../../../../shared/verdict/leftovers.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { serversOn } from '../../../core/recipes/database-health.ts';
+import { listLeftoverServers } from '../../../../shared/verdict/leftovers.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import { listRaftServerIds } from '../../../core/recipes/database-health.ts';
 
 /** The data folder of MicroOVN, as in its snap. */
-export const common = '/var/snap/microovn/common';
+export const microovnCommonFolder = '/var/snap/microovn/common';
 
 /** The database in which MicroOVN keeps its members and tokens. */
 export const clusterDatabase = {
   id: 'cluster',
   name: 'MicroOVN',
-  socket: `${common}/run/cluster/db.sock`,
-  ctl: `${common}/run/cluster/db.ctl`,
+  socket: `${microovnCommonFolder}/run/cluster/db.sock`,
+  ctl: `${microovnCommonFolder}/run/cluster/db.ctl`,
 } as const;
 
 /** OVN's databases, with the names of their control sockets in MicroOVN. */
-export const ovnDatabases = [
-  { id: 'nb', name: 'OVN_Northbound', ctl: `${common}/run/ovn/ovnnb_db.ctl`, raftPort: 6643 },
-  { id: 'sb', name: 'OVN_Southbound', ctl: `${common}/run/ovn/ovnsb_db.ctl`, raftPort: 6644 },
+export const microovnOvnDatabases = [
+  { id: 'nb', name: 'OVN_Northbound', ctl: `${microovnCommonFolder}/run/ovn/ovnnb_db.ctl`, raftPort: 6643 },
+  { id: 'sb', name: 'OVN_Southbound', ctl: `${microovnCommonFolder}/run/ovn/ovnsb_db.ctl`, raftPort: 6644 },
 ] as const;
 
 /**
  * Builds `microovn cluster add NAME`, to run on the member `peer`. The token that it prints is captured for
  * {@link buildJoinCommand}.
  */
-export function addMember(peer: string, node: string): NodeCommand {
+export function buildAddMemberCommand(peer: string, node: string): NodeCommand {
   return {
     node: peer,
     words: ['microovn', 'cluster', 'add', node],
@@ -39,7 +39,7 @@ export function addMember(peer: string, node: string): NodeCommand {
 }
 
 /** Builds `microovn cluster join`, with the token that {@link buildAddMemberCommand} captured for this node. */
-export function joinMember(node: string): NodeCommand {
+export function buildJoinCommand(node: string): NodeCommand {
   return { node, words: ['microovn', 'cluster', 'join', { captured: getTokenName(node) }] };
 }
 
@@ -49,7 +49,7 @@ const getTokenName = (node: string) => `token:${node}`;
  * Builds a command that deletes the token left by an interrupted run. MicroOVN has no command for this, and refuses a
  * second token for the same name while the first one is valid.
  */
-export function revokeToken(peer: string, node: string): NodeCommand {
+export function buildRevokeTokenCommand(peer: string, node: string): NodeCommand {
   const transaction = [clusterDatabase.name, { op: 'delete', table: 'Token', where: [['name', '==', node]] }];
   return on(peer, 'ovsdb-client', 'transact', `unix:${clusterDatabase.socket}`, JSON.stringify(transaction));
 }
@@ -59,14 +59,22 @@ export function revokeToken(peer: string, node: string): NodeCommand {
  * images may not have it yet.
  * @param demo whether to also add the workload port `vmK` of node-K
  */
-export function integrationBridge(labNode: OvnPlace, datapath: DatapathType, demo: boolean): NodeCommand {
+export function buildMicroovnBridgeCommand(
+  labNode: OvnNodeAddresses,
+  datapath: DatapathType,
+  demo: boolean,
+): NodeCommand {
   const bridge = splitArgs(`--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`);
-  return mtuCommand(labNode.node, 'microovn.ovs-vsctl', [...bridge, ...(demo ? workloadPort(labNode) : []), '--']);
+  return buildWorkloadMtuCommand(labNode.node, 'microovn.ovs-vsctl', [
+    ...bridge,
+    ...(demo ? buildDemoInterfaceArgs(labNode) : []),
+    '--',
+  ]);
 }
 
 /** Builds a command that creates the logical switch ls0 with the ports of these nodes, if they do not exist. */
-export const logicalSwitch = (peer: string, labNodes: readonly OvnPlace[]): NodeCommand =>
-  on(peer, 'microovn.ovn-nbctl', '--timeout=20', ...logicalPorts(labNodes));
+export const buildMicroovnSwitchCommand = (peer: string, labNodes: readonly OvnNodeAddresses[]): NodeCommand =>
+  on(peer, 'microovn.ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes));
 
 const splitArgs = (line: string) => line.split(' ');
 
@@ -75,14 +83,18 @@ const splitArgs = (line: string) => line.split(' ');
  * replaced but are still listed.
  * @param leavesByItself whether the node's current server leaves by itself, so that only the old ones are kicked
  */
-export function kick(view: LabView, node: string, leavesByItself: boolean): readonly NodeCommand[] {
-  return ovnDatabases.flatMap(({ id, ctl, name }) => {
+export function buildMicroovnKickCommands(
+  view: LabView,
+  node: string,
+  leavesByItself: boolean,
+): readonly NodeCommand[] {
+  return microovnOvnDatabases.flatMap(({ id, ctl, name }) => {
     const database = view.databases.find((one) => one.id === id);
     if (database === undefined) return [];
-    const { leader, voting } = quorumOf(database);
+    const { leader, voting } = getQuorum(database);
     const executingNode = [...(leader === null ? [] : [leader]), ...voting].find((one) => one !== node);
     if (executingNode === undefined) return [];
-    return serversOn(database, node, leavesByItself ? 'old' : 'all').map((server) =>
+    return listRaftServerIds(database, node, leavesByItself ? 'old' : 'all').map((server) =>
       on(executingNode, 'microovn.ovn-appctl', '-t', ctl, 'cluster/kick', name, server),
     );
   });
@@ -93,12 +105,12 @@ export function kick(view: LabView, node: string, leavesByItself: boolean): read
  * Removing a member can also take away another member's vote, and a replaced server that still counts would then leave
  * the database without a majority.
  */
-export function kickReplaced(view: LabView): readonly NodeCommand[] {
+export function buildKickReplacedCommands(view: LabView): readonly NodeCommand[] {
   const database = view.databases.find(({ id }) => id === clusterDatabase.id);
   if (database === undefined) return [];
-  const { leader } = quorumOf(database);
+  const { leader } = getQuorum(database);
   if (leader === null) return [];
-  return leftoversOf(database)
+  return listLeftoverServers(database)
     .filter(({ node }) => node !== null)
     .map(({ id }) =>
       on(leader, 'microovn.ovn-appctl', '-t', clusterDatabase.ctl, 'cluster/kick', clusterDatabase.name, id),

@@ -4,26 +4,38 @@ import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
 import {
   imageAndNetworkSteps,
   nodesStep,
-  requestedNodes,
-  placeOf,
+  listNodesToDeploy,
+  getNodeAddresses,
   type NodeKind,
 } from '../../../core/recipes/lab-objects.ts';
-import { datapathOf } from '../datapath.ts';
+import { getDatapathType } from '../datapath.ts';
 import { hasNoLeader } from '../health.ts';
-import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
-import { exampleSteps } from '../workloads/example.ts';
+import { ovnNode, type OvnNodeAddresses, type OvnLab } from '../info.ts';
+import { exampleNetworkSteps } from '../workloads/example.ts';
 import { healthAndPacketSteps } from '../packet.ts';
-import type { LabNow } from '../../../core/recipes/lab.ts';
-import { commandsStep, on, together } from '../../../core/recipes/commands.ts';
-import { addMember, integrationBridge, joinMember, logicalSwitch, revokeToken, common, kick } from './commands.ts';
-import { explain } from './explain.ts';
-import { healthStep } from './health.ts';
+import type { CurrentLabState } from '../../../core/recipes/lab.ts';
+import { commandsStep, on, runConcurrently } from '../../../core/recipes/commands.ts';
+import {
+  buildAddMemberCommand,
+  buildMicroovnBridgeCommand,
+  buildJoinCommand,
+  buildMicroovnSwitchCommand,
+  buildRevokeTokenCommand,
+  microovnCommonFolder,
+  buildMicroovnKickCommands,
+} from './commands.ts';
+import { explainMicroovnError } from './explain.ts';
+import { microovnHealthStep } from './health.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 
 type CommandsStep = StepOf<'commands'>;
 
 /** Returns the settings of a MicroOVN lab as typed values. `electionTimer` is in milliseconds. */
-export function readSettings({ settings }: LabRequest): { form: boolean; electionTimer: number; demo: boolean } {
+export function readMicroovnSettings({ settings }: LabRequest): {
+  form: boolean;
+  electionTimer: number;
+  demo: boolean;
+} {
   return {
     // Labs created by earlier versions have no such setting, and count as formed.
     form: settings['form'] !== false,
@@ -36,39 +48,39 @@ export function readSettings({ settings }: LabRequest): { form: boolean; electio
  * Plans the deploy of a MicroOVN lab, following MicroOVN's multi-node tutorial: bootstrap on node-1, a token for each
  * other node, and a join on each. When an incomplete lab is finished, existing members are not changed.
  */
-export function deploySteps(lab: OvnLab): readonly Step[] {
+export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
-  const { form, demo } = readSettings(request);
-  const labNodes = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
-  const kind = nodeKind(request, image);
+  const { form, demo } = readMicroovnSettings(request);
+  const labNodes = listNodesToDeploy(request, lab.found).map((node) => getNodeAddresses(node, subnets));
+  const kind = microovnNodeKind(request, image);
   const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, 'microovn', kind),
     nodesStep(request, labNodes, kind),
-    readyStep(labNodes),
+    microovnReadyStep(labNodes),
   ];
   if (!form) return infrastructureSteps;
-  const members = membersOf(lab);
+  const members = listMicroovnMembers(lab);
   const first = labNodes.find(({ node }) => members.has(node)) ?? labNodes[0];
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const joining = labNodes.filter(({ node }) => node !== first.node && !members.has(node));
   // The first three members get the service `central` and the votes, so the others join in a second wave.
   const freeVoterSlots = Math.max(0, 3 - Math.max(1, members.size));
   const waves = [joining.slice(0, freeVoterSlots), joining.slice(freeVoterSlots)];
-  const tokens = joining.map(({ node }) => tokenStep(first.node, node, members.size > 0));
+  const tokens = joining.map(({ node }) => microovnTokenStep(first.node, node, members.size > 0));
   // A new cluster gets its ports first, so that ovn-northd processes them during the joins. An existing cluster may
   // have no quorum until the joins are done.
-  const ports = switchSteps(request, first.node, labNodes);
+  const ports = microovnSwitchSteps(request, first.node, labNodes);
   const [portStepsBeforeJoins, portStepsAfterJoins] = members.size === 0 ? [ports, []] : [[], ports];
-  const health = healthStep(labNodes, demo);
+  const health = microovnHealthStep(labNodes, demo);
   return [
     ...infrastructureSteps,
     ...(members.has(first.node) ? [] : [bootstrapStep(first.node)]),
     ...(members.size === 0 ? [] : joining.flatMap(({ node }) => resetSteps(lab.view, node))),
-    ...together([...tokens, ...portStepsBeforeJoins]),
-    ...waves.flatMap((wave) => together(wave.map(({ node }) => joinStep(node)))),
-    ...together([...portStepsAfterJoins, workloadStep(request, labNodes)]),
+    ...runConcurrently([...tokens, ...portStepsBeforeJoins]),
+    ...waves.flatMap((wave) => runConcurrently(wave.map(({ node }) => microovnJoinStep(node)))),
+    ...runConcurrently([...portStepsAfterJoins, microovnWorkloadStep(request, labNodes)]),
     ...healthAndPacketSteps(lab, labNodes, demo, health),
-    ...exampleSteps(lab, 'microovn.', labNodes),
+    ...exampleNetworkSteps(lab, 'microovn.', labNodes),
   ];
 }
 
@@ -78,21 +90,31 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
  * folder.
  */
 function resetSteps(view: LabView | null, node: string): readonly Step[] {
-  const kicks = view === null ? [] : kick(view, node, false);
+  const kicks = view === null ? [] : buildMicroovnKickCommands(view, node, false);
   if (kicks.length === 0) return [];
-  const reset = on(node, 'sh', '-c', `[ ! -e ${common}/state/cluster.crt ] || microovn cluster remove ${node} --force`);
+  const reset = on(
+    node,
+    'sh',
+    '-c',
+    `[ ! -e ${microovnCommonFolder}/state/cluster.crt ] || microovn cluster remove ${node} --force`,
+  );
   const title = `Reset ${node}, which was removed from the cluster`;
-  return [commandsStep(`reset:${node}`, title, [[...kicks, reset, waitReady(node)]], { timeout: 120_000, explain })];
+  return [
+    commandsStep(`reset:${node}`, title, [[...kicks, reset, waitReady(node)]], {
+      timeout: 120_000,
+      explain: explainMicroovnError,
+    }),
+  ];
 }
 
 /** A step that waits for the MicroOVN daemons of these nodes, which run even before there is a cluster. */
-export function readyStep(labNodes: readonly Pick<OvnPlace, 'node'>[]): Step {
+export function microovnReadyStep(labNodes: readonly Pick<OvnNodeAddresses, 'node'>[]): Step {
   const names = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
   const chains = labNodes.map(({ node }) => [waitReady(node)]);
   return commandsStep(`ready${names}`, 'Wait for the daemons', chains, {
     timeout: 65_000,
     asNodesStart: true,
-    explain,
+    explain: explainMicroovnError,
   });
 }
 
@@ -102,7 +124,11 @@ export function readyStep(labNodes: readonly Pick<OvnPlace, 'node'>[]): Step {
  */
 function bootstrapStep(node: string): Step {
   const chain = [waitReady(node), on(node, 'microovn', 'cluster', 'bootstrap')];
-  return commandsStep('bootstrap', `Bootstrap on ${node}`, [chain], { timeout: 180_000, beside: true, explain });
+  return commandsStep('bootstrap', `Bootstrap on ${node}`, [chain], {
+    timeout: 180_000,
+    beside: true,
+    explain: explainMicroovnError,
+  });
 }
 
 const waitReady = (node: string): NodeCommand => on(node, 'microovn', 'waitready', '--timeout', '60');
@@ -111,45 +137,52 @@ const waitReady = (node: string): NodeCommand => on(node, 'microovn', 'waitready
  * A step that creates a join token for `node` on the member `peer`.
  * @param retry whether an earlier token for this name may still exist
  */
-export function tokenStep(peer: string, node: string, retry: boolean): CommandsStep {
-  const chain = [...(retry ? [revokeToken(peer, node)] : []), addMember(peer, node)];
-  return commandsStep(`add:${node}`, `Create a token for ${node}`, [chain], { timeout: 120_000, explain });
+export function microovnTokenStep(peer: string, node: string, retry: boolean): CommandsStep {
+  const chain = [...(retry ? [buildRevokeTokenCommand(peer, node)] : []), buildAddMemberCommand(peer, node)];
+  return commandsStep(`add:${node}`, `Create a token for ${node}`, [chain], {
+    timeout: 120_000,
+    explain: explainMicroovnError,
+  });
 }
 
-export function joinStep(node: string, undo?: readonly NodeCommand[]): CommandsStep {
-  return commandsStep(`join:${node}`, `Join ${node}`, [[joinMember(node)]], {
+export function microovnJoinStep(node: string, undo?: readonly NodeCommand[]): CommandsStep {
+  return commandsStep(`join:${node}`, `Join ${node}`, [[buildJoinCommand(node)]], {
     timeout: 120_000,
-    explain,
+    explain: explainMicroovnError,
     ...(undo === undefined ? {} : { undo }),
   });
 }
 
 /** With the setting `demo`, creates the logical switch ls0 with a port for each of these nodes. */
-export function switchSteps(request: LabRequest, peer: string, labNodes: readonly OvnPlace[]): readonly CommandsStep[] {
-  if (!readSettings(request).demo) return [];
-  const options = { timeout: 90_000, busy: hasNoLeader, explain };
-  return [commandsStep('switch', 'Create the logical ports', [[logicalSwitch(peer, labNodes)]], options)];
+export function microovnSwitchSteps(
+  request: LabRequest,
+  peer: string,
+  labNodes: readonly OvnNodeAddresses[],
+): readonly CommandsStep[] {
+  if (!readMicroovnSettings(request).demo) return [];
+  const options = { timeout: 90_000, busy: hasNoLeader, explain: explainMicroovnError };
+  return [commandsStep('switch', 'Create the logical ports', [[buildMicroovnSwitchCommand(peer, labNodes)]], options)];
 }
 
 /** Prepares these nodes for workloads. With the setting `demo`, also gives each one a workload for its port on ls0. */
-export function workloadStep(request: LabRequest, labNodes: readonly OvnPlace[]): CommandsStep {
+export function microovnWorkloadStep(request: LabRequest, labNodes: readonly OvnNodeAddresses[]): CommandsStep {
   const suffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
-  const { demo } = readSettings(request);
+  const { demo } = readMicroovnSettings(request);
   const chains = labNodes.map((labNode) => [
-    integrationBridge(labNode, datapathOf(request), demo),
+    buildMicroovnBridgeCommand(labNode, getDatapathType(request), demo),
     ...(demo ? [on(labNode.node, 'workload-ports')] : []),
   ]);
   const [id, title] = demo ? ['demo', 'Connect the workload ports'] : ['mtu', 'Set the MTU for workloads'];
-  return commandsStep(`${id}${suffix}`, title, chains, { timeout: 90_000, explain });
+  return commandsStep(`${id}${suffix}`, title, chains, { timeout: 90_000, explain: explainMicroovnError });
 }
 
 /**
  * Declares the container of a MicroOVN node. MicroOVN's daemon reads the election timer for new databases from its
  * environment.
  */
-export function nodeKind(request: LabRequest, image: string): NodeKind {
+export function microovnNodeKind(request: LabRequest, image: string): NodeKind {
   return ovnNode(request, image, {
-    MICROOVN_ELECTION_TIMER: String(readSettings(request).electionTimer),
+    MICROOVN_ELECTION_TIMER: String(readMicroovnSettings(request).electionTimer),
   });
 }
 
@@ -160,7 +193,7 @@ export function nodeKind(request: LabRequest, image: string): NodeKind {
  * starts again, before its daemon is ready.
  * @throws LabError 'source/silent' if a node that has run before does not respond, since it may be a member
  */
-export function membersOf({ found, view }: LabNow): ReadonlySet<string> {
+export function listMicroovnMembers({ found, view }: CurrentLabState): ReadonlySet<string> {
   const startedNodes = found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
   const unresponsive = view?.nodes
     .filter(({ name, answers }) => startedNodes.includes(name) && !answers.answers)

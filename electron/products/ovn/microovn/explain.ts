@@ -1,12 +1,12 @@
-import type { Explanation, NodeCommand } from '../../../core/steps/step.ts';
+import type { FailureExplanation, NodeCommand } from '../../../core/steps/step.ts';
 
 /**
  * Translates a hard-to-understand error of a MicroOVN command into an explanation with a fix, or returns null for an
  * unknown error. The messages come from microcluster, which prints the same `CoreTokenRecord not found` for a used, an
  * unknown and a deleted token.
  */
-export function explain(output: string, { node }: NodeCommand): Explanation | null {
-  const known: readonly (readonly [RegExp, Explanation])[] = [
+export function explainMicroovnError(output: string, { node }: NodeCommand): FailureExplanation | null {
+  const known: readonly (readonly [RegExp, FailureExplanation])[] = [
     [
       /CoreTokenRecord not found|Token expired/,
       { message: `The token for ${node} was used or has expired.`, fix: 'Retry. This creates a new token.' },

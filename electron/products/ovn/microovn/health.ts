@@ -1,8 +1,8 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
-import type { OvnPlace } from '../info.ts';
-import { missingJoin, missingMembership, missingStatus } from '../../../core/recipes/database-health.ts';
-import { missingChassis, missingPorts, missingReplicas } from '../health.ts';
+import type { OvnNodeAddresses } from '../info.ts';
+import { checkMemberJoined, checkMembership, checkMemberStatuses } from '../../../core/recipes/database-health.ts';
+import { describeMissingChassis, describeUnboundPorts, describeMissingOvsdbReplicas } from '../health.ts';
 import { on } from '../../../core/recipes/commands.ts';
 import { waitForPort } from '../workloads/demo-ports.ts';
 
@@ -10,7 +10,7 @@ import { waitForPort } from '../workloads/demo-ports.ts';
  * Waits until all nodes are members with their final role, every database has its replicas and a leader, and all
  * chassis exist.
  */
-export function healthStep(labNodes: readonly OvnPlace[], demo: boolean): StepOf<'wait'> {
+export function microovnHealthStep(labNodes: readonly OvnNodeAddresses[], demo: boolean): StepOf<'wait'> {
   const nodes = labNodes.map(({ node }) => node);
   return {
     kind: 'wait',
@@ -19,10 +19,10 @@ export function healthStep(labNodes: readonly OvnPlace[], demo: boolean): StepOf
     timeout: 90_000,
     unmet: (view) =>
       describeMissingMembers(view, nodes) ??
-      missingReplicas(view, 'cluster', listMembersWithRole(view, 'voter')) ??
+      describeMissingOvsdbReplicas(view, 'cluster', listMembersWithRole(view, 'voter')) ??
       describeMissingCentral(view, nodes) ??
-      missingChassis(view, nodes) ??
-      (demo ? missingPorts(view, nodes) : null),
+      describeMissingChassis(view, nodes) ??
+      (demo ? describeUnboundPorts(view, nodes) : null),
     script: nodes.flatMap((node) => buildWaitCommands(node, demo)),
   };
 }
@@ -31,7 +31,7 @@ export function healthStep(labNodes: readonly OvnPlace[], demo: boolean): StepOf
  * Waits until a new member has its role, its own servers are connected and its chassis exists. Problems of other
  * members are ignored, since rolling back the join would not repair them.
  */
-export function joinedStep(node: string, demo: boolean): Step {
+export function microovnJoinedStep(node: string, demo: boolean): Step {
   return {
     kind: 'wait',
     id: 'health',
@@ -39,10 +39,10 @@ export function joinedStep(node: string, demo: boolean): Step {
     node,
     timeout: 90_000,
     unmet: (view) =>
-      missingJoin(view, node, 'ONLINE') ??
+      checkMemberJoined(view, node, 'ONLINE') ??
       describeMissingServers(view, node) ??
-      missingChassis(view, [node]) ??
-      (demo ? missingPorts(view, [node]) : null),
+      describeMissingChassis(view, [node]) ??
+      (demo ? describeUnboundPorts(view, [node]) : null),
     script: buildWaitCommands(node, demo),
   };
 }
@@ -61,8 +61,10 @@ function describeMissingServers(view: LabView, node: string): string | null {
   const votes = listMembersWithRole(view, 'voter').includes(node);
   const central = view.nodes.some(({ name, services }) => name === node && services.includes('central'));
   return (
-    (votes ? missingReplicas(view, 'cluster', [node]) : null) ??
-    (central ? (missingReplicas(view, 'nb', [node]) ?? missingReplicas(view, 'sb', [node])) : null)
+    (votes ? describeMissingOvsdbReplicas(view, 'cluster', [node]) : null) ??
+    (central
+      ? (describeMissingOvsdbReplicas(view, 'nb', [node]) ?? describeMissingOvsdbReplicas(view, 'sb', [node]))
+      : null)
   );
 }
 
@@ -72,7 +74,7 @@ function describeMissingServers(view: LabView, node: string): string | null {
  * spares.
  */
 function describeMissingMembers(view: LabView, nodes: readonly string[]): string | null {
-  const membership = missingMembership(view, nodes);
+  const membership = checkMembership(view, nodes);
   if (membership !== null) return membership;
   const pending = view.members.filter(({ role }) => role === 'PENDING').map(({ name }) => name);
   if (pending.length > 0) return `PENDING: ${pending.join(', ')}`;
@@ -84,7 +86,7 @@ function describeMissingMembers(view: LabView, nodes: readonly string[]): string
   };
   if (counts.voter !== voters) return `${counts.voter} of ${voters} voters`;
   if (counts['stand-by'] !== standbys) return `${counts['stand-by']} of ${standbys} stand-bys`;
-  return missingStatus(view, 'ONLINE');
+  return checkMemberStatuses(view, 'ONLINE');
 }
 
 function listMembersWithRole(view: LabView, role: string): readonly string[] {
@@ -99,5 +101,5 @@ function describeMissingCentral(view: LabView, nodes: readonly string[]): string
   const central = view.nodes.filter(({ services }) => services.includes('central')).map(({ name }) => name);
   const expectedCount = Math.min(nodes.length, 3);
   if (central.length < Math.min(expectedCount, 1)) return 'no member has the service central yet';
-  return missingReplicas(view, 'nb', central) ?? missingReplicas(view, 'sb', central);
+  return describeMissingOvsdbReplicas(view, 'nb', central) ?? describeMissingOvsdbReplicas(view, 'sb', central);
 }

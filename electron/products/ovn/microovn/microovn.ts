@@ -4,28 +4,28 @@ import type { OvnSources } from '../observe/sources.ts';
 import { MembersWatch } from './observe/members-watch.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { demoParameter, namespacesParameter, northbound, ovnNetworks, southbound, switchPrivileges } from '../info.ts';
-import { untilEnded } from '../../../core/recipes/commands.ts';
+import { waitForExitCommand } from '../../../core/recipes/commands.ts';
 import { checkDatapath, datapathParameter } from '../datapath.ts';
-import { addWorkload } from '../workloads/add-workload.ts';
+import { addWorkloadAction } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
 import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
-import type { ClientSpec } from '../../../core/recipes/recipe.ts';
-import { common } from './commands.ts';
-import { deploySteps, readSettings } from './deploy.ts';
-import { addSteps, removeSteps } from './resize.ts';
+import type { CanarySpec } from '../../../core/recipes/recipe.ts';
+import { microovnCommonFolder } from './commands.ts';
+import { planMicroovnDeploy, readMicroovnSettings } from './deploy.ts';
+import { planMicroovnAddMember, planMicroovnRemoveMember } from './resize.ts';
 import { ovsdbRaft } from '../traits.ts';
 import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
-import { northboundClient } from '../client/test-client.ts';
-import { workloads } from '../client/workloads.ts';
+import { createNorthboundClient } from '../client/test-client.ts';
+import { ovnDrillWorkloads } from '../client/workloads.ts';
 import { ovnRaftPorts } from '../traffic/ports.ts';
 import { ovnConnection } from '../connections.ts';
 import type { LogFile } from '../../../core/recipes/log-file.ts';
 import { ovsLogs } from '../logs.ts';
-import { troubles } from './troubles.ts';
+import { microovnTroubles } from './troubles.ts';
 import { withStoppedDaemons } from './observe/stopped-daemons.ts';
 import { withFormerMembers } from './observe/former-members.ts';
-import { recover } from './recover.ts';
+import { microovnRecoverAction } from './recover.ts';
 import { ovsdbDisk } from '../disk.ts';
 
 const cluster = {
@@ -38,9 +38,9 @@ const cluster = {
 } as const;
 
 const clientFiles = {
-  certificate: `${common}/data/pki/client-cert.pem`,
-  key: `${common}/data/pki/client-privkey.pem`,
-  authority: `${common}/data/pki/cacert.pem`,
+  certificate: `${microovnCommonFolder}/data/pki/client-cert.pem`,
+  key: `${microovnCommonFolder}/data/pki/client-privkey.pem`,
+  authority: `${microovnCommonFolder}/data/pki/cacert.pem`,
 };
 
 const info: Omit<RecipeInfo, 'actions'> = {
@@ -85,7 +85,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
     'microovn.ovn-nbctl show',
     'microovn.ovn-sbctl show',
     'microovn.ovs-vsctl show',
-    `microovn.ovn-appctl -t ${common}/run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound`,
+    `microovn.ovn-appctl -t ${microovnCommonFolder}/run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound`,
     'ping -c 3 -I vm1 10.0.0.2',
   ],
   connections: [northbound, southbound].map(({ id, ports }) => ovnConnection(id, ports.clients, clientFiles)),
@@ -109,9 +109,9 @@ const logs: readonly LogFile[] = [
  * @param log the name of its log and its service
  */
 const buildServerPaths = (base: string, log: string) => ({
-  socket: `${common}/run/${base}.sock`,
-  ctl: `${common}/run/${base}.ctl`,
-  log: `${common}/logs/${log}.log`,
+  socket: `${microovnCommonFolder}/run/${base}.sock`,
+  ctl: `${microovnCommonFolder}/run/${base}.ctl`,
+  log: `${microovnCommonFolder}/logs/${log}.log`,
   appctl: 'microovn.ovn-appctl',
   // The cluster database has no service of its own, because the MicroOVN daemon starts it.
   ...(log === 'cluster' ? {} : { service: { name: log, start: `snap start microovn.${log}` } }),
@@ -123,31 +123,36 @@ const buildDaemonPaths = (program: string, folder: string, service: string, unit
   program,
   service,
   start: `snap start microovn.${unit}`,
-  run: `${common}/run/${folder}`,
-  log: `${common}/logs/${service}.log`,
+  run: `${microovnCommonFolder}/run/${folder}`,
+  log: `${microovnCommonFolder}/logs/${service}.log`,
 });
 
 const sources: OvnSources = {
   databases: [
-    { ...cluster, name: 'MicroOVN', ...buildServerPaths('cluster/db', 'cluster'), disk: `${common}/state` },
+    {
+      ...cluster,
+      name: 'MicroOVN',
+      ...buildServerPaths('cluster/db', 'cluster'),
+      disk: `${microovnCommonFolder}/state`,
+    },
     {
       ...northbound,
       name: 'OVN_Northbound',
       ...northboundServer,
-      disk: `${common}/data/central/db/ovnnb_db.db`,
+      disk: `${microovnCommonFolder}/data/central/db/ovnnb_db.db`,
     },
     {
       ...southbound,
       name: 'OVN_Southbound',
       ...buildServerPaths('ovn/ovnsb_db', 'ovn-ovsdb-server-sb'),
-      disk: `${common}/data/central/db/ovnsb_db.db`,
+      disk: `${microovnCommonFolder}/data/central/db/ovnsb_db.db`,
     },
   ],
-  membership: (lab, ovn) => lab.add(new MembersWatch(lab, ovn, `${common}/state/control.socket`)),
+  membership: (lab, ovn) => lab.add(new MembersWatch(lab, ovn, `${microovnCommonFolder}/state/control.socket`)),
   hasWorkloads: true,
   clients: {
-    tlsOf: () => clientFiles,
-    serverCertificate: (id) => `${common}/data/pki/ovn${id}-cert.pem`,
+    getTls: () => clientFiles,
+    serverCertificate: (id) => `${microovnCommonFolder}/data/pki/ovn${id}-cert.pem`,
     listens: 'by table',
     renew: (node, owner) => ({
       do: 'type',
@@ -156,8 +161,8 @@ const sources: OvnSources = {
     }),
   },
   northd: {
-    run: `${common}/run/ovn`,
-    log: `${common}/logs/ovn-northd.log`,
+    run: `${microovnCommonFolder}/run/ovn`,
+    log: `${microovnCommonFolder}/logs/ovn-northd.log`,
     startedBy: 'runit',
     start: 'snap start microovn.ovn-northd',
   },
@@ -172,12 +177,12 @@ const sources: OvnSources = {
  * The test client of drills and experiments. It knows the addresses of all servers, and writes to the leader with the
  * certificate of its own node.
  */
-const canary: ClientSpec = {
+const canary: CanarySpec = {
   database: northbound.id,
-  settingsNow: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
-  client: (from) => northboundClient(from, clientFiles, { socket: northboundServer.socket }),
-  workloads,
-  killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', `${common}/run/ovn/ovnnb_db.pid`] }),
+  getObservedSettings: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
+  client: (from) => createNorthboundClient(from, clientFiles, { socket: northboundServer.socket }),
+  workloads: ovnDrillWorkloads,
+  killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', `${microovnCommonFolder}/run/ovn/ovnnb_db.pid`] }),
 };
 
 /** The recipe `microovn`: a MicroOVN cluster that is set up and resized with MicroOVN's own commands. */
@@ -194,15 +199,15 @@ export const microovn = defineRecipe({
   ],
   networks: () => ovnNetworks,
   check: checkDatapath,
-  deploy: deploySteps,
-  formsCluster: (request) => readSettings(request).form,
-  addMember: addSteps,
-  removeMember: removeSteps,
+  deploy: planMicroovnDeploy,
+  formsCluster: (request) => readMicroovnSettings(request).form,
+  addMember: planMicroovnAddMember,
+  removeMember: planMicroovnRemoveMember,
   // A `microovn` process runs for the whole of a bootstrap or a join, so the node is idle when none is left.
-  waitUntilIdle: untilEnded('microovn', 90),
-  actions: [addWorkload('microovn.'), recover],
-  disk: ovsdbDisk(`${common}/data/central/db`, `${common}/state/database`),
-  troubles,
+  waitUntilIdle: waitForExitCommand('microovn', 90),
+  actions: [addWorkloadAction('microovn.'), microovnRecoverAction],
+  disk: ovsdbDisk(`${microovnCommonFolder}/data/central/db`, `${microovnCommonFolder}/state/database`),
+  troubles: microovnTroubles,
   canary,
   data: northboundData({ idleMiB: 60, socket: northboundServer.socket, prefix: 'microovn.' }),
   observe: observeWith((lab) => withFormerMembers(lab.request.name, withStoppedDaemons(lab, watchOvn(lab, sources))), {

@@ -1,30 +1,32 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { replicaOn } from '../../../core/recipes/promote-by-hand.ts';
-import { recoverQuorum } from '../../../core/recipes/recover-quorum.ts';
+import { findReplica } from '../../../core/recipes/manual-promotion.ts';
+import { recoverQuorumAction } from '../../../core/recipes/recover-quorum.ts';
 import { hasNoLeader } from '../health.ts';
-import { fileCopies } from '../recovery/file-copies.ts';
-import { newCluster, stopServers } from '../recovery/new-cluster.ts';
-import { common, ovnDatabases } from './commands.ts';
-import { readSettings } from './deploy.ts';
-import { portOf } from '../workloads/demo-ports.ts';
+import { createOvsdbFileComparer } from '../recovery/file-comparer.ts';
+import { buildNewClusterCommands, buildStopServicesCommands } from '../recovery/new-cluster.ts';
+import { microovnCommonFolder, microovnOvnDatabases } from './commands.ts';
+import { readMicroovnSettings } from './deploy.ts';
+import { getDemoPortName } from '../workloads/demo-ports.ts';
 
 const getDatabaseFile = (id: string) =>
-  id === 'cluster' ? `${common}/state/database/microovn.db` : `${common}/data/central/db/ovn${id}_db.db`;
+  id === 'cluster'
+    ? `${microovnCommonFolder}/state/database/microovn.db`
+    : `${microovnCommonFolder}/data/central/db/ovn${id}_db.db`;
 
-const servers = ['cluster', ...ovnDatabases.map(({ id }) => `ovn-ovsdb-server-${id}`)];
+const servers = ['cluster', ...microovnOvnDatabases.map(({ id }) => `ovn-ovsdb-server-${id}`)];
 
 /**
  * The action that recovers a MicroOVN lab from a lost quorum: it turns each database on one surviving node into a new
  * single-server cluster, and removes the lost members. MicroOVN's own cluster database is not checked for lost writes,
  * because it only lists the members, and the lost ones are removed from it anyway.
  */
-export const recover = recoverQuorum({
+export const microovnRecoverAction = recoverQuorumAction({
   byFiles: [],
   madeAgain: ['cluster'],
-  copies: () => fileCopies(getDatabaseFile),
+  copies: () => createOvsdbFileComparer(getDatabaseFile),
   steps: ({ node, view, found, request, gaveUp }, lost) => {
-    const databaseWithoutVote = view?.databases.find((database) => replicaOn(database, node)?.votes === false);
+    const databaseWithoutVote = view?.databases.find((database) => findReplica(database, node)?.votes === false);
     if (databaseWithoutVote !== undefined && gaveUp === undefined)
       throw new LabError(
         'input/invalid',
@@ -38,14 +40,19 @@ export const recover = recoverQuorum({
     const client = (program: string, ...args: readonly string[]) =>
       on(node, `microovn.ovn-${program}`, '--timeout=20', '--if-exists', ...args);
     return [
-      commandsStep('stop', `Stop the daemon and the servers of ${node}`, [stopServers(node, ['daemon', ...servers])], {
-        undo: [on(node, 'sv', 'up', ...servers, 'daemon')],
-        undoAtOnce: true,
-      }),
+      commandsStep(
+        'stop',
+        `Stop the daemon and the servers of ${node}`,
+        [buildStopServicesCommands(node, ['daemon', ...servers])],
+        {
+          undo: [on(node, 'sv', 'up', ...servers, 'daemon')],
+          undoAtOnce: true,
+        },
+      ),
       commandsStep(
         'recover',
         'Make a new cluster of each database',
-        ['cluster', 'nb', 'sb'].map((id) => newCluster(view, node, id, getDatabaseFile(id))),
+        ['cluster', 'nb', 'sb'].map((id) => buildNewClusterCommands(view, node, id, getDatabaseFile(id))),
         {
           note: "MicroOVN has no command for this. Its own database is OVSDB only in Quorate's re-creation, and dqlite in the snap.",
         },
@@ -78,7 +85,7 @@ export const recover = recoverQuorum({
         [
           lost.flatMap((one) => [
             client('sbctl', 'chassis-del', one),
-            ...(readSettings(request).demo ? [client('nbctl', 'lsp-del', portOf(one))] : []),
+            ...(readMicroovnSettings(request).demo ? [client('nbctl', 'lsp-del', getDemoPortName(one))] : []),
           ]),
         ],
         { timeout: 90_000, busy: hasNoLeader },

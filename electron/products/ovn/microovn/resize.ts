@@ -1,51 +1,51 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { endChassisStep } from '../end-chassis.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { killChassisStep } from '../kill-chassis.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
-import { nodesStep, placeOf, viewOf } from '../../../core/recipes/lab-objects.ts';
+import { nodesStep, getNodeAddresses, requireView } from '../../../core/recipes/lab-objects.ts';
 import { refuseQuorumLoss } from '../../../core/recipes/database-health.ts';
-import { hasNoLeader, missingRemoval } from '../health.ts';
-import type { LabNow } from '../../../core/recipes/lab.ts';
+import { hasNoLeader, describeIncompleteOvnRemoval } from '../health.ts';
+import type { CurrentLabState } from '../../../core/recipes/lab.ts';
 import type { OvnLab } from '../info.ts';
 import { joinedPacketStep } from '../packet.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { kick, kickReplaced } from './commands.ts';
+import { buildMicroovnKickCommands, buildKickReplacedCommands } from './commands.ts';
 import {
-  workloadStep,
-  joinStep,
-  membersOf,
-  nodeKind,
-  readSettings,
-  readyStep,
-  switchSteps,
-  tokenStep,
+  microovnWorkloadStep,
+  microovnJoinStep,
+  listMicroovnMembers,
+  microovnNodeKind,
+  readMicroovnSettings,
+  microovnReadyStep,
+  microovnSwitchSteps,
+  microovnTokenStep,
 } from './deploy.ts';
-import { explain } from './explain.ts';
-import { joinedStep } from './health.ts';
-import { quorumBeyondCut } from '../../../core/recipes/across-cuts.ts';
-import type { Leaving } from '../../../core/recipes/lab.ts';
-import { isPutOut } from '../../../core/recipes/removal.ts';
-import { portOf } from '../workloads/demo-ports.ts';
+import { explainMicroovnError } from './explain.ts';
+import { microovnJoinedStep } from './health.ts';
+import { findUnreachableQuorum } from '../../../core/recipes/across-cuts.ts';
+import type { RemovalRequest } from '../../../core/recipes/lab.ts';
+import { needsForcedRemoval } from '../../../core/recipes/removal.ts';
+import { getDemoPortName } from '../workloads/demo-ports.ts';
 import { chassisOptionsStep } from '../chassis-options.ts';
 
 /** Plans the addition of a node to a MicroOVN lab, with MicroOVN's own commands for the token and the join. */
-export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
+export function planMicroovnAddMember(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
-  const { demo } = readSettings(request);
-  const labNode = placeOf(node, subnets);
+  const { demo } = readMicroovnSettings(request);
+  const labNode = getNodeAddresses(node, subnets);
   const peer = choosePeer(lab, node);
-  const member = membersOf(lab).has(node);
+  const member = listMicroovnMembers(lab).has(node);
   const undo = [on(peer, 'microovn', 'cluster', 'remove', node, '--force')];
   return [
-    nodesStep(request, [labNode], nodeKind(request, image)),
-    readyStep([labNode]),
-    ...(member ? [] : [tokenStep(peer, node, true), joinStep(node, undo)]),
-    ...switchSteps(request, peer, [labNode]),
-    workloadStep(request, [labNode]),
+    nodesStep(request, [labNode], microovnNodeKind(request, image)),
+    microovnReadyStep([labNode]),
+    ...(member ? [] : [microovnTokenStep(peer, node, true), microovnJoinStep(node, undo)]),
+    ...microovnSwitchSteps(request, peer, [labNode]),
+    microovnWorkloadStep(request, [labNode]),
     chassisOptionsStep(lab, node, 'microovn.'),
-    joinedStep(node, demo),
-    joinedPacketStep(labNode, placeOf(peer, subnets)),
+    microovnJoinedStep(node, demo),
+    joinedPacketStep(labNode, getNodeAddresses(peer, subnets)),
   ];
 }
 
@@ -55,11 +55,11 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
  * `chassis-del`.
  * @throws LabError 'input/invalid' if a database would lose its quorum or its only replica
  */
-export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
+export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly Step[] {
   const { request, node } = lab;
-  const force = isPutOut(lab);
-  const { demo } = readSettings(request);
-  const view = viewOf(lab);
+  const force = needsForcedRemoval(lab);
+  const { demo } = readMicroovnSettings(request);
+  const view = requireView(lab);
   const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
   const forced = force || !isRunning;
   assertNotOnlyCentral(view, node, isRunning);
@@ -70,24 +70,30 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
   // A daemon that responds removes its own servers from the databases, even with `--force`.
   const leavesByItself = !forced || (isRunning && member?.status === 'ONLINE');
   const leaveCommands = [
-    ...kickReplaced(view),
-    ...kick(view, node, leavesByItself),
+    ...buildKickReplacedCommands(view),
+    ...buildMicroovnKickCommands(view, node, leavesByItself),
     ...(member === undefined ? [] : [remove]),
   ];
   const cleanupCommands = [
     ...(forced ? [on(peer, 'microovn.ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node)] : []),
-    ...(demo ? [on(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', portOf(node))] : []),
+    ...(demo ? [on(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))] : []),
   ];
   const step = (id: string, title: string, chain: readonly NodeCommand[]) =>
     chain.length === 0
       ? []
-      : [commandsStep(`${id}:${node}`, title, [chain], { timeout: 90_000, busy: hasNoLeader, explain })];
+      : [
+          commandsStep(`${id}:${node}`, title, [chain], {
+            timeout: 90_000,
+            busy: hasNoLeader,
+            explain: explainMicroovnError,
+          }),
+        ];
   const others = lab.found.nodes.map((found) => found.node).filter((name) => name !== node);
   return [
     ...(isRunning && !leavesByItself
       ? [
           ...step('leave', `Remove ${node} from the cluster`, leaveCommands),
-          endChassisStep(node),
+          killChassisStep(node),
           ...step('forget', `Remove ${node} from OVN`, cleanupCommands),
         ]
       : step('leave', `Remove ${node} from the cluster`, [...leaveCommands, ...cleanupCommands])),
@@ -120,7 +126,7 @@ function assertNotOnlyCentral({ nodes }: LabView, node: string, isRunning: boole
 function canTransferVote(view: LabView, node: string): boolean {
   const cluster = view.databases.find(({ id }) => id === 'cluster');
   const hasOnlinePeer = view.members.some(({ name, status }) => name !== node && status === 'ONLINE');
-  return hasOnlinePeer && cluster !== undefined && quorumOf(cluster).state === 'quorum';
+  return hasOnlinePeer && cluster !== undefined && getQuorum(cluster).state === 'quorum';
 }
 
 function removedStep(others: readonly string[], node: string): Step {
@@ -129,7 +135,7 @@ function removedStep(others: readonly string[], node: string): Step {
     id: `without:${node}`,
     title: `Wait until no database lists ${node}`,
     timeout: 60_000,
-    unmet: (view) => missingRemoval(view, node),
+    unmet: (view) => describeIncompleteOvnRemoval(view, node),
     script: others.map((name) => on(name, 'microovn', 'waitready', '--timeout', '60')),
   };
 }
@@ -139,13 +145,13 @@ function removedStep(others: readonly string[], node: string): Step {
  * not cut off. Among these, a node with replicas of the cluster database and of OVN's databases is preferred, because
  * some commands use local sockets.
  */
-function choosePeer({ found, view }: LabNow, node: string): string {
+function choosePeer({ found, view }: CurrentLabState, node: string): string {
   const rank = (name: string) => {
     const nodeView = view?.nodes.find((one) => one.name === name);
     const member = view?.members.find((one) => one.name === name);
     // In order of importance: each criterion outweighs all later ones together.
     const criteria = [
-      quorumBeyondCut(view, name) === undefined,
+      findUnreachableQuorum(view, name) === undefined,
       member?.status === 'ONLINE',
       nodeView?.cut !== true,
       member?.role === 'voter' || member?.role === 'stand-by',

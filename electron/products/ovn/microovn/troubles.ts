@@ -1,14 +1,14 @@
 import type { RecipeTroubles, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { chassisClient } from '../troubles/client.ts';
 import { daemonTroubles } from '../troubles/daemons.ts';
-import { expiredBy, replaceCertificate, type OvnLayout } from '../troubles/layout.ts';
-import { raftTroubles } from '../troubles/raft.ts';
-import { common } from './commands.ts';
+import { expiredCertificateOptions, replaceCertificateScript, type OvnLayout } from '../troubles/layout.ts';
+import { ovsdbRaftTroubles } from '../troubles/raft.ts';
+import { microovnCommonFolder } from './commands.ts';
 
 /** The paths of OVN in a MicroOVN node, and the commands that stop and start the Northbound server. */
-export const layout: OvnLayout = {
-  run: `${common}/run/ovn`,
-  data: `${common}/data/central/db`,
+export const microovnLayout: OvnLayout = {
+  run: `${microovnCommonFolder}/run/ovn`,
+  data: `${microovnCommonFolder}/data/central/db`,
   remote: 'db:OVN_Northbound,NB_Global,connections',
   stop: 'snap stop microovn.ovn-ovsdb-server-nb',
   start: 'snap start microovn.ovn-ovsdb-server-nb',
@@ -21,8 +21,9 @@ const stopCommands = {
   switchDatabase: 'sv down switch-database',
 };
 
-const pki = `${common}/data/pki`;
-const localCtlCommand = (id: 'nb' | 'sb') => `ovn-${id}ctl --db=unix:${layout.run}/ovn${id}_db.sock --no-leader-only`;
+const pki = `${microovnCommonFolder}/data/pki`;
+const localCtlCommand = (id: 'nb' | 'sb') =>
+  `ovn-${id}ctl --db=unix:${microovnLayout.run}/ovn${id}_db.sock --no-leader-only`;
 
 /**
  * Returns a script that recreates the Southbound's connection with these options, because a server only applies the
@@ -68,17 +69,20 @@ const connectionTroubles: readonly Trouble[] = [
 ];
 
 const installTestAuthority = `openssl genpkey -algorithm ec -pkeyopt ec_paramgen_curve:prime256v1 -out /tmp/ca-privkey.pem
-${replaceCertificate('/tmp/ca')}
+${replaceCertificateScript('/tmp/ca')}
 microovn certificates set-ca --cert /tmp/ca-cert.pem --key /tmp/ca-privkey.pem >&2
 cat /tmp/ca-privkey.pem`;
 
-const expireClient = replaceCertificate(`${pki}/client`, expiredBy(`${pki}/cacert.pem`, '/tmp/authority'));
+const expireClient = replaceCertificateScript(
+  `${pki}/client`,
+  expiredCertificateOptions(`${pki}/cacert.pem`, '/tmp/authority'),
+);
 
 const certificateTroubles: readonly Trouble[] = [
   {
     name: 'foreign-certificate',
     title: "The leader's certificate is not signed by the cluster",
-    stage: [{ on: 'leader', run: replaceCertificate(`${pki}/ovnnb`) }],
+    stage: [{ on: 'leader', run: replaceCertificateScript(`${pki}/ovnnb`) }],
     says: { about: 'leader', code: 'client/refused', texts: ['reissue ovnnb'] },
     expect: 'no-writes',
   },
@@ -127,12 +131,12 @@ const daemonsStopped: Trouble = {
  * The troubles (staged faults, each with the diagnosis that Quorate must give) of the MicroOVN recipe, for
  * `quorate recipe test`.
  */
-export const troubles: RecipeTroubles = {
-  client: chassisClient(layout.run, 30),
+export const microovnTroubles: RecipeTroubles = {
+  client: chassisClient(microovnLayout.run, 30),
   settings: { electionTimer: 3000 },
   troubles: [
-    ...raftTroubles(layout),
-    ...daemonTroubles(layout.run, stopCommands),
+    ...ovsdbRaftTroubles(microovnLayout),
+    ...daemonTroubles(microovnLayout.run, stopCommands),
     ...connectionTroubles,
     ...certificateTroubles,
     forceRemoved,

@@ -1,25 +1,25 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { Lasts } from '../../../core/observers/lasting.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import type { WatchedNode } from '../../../core/observers/node-sources.ts';
-import type { ObservedLab, Part } from '../../../core/observers/observed-lab.ts';
-import { connectionLinesWith } from './daemons/daemon-advice.ts';
+import type { ObservedLab, ObserverPart } from '../../../core/observers/observed-lab.ts';
+import { restrictConnectionPatterns } from './daemons/daemon-advice.ts';
 import type { FindQuote } from './daemons/log-quotes.ts';
 import { TablesWatch } from './network/tables-watch.ts';
-import type { OvnDatabase } from './ovsdb/database-server.ts';
+import type { ObservedOvnDatabase } from './ovsdb/database-server.ts';
 import { DiskSource } from './ovsdb/disk-source.ts';
 import type { TableRequests } from './ovsdb/monitors.ts';
-import { DatabaseWatch, type Surroundings } from './raft/database-watch.ts';
-import { databaseWarnings } from './raft/warnings.ts';
+import { RaftDatabaseWatch, type RaftWatchContext } from './raft/database-watch.ts';
+import { listOvsdbWarnings } from './raft/warnings.ts';
 import type { OvnSources } from './sources.ts';
-import { syncWarnings } from './sync/warnings.ts';
+import { listActiveBackupWarnings } from './sync/warnings.ts';
 import { SyncWatch } from './sync/watch.ts';
-import { addressOn } from '../../../engines/nodes/addresses.ts';
-import { ServiceLooks } from '../../../core/recipes/service-looks.ts';
-import { stoppedWarnings } from './stopped-servers.ts';
+import { findNodeAddress } from '../../../engines/nodes/addresses.ts';
+import { ServicePoller } from '../../../core/recipes/service-poller.ts';
+import { listStoppedServerWarnings } from './stopped-servers.ts';
 
-type ReplicationWatch = DatabaseWatch | SyncWatch;
+type ReplicationWatch = RaftDatabaseWatch | SyncWatch;
 type Server = ReplicationWatch['sources'][number];
 
 const connectionWarningCodes = [
@@ -33,38 +33,41 @@ const connectionWarningCodes = [
  * Observes the replicated OVSDB databases of a lab, whether Raft or active-backup: the status of their servers on every
  * node, and their contents on one chosen node.
  */
-export class OvnDatabases implements Part {
-  readonly #rafts: readonly DatabaseWatch[];
+export class OvnDatabases implements ObserverPart {
+  readonly #rafts: readonly RaftDatabaseWatch[];
   readonly #syncs: readonly SyncWatch[];
   readonly #watches: readonly ReplicationWatch[];
-  readonly #serviceStates: ServiceLooks;
+  readonly #serviceStates: ServicePoller;
   readonly #contents: { readonly watch: TablesWatch; readonly of: ReplicationWatch }[] = [];
 
   constructor(
     private readonly lab: ObservedLab,
     { databases, sync, isClient }: OvnSources,
-    baseSurroundings: Omit<Surroundings, 'isDiskFull'>,
+    baseSurroundings: Omit<RaftWatchContext, 'isDiskFull'>,
   ) {
     const files = databases.flatMap((one) => one.disk ?? one.file ?? []);
     const disks = lab.sources(
       (source) => new DiskSource(source, files),
       ({ node }) => isClient?.(node) !== true,
     );
-    const isDiskFull = (node: string, { disk, file }: OvnDatabase) =>
+    const isDiskFull = (node: string, { disk, file }: ObservedOvnDatabase) =>
       disks.of(node)?.isFull(disk ?? file ?? '') === true;
     const options = { sockets: lab.sockets, now: lab.now, onChange: lab.changed, onConfirm: lab.confirmed };
-    const surroundings = { ...baseSurroundings, isDiskFull, linkDelay: () => lab.links.slowest };
-    const nodeAt = (address: string) => lab.nodes.at(address);
+    const surroundings = { ...baseSurroundings, isDiskFull, linkDelay: () => lab.links.slowestMs };
+    const nodeAt = (address: string) => lab.nodes.findByAddress(address);
     this.#rafts =
-      sync === undefined ? databases.map((one) => new DatabaseWatch(one, { ...options, surroundings })) : [];
+      sync === undefined ? databases.map((one) => new RaftDatabaseWatch(one, { ...options, surroundings })) : [];
     this.#syncs =
       sync === undefined ? [] : databases.map((one) => new SyncWatch(one, { ...options, ...sync, nodeAt, isDiskFull }));
-    this.#serviceStates = lab.add(new ServiceLooks(lab, []));
+    this.#serviceStates = lab.add(new ServicePoller(lab, []));
     this.#watches = [...this.#rafts, ...this.#syncs];
   }
 
   /** Starts monitoring tables of a database. They stay empty if the lab does not have that database. */
-  contents(id: OvnDatabase['id'], tables: TableRequests): { readonly watch: TablesWatch; readonly socket: string } {
+  monitorContents(
+    id: ObservedOvnDatabase['id'],
+    tables: TableRequests,
+  ): { readonly watch: TablesWatch; readonly socket: string } {
     const replicationWatch = this.#watches.find(({ database }) => database.id === id);
     const watch = new TablesWatch(replicationWatch?.database.name ?? '', tables, this.lab.changed);
     if (replicationWatch !== undefined) this.#contents.push({ watch, of: replicationWatch });
@@ -75,7 +78,7 @@ export class OvnDatabases implements Part {
     return this.#watches.map((one) => one.view());
   }
 
-  serversOn(node: string): readonly Server[] {
+  listServers(node: string): readonly Server[] {
     return this.#watches.flatMap(({ sources }): readonly Server[] => sources).filter((server) => server.node === node);
   }
 
@@ -92,21 +95,21 @@ export class OvnDatabases implements Part {
     return this.#watches.some((one) => one.asking(node));
   }
 
-  warnings(lasts: Lasts, find: FindQuote): readonly Warning[] {
+  warnings(lasts: HasPersisted, find: FindQuote): readonly Warning[] {
     const lab = this.lab.request.name;
-    const isMember = (node: string) => this.#rafts.some((raft) => quorumOf(raft.view()).voting.includes(node));
+    const isMember = (node: string) => this.#rafts.some((raft) => getQuorum(raft.view()).voting.includes(node));
     return [
       ...this.#watches.flatMap((one) =>
-        databaseWarnings({ lab, database: one.view(), server: one.database, isMember }, lasts),
+        listOvsdbWarnings({ lab, database: one.view(), server: one.database, isMember }, lasts),
       ),
       ...this.#rafts.flatMap((raft) => [
         ...raft.warnings(),
-        ...stoppedWarnings(
-          { lab, database: raft.view(), server: raft.database, looks: this.#serviceStates, find },
+        ...listStoppedServerWarnings(
+          { lab, database: raft.view(), server: raft.database, serviceStates: this.#serviceStates, find },
           lasts,
         ),
       ]),
-      ...syncWarnings({ lab, subjects: this.#syncs }, lasts),
+      ...listActiveBackupWarnings({ lab, subjects: this.#syncs }, lasts),
     ].map((warning) => this.#withQuote(warning, find));
   }
 
@@ -121,9 +124,9 @@ export class OvnDatabases implements Part {
     if (node === undefined || watch === undefined || log === undefined || !connectionWarningCodes.includes(code))
       return warning;
     // The log has lines about all peers, so only those with the addresses of the affected ones are searched.
-    const peers = warning.peers ?? (code === 'replica/unreachable' ? quorumOf(watch.view()).leaders : []);
-    const hosts = peers.flatMap((peer) => addressOn(this.lab.nodes.named(peer), 'mgmt') ?? []);
-    const quote = find(node, log, connectionLinesWith(hosts));
+    const peers = warning.peers ?? (code === 'replica/unreachable' ? getQuorum(watch.view()).leaders : []);
+    const hosts = peers.flatMap((peer) => findNodeAddress(this.lab.nodes.findByName(peer), 'mgmt') ?? []);
+    const quote = find(node, log, restrictConnectionPatterns(hosts));
     return quote === null ? warning : { ...warning, quote };
   }
 
@@ -140,7 +143,7 @@ export class OvnDatabases implements Part {
 
   get settled(): boolean {
     return (
-      this.lab.nodes.running.every((node) => this.serversOn(node).every(({ settled }) => settled)) &&
+      this.lab.nodes.running.every((node) => this.listServers(node).every(({ settled }) => settled)) &&
       this.#contents.every(({ watch, of }) => watch.loaded || of.sources.every(({ monitors }) => monitors === null)) &&
       this.#syncs.every((sync) => sync.measured) &&
       this.#rafts.every((raft) => raft.isJudged)

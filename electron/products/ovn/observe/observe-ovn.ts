@@ -2,40 +2,40 @@ import { hasVotes, type DatabaseView } from '../../../../shared/model/database.t
 import type { ChassisView } from '../../../../shared/model/logical-view.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { probeClients, type Probed } from '../../../core/observers/client-probe.ts';
-import { Lasting, type Lasts } from '../../../core/observers/lasting.ts';
-import type { ObservedLab, Watch } from '../../../core/observers/observed-lab.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import { probeClients, type ProbedDatabase } from '../../../core/observers/client-probe.ts';
+import { ProblemDebouncer, type HasPersisted } from '../../../core/observers/problem-debouncer.ts';
+import type { ObservedLab, ProductWatch } from '../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../core/observers/observer.ts';
-import { observedBy } from '../../../core/observers/poll-nodes.ts';
-import { allRemotes, ovsdbProbe, remoteKeys } from '../client/probe.ts';
+import { toObserved } from '../../../core/observers/poll-nodes.ts';
+import { formatAllRemotes, createOvsdbProbe, remoteKeys } from '../client/probe.ts';
 import { ChassisWatch } from './chassis/watch.ts';
 import { LogQuotes, type FindQuote } from './daemons/log-quotes.ts';
 import { OvnDatabases } from './databases.ts';
 import { NetworkReader } from './network/reader.ts';
-import { isLoaded } from '../data/loaded-mark.ts';
+import { hasLoadedMarker } from '../data/loaded-mark.ts';
 import type { TablesWatch } from './network/tables-watch.ts';
 import { northboundTables, southboundTables } from './network/tables.ts';
-import { NorthdWatch, serversAt } from './northd/watch.ts';
-import type { Member, Membership, OvnSources } from './sources.ts';
-import { unformedWarning, withUnfinished } from './unfinished.ts';
+import { NorthdWatch, resolveRemotes } from './northd/watch.ts';
+import type { ProductMember, ProductMembership, OvnSources } from './sources.ts';
+import { unformedWarning, addUnfinishedMembers } from './unfinished.ts';
 import { SchemaCheck } from './schemas.ts';
-import { withUpgradeFirst } from './versions.ts';
+import { adviseUpgradeBeforeConversion } from './versions.ts';
 import { FaultDelays, type IsDue } from './daemons/delays.ts';
-import { fewRemotes } from './remotes.ts';
+import { checkClientRemotes } from './remotes.ts';
 
 /**
  * Creates the observer of a lab with OVN. It combines the status of the databases, northd, the chassis and the logical
  * network into the lab's observations and warnings.
  */
-export function watchOvn(lab: ObservedLab, sources: OvnSources): Watch {
+export function watchOvn(lab: ObservedLab, sources: OvnSources): ProductWatch {
   return new OvnWatch(lab, sources);
 }
 
-class OvnWatch implements Watch {
+class OvnWatch implements ProductWatch {
   readonly #databases: OvnDatabases;
   /** The client probe of each database, by database id. */
-  readonly #probes = new Map<string, (database: DatabaseView) => Probed>();
+  readonly #probes = new Map<string, (database: DatabaseView) => ProbedDatabase>();
   /** The schema check of each database, by database id. */
   readonly #schemas = new Map<string, SchemaCheck>();
   readonly #northd: NorthdWatch;
@@ -45,13 +45,13 @@ class OvnWatch implements Watch {
   readonly #northbound: TablesWatch;
   readonly #network: NetworkReader;
   /** The product's list of members, or null if it has none. */
-  readonly #membership: Membership | null;
+  readonly #membership: ProductMembership | null;
   /**
    * The cached observations, with their debounced warnings. They are expensive to build for a large lab, so they are
    * only rebuilt after a change.
    */
   #current: Observations | null = null;
-  readonly #lasting: Lasting;
+  readonly #lasting: ProblemDebouncer;
   readonly #delays: FaultDelays;
 
   constructor(
@@ -59,10 +59,10 @@ class OvnWatch implements Watch {
     private readonly sources: OvnSources,
   ) {
     const { nodes } = lab;
-    this.#lasting = lab.add(new Lasting(lab.changed));
+    this.#lasting = lab.add(new ProblemDebouncer(lab.changed));
     this.#delays = lab.add(new FaultDelays(lab));
     const databases = new OvnDatabases(lab, sources, {
-      nodeAt: (address) => nodes.at(address),
+      nodeAt: (address) => nodes.findByAddress(address),
       nodeAnswers: (node) => this.#observeNode(node).answers,
       memberRole: (node) => this.#membership?.all.find(({ member }) => member.name === node)?.member.role ?? null,
       isCentral: (node) => getListedServices(this.#membership?.all ?? [], node).includes('central'),
@@ -75,25 +75,28 @@ class OvnWatch implements Watch {
       const { id } = database;
       const getRemotes = (node: string) => this.#getRemotesSetting(node, id);
       if (clients !== undefined)
-        this.#probes.set(database.id, probeClients(lab, ovsdbProbe(lab, database, clients, getRemotes)));
+        this.#probes.set(database.id, probeClients(lab, createOvsdbProbe(lab, database, clients, getRemotes)));
     }
     this.#northd = lab.add(new NorthdWatch(lab, sources));
     this.#quotes = lab.add(new LogQuotes(lab));
     this.#chassis = sources.chassis === null ? null : lab.add(new ChassisWatch(lab, sources.chassis));
-    const contents = { nb: databases.contents('nb', northboundTables), sb: databases.contents('sb', southboundTables) };
+    const contents = {
+      nb: databases.monitorContents('nb', northboundTables),
+      sb: databases.monitorContents('sb', southboundTables),
+    };
     for (const database of sources.databases)
       if (database.id !== 'cluster')
         this.#schemas.set(database.id, lab.add(new SchemaCheck(lab, database, contents[database.id].watch)));
     this.#northbound = contents.nb.watch;
     this.#network = new NetworkReader(contents.nb, contents.sb, {
       nodeOf: (chassis) => this.#findChassisNode(chassis),
-      runs: (node) => nodes.stateOf(node) === 'running',
-      bfdOf: (node) => this.#chassis?.bfdOf(node) ?? null,
+      runs: (node) => nodes.getState(node) === 'running',
+      bfdOf: (node) => this.#chassis?.getBfdState(node) ?? null,
     });
     this.#membership =
       sources.membership?.(lab, {
-        contents: (id, tables) => databases.contents(id, tables).watch,
-        respond: (node) => this.#observeServers(node).answers,
+        contents: (id, tables) => databases.monitorContents(id, tables).watch,
+        isResponding: (node) => this.#observeServers(node).answers,
       }) ?? null;
   }
 
@@ -107,12 +110,12 @@ class OvnWatch implements Watch {
     );
     const [global] = this.#northbound.tables.table('NB_Global').values();
     // Unfinished members are added outside the cache, because they also depend on the current time.
-    return this.sources.hasWorkloads === true && !isLoaded(global)
-      ? withUnfinished(this.#current, this.lab)
+    return this.sources.hasWorkloads === true && !hasLoadedMarker(global)
+      ? addUnfinishedMembers(this.#current, this.lab)
       : this.#current;
   }
 
-  #build(lasts: Lasts, find: FindQuote): Observations {
+  #build(lasts: HasPersisted, find: FindQuote): Observations {
     const { nodes } = this.lab;
     const { names } = nodes;
     const probed = this.#databases
@@ -120,7 +123,7 @@ class OvnWatch implements Watch {
       .map((database) => this.#probes.get(database.id)?.(database) ?? { database, warnings: [] });
     const members = this.#membership?.all ?? null;
     const { logical, network, backlog, lags, northdVersion } = this.#network.read(names);
-    const northd = this.#northd.look(
+    const northd = this.#northd.evaluate(
       probed.map(({ database }) => database),
       { backlog, revision: network },
       find,
@@ -130,17 +133,17 @@ class OvnWatch implements Watch {
     const chassis = new Set(chassisNodes.map(({ node }) => node));
     const southbound = databases.find(({ id }) => id === 'sb');
     const { tunnels = [], warnings = [] } =
-      this.#chassis?.look(
+      this.#chassis?.evaluate(
         {
-          namesOn: (node) => chassisNodes.filter((one) => one.node === node).map(({ name }) => name),
+          listChassisNames: (node) => chassisNodes.filter((one) => one.node === node).map(({ name }) => name),
           lags,
           northdVersion,
-          remotes: southbound === undefined ? null : allRemotes(this.lab, this.sources.clients, southbound),
+          remotes: southbound === undefined ? null : formatAllRemotes(this.lab, this.sources.clients, southbound),
           southboundWorks:
             logical.sb.answers &&
             southbound !== undefined &&
             southbound.outage === undefined &&
-            quorumOf(southbound).leader !== null,
+            getQuorum(southbound).leader !== null,
           isEnabled: (node) =>
             members === null || ['chassis', 'switch'].every((one) => getListedServices(members, node).includes(one)),
         },
@@ -154,7 +157,7 @@ class OvnWatch implements Watch {
       ...warnings.map(({ node }) => node),
       ...probed.flatMap((one) => one.warnings.map(({ quote }) => quote?.node)),
     ];
-    const northdVersions = new Map(names.map((node) => [node, this.#northd.versionOn(node)]));
+    const northdVersions = new Map(names.map((node) => [node, this.#northd.getVersion(node)]));
     const unformed = nodes.running.filter(
       (node) => this.sources.isClient?.(node) !== true && this.#databases.isUnformed(node),
     );
@@ -167,7 +170,7 @@ class OvnWatch implements Watch {
       clients: names.filter(
         (node) =>
           this.sources.isClient?.(node) === true &&
-          (chassis.has(node) || !logical.sb.answers || nodes.stateOf(node) !== 'running'),
+          (chassis.has(node) || !logical.sb.answers || nodes.getState(node) !== 'running'),
       ),
       tunnels,
       logical: { ...logical, chassis: logical.chassis.map((view) => this.#withConnection(view)) },
@@ -176,7 +179,7 @@ class OvnWatch implements Watch {
       versions: new Map(
         names.map((node) => [
           node,
-          { 'ovn-northd': northdVersions.get(node), 'ovn-controller': this.#chassis?.versionOn(node) },
+          { 'ovn-northd': northdVersions.get(node), 'ovn-controller': this.#chassis?.getVersion(node) },
         ]),
       ),
       answers: new Map(names.map((node) => [node, this.#observeNode(node)])),
@@ -186,8 +189,8 @@ class OvnWatch implements Watch {
         ...this.#databases.warnings(lasts, find),
         ...probed.flatMap((one) => one.warnings),
         ...databases
-          .flatMap((one) => this.#schemas.get(one.id)?.warnings(quorumOf(one).leader) ?? [])
-          .map((one) => withUpgradeFirst(this.lab.request.name, one, northdVersions)),
+          .flatMap((one) => this.#schemas.get(one.id)?.warnings(getQuorum(one).leader) ?? [])
+          .map((one) => adviseUpgradeBeforeConversion(this.lab.request.name, one, northdVersions)),
         ...northd.warnings,
         ...warnings,
         ...fewRemotesWarnings.filter(({ node }) => !failingNodes.includes(node)),
@@ -204,19 +207,19 @@ class OvnWatch implements Watch {
   #checkRemotes(view: DatabaseView, isDue: IsDue): readonly Warning[] {
     const { nodes, request } = this.lab;
     const database = this.sources.databases.find(({ id }) => id === view.id);
-    const completeRemotes = allRemotes(this.lab, this.sources.clients, view);
+    const completeRemotes = formatAllRemotes(this.lab, this.sources.clients, view);
     if (database === undefined || database.id === 'cluster' || completeRemotes === null || !hasVotes(view)) return [];
-    if (quorumOf(view).state !== 'quorum') return [];
+    if (getQuorum(view).state !== 'quorum') return [];
     const { id } = database;
     return nodes.all.flatMap(({ node, state, since, timeoutFactor = 1 }) => {
       const remotes = state === 'running' ? (this.#getRemotesSetting(node, id)?.split(/[, ]+/) ?? []) : [];
-      const reachedNodes = serversAt(remotes, {
+      const reachedNodes = resolveRemotes(remotes, {
         node,
         database,
-        nodeAt: (host) => nodes.at(host),
+        nodeAt: (host) => nodes.findByAddress(host),
         hasSharedAddress: false,
       });
-      const warning = fewRemotes(request.name, view, { node, id, reaches: reachedNodes, right: completeRemotes });
+      const warning = checkClientRemotes(request.name, view, { node, id, reachedNodes, completeRemotes });
       // The warning is delayed, because the settings are updated a moment after a member is added or removed.
       return warning !== null && isDue(`${node} ${id}`, 'absent', [{ since, timeoutFactor }]) ? [warning] : [];
     });
@@ -224,7 +227,7 @@ class OvnWatch implements Watch {
 
   #findChassisNode({ hostname, name, encapIp }: ChassisView): string | null {
     const { nodes } = this.lab;
-    return nodes.all.find(({ node }) => node === hostname || node === name)?.node ?? nodes.at(encapIp);
+    return nodes.all.find(({ node }) => node === hostname || node === name)?.node ?? nodes.findByAddress(encapIp);
   }
 
   #withConnection(view: ChassisView): ChassisView {
@@ -237,13 +240,13 @@ class OvnWatch implements Watch {
 
   /** Reports whether a database server or the Open vSwitch of a node responds, and when one last did. */
   #observeServers(node: string): Observed {
-    const servers = this.#databases.serversOn(node);
+    const servers = this.#databases.listServers(node);
     const ovs = this.#chassis?.switches.of(node);
     const lastResponseAt = Math.max(ovs?.lastAnswerAt ?? 0, ...servers.map(({ lastAnswerAt }) => lastAnswerAt ?? 0));
     const responds = ovs?.answers === true || servers.some(({ nodeResponds }) => nodeResponds);
-    return observedBy('ovsdb-server', {
+    return toObserved('ovsdb-server', {
       lastAnswerAt: lastResponseAt === 0 ? null : lastResponseAt,
-      answers: this.lab.nodes.stateOf(node) === 'running' && responds,
+      answers: this.lab.nodes.getState(node) === 'running' && responds,
       asking: lastResponseAt === 0 && this.#databases.asking(node),
     });
   }
@@ -259,7 +262,7 @@ class OvnWatch implements Watch {
       replicas.some(({ answers, votes }) => answers && votes !== null) && 'central',
       // northd is only listed if the user starts it. In other recipes it is part of `central`, or a resource of the
       // cluster manager.
-      this.sources.northd.startedBy === 'user' && this.#northd.runs(node) && 'northd',
+      this.sources.northd.startedBy === 'user' && this.#northd.isRunning(node) && 'northd',
       chassis.has(node) && 'chassis',
       this.#chassis?.switches.of(node)?.answers === true && 'switch',
     ];
@@ -268,6 +271,6 @@ class OvnWatch implements Watch {
 }
 
 /** Returns the services that the product lists for a node. */
-function getListedServices(members: readonly Member[], node: string): readonly string[] {
+function getListedServices(members: readonly ProductMember[], node: string): readonly string[] {
   return members.find(({ member }) => member.name === node)?.services ?? [];
 }

@@ -1,18 +1,18 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
-import { remoteKeys, setRemotesLine } from '../client/probe.ts';
+import { remoteKeys, formatSetRemotesCommand } from '../client/probe.ts';
 
 /** The setting through which the clients on a node find the servers of a clustered database. */
 export interface NodeRemotes {
   readonly node: string;
   readonly id: keyof typeof remoteKeys;
   /** The nodes whose servers the setting names, or null if that cannot be determined. */
-  readonly reaches: readonly string[] | null;
+  readonly reachedNodes: readonly string[] | null;
   /** The value of the setting that would name all servers. */
-  readonly right: string;
+  readonly completeRemotes: string;
 }
 
 /**
@@ -20,24 +20,24 @@ export interface NodeRemotes {
  * `ovn-nbctl` needs the leader, which any server can become, so it must know all. ovn-controller can use any server, so
  * half of them suffice, and it has a warning of its own if it knows none.
  */
-export function fewRemotes(
+export function checkClientRemotes(
   lab: string,
   database: DatabaseView,
-  { node, id, reaches, right }: NodeRemotes,
+  { node, id, reachedNodes, completeRemotes }: NodeRemotes,
 ): Warning | null {
-  if (reaches === null) return null;
-  const { members } = quorumOf(database);
-  const known = members.filter((one) => reaches.includes(one));
+  if (reachedNodes === null) return null;
+  const { members } = getQuorum(database);
+  const known = members.filter((one) => reachedNodes.includes(one));
   const lacking = members.filter((one) => !known.includes(one));
   if (id === 'nb' ? lacking.length === 0 : known.length === 0 || known.length >= lacking.length) return null;
   const effect =
     id === 'nb'
-      ? `Its clients cannot write while ${listed(lacking, 'or')} leads.`
-      : `Without ${listed(known)}, its flows would no longer follow changes of the network.`;
+      ? `Its clients cannot write while ${formatList(lacking, 'or')} leads.`
+      : `Without ${formatList(known)}, its flows would no longer follow changes of the network.`;
   return {
     code: 'client/few-addresses',
-    message: `${remoteKeys[id]} on ${node} lacks the address of ${database.short} on ${listed(lacking)}. ${effect}`,
-    ...advise(lab, 'Name all servers', { do: 'type', node, command: setRemotesLine(id, right) }),
+    message: `${remoteKeys[id]} on ${node} lacks the address of ${database.short} on ${formatList(lacking)}. ${effect}`,
+    ...advise(lab, 'Name all servers', { do: 'type', node, command: formatSetRemotesCommand(id, completeRemotes) }),
     node,
     database: id,
   };

@@ -4,11 +4,11 @@ import type { Warning } from '../../../../shared/model/warning.ts';
 import { JsonRpcSession } from '../../../../shared/ovsdb/session.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
-import { readFile } from '../../../engines/nodes/read-file.ts';
-import type { ObservedLab, Part } from '../../../core/observers/observed-lab.ts';
-import { parsed } from '../../../lib/state/state-file.ts';
+import { readNodeFile } from '../../../engines/nodes/read-file.ts';
+import type { ObservedLab, ObserverPart } from '../../../core/observers/observed-lab.ts';
+import { tryParseJson } from '../../../lib/state/state-file.ts';
 import type { TablesWatch } from './network/tables-watch.ts';
-import type { OvnDatabase } from './ovsdb/database-server.ts';
+import type { ObservedOvnDatabase } from './ovsdb/database-server.ts';
 import { compareNames } from '../../../../shared/text/name-order.ts';
 
 /** The timeout for reading each of the two schemas. */
@@ -17,21 +17,21 @@ const readTimeoutMs = 5000;
 const withVersion = v.object({ version: v.pipe(v.string(), v.regex(/^\d+\.\d+\.\d+$/)) });
 
 /** Whether a dotted version, e.g. `20.33.0`, is older than another one. */
-export const isOlder = (version: string, other: string): boolean => compareNames(version, other) < 0;
+export const isOlderVersion = (version: string, other: string): boolean => compareNames(version, other) < 0;
 
 /**
  * Warns if the schema that a database serves is older than the one installed with OVN's programs. A schema conversion
  * cancels all monitors (ovsdb-server(7), 4.1.17), so the schemas are only read again after the contents have been
  * reloaded.
  */
-export class SchemaCheck implements Part {
+export class SchemaCheck implements ObserverPart {
   #checkedTables: unknown = null;
   #outdatedSchema: { readonly served: string; readonly installed: string } | null = null;
   #isReading = false;
 
   constructor(
     private readonly lab: ObservedLab,
-    private readonly database: OvnDatabase,
+    private readonly database: ObservedOvnDatabase,
     private readonly contents: TablesWatch,
   ) {}
 
@@ -69,13 +69,13 @@ export class SchemaCheck implements Part {
 
   async #read(node: string, tables: unknown): Promise<void> {
     const { lab, database } = this;
-    const sockets = lab.sockets(lab.nodes.named(node)?.id ?? '');
+    const sockets = lab.sockets(lab.nodes.findByName(node)?.id ?? '');
     const session = new JsonRpcSession(database.name, sockets.open(database.socket), nodeTimers);
     const timeoutMs = readTimeoutMs * sockets.timeoutFactor;
     this.#isReading = true;
     const schemas = await Promise.all([
       session.call('get_schema', [database.name], timeoutMs),
-      readFile(sockets, `file:${this.#file}`, timeoutMs).then((file) => parsed(file?.toString() ?? '')),
+      readNodeFile(sockets, `file:${this.#file}`, timeoutMs).then((file) => tryParseJson(file?.toString() ?? '')),
     ]).catch((error: unknown) => {
       // An unresponsive server has its own warning. Its contents will be reloaded, which repeats this check.
       if (error instanceof LabError) return [];
@@ -84,7 +84,7 @@ export class SchemaCheck implements Part {
     session.close();
     if (this.#checkedTables !== tables) return;
     const [served, installed] = schemas.flatMap((schema) => (v.is(withVersion, schema) ? schema.version : []));
-    const isOld = served !== undefined && installed !== undefined && isOlder(served, installed);
+    const isOld = served !== undefined && installed !== undefined && isOlderVersion(served, installed);
     this.#outdatedSchema = isOld ? { served, installed } : null;
     this.#isReading = false;
     lab.changed();

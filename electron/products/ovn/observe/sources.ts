@@ -5,7 +5,7 @@ import type { OvsdbClients } from '../client/causes.ts';
 import type { ChassisDaemons } from './chassis/watch.ts';
 import type { TablesWatch } from './network/tables-watch.ts';
 import type { NorthdSetup } from './northd/warnings.ts';
-import type { OvnDatabase } from './ovsdb/database-server.ts';
+import type { ObservedOvnDatabase } from './ovsdb/database-server.ts';
 import type { TableRequests } from './ovsdb/monitors.ts';
 
 /**
@@ -13,7 +13,7 @@ import type { TableRequests } from './ovsdb/monitors.ts';
  * up. The paths are the same in every node.
  */
 export interface OvnSources {
-  readonly databases: readonly OvnDatabase[];
+  readonly databases: readonly ObservedOvnDatabase[];
   /** The daemons of a chassis, or null if the nodes are not chassis. */
   readonly chassis: ChassisDaemons | null;
   readonly northd: NorthdSetup;
@@ -29,26 +29,26 @@ export interface OvnSources {
   /** Whether the recipe connects a workload port on each member, so that a member without one is unfinished. */
   readonly hasWorkloads?: boolean;
   /** Creates the observer of the member list, if a product around OVN (MicroOVN) has one. */
-  readonly membership?: (lab: ObservedLab, ovn: OvnServers) => Membership;
+  readonly membership?: (lab: ObservedLab, ovn: OvnServers) => ProductMembership;
 }
 
-/** What the observer of OVN offers to a {@link Membership}. */
+/** What the observer of OVN offers to a {@link ProductMembership}. */
 export interface OvnServers {
   /** Monitors tables of a database, on the node that is best suited. */
-  contents(id: OvnDatabase['id'], tables: TableRequests): TablesWatch;
+  contents(id: ObservedOvnDatabase['id'], tables: TableRequests): TablesWatch;
   /** Whether a database or the switch of a node responds. */
-  respond(node: string): boolean;
+  isResponding(node: string): boolean;
 }
 
 /** A member, and the services that the product lists for it. */
-export interface Member {
+export interface ProductMember {
   readonly member: MemberView;
   readonly services: readonly string[];
 }
 
 /** The members that a product around OVN, such as MicroOVN, lists. */
-export interface Membership {
-  readonly all: readonly Member[];
+export interface ProductMembership {
+  readonly all: readonly ProductMember[];
   /** Returns the observation of a node that reports that it is in no cluster, or null for any other node. */
   unjoined(node: string): Observed | null;
 }

@@ -1,42 +1,42 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
-import type { Lasts } from '../../../core/observers/lasting.ts';
-import { explain, type KnownCause } from '../../../core/recipes/causes.ts';
-import type { ServiceLooks } from '../../../core/recipes/service-looks.ts';
-import { deathLines } from './daemons/daemon-advice.ts';
+import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
+import { explainError, type KnownCause } from '../../../core/recipes/causes.ts';
+import type { ServicePoller } from '../../../core/recipes/service-poller.ts';
+import { exitLogPatterns } from './daemons/daemon-advice.ts';
 import type { FindQuote } from './daemons/log-quotes.ts';
-import type { OvnDatabase } from './ovsdb/database-server.ts';
+import type { ObservedOvnDatabase } from './ovsdb/database-server.ts';
 import { upgradeAdvice } from './versions.ts';
 
 /** How long a server must be down before it is reported. runit restarts a killed server in less time. */
 const debounceMs = 2000;
 
 /** The inputs for the warnings about the stopped servers of one database. */
-export interface StoppedFacts {
+export interface StoppedServerFacts {
   /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly database: DatabaseView;
-  readonly server: OvnDatabase;
-  readonly looks: ServiceLooks;
+  readonly server: ObservedOvnDatabase;
+  readonly serviceStates: ServicePoller;
   readonly find: FindQuote;
 }
 
 /** Returns the warnings about servers of a Raft database whose runit service is stopped or keeps crashing. */
-export function stoppedWarnings(
-  { lab, database, server, looks, find }: StoppedFacts,
-  lasts: Lasts,
+export function listStoppedServerWarnings(
+  { lab, database, server, serviceStates, find }: StoppedServerFacts,
+  lasts: HasPersisted,
 ): readonly Warning[] {
   const { id, short, replicas } = database;
   const { service, log } = server;
   if (service === undefined || log === undefined) return [];
   return replicas.flatMap(({ node, kind, impaired }): readonly Warning[] => {
     if (kind !== 'stopped' || impaired !== undefined) return [];
-    const state = looks.want(node)?.services.get(service.name);
+    const state = serviceStates.request(node)?.services.get(service.name);
     if (!lasts(`${id} stopped ${node}`, debounceMs) || state === undefined) return [];
     const about = { node, database: id };
     if (state.isCrashing) {
-      const advice = explain(find(node, log, deathLines), crashCauses(lab, node));
+      const advice = explainError(find(node, log, exitLogPatterns), crashCauses(lab, node));
       return [{ code: 'replica/crashing', message: `${short} keeps crashing on ${node}.`, ...advice, ...about }];
     }
     if (state.isWanted) return [];

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import type { FoundNode } from '../../../engines/found.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
 import { label } from '../../../engines/labels.ts';
 import { LabNodes } from '../../../core/observers/lab-nodes.ts';
 import type { Observations } from '../../../core/observers/observer.ts';
-import { withUnfinished } from './unfinished.ts';
+import { addUnfinishedMembers } from './unfinished.ts';
 
 const now = 100_000;
 const names = ['node-1', 'node-2', 'node-3'];
@@ -31,7 +31,7 @@ function seen(network: object = {}, facts: Partial<FoundNode> = {}, demo = true)
       (node) => ({ node, state: 'running', since: 0, labels: {}, attached: [], ...facts }) as unknown as FoundNode,
     ),
   );
-  return withUnfinished(ovn, { request, nodes, now: () => now });
+  return addUnfinishedMembers(ovn, { request, nodes, now: () => now });
 }
 
 it('warns about members whose workload port is not connected, with the command that connects it', () => {

@@ -3,11 +3,11 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import type { FoundNode } from '../../../engines/found.ts';
-import { detachedAddresses } from '../../../engines/nodes/addresses.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import { listDetachedAddresses } from '../../../engines/nodes/addresses.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../core/observers/observer.ts';
-import { portOf } from '../workloads/demo-ports.ts';
+import { getDemoPortName } from '../workloads/demo-ports.ts';
 
 /** The time after its start during which a node may still be connecting its port. */
 const startupGraceMs = 10_000;
@@ -19,7 +19,7 @@ const demoSwitch = 'ls0';
  * Marks as unfinished, with a warning, the members whose workload port is not connected because the run that added them
  * was interrupted. Finishing the lab connects the port.
  */
-export function withUnfinished(
+export function addUnfinishedMembers(
   observations: Observations,
   { request, nodes, now }: Pick<ObservedLab, 'request' | 'nodes' | 'now'>,
 ): Observations {
@@ -49,15 +49,15 @@ function listNodesWithoutPort(
   const bound = new Set(ports.filter(({ node }) => node !== null).map(({ name }) => name));
   return nodes
     .filter((node) => node.state === 'running' && now - (node.since ?? 0) >= startupGraceMs)
-    .filter((node) => detachedAddresses(node).length === 0)
+    .filter((node) => listDetachedAddresses(node).length === 0)
     .map(({ node }) => node)
-    .filter((node) => hosts.has(node) && !bound.has(portOf(node)));
+    .filter((node) => hosts.has(node) && !bound.has(getDemoPortName(node)));
 }
 
 const unboundPortWarning = (lab: string, node: string): Warning => ({
   code: 'port/unbound',
   unfinished: true,
-  message: `${node} is a member, but its workload port ${portOf(node)} is not connected.`,
+  message: `${node} is a member, but its workload port ${getDemoPortName(node)} is not connected.`,
   ...advise(lab, '', { do: 'finish' }),
   node,
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isOlderRelease, withUpgradeFirst } from './versions.ts';
+import { isOlderRelease, adviseUpgradeBeforeConversion } from './versions.ts';
 
 test.each([
   ['23.03.1', '25.03.0-20.41.0-91.8', true],
@@ -12,7 +12,7 @@ test.each([
 test('a conversion is only advised when no server is older than another', () => {
   const warning = { code: 'database/old-schema', message: 'Old.', fix: 'Convert it.' } as const;
   const advised = (...versions: string[]) =>
-    withUpgradeFirst('a', warning, new Map(versions.map((one, at) => [`node-${at + 1}`, one])));
+    adviseUpgradeBeforeConversion('a', warning, new Map(versions.map((one, at) => [`node-${at + 1}`, one])));
   expect(advised('25.03.0', '25.03.0')).toBe(warning);
   expect(advised('25.03.0', '23.03.1').remedies).toEqual([
     { do: 'action', action: 'upgrade', node: 'node-2', settings: { part: 'central' } },

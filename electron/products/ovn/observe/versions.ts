@@ -1,8 +1,8 @@
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { upgradeId } from '../../../../shared/model/recipe.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { advise, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { isOlder } from './schemas.ts';
+import { isOlderVersion } from './schemas.ts';
 
 const parseRelease = (version: string | null | undefined) => /^\d+\.\d+/.exec(version ?? '')?.[0];
 
@@ -12,7 +12,7 @@ const parseRelease = (version: string | null | undefined) => /^\d+\.\d+/.exec(ve
  */
 export function isOlderRelease(version: string | null | undefined, other: string | null | undefined): boolean {
   const [release, otherRelease] = [parseRelease(version), parseRelease(other)];
-  return release !== undefined && otherRelease !== undefined && isOlder(release, otherRelease);
+  return release !== undefined && otherRelease !== undefined && isOlderVersion(release, otherRelease);
 }
 
 /**
@@ -27,7 +27,7 @@ export const upgradeAdvice = (lab: string, lead: string, node: string, part: 'ce
  * schema conversion would make their servers crash.
  * @param northdVersions the version of northd on each node
  */
-export function withUpgradeFirst(
+export function adviseUpgradeBeforeConversion(
   lab: string,
   warning: Warning,
   northdVersions: ReadonlyMap<string, string | null>,
@@ -38,6 +38,6 @@ export function withUpgradeFirst(
     .filter(([, version]) => versions.some((other) => isOlderRelease(version, other)))
     .map(([node]) => node);
   if (older[0] === undefined) return warning;
-  const lead = `The ${plural(older.length, 'server', 'servers')} on ${listed(older)} could not read a conversion. Upgrade ${older[0]} first`;
+  const lead = `The ${plural(older.length, 'server', 'servers')} on ${formatList(older)} could not read a conversion. Upgrade ${older[0]} first`;
   return { ...warning, ...upgradeAdvice(lab, lead, older[0], 'central') };
 }

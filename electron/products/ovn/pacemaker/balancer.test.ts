@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { dockerLines } from '../../../engines/docker/lines.ts';
+import { createDockerCommandLines } from '../../../engines/docker/command-lines.ts';
 import { database, replica } from '../../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../../shared/model/request.ts';
-import type { Found, FoundNode } from '../../../engines/found.ts';
+import type { FoundResources, FoundNode } from '../../../engines/found-resources.ts';
 import { label } from '../../../engines/labels.ts';
-import { ledger } from '../../../core/steps/ledger.ts';
+import { listLedgerCommands } from '../../../core/steps/ledger.ts';
 import type { Step } from '../../../core/steps/step.ts';
-import type { Lab } from '../../../core/recipes/lab.ts';
-import { dialledBy } from '../../../../test/fakes/trials/dialled.ts';
-import { missingPromotion } from './health.ts';
+import type { LabContext } from '../../../core/recipes/lab.ts';
+import { listDialledPaths } from '../../../../test/fakes/trials/dialled.ts';
+import { describeMissingPromotion } from './health.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';
 
 const subnets = { mgmt: '172.28.0', underlay: '172.28.1' };
@@ -37,8 +37,8 @@ const nodeOf = (node: string, state: FoundNode['state'] = 'running'): FoundNode 
   attached: [],
 });
 const otherImages = new Map([['haproxy', 'quorate/haproxy:1']]);
-const found = (...nodes: readonly FoundNode[]): Found => ({ nodes, networks: [], missing: [] });
-const nothing: Pick<Lab, 'found' | 'view' | 'otherImages'> = { found: found(), view: null, otherImages };
+const found = (...nodes: readonly FoundNode[]): FoundResources => ({ nodes, networks: [], missing: [] });
+const nothing: Pick<LabContext, 'found' | 'view' | 'otherImages'> = { found: found(), view: null, otherImages };
 
 /** A lab with node-1 promoted, whose balancer sends the clients of both databases to `up`. */
 function viewOf(nodes: readonly string[], up: readonly string[] = ['node-1']): LabView {
@@ -75,7 +75,9 @@ const deploy = (request = requestFor(), of = nothing) => ovnPacemaker.deploy({ r
 const nodesIn = (steps: readonly Step[]) => steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
 const lines = (steps: readonly Step[]) =>
   steps.flatMap((step) =>
-    step.kind === 'commands' ? ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`) : [],
+    step.kind === 'commands'
+      ? listLedgerCommands(step, createDockerCommandLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`)
+      : [],
   );
 const configuring = (steps: readonly Step[]) => lines(steps).filter((line) => line.startsWith('balancer: '));
 const serversIn = (steps: readonly Step[]) =>
@@ -142,12 +144,14 @@ describe('its documents', () => {
 
 describe('a lab behind a balancer', () => {
   it('is healthy if clients of both databases are only sent to the promoted node', () => {
-    expect(missingPromotion(viewOf(members))).toBeNull();
-    expect(missingPromotion(viewOf(members, []))).toBe('the balancer has no server for OVN NB yet');
-    expect(missingPromotion(viewOf(members, ['node-1', 'node-2']))).toBe(
+    expect(describeMissingPromotion(viewOf(members))).toBeNull();
+    expect(describeMissingPromotion(viewOf(members, []))).toBe('the balancer has no server for OVN NB yet');
+    expect(describeMissingPromotion(viewOf(members, ['node-1', 'node-2']))).toBe(
       'the balancer sends clients of OVN NB to node-1 and node-2',
     );
-    expect(missingPromotion(viewOf(members, ['node-2']))).toBe('the balancer sends clients of OVN NB to node-2');
+    expect(describeMissingPromotion(viewOf(members, ['node-2']))).toBe(
+      'the balancer sends clients of OVN NB to node-2',
+    );
   });
 
   it('updates the configuration when a node is added or removed', () => {
@@ -232,11 +236,11 @@ describe('a lab behind a balancer', () => {
   it('has drills that write through the balancer', () => {
     const { canary } = ovnPacemaker;
     const request = requestFor();
-    expect(dialledBy(ovnPacemaker, { request, subnets, nodes: members, node: 'node-2' })).toEqual([
+    expect(listDialledPaths(ovnPacemaker, { request, subnets, nodes: members, node: 'node-2' })).toEqual([
       'peer:tcp:172.28.0.100:6641',
     ]);
-    expect(canary?.way?.(request)).toBe('haproxy');
-    expect(canary?.way?.(requestFor({ address: 'vip' }))).toBe('vip');
+    expect(canary?.getClientRoute?.(request)).toBe('haproxy');
+    expect(canary?.getClientRoute?.(requestFor({ address: 'vip' }))).toBe('vip');
   });
 });
 

@@ -2,28 +2,28 @@ import { compareNames } from '../../../../shared/text/name-order.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabDocument } from '../../../../shared/model/recipe.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import type { Found, FoundNode } from '../../../engines/found.ts';
+import type { FoundResources, FoundNode } from '../../../engines/found-resources.ts';
 import type { NodeSpec } from '../../../engines/specs.ts';
-import { auxiliaryRole, label } from '../../../engines/labels.ts';
+import { getAuxiliaryRole, label } from '../../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
-import type { Backend } from './haproxy/facts.ts';
-import { nodeSpec, placeOf, type NodeKind } from '../../../core/recipes/lab-objects.ts';
+import type { HaproxyBackend } from './haproxy/facts.ts';
+import { nodeSpec, getNodeAddresses, type NodeKind } from '../../../core/recipes/lab-objects.ts';
 import { ovnNetworks, northbound, southbound, type OvnLab, type OvnSubnets } from '../info.ts';
-import type { Lab } from '../../../core/recipes/lab.ts';
+import type { LabContext } from '../../../core/recipes/lab.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { masterIp } from './commands.ts';
-import { haproxyConfig, type BalancedServer, type ServerCheck } from './haproxy-config.ts';
+import { getMasterIp } from './commands.ts';
+import { buildHaproxyConfig, type BalancedServer, type ServerCheck } from './haproxy-config.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 /**
  * The name of the auxiliary node that runs HAProxy in front of the databases. It is also the role in that node's label.
  */
-export const balancer = 'balancer';
+export const balancerNode = 'balancer';
 /** The folder of the balancer's image. */
 export const balancerImage = 'haproxy';
 
 /** HAProxy's backends, with the names in its configuration. */
-export const backends: readonly Backend[] = [
+export const haproxyBackends: readonly HaproxyBackend[] = [
   { name: 'nb', database: northbound.id, short: northbound.short },
   { name: 'sb', database: southbound.id, short: southbound.short },
 ];
@@ -31,14 +31,14 @@ export const backends: readonly Backend[] = [
 /** Whether a lab has a load balancer, according to its settings. */
 export const hasBalancer = ({ settings }: Pick<LabRequest, 'settings'>): boolean => settings['address'] === 'haproxy';
 
-export const isBalancer = ({ labels }: Pick<FoundNode, 'labels'>): boolean => auxiliaryRole(labels) === balancer;
+export const isBalancer = ({ labels }: Pick<FoundNode, 'labels'>): boolean => getAuxiliaryRole(labels) === balancerNode;
 
 /** The titles of the two actions that replace HAProxy's health check with one that is too weak, and restore it. */
-export const plainCheck = 'Let HAProxy only connect';
-export const transactCheck = 'Let HAProxy check for the active server';
+export const connectCheckTitle = 'Let HAProxy only connect';
+export const transactCheckTitle = 'Let HAProxy check for the active server';
 
 /** Returns the nodes of a lab without the balancer, which is not a member of the cluster. */
-export function membersOf(found: Found): Found {
+export function excludeBalancer(found: FoundResources): FoundResources {
   return { ...found, nodes: found.nodes.filter((node) => !isBalancer(node)) };
 }
 
@@ -50,7 +50,7 @@ const balancerKind = (image: string): NodeKind => ({
   image,
   needs: [],
   pids: 128,
-  labels: { [label.role]: balancer },
+  labels: { [label.role]: balancerNode },
   networks: ovnNetworks.filter(({ role }) => role === 'mgmt'),
 });
 const memoryMiB = 128;
@@ -60,11 +60,11 @@ const memoryMiB = 128;
  * @throws LabError 'internal' if its image has no tag
  */
 export function balancerSpec(lab: OvnLab, settings: PacemakerSettings): NodeSpec {
-  const labNode = { node: balancer, number: 0, address: { mgmt: masterIp(lab.subnets, settings) } };
-  return { ...nodeSpec(lab.request, labNode, balancerKind(balancerTag(lab))), memoryMiB };
+  const labNode = { node: balancerNode, number: 0, address: { mgmt: getMasterIp(lab.subnets, settings) } };
+  return { ...nodeSpec(lab.request, labNode, balancerKind(getBalancerTag(lab))), memoryMiB };
 }
 
-export function balancerTag({ otherImages }: Pick<Lab, 'otherImages'>): string {
+export function getBalancerTag({ otherImages }: Pick<LabContext, 'otherImages'>): string {
   const tag = otherImages?.get(balancerImage);
   if (tag === undefined) throw new LabError('internal', 'The image of the balancer has no tag.');
   return tag;
@@ -77,7 +77,7 @@ const config = '/etc/haproxy/haproxy.cfg';
  * @param options `reload`: whether HAProxy is running and must reload; it keeps its current connections for 5 s.
  *   `before`: the nodes of the configuration that a rollback restores
  */
-export function configureStep(
+export function configureHaproxyStep(
   title: string,
   nodes: readonly string[],
   subnets: OvnSubnets,
@@ -94,7 +94,7 @@ export function configureStep(
 }
 
 const listServers = (nodes: readonly string[], subnets: OvnSubnets): readonly BalancedServer[] =>
-  nodes.map((node) => ({ name: node, address: placeOf(node, subnets).address.mgmt }));
+  nodes.map((node) => ({ name: node, address: getNodeAddresses(node, subnets).address.mgmt }));
 
 /**
  * Builds the commands that install a configuration. HAProxy validates it before it replaces the old one, because
@@ -106,10 +106,13 @@ const configure = (
   check: ServerCheck,
   reload: boolean,
 ): readonly NodeCommand[] => [
-  { ...on(balancer, 'dd', 'status=none', `of=${config}.new`), stdin: [haproxyConfig(servers, settings, check)] },
-  on(balancer, 'haproxy', '-c', '-f', `${config}.new`),
-  on(balancer, 'mv', '-f', `${config}.new`, config),
-  ...(reload ? [on(balancer, 'sv', '2', 'haproxy')] : []),
+  {
+    ...on(balancerNode, 'dd', 'status=none', `of=${config}.new`),
+    stdin: [buildHaproxyConfig(servers, settings, check)],
+  },
+  on(balancerNode, 'haproxy', '-c', '-f', `${config}.new`),
+  on(balancerNode, 'mv', '-f', `${config}.new`, config),
+  ...(reload ? [on(balancerNode, 'sv', '2', 'haproxy')] : []),
 ];
 
 const checkNotes: Readonly<Record<ServerCheck, string>> = {
@@ -122,19 +125,19 @@ const checkNotes: Readonly<Record<ServerCheck, string>> = {
  * Checks that the balancer runs, if the lab has one, so that its configuration can be changed.
  * @throws LabError 'node/not-running' if it does not
  */
-export function refuseWithoutBalancer(request: LabRequest, { nodes }: Found): void {
+export function assertBalancerRunning(request: LabRequest, { nodes }: FoundResources): void {
   if (!hasBalancer(request)) return;
   const balancerFound = nodes.find(isBalancer);
   if (balancerFound?.state === 'running') return;
   const state =
     balancerFound === undefined ? 'is gone' : balancerFound.state === 'paused' ? 'is paused' : 'does not run';
-  throw new LabError('node/not-running', `${balancer} ${state}, but its configuration must be changed.`, {
+  throw new LabError('node/not-running', `${balancerNode} ${state}, but its configuration must be changed.`, {
     fix:
       balancerFound?.state === 'paused'
-        ? `Resume ${balancer}.`
+        ? `Resume ${balancerNode}.`
         : balancerFound === undefined
           ? 'Finish the lab.'
-          : `Start ${balancer}.`,
+          : `Start ${balancerNode}.`,
   });
 }
 
@@ -146,13 +149,13 @@ export function balancerDocuments(
   request: LabRequest,
   settings: PacemakerSettings,
   subnets: OvnSubnets,
-  found: Found,
+  found: FoundResources,
 ): readonly LabDocument[] {
   if (!hasBalancer(request)) return [];
-  const names = membersOf(found)
+  const names = excludeBalancer(found)
     .nodes.map(({ node }) => node)
     .toSorted(compareNames);
-  const text = haproxyConfig(listServers(names, subnets), settings, 'transact');
-  const note = `Written by the deploy for all members. "${plainCheck}" replaces it until "${transactCheck}" runs, or a node is added or removed. ${checkNotes.transact}`;
-  return [{ name: 'haproxy.cfg', node: balancer, text, note }];
+  const text = buildHaproxyConfig(listServers(names, subnets), settings, 'transact');
+  const note = `Written by the deploy for all members. "${connectCheckTitle}" replaces it until "${transactCheckTitle}" runs, or a node is added or removed. ${checkNotes.transact}`;
+  return [{ name: 'haproxy.cfg', node: balancerNode, text, note }];
 }

@@ -1,9 +1,9 @@
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
-import type { OvnPlace } from '../info.ts';
-import type { LabNow } from '../../../core/recipes/lab.ts';
+import type { OvnNodeAddresses } from '../info.ts';
+import type { CurrentLabState } from '../../../core/recipes/lab.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { authorise, makePassword, openPcsd, pcs, waitForCib } from './commands.ts';
+import { buildHostAuthCommand, buildPasswordCommand, buildPcsdSetupCommands, pcs, waitForCib } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 const corosyncConf = '/etc/corosync/corosync.conf';
@@ -19,7 +19,7 @@ const keyFiles = ['/etc/corosync/authkey', '/var/lib/pcsd/known-hosts', '/var/li
  * token that lets pcs on any node control all nodes. With a password, pcs would request a token from pcsd on every
  * node, and starting pcsd takes 3 s of processor time each.
  */
-function keySteps(executingNode: string, labNodes: readonly OvnPlace[]): readonly Step[] {
+function keySteps(executingNode: string, labNodes: readonly OvnNodeAddresses[]): readonly Step[] {
   const hosts = labNodes.flatMap((labNode) => [labNode.node, `addr=${labNode.address.mgmt}`]);
   return [
     commandsStep(
@@ -53,7 +53,7 @@ function copySteps(
   id: string,
   what: string,
   from: string,
-  labNodes: readonly Pick<OvnPlace, 'node'>[],
+  labNodes: readonly Pick<OvnNodeAddresses, 'node'>[],
   paths: readonly string[],
 ): readonly Step[] {
   const to = labNodes.map(({ node }) => node).filter((node) => node !== from);
@@ -65,13 +65,13 @@ function copySteps(
  * Plans the authentication of nodes that join: sets a password on each, then lets pcs on all nodes of the cluster
  * control them (`pcs host auth`).
  */
-export function authSteps(executingNode: string, labNodes: readonly OvnPlace[]): readonly Step[] {
+export function pcsAuthSteps(executingNode: string, labNodes: readonly OvnNodeAddresses[]): readonly Step[] {
   const suffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
   return [
     commandsStep(
       `password${suffix}`,
       'Generate a password for hacluster, the user of pcs',
-      [[makePassword(executingNode)]],
+      [[buildPasswordCommand(executingNode)]],
       {
         asNodesStart: true,
       },
@@ -79,10 +79,10 @@ export function authSteps(executingNode: string, labNodes: readonly OvnPlace[]):
     commandsStep(
       `pcsd${suffix}`,
       'Set the password and wait for pcsd',
-      labNodes.map(({ node }) => openPcsd(node)),
+      labNodes.map(({ node }) => buildPcsdSetupCommands(node)),
     ),
     commandsStep(`auth${suffix}`, `Let pcs control ${labNodes.map(({ node }) => node).join(', ')}`, [
-      [authorise(executingNode, labNodes)],
+      [buildHostAuthCommand(executingNode, labNodes)],
     ]),
   ];
 }
@@ -93,10 +93,10 @@ export function authSteps(executingNode: string, labNodes: readonly OvnPlace[]):
  * for three nodes. The configuration is copied last, because a node that has it is a member.
  * @param hasRunBefore whether the nodes have run before, so that an incomplete configuration may exist
  */
-export function setupSteps(
+export function corosyncSetupSteps(
   { name }: LabRequest,
   executingNode: string,
-  labNodes: readonly OvnPlace[],
+  labNodes: readonly OvnNodeAddresses[],
   settings: PacemakerSettings,
   hasRunBefore: boolean,
 ): readonly Step[] {
@@ -110,7 +110,7 @@ export function setupSteps(
       [[pcs(executingNode, 'cluster setup', name, ...nodes, 'totem', `token=${settings.token}`, ...local)]],
       { ...(nodes.length > 2 ? {} : { note: 'With two nodes, pcs sets two_node: one node alone has quorum.' }) },
     ),
-    ...shareSteps(executingNode, nodes),
+    ...copyCorosyncConfSteps(executingNode, nodes),
   ];
 }
 
@@ -118,7 +118,10 @@ export function setupSteps(
  * Lists the nodes that are in the other nodes' Corosync configuration but have none themselves, because copying it was
  * interrupted.
  */
-export function withoutFile({ view }: LabNow, configured: ReadonlySet<string>): readonly string[] {
+export function listNodesWithoutCorosyncConf(
+  { view }: CurrentLabState,
+  configured: ReadonlySet<string>,
+): readonly string[] {
   const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
   return replicas
     .filter(({ node, servers }) => configured.has(node) && servers.length === 0)
@@ -127,7 +130,7 @@ export function withoutFile({ view }: LabNow, configured: ReadonlySet<string>): 
 }
 
 /** Copies Corosync's configuration to nodes that already have the keys. */
-export const shareSteps = (executingNode: string, to: readonly string[]): readonly Step[] =>
+export const copyCorosyncConfSteps = (executingNode: string, to: readonly string[]): readonly Step[] =>
   copySteps(
     'share',
     "Corosync's configuration",
@@ -140,7 +143,7 @@ export const shareSteps = (executingNode: string, to: readonly string[]): readon
  * A step that starts Corosync and Pacemaker, and enables them for every later start of the node. It does nothing if
  * they are running.
  */
-export function startStep(nodes: readonly string[]): StepOf<'commands'> {
+export function startPacemakerStep(nodes: readonly string[]): StepOf<'commands'> {
   const suffix = nodes.length === 1 ? `:${nodes[0]}` : '';
   const systemctl = (node: string, verb: string) => on(node, 'systemctl', verb, 'corosync', 'pacemaker');
   return commandsStep(
@@ -155,7 +158,7 @@ export function startStep(nodes: readonly string[]): StepOf<'commands'> {
  * A step that sets the cluster properties as soon as Pacemaker accepts them. On its first start, Pacemaker would
  * otherwise wait 20 s for the Designated Controller (DC) of another node.
  */
-export function propertiesStep(executingNode: string, { noQuorumPolicy }: PacemakerSettings): Step {
+export function clusterPropertiesStep(executingNode: string, { noQuorumPolicy }: PacemakerSettings): Step {
   const properties = { 'dc-deadtime': '2s', 'stonith-enabled': 'false', 'no-quorum-policy': noQuorumPolicy };
   const set = ([name, value]: readonly [string, string]) =>
     on(executingNode, 'crm_attribute', '--type', 'crm_config', '--name', name, '--update', value);
@@ -170,7 +173,7 @@ export function propertiesStep(executingNode: string, { noQuorumPolicy }: Pacema
 }
 
 /** A step that adds a node to Corosync's configuration on all nodes, copies the keys to it, and starts it. */
-export function joinStep(executingNode: string, { node }: OvnPlace): StepOf<'commands'> {
+export function pacemakerJoinStep(executingNode: string, { node }: OvnNodeAddresses): StepOf<'commands'> {
   return commandsStep(
     `join:${node}`,
     `Add ${node} to the cluster`,

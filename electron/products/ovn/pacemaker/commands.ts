@@ -1,25 +1,25 @@
-import type { NodeCommand, Word } from '../../../core/steps/step.ts';
-import type { OvnPlace, OvnSubnets } from '../info.ts';
-import { workloadPort } from '../workloads/demo-ports.ts';
+import type { NodeCommand, CommandArgument } from '../../../core/steps/step.ts';
+import type { OvnNodeAddresses, OvnSubnets } from '../info.ts';
+import { buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
 import { on } from '../../../core/recipes/commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 /** The name of the Pacemaker resource for OVN's databases, as in OVN's documentation. */
-export const resource = 'ovndb_servers';
+export const ovndbResource = 'ovndb_servers';
 /** The name of the promotable clone of that resource. */
-export const clone = 'ovndb_servers-master';
+export const ovndbClone = 'ovndb_servers-master';
 /** The name of the resource for the virtual IP address. */
-export const virtualIp = 'VirtualIP';
+export const virtualIpResource = 'VirtualIP';
 
 /** Builds a `pcs` command from a line that is split at spaces, and further arguments that may contain spaces. */
-export const pcs = (node: string, line: string, ...extraArgs: readonly Word[]): NodeCommand =>
+export const pcs = (node: string, line: string, ...extraArgs: readonly CommandArgument[]): NodeCommand =>
   on(node, 'pcs', ...line.split(' '), ...extraArgs);
 
 /** Returns the address that clients connect to: the virtual IP address, or that of the balancer. */
-export const masterIp = (subnets: OvnSubnets, { masterIp: host }: PacemakerSettings) => `${subnets.mgmt}.${host}`;
+export const getMasterIp = (subnets: OvnSubnets, { masterIp: host }: PacemakerSettings) => `${subnets.mgmt}.${host}`;
 
 /** Returns the remotes at which clients find the Northbound and the Southbound, e.g. `tcp:172.28.31.100:6641`. */
-export const remotes = (ip: string, { nbPort, sbPort, nbProtocol, sbProtocol }: PacemakerSettings) => ({
+export const formatMasterRemotes = (ip: string, { nbPort, sbPort, nbProtocol, sbProtocol }: PacemakerSettings) => ({
   nb: `${nbProtocol}:${ip}:${nbPort}`,
   sb: `${sbProtocol}:${ip}:${sbPort}`,
 });
@@ -28,13 +28,13 @@ export const remotes = (ip: string, { nbPort, sbPort, nbProtocol, sbProtocol }: 
  * Builds a command that generates and captures a password for hacluster, the user of pcs. Only `pcs host auth` needs
  * it.
  */
-export const makePassword = (node: string): NodeCommand => ({
+export const buildPasswordCommand = (node: string): NodeCommand => ({
   ...on(node, 'cat', '/proc/sys/kernel/random/uuid'),
   capture: { name: 'hacluster', secret: true },
 });
 
 /** Builds the commands that set that password on a node, and wait until its pcsd accepts requests. */
-export const openPcsd = (node: string): readonly NodeCommand[] => [
+export const buildPcsdSetupCommands = (node: string): readonly NodeCommand[] => [
   { ...on(node, 'chpasswd'), stdin: ['hacluster:', { captured: 'hacluster' }] },
   on(node, 'socat', '-u', 'OPEN:/dev/null', 'TCP:127.0.0.1:2224,retry=1000,interval=0.02'),
 ];
@@ -43,7 +43,7 @@ export const openPcsd = (node: string): readonly NodeCommand[] => [
  * Builds the command that lets pcs on one node control others. The password is read from stdin, because `ps` shows
  * arguments.
  */
-export const authorise = (node: string, labNodes: readonly OvnPlace[]): NodeCommand => ({
+export const buildHostAuthCommand = (node: string, labNodes: readonly OvnNodeAddresses[]): NodeCommand => ({
   ...pcs(
     node,
     'host auth',
@@ -70,7 +70,7 @@ export const waitForCib = (node: string): NodeCommand =>
  * and pcs runs the same command. A node that a controller still knows returns to the configuration with the next change
  * of membership.
  */
-export const forgetMember = (executingNode: string, node: string): NodeCommand =>
+export const buildForgetNodeCommand = (executingNode: string, node: string): NodeCommand =>
   on(
     executingNode,
     ...['timeout', '30', 'sh', '-c'],
@@ -82,8 +82,12 @@ export const forgetMember = (executingNode: string, node: string): NodeCommand =
  * Builds the command that configures a node as a chassis that connects to the virtual IP address. With the setting
  * `demo`, it also adds the node's workload port.
  */
-export function chassisSettings(labNode: OvnPlace, ip: string, settings: PacemakerSettings): NodeCommand {
-  const { nb, sb } = remotes(ip, settings);
+export function buildPacemakerChassisCommand(
+  labNode: OvnNodeAddresses,
+  ip: string,
+  settings: PacemakerSettings,
+): NodeCommand {
+  const { nb, sb } = formatMasterRemotes(ip, settings);
   return on(
     labNode.node,
     ...'ovs-vsctl --timeout=20 set open_vswitch .'.split(' '),
@@ -94,7 +98,7 @@ export function chassisSettings(labNode: OvnPlace, ip: string, settings: Pacemak
     'external-ids:ovn-encap-type=geneve',
     `external-ids:ovn-encap-ip=${labNode.address.underlay}`,
     ...'-- --may-exist add-br br-int -- set bridge br-int datapath_type=netdev fail_mode=secure'.split(' '),
-    ...(settings.demo ? workloadPort(labNode) : []),
+    ...(settings.demo ? buildDemoInterfaceArgs(labNode) : []),
   );
 }
 
@@ -102,5 +106,5 @@ export function chassisSettings(labNode: OvnPlace, ip: string, settings: Pacemak
  * Lists the runit services that are clients of the databases and that Pacemaker does not manage. After `sv up` they
  * also start with the node.
  */
-export const clients = ({ manageNorthd }: PacemakerSettings): readonly string[] =>
+export const listClientServices = ({ manageNorthd }: PacemakerSettings): readonly string[] =>
   manageNorthd ? ['ovn-controller'] : ['ovn-northd', 'ovn-controller'];

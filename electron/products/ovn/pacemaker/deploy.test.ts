@@ -1,25 +1,25 @@
 import { describe, expect, it } from 'vitest';
 import type { Step } from '../../../core/steps/step.ts';
-import { membershipView } from './observe/membership.ts';
+import { buildCorosyncView } from './observe/membership.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';
 import {
-  deploy,
-  labOf,
-  lines,
-  names,
-  pcsOf,
-  requestFor,
-  resource,
-  running,
-  runsOn,
-  starts,
-  viewOf,
+  planSamplePacemakerDeploy,
+  buildPacemakerPlanInput,
+  listPacemakerCommands,
+  pacemakerNodeNames,
+  listPcsCommands,
+  buildPacemakerRequest,
+  ovnDatabasesResource,
+  runningPacemakerListing,
+  buildViewWithPacemakerNodes,
+  listClusterStartNodes,
+  buildPacemakerView,
 } from '../../../../test/fakes/products/pacemaker-plans.ts';
-import { dialledBy } from '../../../../test/fakes/trials/dialled.ts';
+import { listDialledPaths } from '../../../../test/fakes/trials/dialled.ts';
 
 describe('the deploy of a new lab', () => {
   it('uses the commands from the documentation of pcs and OVN, in the syntax of pcs 0.11', () => {
-    expect(pcsOf(deploy(requestFor()))).toEqual([
+    expect(listPcsCommands(planSamplePacemakerDeploy(buildPacemakerRequest()))).toEqual([
       'node-1: pcs pcsd accept_token /var/lib/pcsd/token',
       'node-1: pcs host auth node-1 addr=172.28.0.11 node-2 addr=172.28.0.12 node-3 addr=172.28.0.13 --token /var/lib/pcsd/token',
       'node-1: pcs cluster setup a node-1 node-2 node-3 totem token=1000 --corosync_conf /etc/corosync/corosync.conf',
@@ -32,7 +32,7 @@ describe('the deploy of a new lab', () => {
   });
 
   it('copies the keys before the configuration, because a node with the configuration is a member', () => {
-    const steps = deploy(requestFor());
+    const steps = planSamplePacemakerDeploy(buildPacemakerRequest());
     const copies = steps.flatMap((step) => (step.kind === 'copy' ? [[step.to.join(), ...step.paths]] : []));
     expect(copies).toEqual([
       ['node-2,node-3', ...['/etc/corosync/authkey', '/var/lib/pcsd/known-hosts', '/var/lib/pcsd/pcs_users.conf']],
@@ -43,16 +43,18 @@ describe('the deploy of a new lab', () => {
   });
 
   it('passes the password of a new node on stdin, so that no process list shows it', () => {
-    const present = { found: running, view: viewOf(names) };
+    const present = { found: runningPacemakerListing, view: buildPacemakerView(pacemakerNodeNames) };
     const [auth] = ovnPacemaker
-      .addMember({ ...labOf(present), node: 'node-4' })
+      .addMember({ ...buildPacemakerPlanInput(present), node: 'node-4' })
       .flatMap((step) => (step.kind === 'commands' && step.id === 'auth:node-4' ? step.chains.flat() : []));
     expect(auth?.words.every((word) => typeof word === 'string')).toBe(true);
     expect(auth?.stdin).toEqual([{ captured: 'hacluster' }]);
   });
 
   it('waits in the exported script until both databases accept connections', () => {
-    const waits = deploy(requestFor({ master_ip: 77, nb_master_port: 16641 })).find(({ id }) => id === 'promoted');
+    const waits = planSamplePacemakerDeploy(buildPacemakerRequest({ master_ip: 77, nb_master_port: 16641 })).find(
+      ({ id }) => id === 'promoted',
+    );
     const script = waits?.kind === 'wait' ? waits.script : [];
     expect(script.map(({ node, words }) => `${node}: ${words.join(' ')}`)).toEqual([
       'node-1: crm_resource --wait --timeout=180',
@@ -62,12 +64,15 @@ describe('the deploy of a new lab', () => {
   });
 
   it('explains the differences to the older documentation in the notes of the steps', () => {
-    const note = (id: string) => deploy(requestFor()).find((step) => step.id === id)?.note ?? '';
+    const note = (id: string) =>
+      planSamplePacemakerDeploy(buildPacemakerRequest()).find((step) => step.id === id)?.note ?? '';
     expect(note('resource')).toContain('role=Master');
     expect(note('resource')).toContain('pcs resource master ovndb_servers-master ovndb_servers meta notify="true"');
     expect(note('colocation')).toContain('with master');
     expect(note('setup')).toBe('');
-    expect(deploy(requestFor({}, 2)).find(({ id }) => id === 'setup')?.note).toContain('two_node');
+    expect(planSamplePacemakerDeploy(buildPacemakerRequest({}, 2)).find(({ id }) => id === 'setup')?.note).toContain(
+      'two_node',
+    );
   });
 
   it('passes the settings to the agent, and the virtual IP address to the clients', () => {
@@ -78,7 +83,9 @@ describe('the deploy of a new lab', () => {
       manage_northd: true,
       inactive_probe_interval: 9000,
     };
-    const all = lines(deploy(requestFor({ ...asked, monitorPromoted: 3, noQuorumPolicy: 'ignore' })));
+    const all = listPacemakerCommands(
+      planSamplePacemakerDeploy(buildPacemakerRequest({ ...asked, monitorPromoted: 3, noQuorumPolicy: 'ignore' })),
+    );
     const has = (...words: readonly string[]) => all.some((line) => words.every((word) => line.includes(word)));
     expect(
       has('ovndb-servers master_ip=172.28.0.77', 'nb_master_port=16641', 'sb_master_port=16642', 'manage_northd=yes'),
@@ -92,7 +99,7 @@ describe('the deploy of a new lab', () => {
   });
 
   it('uses TLS for each database separately, with certificates for the agent and all clients', () => {
-    const all = lines(deploy(requestFor({ nb_master_protocol: 'ssl' })));
+    const all = listPacemakerCommands(planSamplePacemakerDeploy(buildPacemakerRequest({ nb_master_protocol: 'ssl' })));
     const create = all.find((line) => line.includes('resource create ovndb_servers')) ?? '';
     expect(create).toContain(
       'nb_master_protocol=ssl ovn_nb_db_privkey=/etc/ovn/ovndb-privkey.pem ovn_nb_db_cert=/etc/ovn/ovndb-cert.pem ovn_nb_db_cacert=/etc/ovn/cacert.pem op',
@@ -104,22 +111,28 @@ describe('the deploy of a new lab', () => {
     expect(all.find((line) => line.startsWith('node-2: ovs-vsctl'))).toMatch(
       /ovn-remote="tcp:172.28.0.100:6642".* .*ovn-nb="ssl:172.28.0.100:6641"/,
     );
-    const other = lines(deploy(requestFor({ sb_master_protocol: 'ssl' }))).join('\n');
+    const other = listPacemakerCommands(
+      planSamplePacemakerDeploy(buildPacemakerRequest({ sb_master_protocol: 'ssl' })),
+    ).join('\n');
     expect(other).toContain('sb_master_protocol=ssl ovn_sb_db_privkey=');
     expect(other).toContain('ovn-remote="ssl:172.28.0.100:6642"');
-    expect(lines(deploy(requestFor())).join('\n')).not.toMatch(/ssl|certificate|\.pem/);
+    expect(listPacemakerCommands(planSamplePacemakerDeploy(buildPacemakerRequest())).join('\n')).not.toMatch(
+      /ssl|certificate|\.pem/,
+    );
   });
 
   it('waits and writes with a certificate if the Northbound uses TLS', () => {
-    const asked = requestFor({ nb_master_protocol: 'ssl' });
-    const waits = deploy(asked).find(({ id }) => id === 'promoted');
+    const asked = buildPacemakerRequest({ nb_master_protocol: 'ssl' });
+    const waits = planSamplePacemakerDeploy(asked).find(({ id }) => id === 'promoted');
     expect(waits?.kind === 'wait' && waits.script?.[1]?.words.join(' ')).toBe(
       'ovsdb-client --private-key=/etc/ovn/node-1-privkey.pem --certificate=/etc/ovn/node-1-cert.pem --ca-cert=/etc/ovn/cacert.pem --timeout=60 wait ssl:172.28.0.100:6641 OVN_Northbound connected',
     );
     const from = { subnets: { mgmt: '172.28.0' }, nodes: [], node: 'node-2' };
-    expect(dialledBy(ovnPacemaker, { ...from, request: asked }).join()).toContain(' /etc/ovn/node-2-privkey.pem ');
-    const plain = requestFor({ sb_master_protocol: 'ssl' });
-    expect(dialledBy(ovnPacemaker, { ...from, request: plain })).toEqual(['peer:tcp:172.28.0.100:6641']);
+    expect(listDialledPaths(ovnPacemaker, { ...from, request: asked }).join()).toContain(
+      ' /etc/ovn/node-2-privkey.pem ',
+    );
+    const plain = buildPacemakerRequest({ sb_master_protocol: 'ssl' });
+    expect(listDialledPaths(ovnPacemaker, { ...from, request: plain })).toEqual(['peer:tcp:172.28.0.100:6641']);
   });
 
   it.each([
@@ -128,7 +141,7 @@ describe('the deploy of a new lab', () => {
     [{ nb_master_port: 6642 }, 3, 'settings.sb_master_port', 'Both servers'],
     [{ monitorPromoted: 10 }, 3, 'settings.monitorPromoted', 'different intervals'],
   ])('refuses %o on %i nodes', (settings, nodes, field, why) => {
-    expect(() => deploy(requestFor(settings, nodes))).toThrow(
+    expect(() => planSamplePacemakerDeploy(buildPacemakerRequest(settings, nodes))).toThrow(
       expect.objectContaining({ field, message: expect.stringContaining(why) as string }),
     );
   });
@@ -136,20 +149,26 @@ describe('the deploy of a new lab', () => {
 
 describe('the plan that finishes an incomplete lab', () => {
   it('keeps existing resources', () => {
-    const plan = deploy(requestFor(), { found: running, view: viewOf(names) });
-    expect(pcsOf(plan)).toEqual([
+    const plan = planSamplePacemakerDeploy(buildPacemakerRequest(), {
+      found: runningPacemakerListing,
+      view: buildPacemakerView(pacemakerNodeNames),
+    });
+    expect(listPcsCommands(plan)).toEqual([
       'node-1: pcs -f /root/cluster.xml resource enable ovndb_servers',
       'node-1: pcs cluster cib-push /root/cluster.xml diff-against=/root/cluster-before.xml',
     ]);
-    expect(starts(plan)).toEqual(names);
-    expect(lines(plan)).toContain("node-1: sh -c 'cibadmin --query >/root/cluster-before.xml'");
+    expect(listClusterStartNodes(plan)).toEqual(pacemakerNodeNames);
+    expect(listPacemakerCommands(plan)).toContain("node-1: sh -c 'cibadmin --query >/root/cluster-before.xml'");
   });
 
   it('adds missing nodes and resources', () => {
-    const plain = { ...resource, facts: [] };
-    const plan = deploy(requestFor(), { found: running, view: viewOf(['node-1', 'node-2'], [plain]) });
-    const typed = pcsOf(plan);
-    expect(starts(plan)).toEqual(['node-1', 'node-2']);
+    const plain = { ...ovnDatabasesResource, facts: [] };
+    const plan = planSamplePacemakerDeploy(buildPacemakerRequest(), {
+      found: runningPacemakerListing,
+      view: buildPacemakerView(['node-1', 'node-2'], [plain]),
+    });
+    const typed = listPcsCommands(plan);
+    expect(listClusterStartNodes(plan)).toEqual(['node-1', 'node-2']);
     expect(typed).toContain('node-1: pcs cluster node add node-3 --start --enable');
     expect(typed.some((line) => line.includes('resource create ovndb_servers'))).toBe(false);
     expect(typed.some((line) => line.includes('resource promotable'))).toBe(true);
@@ -157,34 +176,41 @@ describe('the plan that finishes an incomplete lab', () => {
   });
 
   it('sets up the cluster again if no node has a configuration', () => {
-    const typed = pcsOf(deploy(requestFor(), { found: running, view: viewOf([]) }));
+    const typed = listPcsCommands(
+      planSamplePacemakerDeploy(buildPacemakerRequest(), {
+        found: runningPacemakerListing,
+        view: buildPacemakerView([]),
+      }),
+    );
     expect(typed[2]).toMatch(/^node-1: pcs cluster setup a node-1 node-2 node-3 .* --overwrite$/);
   });
 
   it('copies the configuration to members that do not have it', () => {
-    const view = viewOf(names);
+    const view = buildPacemakerView(pacemakerNodeNames);
     const databases = view.databases.map((one) => ({
       ...one,
       replicas: one.replicas.map((own) => (own.node === 'node-3' ? own : { ...own, servers: [] })),
     }));
-    const half = { found: running, view: { ...view, databases } };
+    const half = { found: runningPacemakerListing, view: { ...view, databases } };
     const copied = (steps: readonly Step[]) =>
       steps.flatMap((step) => (step.kind === 'copy' ? [`${step.from} > ${step.to.join()}: ${step.paths.join()}`] : []));
-    const plan = deploy(requestFor(), half);
+    const plan = planSamplePacemakerDeploy(buildPacemakerRequest(), half);
     expect(copied(plan)).toEqual(['node-3 > node-1,node-2: /etc/corosync/corosync.conf']);
     // They must also be enabled, to start with their containers.
-    expect(lines(plan)).toContain('node-1: systemctl enable corosync pacemaker');
-    expect(starts(plan)).toEqual(names);
+    expect(listPacemakerCommands(plan)).toContain('node-1: systemctl enable corosync pacemaker');
+    expect(listClusterStartNodes(plan)).toEqual(pacemakerNodeNames);
     const nodes = view.nodes.map((one) => ({ ...one, answers: { ...one.answers, answers: false } }));
-    expect(copied(deploy(requestFor(), { ...half, view: { ...half.view, nodes } }))).toEqual([]);
-    const able = { ...half, view: { ...half.view, nodes: runsOn('node-3').nodes } };
-    const added = ovnPacemaker.addMember({ ...labOf(able), node: 'node-1' });
+    expect(
+      copied(planSamplePacemakerDeploy(buildPacemakerRequest(), { ...half, view: { ...half.view, nodes } })),
+    ).toEqual([]);
+    const able = { ...half, view: { ...half.view, nodes: buildViewWithPacemakerNodes('node-3').nodes } };
+    const added = ovnPacemaker.addMember({ ...buildPacemakerPlanInput(able), node: 'node-1' });
     expect(copied(added)).toEqual(['node-3 > node-1,node-2: /etc/corosync/corosync.conf']);
-    expect(starts(added)).toEqual(['node-1']);
+    expect(listClusterStartNodes(added)).toEqual(['node-1']);
   });
 
   it('starts a cluster that was stopped on every node, instead of setting it up again', () => {
-    const configured = names.map((_, index) => ({ id: `${index + 1}`, name: `node-${index + 1}` }));
+    const configured = pacemakerNodeNames.map((_, index) => ({ id: `${index + 1}`, name: `node-${index + 1}` }));
     const stopped = {
       addresses: [],
       unstarted: [],
@@ -204,13 +230,13 @@ describe('the plan that finishes an incomplete lab', () => {
       lastAnswerAt: 1,
       opinion: stopped,
     } as const;
-    const corosync = membershipView(
-      names.map((node) => ({ ...facts, node })),
+    const corosync = buildCorosyncView(
+      pacemakerNodeNames.map((node) => ({ ...facts, node })),
       null,
     );
-    const view = { ...viewOf([]), databases: [corosync] };
-    const plan = deploy(requestFor(), { found: running, view });
-    expect(starts(plan)).toEqual(names);
-    expect(lines(plan).some((line) => line.includes('cluster setup'))).toBe(false);
+    const view = { ...buildPacemakerView([]), databases: [corosync] };
+    const plan = planSamplePacemakerDeploy(buildPacemakerRequest(), { found: runningPacemakerListing, view });
+    expect(listClusterStartNodes(plan)).toEqual(pacemakerNodeNames);
+    expect(listPacemakerCommands(plan).some((line) => line.includes('cluster setup'))).toBe(false);
   });
 });

@@ -1,78 +1,104 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
-import { imageAndNetworkSteps, nodeSpec, requestedNodes, placeOf } from '../../../core/recipes/lab-objects.ts';
-import type { OvnLab, OvnPlace } from '../info.ts';
+import {
+  imageAndNetworkSteps,
+  nodeSpec,
+  listNodesToDeploy,
+  getNodeAddresses,
+} from '../../../core/recipes/lab-objects.ts';
+import type { OvnLab, OvnNodeAddresses } from '../info.ts';
 import { packetSteps } from '../packet.ts';
-import { mtuCommand } from '../workloads/mtu.ts';
-import { logicalPorts } from '../workloads/demo-ports.ts';
-import type { LabNow } from '../../../core/recipes/lab.ts';
+import { buildWorkloadMtuCommand } from '../workloads/mtu.ts';
+import { buildDemoSwitchArgs } from '../workloads/demo-ports.ts';
+import type { CurrentLabState } from '../../../core/recipes/lab.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import {
-  balancer,
+  balancerNode,
   balancerImage,
   balancerSpec,
-  balancerTag,
-  configureStep,
+  getBalancerTag,
+  configureHaproxyStep,
   isBalancer,
-  membersOf,
+  excludeBalancer,
 } from './balancer.ts';
-import { authSteps, joinStep, propertiesStep, setupSteps, shareSteps, startStep, withoutFile } from './cluster.ts';
-import { chassisSettings, clients, masterIp } from './commands.ts';
-import { healthStep, promotedStep, writeSteps } from './health.ts';
+import {
+  pcsAuthSteps,
+  pacemakerJoinStep,
+  clusterPropertiesStep,
+  corosyncSetupSteps,
+  copyCorosyncConfSteps,
+  startPacemakerStep,
+  listNodesWithoutCorosyncConf,
+} from './cluster.ts';
+import { buildPacemakerChassisCommand, listClientServices, getMasterIp } from './commands.ts';
+import { pacemakerHealthStep, waitForPromotionStep, balancerWriteSteps } from './health.ts';
 import { pacemakerNode } from './nodes.ts';
-import { prepareSteps, pushStep } from './resources.ts';
-import { readSettings, type PacemakerSettings } from './settings.ts';
-import { returnSteps } from './takeover.ts';
+import { prepareResourcesSteps, pushCibStep } from './resources.ts';
+import { parsePacemakerSettings, type PacemakerSettings } from './settings.ts';
+import { staleTakeoverGuardSteps } from './takeover.ts';
 import { noConsent } from '../../../core/recipes/losses.ts';
-import { tlsSteps } from './tls.ts';
+import { pacemakerTlsSteps } from './tls.ts';
 
 /**
  * Plans the deploy of a Pacemaker lab as in the documentation of pcs, or the completion of an interrupted one. Existing
  * configuration is kept.
  */
-export function deploySteps(lab: OvnLab): readonly Step[] {
+export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
-  const settings = readSettings(request);
-  const labNodes = requestedNodes(request, membersOf(lab.found)).map((node) => placeOf(node, subnets));
-  const configured = configuredOf(lab);
-  const nodesWithoutConf = withoutFile(lab, configured);
+  const settings = parsePacemakerSettings(request);
+  const labNodes = listNodesToDeploy(request, excludeBalancer(lab.found)).map((node) =>
+    getNodeAddresses(node, subnets),
+  );
+  const configured = listCorosyncNodes(lab);
+  const nodesWithoutConf = listNodesWithoutCorosyncConf(lab, configured);
   const first = labNodes.find(({ node }) => configured.has(node) && !nodesWithoutConf.includes(node)) ?? labNodes[0];
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const unconfiguredNodes = labNodes.filter(({ node }) => !configured.has(node));
-  const hasRunBefore = membersOf(lab.found).nodes.some(({ state }) => state !== 'created');
+  const hasRunBefore = excludeBalancer(lab.found).nodes.some(({ state }) => state !== 'created');
   const names = labNodes.map(({ node }) => node);
   const hasBalancerStarted = lab.found.nodes.some((node) => isBalancer(node) && node.state !== 'created');
   const prepare = (isClusterRunning: boolean) =>
-    prepareSteps(
+    prepareResourcesSteps(
       first.node,
-      masterIp(subnets, settings),
+      getMasterIp(subnets, settings),
       settings,
       isClusterRunning,
       isClusterRunning ? lab.view : null,
     );
-  const health = healthStep(names, settings.demo);
+  const health = pacemakerHealthStep(names, settings.demo);
   return [
-    ...(configured.size === 0 ? [] : returnSteps(lab.view, names, noConsent)),
+    ...(configured.size === 0 ? [] : staleTakeoverGuardSteps(lab.view, names, noConsent)),
     ...imageAndNetworkSteps(request, subnets, 'pacemaker', pacemakerNode(request, image)),
     ...(settings.balanced ? [balancerImageStep(lab)] : []),
     allNodesStep(lab, settings, labNodes),
-    ...tlsSteps(settings, unconfiguredNodes, configured.size === 0),
-    ...(unconfiguredNodes.length === 0 || configured.size === 0 ? [] : authSteps(first.node, unconfiguredNodes)),
+    ...pacemakerTlsSteps(settings, unconfiguredNodes, configured.size === 0),
+    ...(unconfiguredNodes.length === 0 || configured.size === 0 ? [] : pcsAuthSteps(first.node, unconfiguredNodes)),
     ...(configured.size === 0
-      ? [...setupSteps(request, first.node, labNodes, settings, hasRunBefore), ...prepare(false), startStep(names)]
-      : [...shareSteps(first.node, nodesWithoutConf), startStep(names.filter((node) => configured.has(node)))]),
-    propertiesStep(first.node, settings),
+      ? [
+          ...corosyncSetupSteps(request, first.node, labNodes, settings, hasRunBefore),
+          ...prepare(false),
+          startPacemakerStep(names),
+        ]
+      : [
+          ...copyCorosyncConfSteps(first.node, nodesWithoutConf),
+          startPacemakerStep(names.filter((node) => configured.has(node))),
+        ]),
+    clusterPropertiesStep(first.node, settings),
     ...(configured.size === 0
       ? []
-      : [...unconfiguredNodes.map((labNode) => joinStep(first.node, labNode)), ...prepare(true)]),
+      : [...unconfiguredNodes.map((labNode) => pacemakerJoinStep(first.node, labNode)), ...prepare(true)]),
     ...(settings.balanced
-      ? [configureStep('Configure the servers in HAProxy', names, subnets, settings, { reload: hasBalancerStarted })]
+      ? [
+          configureHaproxyStep('Configure the servers in HAProxy', names, subnets, settings, {
+            reload: hasBalancerStarted,
+          }),
+        ]
       : []),
-    pushStep(first.node),
-    promotedStep(first.node, names, masterIp(subnets, settings), settings),
-    clientsStep(labNodes, masterIp(subnets, settings), settings),
+    pushCibStep(first.node),
+    waitForPromotionStep(first.node, names, getMasterIp(subnets, settings), settings),
+    startOvnClientsStep(labNodes, getMasterIp(subnets, settings), settings),
     health,
-    ...writeSteps(first.node, masterIp(subnets, settings), settings),
+    ...balancerWriteSteps(first.node, getMasterIp(subnets, settings), settings),
     ...packetSteps(lab, labNodes, settings.demo, health),
   ];
 }
@@ -85,15 +111,15 @@ function balancerImageStep(lab: OvnLab): Step {
     title,
     timeout: 1_800_000,
     image: balancerImage,
-    tag: balancerTag(lab),
+    tag: getBalancerTag(lab),
     vm: lab.request.vm,
   };
 }
 
 /** A step that starts all nodes at once. A lab with a node that was never started has therefore never been set up. */
-function allNodesStep(lab: OvnLab, settings: PacemakerSettings, labNodes: readonly OvnPlace[]): Step {
+function allNodesStep(lab: OvnLab, settings: PacemakerSettings, labNodes: readonly OvnNodeAddresses[]): Step {
   const nodes = labNodes.map((labNode) => nodeSpec(lab.request, labNode, pacemakerNode(lab.request, lab.image)));
-  const balancerSuffix = settings.balanced ? ` and the ${balancer}` : '';
+  const balancerSuffix = settings.balanced ? ` and the ${balancerNode}` : '';
   return {
     kind: 'nodes',
     id: 'nodes',
@@ -107,11 +133,11 @@ function allNodesStep(lab: OvnLab, settings: PacemakerSettings, labNodes: readon
  * Returns the nodes in Corosync's configuration, according to the nodes that respond.
  * @throws LabError 'source/silent' if none reports a configuration and a running node does not respond
  */
-export function configuredOf({ found, view }: LabNow): ReadonlySet<string> {
+export function listCorosyncNodes({ found, view }: CurrentLabState): ReadonlySet<string> {
   const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
   const configured = new Set(replicas.flatMap(({ servers }) => servers.flatMap(({ node }) => node ?? [])));
   if (configured.size > 0 || view === null) return configured;
-  const runningNodes = membersOf(found)
+  const runningNodes = excludeBalancer(found)
     .nodes.filter(({ state }) => state === 'running')
     .map(({ node }) => node);
   const unresponsive = runningNodes.filter(
@@ -131,9 +157,13 @@ export function configuredOf({ found, view }: LabNow): ReadonlySet<string> {
 }
 
 /** A step that configures these nodes as chassis, and starts OVN's daemons, which connect to the virtual IP address. */
-export function clientsStep(labNodes: readonly OvnPlace[], ip: string, settings: PacemakerSettings): Step {
+export function startOvnClientsStep(
+  labNodes: readonly OvnNodeAddresses[],
+  ip: string,
+  settings: PacemakerSettings,
+): Step {
   const [first] = labNodes;
-  const demo = (labNode: OvnPlace): readonly NodeCommand[] =>
+  const demo = (labNode: OvnNodeAddresses): readonly NodeCommand[] =>
     settings.demo
       ? [on(labNode.node, 'workload-ports'), ...(labNode === first ? [createLogicalPorts(labNode.node, labNodes)] : [])]
       : [];
@@ -142,13 +172,13 @@ export function clientsStep(labNodes: readonly OvnPlace[], ip: string, settings:
     "Start OVN's daemons",
     labNodes.map((labNode) => [
       on(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
-      chassisSettings(labNode, ip, settings),
-      on(labNode.node, 'sv', 'up', ...clients(settings)),
-      mtuCommand(labNode.node),
+      buildPacemakerChassisCommand(labNode, ip, settings),
+      on(labNode.node, 'sv', 'up', ...listClientServices(settings)),
+      buildWorkloadMtuCommand(labNode.node),
       ...demo(labNode),
     ]),
   );
 }
 
-const createLogicalPorts = (node: string, labNodes: readonly OvnPlace[]) =>
-  on(node, 'ovn-nbctl', '--timeout=20', ...logicalPorts(labNodes));
+const createLogicalPorts = (node: string, labNodes: readonly OvnNodeAddresses[]) =>
+  on(node, 'ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes));

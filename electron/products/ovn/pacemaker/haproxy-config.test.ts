@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { haproxyConfig } from './haproxy-config.ts';
+import { buildHaproxyConfig } from './haproxy-config.ts';
 
-const config = haproxyConfig(
+const config = buildHaproxyConfig(
   [
     { name: 'p1', address: '10.233.0.21' },
     { name: 'p2', address: '10.233.0.22' },

@@ -16,7 +16,7 @@ export interface BalancedServer {
  * It sets `downinter` because the check of a backup takes 2 s to fail: with the default of one second before the next
  * check, a newly promoted server would be found later.
  */
-export function haproxyConfig(
+export function buildHaproxyConfig(
   servers: readonly BalancedServer[],
   { nbPort, sbPort }: { readonly nbPort: number; readonly sbPort: number },
   check: ServerCheck,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
-import { missingCopies } from './health.ts';
-import { names, viewOf } from '../../../../test/fakes/products/pacemaker-plans.ts';
+import { describeUnsyncedServers } from './health.ts';
+import { pacemakerNodeNames, buildPacemakerView } from '../../../../test/fakes/products/pacemaker-plans.ts';
 
 describe('waiting for the copies', () => {
   const copies = (behind: number | null) => {
@@ -9,12 +9,14 @@ describe('waiting for the copies', () => {
     const replicas = base.replicas.map((one) =>
       one.sync === undefined ? one : { ...one, sync: { ...one.sync, behind } },
     );
-    return { ...viewOf(names), databases: [{ ...base, replicas }] };
+    return { ...buildPacemakerView(pacemakerNodeNames), databases: [{ ...base, replicas }] };
   };
 
   it('ends when no copy lacks a row', () => {
-    expect(missingCopies(copies(0), names)).toBeNull();
-    expect(missingCopies(copies(2), names)).toContain('on node-2: 2 rows behind');
-    expect(missingCopies(copies(null), names)).toContain('on node-2 has not been compared with the active copy yet');
+    expect(describeUnsyncedServers(copies(0), pacemakerNodeNames)).toBeNull();
+    expect(describeUnsyncedServers(copies(2), pacemakerNodeNames)).toContain('on node-2: 2 rows behind');
+    expect(describeUnsyncedServers(copies(null), pacemakerNodeNames)).toContain(
+      'on node-2 has not been compared with the active copy yet',
+    );
   });
 });

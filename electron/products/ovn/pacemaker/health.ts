@@ -1,21 +1,21 @@
-import { followingOf } from '../../../../shared/verdict/activity.ts';
+import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step, StepOf } from '../../../core/steps/step.ts';
-import { missingMembership, missingStatus } from '../../../core/recipes/database-health.ts';
-import { missingChassis, missingPorts } from '../health.ts';
+import { checkMembership, checkMemberStatuses } from '../../../core/recipes/database-health.ts';
+import { describeMissingChassis, describeUnboundPorts } from '../health.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { backends, hasBalancer } from './balancer.ts';
-import { remotes, resource, virtualIp } from './commands.ts';
+import { haproxyBackends, hasBalancer } from './balancer.ts';
+import { formatMasterRemotes, ovndbResource, virtualIpResource } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 import { tlsOptions } from './tls.ts';
-import { unmetResponse } from './unresponsive.ts';
+import { describeUnresponsivePacemaker } from './unresponsive.ts';
 import { waitForPort } from '../workloads/demo-ports.ts';
 
 /**
  * A step that waits until Pacemaker has promoted one server and the others can connect to it. The server only listens a
  * moment after Pacemaker reports it as started.
  */
-export function promotedStep(
+export function waitForPromotionStep(
   executingNode: string,
   nodes: readonly string[],
   ip: string,
@@ -33,15 +33,15 @@ export function promotedStep(
       schema,
       'connected',
     );
-  const { nb, sb } = remotes(ip, settings);
+  const { nb, sb } = formatMasterRemotes(ip, settings);
   return {
     kind: 'wait',
     id: 'promoted',
     title: 'Wait until one server is promoted and the others are connected to it',
     // The timeout allows a busy machine to start and then promote a server.
     timeout: 180_000,
-    unmet: (view) => missingHealth(view, nodes),
-    tells: (view) => `${promotedIn(view).join(', ')} is promoted`,
+    unmet: (view) => describeMissingPacemakerHealth(view, nodes),
+    tells: (view) => `${listPromotedNodes(view).join(', ')} is promoted`,
     script: [
       on(executingNode, 'crm_resource', '--wait', '--timeout=180'),
       listens(nb, 'OVN_Northbound'),
@@ -51,14 +51,16 @@ export function promotedStep(
 }
 
 /** A step that waits until all databases and chassis work and, with `demo`, the workload ports are bound. */
-export function healthStep(nodes: readonly string[], demo: boolean): StepOf<'wait'> {
+export function pacemakerHealthStep(nodes: readonly string[], demo: boolean): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'health',
     title: 'Wait for all databases and chassis',
     timeout: 90_000,
     unmet: (view) =>
-      missingHealth(view, nodes) ?? missingChassis(view, nodes) ?? (demo ? missingPorts(view, nodes) : null),
+      describeMissingPacemakerHealth(view, nodes) ??
+      describeMissingChassis(view, nodes) ??
+      (demo ? describeUnboundPorts(view, nodes) : null),
     script: nodes.flatMap((node) => [
       on(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
       ...(demo ? [waitForPort(node)] : []),
@@ -70,9 +72,9 @@ export function healthStep(nodes: readonly string[], demo: boolean): StepOf<'wai
  * Returns a step that writes to both databases through the balancer: `sync` writes a number to the Northbound, which
  * northd copies to the Southbound. Returns no step without a balancer.
  */
-export function writeSteps(executingNode: string, ip: string, settings: PacemakerSettings): readonly Step[] {
+export function balancerWriteSteps(executingNode: string, ip: string, settings: PacemakerSettings): readonly Step[] {
   if (!settings.balanced) return [];
-  const { nb } = remotes(ip, settings);
+  const { nb } = formatMasterRemotes(ip, settings);
   return [
     commandsStep(
       'write',
@@ -90,19 +92,19 @@ export function writeSteps(executingNode: string, ip: string, settings: Pacemake
  * A wait condition: all these nodes are online, one is promoted and has the address, and all others replicate from it.
  * Returns null if that holds, otherwise what is missing.
  */
-export function missingHealth(view: LabView, nodes: readonly string[]): string | null {
+export function describeMissingPacemakerHealth(view: LabView, nodes: readonly string[]): string | null {
   return (
-    unmetResponse(view) ??
-    missingMembership(view, nodes) ??
-    missingStatus(view, 'online') ??
-    missingPromotion(view) ??
-    missingCopies(view, nodes)
+    describeUnresponsivePacemaker(view) ??
+    checkMembership(view, nodes) ??
+    checkMemberStatuses(view, 'online') ??
+    describeMissingPromotion(view) ??
+    describeUnsyncedServers(view, nodes)
   );
 }
 
 /** Lists the nodes on which the databases are promoted, as each node itself reports. */
-export function promotedIn(view: LabView): readonly string[] {
-  const entity = view.entities?.entities.find(({ name }) => name === resource);
+export function listPromotedNodes(view: LabView): readonly string[] {
+  const entity = view.entities?.entities.find(({ name }) => name === ovndbResource);
   return (entity?.on ?? []).filter(({ state }) => state === 'Promoted').map(({ node }) => node);
 }
 
@@ -110,24 +112,24 @@ export function promotedIn(view: LabView): readonly string[] {
  * A wait condition: one node is promoted, and clients reach it through the virtual IP address or the balancer. Returns
  * null if that holds, otherwise what is missing.
  */
-export function missingPromotion(view: LabView): string | null {
-  const missingResponse = unmetResponse(view);
+export function describeMissingPromotion(view: LabView): string | null {
+  const missingResponse = describeUnresponsivePacemaker(view);
   if (missingResponse !== null) return missingResponse;
-  const promoted = promotedIn(view);
-  if (promoted.length === 0) return `${resource} is not promoted on any node yet`;
-  if (promoted.length > 1) return `${resource} is promoted on ${promoted.join(' and ')}`;
+  const promoted = listPromotedNodes(view);
+  if (promoted.length === 0) return `${ovndbResource} is not promoted on any node yet`;
+  if (promoted.length > 1) return `${ovndbResource} is promoted on ${promoted.join(' and ')}`;
   if (hasBalancer(view.request)) return describeWrongBalancing(view, promoted[0] ?? '');
-  const address = view.entities?.entities.find(({ name }) => name === virtualIp);
+  const address = view.entities?.entities.find(({ name }) => name === virtualIpResource);
   const hosts = (address?.on ?? []).filter(({ state }) => state === 'Started').map(({ node }) => node);
   if (hosts.length === 1 && hosts[0] === promoted[0]) return null;
-  return `${virtualIp} is ${hosts.length === 0 ? 'not on any node yet' : `on ${hosts.join(' and ')}`}`;
+  return `${virtualIpResource} is ${hosts.length === 0 ? 'not on any node yet' : `on ${hosts.join(' and ')}`}`;
 }
 
 /**
  * Returns null if the balancer sends the clients of each backend to the promoted node, otherwise where it sends them.
  */
 function describeWrongBalancing(view: LabView, promoted: string): string | null {
-  for (const { name, short } of backends) {
+  for (const { name, short } of haproxyBackends) {
     const backend = view.entities?.entities.find((one) => one.kind === 'backend' && one.name === name);
     const hosts = (backend?.on ?? []).map(({ node }) => node);
     if (hosts.length === 1 && hosts[0] === promoted) continue;
@@ -143,8 +145,8 @@ function describeWrongBalancing(view: LabView, promoted: string): string | null 
  * otherwise what is missing. It checks the databases themselves, because Pacemaker does not notice if a backup
  * replicates nothing.
  */
-export function missingCopies(view: LabView, nodes: readonly string[]): string | null {
-  const promoted = promotedIn(view)[0];
+export function describeUnsyncedServers(view: LabView, nodes: readonly string[]): string | null {
+  const promoted = listPromotedNodes(view)[0];
   for (const database of view.databases.filter(({ protocol }) => protocol === 'ovsdb-sync')) {
     for (const node of nodes) {
       const replica = database.replicas.find((one) => one.node === node);
@@ -152,7 +154,7 @@ export function missingCopies(view: LabView, nodes: readonly string[]): string |
       const expected = node === promoted ? 'active' : 'backup';
       if (replica.role !== expected)
         return `${database.short} on ${node} is ${replica.role ?? 'not known'}, not ${expected} yet`;
-      const following = followingOf(replica, database);
+      const following = getReplicationStatus(replica, database);
       if (following !== null && following.state !== 'follows')
         return `${database.short} on ${node}: ${following.why === '' ? (replica.status ?? following.state) : following.why}`;
       if (expected === 'backup' && replica.sync?.behind == null)

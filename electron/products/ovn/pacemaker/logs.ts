@@ -18,7 +18,7 @@ export const pacemakerLog: LogFile = {
 };
 
 /** All logs of a Pacemaker lab: those of the members, and that of the load balancer. */
-export const logs: readonly LogFile[] = [
+export const pacemakerLabLogs: readonly LogFile[] = [
   pacemakerLog,
   // `[123] node-1 corosync notice  [QUORUM] …`
   { name: 'corosync', path: '/var/log/corosync/corosync.log', format: libqb(/ corosync (\w+)/) },

@@ -13,7 +13,7 @@ export function pacemakerNode(request: Pick<LabRequest, 'settings'>, image: stri
 }
 
 /** The privileges of such a node, as they are explained to the user. */
-export const privileges: readonly Privilege[] = [
+export const pacemakerPrivileges: readonly Privilege[] = [
   ...switchPrivileges,
   { text: "CHOWN, DAC_OVERRIDE, FOWNER: Pacemaker's files belong to hacluster" },
   { text: 'SETUID, SETGID, KILL: the daemons of Pacemaker run as hacluster' },

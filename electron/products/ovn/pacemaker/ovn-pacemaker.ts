@@ -1,36 +1,36 @@
 import { watchBalancer } from './haproxy/observe-balancer.ts';
-import { watchClients } from './observe/clients.ts';
-import { membership } from './observe/membership.ts';
+import { watchPacemakerClients } from './observe/clients.ts';
+import { corosyncMembership } from './observe/membership.ts';
 import { watchPacemaker } from './observe/observe-pacemaker.ts';
 import { observeWith } from '../../../core/observers/life-cycle.ts';
 import type { OpenWatch } from '../../../core/observers/observed-lab.ts';
 import { watchOvn } from '../observe/observe-ovn.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
-import { untilEnded } from '../../../core/recipes/commands.ts';
+import { waitForExitCommand } from '../../../core/recipes/commands.ts';
 import { northbound, ovnNetworks, ovnSources, southbound } from '../info.ts';
 import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
-import type { ClientSpec } from '../../../core/recipes/recipe.ts';
+import type { CanarySpec } from '../../../core/recipes/recipe.ts';
 import { on } from '../../../core/recipes/commands.ts';
-import { backends, balancer, balancerDocuments, balancerImage, hasBalancer } from './balancer.ts';
-import { masterIp, remotes, resource } from './commands.ts';
-import { deploySteps } from './deploy.ts';
+import { haproxyBackends, balancerNode, balancerDocuments, balancerImage, hasBalancer } from './balancer.ts';
+import { getMasterIp, formatMasterRemotes, ovndbResource } from './commands.ts';
+import { planPacemakerDeploy } from './deploy.ts';
 import { pacemakerActions } from './actions/index.ts';
-import { privileges } from './nodes.ts';
-import { addSteps, removeSteps } from './resize.ts';
-import { parameters, readSettings, settingsOf } from './settings.ts';
-import { certificateOf } from './tls.ts';
-import { logs } from './logs.ts';
+import { pacemakerPrivileges } from './nodes.ts';
+import { planPacemakerAddNode, planPacemakerRemoveNode } from './resize.ts';
+import { pacemakerParameters, parsePacemakerSettings, getPacemakerSettings } from './settings.ts';
+import { getPacemakerTlsFiles } from './tls.ts';
+import { pacemakerLabLogs } from './logs.ts';
 import { ovsdbSync, syncPorts } from '../traits.ts';
 import { chassisWarnings, syncWarnings } from '../warning-codes.ts';
 import { pacemakerWarnings } from './warning-codes.ts';
-import { northboundClient } from '../client/test-client.ts';
-import { workloads } from '../client/workloads.ts';
+import { createNorthboundClient } from '../client/test-client.ts';
+import { ovnDrillWorkloads } from '../client/workloads.ts';
 import { ovnPorts } from '../traffic/ports.ts';
-import { byProtocol } from '../connections.ts';
-import { pacemakerCopies } from './takeover.ts';
-import { troubles } from './troubles/troubles.ts';
-import { recover } from './actions/recover.ts';
+import { listConnectionsByProtocol } from '../connections.ts';
+import { createPacemakerComparer } from './takeover.ts';
+import { pacemakerTroubles } from './troubles/troubles.ts';
+import { pacemakerRecoverAction } from './actions/recover.ts';
 import { ovsdbDisk } from '../disk.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
@@ -41,12 +41,12 @@ const info: Omit<RecipeInfo, 'actions'> = {
   defaultNodes: 3,
   memoryMiB: 512,
   databases: [
-    membership,
+    corosyncMembership,
     { ...northbound, ...ovsdbSync, ports: syncPorts(6641) },
     { ...southbound, ...ovsdbSync, ports: syncPorts(6642) },
   ],
   warnings: { ...syncWarnings, ...chassisWarnings, ...pacemakerWarnings },
-  parameters,
+  parameters: pacemakerParameters,
   console: [
     'pcs status',
     'crm_mon -1',
@@ -61,11 +61,11 @@ const info: Omit<RecipeInfo, 'actions'> = {
     'ping -c 3 -I vm1 10.0.0.2',
   ],
   connections: [northbound, southbound].flatMap(({ id }) =>
-    byProtocol(id, `${id}_master_port`, `${id}_master_protocol`, certificateOf('$node')),
+    listConnectionsByProtocol(id, `${id}_master_port`, `${id}_master_protocol`, getPacemakerTlsFiles('$node')),
   ),
   entryRole: 'balancer',
   auxiliaryConsole: {
-    [balancer]: [
+    [balancerNode]: [
       "echo 'show stat' | socat - /var/lib/haproxy/stats.sock | cut -d, -f1,2,5,18,24,37",
       "echo 'show servers state' | socat - /var/lib/haproxy/stats.sock",
       'cat /etc/haproxy/haproxy.cfg',
@@ -73,7 +73,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
       'sv status haproxy',
     ],
   },
-  privileges,
+  privileges: pacemakerPrivileges,
   canResize: true,
   hasNetwork: true,
   documents: {
@@ -88,36 +88,42 @@ const info: Omit<RecipeInfo, 'actions'> = {
  * The test client of drills and experiments. It knows only one address, which Pacemaker or the balancer directs to the
  * promoted server.
  */
-const canary: ClientSpec = {
+const canary: CanarySpec = {
   database: northbound.id,
   client: (from) => {
-    const settings = settingsOf(from.request);
-    const address = remotes(masterIp({ mgmt: '', underlay: '', ...from.subnets }, settings), settings).nb;
-    const tls = from.request.settings['nb_master_protocol'] === 'ssl' ? certificateOf(from.node) : null;
-    return northboundClient(from, tls, { address });
+    const settings = getPacemakerSettings(from.request);
+    const address = formatMasterRemotes(
+      getMasterIp({ mgmt: '', underlay: '', ...from.subnets }, settings),
+      settings,
+    ).nb;
+    const tls = from.request.settings['nb_master_protocol'] === 'ssl' ? getPacemakerTlsFiles(from.node) : null;
+    return createNorthboundClient(from, tls, { address });
   },
-  workloads,
-  way: (request) => (hasBalancer(request) ? 'haproxy' : 'vip'),
+  workloads: ovnDrillWorkloads,
+  getClientRoute: (request) => (hasBalancer(request) ? 'haproxy' : 'vip'),
   killServer: (node) => on(node, 'pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'),
 };
 
 const watchCluster: OpenWatch = (lab) =>
   watchPacemaker(lab, {
-    resource,
+    resource: ovndbResource,
     managed: (inner) =>
       watchOvn(inner, {
         ...ovnSources,
         databases: ovnSources.databases.map((one) => ({
           ...one,
-          ports: syncPorts(settingsOf(lab.request)[one.id === 'sb' ? 'sbPort' : 'nbPort']),
+          ports: syncPorts(getPacemakerSettings(lab.request)[one.id === 'sb' ? 'sbPort' : 'nbPort']),
         })),
-        northd: { ...ovnSources.northd, startedBy: settingsOf(lab.request).manageNorthd ? 'manager' : 'runit' },
+        northd: {
+          ...ovnSources.northd,
+          startedBy: getPacemakerSettings(lab.request).manageNorthd ? 'manager' : 'runit',
+        },
         sync: { promotedBy: 'Pacemaker' },
       }),
   });
 
 const watchBalanced: OpenWatch = (lab) =>
-  watchBalancer(lab, { node: balancer, backends, resource, behind: watchCluster });
+  watchBalancer(lab, { node: balancerNode, backends: haproxyBackends, resource: ovndbResource, behind: watchCluster });
 
 /**
  * The recipe `ovn-pacemaker`: OVN's databases in active-backup mode, with Pacemaker as the failover manager and OVN's
@@ -128,26 +134,26 @@ export const ovnPacemaker = defineRecipe({
   image: 'pacemaker',
   programs: /^(?:pcs|crm\w*|corosync-[a-z]+)$/,
   otherImages: [balancerImage],
-  logs,
+  logs: pacemakerLabLogs,
   ports: (request) => [
-    ...ovnPorts(settingsOf(request).nbPort, settingsOf(request).sbPort),
+    ...ovnPorts(getPacemakerSettings(request).nbPort, getPacemakerSettings(request).sbPort),
     { transport: 'UDP', port: 5405, name: 'Corosync', encrypted: true },
     { transport: 'TCP', port: 2224, name: 'pcsd' },
   ],
-  check: (request) => void readSettings(request),
+  check: (request) => void parsePacemakerSettings(request),
   networks: () => ovnNetworks,
-  deploy: deploySteps,
-  addMember: addSteps,
-  removeMember: removeSteps,
+  deploy: planPacemakerDeploy,
+  addMember: planPacemakerAddNode,
+  removeMember: planPacemakerRemoveNode,
   // 180 s is the timeout for pcs to set up a cluster.
-  waitUntilIdle: untilEnded('pcs', 180),
-  actions: [...pacemakerActions, recover],
+  waitUntilIdle: waitForExitCommand('pcs', 180),
+  actions: [...pacemakerActions, pacemakerRecoverAction],
   disk: ovsdbDisk('/var/lib/ovn'),
-  troubles,
+  troubles: pacemakerTroubles,
   canary,
   data: northboundData({ idleMiB: 190 }),
-  copies: ({ request }) => pacemakerCopies(request.name),
+  copies: ({ request }) => createPacemakerComparer(request.name),
   documents: ({ request, subnets, found }) =>
-    balancerDocuments(request, settingsOf(request), { mgmt: '', underlay: '', ...subnets }, found),
-  observe: observeWith((lab) => watchClients(lab, hasBalancer(lab.request) ? watchBalanced : watchCluster)),
+    balancerDocuments(request, getPacemakerSettings(request), { mgmt: '', underlay: '', ...subnets }, found),
+  observe: observeWith((lab) => watchPacemakerClients(lab, hasBalancer(lab.request) ? watchBalanced : watchCluster)),
 });

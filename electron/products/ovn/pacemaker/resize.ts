@@ -1,76 +1,84 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../core/steps/step.ts';
-import { endChassisStep } from '../end-chassis.ts';
-import { membership } from './observe/membership.ts';
-import { refuseQuorumLoss, missingMembership, missingVoteRemoval } from '../../../core/recipes/database-health.ts';
-import { nodesStep, placeOf, viewOf } from '../../../core/recipes/lab-objects.ts';
-import { consentToRemove, noConsent } from '../../../core/recipes/losses.ts';
-import type { LabNow } from '../../../core/recipes/lab.ts';
+import { killChassisStep } from '../kill-chassis.ts';
+import { corosyncMembership } from './observe/membership.ts';
+import { refuseQuorumLoss, checkMembership, checkVoterRemoved } from '../../../core/recipes/database-health.ts';
+import { nodesStep, getNodeAddresses, requireView } from '../../../core/recipes/lab-objects.ts';
+import { getRemovalConsent, noConsent } from '../../../core/recipes/losses.ts';
+import type { CurrentLabState } from '../../../core/recipes/lab.ts';
 import type { OvnLab } from '../info.ts';
 import { joinedPacketStep } from '../packet.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { balancer, configureStep, membersOf, refuseWithoutBalancer } from './balancer.ts';
-import { forgetMember, masterIp, pcs } from './commands.ts';
-import { authSteps, joinStep, shareSteps, startStep, withoutFile } from './cluster.ts';
-import { clientsStep, configuredOf } from './deploy.ts';
-import { healthStep, missingCopies, missingPromotion } from './health.ts';
-import { compareSteps } from './keep-rows.ts';
+import { balancerNode, configureHaproxyStep, excludeBalancer, assertBalancerRunning } from './balancer.ts';
+import { buildForgetNodeCommand, getMasterIp, pcs } from './commands.ts';
+import {
+  pcsAuthSteps,
+  pacemakerJoinStep,
+  copyCorosyncConfSteps,
+  startPacemakerStep,
+  listNodesWithoutCorosyncConf,
+} from './cluster.ts';
+import { startOvnClientsStep, listCorosyncNodes } from './deploy.ts';
+import { pacemakerHealthStep, describeUnsyncedServers, describeMissingPromotion } from './health.ts';
+import { pacemakerSwitchoverGuardSteps } from './switchover-guard.ts';
 import { pacemakerNode } from './nodes.ts';
-import { settingsOf } from './settings.ts';
-import { returnSteps } from './takeover.ts';
-import { refuseUnresponsive } from './unresponsive.ts';
-import { refuseAuthority, tlsSteps } from './tls.ts';
-import { bestLinked } from '../../../core/recipes/across-cuts.ts';
-import type { Leaving } from '../../../core/recipes/lab.ts';
-import { isPutOut } from '../../../core/recipes/removal.ts';
-import { portOf } from '../workloads/demo-ports.ts';
+import { getPacemakerSettings } from './settings.ts';
+import { staleTakeoverGuardSteps } from './takeover.ts';
+import { assertClusterStateKnown } from './unresponsive.ts';
+import { assertNotCertificateAuthority, pacemakerTlsSteps } from './tls.ts';
+import { sortByConnectivity } from '../../../core/recipes/across-cuts.ts';
+import type { RemovalRequest } from '../../../core/recipes/lab.ts';
+import { needsForcedRemoval } from '../../../core/recipes/removal.ts';
+import { getDemoPortName } from '../workloads/demo-ports.ts';
 import { chassisOptionsStep } from '../chassis-options.ts';
-import { quoted } from '../../../../shared/verdict/remedy.ts';
+import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 
 /**
  * Plans the addition of a node to a running cluster: `pcs cluster node add` changes Corosync's configuration on all
  * nodes and starts the new one.
  */
-export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
+export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
-  const settings = settingsOf(request);
-  const labNode = placeOf(node, subnets);
-  refuseWithoutBalancer(request, lab.found);
-  const configured = configuredOf(lab);
-  const peer = peerOf(lab, configured, node);
+  const settings = getPacemakerSettings(request);
+  const labNode = getNodeAddresses(node, subnets);
+  assertBalancerRunning(request, lab.found);
+  const configured = listCorosyncNodes(lab);
+  const peer = choosePacemakerPeer(lab, configured, node);
   assertMembersReachable(lab, configured, node);
   const { demo } = settings;
   const names = [...new Set([...configured, node])].toSorted();
   return [
     // A constraint outlives the removal of its node, so an old one could promote the new, empty node of the same name.
-    ...returnSteps(lab.view, [node], noConsent),
+    ...staleTakeoverGuardSteps(lab.view, [node], noConsent),
     nodesStep(request, [labNode], pacemakerNode(request, image)),
     ...(configured.has(node)
-      ? [...shareSteps(peer, withoutFile(lab, configured)), startStep([node])]
+      ? [...copyCorosyncConfSteps(peer, listNodesWithoutCorosyncConf(lab, configured)), startPacemakerStep([node])]
       : [
-          ...tlsSteps(settings, [labNode], false),
-          ...authSteps(peer, [labNode]),
+          ...pacemakerTlsSteps(settings, [labNode], false),
+          ...pcsAuthSteps(peer, [labNode]),
           {
-            ...joinStep(peer, labNode),
+            ...pacemakerJoinStep(peer, labNode),
             undo: [
               pcs(peer, 'cluster node remove', node, '--force', '--skip-offline'),
-              ...listConnectedMembers(lab, configured, node).map((executingNode) => forgetMember(executingNode, node)),
+              ...listConnectedMembers(lab, configured, node).map((executingNode) =>
+                buildForgetNodeCommand(executingNode, node),
+              ),
             ],
           },
         ]),
     ...(settings.balanced
       ? [
-          configureStep(`Add ${node} to HAProxy`, names, subnets, settings, {
+          configureHaproxyStep(`Add ${node} to HAProxy`, names, subnets, settings, {
             reload: true,
             before: [...configured].toSorted(),
           }),
         ]
       : []),
-    clientsStep([labNode], masterIp(subnets, settings), settings),
+    startOvnClientsStep([labNode], getMasterIp(subnets, settings), settings),
     chassisOptionsStep(lab, node),
-    healthStep(names, demo),
-    joinedPacketStep(labNode, placeOf(peer, subnets)),
+    pacemakerHealthStep(names, demo),
+    joinedPacketStep(labNode, getNodeAddresses(peer, subnets)),
   ];
 }
 
@@ -90,7 +98,7 @@ function assertMembersReachable(
   if (node === undefined) return;
   throw new LabError('input/invalid', `No node can join, because pcs cannot reach ${node}.`, {
     field: 'node',
-    fix: `Bring ${node} back first, or remove it: ${quoted(request.name, { do: 'remove-member', node })}`,
+    fix: `Bring ${node} back first, or remove it: ${quoteRemedy(request.name, { do: 'remove-member', node })}`,
   });
 }
 
@@ -99,27 +107,31 @@ function assertMembersReachable(
  * the others forget it. The container is removed last, so that an interrupted removal is visible and can be repeated.
  * @throws LabError 'input/invalid' if the cluster would lose its quorum
  */
-export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
+export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly Step[] {
   const { request, subnets, node } = lab;
-  const force = isPutOut(lab);
-  if (node === balancer)
-    throw new LabError('input/invalid', `All clients and backups of ${request.name} connect through the ${balancer}.`, {
-      field: 'node',
-      fix: `Remove a member, or destroy ${request.name}.`,
-    });
-  refuseWithoutBalancer(request, lab.found);
-  const view = viewOf(lab);
-  refuseUnresponsive(lab);
-  const configured = configuredOf(lab);
+  const force = needsForcedRemoval(lab);
+  if (node === balancerNode)
+    throw new LabError(
+      'input/invalid',
+      `All clients and backups of ${request.name} connect through the ${balancerNode}.`,
+      {
+        field: 'node',
+        fix: `Remove a member, or destroy ${request.name}.`,
+      },
+    );
+  assertBalancerRunning(request, lab.found);
+  const view = requireView(lab);
+  assertClusterStateKnown(lab);
+  const configured = listCorosyncNodes(lab);
   const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
-  if (configured.has(node) || membersOf(lab.found).nodes.length <= 1) refuseQuorumLoss(view, node, ['corosync']);
-  const peer = peerOf(lab, configured, node);
-  const settings = settingsOf(request);
+  if (configured.has(node) || excludeBalancer(lab.found).nodes.length <= 1) refuseQuorumLoss(view, node, ['corosync']);
+  const peer = choosePacemakerPeer(lab, configured, node);
+  const settings = getPacemakerSettings(request);
   const { demo } = settings;
-  refuseAuthority(settings, node);
+  assertNotCertificateAuthority(settings, node);
   const others = [...configured].filter((name) => name !== node);
   return [
-    ...compareSteps(view, { from: node }, consentToRemove(lab)),
+    ...pacemakerSwitchoverGuardSteps(view, { from: node }, getRemovalConsent(lab)),
     ...(configured.has(node)
       ? [
           commandsStep(
@@ -130,15 +142,15 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
           ),
         ]
       : []),
-    ...(isRunning ? [endChassisStep(node)] : []),
+    ...(isRunning ? [killChassisStep(node)] : []),
     commandsStep(
       `forget-member:${node}`,
       `Remove ${node} from Pacemaker's memory`,
-      listConnectedMembers(lab, configured, node).map((executingNode) => [forgetMember(executingNode, node)]),
+      listConnectedMembers(lab, configured, node).map((executingNode) => [buildForgetNodeCommand(executingNode, node)]),
       { note: 'The request of pcs can get lost. Then the node would come back.' },
     ),
     ...(settings.balanced
-      ? [configureStep(`Remove ${node} from HAProxy`, others.toSorted(), subnets, settings, { reload: true })]
+      ? [configureHaproxyStep(`Remove ${node} from HAProxy`, others.toSorted(), subnets, settings, { reload: true })]
       : []),
     {
       kind: 'wait',
@@ -151,7 +163,7 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
     commandsStep(`forget:${node}`, `Remove ${node} from OVN`, [
       [
         on(peer, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
-        ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', portOf(node))] : []),
+        ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))] : []),
       ],
     ]),
     {
@@ -170,16 +182,16 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
  */
 function describeIncompleteRemoval(view: LabView, node: string, others: readonly string[]): string | null {
   // Only Corosync is checked, because the node keeps its replicas of the databases until its container is removed.
-  const remainingVote = missingVoteRemoval(
-    { ...view, databases: view.databases.filter(({ id }) => id === membership.id) },
+  const remainingVote = checkVoterRemoved(
+    { ...view, databases: view.databases.filter(({ id }) => id === corosyncMembership.id) },
     node,
   );
   if (remainingVote !== null) return remainingVote;
   const online = view.members.filter(({ name, status }) => others.includes(name) && status === 'online');
   return (
-    missingMembership(view, others) ??
-    missingPromotion(view) ??
-    missingCopies(
+    checkMembership(view, others) ??
+    describeMissingPromotion(view) ??
+    describeUnsyncedServers(
       view,
       online.map(({ name }) => name),
     )
@@ -188,7 +200,7 @@ function describeIncompleteRemoval(view: LabView, node: string, others: readonly
 
 /** Lists the connected members on which Pacemaker runs, so that commands there reach the cluster. */
 function listConnectedMembers(
-  { found, view }: LabNow,
+  { found, view }: CurrentLabState,
   configured: ReadonlySet<string>,
   excludedNode: string,
 ): readonly string[] {
@@ -210,9 +222,13 @@ function listConnectedMembers(
  * Chooses a node on which commands for the whole cluster can run.
  * @throws LabError 'node/not-running' if there is none, 'source/silent' if that is unknown
  */
-export function peerOf(lab: LabNow, configured: ReadonlySet<string>, excludedNode: string): string {
-  refuseUnresponsive(lab);
-  const [peer] = bestLinked(lab.view, listConnectedMembers(lab, configured, excludedNode));
+export function choosePacemakerPeer(
+  lab: CurrentLabState,
+  configured: ReadonlySet<string>,
+  excludedNode: string,
+): string {
+  assertClusterStateKnown(lab);
+  const [peer] = sortByConnectivity(lab.view, listConnectedMembers(lab, configured, excludedNode));
   if (peer === undefined)
     throw new LabError(
       'node/not-running',

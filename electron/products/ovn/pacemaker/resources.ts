@@ -2,7 +2,7 @@ import type { FactId } from '../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { clone, pcs, resource, virtualIp } from './commands.ts';
+import { ovndbClone, pcs, ovndbResource, virtualIpResource } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 import { agentCertificates } from './tls.ts';
 
@@ -25,7 +25,7 @@ const operationsNote =
  * @param isClusterRunning false for a new cluster, which is configured before it starts
  * @param view the lab's state, whose existing resources are left out. Null if there are none
  */
-export function prepareSteps(
+export function prepareResourcesSteps(
   executingNode: string,
   ip: string,
   settings: PacemakerSettings,
@@ -36,31 +36,31 @@ export function prepareSteps(
   const exists = (name: string) => entities.some((one) => one.name === name);
   const findFact = (name: string, id: FactId) =>
     entities.find((one) => one.name === name)?.facts.find((fact) => fact.id === id);
-  const addressConstraints = findFact(virtualIp, 'constraints')?.parts ?? {};
+  const addressConstraints = findFact(virtualIpResource, 'constraints')?.parts ?? {};
   const { monitor } = settings;
   const step = (done: boolean, id: string, title: string, line: string, note: string): readonly Step[] =>
     done ? [] : [commandsStep(id, title, [[pcs(executingNode, `-f ${preparedCibFile} ${line}`)]], { note })];
   const addressSteps = () => [
     ...step(
-      exists(virtualIp),
+      exists(virtualIpResource),
       'address',
       'Create the resource for the address',
-      `resource create ${virtualIp} ocf:heartbeat:IPaddr2 ip=${ip} ${operations} op monitor interval=${monitor.address}s`,
+      `resource create ${virtualIpResource} ocf:heartbeat:IPaddr2 ip=${ip} ${operations} op monitor interval=${monitor.address}s`,
       `In the documentation: op monitor interval=30s. ${operationsNote}`,
     ),
     ...step(
-      addressConstraints['afterPromotion'] === clone,
+      addressConstraints['afterPromotion'] === ovndbClone,
       'order',
       'Promote first, then start the address',
-      `constraint order promote ${clone} then ${virtualIp}`,
+      `constraint order promote ${ovndbClone} then ${virtualIpResource}`,
       'As in the documentation.',
     ),
     ...step(
       addressConstraints['colocated'] !== undefined,
       'colocation',
       'Keep the address with the promoted server',
-      `constraint colocation add ${virtualIp} with Promoted ${clone} score=INFINITY`,
-      `In the documentation: pcs constraint colocation add ${virtualIp} with master ${clone} score=INFINITY. The word "master" is deprecated.`,
+      `constraint colocation add ${virtualIpResource} with Promoted ${ovndbClone} score=INFINITY`,
+      `In the documentation: pcs constraint colocation add ${virtualIpResource} with master ${ovndbClone} score=INFINITY. The word "master" is deprecated.`,
     ),
   ];
   return [
@@ -75,21 +75,21 @@ export function prepareSteps(
       ],
       { note: 'The next steps change this file. It is then pushed to the cluster as a whole.' },
     ),
-    ...(exists(resource)
-      ? repairSteps(step, findFact(resource, 'clone')?.value === clone)
+    ...(exists(ovndbResource)
+      ? repairSteps(step, findFact(ovndbResource, 'clone')?.value === ovndbClone)
       : step(
           false,
           'resource',
           'Create the promotable resource for the databases',
           [
-            `resource create ${resource} ocf:ovn:ovndb-servers`,
+            `resource create ${ovndbResource} ocf:ovn:ovndb-servers`,
             ...agentParameters(ip, settings),
             operations,
             `op monitor interval=${monitor.unpromoted}s`,
             `op monitor role=Promoted interval=${monitor.promoted}s`,
-            `promotable ${clone} notify=true`,
+            `promotable ${ovndbClone} notify=true`,
           ].join(' '),
-          `In the documentation: pcs resource create ${resource} ocf:ovn:ovndb-servers master_ip=x.x.x.x ${settings.balanced ? 'listen_on_master_ip_only="no" ' : ''}ovn_ctl=<path of the ovn-ctl script> op monitor interval="10s" op monitor role=Master interval="15s", then pcs resource master ${clone} ${resource} meta notify="true". Both words for the promoted role no longer exist, nor does the documented path of ovn_ctl in /usr/share/openvswitch. notify must not follow the word meta in a single command: it would be set on the resource instead of the clone and have no effect. ${operationsNote}`,
+          `In the documentation: pcs resource create ${ovndbResource} ocf:ovn:ovndb-servers master_ip=x.x.x.x ${settings.balanced ? 'listen_on_master_ip_only="no" ' : ''}ovn_ctl=<path of the ovn-ctl script> op monitor interval="10s" op monitor role=Master interval="15s", then pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". Both words for the promoted role no longer exist, nor does the documented path of ovn_ctl in /usr/share/openvswitch. notify must not follow the word meta in a single command: it would be set on the resource instead of the clone and have no effect. ${operationsNote}`,
         )),
     ...(settings.balanced ? [] : addressSteps()),
   ];
@@ -99,7 +99,7 @@ export function prepareSteps(
  * A step that pushes the prepared configuration to the cluster. It pushes only the differences, because the nodes add
  * themselves to the configuration in the meantime.
  */
-export const pushStep = (executingNode: string): Step =>
+export const pushCibStep = (executingNode: string): Step =>
   commandsStep(
     'push',
     'Push the configuration to the cluster',
@@ -119,10 +119,16 @@ const repairSteps = (
     promotable,
     'promotable',
     'Make it promotable',
-    `resource promotable ${resource} ${clone} meta notify=true`,
-    `In the documentation: pcs resource master ${clone} ${resource} meta notify="true". The command no longer exists, and the order of the arguments has changed.`,
+    `resource promotable ${ovndbResource} ${ovndbClone} meta notify=true`,
+    `In the documentation: pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". The command no longer exists, and the order of the arguments has changed.`,
   ),
-  ...step(false, 'enable', 'Enable it', `resource enable ${resource}`, 'It may have been created in a disabled state.'),
+  ...step(
+    false,
+    'enable',
+    'Enable it',
+    `resource enable ${ovndbResource}`,
+    'It may have been created in a disabled state.',
+  ),
 ];
 
 /** Returns the required parameters of the resource agent, and those that differ from its defaults. */

@@ -1,7 +1,7 @@
-import { LabError, suggesting } from '../../../../shared/errors.ts';
+import { LabError, suggestValue } from '../../../../shared/errors.ts';
 import type { LabRequest, Parameter } from '../../../../shared/model/request.ts';
 import { demoParameter, namespacesParameter } from '../info.ts';
-import type { Transport } from '../raft/commands.ts';
+import type { OvsdbTransport } from '../raft/commands.ts';
 import { statsPort } from './haproxy-config.ts';
 
 /** The parsed settings of the recipe `ovn-pacemaker`. */
@@ -15,8 +15,8 @@ export interface PacemakerSettings {
   readonly ovnCtl: string;
   readonly nbPort: number;
   readonly sbPort: number;
-  readonly nbProtocol: Transport;
-  readonly sbProtocol: Transport;
+  readonly nbProtocol: OvsdbTransport;
+  readonly sbProtocol: OvsdbTransport;
   readonly manageNorthd: boolean;
   /** The interval of the servers' inactivity probe, in milliseconds. */
   readonly probeInterval: number;
@@ -185,7 +185,7 @@ const allParameters: readonly Parameter[] = [
   namespacesParameter,
 ];
 const commonKeys: readonly string[] = ['address', 'demo'];
-export const parameters = allParameters.map((one): Parameter =>
+export const pacemakerParameters = allParameters.map((one): Parameter =>
   commonKeys.includes(one.key) ? one : { ...one, rare: true },
 );
 
@@ -193,15 +193,15 @@ export const parameters = allParameters.map((one): Parameter =>
  * Parses the settings of an existing lab. The number of nodes is not validated, because the lab may have shrunk to one
  * node, with which none can be deployed.
  */
-export function settingsOf(request: LabRequest): PacemakerSettings {
-  return readSettings({ ...request, nodes: Math.max(2, request.nodes) });
+export function getPacemakerSettings(request: LabRequest): PacemakerSettings {
+  return parsePacemakerSettings({ ...request, nodes: Math.max(2, request.nodes) });
 }
 
 /**
  * Parses and validates the settings for a new lab.
  * @throws LabError 'input/invalid' with field `nodes` or `settings.KEY` if they cannot form a lab
  */
-export function readSettings(request: LabRequest): PacemakerSettings {
+export function parsePacemakerSettings(request: LabRequest): PacemakerSettings {
   const { settings, nodes } = request;
   if (nodes < 2) {
     throw new LabError('input/invalid', 'A cluster with one node cannot fail over.', {
@@ -213,13 +213,13 @@ export function readSettings(request: LabRequest): PacemakerSettings {
   if (!/^\/[\w./-]+$/.test(ovnCtl))
     throw new LabError('input/invalid', `"${ovnCtl.slice(0, 40)}" is not an absolute path.`, {
       field: 'settings.ovn_ctl',
-      ...suggesting('/usr/share/ovn/scripts/ovn-ctl'),
+      ...suggestValue('/usr/share/ovn/scripts/ovn-ctl'),
     });
   const [nbPort, sbPort] = [Number(settings['nb_master_port']), Number(settings['sb_master_port'])];
   if (nbPort === sbPort)
     throw new LabError('input/invalid', `Both servers cannot listen on port ${sbPort}.`, {
       field: 'settings.sb_master_port',
-      ...suggesting(nbPort + 1),
+      ...suggestValue(nbPort + 1),
     });
   const monitor = {
     unpromoted: Number(settings['monitorInterval']),
@@ -233,7 +233,7 @@ export function readSettings(request: LabRequest): PacemakerSettings {
       'The monitors for backups and for promoted servers must have different intervals.',
       {
         field: 'settings.monitorPromoted',
-        ...suggesting(monitor.promoted + 1),
+        ...suggestValue(monitor.promoted + 1),
       },
     );
   const balanced = settings['address'] === 'haproxy';
@@ -270,6 +270,6 @@ function checkBalancerSettings({ settings }: LabRequest, ...ports: readonly numb
   if (taken >= 0)
     throw new LabError('input/invalid', `HAProxy uses port ${statsPort} for its statistics.`, {
       field: `settings.${taken === 0 ? 'nb' : 'sb'}_master_port`,
-      ...suggesting(statsPort + 1),
+      ...suggestValue(statsPort + 1),
     });
 }

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
-import { clone } from './commands.ts';
-import { constraintsFor } from './takeover.ts';
+import { ovndbClone } from './commands.ts';
+import { findPromotingConstraints } from './takeover.ts';
 
-const onNode = (node: string, score: string, rsc = clone) =>
+const onNode = (node: string, score: string, rsc = ovndbClone) =>
   `<rsc_location id="c" rsc="${rsc}" role="Promoted" node="${node}" score="${score}"/>`;
 const byRule = (score: string, attribute: string, operation: string, value: string) =>
-  `<rsc_location id="c" rsc="${clone}"><rule role="Promoted" score="${score}"><expression attribute="${attribute}" operation="${operation}" value="${value}"/></rule></rsc_location>`;
+  `<rsc_location id="c" rsc="${ovndbClone}"><rule role="Promoted" score="${score}"><expression attribute="${attribute}" operation="${operation}" value="${value}"/></rule></rsc_location>`;
 const moves = (constraints: string) =>
-  constraintsFor(`<configuration><constraints>${constraints}</constraints></configuration>`, 'back', 'active').length >
-  0;
+  findPromotingConstraints(`<configuration><constraints>${constraints}</constraints></configuration>`, 'back', 'active')
+    .length > 0;
 
 it.each([
   ['a kept move', onNode('back', 'INFINITY'), true],

@@ -1,14 +1,14 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
-import type { Copies } from '../../../core/recipes/guard/copies.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import { actionRemedy, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
+import type { ReplicaComparer } from '../../../core/recipes/guard/replica-comparer.ts';
 import { guardSteps } from '../../../core/recipes/guard/guard.ts';
-import { fileIfReadable, type Consent } from '../../../core/recipes/losses.ts';
-import { responds } from '../../../core/recipes/promote-by-hand.ts';
+import { tryReadNodeFile, type LossConsent } from '../../../core/recipes/losses.ts';
+import { respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import type { Step } from '../../../core/steps/step.ts';
-import { ovsdbCopies } from '../ovsdb-copies.ts';
-import { clone, resource } from './commands.ts';
-import { addressesIn, readCib, type Constraint } from './observe/cib.ts';
+import { ovsdbReplicaComparer } from '../ovsdb-replica-comparer.ts';
+import { ovndbClone, ovndbResource } from './commands.ts';
+import { listAddressResources, parseCib, type PacemakerConstraint } from './observe/cib.ts';
 
 /**
  * The file in which Pacemaker stores its configuration, the CIB. Unlike `cibadmin`, it can be read even while Pacemaker
@@ -27,9 +27,9 @@ const activeScoreLead = 5;
  * scores do not suffice.
  * @param text the XML of the CIB
  */
-export function constraintsFor(text: string, node: string, active: string): readonly Constraint[] {
-  const cib = readCib(text);
-  const moved = [clone, resource, ...addressesIn(cib, resource)];
+export function findPromotingConstraints(text: string, node: string, active: string): readonly PacemakerConstraint[] {
+  const cib = parseCib(text);
+  const moved = [ovndbClone, ovndbResource, ...listAddressResources(cib, ovndbResource)];
   const relevantConstraints = cib.constraints.filter(({ resources }) => resources.some((id) => moved.includes(id)));
   const gains = relevantConstraints.map((constraint) => {
     const { score = 0, on } = constraint.location ?? {};
@@ -46,29 +46,29 @@ export function constraintsFor(text: string, node: string, active: string): read
  * constraint prefers as soon as its servers run, before they have replicated anything, which erases the writes that the
  * node has missed.
  */
-export const pacemakerCopies = (lab: string): Copies => ({
-  ...ovsdbCopies,
+export const createPacemakerComparer = (lab: string): ReplicaComparer => ({
+  ...ovsdbReplicaComparer,
   wasPromoted: async (operator, node) => {
-    const text = await fileIfReadable(operator, node, cibFile);
+    const text = await tryReadNodeFile(operator, node, cibFile);
     // The agent records the node that it has promoted in this property.
-    return typeof text === 'string' && readCib(text).properties['OVN_REPL_INFO'] === node;
+    return typeof text === 'string' && parseCib(text).properties['OVN_REPL_INFO'] === node;
   },
-  takesOver: async (operator, { source, keeper }) => {
-    const text = await fileIfReadable(operator, source, cibFile);
+  findTakeoverLoss: async (operator, { source, survivor }) => {
+    const text = await tryReadNodeFile(operator, source, cibFile);
     if (text === null) return null;
     if (text === undefined)
       return {
-        what: `The constraints cannot be read on ${source}, so ${keeper} may be promoted before it has any new write`,
+        what: `The constraints cannot be read on ${source}, so ${survivor} may be promoted before it has any new write`,
         instead: 'Try again.',
       };
-    const constraints = constraintsFor(text, keeper, source);
+    const constraints = findPromotingConstraints(text, survivor, source);
     if (constraints.length === 0) return null;
     const ids = constraints.map(({ id }) => id);
     const removal = constraints.every(({ leftByMove }) => leftByMove)
-      ? quoted(lab, actionRemedy('clear'))
-      : quoted(lab, { do: 'type', node: source, command: `pcs constraint delete ${ids.join(' ')}` });
+      ? quoteRemedy(lab, actionRemedy('clear'))
+      : quoteRemedy(lab, { do: 'type', node: source, command: `pcs constraint delete ${ids.join(' ')}` });
     return {
-      what: `Because of the ${plural(ids.length, 'constraint', 'constraints')} ${listed(ids)}, Pacemaker would promote ${keeper} at once, and erase all that ${source} has acknowledged without it`,
+      what: `Because of the ${plural(ids.length, 'constraint', 'constraints')} ${formatList(ids)}, Pacemaker would promote ${survivor} at once, and erase all that ${source} has acknowledged without it`,
       instead: `Remove ${plural(ids.length, 'it', 'them')} first: ${removal}.`,
     };
   },
@@ -78,13 +78,19 @@ export const pacemakerCopies = (lab: string): Copies => ({
  * Returns the guard steps for a change after which Pacemaker starts the servers on these nodes. They refuse it if a
  * constraint would promote an outdated replica.
  */
-export function returnSteps(view: LabView | null, nodes: readonly string[], consent: Consent): readonly Step[] {
+export function staleTakeoverGuardSteps(
+  view: LabView | null,
+  nodes: readonly string[],
+  consent: LossConsent,
+): readonly Step[] {
   if (view === null) return [];
   const changes = view.databases
     .filter(({ promotedBy }) => promotedBy !== undefined)
     .flatMap((database) =>
-      nodes.filter((node) => !responds(database, node)).map((node) => ({ does: 'start', database, node }) as const),
+      nodes
+        .filter((node) => !respondsWithRole(database, node))
+        .map((node) => ({ does: 'start', database, node }) as const),
     );
   const title = 'Check that no constraint promotes an old copy';
-  return guardSteps('constraints', { changes, copies: pacemakerCopies(view.name), consent }, title);
+  return guardSteps('constraints', { changes, copies: createPacemakerComparer(view.name), consent }, title);
 }

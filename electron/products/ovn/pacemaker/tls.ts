@@ -1,9 +1,9 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Step } from '../../../core/steps/step.ts';
-import type { OvnPlace } from '../info.ts';
-import { authority, certificateSteps } from '../raft/tls.ts';
+import type { OvnNodeAddresses } from '../info.ts';
+import { certificateAuthorityNode, certificateSteps } from '../raft/tls.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import type { Tls } from '../client/test-client.ts';
+import type { TlsFiles } from '../client/test-client.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 /**
@@ -15,7 +15,7 @@ const sharedLinks = { key: '/etc/ovn/ovndb-privkey.pem', certificate: '/etc/ovn/
 const usesTls = ({ nbProtocol, sbProtocol }: PacemakerSettings) => nbProtocol === 'ssl' || sbProtocol === 'ssl';
 
 /** Returns the paths of the TLS files that a node's programs use. */
-export const certificateOf = (node: string): Tls => ({
+export const getPacemakerTlsFiles = (node: string): TlsFiles => ({
   certificate: `/etc/ovn/${node}-cert.pem`,
   key: `/etc/ovn/${node}-privkey.pem`,
   authority: '/etc/ovn/cacert.pem',
@@ -27,7 +27,7 @@ export const certificateOf = (node: string): Tls => ({
  */
 export function tlsOptions(node: string, settings: PacemakerSettings): readonly string[] {
   if (!usesTls(settings)) return [];
-  const { key, certificate, authority: ca } = certificateOf(node);
+  const { key, certificate, authority: ca } = getPacemakerTlsFiles(node);
   return [`--private-key=${key}`, `--certificate=${certificate}`, `--ca-cert=${ca}`];
 }
 
@@ -42,9 +42,9 @@ export const agentCertificates = (database: 'nb' | 'sb'): readonly string[] => [
  * Plans the certificates for these nodes, which are issued on node-1. Returns no steps if the lab uses plain TCP.
  * @param withAuthority whether to create the certificate authority on node-1 first
  */
-export function tlsSteps(
+export function pacemakerTlsSteps(
   settings: PacemakerSettings,
-  labNodes: readonly OvnPlace[],
+  labNodes: readonly OvnNodeAddresses[],
   withAuthority: boolean,
 ): readonly Step[] {
   if (!usesTls(settings) || labNodes.length === 0) return [];
@@ -56,7 +56,7 @@ export function tlsSteps(
       `certificate-names${suffix}`,
       'Link the certificates with the same names on every node',
       labNodes.map(({ node }) => {
-        const { key, certificate } = certificateOf(node);
+        const { key, certificate } = getPacemakerTlsFiles(node);
         return [link(node, key, sharedLinks.key), link(node, certificate, sharedLinks.certificate)];
       }),
       { timeout: 30_000 },
@@ -68,8 +68,8 @@ export function tlsSteps(
  * Checks that a node to remove does not hold the lab's certificate authority.
  * @throws LabError 'input/invalid' if it does
  */
-export function refuseAuthority(settings: PacemakerSettings, node: string): void {
-  if (!usesTls(settings) || node !== authority) return;
+export function assertNotCertificateAuthority(settings: PacemakerSettings, node: string): void {
+  if (!usesTls(settings) || node !== certificateAuthorityNode) return;
   throw new LabError('input/invalid', `${node} has the certificate authority of this lab.`, {
     field: 'node',
     fix: 'Remove another node.',

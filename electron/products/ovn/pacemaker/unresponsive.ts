@@ -1,14 +1,14 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { membership } from './observe/membership.ts';
-import type { LabNow } from '../../../core/recipes/lab.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import { corosyncMembership } from './observe/membership.ts';
+import type { CurrentLabState } from '../../../core/recipes/lab.ts';
 
 /**
  * Returns the text that a waiting step shows while Pacemaker responds on no node, because its nodes and resources are
  * unknown then. Returns null if it responds.
  */
-export function unmetResponse({ members }: Pick<LabView, 'members'>): string | null {
+export function describeUnresponsivePacemaker({ members }: Pick<LabView, 'members'>): string | null {
   return members.some(({ answers }) => answers) ? null : 'Pacemaker has not responded yet';
 }
 
@@ -16,8 +16,8 @@ export function unmetResponse({ members }: Pick<LabView, 'members'>): string | n
  * Lists the running nodes that have not reported the state of their cluster. A node whose cluster is stopped is not
  * listed, because that is a known state.
  */
-function listUnresponsiveNodes({ found, view }: LabNow): readonly string[] {
-  const replicas = view?.databases.find(({ id }) => id === membership.id)?.replicas ?? [];
+function listUnresponsiveNodes({ found, view }: CurrentLabState): readonly string[] {
+  const replicas = view?.databases.find(({ id }) => id === corosyncMembership.id)?.replicas ?? [];
   const isRunning = (name: string) => found.nodes.some(({ node, state }) => node === name && state === 'running');
   return replicas
     .filter(({ node, kind, answers }) => !answers && kind === 'unknown' && isRunning(node))
@@ -29,13 +29,13 @@ function listUnresponsiveNodes({ found, view }: LabNow): readonly string[] {
  * but a node that still has not may be healthy, e.g. on a busy machine.
  * @throws LabError 'source/silent' if Pacemaker has responded on no node but may be running
  */
-export function refuseUnresponsive(lab: LabNow): void {
-  if (lab.view === null || unmetResponse(lab.view) === null) return;
+export function assertClusterStateKnown(lab: CurrentLabState): void {
+  if (lab.view === null || describeUnresponsivePacemaker(lab.view) === null) return;
   const unresponsive = listUnresponsiveNodes(lab);
   if (unresponsive.length === 0) return;
   throw new LabError(
     'source/silent',
-    `${listed(unresponsive)} ${plural(unresponsive.length, 'has', 'have')} not responded yet, so the state of the cluster is unknown.`,
+    `${formatList(unresponsive)} ${plural(unresponsive.length, 'has', 'have')} not responded yet, so the state of the cluster is unknown.`,
     { fix: 'Try again in a moment. A busy machine responds late.' },
   );
 }

@@ -1,17 +1,17 @@
 import type { DatapathType } from '../datapath.ts';
-import type { OvnPlace } from '../info.ts';
-import { workloadPort } from '../workloads/demo-ports.ts';
+import type { OvnNodeAddresses } from '../info.ts';
+import { buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
 import { on } from '../../../core/recipes/commands.ts';
 
 /** One of OVN's two databases in the Raft recipe, with the names and ports that OVN uses (ovn-ctl(8)). */
-export interface OvnDatabase {
+export interface RaftOvnDatabase {
   readonly id: 'nb' | 'sb';
   /** The database's name in its OVSDB schema. */
   readonly name: 'OVN_Northbound' | 'OVN_Southbound';
   readonly raftPort: number;
 }
 
-export const databases: readonly OvnDatabase[] = [
+export const raftDatabases: readonly RaftOvnDatabase[] = [
   { id: 'nb', name: 'OVN_Northbound', raftPort: 6643 },
   { id: 'sb', name: 'OVN_Southbound', raftPort: 6644 },
 ];
@@ -20,43 +20,48 @@ export const databases: readonly OvnDatabase[] = [
  * The runit services of a member besides Open vSwitch: its database servers and their clients. After `sv up`, they also
  * start with the node.
  */
-export const services = { servers: ['ovn-nb', 'ovn-sb'], clients: ['ovn-northd', 'ovn-controller'] } as const;
+export const raftServices = { servers: ['ovn-nb', 'ovn-sb'], clients: ['ovn-northd', 'ovn-controller'] } as const;
 
 /**
  * Returns the path of a file that exists as soon as runit supervises a service. Before that, `sv` fails (runsv(8),
  * `supervise/ok`).
  */
-export const supervised = (service: string) => `/etc/service/${service}/supervise/ok`;
+export const getSuperviseFile = (service: string) => `/etc/service/${service}/supervise/ok`;
 
-export type Transport = 'tcp' | 'ssl';
+export type OvsdbTransport = 'tcp' | 'ssl';
 
 /** The parsed settings of the recipe `ovn-raft`. */
-export interface OvnSettings {
-  readonly transport: Transport;
+export interface OvnRaftSettings {
+  readonly transport: OvsdbTransport;
   /** The Raft election timer in milliseconds. */
   readonly electionTimer: number;
   readonly datapath: DatapathType;
   readonly demo: boolean;
 }
 
-export const databaseFile = (database: OvnDatabase) => `/var/lib/ovn/ovn${database.id}_db.db`;
-export const controlSocket = (database: OvnDatabase) => `/var/run/ovn/ovn${database.id}_db.ctl`;
-export const clientSocket = (database: OvnDatabase) => `unix:/var/run/ovn/ovn${database.id}_db.sock`;
+export const getRaftDatabaseFile = (database: RaftOvnDatabase) => `/var/lib/ovn/ovn${database.id}_db.db`;
+export const getRaftControlSocket = (database: RaftOvnDatabase) => `/var/run/ovn/ovn${database.id}_db.ctl`;
+export const getRaftClientSocket = (database: RaftOvnDatabase) => `unix:/var/run/ovn/ovn${database.id}_db.sock`;
 
 /** Formats the address at which a node's server talks Raft, e.g. `tcp:172.28.31.12:6643`. */
-export const raftAddress = (database: OvnDatabase, labNode: OvnPlace, transport: Transport) =>
+export const formatRaftAddress = (database: RaftOvnDatabase, labNode: OvnNodeAddresses, transport: OvsdbTransport) =>
   `${transport}:${labNode.address.mgmt}:${database.raftPort}`;
 
 /** Builds the command that creates the database file of a cluster's first server. */
-export function createCluster(database: OvnDatabase, labNode: OvnPlace, transport: Transport, electionTimerMs: number) {
+export function buildCreateClusterCommand(
+  database: RaftOvnDatabase,
+  labNode: OvnNodeAddresses,
+  transport: OvsdbTransport,
+  electionTimerMs: number,
+) {
   return on(
     labNode.node,
     'ovsdb-tool',
     `--election-timer=${electionTimerMs}`,
     'create-cluster',
-    databaseFile(database),
+    getRaftDatabaseFile(database),
     `/usr/share/ovn/ovn-${database.id}.ovsschema`,
-    raftAddress(database, labNode, transport),
+    formatRaftAddress(database, labNode, transport),
   );
 }
 
@@ -64,15 +69,20 @@ export function createCluster(database: OvnDatabase, labNode: OvnPlace, transpor
  * Builds the command that creates the database file of a further server. When that server starts, it joins the cluster
  * of `remote`.
  */
-export function joinCluster(database: OvnDatabase, labNode: OvnPlace, remote: OvnPlace, transport: Transport) {
+export function buildJoinClusterCommand(
+  database: RaftOvnDatabase,
+  labNode: OvnNodeAddresses,
+  remote: OvnNodeAddresses,
+  transport: OvsdbTransport,
+) {
   return on(
     labNode.node,
     'ovsdb-tool',
     'join-cluster',
-    databaseFile(database),
+    getRaftDatabaseFile(database),
     database.name,
-    raftAddress(database, labNode, transport),
-    raftAddress(database, remote, transport),
+    formatRaftAddress(database, labNode, transport),
+    formatRaftAddress(database, remote, transport),
   );
 }
 
@@ -80,7 +90,7 @@ export function joinCluster(database: OvnDatabase, labNode: OvnPlace, remote: Ov
  * Returns the Open vSwitch settings with the addresses of all servers: `ovn-remote` for the Southbound, and `ovn-nb`
  * for ovn-northd and ovn-nbctl.
  */
-export function remoteSettings(labNodes: readonly OvnPlace[], transport: Transport): readonly string[] {
+export function remoteSettings(labNodes: readonly OvnNodeAddresses[], transport: OvsdbTransport): readonly string[] {
   const formatRemotes = (port: number) =>
     labNodes.map((labNode) => `${transport}:${labNode.address.mgmt}:${port}`).join(',');
   return [`external-ids:ovn-remote="${formatRemotes(6642)}"`, `external-ids:ovn-nb="${formatRemotes(6641)}"`];
@@ -90,10 +100,10 @@ export function remoteSettings(labNodes: readonly OvnPlace[], transport: Transpo
  * Builds the command that configures a node as a chassis. With the setting `demo`, it also adds the node's workload
  * port in the same transaction.
  */
-export function chassisSettings(
-  labNode: OvnPlace,
-  labNodes: readonly OvnPlace[],
-  { transport, datapath, demo }: OvnSettings,
+export function buildRaftChassisCommand(
+  labNode: OvnNodeAddresses,
+  labNodes: readonly OvnNodeAddresses[],
+  { transport, datapath, demo }: OvnRaftSettings,
 ) {
   return on(
     labNode.node,
@@ -106,7 +116,7 @@ export function chassisSettings(
     'external-ids:ovn-encap-type=geneve',
     `external-ids:ovn-encap-ip=${labNode.address.underlay}`,
     ...splitArgs(`-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`),
-    ...(demo ? workloadPort(labNode) : []),
+    ...(demo ? buildDemoInterfaceArgs(labNode) : []),
   );
 }
 

@@ -1,40 +1,45 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf } from '../../../core/recipes/lab-objects.ts';
-import { datapathOf } from '../datapath.ts';
-import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
-import { missingChassis, missingPorts, missingReplicas } from '../health.ts';
-import { exampleSteps } from '../workloads/example.ts';
+import {
+  imageAndNetworkSteps,
+  nodesStep,
+  listNodesToDeploy,
+  getNodeAddresses,
+} from '../../../core/recipes/lab-objects.ts';
+import { getDatapathType } from '../datapath.ts';
+import { ovnNode, type OvnNodeAddresses, type OvnLab } from '../info.ts';
+import { describeMissingChassis, describeUnboundPorts, describeMissingOvsdbReplicas } from '../health.ts';
+import { exampleNetworkSteps } from '../workloads/example.ts';
 import { healthAndPacketSteps } from '../packet.ts';
-import { logicalPorts, waitForPort } from '../workloads/demo-ports.ts';
-import { mtuCommand } from '../workloads/mtu.ts';
+import { buildDemoSwitchArgs, waitForPort } from '../workloads/demo-ports.ts';
+import { buildWorkloadMtuCommand } from '../workloads/mtu.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import {
-  chassisSettings,
-  clientSocket,
-  createCluster,
-  databaseFile,
-  databases,
-  joinCluster,
-  services,
-  supervised,
-  type OvnDatabase,
-  type OvnSettings,
+  buildRaftChassisCommand,
+  getRaftClientSocket,
+  buildCreateClusterCommand,
+  getRaftDatabaseFile,
+  raftDatabases,
+  buildJoinClusterCommand,
+  raftServices,
+  getSuperviseFile,
+  type RaftOvnDatabase,
+  type OvnRaftSettings,
 } from './commands.ts';
-import { hasServers, serversAmong } from './servers.ts';
+import { hasRaftServers, filterServerNodes } from './servers.ts';
 import { certificateSteps } from './tls.ts';
 
 /** Returns the settings of an `ovn-raft` lab as typed values. */
-export function readSettings(request: LabRequest): OvnSettings {
+export function readOvnRaftSettings(request: LabRequest): OvnRaftSettings {
   const { transport, electionTimer, demo } = request.settings;
   return {
     transport: transport === 'ssl' ? 'ssl' : 'tcp',
     electionTimer: Number(electionTimer),
-    datapath: datapathOf(request),
+    datapath: getDatapathType(request),
     demo: demo === true,
   };
 }
@@ -43,19 +48,19 @@ export function readSettings(request: LabRequest): OvnSettings {
  * Plans the deploy of a lab whose OVN databases are Raft clusters, or the completion of an interrupted one. Nodes whose
  * servers respond are not changed.
  */
-export function deploySteps(lab: OvnLab): readonly Step[] {
+export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
-  const { transport, demo } = readSettings(request);
-  const labNodes = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
+  const { transport, demo } = readOvnRaftSettings(request);
+  const labNodes = listNodesToDeploy(request, lab.found).map((node) => getNodeAddresses(node, subnets));
   const startedNodes = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
-  const servers = serversAmong(request, labNodes);
+  const servers = filterServerNodes(request, labNodes);
   const clients = labNodes.filter((labNode) => !servers.includes(labNode));
   const chains = servers.map((labNode) => [
-    ...formChain(request, labNode, servers, lab.view, startedNodes.has(labNode.node)),
+    ...buildRaftMemberChain(request, labNode, servers, lab.view, startedNodes.has(labNode.node)),
     ...(demo && labNode === labNodes[0] ? demoCommands(labNode, labNodes, lab.view === null) : []),
   ]);
   const withoutCertificate = labNodes.filter(({ node }) => !hasCertificate(lab, node));
-  const health = healthStep(request, labNodes);
+  const health = ovnRaftHealthStep(request, labNodes);
   return [
     ...imageAndNetworkSteps(request, subnets, 'ovn', ovnNode(request, image)),
     nodesStep(request, labNodes, ovnNode(request, image)),
@@ -79,7 +84,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
           ),
         ]),
     ...healthAndPacketSteps(lab, labNodes, demo, health),
-    ...exampleSteps(lab, '', labNodes),
+    ...exampleNetworkSteps(lab, '', labNodes),
   ];
 }
 
@@ -87,33 +92,36 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
  * Builds the commands that make one node a member: its two database servers, its chassis and its daemons. Existing
  * servers are not changed.
  */
-export function formChain(
+export function buildRaftMemberChain(
   request: LabRequest,
-  labNode: OvnPlace,
+  labNode: OvnNodeAddresses,
   /** The nodes with database servers. */
-  labNodes: readonly OvnPlace[],
+  labNodes: readonly OvnNodeAddresses[],
   /** The lab's current state, or null if no node has ever run. */
   view: LabView | null,
   /** Whether the node has run before, so that it may have servers or files. */
   hasRunBefore: boolean,
 ): readonly NodeCommand[] {
-  if (!hasServers(request, labNode.node)) return chassisChain(request, labNode, labNodes);
-  const { transport, electionTimer } = readSettings(request);
-  const missing = databases.filter((database) => !hasRunBefore || !hasDatabaseServer(view, database, labNode.node));
+  if (!hasRaftServers(request, labNode.node)) return chassisChain(request, labNode, labNodes);
+  const { transport, electionTimer } = readOvnRaftSettings(request);
+  const missing = raftDatabases.filter((database) => !hasRunBefore || !hasDatabaseServer(view, database, labNode.node));
   const files = missing.flatMap((database) => {
     const remote = chooseServerToJoin(view, database, labNode, labNodes);
     return remote === null
-      ? [...buildExistingClusterChecks(view, database), createCluster(database, labNode, transport, electionTimer)]
-      : joinCluster(database, labNode, remote, transport);
+      ? [
+          ...buildExistingClusterChecks(view, database),
+          buildCreateClusterCommand(database, labNode, transport, electionTimer),
+        ]
+      : buildJoinClusterCommand(database, labNode, remote, transport);
   });
   return [
     // An interrupted attempt can leave a file without a server.
-    ...(hasRunBefore && missing.length > 0 ? [on(labNode.node, 'rm', '-f', ...missing.map(databaseFile))] : []),
+    ...(hasRunBefore && missing.length > 0 ? [on(labNode.node, 'rm', '-f', ...missing.map(getRaftDatabaseFile))] : []),
     ...files,
     // The node has just started, so its supervisor may not be ready.
-    on(labNode.node, 'wait-for', ...services.servers.map(supervised)),
+    on(labNode.node, 'wait-for', ...raftServices.servers.map(getSuperviseFile)),
     // The servers connect to each other while Open vSwitch creates its bridges.
-    on(labNode.node, 'sv', 'up', ...services.servers),
+    on(labNode.node, 'sv', 'up', ...raftServices.servers),
     ...chassisChain(request, labNode, labNodes),
   ];
 }
@@ -122,23 +130,32 @@ export function formChain(
  * Builds commands that fail if a stopped server already belongs to a cluster, so that no second cluster is created.
  * Only its file shows that: a server that has yet to join has no cluster ID (ovsdb-tool(1)).
  */
-function buildExistingClusterChecks(view: LabView | null, database: OvnDatabase): readonly NodeCommand[] {
+function buildExistingClusterChecks(view: LabView | null, database: RaftOvnDatabase): readonly NodeCommand[] {
   const replicas = view?.databases.find(({ id }) => id === database.id)?.replicas ?? [];
   const refusal = `This stopped server belongs to a cluster. Run sv up ovn-${database.id}, then finish the lab.`;
-  const check = `if ovsdb-tool db-cid ${databaseFile(database)} >/dev/null; then echo "${refusal}" >&2; exit 1; fi`;
+  const check = `if ovsdb-tool db-cid ${getRaftDatabaseFile(database)} >/dev/null; then echo "${refusal}" >&2; exit 1; fi`;
   return replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => on(node, 'sh', '-c', check));
 }
 
 /** Builds the commands that connect a node, as a chassis, to the databases on these servers. */
-function chassisChain(request: LabRequest, labNode: OvnPlace, servers: readonly OvnPlace[]): readonly NodeCommand[] {
-  const settings = readSettings(request);
+function chassisChain(
+  request: LabRequest,
+  labNode: OvnNodeAddresses,
+  servers: readonly OvnNodeAddresses[],
+): readonly NodeCommand[] {
+  const settings = readOvnRaftSettings(request);
   return [
     // On a busy machine Open vSwitch may still be starting. Without this wait, ovs-vsctl(8) fails at once, or only
     // retries after a second.
     on(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
-    chassisSettings(labNode, servers, settings),
-    on(labNode.node, 'sv', 'up', ...(hasServers(request, labNode.node) ? services.clients : ['ovn-controller'])),
-    mtuCommand(labNode.node),
+    buildRaftChassisCommand(labNode, servers, settings),
+    on(
+      labNode.node,
+      'sv',
+      'up',
+      ...(hasRaftServers(request, labNode.node) ? raftServices.clients : ['ovn-controller']),
+    ),
+    buildWorkloadMtuCommand(labNode.node),
     ...(settings.demo ? [on(labNode.node, 'workload-ports')] : []),
   ];
 }
@@ -149,13 +166,13 @@ function chassisChain(request: LabRequest, labNode: OvnPlace, servers: readonly 
  */
 function chooseServerToJoin(
   view: LabView | null,
-  { id }: OvnDatabase,
-  labNode: OvnPlace,
-  labNodes: readonly OvnPlace[],
-): OvnPlace | null {
+  { id }: RaftOvnDatabase,
+  labNode: OvnNodeAddresses,
+  labNodes: readonly OvnNodeAddresses[],
+): OvnNodeAddresses | null {
   const database = view?.databases.find((one) => one.id === id);
   const others = labNodes.filter(({ node }) => node !== labNode.node);
-  const leader = database === undefined ? null : quorumOf(database).leader;
+  const leader = database === undefined ? null : getQuorum(database).leader;
   // A server that is still joining cannot accept others.
   const serving = others.filter(({ node }) =>
     database?.replicas.some((one) => one.node === node && one.answers && one.kind !== 'joining'),
@@ -168,7 +185,7 @@ function chooseServerToJoin(
  * Whether this node has a server of that database.
  * @throws LabError 'source/silent' if it does not respond, since creating a second server could destroy the first one
  */
-function hasDatabaseServer(view: LabView | null, database: OvnDatabase, node: string): boolean {
+function hasDatabaseServer(view: LabView | null, database: RaftOvnDatabase, node: string): boolean {
   const replica = findReplica(view?.databases ?? [], database.id, node);
   if (replica?.kind === 'none') return false;
   // A stopped server has its file and only has to be started, e.g. if the deploy was killed just before `sv up`.
@@ -190,9 +207,10 @@ function findReplica(views: readonly DatabaseView[], id: string, node: string): 
  * these use TLS.
  */
 function hasCertificate(lab: OvnLab, node: string): boolean {
-  if (!hasServers(lab.request, node)) return lab.view !== null && missingChassis(lab.view, [node]) === null;
+  if (!hasRaftServers(lab.request, node)) return lab.view !== null && describeMissingChassis(lab.view, [node]) === null;
   return (
-    lab.view !== null && databases.some(({ id }) => findReplica(lab.view?.databases ?? [], id, node)?.answers === true)
+    lab.view !== null &&
+    raftDatabases.some(({ id }) => findReplica(lab.view?.databases ?? [], id, node)?.answers === true)
   );
 }
 
@@ -201,11 +219,15 @@ function hasCertificate(lab: OvnLab, node: string): boolean {
  * so the command can use its local socket. On a busy machine that server may have lost its leadership, and then
  * forwards the write.
  */
-function demoCommands(labNode: OvnPlace, labNodes: readonly OvnPlace[], isNew: boolean): readonly NodeCommand[] {
+function demoCommands(
+  labNode: OvnNodeAddresses,
+  labNodes: readonly OvnNodeAddresses[],
+  isNew: boolean,
+): readonly NodeCommand[] {
   const local = ['--no-leader-only', '--db=unix:/var/run/ovn/ovnnb_db.sock'];
   return [
     on(labNode.node, 'wait-for', '/var/run/ovn/ovnnb_db.sock'),
-    on(labNode.node, 'ovn-nbctl', ...(isNew ? local : []), '--timeout=20', ...logicalPorts(labNodes)),
+    on(labNode.node, 'ovn-nbctl', ...(isNew ? local : []), '--timeout=20', ...buildDemoSwitchArgs(labNodes)),
   ];
 }
 
@@ -213,9 +235,9 @@ function demoCommands(labNode: OvnPlace, labNodes: readonly OvnPlace[], isNew: b
  * Waits until the servers of these nodes are connected, each database has a leader, and the chassis and workload ports
  * exist. After a join this only checks the new node, since a problem of another node does not make the join fail.
  */
-export function healthStep(request: LabRequest, labNodes: readonly OvnPlace[]): StepOf<'wait'> {
-  const { demo } = readSettings(request);
-  const servers = serversAmong(request, labNodes).map(({ node }) => node);
+export function ovnRaftHealthStep(request: LabRequest, labNodes: readonly OvnNodeAddresses[]): StepOf<'wait'> {
+  const { demo } = readOvnRaftSettings(request);
+  const servers = filterServerNodes(request, labNodes).map(({ node }) => node);
   const nodes = labNodes.map(({ node }) => node);
   const [firstNode] = nodes;
   return {
@@ -227,13 +249,13 @@ export function healthStep(request: LabRequest, labNodes: readonly OvnPlace[]): 
         : 'Wait until every database and chassis is ready',
     timeout: Math.max(60_000, nodes.length * 6000),
     unmet: (view) =>
-      missingReplicas(view, 'nb', servers) ??
-      missingReplicas(view, 'sb', servers) ??
-      missingChassis(view, nodes) ??
-      (demo ? missingPorts(view, nodes) : null),
+      describeMissingOvsdbReplicas(view, 'nb', servers) ??
+      describeMissingOvsdbReplicas(view, 'sb', servers) ??
+      describeMissingChassis(view, nodes) ??
+      (demo ? describeUnboundPorts(view, nodes) : null),
     script: nodes.flatMap((node) => [
-      ...(servers.includes(node) ? databases : []).map((database) =>
-        on(node, 'ovsdb-client', '--timeout=60', 'wait', clientSocket(database), database.name, 'connected'),
+      ...(servers.includes(node) ? raftDatabases : []).map((database) =>
+        on(node, 'ovsdb-client', '--timeout=60', 'wait', getRaftClientSocket(database), database.name, 'connected'),
       ),
       on(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
       ...(demo ? [waitForPort(node)] : []),

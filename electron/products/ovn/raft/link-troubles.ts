@@ -1,20 +1,20 @@
 import { canLose, cannotLose } from '../../../core/recipes/troubles/claims.ts';
-import type { Claim, Move, Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import type { TroubleClaim, FaultStep, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { cutLinks, delayLinks, exactTrouble } from '../../../core/recipes/troubles/verdict-troubles.ts';
-import { debian, moveLeadership } from '../troubles/layout.ts';
+import { debianOvnFolders, moveLeadershipScript } from '../troubles/layout.ts';
 
 /**
  * Fault steps that move the Southbound's leader and the active northd to the Northbound's leader. The effect of a
  * partial partition depends on where they are.
  */
-const colocateLeaders: readonly Move[] = [
-  { on: 'all', run: moveLeadership(debian, 'sb', '$leaderAddress') },
+const colocateLeaders: readonly FaultStep[] = [
+  { on: 'all', run: moveLeadershipScript(debianOvnFolders, 'sb', '$leaderAddress') },
   { on: 'followers', run: 'ovn-appctl -t ovn-northd pause' },
   { on: 'leader', run: 'until ovn-appctl -t ovn-northd status | grep active; do sleep 0.2; done' },
   { on: 'followers', run: 'ovn-appctl -t ovn-northd resume' },
 ];
 
-const oneTunnelDown: Claim = {
+const oneTunnelDown: TroubleClaim = {
   text: 'one of three tunnels is down',
   holds: ({ tunnels }) =>
     tunnels
@@ -27,7 +27,7 @@ const oneTunnelDown: Claim = {
  * Troubles of the Raft recipe with partitions and slow links. They check the headline, and the effect of a membership
  * change in that state.
  */
-export const linkTroubles: readonly Trouble[] = [
+export const ovnRaftLinkTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'raft-port-cut',
     title: 'The Raft port is cut between the followers',

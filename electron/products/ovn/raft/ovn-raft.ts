@@ -14,25 +14,25 @@ import {
   switchPrivileges,
 } from '../info.ts';
 import { checkDatapath, datapathParameter } from '../datapath.ts';
-import { addWorkload } from '../workloads/add-workload.ts';
+import { addWorkloadAction } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
 import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
-import type { ClientSpec } from '../../../core/recipes/recipe.ts';
-import { deploySteps, readSettings } from './deploy.ts';
-import { addSteps, removeSteps } from './resize.ts';
-import { hasServers } from './servers.ts';
-import { certificateOf, renewCertificate } from './tls.ts';
+import type { CanarySpec } from '../../../core/recipes/recipe.ts';
+import { planOvnRaftDeploy, readOvnRaftSettings } from './deploy.ts';
+import { planOvnRaftAddNode, planOvnRaftRemoveNode } from './resize.ts';
+import { hasRaftServers } from './servers.ts';
+import { getRaftTlsFiles, renewOvnCertificateAction } from './tls.ts';
 import type { OvsdbClients } from '../client/causes.ts';
 import { ovnLogs } from '../logs.ts';
 import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
-import { northboundClient } from '../client/test-client.ts';
-import { workloads } from '../client/workloads.ts';
+import { createNorthboundClient } from '../client/test-client.ts';
+import { ovnDrillWorkloads } from '../client/workloads.ts';
 import { ovnRaftPorts } from '../traffic/ports.ts';
-import { byProtocol } from '../connections.ts';
-import { troubles } from './troubles.ts';
-import { recover } from './recover.ts';
-import { versions } from './versions.ts';
+import { listConnectionsByProtocol } from '../connections.ts';
+import { ovnRaftTroubles } from './troubles.ts';
+import { ovnRaftRecoverAction } from './recover.ts';
+import { ovnRaftVersions } from './versions.ts';
 import { ovsdbDisk } from '../disk.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
@@ -80,7 +80,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
     'ping -c 3 -I vm1 10.0.0.2',
   ],
   connections: [northbound, southbound].flatMap(({ id, ports }) =>
-    byProtocol(id, ports.clients, 'transport', certificateOf('$node')),
+    listConnectionsByProtocol(id, ports.clients, 'transport', getRaftTlsFiles('$node')),
   ),
   privileges: switchPrivileges,
   canResize: true,
@@ -88,21 +88,21 @@ const info: Omit<RecipeInfo, 'actions'> = {
 };
 
 const describeClients = (request: LabRequest): OvsdbClients => ({
-  tlsOf: (node) => (readSettings(request).transport === 'tcp' ? null : certificateOf(node)),
+  getTls: (node) => (readOvnRaftSettings(request).transport === 'tcp' ? null : getRaftTlsFiles(node)),
   listens: 'by option',
   usesOvnNb: true,
-  renew: (node) => actionRemedy(renewCertificate.info.id, node),
+  renew: (node) => actionRemedy(renewOvnCertificateAction.info.id, node),
 });
 
 /**
  * The test client of drills and experiments. Like any client of OVN, it knows the addresses of all servers, and writes
  * to the leader.
  */
-const canary: ClientSpec = {
+const canary: CanarySpec = {
   database: northbound.id,
-  settingsNow: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
-  client: (from) => northboundClient(from, describeClients(from.request).tlsOf(from.node)),
-  workloads,
+  getObservedSettings: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
+  client: (from) => createNorthboundClient(from, describeClients(from.request).getTls(from.node)),
+  workloads: ovnDrillWorkloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
 };
 
@@ -118,13 +118,13 @@ export const ovnRaft = defineRecipe({
   ports: () => ovnRaftPorts,
   networks: () => ovnNetworks,
   check: checkDatapath,
-  deploy: deploySteps,
-  addMember: addSteps,
-  removeMember: removeSteps,
-  actions: [addWorkload(''), renewCertificate, recover],
-  versions,
+  deploy: planOvnRaftDeploy,
+  addMember: planOvnRaftAddNode,
+  removeMember: planOvnRaftRemoveNode,
+  actions: [addWorkloadAction(''), renewOvnCertificateAction, ovnRaftRecoverAction],
+  versions: ovnRaftVersions,
   disk: ovsdbDisk('/var/lib/ovn'),
-  troubles,
+  troubles: ovnRaftTroubles,
   canary,
   data: northboundData({ idleMiB: 35 }),
   observe: observeWith(
@@ -133,7 +133,7 @@ export const ovnRaft = defineRecipe({
         ...ovnSources,
         clients: describeClients(lab.request),
         hasWorkloads: true,
-        isClient: (node) => !hasServers(lab.request, node),
+        isClient: (node) => !hasRaftServers(lab.request, node),
       }),
     { probesPeers: true },
   ),

@@ -1,49 +1,56 @@
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { placeOf } from '../../../core/recipes/lab-objects.ts';
-import { recoverQuorum } from '../../../core/recipes/recover-quorum.ts';
+import { getNodeAddresses } from '../../../core/recipes/lab-objects.ts';
+import { recoverQuorumAction } from '../../../core/recipes/recover-quorum.ts';
 import { hasNoLeader } from '../health.ts';
 import type { OvnSubnets } from '../info.ts';
-import { fileCopies } from '../recovery/file-copies.ts';
-import { newCluster, stopServers } from '../recovery/new-cluster.ts';
-import { databaseFile, databases, services } from './commands.ts';
-import { readSettings } from './deploy.ts';
-import { forget, setRemotes } from './resize.ts';
+import { createOvsdbFileComparer } from '../recovery/file-comparer.ts';
+import { buildNewClusterCommands, buildStopServicesCommands } from '../recovery/new-cluster.ts';
+import { getRaftDatabaseFile, raftDatabases, raftServices } from './commands.ts';
+import { readOvnRaftSettings } from './deploy.ts';
+import { buildChassisCleanupCommands, buildSetRemotesCommand } from './resize.ts';
 
 /**
  * The action that recovers an `ovn-raft` lab from a lost quorum. Each database becomes a new single-server cluster with
  * the contents of the surviving node's log. Then the clients are pointed at it, and the lost chassis are deleted.
  */
-export const recover = recoverQuorum({
+export const ovnRaftRecoverAction = recoverQuorumAction({
   byFiles: [],
   madeAgain: [],
-  copies: () => fileCopies((id) => `/var/lib/ovn/ovn${id}_db.db`),
+  copies: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
   steps: ({ node, view, found, request, subnets }, lost) => {
-    const { transport, demo } = readSettings(request);
-    const getAddresses = (name: string) => placeOf(name, subnets as OvnSubnets);
+    const { transport, demo } = readOvnRaftSettings(request);
+    const getAddresses = (name: string) => getNodeAddresses(name, subnets as OvnSubnets);
     const survivors = found.nodes.filter((one) => one.state === 'running' && !lost.includes(one.node));
     return [
-      commandsStep('stop', `Stop the servers of ${node}`, [stopServers(node, services.servers)], {
-        undo: [on(node, 'sv', 'up', ...services.servers)],
+      commandsStep('stop', `Stop the servers of ${node}`, [buildStopServicesCommands(node, raftServices.servers)], {
+        undo: [on(node, 'sv', 'up', ...raftServices.servers)],
         undoAtOnce: true,
       }),
       commandsStep(
         'recover',
         'Make a new cluster of each database',
-        databases.map((database) => newCluster(view, node, database.id, databaseFile(database))),
+        raftDatabases.map((database) =>
+          buildNewClusterCommands(view, node, database.id, getRaftDatabaseFile(database)),
+        ),
       ),
-      commandsStep('start', `Start the servers of ${node}`, [[on(node, 'sv', 'up', ...services.servers)]]),
+      commandsStep('start', `Start the servers of ${node}`, [[on(node, 'sv', 'up', ...raftServices.servers)]]),
       commandsStep(
         'clients',
         'Connect the daemons to the new clusters',
         survivors.map(({ node: name }) => [
-          setRemotes(getAddresses(name), [getAddresses(node)], transport),
-          on(name, 'sv', 'kill', ...(name === node ? services.clients : ['ovn-controller'])),
+          buildSetRemotesCommand(getAddresses(name), [getAddresses(node)], transport),
+          on(name, 'sv', 'kill', ...(name === node ? raftServices.clients : ['ovn-controller'])),
         ]),
         { note: 'They remember the id of the old cluster. A killed ovn-controller leaves its flows in place.' },
       ),
-      commandsStep('forget', 'Remove the lost chassis', [lost.flatMap((one) => forget(node, one, demo))], {
-        busy: hasNoLeader,
-      }),
+      commandsStep(
+        'forget',
+        'Remove the lost chassis',
+        [lost.flatMap((one) => buildChassisCleanupCommands(node, one, demo))],
+        {
+          busy: hasNoLeader,
+        },
+      ),
     ];
   },
 });

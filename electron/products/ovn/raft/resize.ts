@@ -1,43 +1,43 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
-import { nodesStep, placeOf, viewOf } from '../../../core/recipes/lab-objects.ts';
-import { ovnNode, type OvnPlace, type OvnSubnets, type OvnLab } from '../info.ts';
-import { refuseQuorumLoss, serversOn } from '../../../core/recipes/database-health.ts';
-import { endChassisStep } from '../end-chassis.ts';
-import { hasNoLeader, missingRemoval } from '../health.ts';
-import type { LabNow } from '../../../core/recipes/lab.ts';
+import { nodesStep, getNodeAddresses, requireView } from '../../../core/recipes/lab-objects.ts';
+import { ovnNode, type OvnNodeAddresses, type OvnSubnets, type OvnLab } from '../info.ts';
+import { refuseQuorumLoss, listRaftServerIds } from '../../../core/recipes/database-health.ts';
+import { killChassisStep } from '../kill-chassis.ts';
+import { hasNoLeader, describeIncompleteOvnRemoval } from '../health.ts';
+import type { CurrentLabState } from '../../../core/recipes/lab.ts';
 import { joinedPacketStep } from '../packet.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import {
-  clientSocket,
-  controlSocket,
-  databases,
-  raftAddress,
+  getRaftClientSocket,
+  getRaftControlSocket,
+  raftDatabases,
+  formatRaftAddress,
   remoteSettings,
-  services,
-  type OvnDatabase,
-  type Transport,
+  raftServices,
+  type RaftOvnDatabase,
+  type OvsdbTransport,
 } from './commands.ts';
-import { logicalPorts, portOf } from '../workloads/demo-ports.ts';
-import { formChain, healthStep, readSettings } from './deploy.ts';
-import { hasServers, serversAmong } from './servers.ts';
-import { authority, certificateSteps } from './tls.ts';
-import type { Leaving } from '../../../core/recipes/lab.ts';
-import { isPutOut } from '../../../core/recipes/removal.ts';
+import { buildDemoSwitchArgs, getDemoPortName } from '../workloads/demo-ports.ts';
+import { buildRaftMemberChain, ovnRaftHealthStep, readOvnRaftSettings } from './deploy.ts';
+import { hasRaftServers, filterServerNodes } from './servers.ts';
+import { certificateAuthorityNode, certificateSteps } from './tls.ts';
+import type { RemovalRequest } from '../../../core/recipes/lab.ts';
+import { needsForcedRemoval } from '../../../core/recipes/removal.ts';
 import { chassisOptionsStep } from '../chassis-options.ts';
-import { majorityOf } from '../../../../shared/verdict/votes.ts';
+import { getMajority } from '../../../../shared/verdict/votes.ts';
 
 /** Plans the addition of a node to an `ovn-raft` lab: it joins both databases, and all other nodes get its address. */
-export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
+export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
-  const { transport, demo } = readSettings(request);
-  const view = viewOf(lab);
-  const labNode = placeOf(node, subnets);
+  const { transport, demo } = readOvnRaftSettings(request);
+  const view = requireView(lab);
+  const labNode = getNodeAddresses(node, subnets);
   const others = listRunningNodes(lab, subnets).filter((other) => other.node !== node);
   const existingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
-  const isServer = hasServers(request, node);
+  const isServer = hasRaftServers(request, node);
   const allServers = isServer ? [...existingServers, labNode] : existingServers;
   // The other nodes only need the new node's address if it has servers.
   const toUpdate = isServer ? others : [];
@@ -45,9 +45,9 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
   const hasRunBefore = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
   // A rollback stops the new servers so that they cannot join late, unless the others could not commit their removal
   // without their votes.
-  const needsItsVote = view.databases.map(quorumOf).some(({ voting, members }) => {
+  const needsItsVote = view.databases.map(getQuorum).some(({ voting, members }) => {
     const count = (nodes: readonly string[]) => nodes.filter((one) => one !== node).length;
-    return count(voting) < majorityOf(count(members) + 1);
+    return count(voting) < getMajority(count(members) + 1);
   });
   return [
     nodesStep(request, [labNode], ovnNode(request, image)),
@@ -56,18 +56,18 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
       `join:${node}`,
       `Join ${node}`,
       [
-        formChain(request, labNode, allServers, view, hasRunBefore),
+        buildRaftMemberChain(request, labNode, allServers, view, hasRunBefore),
         ...toUpdate.map((other) => updateAddresses(other, allServers, transport)),
       ],
       {
         timeout: 30_000,
         undo: [
-          on(node, 'sv', 'down', ...services.clients, ...(needsItsVote ? [] : services.servers)),
-          ...(isServer ? databases : []).flatMap((database) =>
-            kick(peer, database, [raftAddress(database, labNode, transport)]),
+          on(node, 'sv', 'down', ...raftServices.clients, ...(needsItsVote ? [] : raftServices.servers)),
+          ...(isServer ? raftDatabases : []).flatMap((database) =>
+            kick(peer, database, [formatRaftAddress(database, labNode, transport)]),
           ),
-          ...toUpdate.map((other) => setRemotes(other, existingServers, transport)),
-          ...forget(peer, node, demo),
+          ...toUpdate.map((other) => buildSetRemotesCommand(other, existingServers, transport)),
+          ...buildChassisCleanupCommands(peer, node, demo),
         ],
       },
     ),
@@ -76,14 +76,14 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
           commandsStep(
             `demo:${node}`,
             `Connect the workload port of ${node}`,
-            [[on(peer, 'ovn-nbctl', '--timeout=20', ...logicalPorts([labNode]))]],
+            [[on(peer, 'ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs([labNode]))]],
             { timeout: 30_000, busy: hasNoLeader },
           ),
         ]
       : []),
     chassisOptionsStep(lab, node),
-    healthStep(request, [labNode]),
-    joinedPacketStep(labNode, placeOf(peer, subnets)),
+    ovnRaftHealthStep(request, [labNode]),
+    joinedPacketStep(labNode, getNodeAddresses(peer, subnets)),
   ];
 }
 
@@ -92,13 +92,13 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
  * node removes it with `cluster/kick`.
  * @throws LabError 'input/invalid' if a database would lose its quorum
  */
-export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
+export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly Step[] {
   const { request, subnets, node } = lab;
-  const force = isPutOut(lab);
-  const { transport, demo } = readSettings(request);
-  const view = viewOf(lab);
+  const force = needsForcedRemoval(lab);
+  const { transport, demo } = readOvnRaftSettings(request);
+  const view = requireView(lab);
   refuseQuorumLoss(view, node, ['nb', 'sb']);
-  if (transport === 'ssl' && node === authority) {
+  if (transport === 'ssl' && node === certificateAuthorityNode) {
     throw new LabError('input/invalid', `${node} has the certificate authority of this lab.`, {
       field: 'node',
       fix: 'Remove another node.',
@@ -116,20 +116,25 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
     timeout: 60_000,
     nodes: [node],
   };
-  if (!hasServers(request, node)) {
+  if (!hasRaftServers(request, node)) {
     // ovn-controller is stopped first, because it would create the chassis again.
     const stop = labNodes.some((other) => other.node === node) ? [on(node, 'sv', 'stop', 'ovn-controller')] : [];
     return [
-      commandsStep(`forget:${node}`, `Delete the chassis of ${node}`, [[...stop, ...forget(peer, node, demo)]], {
-        busy: hasNoLeader,
-      }),
+      commandsStep(
+        `forget:${node}`,
+        `Delete the chassis of ${node}`,
+        [[...stop, ...buildChassisCleanupCommands(peer, node, demo)]],
+        {
+          busy: hasNoLeader,
+        },
+      ),
       removeStep,
-      removedStep(serversAmong(request, others), node),
+      removedStep(filterServerNodes(request, others), node),
     ];
   }
   return [
     graceful ? leaveStep(peer, node, view) : kickStep(peer, node, view),
-    ...(force && labNodes.some((other) => other.node === node) ? [endChassisStep(node)] : []),
+    ...(force && labNodes.some((other) => other.node === node) ? [killChassisStep(node)] : []),
     commandsStep(
       `forget:${node}`,
       `Remove ${node} from the settings of the others`,
@@ -137,12 +142,15 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
         ...others
           .filter((other) => other.node !== peer)
           .map((other) => updateAddresses(other, remainingServers, transport)),
-        [...updateAddresses(placeOf(peer, subnets), remainingServers, transport), ...forget(peer, node, demo)],
+        [
+          ...updateAddresses(getNodeAddresses(peer, subnets), remainingServers, transport),
+          ...buildChassisCleanupCommands(peer, node, demo),
+        ],
       ],
       { timeout: 30_000, busy: hasNoLeader },
     ),
     removeStep,
-    removedStep(serversAmong(request, others), node),
+    removedStep(filterServerNodes(request, others), node),
   ];
 }
 
@@ -151,7 +159,7 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
  * is kicked.
  */
 function leaveStep(peer: string, node: string, view: LabView): Step {
-  const joinedDatabases = databases.filter((database) => {
+  const joinedDatabases = raftDatabases.filter((database) => {
     const [listedServers, replacedServers] = [
       listServerIds(view, database, node, 'all'),
       listServerIds(view, database, node, 'old'),
@@ -163,13 +171,13 @@ function leaveStep(peer: string, node: string, view: LabView): Step {
     `${node} leaves both databases`,
     [
       [
-        on(node, 'sv', 'down', ...services.clients),
-        ...databases.flatMap((database) => kick(peer, database, listServerIds(view, database, node, 'old'))),
+        on(node, 'sv', 'down', ...raftServices.clients),
+        ...raftDatabases.flatMap((database) => kick(peer, database, listServerIds(view, database, node, 'old'))),
         ...joinedDatabases.map((database) =>
-          on(node, 'ovs-appctl', '-t', controlSocket(database), 'cluster/leave', database.name),
+          on(node, 'ovs-appctl', '-t', getRaftControlSocket(database), 'cluster/leave', database.name),
         ),
         ...joinedDatabases.map((database) =>
-          on(node, 'ovsdb-client', '--timeout=20', 'wait', clientSocket(database), database.name, 'removed'),
+          on(node, 'ovsdb-client', '--timeout=20', 'wait', getRaftClientSocket(database), database.name, 'removed'),
         ),
       ],
     ],
@@ -181,14 +189,19 @@ function kickStep(peer: string, node: string, view: LabView): Step {
   return commandsStep(
     `kick:${node}`,
     `Remove ${node} from both databases`,
-    [databases.flatMap((database) => kick(peer, database, listServerIds(view, database, node, 'all')))],
+    [raftDatabases.flatMap((database) => kick(peer, database, listServerIds(view, database, node, 'all')))],
     { timeout: 30_000 },
   );
 }
 
-function listServerIds(view: LabView, { id }: OvnDatabase, node: string, selection: 'all' | 'old'): readonly string[] {
+function listServerIds(
+  view: LabView,
+  { id }: RaftOvnDatabase,
+  node: string,
+  selection: 'all' | 'old',
+): readonly string[] {
   const database = view.databases.find((one) => one.id === id);
-  return database === undefined ? [] : serversOn(database, node, selection);
+  return database === undefined ? [] : listRaftServerIds(database, node, selection);
 }
 
 /**
@@ -196,9 +209,9 @@ function listServerIds(view: LabView, { id }: OvnDatabase, node: string, selecti
  * the leader.
  * @param servers server ids, or addresses if each belongs to only one server
  */
-function kick(peer: string, database: OvnDatabase, servers: readonly string[]): readonly NodeCommand[] {
+function kick(peer: string, database: RaftOvnDatabase, servers: readonly string[]): readonly NodeCommand[] {
   return servers.map((server) =>
-    on(peer, 'ovs-appctl', '-t', controlSocket(database), 'cluster/kick', database.name, server),
+    on(peer, 'ovs-appctl', '-t', getRaftControlSocket(database), 'cluster/kick', database.name, server),
   );
 }
 
@@ -207,58 +220,62 @@ function kick(peer: string, database: OvnDatabase, servers: readonly string[]): 
  * them when it starts.
  */
 function updateAddresses(
-  labNode: OvnPlace,
-  servers: readonly OvnPlace[],
-  transport: Transport,
+  labNode: OvnNodeAddresses,
+  servers: readonly OvnNodeAddresses[],
+  transport: OvsdbTransport,
 ): readonly NodeCommand[] {
-  return [setRemotes(labNode, servers, transport), on(labNode.node, 'sv', 'term', 'ovn-northd')];
+  return [buildSetRemotesCommand(labNode, servers, transport), on(labNode.node, 'sv', 'term', 'ovn-northd')];
 }
 
-export function setRemotes(labNode: OvnPlace, servers: readonly OvnPlace[], transport: Transport): NodeCommand {
+export function buildSetRemotesCommand(
+  labNode: OvnNodeAddresses,
+  servers: readonly OvnNodeAddresses[],
+  transport: OvsdbTransport,
+): NodeCommand {
   return on(labNode.node, 'ovs-vsctl', 'set', 'open_vswitch', '.', ...remoteSettings(servers, transport));
 }
 
 /** Builds the commands that delete a node's chassis and, with `demo`, its workload port. They run on `peer`. */
-export function forget(peer: string, node: string, demo: boolean): readonly NodeCommand[] {
+export function buildChassisCleanupCommands(peer: string, node: string, demo: boolean): readonly NodeCommand[] {
   return [
     on(peer, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
-    ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', portOf(node))] : []),
+    ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))] : []),
   ];
 }
 
-function removedStep(others: readonly OvnPlace[], node: string): Step {
+function removedStep(others: readonly OvnNodeAddresses[], node: string): Step {
   const names = others.map((other) => other.node);
   return {
     kind: 'wait',
     id: `without:${node}`,
     title: `Wait until no database lists ${node}`,
     timeout: 30_000,
-    unmet: (view) => missingRemoval(view, node),
+    unmet: (view) => describeIncompleteOvnRemoval(view, node),
     script: names.flatMap((name) =>
-      databases.map((database) =>
-        on(name, 'ovsdb-client', '--timeout=30', 'wait', clientSocket(database), database.name, 'connected'),
+      raftDatabases.map((database) =>
+        on(name, 'ovsdb-client', '--timeout=30', 'wait', getRaftClientSocket(database), database.name, 'connected'),
       ),
     ),
   };
 }
 
-function listRunningNodes(lab: LabNow, subnets: OvnSubnets): readonly OvnPlace[] {
-  return lab.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => placeOf(node, subnets));
+function listRunningNodes(lab: CurrentLabState, subnets: OvnSubnets): readonly OvnNodeAddresses[] {
+  return lab.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => getNodeAddresses(node, subnets));
 }
 
 /** Lists the nodes that may have a server, including stopped ones, which return with the same address. */
-function listServerNodes(lab: OvnLab, subnets: OvnSubnets): readonly OvnPlace[] {
+function listServerNodes(lab: OvnLab, subnets: OvnSubnets): readonly OvnNodeAddresses[] {
   return lab.found.nodes
-    .filter(({ node, state }) => state !== 'created' && hasServers(lab.request, node))
-    .map(({ node }) => placeOf(node, subnets));
+    .filter(({ node, state }) => state !== 'created' && hasRaftServers(lab.request, node))
+    .map(({ node }) => getNodeAddresses(node, subnets));
 }
 
 function findLeader(view: LabView, id: string): string | null {
   const database = view.databases.find((one) => one.id === id);
-  return database === undefined ? null : quorumOf(database).leader;
+  return database === undefined ? null : getQuorum(database).leader;
 }
 
-function requireFirst(labNodes: readonly OvnPlace[]): OvnPlace {
+function requireFirst(labNodes: readonly OvnNodeAddresses[]): OvnNodeAddresses {
   const [first] = labNodes;
   if (first === undefined) throw new LabError('node/not-running', 'No other node is running.');
   return first;

@@ -1,5 +1,5 @@
 import { nodeLimits, type LabRequest } from '../../../../shared/model/request.ts';
-import type { OvnPlace } from '../info.ts';
+import type { OvnNodeAddresses } from '../info.ts';
 
 /** The number of nodes with database servers in a large lab. More would only make Raft slower. */
 const largeLabServers = 3;
@@ -9,10 +9,12 @@ const largeLabServers = 3;
  * installation. If the lab was deployed with more than nine nodes, only the first three have servers. Otherwise the
  * first nine do.
  */
-export function hasServers({ nodes }: LabRequest, node: string): boolean {
+export function hasRaftServers({ nodes }: LabRequest, node: string): boolean {
   return Number(node.replace('node-', '')) <= (nodes > nodeLimits.usual ? largeLabServers : nodeLimits.usual);
 }
 
 /** Returns the nodes among `labNodes` that have database servers. */
-export const serversAmong = (request: LabRequest, labNodes: readonly OvnPlace[]): readonly OvnPlace[] =>
-  labNodes.filter(({ node }) => hasServers(request, node));
+export const filterServerNodes = (
+  request: LabRequest,
+  labNodes: readonly OvnNodeAddresses[],
+): readonly OvnNodeAddresses[] => labNodes.filter(({ node }) => hasRaftServers(request, node));

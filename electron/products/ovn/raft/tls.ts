@@ -1,17 +1,17 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
-import type { Tls } from '../client/test-client.ts';
+import type { TlsFiles } from '../client/test-client.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
 
 /** The node that holds the lab's certificate authority. */
-export const authority = 'node-1';
+export const certificateAuthorityNode = 'node-1';
 
 const folder = '/etc/ovn';
 const logOption = '--log=/var/log/ovn/ovs-pki.log';
 
 /** Returns the paths of the TLS files that a node's programs use. */
-export const certificateOf = (node: string): Tls => ({
+export const getRaftTlsFiles = (node: string): TlsFiles => ({
   certificate: `${folder}/${node}-cert.pem`,
   key: `${folder}/${node}-privkey.pem`,
   authority: `${folder}/cacert.pem`,
@@ -21,11 +21,11 @@ export const certificateOf = (node: string): Tls => ({
  * The action `renew-certificate`: replaces a node's certificate, e.g. one that has expired or was signed by another
  * authority.
  */
-export const renewCertificate = nodeAction({
+export const renewOvnCertificateAction = nodeAction({
   info: {
     id: 'renew-certificate',
     title: 'Renew the certificate of NODE',
-    help: `Issues a new key and certificate with the authority on ${authority}, and copies them to this node. Its daemons keep running.`,
+    help: `Issues a new key and certificate with the authority on ${certificateAuthorityNode}, and copies them to this node. Its daemons keep running.`,
     group: 'Servers',
     parameters: [],
     where: { setting: 'transport', is: 'ssl' },
@@ -35,10 +35,10 @@ export const renewCertificate = nodeAction({
       throw new LabError('input/invalid', `${request.name} uses plain TCP, so it has no certificates.`);
   },
   plan: ({ found, node }) => {
-    for (const needed of [node, authority])
+    for (const needed of [node, certificateAuthorityNode])
       if (!found.nodes.some((one) => one.node === needed && one.state === 'running'))
         throw new LabError('node/not-running', `${needed} is not running.`, { field: 'node' });
-    const { certificate, key } = certificateOf(node);
+    const { certificate, key } = getRaftTlsFiles(node);
     return [
       ...certificateSteps([{ node }], false),
       // Touch both files, because a daemon only loads the pair if it finds a new key and, at the same moment, a new
@@ -63,13 +63,13 @@ export function certificateSteps(
       [...(withAuthority ? makeAuthority() : []), ...labNodes.map(({ node }) => issue(node))],
     ]),
     ...labNodes
-      .filter(({ node }) => node !== authority)
+      .filter(({ node }) => node !== certificateAuthorityNode)
       .map(({ node }): Step => ({
         kind: 'copy',
         id: `copy-certificate:${node}`,
         title: `Copy its certificate to ${node}`,
         timeout: 30_000,
-        from: authority,
+        from: certificateAuthorityNode,
         to: [node],
         paths: [`${folder}/cacert.pem`, `${folder}/${node}-cert.pem`, `${folder}/${node}-privkey.pem`],
       })),
@@ -78,8 +78,8 @@ export function certificateSteps(
 
 function makeAuthority(): readonly NodeCommand[] {
   return [
-    on(authority, 'ovs-pki', `--dir=${folder}/pki`, logOption, '--force', 'init'),
-    on(authority, 'cp', `${folder}/pki/switchca/cacert.pem`, `${folder}/cacert.pem`),
+    on(certificateAuthorityNode, 'ovs-pki', `--dir=${folder}/pki`, logOption, '--force', 'init'),
+    on(certificateAuthorityNode, 'cp', `${folder}/pki/switchca/cacert.pem`, `${folder}/cacert.pem`),
   ];
 }
 
@@ -89,7 +89,7 @@ function makeAuthority(): readonly NodeCommand[] {
  */
 function issue(node: string): NodeCommand {
   return on(
-    authority,
+    certificateAuthorityNode,
     'env',
     '-C',
     folder,

@@ -1,13 +1,19 @@
-import type { Move, RecipeTroubles, Trouble, Who } from '../../../core/recipes/troubles/trouble.ts';
+import type { FaultStep, RecipeTroubles, Trouble, NodeSelector } from '../../../core/recipes/troubles/trouble.ts';
 import { chassisClient } from '../troubles/client.ts';
 import { daemonTroubles } from '../troubles/daemons.ts';
-import { debian, expiredBy, replaceCertificate, signal, type OvnLayout } from '../troubles/layout.ts';
-import { raftTroubles } from '../troubles/raft.ts';
-import { linkTroubles } from './link-troubles.ts';
+import {
+  debianOvnFolders,
+  expiredCertificateOptions,
+  replaceCertificateScript,
+  signalNorthboundScript,
+  type OvnLayout,
+} from '../troubles/layout.ts';
+import { ovsdbRaftTroubles } from '../troubles/raft.ts';
+import { ovnRaftLinkTroubles } from './link-troubles.ts';
 
 /** The paths of OVN in the nodes of the Raft recipe, and the commands that stop and start the Northbound server. */
-export const layout: OvnLayout = {
-  ...debian,
+export const ovnRaftLayout: OvnLayout = {
+  ...debianOvnFolders,
   remote: 'ptcp:6641:0.0.0.0',
   stop: 'sv -w 10 stop ovn-nb',
   start: 'sv -w 10 start ovn-nb',
@@ -24,7 +30,7 @@ const stopCommands = {
  * Declares a trouble in which a node's certificate has expired. The authority's key is fetched from node-1, which alone
  * has it.
  */
-const expiredCertificateTrouble = (on: Who): Trouble => ({
+const expiredCertificateTrouble = (on: NodeSelector): Trouble => ({
   name: `${on}-certificate-expired`,
   title: `The certificate of the ${on} has expired`,
   settings: { transport: 'ssl' },
@@ -32,14 +38,14 @@ const expiredCertificateTrouble = (on: Who): Trouble => ({
     { on: 'node-1', run: 'cat /etc/ovn/pki/switchca/private/cakey.pem', save: 'key' },
     {
       on,
-      run: `echo "$key" >/tmp/authority && ${replaceCertificate('/etc/ovn/$node', expiredBy('/etc/ovn/cacert.pem', '/tmp/authority'))}`,
+      run: `echo "$key" >/tmp/authority && ${replaceCertificateScript('/etc/ovn/$node', expiredCertificateOptions('/etc/ovn/cacert.pem', '/tmp/authority'))}`,
     },
   ],
   says: { about: on, code: 'client/refused', texts: ['renew-certificate'], quote: 'CERT_HAS_EXPIRED' },
   ...(on === 'leader' ? { expect: 'no-writes' } : {}),
 });
 
-const pointClientsAtRaftPorts = (on: Who, keys: string): Move => ({
+const pointClientsAtRaftPorts = (on: NodeSelector, keys: string): FaultStep => ({
   on,
   run: `for key in ${keys}; do ovs-vsctl set open . external_ids:$key="$(ovs-vsctl get open . external_ids:$key | sed 's/:6641/:6643/g; s/:6642/:6644/g')"; done`,
 });
@@ -82,7 +88,7 @@ const recipeSpecificTroubles: readonly Trouble[] = [
     nodes: 5,
     stage: [
       { on: 'leader', linkTo: 'other', fault: { delayMs: 200, loss: 0 } },
-      { on: 'follower', run: signal(layout, 'STOP') },
+      { on: 'follower', run: signalNorthboundScript(ovnRaftLayout, 'STOP') },
     ],
     says: { about: 'follower', texts: ['not respond'] },
   },
@@ -92,13 +98,13 @@ const recipeSpecificTroubles: readonly Trouble[] = [
  * The troubles (staged faults, each with the diagnosis that Quorate must give) of the Raft recipe, for
  * `quorate recipe test`.
  */
-export const troubles: RecipeTroubles = {
-  client: chassisClient(layout.run, 30),
+export const ovnRaftTroubles: RecipeTroubles = {
+  client: chassisClient(ovnRaftLayout.run, 30),
   settings: { electionTimer: 3000 },
   troubles: [
-    ...raftTroubles(layout),
-    ...daemonTroubles(layout.run, stopCommands),
+    ...ovsdbRaftTroubles(ovnRaftLayout),
+    ...daemonTroubles(ovnRaftLayout.run, stopCommands),
     ...recipeSpecificTroubles,
-    ...linkTroubles,
+    ...ovnRaftLinkTroubles,
   ],
 };

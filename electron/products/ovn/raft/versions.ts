@@ -1,14 +1,14 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
-import { refuseRestart, upgradedStep } from '../../../core/recipes/upgrade.ts';
-import { isRelease, type Versions } from '../../../core/recipes/versions.ts';
+import { refuseUnsafeRestart, waitForUpgradeStep } from '../../../core/recipes/upgrade.ts';
+import { isRelease, type ProductVersions } from '../../../core/recipes/versions.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import { hasNoLeader } from '../health.ts';
-import { clientSocket, databases, services } from './commands.ts';
-import { hasServers } from './servers.ts';
+import { getRaftClientSocket, raftDatabases, raftServices } from './commands.ts';
+import { hasRaftServers } from './servers.ts';
 
 const currentVersion = '25.03';
 const pinKey = 'ovn-match-northd-version';
@@ -57,7 +57,7 @@ const parameters: readonly Parameter[] = [
 
 /** Lists the nodes on which this part of OVN is not known to have the current version. */
 function listOutdatedNodes({ view, request }: ActionRequest, part: Part): readonly string[] {
-  const nodes = (view?.nodes ?? []).filter(({ name }) => part === 'chassis' || hasServers(request, name));
+  const nodes = (view?.nodes ?? []).filter(({ name }) => part === 'chassis' || hasRaftServers(request, name));
   return nodes.filter(({ versions }) => !isRelease(versions?.[programs[part]], currentVersion)).map(({ name }) => name);
 }
 
@@ -77,7 +77,7 @@ function planUpgradeWork(actionRequest: NodeActionRequest) {
   const listStillOutdated = (part: Part) =>
     listOutdatedNodes(actionRequest, part).filter((one) => one !== node || !parts.includes(part));
   const [servers, controllers] = [listStillOutdated('central'), listStillOutdated('chassis')];
-  const isCentral = selectedParts.includes('central') && hasServers(request, node);
+  const isCentral = selectedParts.includes('central') && hasRaftServers(request, node);
   const converts =
     isCentral && (settings['convert'] === 'now' || (settings['convert'] === 'last' && servers.length === 0));
   const pins = settings['part'] === 'central' && settings['pin'] === true;
@@ -101,7 +101,7 @@ const install = (node: string, parts: readonly Part[]): NodeCommand => {
 
 /** Plans the upgrade of one node: pin the older controllers, install the packages, restart, and convert the schemas. */
 function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
-  refuseRestart(actionRequest);
+  refuseUnsafeRestart(actionRequest);
   const { node, view } = actionRequest;
   const { parts, controllers, converts, pins } = planUpgradeWork(actionRequest);
   const running = controllers.filter((one) =>
@@ -109,7 +109,7 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
   );
   const restart: Readonly<Record<Part, Step>> = {
     central: commandsStep('central', `Restart the databases and ovn-northd of ${node}`, [
-      [on(node, 'sv', '-w', '30', 'restart', ...services.servers, 'ovn-northd')],
+      [on(node, 'sv', '-w', '30', 'restart', ...raftServices.servers, 'ovn-northd')],
     ]),
     chassis: commandsStep(
       'chassis',
@@ -126,15 +126,15 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
   const pinning = running.map((one) => [
     on(one, 'ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${pinKey}=true`),
   ]);
-  const conversion = databases.map((database) => [
-    on(node, 'ovsdb-client', '--timeout=60', 'wait', clientSocket(database), database.name, 'connected'),
+  const conversion = raftDatabases.map((database) => [
+    on(node, 'ovsdb-client', '--timeout=60', 'wait', getRaftClientSocket(database), database.name, 'connected'),
     on(
       node,
       'ovsdb-client',
       '--timeout=60',
       '--no-leader-only',
       'convert',
-      clientSocket(database),
+      getRaftClientSocket(database),
       `/usr/share/ovn/ovn-${database.id}.ovsschema`,
     ),
   ]);
@@ -147,7 +147,7 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
             timeout: 180_000,
           }),
           ...parts.map((part) => restart[part]),
-          upgradedStep(
+          waitForUpgradeStep(
             actionRequest,
             currentVersion,
             parts.map((part) => programs[part]),
@@ -174,12 +174,12 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
 function describeUpgradeRisk(actionRequest: NodeActionRequest): string | null {
   const { servers, controllers, isCentral, converts, pins } = planUpgradeWork(actionRequest);
   if (converts && servers.length > 0)
-    return `The older servers on ${listed(servers)} cannot read the conversion, and crash at each start until they are upgraded.`;
+    return `The older servers on ${formatList(servers)} cannot read the conversion, and crash at each start until they are upgraded.`;
   if (isCentral && !converts && servers.length === 0)
     return 'Without the conversion, the newer ovn-northd cannot commit, so no change takes effect.';
   const outdatedChassis = controllers.filter((one) => !servers.includes(one));
   if (!isCentral || pins || outdatedChassis.length === 0) return null;
-  return `OVN documents another order. The older ovn-controller on ${listed(outdatedChassis)} cannot parse some flows of the newer ovn-northd, so ${plural(outdatedChassis.length, 'its', 'their')} workloads can lose traffic. Upgrade the chassis first, or use the part central, which pins them.`;
+  return `OVN documents another order. The older ovn-controller on ${formatList(outdatedChassis)} cannot parse some flows of the newer ovn-northd, so ${plural(outdatedChassis.length, 'its', 'their')} workloads can lose traffic. Upgrade the chassis first, or use the part central, which pins them.`;
 }
 
 /**
@@ -187,7 +187,7 @@ function describeUpgradeRisk(actionRequest: NodeActionRequest): string | null {
  * supports its fail-safe order: pin the controllers, upgrade the central part, then the controllers (OVN 25.03, "OVN
  * Upgrades").
  */
-export const versions: Versions = {
+export const ovnRaftVersions: ProductVersions = {
   product: 'OVN',
   previous: '23.03',
   current: currentVersion,
@@ -205,7 +205,7 @@ export const versions: Versions = {
       older
         .filter((node) => listOutdatedNodes(actionRequest, part).includes(node))
         .map((node) => ({ node, settings: { part } }));
-    const server = actionRequest.view?.nodes.find(({ name }) => hasServers(actionRequest.request, name))?.name;
+    const server = actionRequest.view?.nodes.find(({ name }) => hasRaftServers(actionRequest.request, name))?.name;
     const needsSchemas =
       listUpgrades('central').length === 0 && hasOldSchema(actionRequest.view) && server !== undefined;
     return [

@@ -8,7 +8,12 @@ import type { NodeCommand } from '../../../core/steps/step.ts';
  * leaves either the old cluster or the new one.
  * @param id the id of the database, whose election timer is preserved
  */
-export function newCluster(view: LabView | null, node: string, id: string, file: string): readonly NodeCommand[] {
+export function buildNewClusterCommands(
+  view: LabView | null,
+  node: string,
+  id: string,
+  file: string,
+): readonly NodeCommand[] {
   const electionTimerMs = view?.databases.find((one) => one.id === id)?.electionTimer ?? null;
   const [standalone, newFile, address] = [`${file}.standalone`, `${file}.new`, `address:${id}`];
   const options = electionTimerMs === null ? [] : [`--election-timer=${electionTimerMs}`];
@@ -26,7 +31,7 @@ export function newCluster(view: LabView | null, node: string, id: string, file:
  * Builds the commands that stop runit services. They are also killed, because a Raft server without a majority may
  * never finish its `exit`.
  */
-export const stopServers = (node: string, services: readonly string[]): readonly NodeCommand[] => [
+export const buildStopServicesCommands = (node: string, services: readonly string[]): readonly NodeCommand[] => [
   on(node, 'sv', 'down', ...services),
   on(node, 'sv', 'kill', ...services),
   on(node, 'sv', '-w', '20', 'down', ...services),

@@ -1,12 +1,12 @@
 import { isDropping } from '../../../../shared/network/acl-order.ts';
-import { portsByName } from '../../../../shared/network/graph.ts';
-import { titleOf, type Acl, type LogicalNetwork } from '../../../../shared/network/network.ts';
+import { indexPortsByName } from '../../../../shared/network/graph.ts';
+import { getRowTitle, type Acl, type LogicalNetwork } from '../../../../shared/network/network.ts';
 import { isIpv6 } from '../../../lib/ip.ts';
-import { ipsOf, routersOn } from './ends.ts';
-import { aclTitle, explainPassage } from './explain-passage.ts';
-import { groupMac, type Probe } from './probe.ts';
+import { listPortIps, listConnectedRouterPorts } from './endpoints.ts';
+import { formatAclTitle, explainPassage } from './explain-passage.ts';
+import { getMulticastMac, type TraceProbe } from './probe.ts';
 import type { OvnTrace } from './simulate.ts';
-import { readTrace } from './trace-output.ts';
+import { parseOvnTrace } from './trace-output.ts';
 
 /** Whether an ACL could drop ARP. Most ACLs only match IP, and ruling them out saves a run of ovn-trace. */
 const mayDropArp = (acl: Acl) =>
@@ -16,21 +16,27 @@ const mayDropArp = (acl: Acl) =>
  * Explains why a workload may never send its packet: an ACL drops its ARP request for the next hop. Returns null if
  * none does. OVN always allows neighbour discovery for IPv6.
  */
-export async function blockedArp(network: LogicalNetwork, probe: Probe, ovnTrace: OvnTrace): Promise<string | null> {
+export async function explainBlockedArp(
+  network: LogicalNetwork,
+  probe: TraceProbe,
+  ovnTrace: OvnTrace,
+): Promise<string | null> {
   const { from, next, source, sourceMac, destination } = probe;
   const suspects = network.acls.filter((acl) => mayDropArp(acl) && from.owner.acls.includes(acl.id));
-  const needsArp = from.port.peer === null && !isIpv6(source) && groupMac(from.owner, destination) === null;
+  const needsArp = from.port.peer === null && !isIpv6(source) && getMulticastMac(from.owner, destination) === null;
   if (suspects.length === 0 || !needsArp || 'missing' in next) return null;
-  const router = routersOn(portsByName(network), from.owner).find(({ port }) => port.mac === next.mac);
-  const target = (router && ipsOf(router).find((ip) => !isIpv6(ip))) ?? destination;
+  const router = listConnectedRouterPorts(indexPortsByName(network), from.owner).find(
+    ({ port }) => port.mac === next.mac,
+  );
+  const target = (router && listPortIps(router).find((ip) => !isIpv6(ip))) ?? destination;
   const request = [
     `inport==${JSON.stringify(from.port.name)} && eth.src==${sourceMac} && eth.dst==ff:ff:ff:ff:ff:ff`,
     `arp.op==1 && arp.sha==${sourceMac} && arp.spa==${source} && arp.tpa==${target}`,
   ];
-  const [passage] = readTrace((await ovnTrace(['--no-friendly-names', request.join(' && ')])).output);
+  const [passage] = parseOvnTrace((await ovnTrace(['--no-friendly-names', request.join(' && ')])).output);
   if (passage === undefined || passage.outputs.length > 0) return null;
   const { matched } = explainPassage(network, { kind: 'switch', ...from }, passage, null, String);
   const acl = suspects.find(({ id }) => matched.includes(id));
   if (acl === undefined) return null;
-  return `${aclTitle(acl)} drops ARP, so ${titleOf(from.port)} only sends this while it still knows the MAC address of ${target}`;
+  return `${formatAclTitle(acl)} drops ARP, so ${getRowTitle(from.port)} only sends this while it still knows the MAC address of ${target}`;
 }

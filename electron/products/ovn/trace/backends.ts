@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Simulated } from './simulate.ts';
+import type { SimulatedPath } from './simulate.ts';
 import type { MatchedFlow, Passage } from './trace-output.ts';
 
 const parseBackendList = ({ actions }: MatchedFlow) => /^ct_lb\w*\(backends=([^;)]+,[^;)]+)/m.exec(actions)?.[1];
 const findBalancingFlow = (passage: Passage | undefined) => passage?.flows.find(parseBackendList);
 
 /** Lists the backends of the first load balancer on a traced path that has several. */
-export const backendsOf = ({ passages }: Simulated): readonly string[] =>
+export const listTracedBackends = ({ passages }: SimulatedPath): readonly string[] =>
   passages.flatMap(({ flows }) => flows.flatMap((flow) => parseBackendList(flow) ?? []))[0]?.split(',') ?? [];
 
 /**
@@ -15,7 +15,7 @@ export const backendsOf = ({ passages }: Simulated): readonly string[] =>
  * really see the virtual address, so the same ACLs must match in both runs. It then bypasses the load balancer, whose
  * flow is restored here.
  */
-export function faithful(unforced: Simulated, forced: Simulated): Simulated | null {
+export function validateForcedBackendRun(unforced: SimulatedPath, forced: SimulatedPath): SimulatedPath | null {
   const index = unforced.passages.findIndex(findBalancingFlow);
   const [flow, forcedPassage] = [findBalancingFlow(unforced.passages[index]), forced.passages[index]];
   const acls = (passage: Passage | undefined) =>

@@ -1,18 +1,18 @@
-import { isDisabled, type OwnedPort } from '../../../../shared/network/graph.ts';
-import { titleOf, type LogicalNetwork } from '../../../../shared/network/network.ts';
+import { isPortDisabled, type OwnedPort } from '../../../../shared/network/graph.ts';
+import { getRowTitle, type LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { UnparsedRule } from '../../../../shared/network/trace.ts';
-import { contains } from '../../../lib/ip.ts';
-import { ipsOf, type Ports } from './ends.ts';
-import { aclTitle, asksForMac, hasMatchOf } from './explain-passage.ts';
-import type { Passage, Unparsed } from './trace-output.ts';
+import { isInSubnet } from '../../../lib/ip.ts';
+import { listPortIps, type PortsByName } from './endpoints.ts';
+import { formatAclTitle, needsMacResolution, hasRuleMatch } from './explain-passage.ts';
+import type { Passage, UnparsedFlow } from './trace-output.ts';
 
 /**
  * Returns the name of the router behind a port if that router is disabled, otherwise null. ovn-northd leaves such a
  * router out of the Southbound.
  */
-export function disabledRouterBehind(ports: Ports, name: string): string | null {
+export function findDisabledRouterBehind(ports: PortsByName, name: string): string | null {
   const peer = ports.get(ports.get(name)?.port.peer ?? '');
-  return peer?.kind === 'router' && !peer.owner.enabled ? titleOf(peer.owner) : null;
+  return peer?.kind === 'router' && !peer.owner.enabled ? getRowTitle(peer.owner) : null;
 }
 
 /**
@@ -20,8 +20,8 @@ export function disabledRouterBehind(ports: Ports, name: string): string | null 
  * switch or router). The flows do not show this, because most of them are simply missing.
  * @param sent the destination addresses of the packet as it was sent
  */
-export function disabledCause(
-  ports: Ports,
+export function findDisabledCause(
+  ports: PortsByName,
   passages: readonly Passage[],
   sent: { readonly mac: string; readonly ip: string },
 ): string | null {
@@ -29,13 +29,13 @@ export function disabledCause(
   const ingress = ports.get(last?.inPort ?? '');
   if (last === undefined || ingress === undefined) return null;
   const findDisabledPort = (...names: readonly string[]) =>
-    names.flatMap((name) => ports.get(name) ?? []).find(isDisabled)?.port.name ?? null;
+    names.flatMap((name) => ports.get(name) ?? []).find(isPortDisabled)?.port.name ?? null;
   const stage = last.flows.at(-1)?.stage ?? '';
   if (/^lr_in_admission$|^ls_in_\w*port_sec/.test(stage)) return findDisabledPort(last.inPort);
   if (/^lr_out_delivery$|^ls_out_\w*port_sec/.test(stage)) return findDisabledPort(...last.egress);
-  if (asksForMac(last)) {
+  if (needsMacResolution(last)) {
     const next = findNextHopPort(ports, last, sent.ip);
-    return next === undefined ? null : (findDisabledPort(next) ?? disabledRouterBehind(ports, next));
+    return next === undefined ? null : (findDisabledPort(next) ?? findDisabledRouterBehind(ports, next));
   }
   if (ingress.kind !== 'switch' || !/_l2_(lkup|unknown)$/.test(stage)) return null;
   const routed = passages.findLast(({ inPort }) => ports.get(inPort)?.kind === 'router');
@@ -45,25 +45,28 @@ export function disabledCause(
   const next = ingress.owner.ports.find((port) =>
     [port.mac, ports.get(port.peer ?? '')?.port.mac].some((one) => one?.toLowerCase() === destinationMac),
   );
-  return next === undefined ? null : (findDisabledPort(next.name) ?? disabledRouterBehind(ports, next.name));
+  return next === undefined ? null : (findDisabledPort(next.name) ?? findDisabledRouterBehind(ports, next.name));
 }
 
 const lastValue = ({ flows }: Passage, action: RegExp) =>
   flows.flatMap(({ actions }) => action.exec(actions)?.[1] ?? []).at(-1);
 
 /** Returns the port to which a router has routed a packet, and the address of the next hop there. */
-export function routedTo(passage: Passage, destination: string): { readonly out?: string; readonly address: string } {
+export function getRoutingDecision(
+  passage: Passage,
+  destination: string,
+): { readonly out?: string; readonly address: string } {
   const out = lastValue(passage, /^outport = "(?:cr-)?(.*)";$/m);
   const register = lastValue(passage, /^(?:xx)?reg0 = (ip[46]\.dst|[\da-f.:]+);$/m) ?? '';
   return { ...(out !== undefined && { out }), address: register.startsWith('ip') ? destination : register };
 }
 
 /** Finds the name of the port that has the next hop of a router, or that leads to the router which has it. */
-function findNextHopPort(ports: Ports, passage: Passage, destination: string): string | undefined {
-  const { out, address } = routedTo(passage, destination);
+function findNextHopPort(ports: PortsByName, passage: Passage, destination: string): string | undefined {
+  const { out, address } = getRoutingDecision(passage, destination);
   const hasNextHop = (name: string | null) => {
     const one = ports.get(name ?? '');
-    return one !== undefined && ipsOf(one).some((ip) => contains(ip, address));
+    return one !== undefined && listPortIps(one).some((ip) => isInSubnet(ip, address));
   };
   if (out === undefined || hasNextHop(ports.get(out)?.port.peer ?? null)) return out;
   const link = [...ports.values()].find(({ kind, port }) => kind === 'switch' && port.peer === out);
@@ -71,10 +74,10 @@ function findNextHopPort(ports: Ports, passage: Passage, destination: string): s
 }
 
 /** Lists the ACLs of a switch, or the policies of a router, that ovn-trace could not parse and has ignored. */
-export function unparsedAt(
+export function listUnparsedRules(
   network: LogicalNetwork,
   ingress: OwnedPort,
-  unparsed: readonly Unparsed[],
+  unparsed: readonly UnparsedFlow[],
 ): readonly UnparsedRule[] {
   if (unparsed.length === 0) return [];
   const rules =
@@ -82,13 +85,13 @@ export function unparsedAt(
       ? ingress.owner.policies.map(({ id, priority, match }) => ({ id, match, title: `policy ${priority} (${match})` }))
       : network.acls
           .filter(({ id }) => ingress.owner.acls.includes(id))
-          .map((acl) => ({ ...acl, title: aclTitle(acl) }));
+          .map((acl) => ({ ...acl, title: formatAclTitle(acl) }));
   return rules.flatMap((rule) => {
-    const error = unparsed.find(({ match }) => hasMatchOf(match, rule))?.error;
+    const error = unparsed.find(({ match }) => hasRuleMatch(match, rule))?.error;
     if (error === undefined) return [];
     return {
       id: rule.id,
-      text: `ovn-trace cannot parse ${rule.title} of ${titleOf(ingress.owner)}, and ignores it: ${error}`,
+      text: `ovn-trace cannot parse ${rule.title} of ${getRowTitle(ingress.owner)}, and ignores it: ${error}`,
     };
   });
 }

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import type { LogicalNetwork } from '../../../../shared/network/network.ts';
-import { withTunnels } from './chassis.ts';
-import type { Draft } from './draft.ts';
+import { stopAtBrokenTunnels } from './chassis.ts';
+import type { HopDraft } from './draft.ts';
 
 const network = { switches: [] } as unknown as LogicalNetwork;
-const ports = ['node-2', 'node-1'].map((node) => ({ id: node, node, text: 'Passes', stops: false }) as Draft);
+const ports = ['node-2', 'node-1'].map((node) => ({ id: node, node, text: 'Passes', stops: false }) as HopDraft);
 
 it.each([
   ['up', false, 'Passes'],
@@ -12,5 +12,5 @@ it.each([
   ['half', true, 'The tunnel between node-2 and node-1 is only set up on one of them'],
 ] as const)('a tunnel that is %s stops the packet: %s', (state, stops, text) => {
   const tunnels = [{ from: 'node-1', to: 'node-2', type: 'geneve', state }];
-  expect(withTunnels(network, tunnels, ports)[1]).toMatchObject({ stops, text });
+  expect(stopAtBrokenTunnels(network, tunnels, ports)[1]).toMatchObject({ stops, text });
 });

@@ -1,14 +1,14 @@
 import type { TunnelView } from '../../../../shared/model/lab-network.ts';
 import type { OwnedPort } from '../../../../shared/network/graph.ts';
 import type { ChassisPlace, LogicalNetwork, RouterPort } from '../../../../shared/network/network.ts';
-import type { Draft } from './draft.ts';
+import type { HopDraft } from './draft.ts';
 import type { MatchedFlow, Passage } from './trace-output.ts';
 
 /**
  * Finds the node of the gateway chassis on which a router handles a traced packet. `fault` says why that chassis cannot
  * handle it. Both are null for a switch or a distributed router.
  */
-export function placeOf(
+export function locateGatewayChassis(
   ingress: OwnedPort,
   passage: Passage,
 ): { readonly node: string | null; readonly fault: string | null } {
@@ -38,7 +38,7 @@ function findIngressGateway({ flows }: Passage): string | undefined {
  * Explains why a router's load balancer may not get a packet from inside, or returns null if it does.
  * @param routingNode the node that routes the packet, if that is known
  */
-export function balancedElsewhere(
+export function explainRemoteLoadBalancer(
   ingress: OwnedPort,
   { flows, inPort }: Passage,
   routingNode: string | null,
@@ -68,11 +68,11 @@ function findActiveChassis({ activeOn, gateways }: RouterPort): ChassisPlace | n
  * Stops the packet where it would change nodes through a tunnel that is down, or that one end lacks. A switch with a
  * localnet port uses no tunnels.
  */
-export function withTunnels(
+export function stopAtBrokenTunnels(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[],
-  drafts: readonly Draft[],
-): readonly Draft[] {
+  drafts: readonly HopDraft[],
+): readonly HopDraft[] {
   const bridged = new Set(
     network.switches.filter(({ ports }) => ports.some(({ type }) => type === 'localnet')).map(({ id }) => id),
   );
@@ -90,7 +90,7 @@ export function withTunnels(
 }
 
 /** Stops the packet at a localnet port whose network has no bridge on the node where the packet enters or leaves. */
-export function withMappings(network: LogicalNetwork, drafts: readonly Draft[]): readonly Draft[] {
+export function stopAtMissingMappings(network: LogicalNetwork, drafts: readonly HopDraft[]): readonly HopDraft[] {
   const uplinks = network.switches.flatMap(({ ports }) => ports.filter(({ mappedOn }) => mappedOn !== undefined));
   // A gateway without a chassis stays in the list as null: it is on no node, and the nodes behind it need no bridge.
   const nodes = drafts.filter(({ node, stops }) => node !== null || stops === true).map(({ node }) => node);

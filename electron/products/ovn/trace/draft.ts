@@ -1,19 +1,19 @@
-import type { Hop } from '../../../../shared/network/trace.ts';
+import type { TraceHop } from '../../../../shared/network/trace.ts';
 
 /**
  * A hop of a packet trace, described as if the packet had reached it. `stops` says whether the packet ends here, or
  * may.
  */
-export type Draft = Omit<Hop, 'state'> & { readonly stops: boolean | 'maybe' };
+export type HopDraft = Omit<TraceHop, 'state'> & { readonly stops: boolean | 'maybe' };
 
 /** The default fields of a hop that has no node and has matched nothing. */
-export const plain = { node: null, inPort: null, outPort: null, stage: null, matched: [] } as const;
+export const emptyHopFields = { node: null, inPort: null, outPort: null, stage: null, matched: [] } as const;
 
 /**
  * Turns drafts into hops: those before the first that stops the packet are passed, that one is dropped or unknown, and
  * the rest are not reached.
  */
-export function settled(drafts: readonly Draft[]): readonly Hop[] {
+export function finaliseHops(drafts: readonly HopDraft[]): readonly TraceHop[] {
   const stopIndex = drafts.findIndex(({ stops }) => stops !== false);
   return drafts.map(({ stops, ...hop }, index) => {
     if (stopIndex === -1 || index < stopIndex) return { ...hop, state: 'passed' };

@@ -1,14 +1,14 @@
-import { titleOf, type SwitchPort } from '../../../../shared/network/network.ts';
+import { getRowTitle, type SwitchPort } from '../../../../shared/network/network.ts';
 import { isIpv6 } from '../../../lib/ip.ts';
-import { plain, type Draft } from './draft.ts';
-import type { Ports } from './ends.ts';
-import type { Probe } from './probe.ts';
+import { emptyHopFields, type HopDraft } from './draft.ts';
+import type { PortsByName } from './endpoints.ts';
+import type { TraceProbe } from './probe.ts';
 
 /**
  * Builds the first hop of a traced packet: the port or router that sends it.
  * @param onlyRules whether to judge by the rules alone, and ignore whether ports are up
  */
-export function sender(ports: Ports, probe: Probe, onlyRules: boolean): Draft {
+export function buildSenderHop(ports: PortsByName, probe: TraceProbe, onlyRules: boolean): HopDraft {
   const {
     from: { port },
     protocol,
@@ -24,14 +24,21 @@ export function sender(ports: Ports, probe: Probe, onlyRules: boolean): Draft {
   const text = probe.isAnswer ? `Answers to ${destination}` : textByProtocol[protocol];
   const router = ports.get(port.peer ?? '');
   if (router !== undefined)
-    return { ...plain, kind: router.kind, id: router.owner.id, name: titleOf(router.owner), text, stops: false };
+    return {
+      ...emptyHopFields,
+      kind: router.kind,
+      id: router.owner.id,
+      name: getRowTitle(router.owner),
+      text,
+      stops: false,
+    };
   const sourceSuffix =
     port.type === 'localnet' ? ` from ${source}, outside` : port.ips.includes(source) ? '' : ` from ${source}`;
   return portHop(port, `${text}${sourceSuffix}`, onlyRules);
 }
 
 /** Builds the last hop of a traced packet, as if it got that far: the port that receives it. */
-export function receiver(port: SwitchPort, { isAnswer }: Probe, onlyRules: boolean): Draft {
+export function buildReceiverHop(port: SwitchPort, { isAnswer }: TraceProbe, onlyRules: boolean): HopDraft {
   const provider = port.options['network_name'] ?? '';
   const text =
     port.type === 'localnet'
@@ -40,12 +47,12 @@ export function receiver(port: SwitchPort, { isAnswer }: Probe, onlyRules: boole
   return portHop(port, text, onlyRules);
 }
 
-function portHop(port: SwitchPort, text: string, onlyRules: boolean): Draft {
+function portHop(port: SwitchPort, text: string, onlyRules: boolean): HopDraft {
   const { id, state, boundTo } = port;
-  const name = titleOf(port);
+  const name = getRowTitle(port);
   if (port.type === 'localport' && state === null && !onlyRules) {
     const unknownText = `${name} is a local port. OVN does not say which nodes have an interface for it`;
-    return { ...plain, kind: 'port', id, name, text: unknownText, stops: 'maybe' };
+    return { ...emptyHopFields, kind: 'port', id, name, text: unknownText, stops: 'maybe' };
   }
   const faults = {
     unbound: `${name} is not bound to any node`,
@@ -56,5 +63,5 @@ function portHop(port: SwitchPort, text: string, onlyRules: boolean): Draft {
   };
   const fault = state === null || state === 'up' || (onlyRules && state !== 'disabled') ? null : faults[state];
   const stops = fault !== null && (state === 'unknown' ? 'maybe' : true);
-  return { ...plain, kind: 'port', id, name, node: boundTo?.node ?? null, text: fault ?? text, stops };
+  return { ...emptyHopFields, kind: 'port', id, name, node: boundTo?.node ?? null, text: fault ?? text, stops };
 }

@@ -1,11 +1,11 @@
-import { isDropping, stageOf } from '../../../../shared/network/acl-order.ts';
+import { isDropping, getAclStage } from '../../../../shared/network/acl-order.ts';
 import type { OwnedPort } from '../../../../shared/network/graph.ts';
-import { titleOf, type Acl, type LogicalNetwork, type LogicalRouter } from '../../../../shared/network/network.ts';
-import { contains, endpointOf, subnetOf } from '../../../lib/ip.ts';
+import { getRowTitle, type Acl, type LogicalNetwork, type LogicalRouter } from '../../../../shared/network/network.ts';
+import { isInSubnet, parseEndpoint, getSubnet } from '../../../lib/ip.ts';
 import type { MatchedFlow, Passage } from './trace-output.ts';
 
 /** What a switch or router did with a traced packet. `text` has no full stop. */
-export interface Explanation {
+export interface PassageExplanation {
   readonly text: string;
   readonly stage: string | null;
   /** The ids of the Northbound rows that matched. */
@@ -34,7 +34,7 @@ export function explainPassage(
   passage: Passage,
   outPort: string | null,
   title: (port: string) => string,
-): Explanation {
+): PassageExplanation {
   const findings = passage.flows.flatMap((flow) => {
     const ruleFinding =
       ingress.kind === 'router'
@@ -61,21 +61,21 @@ export function explainPassage(
 }
 
 /** Whether the passage ends with a router replying to a ping. */
-export const answersPing = ({ flows }: Passage): boolean =>
+export const isPingReply = ({ flows }: Passage): boolean =>
   /^icmp(4\.type = 0|6\.type = 129);$/m.test(flows.at(-1)?.actions ?? '');
 
 /** Whether the passage ends because a router first has to resolve the MAC address of the next hop. */
-export const asksForMac = ({ flows }: Passage): boolean => flows.at(-1)?.stage === 'lr_in_arp_request';
+export const needsMacResolution = ({ flows }: Passage): boolean => flows.at(-1)?.stage === 'lr_in_arp_request';
 
 /** Whether the passage ends because the packet's TTL has expired. */
-export const expires = ({ flows }: Passage): boolean => flows.at(-1)?.match.includes('ip.ttl == {0, 1}') === true;
+export const isTtlExpired = ({ flows }: Passage): boolean => flows.at(-1)?.match.includes('ip.ttl == {0, 1}') === true;
 
 /** Whether the match of a flow is that of a rule. ovn-northd may put conditions of its own before it. */
-export const hasMatchOf = (match: string, rule: Pick<Acl, 'match'>): boolean =>
+export const hasRuleMatch = (match: string, rule: Pick<Acl, 'match'>): boolean =>
   match === rule.match || match.endsWith(`(${rule.match})`);
 
 /** Formats the display name of an ACL, e.g. `ACL db-default` or `ACL 900 (udp)`. */
-export const aclTitle = ({ name, priority, match }: Acl): string =>
+export const formatAclTitle = ({ name, priority, match }: Acl): string =>
   `ACL ${name === '' ? `${priority} (${match})` : name}`;
 
 /**
@@ -90,16 +90,16 @@ function aclFinding(
   const [, side, afterLb] = /^ls_(in|out)_acl(_after_lb)?(?:_eval)?$/.exec(stage) ?? [];
   if (side === undefined) return null;
   const fits = (acl: Acl) =>
-    stageOf(acl) === (side === 'out' ? 2 : afterLb === undefined ? 0 : 1) &&
+    getAclStage(acl) === (side === 'out' ? 2 : afterLb === undefined ? 0 : 1) &&
     acl.priority + 1000 === priority &&
-    hasMatchOf(match, acl) &&
+    hasRuleMatch(match, acl) &&
     ids.includes(acl.id);
   const acl = network.acls.find(fits);
   if (acl === undefined) return null;
   const effect = { drop: 'drops the packet', reject: 'rejects the packet', pass: 'passes it to the next tier' }[
     acl.action
   ];
-  return { id: acl.id, stage, text: `${aclTitle(acl)} ${effect ?? 'allows the packet'}`, drops: isDropping(acl) };
+  return { id: acl.id, stage, text: `${formatAclTitle(acl)} ${effect ?? 'allows the packet'}`, drops: isDropping(acl) };
 }
 
 /** Finds the route, policy or NAT rule of a router behind a flow. */
@@ -112,7 +112,7 @@ function routerFinding(
   const [, prefix] = /ip[46]\.(?:dst|src) == ([\da-f.:]+\/\d+)/.exec(match) ?? [];
   if (stage === 'lr_in_ip_routing' && prefix !== undefined) {
     const isMatchedPrefix = (one: string) =>
-      (subnetOf(one) ?? `${one}/${one.includes(':') ? 128 : 32}`) === subnetOf(prefix);
+      (getSubnet(one) ?? `${one}/${one.includes(':') ? 128 : 32}`) === getSubnet(prefix);
     const route = router.routes.find((one) => isMatchedPrefix(one.prefix));
     const [, port] = /^outport = "(.*)";$/m.exec(actions) ?? [];
     const via = route?.kind === 'static' && route.nextHop !== null && port !== undefined ? ` via ${route.nextHop}` : '';
@@ -136,8 +136,8 @@ function routerFinding(
   if (address === undefined) return null;
   const rule = router.nat.find(({ externalIp, logicalIp }) =>
     kind === 'snat'
-      ? contains(externalIp, address) && match.includes(`.src == ${logicalIp} `)
-      : contains(logicalIp, address) && match.includes(`.dst == ${externalIp}`),
+      ? isInSubnet(externalIp, address) && match.includes(`.src == ${logicalIp} `)
+      : isInSubnet(logicalIp, address) && match.includes(`.dst == ${externalIp}`),
   );
   return {
     id: rule?.id ?? null,
@@ -156,7 +156,9 @@ function balancerFinding(
   const tokens = match.split(/[\s()]+/);
   const candidates = network.loadBalancers
     .filter(({ id }) => ids.includes(id))
-    .flatMap((balancer) => balancer.vips.map((one) => ({ balancer, backends: one.backends, ...endpointOf(one.vip) })))
+    .flatMap((balancer) =>
+      balancer.vips.map((one) => ({ balancer, backends: one.backends, ...parseEndpoint(one.vip) })),
+    )
     .filter(
       ({ balancer, address, port }) =>
         tokens.includes(address) &&
@@ -171,7 +173,7 @@ function balancerFinding(
     : backends.length === 1
       ? `sends it to ${backends[0]}`
       : `picks one of its ${backends.length} backends`;
-  return { id: balancer.id, stage, text: `Load balancer ${titleOf(balancer)} ${effect}`, drops };
+  return { id: balancer.id, stage, text: `Load balancer ${getRowTitle(balancer)} ${effect}`, drops };
 }
 
 /** The reason for a drop, by the pipeline stage of the last flow (ovn-northd(8)). */

@@ -1,18 +1,18 @@
 import type { TunnelView } from '../../../../shared/model/lab-network.ts';
 import type { LogicalNetwork } from '../../../../shared/network/network.ts';
-import { stopOf, type Hop, type Trace } from '../../../../shared/network/trace.ts';
-import { answerTo, checkedForNat, doubtsOf, undoingNat } from './answer.ts';
-import { blockedArp } from './arp.ts';
-import { backendsOf, faithful } from './backends.ts';
-import { settled } from './draft.ts';
-import { hopsOf } from './hops.ts';
-import type { Probe } from './probe.ts';
-import { followedBy, inGatewayRouter, simulate, type OvnTrace, type Simulated } from './simulate.ts';
-import { readRouterAnswer, readUnparsed, type Passage } from './trace-output.ts';
+import { findStoppingHop, type TraceHop, type PacketTrace } from '../../../../shared/network/trace.ts';
+import { buildReplyProbe, checkReplyPassesNat, createReplyUncertaintyCheck, createNatReversal } from './reply.ts';
+import { explainBlockedArp } from './arp.ts';
+import { listTracedBackends, validateForcedBackendRun } from './backends.ts';
+import { finaliseHops } from './draft.ts';
+import { buildTraceHops } from './hops.ts';
+import type { TraceProbe } from './probe.ts';
+import { appendTraceRun, emulateGatewayDnat, simulatePacket, type OvnTrace, type SimulatedPath } from './simulate.ts';
+import { parseRouterReply, parseUnparsedFlows, type Passage } from './trace-output.ts';
 
 /** What ovn-trace and the state of the lab show about a packet and its reply. */
-export type Followed = Pick<
-  Trace,
+export type PacketTraceResult = Pick<
+  PacketTrace,
   'delivered' | 'verdict' | 'headline' | 'hops' | 'answer' | 'simulation' | 'rulesMayDiffer'
 > & {
   readonly passages: readonly Passage[];
@@ -26,19 +26,19 @@ const maxBackends = 8;
  * load balancer's backend at random, so each backend gets its own run.
  * @param tunnels the state of the tunnels, or null to judge by the rules alone
  */
-export async function follow(
+export async function tracePacketAndReply(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[] | null,
-  probe: Probe,
+  probe: TraceProbe,
   ovnTrace: OvnTrace,
-): Promise<Followed> {
+): Promise<PacketTraceResult> {
   const simulateForward = (run: OvnTrace) =>
-    simulate(network, probe, run, (...args) => inGatewayRouter(network, ...args));
+    simulatePacket(network, probe, run, (...args) => emulateGatewayDnat(network, ...args));
   const first = await simulateForward(ovnTrace);
-  const backends = backendsOf(first);
-  const backendResults: (Followed & { readonly backend: string })[] = [];
+  const backends = listTracedBackends(first);
+  const backendResults: (PacketTraceResult & { readonly backend: string })[] = [];
   for (const backend of backends.slice(0, maxBackends)) {
-    const simulated = faithful(
+    const simulated = validateForcedBackendRun(
       first,
       await simulateForward((traceArgs) => ovnTrace([`--lb-dst=${backend}`, ...traceArgs])),
     );
@@ -63,25 +63,26 @@ export async function follow(
 async function judge(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[] | null,
-  probe: Probe,
-  { passages, simulation }: Simulated,
+  probe: TraceProbe,
+  { passages, simulation }: SimulatedPath,
   ovnTrace: OvnTrace,
-): Promise<Followed> {
-  const unparsed = readUnparsed(simulation?.output ?? '');
+): Promise<PacketTraceResult> {
+  const unparsed = parseUnparsedFlows(simulation?.output ?? '');
   // ARP is only checked for a packet that is not dropped anyway.
-  const checkedForArp = async (packet: Probe, pathHops: readonly Hop[]) => {
-    const why = stopOf(pathHops) === undefined ? await blockedArp(network, packet, ovnTrace) : null;
+  const checkedForArp = async (packet: TraceProbe, pathHops: readonly TraceHop[]) => {
+    const why = findStoppingHop(pathHops) === undefined ? await explainBlockedArp(network, packet, ovnTrace) : null;
     if (why === null) return pathHops;
-    return settled(
+    return finaliseHops(
       pathHops.map((hop, at) => (at === 1 ? { ...hop, text: why, stops: 'maybe' } : { ...hop, stops: false })),
     );
   };
-  const traced = hopsOf(network, tunnels, probe, passages, { unparsed });
+  const traced = buildTraceHops(network, tunnels, probe, passages, { unparsed });
   const hops = await checkedForArp(probe, traced);
   const forwardPath = { probe, passages, hops };
-  const reply = stopOf(hops) === undefined ? answerTo(network, forwardPath) : null;
-  const rulesMayDiffer = stopOf(traced)?.text !== stopOf(hopsOf(network, null, probe, passages))?.text;
-  const judged = (answer: readonly Hop[]) => ({
+  const reply = findStoppingHop(hops) === undefined ? buildReplyProbe(network, forwardPath) : null;
+  const rulesMayDiffer =
+    findStoppingHop(traced)?.text !== findStoppingHop(buildTraceHops(network, null, probe, passages))?.text;
+  const judged = (answer: readonly TraceHop[]) => ({
     hops,
     answer,
     passages,
@@ -90,36 +91,36 @@ async function judge(
   });
   if (reply === null || simulation === null) return { ...judged([]), simulation };
   const last = hops.at(-1);
-  const routerReply = last?.kind === 'router' ? readRouterAnswer(simulation.output, last.inPort ?? '') : undefined;
+  const routerReply = last?.kind === 'router' ? parseRouterReply(simulation.output, last.inPort ?? '') : undefined;
   if (routerReply !== undefined && !routerReply.outputs.includes(routerReply.inPort)) {
     const doubt = () =>
       routerReply.outputs.length === 0 ? null : 'It sends its answer another way than the ping came';
-    return { ...judged(hopsOf(network, tunnels, reply, [routerReply], { unparsed, doubt })), simulation };
+    return { ...judged(buildTraceHops(network, tunnels, reply, [routerReply], { unparsed, doubt })), simulation };
   }
-  const replySimulation = await simulate(network, reply, ovnTrace, undoingNat(network, forwardPath));
-  const doubt = doubtsOf(network, forwardPath, replySimulation.passages);
-  const answer = checkedForNat(
+  const replySimulation = await simulatePacket(network, reply, ovnTrace, createNatReversal(network, forwardPath));
+  const doubt = createReplyUncertaintyCheck(network, forwardPath, replySimulation.passages);
+  const answer = checkReplyPassesNat(
     network,
     forwardPath,
-    hopsOf(network, tunnels, reply, replySimulation.passages, { unparsed, doubt }),
+    buildTraceHops(network, tunnels, reply, replySimulation.passages, { unparsed, doubt }),
   );
   return {
     ...judged(await checkedForArp(reply, answer)),
     simulation:
       replySimulation.simulation === null
         ? simulation
-        : followedBy(simulation, 'The answer', replySimulation.simulation),
+        : appendTraceRun(simulation, 'The answer', replySimulation.simulation),
   };
 }
 
 /** Derives the verdict and headline of a trace from where the packet and its reply stop. */
 function judgeOutcome(
-  { protocol }: Probe,
-  hops: readonly Hop[],
-  answer: readonly Hop[],
+  { protocol }: TraceProbe,
+  hops: readonly TraceHop[],
+  answer: readonly TraceHop[],
   onlyRules: boolean,
-): Pick<Trace, 'delivered' | 'verdict' | 'headline'> {
-  const [stop, replyStop, last] = [stopOf(hops), stopOf(answer), hops.at(-1)];
+): Pick<PacketTrace, 'delivered' | 'verdict' | 'headline'> {
+  const [stop, replyStop, last] = [findStoppingHop(hops), findStoppingHop(answer), hops.at(-1)];
   if (stop?.state === 'unknown')
     return { delivered: false, verdict: 'unknown', headline: `Not known beyond ${stop.name}` };
   if (stop !== undefined)

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { LogicalNetwork } from '../../../../shared/network/network.ts';
-import { warningsOf } from '../../../../shared/network/trace.ts';
-import type { FoundNode } from '../../../engines/found.ts';
-import { hopsOf } from './hops.ts';
-import { probeOf } from './probe.ts';
-import { sentWords } from './sent-words.ts';
-import { readTrace, readUnparsed } from './trace-output.ts';
+import { listTraceWarnings } from '../../../../shared/network/trace.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import { buildTraceHops } from './hops.ts';
+import { buildTraceProbe } from './probe.ts';
+import { describeSentPacket } from './sent-packet.ts';
+import { parseOvnTrace, parseUnparsedFlows } from './trace-output.ts';
 
 /** From a real lab with OVN 25.03 and `test/fixtures/networks/mistakes.sh`. */
 const recorded = (file: string) =>
@@ -16,9 +16,13 @@ function traced(file: string, from: string, to: string, disabled?: string) {
   const network = JSON.parse(recorded('network.json'), (_, row: { name?: string } | null) =>
     disabled !== undefined && row?.name === disabled ? { ...row, enabled: false, state: 'disabled' } : row,
   ) as LogicalNetwork;
-  const probe = probeOf(network, { from, to, protocol: 'icmp' });
+  const probe = buildTraceProbe(network, { from, to, protocol: 'icmp' });
   const output = recorded('warnings.txt') + recorded(`${file}.txt`);
-  return { network, probe, hops: hopsOf(network, [], probe, readTrace(output), { unparsed: readUnparsed(output) }) };
+  return {
+    network,
+    probe,
+    hops: buildTraceHops(network, [], probe, parseOvnTrace(output), { unparsed: parseUnparsedFlows(output) }),
+  };
 }
 
 test.each([
@@ -43,12 +47,12 @@ test('a routing loop is shown once, and ends where the TTL runs out', () => {
 });
 
 test('rules that ovn-trace cannot parse are named if they are on the way', () => {
-  expect(warningsOf(traced('back', 'app-1', 'web-1').hops)).toEqual([
+  expect(listTraceWarnings(traced('back', 'app-1', 'web-1').hops)).toEqual([
     "ovn-trace cannot parse policy 50 (ip4.dst == banana) of r2, and ignores it: Syntax error at `banana' expecting constant.",
     "ovn-trace cannot parse ACL 1500 (tcp.dst==26 && bogus.field==1) of web, and ignores it: Syntax error at `bogus.field' expecting field name.",
     "ovn-trace cannot parse ACL no-set of web, and ignores it: Syntax error at `$nowhere' expecting address set name.",
   ]);
-  expect(warningsOf(traced('router', 'app-1', 'web-1', 'r2').hops)).toEqual([]);
+  expect(listTraceWarnings(traced('router', 'app-1', 'web-1', 'r2').hops)).toEqual([]);
 });
 
 test.each([
@@ -59,7 +63,7 @@ test.each([
 ])('%s: a real packet for web-1 arrives at %s', (file, port, agrees, words) => {
   const { network, probe, hops } = traced(file, 'app-1', file === 'back' ? 'web-1' : '10.9.9.12');
   const at = { node: { node: 'node-1' } as FoundNode, spot: { port } };
-  expect(sentWords(network, hops, probe, { at })).toEqual({
+  expect(describeSentPacket(network, hops, probe, { at })).toEqual({
     arrived: true,
     agrees,
     text: `A real packet arrived at ${port} on node-1, ${words}.`,

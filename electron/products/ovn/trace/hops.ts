@@ -1,20 +1,25 @@
 import type { TunnelView } from '../../../../shared/model/lab-network.ts';
-import { portsByName, portTitle, type OwnedPort } from '../../../../shared/network/graph.ts';
-import { titleOf, type LogicalNetwork } from '../../../../shared/network/network.ts';
-import type { Hop } from '../../../../shared/network/trace.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { disabledCause, disabledRouterBehind, routedTo, unparsedAt } from './causes.ts';
-import { balancedElsewhere, placeOf, withMappings, withTunnels } from './chassis.ts';
-import { plain, settled, type Draft } from './draft.ts';
-import { receiver, sender } from './end-hops.ts';
-import type { Ports } from './ends.ts';
-import { answersPing, asksForMac, expires, explainPassage } from './explain-passage.ts';
-import { answeringRouter } from './next-router.ts';
-import { asksDhcp, groupMac, type Probe } from './probe.ts';
-import type { Passage, Unparsed } from './trace-output.ts';
+import { indexPortsByName, portTitle, type OwnedPort } from '../../../../shared/network/graph.ts';
+import { getRowTitle, type LogicalNetwork } from '../../../../shared/network/network.ts';
+import type { TraceHop } from '../../../../shared/network/trace.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { findDisabledCause, findDisabledRouterBehind, getRoutingDecision, listUnparsedRules } from './causes.ts';
+import {
+  explainRemoteLoadBalancer,
+  locateGatewayChassis,
+  stopAtMissingMappings,
+  stopAtBrokenTunnels,
+} from './chassis.ts';
+import { emptyHopFields, finaliseHops, type HopDraft } from './draft.ts';
+import { buildReceiverHop, buildSenderHop } from './end-hops.ts';
+import type { PortsByName } from './endpoints.ts';
+import { isPingReply, needsMacResolution, isTtlExpired, explainPassage } from './explain-passage.ts';
+import { findNextHopRouter } from './next-router.ts';
+import { isDhcpRequest, getMulticastMac, type TraceProbe } from './probe.ts';
+import type { Passage, UnparsedFlow } from './trace-output.ts';
 
 interface TraceCaveats {
-  readonly unparsed?: readonly Unparsed[];
+  readonly unparsed?: readonly UnparsedFlow[];
   /** Explains why the flows of a passage may not be those of the real packet, or returns null. */
   readonly doubt?: (passage: Passage) => string | null;
 }
@@ -26,26 +31,28 @@ interface TraceCaveats {
  * @param tunnels the state of the tunnels, or null to judge by the rules alone
  * @param passages empty if the workload would not find its next hop
  */
-export function hopsOf(
+export function buildTraceHops(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[] | null,
-  probe: Probe,
+  probe: TraceProbe,
   passages: readonly Passage[],
   { unparsed = [], doubt = () => null }: TraceCaveats = {},
-): readonly Hop[] {
-  const ports = portsByName(network);
+): readonly TraceHop[] {
+  const ports = indexPortsByName(network);
   const onlyRules = tunnels === null;
-  const isForGroup = groupMac(probe.from.owner, probe.destination) !== null;
-  const finalise = (allDrafts: readonly Draft[]) =>
-    settled(onlyRules ? allDrafts : withMappings(network, withTunnels(network, tunnels, allDrafts)));
-  let drafts = [sender(ports, probe, onlyRules)];
+  const isForGroup = getMulticastMac(probe.from.owner, probe.destination) !== null;
+  const finalise = (allDrafts: readonly HopDraft[]) =>
+    finaliseHops(
+      onlyRules ? allDrafts : stopAtMissingMappings(network, stopAtBrokenTunnels(network, tunnels, allDrafts)),
+    );
+  let drafts = [buildSenderHop(ports, probe, onlyRules)];
   if ('missing' in probe.next) {
     const { owner, port } = probe.from;
     drafts.push({
-      ...plain,
+      ...emptyHopFields,
       kind: 'switch',
       id: owner.id,
-      name: titleOf(owner),
+      name: getRowTitle(owner),
       inPort: port.name,
       text: probe.next.missing,
       stops: true,
@@ -63,15 +70,15 @@ export function hopsOf(
       destinationOutput ?? passage.outputs.at(-1) ?? (next === undefined ? null : (passage.egress.at(-1) ?? null));
     const disabled =
       outPort === null && 'mac' in probe.next
-        ? disabledCause(ports, passages.slice(0, index + 1), { mac: probe.next.mac, ip: probe.destination })
+        ? findDisabledCause(ports, passages.slice(0, index + 1), { mac: probe.next.mac, ip: probe.destination })
         : null;
-    const rules = unparsedAt(network, ingress, unparsed);
+    const rules = listUnparsedRules(network, ingress, unparsed);
     const currentNode = onlyRules ? null : (drafts.findLast(({ node }) => node !== null)?.node ?? null);
-    const uncertainty = doubt(passage) ?? balancedElsewhere(ingress, passage, currentNode);
-    const { node, fault } = placeOf(ingress, passage);
+    const uncertainty = doubt(passage) ?? explainRemoteLoadBalancer(ingress, passage, currentNode);
+    const { node, fault } = locateGatewayChassis(ingress, passage);
     const gatewayFault = onlyRules ? null : fault;
     const outside =
-      disabled === null && gatewayFault === null && asksForMac(passage)
+      disabled === null && gatewayFault === null && needsMacResolution(passage)
         ? continuePastRouter(network, ports, passage, probe, onlyRules)
         : null;
     drafts.push({
@@ -84,16 +91,16 @@ export function hopsOf(
       ...outside?.router,
     });
     if (isForGroup && outPort !== null)
-      return settled([...drafts.slice(0, -1), ...buildFloodHop(ports, probe, passage, drafts)]);
+      return finaliseHops([...drafts.slice(0, -1), ...buildFloodHop(ports, probe, passage, drafts)]);
     if (outside !== null && outside.rest.length > 0) return finalise([...drafts, ...outside.rest]);
-    if (expires(passage)) drafts = collapseLoop(drafts);
+    if (isTtlExpired(passage)) drafts = collapseLoop(drafts);
     end = ports.get(outPort ?? passage.egress.at(-1) ?? '') ?? null;
     if (destinationOutput !== undefined && end?.kind === 'switch' && end.port.peer === null) break;
   }
   const destination = end?.kind === 'switch' && end.port.peer === null ? end : probe.to;
   const last = drafts.at(-1);
   if (last?.stops === false && last.outPort !== null && end !== destination) {
-    const router = disabledRouterBehind(ports, last.outPort);
+    const router = findDisabledRouterBehind(ports, last.outPort);
     const text = router === null ? `${last.outPort} is not connected to anything` : `${router} is disabled`;
     drafts[drafts.length - 1] = { ...last, text, stops: true };
   }
@@ -102,22 +109,27 @@ export function hopsOf(
     const text = `No port has ${probe.destination}. The packet only goes on if a host that OVN does not know has that address`;
     drafts[drafts.length - 1] = { ...last, text, stops: 'maybe' };
   }
-  if (destination?.kind === 'switch') drafts.push(receiver(destination.port, probe, onlyRules));
+  if (destination?.kind === 'switch') drafts.push(buildReceiverHop(destination.port, probe, onlyRules));
   return finalise(drafts);
 }
 
 /** Builds the last hop of a broadcast: its switch, which floods it to many ports, or replies to it itself. */
-function buildFloodHop(ports: Ports, probe: Probe, { outputs }: Passage, drafts: readonly Draft[]): readonly Draft[] {
+function buildFloodHop(
+  ports: PortsByName,
+  probe: TraceProbe,
+  { outputs }: Passage,
+  drafts: readonly HopDraft[],
+): readonly HopDraft[] {
   const names = outputs.map((name) => portTitle(ports, name));
   const shownNames = names.length <= 4 ? names : [...names.slice(0, 3), `${names.length - 3} others`];
-  const ending: Partial<Draft> = outputs.includes(probe.from.port.name)
+  const ending: Partial<HopDraft> = outputs.includes(probe.from.port.name)
     ? { text: 'OVN answers the packet itself' }
-    : asksDhcp(probe)
+    : isDhcpRequest(probe)
       ? {
-          text: `OVN gives no address, and floods it to ${listed(shownNames)}. One of these would have to answer`,
+          text: `OVN gives no address, and floods it to ${formatList(shownNames)}. One of these would have to answer`,
           stops: 'maybe',
         }
-      : { text: `Floods it to ${listed(shownNames)}` };
+      : { text: `Floods it to ${formatList(shownNames)}` };
   return drafts.slice(-1).map((draft) => ({ ...draft, ...ending, outPort: null }));
 }
 
@@ -126,36 +138,42 @@ function buildFloodHop(ports: Ports, probe: Probe, { outputs }: Passage, drafts:
  * could reply, since the router would know their addresses. The rules allow the rest of the path if the next switch has
  * no ACLs, and the sender of a packet will reply to ARP for its own address.
  */
-function continuePastRouter(network: LogicalNetwork, ports: Ports, passage: Passage, probe: Probe, onlyRules: boolean) {
-  const { out = '', address } = routedTo(passage, probe.destination);
+function continuePastRouter(
+  network: LogicalNetwork,
+  ports: PortsByName,
+  passage: Passage,
+  probe: TraceProbe,
+  onlyRules: boolean,
+) {
+  const { out = '', address } = getRoutingDecision(passage, probe.destination);
   const link = [...ports.values()].find(({ port }) => port.peer === out);
   const next = link?.kind === 'switch' ? link.owner : undefined;
   const isSender = probe.isAnswer === true && probe.to?.kind === 'switch' && probe.to.owner === next;
   const exitPort = next?.ports.find((one) => (isSender ? one === probe.to?.port : one.addresses.includes('unknown')));
   if (link === undefined || next === undefined || exitPort === undefined) return null;
   const arpText = `Routes it to ${portTitle(ports, out)}, and asks for the MAC address of ${address}`;
-  const staysInside = answeringRouter(network, ports, passage, probe.destination) !== null;
+  const staysInside = findNextHopRouter(network, ports, passage, probe.destination) !== null;
   if (staysInside || next.acls.length > 0 || !(onlyRules || (isSender && address === probe.destination)))
     return {
       router: { text: `${arpText}. The packet only goes on if that host answers`, stops: 'maybe' } as const,
       rest: [],
     };
   const hop = {
-    ...plain,
+    ...emptyHopFields,
     kind: 'switch',
     id: next.id,
-    name: titleOf(next),
+    name: getRowTitle(next),
     inPort: link.port.name,
     outPort: exitPort.name,
   } as const;
   return {
     router: { text: arpText, outPort: out, stops: false },
-    rest: [{ ...hop, text: 'Has no ACLs', stops: false }, receiver(exitPort, probe, onlyRules)],
+    rest: [{ ...hop, text: 'Has no ACLs', stops: false }, buildReceiverHop(exitPort, probe, onlyRules)],
   };
 }
 
 /** Removes the repeated rounds of a routing loop, for a packet whose TTL has expired at the last hop. */
-function collapseLoop(drafts: readonly Draft[]): Draft[] {
+function collapseLoop(drafts: readonly HopDraft[]): HopDraft[] {
   const last = drafts.at(-1);
   if (last === undefined) return [];
   const visits = drafts.flatMap(({ inPort }, index) => (inPort === last.inPort ? index : []));
@@ -170,21 +188,21 @@ function collapseLoop(drafts: readonly Draft[]): Draft[] {
 /** Builds the hop for one passage through a switch or router, from its flows alone. */
 function buildPassageHop(
   network: LogicalNetwork,
-  ports: Ports,
+  ports: PortsByName,
   passage: Passage,
   ingress: OwnedPort,
   outPort: string | null,
-): Draft {
+): HopDraft {
   const { kind, owner } = ingress;
   const hop = {
     ...explainPassage(network, ingress, passage, outPort, (name) => portTitle(ports, name)),
     kind,
     id: owner.id,
-    name: titleOf(owner),
+    name: getRowTitle(owner),
     inPort: passage.inPort,
-    outPort: outPort,
+    outPort,
     node: null,
     stops: outPort === null,
   };
-  return kind === 'router' && answersPing(passage) ? { ...hop, text: 'Answers the ping', stops: false } : hop;
+  return kind === 'router' && isPingReply(passage) ? { ...hop, text: 'Answers the ping', stops: false } : hop;
 }

@@ -1,26 +1,26 @@
 import { isDeepStrictEqual } from 'node:util';
-import { shellLine } from '../../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import {
-  titleOf,
+  getRowTitle,
   type LogicalFlows,
   type LogicalNetwork,
   type LogicalFlow,
 } from '../../../../shared/network/network.ts';
-import type { Hop, SentPacket, Trace, TraceInput } from '../../../../shared/network/trace.ts';
+import type { TraceHop, SentPacket, PacketTrace, TraceInput } from '../../../../shared/network/trace.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import type { Found, FoundNode } from '../../../engines/found.ts';
-import { outOfMemoryError } from '../../../engines/nodes/out-of-memory.ts';
-import { likelyAnswer } from './answer.ts';
-import { asksForMac } from './explain-passage.ts';
-import { follow, type Followed } from './follow.ts';
-import { postsOf } from './posts.ts';
-import { probeOf, type Probe } from './probe.ts';
-import { sendPacket, type Arrival } from './send-packet.ts';
-import { notSent, sentWords } from './sent-words.ts';
-import { firstWords, type OvnTrace } from './simulate.ts';
-import { knownRecipeOf, type Catalogue } from '../../../core/recipes/catalogue.ts';
+import type { FoundResources, FoundNode } from '../../../engines/found-resources.ts';
+import { createOutOfMemoryError } from '../../../engines/nodes/out-of-memory.ts';
+import { predictReplyProbe } from './reply.ts';
+import { needsMacResolution } from './explain-passage.ts';
+import { tracePacketAndReply, type PacketTraceResult } from './follow.ts';
+import { listCapturePoints } from './capture-points.ts';
+import { buildTraceProbe, type TraceProbe } from './probe.ts';
+import { sendPacket, type PacketArrival } from './send-packet.ts';
+import { describeUnsentPacket, describeSentPacket } from './sent-packet.ts';
+import { buildInitialTraceArgs, type OvnTrace } from './simulate.ts';
+import { findLabRecipe, type Catalogue } from '../../../core/recipes/catalogue.ts';
 
 /** The timeouts for observing the databases, and for a program that reads the whole Southbound. */
 const timeoutsMs = { observe: 10_000, command: 60_000 };
@@ -36,7 +36,7 @@ interface ObservedLabs {
   inspect(lab: string, wait: ObserveOptions & { readonly timeout: number; readonly usage: false }): Promise<LabView>;
   /** Returns the lab's logical network, or null unless the lab is being observed. */
   network(lab: string): LogicalNetwork | null;
-  find(lab: string): Promise<Found>;
+  find(lab: string): Promise<FoundResources>;
 }
 
 interface NetworksDependencies {
@@ -78,25 +78,25 @@ export class Networks {
   }
 
   /** Traces a packet with ovn-trace. With `send`, it also sends a real packet, and compares the two results. */
-  async trace(lab: string, input: TraceInput, signal: AbortSignal): Promise<Trace> {
+  async trace(lab: string, input: TraceInput, signal: AbortSignal): Promise<PacketTrace> {
     const onlyRules = input.rules === true;
     if (onlyRules && input.send === true)
-      throw new LabError('input/invalid', 'A real packet cannot ask only the rules.', { field: 'rules' });
+      throw new LabError('input/invalid', 'A trace of only the rules cannot send a real packet.', { field: 'rules' });
     // A large Southbound does not respond while ovn-trace reads it, so open observers would load it again from another
     // server. A trace of the rules alone therefore observes the lab only once.
     const labState = await this.#observe(lab, onlyRules ? { once: true } : { warnings: true });
-    const probe = probeOf(labState.network, input);
+    const probe = buildTraceProbe(labState.network, input);
     let { passages, ...simulated } = await this.#tracePacket(labState, probe, onlyRules, signal);
     let sent: SentPacket | null = null;
     if (input.send === true) {
       const arrival = await this.#send(labState, probe, simulated.hops, signal);
       // The real packet has made the router learn the MAC address that it was missing, so the trace is repeated.
-      if (passages.some(asksForMac))
+      if (passages.some(needsMacResolution))
         ({ passages, ...simulated } = await this.#tracePacket(labState, probe, onlyRules, signal));
       sent =
         typeof arrival === 'object' && 'why' in arrival
-          ? notSent(arrival.why)
-          : sentWords(labState.network, simulated.hops, probe, arrival);
+          ? describeUnsentPacket(arrival.why)
+          : describeSentPacket(labState.network, simulated.hops, probe, arrival);
     }
     const { protocol, port, source, destination } = probe;
     return {
@@ -116,7 +116,7 @@ export class Networks {
   async #observe(lab: string, wait: ObserveOptions = {}): Promise<LabState> {
     const { labs, recipes } = this.dependencies;
     const view = await labs.inspect(lab, { timeout: timeoutsMs.observe, usage: false, ...wait });
-    if (knownRecipeOf(recipes, view.request)?.info.hasNetwork !== true)
+    if (findLabRecipe(recipes, view.request)?.info.hasNetwork !== true)
       throw new LabError('input/invalid', `${lab} has no logical network. Only labs with OVN have one.`, {
         field: 'lab',
       });
@@ -132,7 +132,12 @@ export class Networks {
    * Traces a packet and its reply. ovn-trace spends most of its time reading all flows, so a second node traces the
    * likely reply in parallel.
    */
-  async #tracePacket(labState: LabState, probe: Probe, onlyRules: boolean, signal: AbortSignal): Promise<Followed> {
+  async #tracePacket(
+    labState: LabState,
+    probe: TraceProbe,
+    onlyRules: boolean,
+    signal: AbortSignal,
+  ): Promise<PacketTraceResult> {
     const run = async (argv: readonly string[], abortSignal: AbortSignal, node?: string) => {
       const { stdout, stderr, ...invocation } = await this.#querySouthbound(
         labState,
@@ -144,18 +149,18 @@ export class Networks {
       return { ...invocation, output: stderr + stdout };
     };
     const [likelyReply, secondNode, done] = [
-      likelyAnswer(labState.network, probe),
+      predictReplyProbe(labState.network, probe),
       findSecondServer(labState),
       new AbortController(),
     ];
-    const replyArgs = likelyReply === null ? null : firstWords(likelyReply);
+    const replyArgs = likelyReply === null ? null : buildInitialTraceArgs(likelyReply);
     // If the speculative run fails, the first server is used instead, and reports its own error.
     const speculativeRun =
       replyArgs && secondNode && run(replyArgs, AbortSignal.any([signal, done.signal]), secondNode).catch(() => null);
     const ovnTrace: OvnTrace = async (argv) =>
       (isDeepStrictEqual(argv, replyArgs) && (await speculativeRun)) || run(argv, signal);
     try {
-      return await follow(labState.network, onlyRules ? null : labState.view.tunnels, probe, ovnTrace);
+      return await tracePacketAndReply(labState.network, onlyRules ? null : labState.view.tunnels, probe, ovnTrace);
     } finally {
       done.abort();
       await speculativeRun;
@@ -164,18 +169,18 @@ export class Networks {
 
   async #send(
     labState: LabState,
-    probe: Probe,
-    hops: readonly Hop[],
+    probe: TraceProbe,
+    hops: readonly TraceHop[],
     signal: AbortSignal,
-  ): Promise<Arrival | { why: string }> {
+  ): Promise<PacketArrival | { why: string }> {
     const { boundTo, type } = probe.from.port;
-    const name = titleOf(probe.from.port);
+    const name = getRowTitle(probe.from.port);
     if (type === 'localnet') return { why: 'the packet comes from outside the lab' };
     const from = labState.running.find(({ node }) => node === boundTo?.node);
     if (from === undefined) return { why: `${name} is not on a running node` };
     if ('missing' in probe.next) return { why: `${name} would not find the MAC address of the next hop` };
     if (probe.next.isGuessed) return { why: `the MAC address of ${probe.destination} is not known` };
-    const posts = postsOf(labState.network, probe, hops, labState.running);
+    const posts = listCapturePoints(labState.network, probe, hops, labState.running);
     return sendPacket(this.dependencies.engine, { probe, nextMac: probe.next.mac, from }, posts, signal);
   }
 
@@ -211,12 +216,12 @@ export class Networks {
         'command/timeout',
         `${program} on ${serverNode.node} did not finish within ${timeoutMs / 1000} s.`,
       );
-    if (outOfMemory) throw outOfMemoryError(program, serverNode, exitCode, stderr);
+    if (outOfMemory) throw createOutOfMemoryError(program, serverNode, exitCode, stderr);
     if (exitCode !== 0)
       throw new LabError('command/failed', `${program} on ${serverNode.node} ended with exit code ${exitCode}.`, {
         detail: stderr,
       });
-    return { command: shellLine(argv), node: serverNode.node, stdout, stderr };
+    return { command: formatShellLine(argv), node: serverNode.node, stdout, stderr };
   }
 }
 

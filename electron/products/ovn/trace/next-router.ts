@@ -1,10 +1,10 @@
-import { portsByName } from '../../../../shared/network/graph.ts';
+import { indexPortsByName } from '../../../../shared/network/graph.ts';
 import type { LogicalNetwork, LogicalRouter } from '../../../../shared/network/network.ts';
-import { contains } from '../../../lib/ip.ts';
-import { routedTo } from './causes.ts';
-import { ipsOf, routersOn, virtualAddresses, type Ports } from './ends.ts';
-import { asksForMac } from './explain-passage.ts';
-import type { Packet } from './probe.ts';
+import { isInSubnet } from '../../../lib/ip.ts';
+import { getRoutingDecision } from './causes.ts';
+import { listPortIps, listConnectedRouterPorts, listVirtualAddresses, type PortsByName } from './endpoints.ts';
+import { needsMacResolution } from './explain-passage.ts';
+import type { PacketHeaders } from './probe.ts';
 import type { Passage } from './trace-output.ts';
 
 /**
@@ -12,24 +12,26 @@ import type { Passage } from './trace-output.ts';
  * a floating address of another project. Returns it as `next`, with the first router's port as `own` and the switch
  * port between them as `link`. Returns null if there is none.
  */
-export function answeringRouter(network: LogicalNetwork, ports: Ports, passage: Passage, destination: string) {
-  const { out, address } = routedTo(passage, destination);
+export function findNextHopRouter(network: LogicalNetwork, ports: PortsByName, passage: Passage, destination: string) {
+  const { out, address } = getRoutingDecision(passage, destination);
   const link = [...ports.values()].find(({ port }) => port.peer === out);
   const outPort = ports.get(out ?? '');
-  if (!asksForMac(passage) || link?.kind !== 'switch' || outPort?.kind !== 'router') return null;
-  const next = routersOn(ports, link.owner)
+  if (!needsMacResolution(passage) || link?.kind !== 'switch' || outPort?.kind !== 'router') return null;
+  const next = listConnectedRouterPorts(ports, link.owner)
     .filter(({ owner, port }) => owner !== outPort.owner && owner.enabled && port.enabled)
-    .find((one) => [...ipsOf(one), ...virtualAddresses(network, one.owner)].some((ip) => contains(ip, address)));
+    .find((one) =>
+      [...listPortIps(one), ...listVirtualAddresses(network, one.owner)].some((ip) => isInSubnet(ip, address)),
+    );
   return next === undefined ? null : { own: outPort, link, next };
 }
 
 /**
  * How a traced packet continues from the last passage, once that router has learnt the MAC address of the next router.
  */
-export interface Onward {
+export interface TraceContinuation {
   /** The last passage, completed up to its output. */
   readonly passage: Passage;
-  readonly packet: Packet;
+  readonly packet: PacketHeaders;
   /**
    * The port by which the packet enters the switch between the routers. `mac` is the MAC address of the second router.
    */
@@ -42,9 +44,13 @@ export interface Onward {
  * Continues a trace to the next router. ovn-trace stops at the ARP request, before source NAT, so that is applied here.
  * Returns null if no router would reply, or if the packet's addresses have already been translated.
  */
-export function toNextRouter(network: LogicalNetwork, packet: Packet, passages: readonly Passage[]): Onward | null {
+export function continueToNextRouter(
+  network: LogicalNetwork,
+  packet: PacketHeaders,
+  passages: readonly Passage[],
+): TraceContinuation | null {
   const last = passages.at(-1);
-  const nextHop = last && answeringRouter(network, portsByName(network), last, packet.destination);
+  const nextHop = last && findNextHopRouter(network, indexPortsByName(network), last, packet.destination);
   const isTranslated = passages.some(({ flows }) =>
     flows.some(({ actions }) => /^ct_([sd]nat|lb)\w*\(/m.test(actions)),
   );
@@ -71,6 +77,6 @@ export function toNextRouter(network: LogicalNetwork, packet: Packet, passages: 
 function findSnatRule({ nat }: LogicalRouter, source: string) {
   const getPrefixLength = (cidr: string) => Number(cidr.split('/')[1] ?? 128);
   return nat
-    .filter(({ type, logicalIp }) => type !== 'dnat' && contains(logicalIp, source))
+    .filter(({ type, logicalIp }) => type !== 'dnat' && isInSubnet(logicalIp, source))
     .toSorted((a, b) => getPrefixLength(b.logicalIp) - getPrefixLength(a.logicalIp))[0];
 }

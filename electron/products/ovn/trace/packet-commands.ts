@@ -5,10 +5,10 @@
  */
 
 /** The exit codes of these commands, other than 0. */
-export const exits = { nothingCame: 10, noInterface: 11 } as const;
+export const frameExitCodes = { nothingCame: 10, noInterface: 11 } as const;
 
 /** Where a frame is sent or awaited: at the interface of a logical port, or at the interface that has an address. */
-export type Spot = { readonly port: string } | { readonly address: string };
+export type InterfaceSelector = { readonly port: string } | { readonly address: string };
 
 const openSocketProgram = `my ($device, $hex, @rest) = @ARGV; my $bytes = pack "H*", $hex; $| = 1;
 open my $file, "<", "/sys/class/net/$device/ifindex" or die "$device: $!\\n";
@@ -29,12 +29,12 @@ for (1 .. $rest[0]) { send $socket, $bytes, 0 or die "$device: $!\\n"; select un
 const waitProgram = `${openSocketProgram}
 print "ready\\n"; my ($all, $limit) = ("", undef); vec($all, $_, 1) = 1 for 0, fileno $socket;
 while (select my $ready = $all, undef, undef, $limit) {
-  if (vec $ready, 0, 1) { vec($all, 0, 1) = 0; $limit = 0.3; alarm 2; $SIG{ALRM} = sub { exit ${exits.nothingCame} } }
+  if (vec $ready, 0, 1) { vec($all, 0, 1) = 0; $limit = 0.3; alarm 2; $SIG{ALRM} = sub { exit ${frameExitCodes.nothingCame} } }
   next unless vec $ready, fileno $socket, 1;
   my $from = recv $socket, my $frame, 2000, 0 or next;
   exit 0 if index($frame, $bytes, $rest[0]) == $rest[0] and unpack("x10 C", $from) < 3;
 }
-exit ${exits.nothingCame}`;
+exit ${frameExitCodes.nothingCame}`;
 
 /**
  * Shell functions that find a device and run the Perl program on it. `try` runs `ip` with its remaining arguments in
@@ -55,7 +55,7 @@ key=$1 program=$2 line=; shift 2; words=$*`;
  */
 const findPortInterfaceScript = `found=$(ovs-vsctl --timeout=10 --bare --columns=name find interface "external_ids:iface-id=$key")
 name=\${found%%[[:space:]]*}
-[ -n "$name" ] || exit ${exits.noInterface}
+[ -n "$name" ] || exit ${frameExitCodes.noInterface}
 pair=$(ip -o link show dev "$name" type veth 2>/dev/null || true)
 case $pair in
 *@*' link-netnsid '*) ;;
@@ -63,7 +63,7 @@ case $pair in
 *) [ "$(ovs-vsctl --timeout=10 get interface "$name" type)" != internal ] || anywhere link show dev "$name" ;;
 esac`;
 
-function onInterface(selector: Spot, program: string, args: readonly string[]): readonly string[] {
+function onInterface(selector: InterfaceSelector, program: string, args: readonly string[]): readonly string[] {
   const [find, key] =
     'port' in selector
       ? [findPortInterfaceScript, JSON.stringify(selector.port)]
@@ -71,7 +71,7 @@ function onInterface(selector: Spot, program: string, args: readonly string[]): 
   return [
     'sh',
     '-ec',
-    [deviceLookupFunctions, find, `exit ${exits.noInterface}`].join('\n'),
+    [deviceLookupFunctions, find, `exit ${frameExitCodes.noInterface}`].join('\n'),
     'sh',
     key,
     program,
@@ -80,14 +80,14 @@ function onInterface(selector: Spot, program: string, args: readonly string[]): 
 }
 
 /** Returns the arguments of a command that sends a frame `times` times, ten times per second. */
-export const sendCommand = (selector: Spot, frame: Buffer, times: number): readonly string[] =>
+export const buildSendFrameArgv = (selector: InterfaceSelector, frame: Buffer, times: number): readonly string[] =>
   onInterface(selector, sendProgram, [frame.toString('hex'), String(times)]);
 
 /**
  * Bytes that distinguish a packet from all others. Their offset in the frame matters: an ICMP error quotes the packet,
  * and so has them further back.
  */
-export interface Marker {
+export interface FrameMarker {
   readonly bytes: Buffer;
   readonly offset: number;
 }
@@ -96,5 +96,5 @@ export interface Marker {
  * Returns the arguments of a command that prints `ready`, and exits with 0 as soon as a frame with this marker arrives.
  * Closing its input tells it to stop waiting.
  */
-export const awaitCommand = (selector: Spot, { bytes, offset }: Marker): readonly string[] =>
+export const buildAwaitFrameArgv = (selector: InterfaceSelector, { bytes, offset }: FrameMarker): readonly string[] =>
   onInterface(selector, waitProgram, [bytes.toString('hex'), String(offset)]);

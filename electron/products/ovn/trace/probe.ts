@@ -1,23 +1,23 @@
 import { randomInt } from 'node:crypto';
-import { portsByName, type OwnedPort } from '../../../../shared/network/graph.ts';
-import { titleOf, type LogicalNetwork, type LogicalSwitch } from '../../../../shared/network/network.ts';
+import { indexPortsByName, type OwnedPort } from '../../../../shared/network/graph.ts';
+import { getRowTitle, type LogicalNetwork, type LogicalSwitch } from '../../../../shared/network/network.ts';
 import type { TraceInput } from '../../../../shared/network/trace.ts';
-import { bytesOf, contains, isAddress, isBroadcastOf, isIpv6, isMulticast } from '../../../lib/ip.ts';
+import { getAddressBytes, isInSubnet, isIpAddress, isBroadcastAddress, isIpv6, isMulticast } from '../../../lib/ip.ts';
 import {
-  freeAddress,
-  invalid,
-  ipsOf,
-  portNamed,
-  routersOn,
-  senderOf,
-  unknownPort,
-  virtualAddresses,
-  type Ports,
-  type Sender,
-} from './ends.ts';
+  findFreeAddress,
+  invalidTraceInput,
+  listPortIps,
+  findTracePort,
+  listConnectedRouterPorts,
+  resolveSender,
+  unknownPortError,
+  listVirtualAddresses,
+  type PortsByName,
+  type SendingPort,
+} from './endpoints.ts';
 
 /** The headers of a traced packet, apart from the MAC address of its next hop. */
-export interface Packet {
+export interface PacketHeaders {
   readonly protocol: TraceInput['protocol'];
   readonly sourceMac: string;
   readonly source: string;
@@ -29,8 +29,8 @@ export interface Packet {
 }
 
 /** The packet that a workload would send, with its sending port and next hop. */
-export interface Probe extends Packet {
-  readonly from: Sender;
+export interface TraceProbe extends PacketHeaders {
+  readonly from: SendingPort;
   /** The port that has the destination address, or null if none has. */
   readonly to: OwnedPort | null;
   /**
@@ -47,34 +47,36 @@ const unknownHostMacs = { sender: '02:00:00:ff:ff:01', receiver: '02:00:00:ff:ff
 const dhcp = { server: 67, client: 68 } as const;
 
 /** Whether a packet is for a DHCP server. */
-export const asksDhcp = ({ protocol, port }: Pick<Packet, 'protocol' | 'port'>): boolean =>
+export const isDhcpRequest = ({ protocol, port }: Pick<PacketHeaders, 'protocol' | 'port'>): boolean =>
   protocol === 'udp' && port === dhcp.server;
 
 /**
  * Builds the packet to trace from the user's input, by resolving its ports, addresses and next hop.
  * @throws LabError 'input/*' if there is no such port, or the addresses or the port number do not fit
  */
-export function probeOf(network: LogicalNetwork, input: TraceInput): Probe {
+export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): TraceProbe {
   const { protocol, port = null } = input;
   if ((protocol === 'icmp') !== (port === null))
-    throw invalid('port', port === null ? `${protocol.toUpperCase()} needs a port.` : 'A ping has no port.');
-  const ports = portsByName(network);
-  const from = senderOf(network, ports, input);
-  const named = portNamed(ports, 'to', input.to);
-  if (named === undefined && !isAddress(input.to)) throw unknownPort('to', input.to);
-  const targets = named === undefined ? [input.to] : ipsOf(named);
-  if (targets.length === 0) throw invalid('to', `${input.to} has no IP address.`, 'Give the address to send to.');
-  const isDhcp = asksDhcp({ protocol, port });
+    throw invalidTraceInput('port', port === null ? `${protocol.toUpperCase()} needs a port.` : 'A ping has no port.');
+  const ports = indexPortsByName(network);
+  const from = resolveSender(network, ports, input);
+  const named = findTracePort(ports, 'to', input.to);
+  if (named === undefined && !isIpAddress(input.to)) throw unknownPortError('to', input.to);
+  const targets = named === undefined ? [input.to] : listPortIps(named);
+  if (targets.length === 0)
+    throw invalidTraceInput('to', `${input.to} has no IP address.`, 'Give the address to send to.');
+  const isDhcp = isDhcpRequest({ protocol, port });
   const sources = listSourceAddresses(network, ports, from, input, isDhcp);
   const pairs = targets.flatMap((to) =>
     sources.filter((one) => isIpv6(one) === isIpv6(to)).map((one) => [one, to] as const),
   );
   const [source, destination] = pairs.find(([one]) => !isIpv6(one)) ?? pairs[0] ?? [];
-  const title = titleOf(from.port);
+  const title = getRowTitle(from.port);
   if (source === undefined || destination === undefined)
-    throw invalid('to', `${title} and ${input.to} have no addresses of the same IP version.`);
-  if (contains(source, destination)) throw invalid('to', `${destination} is the address of ${title} itself.`);
-  const owners = [...ports.values()].filter((one) => ipsOf(one).some((ip) => contains(ip, destination)));
+    throw invalidTraceInput('to', `${title} and ${input.to} have no addresses of the same IP version.`);
+  if (isInSubnet(source, destination))
+    throw invalidTraceInput('to', `${destination} is the address of ${title} itself.`);
+  const owners = [...ports.values()].filter((one) => listPortIps(one).some((ip) => isInSubnet(ip, destination)));
   return {
     from,
     to: named ?? owners.find(({ owner }) => owner === from.owner) ?? (owners.length === 1 ? (owners[0] ?? null) : null),
@@ -84,38 +86,42 @@ export function probeOf(network: LogicalNetwork, input: TraceInput): Probe {
     sourcePort: isDhcp ? dhcp.client : randomInt(32_768, 61_000),
     destination,
     port,
-    next: nextHop(network, ports, from, { source, destination }),
+    next: resolveNextHop(network, ports, from, { source, destination }),
   };
 }
 
 function listSourceAddresses(
   network: LogicalNetwork,
-  ports: Ports,
-  from: Sender,
+  ports: PortsByName,
+  from: SendingPort,
   input: TraceInput,
   isDhcp: boolean,
 ): readonly string[] {
-  if (input.source !== undefined && !isAddress(input.source))
-    throw invalid('source', `"${input.source}" is no IP address.`);
+  if (input.source !== undefined && !isIpAddress(input.source))
+    throw invalidTraceInput('source', `"${input.source}" is no IP address.`);
   if (input.source !== undefined) return [input.source];
   // A DHCP client that broadcasts has no address yet.
   if (isDhcp && input.to === '255.255.255.255') return ['0.0.0.0'];
-  if (isAddress(input.from) && !ports.has(input.from)) return [input.from];
+  if (isIpAddress(input.from) && !ports.has(input.from)) return [input.from];
   if (from.port.ips.length > 0) return from.port.ips;
-  const free = freeAddress(network, ports, from.owner, input.to);
+  const free = findFreeAddress(network, ports, from.owner, input.to);
   if (free !== null) return [free];
-  throw invalid('from', `${titleOf(from.port)} has no IP address to send from.`, 'Give one with `--source`.');
+  throw invalidTraceInput(
+    'from',
+    `${getRowTitle(from.port)} has no IP address to send from.`,
+    'Give one with `--source`.',
+  );
 }
 
 /**
  * Returns the MAC address of a broadcast or multicast packet (RFC 1112, 6.4; RFC 2464, 7), or null for a unicast
  * address.
  */
-export function groupMac(logicalSwitch: LogicalSwitch, address: string): string | null {
-  if (address === '255.255.255.255' || logicalSwitch.subnets.some((one) => isBroadcastOf(one, address)))
+export function getMulticastMac(logicalSwitch: LogicalSwitch, address: string): string | null {
+  if (address === '255.255.255.255' || logicalSwitch.subnets.some((one) => isBroadcastAddress(one, address)))
     return 'ff:ff:ff:ff:ff:ff';
   if (!isMulticast(address)) return null;
-  const bytes = bytesOf(address);
+  const bytes = getAddressBytes(address);
   const mac = isIpv6(address)
     ? [0x33, 0x33, ...bytes.slice(-4)]
     : [1, 0, 0x5e, (bytes[1] ?? 0) & 0x7f, ...bytes.slice(2)];
@@ -126,32 +132,34 @@ export function groupMac(logicalSwitch: LogicalSwitch, address: string): string 
  * Returns what ARP or neighbour discovery would find: the destination itself if it is on the switch, otherwise a
  * router.
  */
-export function nextHop(
+export function resolveNextHop(
   network: LogicalNetwork,
-  ports: Ports,
-  { owner: logicalSwitch, port: sendingPort }: Sender,
-  { source, destination }: Pick<Packet, 'source' | 'destination'>,
-): Probe['next'] {
-  const isDestination = (address: string) => contains(address, destination);
+  ports: PortsByName,
+  { owner: logicalSwitch, port: sendingPort }: SendingPort,
+  { source, destination }: Pick<PacketHeaders, 'source' | 'destination'>,
+): TraceProbe['next'] {
+  const isDestination = (address: string) => isInSubnet(address, destination);
   const direct =
-    groupMac(logicalSwitch, destination) ??
+    getMulticastMac(logicalSwitch, destination) ??
     logicalSwitch.ports.find(({ ips, mac }) => mac !== null && ips.some(isDestination))?.mac;
   if (direct !== undefined && direct !== null) return { mac: direct };
-  const routers = routersOn(ports, logicalSwitch);
-  const answering = routers.find((one) => [...ipsOf(one), ...virtualAddresses(network, one.owner)].some(isDestination));
-  const gateway = routers.find(({ port }) => port.networks.some((cidr) => contains(cidr, source))) ?? routers[0];
-  const isOnLink = logicalSwitch.subnets.some((subnet) => contains(subnet, source) && isDestination(subnet));
+  const routers = listConnectedRouterPorts(ports, logicalSwitch);
+  const answering = routers.find((one) =>
+    [...listPortIps(one), ...listVirtualAddresses(network, one.owner)].some(isDestination),
+  );
+  const gateway = routers.find(({ port }) => port.networks.some((cidr) => isInSubnet(cidr, source))) ?? routers[0];
+  const isOnLink = logicalSwitch.subnets.some((subnet) => isInSubnet(subnet, source) && isDestination(subnet));
   const router = answering ?? (isOnLink ? undefined : gateway);
   if (router !== undefined) return { mac: router.port.mac };
   if (logicalSwitch.ports.some((one) => one !== sendingPort && one.addresses.includes('unknown')))
     return { mac: unknownHostMacs.receiver, isGuessed: true };
   return {
-    missing: `No port of ${titleOf(logicalSwitch)} has ${destination}${isOnLink ? '' : ', and it has no router'}`,
+    missing: `No port of ${getRowTitle(logicalSwitch)} has ${destination}${isOnLink ? '' : ', and it has no router'}`,
   };
 }
 
 /** Formats a packet as the microflow, the last argument of ovn-trace(8). Strings in OVN's expressions are JSON. */
-export function microflowOf(probe: Packet, inPort: string, nextMac: string): string {
+export function formatMicroflow(probe: PacketHeaders, inPort: string, nextMac: string): string {
   const { protocol, source, destination, isAnswer } = probe;
   const version = isIpv6(source) ? 6 : 4;
   const [request, reply] = version === 6 ? [128, 129] : [8, 0];

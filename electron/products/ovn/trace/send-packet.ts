@@ -1,26 +1,32 @@
 import { randomBytes } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
 import type { Engine } from '../../../engines/engine.ts';
-import type { FoundNode } from '../../../engines/found.ts';
-import { bytesOf, isIpv6 } from '../../../lib/ip.ts';
-import { awaitCommand, exits, sendCommand, type Marker, type Spot } from './packet-commands.ts';
-import type { Probe, Packet } from './probe.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import { getAddressBytes, isIpv6 } from '../../../lib/ip.ts';
+import {
+  buildAwaitFrameArgv,
+  frameExitCodes,
+  buildSendFrameArgv,
+  type FrameMarker,
+  type InterfaceSelector,
+} from './packet-commands.ts';
+import type { TraceProbe, PacketHeaders } from './probe.ts';
 
 /** How long a command may take to start, and again to exit. */
 const commandTimeoutMs = 20_000;
 const repeats = 15;
 
 /** An interface on a node at which the packet may arrive. */
-export interface Post {
+export interface PacketCapturePoint {
   readonly node: FoundNode;
-  readonly spot: Spot;
+  readonly spot: InterfaceSelector;
 }
 
 /**
  * What became of a real packet. With `no-sender` or `no-post`, the sending or receiving node has no such interface, so
  * nothing was sent.
  */
-export type Arrival = { readonly at: Post } | 'lost' | 'no-sender' | 'no-post';
+export type PacketArrival = { readonly at: PacketCapturePoint } | 'lost' | 'no-sender' | 'no-post';
 
 type Nodes = Pick<Engine, 'exec' | 'attach'>;
 
@@ -33,10 +39,10 @@ const macBytes = (mac: string) => mac.split(':').map((part) => parseInt(part, 16
  */
 export async function sendPacket(
   engine: Nodes,
-  packet: { readonly probe: Probe; readonly nextMac: string; readonly from: FoundNode },
-  capturePoints: readonly Post[],
+  packet: { readonly probe: TraceProbe; readonly nextMac: string; readonly from: FoundNode },
+  capturePoints: readonly PacketCapturePoint[],
   cancel: AbortSignal,
-): Promise<Arrival> {
+): Promise<PacketArrival> {
   const { probe, nextMac, from } = packet;
   const bytes = randomBytes(4);
   const frame = buildFrame(probe, nextMac, [...bytes]);
@@ -50,11 +56,11 @@ export async function sendPacket(
     );
     const captures = opened.filter((post) => post !== null);
     if (captures.length === 0) return 'no-post';
-    const command = sendCommand({ port: probe.from.port.name }, frame, repeats);
+    const command = buildSendFrameArgv({ port: probe.from.port.name }, frame, repeats);
     const sent = engine
       .exec(from.id, command, { timeout: timeoutMs, signal })
-      .then(async (result): Promise<Arrival> => {
-        if (result.exitCode === exits.noInterface) return 'no-sender';
+      .then(async (result): Promise<PacketArrival> => {
+        if (result.exitCode === frameExitCodes.noInterface) return 'no-sender';
         if (result.exitCode !== 0) throw failure(`${from.node} could not send the packet.`, result.stderr);
         for (const post of captures) post.giveUp();
         const arrivals = await Promise.all(captures.map(({ arrival }) => arrival));
@@ -68,7 +74,7 @@ export async function sendPacket(
 
 interface ActiveCapture {
   /** Resolves to where the packet arrived, or to null if it did not. */
-  readonly arrival: Promise<{ readonly at: Post } | null>;
+  readonly arrival: Promise<{ readonly at: PacketCapturePoint } | null>;
   giveUp(): void;
 }
 
@@ -78,13 +84,13 @@ interface ActiveCapture {
  */
 async function startCapture(
   engine: Nodes,
-  post: Post,
-  marker: Marker,
+  post: PacketCapturePoint,
+  marker: FrameMarker,
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<ActiveCapture | null> {
   const { node } = post;
-  const command = await engine.attach(node.id, awaitCommand(post.spot, marker), { tty: false });
+  const command = await engine.attach(node.id, buildAwaitFrameArgv(post.spot, marker), { tty: false });
   let printed = '';
   command.onError((bytes) => (printed += Buffer.from(bytes).toString()));
   const ready = new Promise<'ready'>((resolve) => command.onData(() => resolve('ready')));
@@ -103,11 +109,11 @@ async function startCapture(
     signal.addEventListener('abort', cancel, { once: true });
     command.onEnd((code) => {
       clearTimeout(timer);
-      if (code === 0 || code === exits.nothingCame || code === exits.noInterface) resolve(code);
+      if (code === 0 || code === frameExitCodes.nothingCame || code === frameExitCodes.noInterface) resolve(code);
       else reject(failure(`${node.node} could not wait for the packet.`, printed));
     });
   });
-  if ((await Promise.race([ready, ended])) === exits.noInterface) return null;
+  if ((await Promise.race([ready, ended])) === frameExitCodes.noInterface) return null;
   const arrival = ended.then((code) => (code === 0 ? { at: post } : null));
   // Avoid an unhandled rejection: nothing awaits this promise once another capture point has failed.
   arrival.catch(() => undefined);
@@ -121,9 +127,9 @@ const failure = (message: string, detail: string) => new LabError('command/faile
  * tracking drops it otherwise.
  * @param marker four bytes that no NAT changes: the sequence number of the SYN, or the data
  */
-function buildFrame(packet: Packet, nextMac: string, marker: readonly number[]): Buffer {
+function buildFrame(packet: PacketHeaders, nextMac: string, marker: readonly number[]): Buffer {
   const isV6 = isIpv6(packet.source);
-  const addresses = [...bytesOf(packet.source), ...bytesOf(packet.destination)];
+  const addresses = [...getAddressBytes(packet.source), ...getAddressBytes(packet.destination)];
   const ports = [...be16(packet.sourcePort), ...be16(packet.port ?? 0)];
   // The IP protocol number, the transport header with its data, and the offset of its checksum.
   const [number, body, checksumOffset] = (

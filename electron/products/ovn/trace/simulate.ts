@@ -1,12 +1,12 @@
-import { portsByName } from '../../../../shared/network/graph.ts';
+import { indexPortsByName } from '../../../../shared/network/graph.ts';
 import type { LogicalNetwork } from '../../../../shared/network/network.ts';
-import type { Trace } from '../../../../shared/network/trace.ts';
-import { contains, endpointOf } from '../../../lib/ip.ts';
-import { toNextRouter } from './next-router.ts';
-import { microflowOf, type Packet, type Probe } from './probe.ts';
-import { readTrace, type MatchedFlow, type Passage } from './trace-output.ts';
+import type { PacketTrace } from '../../../../shared/network/trace.ts';
+import { isInSubnet, parseEndpoint } from '../../../lib/ip.ts';
+import { continueToNextRouter } from './next-router.ts';
+import { formatMicroflow, type PacketHeaders, type TraceProbe } from './probe.ts';
+import { parseOvnTrace, type MatchedFlow, type Passage } from './trace-output.ts';
 
-type Simulation = NonNullable<Trace['simulation']>;
+type Simulation = NonNullable<PacketTrace['simulation']>;
 
 /** Runs ovn-trace with these arguments. */
 export type OvnTrace = (args: readonly string[]) => Promise<Simulation>;
@@ -15,7 +15,7 @@ export type OvnTrace = (args: readonly string[]) => Promise<Simulation>;
  * The path of a packet through the logical flows: one passage per switch or router, and ovn-trace's raw output. Both
  * are empty if a workload would not send the packet.
  */
-export interface Simulated {
+export interface SimulatedPath {
   readonly passages: readonly Passage[];
   readonly simulation: Simulation | null;
 }
@@ -24,11 +24,11 @@ export interface Simulated {
  * An address translation that ovn-trace does not make. The trace resumes with the translated packet entering the router
  * of the passage with index `at` again.
  */
-export interface Translation {
+export interface MissingTranslation {
   readonly at: number;
   /** The flows that the packet has matched in that router so far. */
   readonly flows: readonly MatchedFlow[];
-  readonly packet: Packet;
+  readonly packet: PacketHeaders;
   /** The MAC address of the port by which it enters. */
   readonly mac: string;
   /** Why ovn-trace runs again, for the combined output. */
@@ -39,16 +39,16 @@ export interface Translation {
  * Returns the options of ovn-trace for a packet. ovn-trace takes one `--ct` for each lookup in the connection tracker,
  * and assumes an established connection when they run out.
  */
-const buildTraceOptions = ({ isAnswer }: Packet) => [
+const buildTraceOptions = ({ isAnswer }: PacketHeaders) => [
   '--no-friendly-names',
   ...Array.from({ length: 16 }, () => `--ct=${isAnswer ? 'est,rpl' : 'new'}`),
 ];
 
 /** Returns the arguments of ovn-trace for a packet at its sender, or null if a workload would not send it. */
-export const firstWords = (probe: Probe): readonly string[] | null =>
+export const buildInitialTraceArgs = (probe: TraceProbe): readonly string[] | null =>
   'missing' in probe.next
     ? null
-    : [...buildTraceOptions(probe), microflowOf(probe, probe.from.port.name, probe.next.mac)];
+    : [...buildTraceOptions(probe), formatMicroflow(probe, probe.from.port.name, probe.next.mac)];
 
 /** The maximum number of runs of ovn-trace for one packet. It ends a loop between translating routers. */
 const maxRuns = 5;
@@ -57,51 +57,51 @@ const maxRuns = 5;
  * Follows a packet with ovn-trace, running it again wherever it stops short of what OVN would really do.
  * @param translate finds the next translation that is missing in the passages so far
  */
-export async function simulate(
+export async function simulatePacket(
   network: LogicalNetwork,
-  probe: Probe,
+  probe: TraceProbe,
   ovnTrace: OvnTrace,
-  translate: (packet: Packet, passages: readonly Passage[]) => Translation | null,
-): Promise<Simulated> {
-  const args = firstWords(probe);
+  translate: (packet: PacketHeaders, passages: readonly Passage[]) => MissingTranslation | null,
+): Promise<SimulatedPath> {
+  const args = buildInitialTraceArgs(probe);
   if (args === null) return { passages: [], simulation: null };
   const options = buildTraceOptions(probe);
-  let packet: Packet = probe;
+  let packet: PacketHeaders = probe;
   let simulation = await ovnTrace(args);
-  let passages = readTrace(simulation.output);
+  let passages = parseOvnTrace(simulation.output);
   for (let runs = 1; runs < maxRuns; runs += 1) {
-    const onward = toNextRouter(network, packet, passages);
+    const onward = continueToNextRouter(network, packet, passages);
     if (onward !== null) {
       packet = onward.packet;
-      const nextRun = await ovnTrace([...options, microflowOf(packet, onward.inPort, onward.mac)]);
-      passages = [...passages.with(-1, onward.passage), ...readTrace(nextRun.output)];
-      simulation = followedBy(simulation, onward.note, nextRun);
+      const nextRun = await ovnTrace([...options, formatMicroflow(packet, onward.inPort, onward.mac)]);
+      passages = [...passages.with(-1, onward.passage), ...parseOvnTrace(nextRun.output)];
+      simulation = appendTraceRun(simulation, onward.note, nextRun);
       continue;
     }
     const translation = translate(packet, passages);
     const router = passages[translation?.at ?? -1];
     if (translation === null || router === undefined) break;
     packet = translation.packet;
-    const nextRun = await ovnTrace([...options, microflowOf(packet, router.inPort, translation.mac)]);
-    const [reentry = router, ...later] = readTrace(nextRun.output);
+    const nextRun = await ovnTrace([...options, formatMicroflow(packet, router.inPort, translation.mac)]);
+    const [reentry = router, ...later] = parseOvnTrace(nextRun.output);
     passages = [
       ...passages.slice(0, translation.at),
       { ...reentry, flows: [...translation.flows, ...reentry.flows] },
       ...later,
     ];
-    simulation = followedBy(simulation, translation.note, nextRun);
+    simulation = appendTraceRun(simulation, translation.note, nextRun);
   }
   return { passages, simulation };
 }
 
 /** Appends the output of a further run of ovn-trace to that of the first, separated by a note. */
-export const followedBy = (first: Simulation, note: string, next: Simulation): Simulation => ({
+export const appendTraceRun = (first: Simulation, note: string, next: Simulation): Simulation => ({
   ...first,
   output: `${first.output}\n# ${note}:\n$ ${next.command}\n${next.output}`,
 });
 
 /** Returns the last address to which these flows have translated the source of a packet. */
-export const natSource = (flows: readonly MatchedFlow[]): string | undefined =>
+export const findSnatAddress = (flows: readonly MatchedFlow[]): string | undefined =>
   flows.flatMap(({ actions }) => /^ct_snat\w*\(([\da-f.:]+)[,)]/m.exec(actions)?.[1] ?? []).at(-1);
 
 /**
@@ -109,18 +109,18 @@ export const natSource = (flows: readonly MatchedFlow[]): string | undefined =>
  * which that router inspects each packet for one of its NAT addresses, although the real packet goes on to the load
  * balancers and DNAT rules. Returns null if the trace ended elsewhere, or nothing translates the packet.
  */
-export function inGatewayRouter(
+export function emulateGatewayDnat(
   network: LogicalNetwork,
-  sent: Packet,
+  sent: PacketHeaders,
   passages: readonly Passage[],
-): Translation | null {
+): MissingTranslation | null {
   const flows = passages.flatMap((passage) => passage.flows);
-  const ingress = portsByName(network).get(passages.at(-1)?.inPort ?? '');
+  const ingress = indexPortsByName(network).get(passages.at(-1)?.inPort ?? '');
   const [, address] = /ip[46]\.dst == ([\da-f.:]+)/.exec(flows.at(-1)?.match ?? '') ?? [];
   if (flows.at(-1)?.stage !== 'lr_in_unsnat' || ingress?.kind !== 'router' || address === undefined) return null;
-  const source = natSource(flows);
+  const source = findSnatAddress(flows);
   const translateTo = (to: string, actions: string) => {
-    const { address: destination, port } = endpointOf(to);
+    const { address: destination, port } = parseEndpoint(to);
     const match = `ip.dst == ${address} && ${sent.protocol}.dst == ${sent.port}`;
     const flow: MatchedFlow = { stage: 'lr_in_dnat', priority: 0, match, actions };
     return {
@@ -133,11 +133,12 @@ export function inGatewayRouter(
   };
   for (const { id, protocol, vips } of network.loadBalancers)
     for (const { vip, backends } of ingress.owner.loadBalancers.includes(id) ? vips : []) {
-      const { address: virtual, port } = endpointOf(vip);
-      const fits = contains(virtual, address) && (port === null || (port === sent.port && protocol === sent.protocol));
+      const { address: virtual, port } = parseEndpoint(vip);
+      const fits =
+        isInSubnet(virtual, address) && (port === null || (port === sent.port && protocol === sent.protocol));
       if (fits && backends[0] !== undefined)
         return translateTo(backends[0], `ct_lb_mark(backends=${backends.join()});`);
     }
-  const rule = ingress.owner.nat.find(({ type, externalIp }) => type !== 'snat' && contains(externalIp, address));
+  const rule = ingress.owner.nat.find(({ type, externalIp }) => type !== 'snat' && isInSubnet(externalIp, address));
   return rule === undefined ? null : translateTo(rule.logicalIp, `ct_dnat(${rule.logicalIp});`);
 }

@@ -32,7 +32,7 @@ const replacementPattern =
  * the packet is replaced by another one, although ovn-trace goes on to trace that.
  * @throws LabError 'source/unreadable' if the packet has not entered any switch
  */
-export function readTrace(output: string): readonly Passage[] {
+export function parseOvnTrace(output: string): readonly Passage[] {
   type Open = { -readonly [K in keyof Passage]: Passage[K] };
   const passages: Open[] = [];
   for (const line of output.split('\n').map((one) => one.trim())) {
@@ -67,19 +67,19 @@ export function readTrace(output: string): readonly Passage[] {
  * Parses the passage of a router's own reply to a ping, inside that router. The reply passes the routes and policies
  * like any packet.
  */
-export function readRouterAnswer(output: string, inPort: string): Passage | undefined {
+export function parseRouterReply(output: string, inPort: string): Passage | undefined {
   const replyOutput = output.split(/^ *icmp(?:4\.type = 0|6\.type = 129);$/m).at(-1) ?? '';
-  return readTrace(`ingress(dp="", inport="${inPort}")\n${replyOutput}`)[0];
+  return parseOvnTrace(`ingress(dp="", inport="${inPort}")\n${replyOutput}`)[0];
 }
 
 /** A logical flow that ovn-trace could not parse, and has ignored. */
-export interface Unparsed {
+export interface UnparsedFlow {
   readonly match: string;
   readonly error: string;
 }
 
 /** Parses the warnings that ovn-trace prints as it loads the flows of all switches and routers. */
-export const readUnparsed = (output: string): readonly Unparsed[] =>
+export const parseUnparsedFlows = (output: string): readonly UnparsedFlow[] =>
   [...output.matchAll(/\|ovntrace\|WARN\|(.*): parsing expression failed \((.*)\)$/gm)].map(
     ([, match = '', error = '']) => ({ match, error }),
   );

@@ -1,9 +1,9 @@
-import type { Message } from '../../../../shared/model/capture.ts';
+import type { ProtocolMessage } from '../../../../shared/model/capture.ts';
 import { JsonStream } from '../../../../shared/ovsdb/json-stream.ts';
 import type { MessageReader } from '../../../core/recipes/known-port.ts';
 
 /** A request or notification of JSON-RPC 1.0. */
-export interface Request {
+export interface CapturedRpcRequest {
   readonly method: string;
   readonly params: readonly unknown[];
 }
@@ -27,9 +27,9 @@ export class JsonRpcReader implements MessageReader {
   #tail = '';
 
   /** @param describe describes a request. It is not called for `echo` or for replies */
-  constructor(private readonly describe: (request: Request) => Message) {}
+  constructor(private readonly describe: (request: CapturedRpcRequest) => ProtocolMessage) {}
 
-  push(bytes: Buffer): readonly Message[] {
+  push(bytes: Buffer): readonly ProtocolMessage[] {
     // Decode as Latin-1, because a chunk can end inside a UTF-8 character. Only ASCII parts of a message are shown.
     const text = this.#tail + bytes.toString('latin1');
     const last = text.lastIndexOf('{');
@@ -59,14 +59,14 @@ export class JsonRpcReader implements MessageReader {
     }
   }
 
-  #toMessage(value: unknown): Message | null {
+  #toMessage(value: unknown): ProtocolMessage | null {
     const { id, method, params, result, error } = value as Readonly<Record<string, unknown>>;
     if (id === undefined) return null;
     if (typeof method === 'string' && Array.isArray(params))
       return method === 'echo' ? { name: 'echo', text: '', kind: 'routine' } : this.describe({ method, params });
     if (result === undefined || error === undefined) return null;
     if (id === 'echo') return { name: 'echo reply', text: '', kind: 'routine' };
-    return { name: error === null ? 'reply' : 'error', text: wordOf(error), kind: 'other' };
+    return { name: error === null ? 'reply' : 'error', text: formatMessageField(error), kind: 'other' };
   }
 }
 
@@ -74,7 +74,7 @@ export class JsonRpcReader implements MessageReader {
  * Formats a string or number from a message as printable ASCII, short enough for a table row. Returns an empty string
  * for other values.
  */
-export function wordOf(value: unknown): string {
+export function formatMessageField(value: unknown): string {
   if (typeof value !== 'string' && typeof value !== 'number') return '';
   return String(value)
     .slice(0, 80)

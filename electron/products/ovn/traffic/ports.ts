@@ -1,7 +1,7 @@
-import type { Message } from '../../../../shared/model/capture.ts';
+import type { ProtocolMessage } from '../../../../shared/model/capture.ts';
 import type { KnownPort } from '../../../core/recipes/known-port.ts';
-import { JsonRpcReader, wordOf, type Request } from './json-rpc.ts';
-import { raftMessage } from './raft-messages.ts';
+import { JsonRpcReader, formatMessageField, type CapturedRpcRequest } from './json-rpc.ts';
+import { describeRaftMessage } from './raft-messages.ts';
 
 /**
  * The class and type of the option in which OVN sends the tunnel keys of the logical ports (ovn-architecture(7), Tunnel
@@ -25,13 +25,14 @@ const unwrapGeneve: NonNullable<KnownPort['unwrap']> = (payload) => {
 };
 
 /** Describes a message between a database and its client (RFC 7047). A transaction is shown with its operations. */
-function clientMessage({ method, params }: Request): Message {
-  const operations = method === 'transact' ? params.map((one) => wordOf((one as { op?: unknown } | null)?.op)) : [];
+function clientMessage({ method, params }: CapturedRpcRequest): ProtocolMessage {
+  const operations =
+    method === 'transact' ? params.map((one) => formatMessageField((one as { op?: unknown } | null)?.op)) : [];
   const text = [...new Set(operations)].filter((word) => word !== '').slice(0, 8);
-  return { name: wordOf(method), text: text.join(', '), kind: 'other' };
+  return { name: formatMessageField(method), text: text.join(', '), kind: 'other' };
 }
 
-const tcp = (port: number, name: string, describe: (request: Request) => Message): KnownPort => ({
+const tcp = (port: number, name: string, describe: (request: CapturedRpcRequest) => ProtocolMessage): KnownPort => ({
   transport: 'TCP',
   port,
   name,
@@ -50,7 +51,7 @@ export const ovnPorts = (nb = 6641, sb = 6642): readonly KnownPort[] => [
 
 /** The ports of {@link ovnPorts}, and those over which clustered databases run Raft. */
 export const ovnRaftPorts: readonly KnownPort[] = [
-  tcp(6643, 'NB Raft', raftMessage),
-  tcp(6644, 'SB Raft', raftMessage),
+  tcp(6643, 'NB Raft', describeRaftMessage),
+  tcp(6644, 'SB Raft', describeRaftMessage),
   ...ovnPorts(),
 ];

@@ -1,18 +1,19 @@
-import type { Message } from '../../../../shared/model/capture.ts';
+import type { ProtocolMessage } from '../../../../shared/model/capture.ts';
 import { plural } from '../../../../shared/text/sentences.ts';
-import { wordOf, type Request } from './json-rpc.ts';
+import { formatMessageField, type CapturedRpcRequest } from './json-rpc.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
-type Described = Partial<Omit<Message, 'name' | 'text'>> & { readonly words: readonly string[] };
+type Described = Partial<Omit<ProtocolMessage, 'name' | 'text'>> & { readonly words: readonly string[] };
 
-const formatTerm = (fields: Fields) => (fields['term'] === undefined ? '' : `term ${wordOf(fields['term'])}`);
+const formatTerm = (fields: Fields) =>
+  fields['term'] === undefined ? '' : `term ${formatMessageField(fields['term'])}`;
 const formatEntries = (count: number) => `${count} ${plural(count, 'entry', 'entries')}`;
 
 /**
  * Describes the role that a message reveals about its sender. `order` sorts a server's roles in time: within a term, it
  * requests votes, then leads, and then follows or requests pre-votes, which keep the term.
  */
-function describeRole(fields: Fields, role: 'leader' | 'candidate' | 'follower'): NonNullable<Message['role']> {
+function describeRole(fields: Fields, role: 'leader' | 'candidate' | 'follower'): NonNullable<ProtocolMessage['role']> {
   const step = role === 'leader' ? 1 : role === 'candidate' && fields['is_prevote'] !== true ? 0 : 2;
   const order = 3 * (typeof fields['term'] === 'number' ? fields['term'] : 0) + step;
   return { text: `${role}, ${formatTerm(fields)}`, glyph: role === 'follower' ? 'voter' : role, order };
@@ -20,7 +21,8 @@ function describeRole(fields: Fields, role: 'leader' | 'candidate' | 'follower')
 
 function appendRequest(fields: Fields): Described {
   const count = Array.isArray(fields['log']) ? fields['log'].length : 0;
-  const content = count === 0 ? 'heartbeat' : `${formatEntries(count)} after ${wordOf(fields['prev_log_index'])}`;
+  const content =
+    count === 0 ? 'heartbeat' : `${formatEntries(count)} after ${formatMessageField(fields['prev_log_index'])}`;
   return {
     words: [content, formatTerm(fields)],
     kind: count === 0 ? 'routine' : 'other',
@@ -34,7 +36,7 @@ function appendRequest(fields: Fields): Described {
  */
 function appendReply(fields: Fields): Described {
   const { result, comment, n_entries: count } = fields;
-  if (result !== 'OK') return { words: [wordOf(result), wordOf(comment), formatTerm(fields)] };
+  if (result !== 'OK') return { words: [formatMessageField(result), formatMessageField(comment), formatTerm(fields)] };
   const role = describeRole(fields, 'follower');
   if (typeof count === 'number' && count > 0) return { words: ['OK', formatEntries(count), formatTerm(fields)], role };
   return { words: ['OK', formatTerm(fields)], kind: 'routine', role };
@@ -44,7 +46,12 @@ const preVote = (fields: Fields) => (fields['is_prevote'] === true ? 'pre-vote' 
 
 function voteRequest(fields: Fields): Described {
   const transfer = fields['leadership_transfer'] === true ? 'leadership transfer' : '';
-  const words = [preVote(fields), transfer, formatTerm(fields), `last entry ${wordOf(fields['last_log_index'])}`];
+  const words = [
+    preVote(fields),
+    transfer,
+    formatTerm(fields),
+    `last entry ${formatMessageField(fields['last_log_index'])}`,
+  ];
   return { words, kind: 'election', role: describeRole(fields, 'candidate') };
 }
 
@@ -54,7 +61,7 @@ function voteRequest(fields: Fields): Described {
  */
 function voteReply(fields: Fields): Described {
   const isGranted = fields['vote'] !== undefined && fields['vote'] === fields['to'];
-  const decision = isGranted ? 'granted' : `votes for ${wordOf(fields['vote']).slice(0, 4)}`;
+  const decision = isGranted ? 'granted' : `votes for ${formatMessageField(fields['vote']).slice(0, 4)}`;
   return { words: [preVote(fields), decision, formatTerm(fields)], kind: 'election' };
 }
 
@@ -63,9 +70,12 @@ const describers = new Map<string, (fields: Fields) => Described>([
   ['append_reply', appendReply],
   ['vote_request', voteRequest],
   ['vote_reply', voteReply],
-  ['become_leader', (fields) => ({ words: [wordOf(fields['comment']), formatTerm(fields)], kind: 'election' })],
-  ['hello_request', (fields) => ({ words: [wordOf(fields['address'])] })],
-  ['execute_command_reply', (fields) => ({ words: [wordOf(fields['status'])] })],
+  [
+    'become_leader',
+    (fields) => ({ words: [formatMessageField(fields['comment']), formatTerm(fields)], kind: 'election' }),
+  ],
+  ['hello_request', (fields) => ({ words: [formatMessageField(fields['address'])] })],
+  ['execute_command_reply', (fields) => ({ words: [formatMessageField(fields['status'])] })],
 ]);
 
 /**
@@ -73,10 +83,15 @@ const describers = new Map<string, (fields: Fields) => Described>([
  * `{"id":null,"method":"vote_request","params":[{"term":9,"last_log_index":35,…}]}`.
  * @see https://github.com/openvswitch/ovs/blob/main/ovsdb/raft-rpc.h
  */
-export function raftMessage({ method, params: [first] }: Request): Message {
+export function describeRaftMessage({ method, params: [first] }: CapturedRpcRequest): ProtocolMessage {
   const fields = (typeof first === 'object' && first !== null ? first : {}) as Fields;
   const { words, ...details } = describers.get(method)?.(fields) ?? {
-    words: [wordOf(fields['comment']), formatTerm(fields)],
+    words: [formatMessageField(fields['comment']), formatTerm(fields)],
   };
-  return { name: wordOf(method), text: words.filter((word) => word !== '').join(', '), kind: 'other', ...details };
+  return {
+    name: formatMessageField(method),
+    text: words.filter((word) => word !== '').join(', '),
+    kind: 'other',
+    ...details,
+  };
 }

@@ -1,5 +1,5 @@
 import type { ClientScripts } from '../../../core/recipes/troubles/trouble.ts';
-import { clientTimeout } from '../../../core/recipes/troubles/common.ts';
+import { clientTimeoutExpression } from '../../../core/recipes/troubles/common.ts';
 
 const row = 'Address_Set name="q.$drill.$n"';
 
@@ -10,7 +10,7 @@ const names = "--bare --columns=name list Address_Set | sed -n 's/^q[.]\\(.*\\)[
  * a northd whose commits fail.
  */
 const write = (timeoutSeconds: number) =>
-  `ovn-nbctl --timeout=${clientTimeout(timeoutSeconds)} --wait=sb create ${row} && [ -n "$(ovn-sbctl --timeout=${clientTimeout(timeoutSeconds)} find ${row})" ]`;
+  `ovn-nbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} --wait=sb create ${row} && [ -n "$(ovn-sbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} find ${row})" ]`;
 
 /**
  * The scripts with which troubles test a lab as a client would: `ovn-nbctl` as it is set up on a chassis. The lab only
@@ -22,7 +22,7 @@ export const chassisClient = (runFolder: string, failover: number): ClientScript
   failover,
   write: write(4),
   has: `[ -n "$(ovn-nbctl --db=unix:${runFolder}/ovnnb_db.sock --no-leader-only --timeout=4 find ${row})" ]`,
-  list: `ovn-nbctl --timeout=${clientTimeout(4)} ${names}`,
+  list: `ovn-nbctl --timeout=${clientTimeoutExpression(4)} ${names}`,
   works: `ovn-nbctl --timeout=6 --wait=hv sync
 for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -I "vm\${node#node-}" "10.0.0.$((\${other##*.} - 10))"; done`,
 });

@@ -1,7 +1,7 @@
-import type { AsChallenge, Move, Says, Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import type { ChallengeSpec, FaultStep, ExpectedWarning, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 
 /** The commands with which users stop the daemons of a node. */
-export interface Stops {
+export interface DaemonStopCommands {
   readonly northd: string;
   readonly controller: string;
   readonly vswitchd: string;
@@ -12,14 +12,14 @@ export interface Stops {
  * The troubles (staged faults) of northd and of chassis, for recipes whose daemons runit supervises.
  * @param runFolder the folder with the pid files
  */
-export const daemonTroubles = (runFolder: string, stops: Stops): readonly Trouble[] => [
+export const daemonTroubles = (runFolder: string, stops: DaemonStopCommands): readonly Trouble[] => [
   ...northdTroubles(runFolder, stops),
   ...chassisTroubles(runFolder, stops),
   ...upgradeTroubles(runFolder),
 ];
 
 /** The challenge for a trouble in which every northd is paused, shared by the recipes. */
-export const pausedNorthd: AsChallenge = {
+export const pausedNorthdChallenge: ChallengeSpec = {
   level: 'easy',
   report: 'New ports stay down.',
   look: 'See whether a new switch reaches the Southbound, and ask the program that takes it there: `ovn-appctl -t ovn-northd status`',
@@ -28,7 +28,7 @@ export const pausedNorthd: AsChallenge = {
 const unconfirmedChanges = 'Changes take effect on most nodes, but `ovn-nbctl --wait=hv sync` never returns.';
 const findChassisHint = 'Find the chassis whose `nb_cfg` is behind: `ovn-sbctl list Chassis_Private`.';
 
-function northdTroubles(runFolder: string, stops: Stops): readonly Trouble[] {
+function northdTroubles(runFolder: string, stops: DaemonStopCommands): readonly Trouble[] {
   const allNodesTrouble = (how: string, line: string, text: string): Trouble => ({
     name: `northd-${how}`,
     title: `northd is ${how} on all nodes`,
@@ -39,7 +39,7 @@ function northdTroubles(runFolder: string, stops: Stops): readonly Trouble[] {
   });
   const script = '/etc/service/ovn-northd/run';
   return [
-    { ...allNodesTrouble('paused', 'ovn-appctl -t ovn-northd pause', 'is paused'), challenge: pausedNorthd },
+    { ...allNodesTrouble('paused', 'ovn-appctl -t ovn-northd pause', 'is paused'), challenge: pausedNorthdChallenge },
     allNodesTrouble('stopped', stops.northd, 'is not running'),
     allNodesTrouble('frozen', `pkill -STOP -F ${runFolder}/ovn-northd.pid`, 'is frozen'),
     {
@@ -56,16 +56,22 @@ function northdTroubles(runFolder: string, stops: Stops): readonly Trouble[] {
 }
 
 /** The troubles that break the chassis of one follower: stopped daemons and wrong settings. */
-function chassisTroubles(runFolder: string, stops: Stops): readonly Trouble[] {
+function chassisTroubles(runFolder: string, stops: DaemonStopCommands): readonly Trouble[] {
   const set = (text: string) => `ovs-vsctl set open . external_ids:${text}`;
-  const chassisTrouble = (name: string, title: string, line: string, text: string, more: Says = {}): Trouble => ({
+  const chassisTrouble = (
+    name: string,
+    title: string,
+    line: string,
+    text: string,
+    more: ExpectedWarning = {},
+  ): Trouble => ({
     name,
     title,
     stage: [{ on: 'follower', run: line }],
     says: { about: 'follower', code: 'chassis/not-working', texts: [text], ...more },
     leavesNoTrace: true,
   });
-  const unconfirmed: Move = { on: 'leader', run: 'sleep 2 && ! ovn-nbctl --timeout=3 --wait=hv sync' };
+  const unconfirmed: FaultStep = { on: 'leader', run: 'sleep 2 && ! ovn-nbctl --timeout=3 --wait=hv sync' };
   const bridgeLost = chassisTrouble(
     'bridge-lost',
     'A chassis confirms no change',

@@ -18,53 +18,53 @@ export interface OvnLayout {
 }
 
 /** The folders of Debian's OVN packages. */
-export const debian = { run: '/var/run/ovn', data: '/var/lib/ovn' } as const;
+export const debianOvnFolders = { run: '/var/run/ovn', data: '/var/lib/ovn' } as const;
 
 /** Returns the start of an `ovs-appctl` command for a database server. */
-export const control = ({ run }: Pick<OvnLayout, 'run'>, id: Id = 'nb'): string =>
+export const appctlScript = ({ run }: Pick<OvnLayout, 'run'>, id: Id = 'nb'): string =>
   `ovs-appctl -t ${run}/ovn${id}_db.ctl`;
 
 /** Returns a command that sends a signal to the Northbound server. */
-export const signal = ({ run }: Pick<OvnLayout, 'run'>, name: string): string =>
+export const signalNorthboundScript = ({ run }: Pick<OvnLayout, 'run'>, name: string): string =>
   `pkill -${name} -F ${run}/ovnnb_db.pid`;
 
 /** Returns a command that closes the Northbound server to clients on other nodes. */
-export const removeRemote = (layout: OvnLayout): string =>
-  `${control(layout)} ovsdb-server/remove-remote ${layout.remote}`;
+export const removeRemoteScript = (layout: OvnLayout): string =>
+  `${appctlScript(layout)} ovsdb-server/remove-remote ${layout.remote}`;
 
 /**
  * Returns a script that moves the Northbound's file to a small file system, and fills that up. It first waits until the
  * server knows its leader again, because by then it has written its new term.
  */
-export const fillDisk = (layout: OvnLayout): string => `${layout.stop}
+export const fillNorthboundDiskScript = (layout: OvnLayout): string => `${layout.stop}
 mv ${layout.data}/ovnnb_db.db /dev/shm/ && ln -s /dev/shm/ovnnb_db.db ${layout.data}/
 ${layout.start}
 wait-for ${layout.run}/ovnnb_db.ctl
-while [[ $(${control(layout)} cluster/status OVN_Northbound 2>&1) == *'Leader: unknown'* ]]; do sleep 0.1; done
+while [[ $(${appctlScript(layout)} cluster/status OVN_Northbound 2>&1) == *'Leader: unknown'* ]]; do sleep 0.1; done
 ${fillSmallDisk}`;
 
 /**
  * Returns a script to run on all nodes at once: each leader transfers its leadership to any other server, until the one
  * with this address leads.
  */
-export const moveLeadership = (layout: Pick<OvnLayout, 'run'>, id: Id, address: string): string => `while :; do
-  status=$(${control(layout, id)} cluster/status OVN_${id === 'nb' ? 'North' : 'South'}bound)
+export const moveLeadershipScript = (layout: Pick<OvnLayout, 'run'>, id: Id, address: string): string => `while :; do
+  status=$(${appctlScript(layout, id)} cluster/status OVN_${id === 'nb' ? 'North' : 'South'}bound)
   leading=$(sed -n 's/^Leader: //p' <<<"$status")
   if grep -E "^ +$leading |[(]$leading[)]" <<<"$status" | grep -F ":${address}:"; then break; fi
-  [ "$leading" != self ] || ${control(layout, id)} cluster/failure-test transfer-leadership
+  [ "$leading" != self ] || ${appctlScript(layout, id)} cluster/failure-test transfer-leadership
   sleep 1
 done`;
 
 /** A script that writes more than fits into the last block of a database file. */
-export const writeMuch = 'for i in $(seq 30); do ovn-nbctl --timeout=5 ls-add "much-$i" || break; done';
+export const bulkWriteScript = 'for i in $(seq 30); do ovn-nbctl --timeout=5 ls-add "much-$i" || break; done';
 
 /**
  * Returns a script that replaces the certificate for the key with this path prefix, e.g. `/etc/ovn/node-1`.
  * @param signing options of `openssl req`. Without any, the certificate is self-signed
  */
-export const replaceCertificate = (name: string, signing = ''): string =>
+export const replaceCertificateScript = (name: string, signing = ''): string =>
   `openssl req -x509 -key ${name}-privkey.pem -subj /CN=replaced ${signing} -out ${name}-cert.pem && touch ${name}-cert.pem ${name}-privkey.pem`;
 
 /** Returns the options of `openssl req` for a certificate that this authority has signed, and that has expired. */
-export const expiredBy = (certificate: string, key: string): string =>
+export const expiredCertificateOptions = (certificate: string, key: string): string =>
   `-CA ${certificate} -CAkey ${key} -not_before 20200101000000Z -not_after 20210101000000Z`;

@@ -1,35 +1,39 @@
 import { blockPort } from '../../../core/recipes/troubles/common.ts';
 import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
-import { marginTrouble, needs, onlyFollowers } from '../../../core/recipes/troubles/verdict-troubles.ts';
-import { fillDisk, moveLeadership, writeMuch, type OvnLayout } from './layout.ts';
+import {
+  marginTrouble,
+  dependsOnNodes,
+  survivesOnlyFollowers,
+} from '../../../core/recipes/troubles/verdict-troubles.ts';
+import { fillNorthboundDiskScript, moveLeadershipScript, bulkWriteScript, type OvnLayout } from './layout.ts';
 
 /**
  * Troubles (staged faults) that check the headline's fault tolerance where it depends on which Raft servers could
  * become the leader. `margin` says which nodes the lab can still lose.
  */
-export const marginTroubles = (layout: OvnLayout): readonly Trouble[] => [
+export const raftMarginTroubles = (layout: OvnLayout): readonly Trouble[] => [
   marginTrouble({
     name: 'node-stopped',
     title: "The leader's node is shut down",
     stage: [{ on: 'leader', act: 'stop' }],
-    margin: needs('followers'),
+    margin: dependsOnNodes('followers'),
   }),
   marginTrouble({
     name: 'successors-port-blocked',
     title: "The followers' port for clients is blocked",
     stage: [{ on: 'followers', run: blockPort(6641) }],
-    margin: onlyFollowers,
+    margin: survivesOnlyFollowers,
     warning: 'client/unreachable',
   }),
   marginTrouble({
     name: 'leader-disk-full',
     title: 'The disk of the leader is full',
     stage: [
-      { on: 'follower', run: fillDisk(layout) },
-      { on: 'all', run: moveLeadership(layout, 'nb', '$followerAddress') },
-      { on: 'leader', run: writeMuch },
+      { on: 'follower', run: fillNorthboundDiskScript(layout) },
+      { on: 'all', run: moveLeadershipScript(layout, 'nb', '$followerAddress') },
+      { on: 'leader', run: bulkWriteScript },
     ],
-    margin: needs('leader', 'other'),
+    margin: dependsOnNodes('leader', 'other'),
     warning: 'replica/cannot-write',
   }),
 ];

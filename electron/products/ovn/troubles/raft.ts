@@ -1,20 +1,27 @@
-import { raftWords } from '../../../../shared/model/database.ts';
+import { raftRoleNames } from '../../../../shared/model/database.ts';
 import { blockPort, freeSmallDisk, nodeTroubles, serviceTroubles } from '../../../core/recipes/troubles/common.ts';
 import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
-import { control, fillDisk, removeRemote, signal, writeMuch, type OvnLayout } from './layout.ts';
-import { marginTroubles } from './margins.ts';
+import {
+  appctlScript,
+  fillNorthboundDiskScript,
+  removeRemoteScript,
+  signalNorthboundScript,
+  bulkWriteScript,
+  type OvnLayout,
+} from './layout.ts';
+import { raftMarginTroubles } from './margins.ts';
 import { dropRoutes, restoreRoutes } from '../../../core/recipes/troubles/verdict-troubles.ts';
 
 /**
  * The troubles (staged faults, each with the diagnosis that Quorate must give) shared by the recipes whose OVN
  * databases are Raft clusters.
  */
-export const raftTroubles = (layout: OvnLayout): readonly Trouble[] => [
-  ...nodeTroubles(raftWords),
-  ...serviceTroubles({ name: 'northbound', stop: layout.stop, freeze: signal(layout, 'STOP') }),
+export const ovsdbRaftTroubles = (layout: OvnLayout): readonly Trouble[] => [
+  ...nodeTroubles(raftRoleNames),
+  ...serviceTroubles({ name: 'northbound', stop: layout.stop, freeze: signalNorthboundScript(layout, 'STOP') }),
   ...fileTroubles(layout),
   ...networkTroubles(layout),
-  ...marginTroubles(layout),
+  ...raftMarginTroubles(layout),
 ];
 
 function fileTroubles(layout: OvnLayout): readonly Trouble[] {
@@ -26,8 +33,8 @@ function fileTroubles(layout: OvnLayout): readonly Trouble[] {
       name: 'disk-full',
       title: 'The disk of a follower is full',
       stage: [
-        { on: 'follower', run: fillDisk(layout) },
-        { on: 'leader', run: writeMuch },
+        { on: 'follower', run: fillNorthboundDiskScript(layout) },
+        { on: 'leader', run: bulkWriteScript },
       ],
       says: diskFullDiagnosis,
       expect: 0,
@@ -59,13 +66,13 @@ ovsdb-tool join-cluster ${file} OVN_Northbound "$own" "$remote"\n${start}`,
       title: 'A server was kicked by hand',
       stage: [
         { on: 'follower', run: `ovsdb-tool db-local-address ${file}`, save: 'server' },
-        { on: 'leader', run: `${control(layout)} cluster/kick OVN_Northbound "$server"` },
+        { on: 'leader', run: `${appctlScript(layout)} cluster/kick OVN_Northbound "$server"` },
       ],
       says: { about: 'follower', code: 'replica/kicked', texts: ['member replace'] },
       challenge: {
         level: 'medium',
         report: 'All servers run and writes work, but the Northbound would not survive the loss of a node.',
-        look: `Compare the members on each node: \`${control(layout)} cluster/status OVN_Northbound\``,
+        look: `Compare the members on each node: \`${appctlScript(layout)} cluster/status OVN_Northbound\``,
       },
     },
   ];
@@ -93,12 +100,12 @@ function networkTroubles(layout: OvnLayout): readonly Trouble[] {
     {
       name: 'leader-without-remote',
       title: 'The leader does not listen for clients',
-      stage: [{ on: 'leader', run: removeRemote(layout) }],
+      stage: [{ on: 'leader', run: removeRemoteScript(layout) }],
       says: { about: 'leader', code: 'client/unreachable', texts: ['add-remote'], quote: 'Connection refused' },
       challenge: {
         level: 'easy',
         report: '`ovn-nbctl` cannot write to the Northbound, although all its servers run.',
-        look: `Clients only write to the leader, $leader. Compare what the servers listen on: \`${control(layout)} ovsdb-server/list-remotes\``,
+        look: `Clients only write to the leader, $leader. Compare what the servers listen on: \`${appctlScript(layout)} ovsdb-server/list-remotes\``,
       },
       expect: 'no-writes',
       leavesNoTrace: true,
@@ -106,7 +113,7 @@ function networkTroubles(layout: OvnLayout): readonly Trouble[] {
     {
       name: 'successors-without-remote',
       title: 'The followers do not listen for clients',
-      stage: [{ on: 'followers', run: removeRemote(layout) }],
+      stage: [{ on: 'followers', run: removeRemoteScript(layout) }],
       says: { about: 'followers', code: 'client/unreachable', texts: ['add-remote'] },
       expect: 'followers',
       leavesNoTrace: true,

@@ -1,15 +1,22 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LogicalPortView } from '../../../../shared/model/logical-view.ts';
 import type { ActionInfo } from '../../../../shared/model/recipe.ts';
-import { contains } from '../../../lib/ip.ts';
+import { isInSubnet } from '../../../lib/ip.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import { commandsStep, on, procedureStep } from '../../../core/recipes/commands.ts';
-import { hasNoLeader, missingChassis } from '../health.ts';
+import { hasNoLeader, describeMissingChassis } from '../health.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../../core/recipes/recipe.ts';
 import { chooseWorkload } from './choose-workload.ts';
-import { installedCommand, interfaceOf, logicalPort, plugCommands, type Prefix, type Workload } from './workload.ts';
-import { portOf } from './demo-ports.ts';
+import {
+  installedCommand,
+  getWorkloadInterfaceName,
+  buildLogicalPortArgs,
+  plugCommands,
+  type OvnProgramPrefix,
+  type Workload,
+} from './workload.ts';
+import { getDemoPortName } from './demo-ports.ts';
 
 const text = { type: 'text', default: '', max: 200 } as const;
 
@@ -43,13 +50,13 @@ const info: ActionInfo = {
 };
 
 /** The action `add-workload`: creates a port on any logical switch, and an interface for it on a node. */
-export const addWorkload = (prefix: Prefix): RecipeAction => ({
+export const addWorkloadAction = (prefix: OvnProgramPrefix): RecipeAction => ({
   info,
   needs: 'nb',
   plan: (actionRequest) => plan(actionRequest, prefix),
 });
 
-function plan({ request, view, node, settings, again }: ActionRequest, prefix: Prefix): readonly Step[] {
+function plan({ request, view, node, settings, again }: ActionRequest, prefix: OvnProgramPrefix): readonly Step[] {
   if (node === null) throw new LabError('internal', 'This action needs a node.');
   if (view === null || !view.logical.nb.answers || !view.logical.sb.answers)
     throw new LabError('source/silent', "OVN's databases do not respond, or have no quorum.", {
@@ -57,8 +64,8 @@ function plan({ request, view, node, settings, again }: ActionRequest, prefix: P
     });
   if (view.nodes.find(({ name }) => name === node)?.state !== 'running')
     throw new LabError('node/not-running', `${node} is not running.`, { field: 'node' });
-  if (missingChassis(view, [node]) !== null)
-    throw new LabError('input/invalid', `${node} is no chassis.`, { field: 'node' });
+  if (describeMissingChassis(view, [node]) !== null)
+    throw new LabError('input/invalid', `${node} is not a chassis.`, { field: 'node' });
   const setting = (key: string) => String(settings[key] ?? '').trim();
   const workload = chooseWorkload(
     view.logical,
@@ -67,7 +74,7 @@ function plan({ request, view, node, settings, again }: ActionRequest, prefix: P
   );
   const { name, address, gateway, onSwitch, known: existingPort } = workload;
   const nbctl = (...args: readonly string[]) => on(node, `${prefix}ovn-nbctl`, '--timeout=20', ...args);
-  const device = interfaceOf(name);
+  const device = getWorkloadInterfaceName(name);
   return [
     ...(gateway === null ? [] : [routesStep(node)]),
     ...(request.settings['demo'] === true ? planDemoLeftoverRemoval(view.logical.ports, workload, prefix) : []),
@@ -77,7 +84,7 @@ function plan({ request, view, node, settings, again }: ActionRequest, prefix: P
           commandsStep(
             'port',
             `Create the port ${name} on ${onSwitch}`,
-            [[nbctl(...logicalPort(onSwitch, workload))]],
+            [[nbctl(...buildLogicalPortArgs(onSwitch, workload))]],
             {
               busy: hasNoLeader,
               undo: [nbctl('--if-exists', 'lsp-del', name)],
@@ -137,10 +144,10 @@ function planPortRelease(
 function planDemoLeftoverRemoval(
   ports: readonly LogicalPortView[],
   { node, address }: Workload,
-  prefix: Prefix,
+  prefix: OvnProgramPrefix,
 ): readonly Step[] {
-  const [demoPort, demoAddress] = [portOf(node), node.replace('node-', '10.0.0.')];
-  if (ports.some(({ name }) => name === demoPort) || !contains(address, demoAddress)) return [];
+  const [demoPort, demoAddress] = [getDemoPortName(node), node.replace('node-', '10.0.0.')];
+  if (ports.some(({ name }) => name === demoPort) || !isInSubnet(address, demoAddress)) return [];
   const vsctl = (...args: readonly string[]) => on(node, `${prefix}ovs-vsctl`, '--timeout=20', ...args);
   const asDeployed = [
     `name=${demoPort}`,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LogicalPortView, LogicalView } from '../../../../shared/model/logical-view.ts';
-import { chooseWorkload, type Wish } from './choose-workload.ts';
-import { interfaceOf } from './workload.ts';
+import { chooseWorkload, type WorkloadRequest } from './choose-workload.ts';
+import { getWorkloadInterfaceName } from './workload.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };
 const port = (name: string, parent: string, addresses: string, more: Partial<LogicalPortView> = {}) => ({
@@ -29,7 +29,7 @@ const logical: LogicalView = {
   nb: observed,
   sb: observed,
 };
-const choose = (wish: Partial<Wish>) =>
+const choose = (wish: Partial<WorkloadRequest>) =>
   chooseWorkload(logical, { node: 'node-2', onSwitch: 'web', name: '', address: '', ...wish }, false);
 
 it.each([
@@ -67,7 +67,7 @@ it('only suggests switches that can be chosen', () => {
 
 it('gives an interface another name if Linux or the node cannot have that of the port', () => {
   const names = ['web-1', 'eth0', 'br-int', 'a b', '-x', 'sixteen-letters-'];
-  expect(names.map(interfaceOf).map((name) => name.replace(/^tap-[\da-f]{10}$/, 'tap'))).toEqual([
+  expect(names.map(getWorkloadInterfaceName).map((name) => name.replace(/^tap-[\da-f]{10}$/, 'tap'))).toEqual([
     'web-1',
     'tap',
     'tap',

@@ -1,13 +1,13 @@
-import { withoutLength } from '../../../../shared/network/network.ts';
+import { stripPrefixLength } from '../../../../shared/network/network.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LogicalPortView, LogicalView } from '../../../../shared/model/logical-view.ts';
-import { macOf } from '../../../../shared/network/mac-address.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { contains, hostsOf, isAddress, isHostAddress, isIpv6, subnetOf } from '../../../lib/ip.ts';
+import { deriveMacAddress } from '../../../../shared/network/mac-address.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { isInSubnet, iterateHostAddresses, isIpAddress, isHostAddress, isIpv6, getSubnet } from '../../../lib/ip.ts';
 import type { Workload } from './workload.ts';
 
 /** The settings of the action `add-workload`. An empty name or address is chosen automatically. */
-export interface Wish {
+export interface WorkloadRequest {
   readonly node: string;
   readonly onSwitch: string;
   readonly name: string;
@@ -22,7 +22,7 @@ export interface Wish {
  */
 export function chooseWorkload(
   logical: LogicalView,
-  request: Wish,
+  request: WorkloadRequest,
   isRetry: boolean,
 ): Workload & { readonly onSwitch: string; readonly known: LogicalPortView | null } {
   const { node } = request;
@@ -35,20 +35,21 @@ export function chooseWorkload(
   const isOnlyIpv6 = known !== undefined && listIpv4(known).length === 0 && listIpv6(known).length > 0;
   const listIps = isOnlyIpv6 ? listIpv6 : listIpv4;
   const routers = ports.flatMap(({ peer }) => logical.ports.filter((port) => port.name === peer)).flatMap(listIps);
-  const taken = [...routers, ...ports.filter((port) => port !== known).flatMap(listIps)].map(withoutLength);
+  const taken = [...routers, ...ports.filter((port) => port !== known).flatMap(listIps)].map(stripPrefixLength);
   const [existingAddress = ''] = known === undefined ? [] : listIps(known);
   if (
     existingAddress !== '' &&
     request.address !== '' &&
-    withoutLength(request.address) !== withoutLength(existingAddress)
+    stripPrefixLength(request.address) !== stripPrefixLength(existingAddress)
   )
     throw invalid('address', `${request.name} already has the address ${existingAddress}.`, 'Leave the address empty.');
   const address = isOnlyIpv6
     ? withLength(existingAddress, routers, 64)
     : resolveAddress(request.address || existingAddress, routers, taken, request.onSwitch);
   const gateway =
-    routers.map((router) => (contains(router, withoutLength(address)) ? withoutLength(router) : null)).find(Boolean) ??
-    null;
+    routers
+      .map((router) => (isInSubnet(router, stripPrefixLength(address)) ? stripPrefixLength(router) : null))
+      .find(Boolean) ?? null;
   const mac = known && listAddressTokens(known).find((word) => /^([\da-f]{2}:){5}[\da-f]{2}$/i.test(word));
   if (known !== undefined && mac === undefined && !known.addresses.includes('unknown'))
     throw invalid(
@@ -56,19 +57,27 @@ export function chooseWorkload(
       `${request.name} has no MAC address, so OVN would send it nothing.`,
       'Set one with `ovn-nbctl lsp-set-addresses`, or choose another name.',
     );
-  return { name, node, mac: mac ?? macOf(withoutLength(address)), address, gateway, onSwitch, known: known ?? null };
+  return {
+    name,
+    node,
+    mac: mac ?? deriveMacAddress(stripPrefixLength(address)),
+    address,
+    gateway,
+    onSwitch,
+    known: known ?? null,
+  };
 }
 
-const isIpv4 = (address: string) => isAddress(withoutLength(address)) && !isIpv6(address);
+const isIpv4 = (address: string) => isIpAddress(stripPrefixLength(address)) && !isIpv6(address);
 const listAddressTokens = ({ addresses, dynamic = '' }: LogicalPortView) =>
   [...addresses, dynamic].join(' ').split(/\s+/);
 const listIpv4 = (port: LogicalPortView) => listAddressTokens(port).filter(isIpv4);
 const listIpv6 = (port: LogicalPortView) =>
-  listAddressTokens(port).filter((word) => isAddress(withoutLength(word)) && isIpv6(word));
+  listAddressTokens(port).filter((word) => isIpAddress(stripPrefixLength(word)) && isIpv6(word));
 
 /** Adds a prefix length to an address that has none: that of its router, or else the default. */
 function withLength(address: string, routers: readonly string[], defaultLength: number): string {
-  const length = routers.find((router) => contains(router, address))?.split('/')[1] ?? defaultLength;
+  const length = routers.find((router) => isInSubnet(router, address))?.split('/')[1] ?? defaultLength;
   return address.includes('/') ? address : `${address}/${length}`;
 }
 
@@ -79,7 +88,7 @@ function resolveSwitchName({ switches }: LogicalView, name: string): string {
   const fix =
     named.length > 0
       ? 'Rename one of them.'
-      : `Choose ${listed(
+      : `Choose ${formatList(
           matches.map((one) => one.name),
           'or',
         )}.`;
@@ -91,7 +100,7 @@ function resolveSwitchName({ switches }: LogicalView, name: string): string {
     .slice(0, 8);
   throw new LabError('input/unknown', `There is no switch "${name}".`, {
     field: 'settings.switch',
-    fix: names.length === 0 ? 'Create one with `ovn-nbctl ls-add`.' : `Choose e.g. ${listed(names, 'or')}.`,
+    fix: names.length === 0 ? 'Create one with `ovn-nbctl ls-add`.' : `Choose e.g. ${formatList(names, 'or')}.`,
   });
 }
 
@@ -103,14 +112,14 @@ function resolvePortName({ ports }: LogicalView, switchPorts: readonly LogicalPo
   if (ports.some((one) => one.name === name)) return name;
   const matches = switchPorts.filter(({ alias }) => alias === name).map((one) => one.name);
   if (matches.length > 1)
-    throw invalid('name', `${matches.length} ports have the name ${name}.`, `Choose ${listed(matches, 'or')}.`);
+    throw invalid('name', `${matches.length} ports have the name ${name}.`, `Choose ${formatList(matches, 'or')}.`);
   return matches[0] ?? ports.find(({ alias }) => alias === name)?.name ?? name;
 }
 
 function checkFree(
   { switches }: LogicalView,
   { name, alias = name, parent, type, node, childOf }: LogicalPortView,
-  request: Wish,
+  request: WorkloadRequest,
   isRetry: boolean,
 ): void {
   const problem =
@@ -143,32 +152,36 @@ function resolveAddress(
   onSwitch: string,
 ): string {
   if (requestedAddress === '') {
-    const subnet = subnetOf(routers[0] ?? `${taken[0]}/24`);
+    const subnet = getSubnet(routers[0] ?? `${taken[0]}/24`);
     if (subnet === null)
       throw invalid('address', `Nothing on ${onSwitch} has an IPv4 address yet.`, 'Give one, e.g. 10.3.0.10/24.');
-    for (const host of hostsOf(subnet)) if (!taken.includes(host)) return `${host}/${subnet.split('/')[1]}`;
+    for (const host of iterateHostAddresses(subnet))
+      if (!taken.includes(host)) return `${host}/${subnet.split('/')[1]}`;
     throw invalid('address', `${subnet} has no free address.`);
   }
   const address = withLength(requestedAddress, routers, 24);
-  if (!isIpv4(address) || subnetOf(address) === null)
+  if (!isIpv4(address) || getSubnet(address) === null)
     throw invalid('address', `"${requestedAddress}" is no IPv4 address.`, 'Write it like 10.3.0.10 or 10.3.0.10/24.');
   if (!isHostAddress(address))
-    throw invalid('address', `${withoutLength(address)} is the network or broadcast address of ${subnetOf(address)}.`);
+    throw invalid(
+      'address',
+      `${stripPrefixLength(address)} is the network or broadcast address of ${getSubnet(address)}.`,
+    );
   if (
     !requestedAddress.includes('/') &&
     routers.length > 0 &&
-    !routers.some((router) => contains(router, requestedAddress))
+    !routers.some((router) => isInSubnet(router, requestedAddress))
   )
     throw invalid(
       'address',
-      `${requestedAddress} is not in ${listed(
-        routers.flatMap((router) => subnetOf(router) ?? []),
+      `${requestedAddress} is not in ${formatList(
+        routers.flatMap((router) => getSubnet(router) ?? []),
         'or',
       )}, so no router could reach it.`,
       'If you want that, add a prefix length.',
     );
-  if (taken.includes(withoutLength(address)))
-    throw new LabError('input/taken', `${withoutLength(address)} is in use on ${onSwitch}.`, {
+  if (taken.includes(stripPrefixLength(address)))
+    throw new LabError('input/taken', `${stripPrefixLength(address)} is in use on ${onSwitch}.`, {
       field: 'settings.address',
     });
   return address;

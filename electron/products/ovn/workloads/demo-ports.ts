@@ -1,27 +1,35 @@
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import { on } from '../../../core/recipes/commands.ts';
-import type { OvnPlace } from '../info.ts';
+import type { OvnNodeAddresses } from '../info.ts';
 
-type Numbered = Pick<OvnPlace, 'number'>;
+type Numbered = Pick<OvnNodeAddresses, 'number'>;
 
 /** Returns the name of a node's demo workload port, e.g. `vm2` for node-2. */
-export const portOf = (node: string): string => node.replace('node-', 'vm');
+export const getDemoPortName = (node: string): string => node.replace('node-', 'vm');
 
 /**
  * Builds a command that waits until ovn-controller on this node has bound its workload port and installed the flows.
  */
 export function waitForPort(node: string, timeoutSeconds = 60): NodeCommand {
-  return on(node, 'ovs-vsctl', `--timeout=${timeoutSeconds}`, 'wait-until', 'interface', portOf(node), installed);
+  return on(
+    node,
+    'ovs-vsctl',
+    `--timeout=${timeoutSeconds}`,
+    'wait-until',
+    'interface',
+    getDemoPortName(node),
+    ovnInstalledCondition,
+  );
 }
 
 /** The condition that {@link waitForPort} waits for, which is its last argument. */
-export const installed = 'external-ids:ovn-installed=true';
+export const ovnInstalledCondition = 'external-ids:ovn-installed=true';
 
 /**
  * Returns the arguments of `ovs-vsctl` that add the internal port `vmK` of node-K. The node sets its address at each
  * start.
  */
-export function workloadPort(labNode: Numbered): readonly string[] {
+export function buildDemoInterfaceArgs(labNode: Numbered): readonly string[] {
   const port = `vm${labNode.number}`;
   return [
     ...splitArgs(`-- --may-exist add-port br-int ${port} -- set interface ${port} type=internal`),
@@ -35,7 +43,7 @@ export function workloadPort(labNode: Numbered): readonly string[] {
  * Returns the arguments of `ovn-nbctl` that create the logical switch ls0 with the ports of these nodes, if they do not
  * exist.
  */
-export function logicalPorts(labNodes: readonly Numbered[]): readonly string[] {
+export function buildDemoSwitchArgs(labNodes: readonly Numbered[]): readonly string[] {
   return [
     ...splitArgs('--may-exist ls-add ls0'),
     ...labNodes.flatMap((labNode) => [

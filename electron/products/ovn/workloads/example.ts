@@ -1,12 +1,18 @@
-import { withoutLength } from '../../../../shared/network/network.ts';
-import { macOf } from '../../../../shared/network/mac-address.ts';
+import { stripPrefixLength } from '../../../../shared/network/network.ts';
+import { deriveMacAddress } from '../../../../shared/network/mac-address.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { hasNoLeader } from '../health.ts';
-import type { OvnLab, OvnPlace } from '../info.ts';
+import type { OvnLab, OvnNodeAddresses } from '../info.ts';
 import { withQuickArp } from './quick-arp.ts';
-import { installedCommand, logicalPort, plugCommands, type Prefix, type Workload } from './workload.ts';
+import {
+  installedCommand,
+  buildLogicalPortArgs,
+  plugCommands,
+  type OvnProgramPrefix,
+  type Workload,
+} from './workload.ts';
 
 /** The lab setting that deploys the routed example network of {@link exampleNetworkSteps}. */
 export const exampleParameter: Parameter = {
@@ -38,10 +44,10 @@ const toCommandArgs = (line: string) => ['--', ...line.split(' ')];
  * Plans the creation of the example network, or of what is missing of it. Returns no steps for a lab without that
  * setting.
  */
-export function exampleSteps(
+export function exampleNetworkSteps(
   { request, view }: OvnLab,
-  prefix: Prefix,
-  labNodes: readonly OvnPlace[],
+  prefix: OvnProgramPrefix,
+  labNodes: readonly OvnNodeAddresses[],
 ): readonly Step[] {
   if (request.settings['example'] !== true) return [];
   const nodeAt = (index: number) => labNodes[index % labNodes.length]?.node ?? '';
@@ -50,7 +56,7 @@ export function exampleSteps(
     const workload: Workload = {
       name,
       node: nodeAt(index),
-      mac: macOf(address),
+      mac: deriveMacAddress(address),
       address: `${address}/24`,
       gateway: `${subnets[onSwitch]}.1`,
     };
@@ -65,7 +71,7 @@ export function exampleSteps(
         ...routedSwitch(name),
         ...placedWorkloads
           .filter(({ onSwitch }) => onSwitch === name)
-          .flatMap(({ workload }) => logicalPort(name, workload)),
+          .flatMap(({ workload }) => buildLogicalPortArgs(name, workload)),
       ),
     ),
     nbctl(
@@ -87,7 +93,7 @@ export function exampleSteps(
   );
   // Only workloads on other nodes are pinged, because a ping to one on the same node would not leave its kernel.
   const targets = placedWorkloads.filter(({ onSwitch, workload }) => onSwitch !== 'web' && workload.node !== nodeAt(0));
-  const addresses = [`${subnets.web}.1`, ...targets.map(({ workload }) => withoutLength(workload.address))];
+  const addresses = [`${subnets.web}.1`, ...targets.map(({ workload }) => stripPrefixLength(workload.address))];
   const pings = addresses.map((address) =>
     on(nodeAt(0), 'ping', '-q', '-c', '1', '-i', '0.05', '-w', '30', '-I', 'web-1', address),
   );
@@ -110,7 +116,7 @@ function routedSwitch(name: Switch): readonly string[] {
   const address = `${subnets[name]}.1`;
   return [
     `--may-exist ls-add ${name}`,
-    `--may-exist lrp-add edge edge-${name} ${macOf(address)} ${address}/24`,
+    `--may-exist lrp-add edge edge-${name} ${deriveMacAddress(address)} ${address}/24`,
     `--may-exist lsp-add ${name} ${name}-edge`,
     `lsp-set-type ${name}-edge router`,
     `lsp-set-addresses ${name}-edge router`,

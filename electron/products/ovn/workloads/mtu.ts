@@ -1,4 +1,4 @@
-import { shellLine } from '../../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import { on } from '../../../core/recipes/commands.ts';
 
@@ -16,8 +16,12 @@ const tunnelOverheadBytes = 58;
  * administrator chose it.
  * @param before other commands of ovs-vsctl for the same transaction, ending with `--`
  */
-export function mtuCommand(node: string, vsctl = 'ovs-vsctl', before: readonly string[] = []): NodeCommand {
+export function buildWorkloadMtuCommand(
+  node: string,
+  vsctl = 'ovs-vsctl',
+  before: readonly string[] = [],
+): NodeCommand {
   const smallest = '$(sort -n /sys/class/net/eth[0-9]*/mtu | head -n 1)';
-  const set = shellLine([vsctl, '--timeout=20', ...before, 'set', 'interface', 'br-int']);
+  const set = formatShellLine([vsctl, '--timeout=20', ...before, 'set', 'interface', 'br-int']);
   return on(node, 'sh', '-c', `${set} mtu_request=$((${smallest} - ${tunnelOverheadBytes}))`);
 }

@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
-import { withoutLength } from '../../../../shared/network/network.ts';
+import { stripPrefixLength } from '../../../../shared/network/network.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
-import { isIpv6, subnetOf } from '../../../lib/ip.ts';
+import { isIpv6, getSubnet } from '../../../lib/ip.ts';
 import { on } from '../../../core/recipes/commands.ts';
-import { datapathOf } from '../datapath.ts';
-import { mtuCommand } from './mtu.ts';
+import { getDatapathType } from '../datapath.ts';
+import { buildWorkloadMtuCommand } from './mtu.ts';
 
 /** The prefix of OVN's program names in a recipe: `microovn.` or none. */
-export type Prefix = '' | 'microovn.';
+export type OvnProgramPrefix = '' | 'microovn.';
 
 /** A port of a logical switch that is an interface of a node, in place of a virtual machine. */
 export interface Workload {
@@ -33,12 +33,12 @@ const validInterfaceName =
 /**
  * Returns the name of a workload's interface: the workload's own name if possible, otherwise one derived from its hash.
  */
-export const interfaceOf = (name: string): string =>
+export const getWorkloadInterfaceName = (name: string): string =>
   validInterfaceName.test(name) ? name : `tap-${createHash('sha256').update(name).digest('hex').slice(0, 10)}`;
 
 /** Returns the arguments of `ovn-nbctl` that create a workload's logical port, if it does not exist. */
-export function logicalPort(onSwitch: string, { name, mac, address }: Workload): readonly string[] {
-  const addresses = `${mac} ${withoutLength(address)}`;
+export function buildLogicalPortArgs(onSwitch: string, { name, mac, address }: Workload): readonly string[] {
+  const addresses = `${mac} ${stripPrefixLength(address)}`;
   return ['--', '--may-exist', 'lsp-add', onSwitch, name, '--', 'lsp-set-addresses', name, addresses];
 }
 
@@ -49,9 +49,13 @@ const quoted = (address: string) => (isIpv6(address) ? `"${address}"` : address)
  * Builds the commands that create a workload's interface. The node reads the `quorate-` keys at each start, and sets
  * the address and the routes.
  */
-export function plugCommands(request: LabRequest, prefix: Prefix, workload: Workload): readonly NodeCommand[] {
+export function plugCommands(
+  request: LabRequest,
+  prefix: OvnProgramPrefix,
+  workload: Workload,
+): readonly NodeCommand[] {
   const { name, node, mac, address, gateway, version } = workload;
-  const device = interfaceOf(name);
+  const device = getWorkloadInterfaceName(name);
   const bridge = [
     '--may-exist',
     'add-br',
@@ -60,7 +64,7 @@ export function plugCommands(request: LabRequest, prefix: Prefix, workload: Work
     'set',
     'bridge',
     'br-int',
-    `datapath_type=${datapathOf(request)}`,
+    `datapath_type=${getDatapathType(request)}`,
   ];
   return [
     on(
@@ -70,22 +74,22 @@ export function plugCommands(request: LabRequest, prefix: Prefix, workload: Work
       `external-ids:iface-id=${/^[\w-]+$/.test(name) ? name : JSON.stringify(name)}`,
       ...(version === undefined ? [] : [`external-ids:iface-id-ver=${JSON.stringify(version)}`]),
       `external-ids:quorate-address=${quoted(address)}`,
-      `external-ids:quorate-subnet=${quoted(subnetOf(address) ?? '')}`,
+      `external-ids:quorate-subnet=${quoted(getSubnet(address) ?? '')}`,
       ...(gateway === null ? [] : [`external-ids:quorate-gateway=${quoted(gateway)}`]),
     ),
-    mtuCommand(node, `${prefix}ovs-vsctl`),
+    buildWorkloadMtuCommand(node, `${prefix}ovs-vsctl`),
     on(node, 'workload-ports'),
   ];
 }
 
 /** Builds a command that waits until ovn-controller has bound a workload's port and installed the flows. */
-export const installedCommand = (prefix: Prefix, { name, node }: Workload): NodeCommand =>
+export const installedCommand = (prefix: OvnProgramPrefix, { name, node }: Workload): NodeCommand =>
   on(
     node,
     `${prefix}ovs-vsctl`,
     '--timeout=30',
     'wait-until',
     'interface',
-    interfaceOf(name),
+    getWorkloadInterfaceName(name),
     'external-ids:ovn-installed=true',
   );

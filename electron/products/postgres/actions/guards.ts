@@ -1,15 +1,15 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
-import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
+import { actionRemedy, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
-import { databaseOf } from '../server-state.ts';
-import { replicaOn, responds } from '../../../core/recipes/promote-by-hand.ts';
+import { requirePostgresDatabase } from '../server-state.ts';
+import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 
 /**
  * Returns the node of an action, after checking that it is running and so can run commands.
  * @throws LabError 'node/not-running' with field `node`
  */
-export function runningNode(actionRequest: NodeActionRequest): string {
+export function requireRunningActionNode(actionRequest: NodeActionRequest): string {
   const { node } = actionRequest;
   if (actionRequest.found.nodes.some((one) => one.node === node && one.state === 'running')) return node;
   throw new LabError('node/not-running', `${node} is not running.`, { field: 'node', fix: `Start ${node}.` });
@@ -19,14 +19,14 @@ export function runningNode(actionRequest: NodeActionRequest): string {
  * Returns the lab's database, after checking that the server on `node` responds.
  * @throws LabError 'node/not-running' with field `node`
  */
-export function respondingDatabase(actionRequest: ActionRequest, node: string): DatabaseView {
-  const database = databaseOf(actionRequest);
-  if (responds(database, node)) return database;
-  const isStopped = replicaOn(database, node)?.kind === 'stopped';
+export function requireRespondingServer(actionRequest: ActionRequest, node: string): DatabaseView {
+  const database = requirePostgresDatabase(actionRequest);
+  if (respondsWithRole(database, node)) return database;
+  const isStopped = findReplica(database, node)?.kind === 'stopped';
   throw new LabError('node/not-running', `The server of ${node} ${isStopped ? 'is stopped' : 'does not respond'}.`, {
     field: 'node',
     fix: isStopped
-      ? `Start it: ${quoted(actionRequest.request.name, actionRemedy('start-server', node))}`
+      ? `Start it: ${quoteRemedy(actionRequest.request.name, actionRemedy('start-server', node))}`
       : `Start ${node}.`,
   });
 }
@@ -36,7 +36,7 @@ export function respondingDatabase(actionRequest: ActionRequest, node: string): 
  * anything more.
  * @throws LabError 'input/invalid' with field `node`
  */
-export function refuseBlocked(replica: Replica | undefined): void {
+export function assertStandbyNotBlocked(replica: Replica | undefined): void {
   if (replica?.impaired?.cause !== 'blocked') return;
   const { message, fix } = replica.impaired;
   throw new LabError('input/invalid', `${message}.`, { field: 'node', ...(fix === undefined ? {} : { fix }) });

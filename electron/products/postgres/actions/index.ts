@@ -5,7 +5,7 @@ import { replayAction, startServerAction } from './servers.ts';
 import { synchronousAction } from './synchronous.ts';
 
 /** The actions of the PostgreSQL recipe, in the order in which menus show them. */
-export const actions: readonly RecipeAction[] = [
+export const postgresActions: readonly RecipeAction[] = [
   promoteAction,
   rejoinAction,
   synchronousAction,

@@ -1,9 +1,9 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { isCutFrom, type Replica } from '../../../../shared/model/database.ts';
-import { inSync } from '../../../../shared/verdict/activity.ts';
-import { quoted } from '../../../../shared/verdict/remedy.ts';
+import { listReplicatingBackups } from '../../../../shared/verdict/activity.ts';
+import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
@@ -13,23 +13,32 @@ import type { NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
 import {
   asPostgres,
-  dataFolder,
-  follow,
+  postgresDataFolder,
+  followPrimaryCommand,
   killServer,
   promoteServer,
   restartServer,
-  rewindTo,
-  sql,
+  rewindCommand,
+  psqlCommand,
   startServer,
 } from '../commands.ts';
-import { steps } from '../deploy.ts';
-import { missingStandby, status } from '../health-step.ts';
-import { hostOf } from '../server-state.ts';
-import { replicaOn, responds } from '../../../core/recipes/promote-by-hand.ts';
-import { refuseBlocked, respondingDatabase } from './guards.ts';
-import { compareAgainStep, compareStep, unblockStep, type Promotion } from './promote-checks.ts';
-import { stopStep } from './standby-steps.ts';
-import { beyondCut, leaveSteps, refuseAlone } from '../../../core/recipes/across-cuts.ts';
+import { withoutEmptySteps } from '../deploy.ts';
+import { missingStandby, replicationStatusCommand } from '../health-step.ts';
+import { getPostgresHost } from '../server-state.ts';
+import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
+import { assertStandbyNotBlocked, requireRespondingServer } from './guards.ts';
+import {
+  recheckCandidateStep,
+  checkCandidateStep,
+  unblockFollowersStep,
+  type PromotionParticipants,
+} from './promote-checks.ts';
+import { stopServersStep } from './standby-steps.ts';
+import {
+  listNodesBeyondCut,
+  unreachableNodesSteps,
+  refuseIsolatedCandidate,
+} from '../../../core/recipes/across-cuts.ts';
 
 /** The action that makes a standby the primary. The lab has no failover manager, so nothing does this automatically. */
 export const promoteAction = nodeAction({
@@ -62,31 +71,22 @@ export const promoteAction = nodeAction({
  */
 function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
   const promotion = classifyParticipants(actionRequest);
-  const {
-    node,
-    old: oldPrimaries,
-    standbys,
-    following,
-    silent: unresponsive,
-    far: partitioned,
-    farStandbys: partitionedStandbys,
-    demoted,
-    database,
-  } = promotion;
-  const host = hostOf(actionRequest, node);
+  const { node, oldPrimaries, standbys, following, unresponsive, partitioned, partitionedStandbys, demoted, database } =
+    promotion;
+  const host = getPostgresHost(actionRequest, node);
   const rewound = oldPrimaries.filter((one) => following.includes(one));
   // Do not wait for standbys whose replay is paused, because they only connect to the new primary once it is resumed.
-  const replayPaused = following.filter((one) => replicaOn(database, one)?.sync?.paused === true);
+  const replayPaused = following.filter((one) => findReplica(database, one)?.sync?.paused === true);
   const awaited = following.filter((one) => !replayPaused.includes(one));
   return [
-    ...leaveSteps(
+    ...unreachableNodesSteps(
       node,
       partitioned,
-      quorumOf(database).leaders.filter((one) => partitioned.includes(one)),
+      getQuorum(database).leaders.filter((one) => partitioned.includes(one)),
     ),
     ...(demoted.length + standbys.length + unresponsive.length + partitionedStandbys.length === 0
       ? []
-      : [compareStep(promotion)]),
+      : [checkCandidateStep(promotion)]),
     ...fenceSteps(promotion),
     commandsStep('promote', `Promote ${node}`, [[promoteServer(node)]], {
       timeout: 70_000,
@@ -94,15 +94,18 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
       // the server has.
       undo: [restartServer(node)],
       undoAtOnce: true,
-      noWayBack: { hadNoEffect: asPostgres(node, 'test', '-e', `${dataFolder}/standby.signal`), mustFinish: true },
+      noWayBack: {
+        hadNoEffect: asPostgres(node, 'test', '-e', `${postgresDataFolder}/standby.signal`),
+        mustFinish: true,
+      },
     }),
-    ...steps(
-      commandsStep('follow', `Let ${listed([...standbys, ...rewound].toSorted())} follow ${node}`, [
-        ...standbys.map((one) => [follow(one, host)]),
-        ...rewound.map((one) => [rewindTo(one, host), startServer(one)]),
+    ...withoutEmptySteps(
+      commandsStep('follow', `Let ${formatList([...standbys, ...rewound].toSorted())} follow ${node}`, [
+        ...standbys.map((one) => [followPrimaryCommand(one, host)]),
+        ...rewound.map((one) => [rewindCommand(one, host), startServer(one)]),
       ]),
     ),
-    ...(following.length === 0 ? [] : [unblockStep(promotion)]),
+    ...(following.length === 0 ? [] : [unblockFollowersStep(promotion)]),
     {
       kind: 'wait',
       id: 'settled',
@@ -115,17 +118,17 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
           describeResult(view, node, partitioned),
           ...replayPaused.map((one) => `${one} follows when its replay is resumed.`),
         ].join(' '),
-      script: [status(node)],
+      script: [replicationStatusCommand(node)],
     },
   ];
 }
 
 /** Returns the steps that fence the old primaries, so that no other server accepts writes, now or when it resumes. */
-function fenceSteps(promotion: Promotion): readonly Step[] {
-  const { old: oldPrimaries, hung, paused } = promotion;
+function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
+  const { oldPrimaries, hung, paused } = promotion;
   const kill = commandsStep(
     'fence',
-    `Kill the primary on ${listed(hung)}, which does not respond`,
+    `Kill the primary on ${formatList(hung)}, which does not respond`,
     hung.map((one) => [killServer(one)]),
     {
       undo: hung.map(restartServer),
@@ -136,18 +139,18 @@ function fenceSteps(promotion: Promotion): readonly Step[] {
   const killPausedNodes: Step = {
     kind: 'power-cut',
     id: 'power-cut',
-    title: `Kill ${listed(paused)}, the paused primary`,
+    title: `Kill ${formatList(paused)}, the paused primary`,
     timeout: 30_000,
     nodes: paused,
   };
   return [
-    ...steps(
-      stopStep(`Stop the primary on ${listed(oldPrimaries)}`, oldPrimaries, (one) =>
+    ...withoutEmptySteps(
+      stopServersStep(`Stop the primary on ${formatList(oldPrimaries)}`, oldPrimaries, (one) =>
         dropUnresponsiveStandbys(promotion, one),
       ),
       kill,
     ),
-    ...(oldPrimaries.length + hung.length === 0 ? [] : [compareAgainStep(promotion)]),
+    ...(oldPrimaries.length + hung.length === 0 ? [] : [recheckCandidateStep(promotion)]),
     ...(paused.length === 0 ? [] : [killPausedNodes]),
   ];
 }
@@ -156,24 +159,24 @@ function fenceSteps(promotion: Promotion): readonly Step[] {
  * Classifies the other nodes for the promotion of `node`.
  * @throws LabError 'input/invalid' | 'node/not-running' with field `node` if this server cannot become the primary
  */
-function classifyParticipants(actionRequest: NodeActionRequest): Promotion {
+function classifyParticipants(actionRequest: NodeActionRequest): PromotionParticipants {
   const { node } = actionRequest;
-  const database = respondingDatabase(actionRequest, node);
-  const candidate = replicaOn(database, node);
+  const database = requireRespondingServer(actionRequest, node);
+  const candidate = findReplica(database, node);
   if (candidate?.leads === true)
     throw new LabError('input/invalid', `${node} is already a primary.`, {
       field: 'node',
       fix: 'If another node does not follow it, make that node a standby.',
     });
-  refuseBlocked(candidate);
+  assertStandbyNotBlocked(candidate);
   const others = actionRequest.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
-  if (others.length > 0) refuseAlone(actionRequest.request.name, database, node);
-  const beyondPartition = beyondCut(actionRequest.view, node);
+  if (others.length > 0) refuseIsolatedCandidate(actionRequest.request.name, database, node);
+  const beyondPartition = listNodesBeyondCut(actionRequest.view, node);
   const sameSide = others.filter((one) => !beyondPartition.includes(one.node));
   const partitioned = others.filter(
     (one) => beyondPartition.includes(one.node) && one.kind !== 'none' && one.kind !== 'gone',
   );
-  const responding = sameSide.filter((one) => responds(database, one.node));
+  const responding = sameSide.filter((one) => respondsWithRole(database, one.node));
   const connected = responding.filter(({ cut }) => cut !== true);
   if (candidate?.cut === true && connected.length > 0)
     throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor standbys would reach it.`, {
@@ -192,17 +195,19 @@ function classifyParticipants(actionRequest: NodeActionRequest): Promotion {
   const isPrimary = ({ node: name, leads }: Replica) =>
     leads ?? (oldPrimaries.length === 0 && database.replicas.some(({ sync }) => sync?.node === name));
   return {
-    asked: actionRequest,
+    actionRequest,
     database,
     node,
-    old: oldPrimaries,
+    oldPrimaries,
     standbys: names(responding.filter(({ leads }) => leads === false)),
     following: names(connected.filter((one) => !isCutFrom(one, node))),
-    far: names(partitioned),
-    farStandbys: names(
-      partitioned.filter((one) => one.answers && one.leads === false && !inSync(database).includes(one)),
+    partitioned: names(partitioned),
+    partitionedStandbys: names(
+      partitioned.filter(
+        (one) => one.answers && one.leads === false && !listReplicatingBackups(database).includes(one),
+      ),
     ),
-    silent: names(unresponsive),
+    unresponsive: names(unresponsive),
     hung: names(unresponsive.filter((one) => one.kind === 'unknown' && isPrimary(one))),
     paused: names(sameSide.filter((one) => one.kind === 'frozen' && isPrimary(one))),
     demoted: names(
@@ -221,20 +226,20 @@ function classifyParticipants(actionRequest: NodeActionRequest): Promotion {
  * Returns the command that terminates a primary's connections to standbys that cannot confirm. Otherwise its shutdown
  * would wait a minute for each of them (`wal_sender_timeout`).
  */
-function dropUnresponsiveStandbys({ asked: actionRequest, database }: Promotion, primary: string) {
-  const isCut = replicaOn(database, primary)?.cut === true;
+function dropUnresponsiveStandbys({ actionRequest, database }: PromotionParticipants, primary: string) {
+  const isCut = findReplica(database, primary)?.cut === true;
   const hosts = database.replicas
     .filter(
       (one) => one.node !== primary && (isCut || !one.answers || one.cut || one.impaired || isCutFrom(one, primary)),
     )
-    .map(({ node }) => `'${hostOf(actionRequest, node)}'`);
+    .map(({ node }) => `'${getPostgresHost(actionRequest, node)}'`);
   const statement = `SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE client_addr IN (${hosts.join(', ')})`;
-  return hosts.length === 0 ? [] : [sql(primary, statement)];
+  return hosts.length === 0 ? [] : [psqlCommand(primary, statement)];
 }
 
 function findUnmetCondition({ databases }: LabView, node: string, others: readonly string[]): string | null {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
-  if (database === undefined || !quorumOf(database).leaders.includes(node)) return `${node} is still a standby`;
+  if (database === undefined || !getQuorum(database).leaders.includes(node)) return `${node} is still a standby`;
   for (const other of others) {
     const missing = missingStandby(database, other);
     if (missing !== null) return `${other}: ${missing}`;
@@ -248,18 +253,18 @@ function findUnmetCondition({ databases }: LabView, node: string, others: readon
  */
 function describeResult({ name, databases }: LabView, node: string, partitioned: readonly string[]): string {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
-  const timeline = database === undefined ? null : (replicaOn(database, node)?.term ?? null);
+  const timeline = database === undefined ? null : (findReplica(database, node)?.term ?? null);
   const summary = `${node} is the primary${timeline === null ? '' : ` on timeline ${timeline}`}.`;
-  const otherPrimaries = database === undefined ? [] : quorumOf(database).leaders.filter((one) => one !== node);
-  const splitBrainNote = `${listed(otherPrimaries)} is beyond the cut and still a primary, which is split brain: what it acknowledges never reaches ${node}.`;
+  const otherPrimaries = database === undefined ? [] : getQuorum(database).leaders.filter((one) => one !== node);
+  const splitBrainNote = `${formatList(otherPrimaries)} is beyond the cut and still a primary, which is split brain: what it acknowledges never reaches ${node}.`;
   if (otherPrimaries.some((one) => partitioned.includes(one)))
-    return `${summary} ${splitBrainNote} After ${quoted(name, { do: 'heal' })}, make it a standby.`;
+    return `${summary} ${splitBrainNote} After ${quoteRemedy(name, { do: 'heal' })}, make it a standby.`;
   if (otherPrimaries.length > 0)
-    return `${summary} ${listed(otherPrimaries)} still accepts writes, which is split brain.`;
+    return `${summary} ${formatList(otherPrimaries)} still accepts writes, which is split brain.`;
   const unresponsive = (database?.replicas ?? [])
     .filter((one) => one.node !== node && !one.answers)
     .map((one) => one.node);
   return unresponsive.length === 0
     ? summary
-    : `${summary} ${listed(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond. When the old primary is back, make it a standby.`;
+    : `${summary} ${formatList(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond. When the old primary is back, make it a standby.`;
 }

@@ -1,29 +1,36 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { quoted } from '../../../../shared/verdict/remedy.ts';
+import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { Operator, Step } from '../../../core/steps/step.ts';
 import { procedureStep } from '../../../core/recipes/commands.ts';
-import { guard, guardSteps } from '../../../core/recipes/guard/guard.ts';
-import { consentTo, forceParameter } from '../../../core/recipes/losses.ts';
+import { runGuard, guardSteps } from '../../../core/recipes/guard/guard.ts';
+import { getActionConsent, forceParameter } from '../../../core/recipes/losses.ts';
 import type { NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
-import { query, asPostgres, awaitServer, dataFolder, restartServer, sql } from '../commands.ts';
-import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
-import { postgresCopies } from '../copies/copies.ts';
-import type { Copy } from '../copies/history.ts';
-import { askServer } from '../copies/read-copy.ts';
-import { missingStandby, status } from '../health-step.ts';
-import { databaseOf, hostOf, primaryOf } from '../server-state.ts';
-import { replicaOn, responds } from '../../../core/recipes/promote-by-hand.ts';
-import { runningNode } from './guards.ts';
-import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
-import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
+import {
+  psqlQueryCommand,
+  asPostgres,
+  awaitServer,
+  postgresDataFolder,
+  restartServer,
+  psqlCommand,
+} from '../commands.ts';
+import { describeCommitLoss, readWalState, readStoppedWalState } from '../replicas/compare.ts';
+import { postgresReplicaComparer } from '../replicas/replica-comparer.ts';
+import type { WalState } from '../replicas/history.ts';
+import { queryWalState } from '../replicas/read-wal-state.ts';
+import { missingStandby, replicationStatusCommand } from '../health-step.ts';
+import { requirePostgresDatabase, getPostgresHost, requirePrimaryNode } from '../server-state.ts';
+import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
+import { requireRunningActionNode } from './guards.ts';
+import { planBaseBackupReplacement, planRewindReplacement, findRewindObstacle } from './replace-data.ts';
+import { checkReplicationLogin, ensureReplicationSlot, stopServersStep } from './standby-steps.ts';
 import { refuseCutSource } from '../../../core/recipes/across-cuts.ts';
-import { hasOnlyTestRows } from '../../../core/recipes/guard/own-data.ts';
-import { digestOf, hasOnlyAnalyzed, mayHaveWritten } from '../own-data.ts';
-import { unloggedOnPrimary } from '../unlogged.ts';
-import { apart } from '../../../core/recipes/bring-back.ts';
+import { hasOnlyTestRows } from '../../../core/recipes/guard/test-rows.ts';
+import { computeDataDigest, hasOnlyAnalyzed, mayHaveWrittenSinceFork } from '../user-data.ts';
+import { findUnloggedLossOnPrimary } from '../unlogged.ts';
+import { planIsolatedRestart } from '../../../core/recipes/isolated-restart.ts';
 
 /** The action that brings an old primary back as a standby, or repairs a standby that does not replicate. */
 export const rejoinAction = nodeAction({
@@ -38,7 +45,7 @@ export const rejoinAction = nodeAction({
       {
         key: 'how',
         title: 'Data',
-        help: 'Copying everything also works if the data is damaged or too old. It takes longer, and needs room for both copies.',
+        help: 'Copying everything also works if the data is damaged or too old. It takes longer, and needs disk space for both copies.',
         type: 'choice',
         default: 'rewind',
         choices: [
@@ -53,7 +60,7 @@ export const rejoinAction = nodeAction({
   plan: planRejoin,
 });
 
-const standbySignal = `${dataFolder}/standby.signal`;
+const standbySignal = `${postgresDataFolder}/standby.signal`;
 
 /**
  * The steps that bring back an old primary which is stopped, paused or disconnected, without letting it accept writes.
@@ -69,13 +76,13 @@ interface SafeReturn {
  * as a standby.
  */
 function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
-  const database = databaseOf(actionRequest);
+  const database = requirePostgresDatabase(actionRequest);
   const safeReturn = planSafeReturn(actionRequest, database);
-  const node = safeReturn === null ? runningNode(actionRequest) : actionRequest.node;
-  const primary = otherPrimary(database, node);
+  const node = safeReturn === null ? requireRunningActionNode(actionRequest) : actionRequest.node;
+  const primary = requirePrimaryToFollow(database, node);
   refuseCutSource(actionRequest.request.name, database, node, primary);
-  const host = hostOf(actionRequest, primary);
-  const initialKind = replicaOn(database, node)?.kind;
+  const host = getPostgresHost(actionRequest, primary);
+  const initialKind = findReplica(database, node)?.kind;
   const kind = safeReturn?.kind ?? initialKind;
   if (kind === 'none')
     throw new LabError('input/invalid', `${node} has no copy of the database.`, {
@@ -85,46 +92,51 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
   const isStopped = kind === 'stopped';
   const usesBaseBackup = actionRequest.settings['how'] === 'copy';
   const settings = { how: 'copy', ...(actionRequest.settings['force'] === true ? { force: true } : {}) };
-  const copyCommand = quoted(actionRequest.request.name, { do: 'action', action: 'rejoin', node, settings });
-  const { prepare, replace } = usesBaseBackup ? byCopy(node, host) : byRewind(node, host, { isStopped, copyCommand });
+  const copyCommand = quoteRemedy(actionRequest.request.name, { do: 'action', action: 'rejoin', node, settings });
+  const { prepare, replace } = usesBaseBackup
+    ? planBaseBackupReplacement(node, host)
+    : planRewindReplacement(node, host, { isStopped, copyCommand });
 
-  const isUnresponsive = !responds(database, node);
+  const isUnresponsive = !respondsWithRole(database, node);
   const demotion = { does: 'demote', database, node } as const;
   // The description of the node's extra commits, if they were found to change no user data, e.g. those of a drill's
   // clients. It contains their number, so any later commit makes it differ.
   let harmlessCommits: string | null = null;
   // The state of the node's replica when it last had nothing to lose.
-  let lastSafeState: Copy | null = null;
+  let lastSafeState: WalState | null = null;
 
   // Fails without `force` if the node has commits or unlogged tables that would be lost. `isFirst` is false for the
   // check after the stop.
   async function compare(
     operator: Operator,
-    replicaState: Copy | null,
+    replicaState: WalState | null,
     isFirst: boolean,
     role = kind,
   ): Promise<string> {
-    const primaryState = await askServer(operator, primary);
-    const extraCommits = await lossOf(operator, node, replicaState, primaryState);
-    const pair = { source: node, keeper: primary };
+    const primaryState = await queryWalState(operator, primary);
+    const extraCommits = await describeCommitLoss(operator, node, replicaState, primaryState);
+    const pair = { source: node, survivor: primary };
     const mayBeHarmless =
-      extraCommits !== null && isFirst && !isStopped && !(await mayHaveWritten(operator, replicaState, primaryState));
-    if (mayBeHarmless && (await hasOnlyTestRows(digestOf, operator, pair, null)) === true)
+      extraCommits !== null &&
+      isFirst &&
+      !isStopped &&
+      !(await mayHaveWrittenSinceFork(operator, replicaState, primaryState));
+    if (mayBeHarmless && (await hasOnlyTestRows(computeDataDigest, operator, pair, null)) === true)
       harmlessCommits = extraCommits;
     if (extraCommits === null || extraCommits === harmlessCommits) lastSafeState = replicaState;
     else if (!isFirst && (await hasOnlyAnalyzed(operator, lastSafeState, replicaState))) harmlessCommits = extraCommits;
-    const obstacle = isFirst && !usesBaseBackup ? await whyNoRewind(operator, replicaState, primaryState) : null;
+    const obstacle = isFirst && !usesBaseBackup ? await findRewindObstacle(operator, replicaState, primaryState) : null;
     const readOnlyNote = safeReturn !== null && role === 'standby' ? `${node} runs again, and can only be read. ` : '';
-    const acceptedLosses = await guard(operator, {
+    const acceptedLosses = await runGuard(operator, {
       changes: [
-        { does: 'replace', database, source: node, keeper: primary },
+        { does: 'replace', database, source: node, survivor: primary },
         ...(isFirst && (role === 'active' || (isUnresponsive && safeReturn === null)) ? [demotion] : []),
       ],
       copies: {
-        ...postgresCopies,
-        lacks: () => Promise.resolve(extraCommits === harmlessCommits ? null : extraCommits),
+        ...postgresReplicaComparer,
+        findMissingWrites: () => Promise.resolve(extraCommits === harmlessCommits ? null : extraCommits),
       },
-      consent: consentTo('rejoin', actionRequest, usesBaseBackup || obstacle !== null ? { how: 'copy' } : {}),
+      consent: getActionConsent('rejoin', actionRequest, usesBaseBackup || obstacle !== null ? { how: 'copy' } : {}),
       instead: (losing) =>
         isUnresponsive && losing.includes(demotion)
           ? null
@@ -143,7 +155,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
     ...(safeReturn !== null && initialKind === 'active'
       ? [
           procedureStep('compare-apart', `Check what only ${node} has`, async (operator) =>
-            compare(operator, await askServer(operator, node), true, initialKind),
+            compare(operator, await queryWalState(operator, node), true, initialKind),
           ),
         ]
       : []),
@@ -152,33 +164,33 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
           'unlogged',
           {
             changes: [demotion],
-            copies: postgresCopies,
-            consent: consentTo('rejoin', actionRequest, usesBaseBackup ? { how: 'copy' } : {}),
+            copies: postgresReplicaComparer,
+            consent: getActionConsent('rejoin', actionRequest, usesBaseBackup ? { how: 'copy' } : {}),
           },
           `Check that ${node} has no unlogged tables`,
         )
       : []),
     ...(safeReturn?.steps ?? []),
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {
-      await checkLogin(operator, node, primary, host);
+      await checkReplicationLogin(operator, node, primary, host);
       const replicaState =
-        safeReturn?.kind === 'standby' ? askServer(operator, node) : readCopy(operator, database, node);
+        safeReturn?.kind === 'standby' ? queryWalState(operator, node) : readWalState(operator, database, node);
       return compare(operator, await replicaState, true);
     }),
     ...prepare,
-    ...(isStopped ? [] : [stopStep(`Stop the server of ${node}`, [node])]),
+    ...(isStopped ? [] : [stopServersStep(`Stop the server of ${node}`, [node])]),
     // Compare again after the stop, because a primary accepts writes until then.
     ...(isStopped || kind === 'standby'
       ? []
       : [
           procedureStep('compare-again', `Check the last writes of ${node}`, async (operator) =>
-            compare(operator, await readStopped(operator, node), false),
+            compare(operator, await readStoppedWalState(operator, node), false),
           ),
         ]),
     ...replace,
     procedureStep('slot', `Check the settings that ${node} got from ${primary}`, async (operator) => {
-      const slot = await provideSlot(operator, node, primary);
-      const delay = await operator.run(query(node, 'SHOW recovery_min_apply_delay'));
+      const slot = await ensureReplicationSlot(operator, node, primary);
+      const delay = await operator.run(psqlQueryCommand(node, 'SHOW recovery_min_apply_delay'));
       return [
         ...(slot === null ? [] : [`${primary} has the slot ${slot}.`]),
         ...(delay === '0' ? [] : [`${node} applies changes ${delay} late (recovery_min_apply_delay).`]),
@@ -194,7 +206,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
         const observed = view.databases.find(({ id }) => id === database.id);
         return observed === undefined ? 'PostgreSQL is not observed' : missingStandby(observed, node);
       },
-      script: [status(primary)],
+      script: [replicationStatusCommand(primary)],
     },
   ];
 }
@@ -203,8 +215,8 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
  * Returns the primary that `node` is to follow. In a split brain of two primaries, that is the other one.
  * @throws LabError 'input/invalid' with field `node`
  */
-export function otherPrimary(database: DatabaseView, node: string): string {
-  const { leaders } = quorumOf(database);
+export function requirePrimaryToFollow(database: DatabaseView, node: string): string {
+  const { leaders } = getQuorum(database);
   const [other, another] = leaders.filter((one) => one !== node);
   if (other !== undefined && another === undefined) return other;
   if (leaders.join() === node)
@@ -212,7 +224,7 @@ export function otherPrimary(database: DatabaseView, node: string): string {
       field: 'node',
       fix: 'Promote a standby instead. This node then follows it.',
     });
-  return primaryOf(database);
+  return requirePrimaryNode(database);
 }
 
 /**
@@ -222,25 +234,27 @@ export function otherPrimary(database: DatabaseView, node: string): string {
 function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView): SafeReturn | null {
   const { node } = actionRequest;
   // The file is writable for all, because the engine creates it as root and pg_rewind writes it again as postgres.
-  const isolation = apart(actionRequest, [database], { file: { path: standbySignal, mode: 0o666, edit: () => '' } });
+  const isolation = planIsolatedRestart(actionRequest, [database], {
+    file: { path: standbySignal, mode: 0o666, edit: () => '' },
+  });
   if (isolation === null) return null;
-  if (!isolation.starts && replicaOn(database, node)?.kind === 'stopped')
+  if (!isolation.starts && findReplica(database, node)?.kind === 'stopped')
     return { steps: [...isolation.wake, isolation.reconnect], kind: 'stopped' };
   const blockWritesStep = procedureStep('hold', `Refuse writes on ${node}`, async (operator) => {
     if (isolation.starts) await operator.run(awaitServer(node));
-    const canQuery = isolation.starts || responds(database, node);
-    if (!canQuery || (await operator.run(query(node, 'SELECT pg_is_in_recovery()'))) !== 't') {
+    const canQuery = isolation.starts || respondsWithRole(database, node);
+    if (!canQuery || (await operator.run(psqlQueryCommand(node, 'SELECT pg_is_in_recovery()'))) !== 't') {
       if (isolation.starts)
-        await guard(operator, {
+        await runGuard(operator, {
           changes: [{ does: 'demote', database, node }],
-          copies: { ...postgresCopies, unreplicated: () => unloggedOnPrimary(operator, node) },
-          consent: consentTo('rejoin', actionRequest),
+          copies: { ...postgresReplicaComparer, findUnreplicatedData: () => findUnloggedLossOnPrimary(operator, node) },
+          consent: getActionConsent('rejoin', actionRequest),
         });
       await operator.run(asPostgres(node, 'touch', standbySignal));
       await operator.run(restartServer(node));
     }
     // Forget any earlier upstream server, which could send it a timeline with which it could not start again.
-    await operator.run(sql(node, 'ALTER SYSTEM RESET primary_conninfo', 'SELECT pg_reload_conf()'));
+    await operator.run(psqlCommand(node, 'ALTER SYSTEM RESET primary_conninfo', 'SELECT pg_reload_conf()'));
     return `${node} can only be read.`;
   });
   return { steps: [...isolation.wake, blockWritesStep, isolation.reconnect], kind: 'standby' };

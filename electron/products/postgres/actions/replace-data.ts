@@ -1,12 +1,19 @@
 import type { Operator, Step } from '../../../core/steps/step.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import { asPostgres, copyFrom, dataFolder, programs, rewindTo, startServer } from '../commands.ts';
-import { findFork } from '../copies/find-fork.ts';
-import { endsBefore, timelineOf, type Copy } from '../copies/history.ts';
-import { segmentsOf, type ServedCopy } from '../copies/read-copy.ts';
+import {
+  asPostgres,
+  baseBackupCommand,
+  postgresDataFolder,
+  postgresBinFolder,
+  rewindCommand,
+  startServer,
+} from '../commands.ts';
+import { findFork } from '../replicas/find-fork.ts';
+import { endsBeforeFork, getCurrentTimeline, type WalState } from '../replicas/history.ts';
+import { listWalSegments, type LiveWalState } from '../replicas/read-wal-state.ts';
 
 /** The steps of one method to replace a node's data with that of the primary. */
-export interface Replacement {
+export interface DataReplacement {
   /** The steps that run while the node's server is still running. */
   readonly prepare: readonly Step[];
   /** The steps that run once the server is stopped. The last of them leaves it running. */
@@ -14,23 +21,23 @@ export interface Replacement {
 }
 
 const timeoutMs = 180_000;
-const [newFolder, oldFolder] = [`${dataFolder}.new`, `${dataFolder}.old`];
+const [newFolder, oldFolder] = [`${postgresDataFolder}.new`, `${postgresDataFolder}.old`];
 
 /**
  * Plans the replacement with `pg_basebackup` from the primary at `host`. The old data is only deleted once a server
  * runs on the new data.
  */
-export function byCopy(node: string, host: string): Replacement {
+export function planBaseBackupReplacement(node: string, host: string): DataReplacement {
   const remove = (...folders: readonly string[]) => asPostgres(node, 'rm', '-rf', ...folders);
   const shell = (line: string) => asPostgres(node, 'sh', '-c', line);
-  const stop = `${programs}/pg_ctl stop --pgdata=${dataFolder} --mode=immediate`;
+  const stop = `${postgresBinFolder}/pg_ctl stop --pgdata=${postgresDataFolder} --mode=immediate`;
   const rollbackOptions = { undoAtOnce: true, nothingToUndo: () => false, timeout: timeoutMs } as const;
   return {
     prepare: [
       commandsStep(
         'copy',
         `Copy the database to ${node}`,
-        [[remove(newFolder, oldFolder), copyFrom(node, host, newFolder)]],
+        [[remove(newFolder, oldFolder), baseBackupCommand(node, host, newFolder)]],
         {
           ...rollbackOptions,
           undo: [remove(newFolder)],
@@ -41,11 +48,18 @@ export function byCopy(node: string, host: string): Replacement {
       commandsStep(
         'swap',
         `Start ${node} with the copy`,
-        [[shell(`mv -T ${dataFolder} ${oldFolder} && mv -T ${newFolder} ${dataFolder}`), startServer(node)]],
+        [
+          [
+            shell(`mv -T ${postgresDataFolder} ${oldFolder} && mv -T ${newFolder} ${postgresDataFolder}`),
+            startServer(node),
+          ],
+        ],
         {
           ...rollbackOptions,
           undo: [
-            shell(`test ! -d ${oldFolder} || { ${stop}; rm -rf ${dataFolder} && mv -T ${oldFolder} ${dataFolder}; }`),
+            shell(
+              `test ! -d ${oldFolder} || { ${stop}; rm -rf ${postgresDataFolder} && mv -T ${oldFolder} ${postgresDataFolder}; }`,
+            ),
           ],
         },
       ),
@@ -58,16 +72,16 @@ export function byCopy(node: string, host: string): Replacement {
  * Plans the replacement with `pg_rewind` from the primary at `host`.
  * @param copyCommand the command that copies everything instead, which is suggested if `pg_rewind` fails
  */
-export function byRewind(
+export function planRewindReplacement(
   node: string,
   host: string,
   { isStopped, copyCommand }: { readonly isStopped: boolean; readonly copyCommand: string },
-): Replacement {
+): DataReplacement {
   const explain = (output: string) => {
     const reason = /pg_rewind: error: (.*)/.exec(output)?.[1];
     return reason === undefined ? null : { message: `pg_rewind cannot repair ${node}: ${reason}.`, fix: copyCommand };
   };
-  const dryRunStep = commandsStep('try', 'Try pg_rewind without changes', [[rewindTo(node, host, '--dry-run')]], {
+  const dryRunStep = commandsStep('try', 'Try pg_rewind without changes', [[rewindCommand(node, host, '--dry-run')]], {
     explain,
   });
   return {
@@ -77,7 +91,7 @@ export function byRewind(
       // running state to roll back to.
       ...(isStopped ? [] : [dryRunStep]),
       // This step cannot be rolled back or cancelled, because a server must not start on partly rewound data.
-      commandsStep('rejoin', `Rewind and start ${node}`, [[rewindTo(node, host), startServer(node)]], {
+      commandsStep('rejoin', `Rewind and start ${node}`, [[rewindCommand(node, host), startServer(node)]], {
         timeout: timeoutMs,
         explain,
         noWayBack: { mustFinish: true },
@@ -90,10 +104,10 @@ export function byRewind(
  * Returns why `pg_rewind` would fail, or would succeed but leave a standby that never replicates. Null if there is no
  * known reason.
  */
-export async function whyNoRewind(
+export async function findRewindObstacle(
   operator: Operator,
-  replicaState: Copy | null,
-  primary: ServedCopy,
+  replicaState: WalState | null,
+  primary: LiveWalState,
 ): Promise<string | null> {
   if (replicaState === null) return 'its data cannot be read';
   const fork = await findFork(operator, replicaState, primary);
@@ -102,12 +116,12 @@ export async function whyNoRewind(
   // there is nothing to do.
   if (
     fork.isTwin === true ||
-    (timelineOf(replicaState) === timelineOf(primary) && fork.index < replicaState.history.length - 1)
+    (getCurrentTimeline(replicaState) === getCurrentTimeline(primary) && fork.index < replicaState.history.length - 1)
   )
-    return `it has its own timeline ${timelineOf(replicaState)}, and ${primary.node} has another one with that number`;
+    return `it has its own timeline ${getCurrentTimeline(replicaState)}, and ${primary.node} has another one with that number`;
   if (fork.mayBeTwin === true) return `it has no write-ahead log in common with ${primary.node} any more`;
-  const neededPosition = endsBefore(replicaState, fork) ? (replicaState.end ?? fork.position) : fork.position;
-  const [oldest] = await segmentsOf(operator, primary);
+  const neededPosition = endsBeforeFork(replicaState, fork) ? (replicaState.end ?? fork.position) : fork.position;
+  const [oldest] = await listWalSegments(operator, primary);
   return oldest !== undefined && oldest.begin > neededPosition
     ? `${primary.node} has removed the write-ahead log that it needs`
     : null;

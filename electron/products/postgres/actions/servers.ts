@@ -1,10 +1,10 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
-import { sql, startServer } from '../commands.ts';
-import { databaseOf } from '../server-state.ts';
-import { replicaOn, responds } from '../../../core/recipes/promote-by-hand.ts';
-import { refuseBlocked, respondingDatabase, runningNode } from './guards.ts';
+import { psqlCommand, startServer } from '../commands.ts';
+import { requirePostgresDatabase } from '../server-state.ts';
+import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
+import { assertStandbyNotBlocked, requireRespondingServer, requireRunningActionNode } from './guards.ts';
 
 /** The action that starts the PostgreSQL server of a running node. Nothing restarts a killed server automatically. */
 export const startServerAction = nodeAction({
@@ -17,11 +17,11 @@ export const startServerAction = nodeAction({
     parameters: [],
   },
   plan: (actionRequest) => {
-    const node = runningNode(actionRequest);
-    const kind = replicaOn(databaseOf(actionRequest), node)?.kind;
+    const node = requireRunningActionNode(actionRequest);
+    const kind = findReplica(requirePostgresDatabase(actionRequest), node)?.kind;
     if (kind === 'none')
       throw new LabError('input/invalid', `${node} has no data.`, { field: 'node', fix: 'Finish the lab first.' });
-    if (responds(databaseOf(actionRequest), node))
+    if (respondsWithRole(requirePostgresDatabase(actionRequest), node))
       throw new LabError('input/invalid', `The server of ${node} is running.`, { field: 'node' });
     return [
       commandsStep('start', `Start the server of ${node}`, [[startServer(node)]]),
@@ -30,9 +30,10 @@ export const startServerAction = nodeAction({
         id: 'answers',
         title: 'Wait until it responds',
         timeout: 20_000,
-        unmet: (view) => (responds(databaseOf({ view }), node) ? null : `the server of ${node} does not respond`),
-        tells: (view) => replicaOn(databaseOf({ view }), node)?.role ?? '',
-        script: [sql(node, 'SELECT pg_is_in_recovery()')],
+        unmet: (view) =>
+          respondsWithRole(requirePostgresDatabase({ view }), node) ? null : `the server of ${node} does not respond`,
+        tells: (view) => findReplica(requirePostgresDatabase({ view }), node)?.role ?? '',
+        script: [psqlCommand(node, 'SELECT pg_is_in_recovery()')],
       },
     ];
   },
@@ -58,17 +59,23 @@ export const replayAction = nodeAction({
   },
   plan: (actionRequest) => {
     const { node } = actionRequest;
-    const replica = replicaOn(respondingDatabase(actionRequest, node), node);
+    const replica = findReplica(requireRespondingServer(actionRequest, node), node);
     if (replica?.leads === true)
       throw new LabError('input/invalid', `${node} is a primary, so it replays nothing.`, {
         field: 'node',
         fix: 'Choose a standby.',
       });
     const paused = actionRequest.settings['paused'] === true;
-    if (!paused) refuseBlocked(replica);
+    if (!paused) assertStandbyNotBlocked(replica);
     return [
       commandsStep('replay', `${paused ? 'Pause' : 'Resume'} replay on ${node}`, [
-        [sql(node, `SELECT pg_wal_replay_${paused ? 'pause' : 'resume'}()`, 'SELECT pg_get_wal_replay_pause_state()')],
+        [
+          psqlCommand(
+            node,
+            `SELECT pg_wal_replay_${paused ? 'pause' : 'resume'}()`,
+            'SELECT pg_get_wal_replay_pause_state()',
+          ),
+        ],
       ]),
       {
         kind: 'wait',
@@ -77,7 +84,7 @@ export const replayAction = nodeAction({
         node,
         timeout: 20_000,
         unmet: ({ databases: [database] }) =>
-          (replicaOn(database, node)?.sync?.paused === true) === paused
+          (findReplica(database, node)?.sync?.paused === true) === paused
             ? null
             : `its replay is ${paused ? 'not' : 'still'} paused`,
         script: [],

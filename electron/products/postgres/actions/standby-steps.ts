@@ -1,13 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { NodeCommand, Operator, StepOf } from '../../../core/steps/step.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import { asPostgres, connectionTo, query, restartServer, stopServer } from '../commands.ts';
+import { asPostgres, buildPrimaryConninfo, psqlQueryCommand, restartServer, stopServer } from '../commands.ts';
 
 /**
  * Returns the step that stops these servers, and restarts them if the action fails later.
  * @param beforeStop returns the commands to run on each node first
  */
-export function stopStep(
+export function stopServersStep(
   title: string,
   nodes: readonly string[],
   beforeStop: (node: string) => readonly NodeCommand[] = () => [],
@@ -22,8 +22,13 @@ export function stopStep(
  * Tests a replication login from a node to its future primary, as its standby and `pg_rewind` will make it.
  * @throws LabError 'input/invalid' with the message of the server or of libpq
  */
-export async function checkLogin(operator: Operator, node: string, primary: string, host: string): Promise<void> {
-  const connection = `${connectionTo(host)} replication=true connect_timeout=10`;
+export async function checkReplicationLogin(
+  operator: Operator,
+  node: string,
+  primary: string,
+  host: string,
+): Promise<void> {
+  const connection = `${buildPrimaryConninfo(host)} replication=true connect_timeout=10`;
   const { exitCode, stderr } = await operator.attempt(
     asPostgres(node, 'psql', connection, '-XAtwc', 'IDENTIFY_SYSTEM'),
   );
@@ -40,11 +45,17 @@ export async function checkLogin(operator: Operator, node: string, primary: stri
  * replicated, so a new primary has none.
  * @returns the slot's name, or null if the standby uses none
  */
-export async function provideSlot(operator: Operator, standby: string, primary: string): Promise<string | null> {
-  const slot = await operator.run(query(standby, 'SHOW primary_slot_name'));
+export async function ensureReplicationSlot(
+  operator: Operator,
+  standby: string,
+  primary: string,
+): Promise<string | null> {
+  const slot = await operator.run(psqlQueryCommand(standby, 'SHOW primary_slot_name'));
   // An empty name means no slot, and the server accepts no other characters (PostgreSQL 17 documentation, 26.2.6.1).
   if (!/^[a-z0-9_]+$/.test(slot)) return null;
   const missing = `NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = '${slot}')`;
-  await operator.run(query(primary, `SELECT pg_create_physical_replication_slot('${slot}', true) WHERE ${missing}`));
+  await operator.run(
+    psqlQueryCommand(primary, `SELECT pg_create_physical_replication_slot('${slot}', true) WHERE ${missing}`),
+  );
   return slot;
 }

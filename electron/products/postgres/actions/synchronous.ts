@@ -1,10 +1,10 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
 import type { RecipeAction } from '../../../core/recipes/recipe.ts';
-import { anyStandby, sql } from '../commands.ts';
-import { databaseOf } from '../server-state.ts';
-import { responds } from '../../../core/recipes/promote-by-hand.ts';
+import { anyStandby, psqlCommand } from '../commands.ts';
+import { requirePostgresDatabase } from '../server-state.ts';
+import { respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 
 /** The action that turns synchronous replication on or off, i.e. whether commits wait for a standby. */
 export const synchronousAction: RecipeAction = {
@@ -25,14 +25,14 @@ export const synchronousAction: RecipeAction = {
     ],
   },
   plan: (actionRequest) => {
-    const database = databaseOf(actionRequest);
-    const nodes = database.replicas.map(({ node }) => node).filter((node) => responds(database, node));
+    const database = requirePostgresDatabase(actionRequest);
+    const nodes = database.replicas.map(({ node }) => node).filter((node) => respondsWithRole(database, node));
     if (nodes.length === 0) throw new LabError('node/not-running', 'No server responds.');
     const value = actionRequest.settings['on'] === true ? anyStandby : '';
     return [
       commandsStep(
         'synchronous',
-        `Set synchronous_standby_names on ${listed(nodes)}`,
+        `Set synchronous_standby_names on ${formatList(nodes)}`,
         nodes.map((node) => [setSynchronous(node, value)]),
       ),
     ];
@@ -44,4 +44,4 @@ export const synchronousAction: RecipeAction = {
  * promotion.
  */
 export const setSynchronous = (node: string, value: string) =>
-  sql(node, `ALTER SYSTEM SET synchronous_standby_names = '${value}'`, 'SELECT pg_reload_conf()');
+  psqlCommand(node, `ALTER SYSTEM SET synchronous_standby_names = '${value}'`, 'SELECT pg_reload_conf()');

@@ -1,20 +1,27 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { advise, actionRemedy, quoted, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import type { ServerFacts } from './database-view.ts';
-import { canStart } from './stop-causes.ts';
-import { readPosition } from './wal-position.ts';
+import { advise, actionRemedy, quoteRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import type { PostgresServerFacts } from './database-view.ts';
+import { canServerStart } from './stop-causes.ts';
+import { parseWalPosition } from './wal-position.ts';
 
 /**
  * Returns the advice for a PostgreSQL lab without a primary: which standby to promote, or which server to start. The
  * remedy that loses the fewest writes comes first.
  */
-export function failoverAdvice(lab: string, { replicas }: DatabaseView, facts: readonly ServerFacts[]): Advice {
+export function adviseOnPostgresFailover(
+  lab: string,
+  { replicas }: DatabaseView,
+  facts: readonly PostgresServerFacts[],
+): Advice {
   const standbys = replicas
     .filter(({ kind, answers }) => kind === 'standby' && answers)
     .map((replica) => {
       const report = facts.find(({ node }) => node.name === replica.node)?.report;
-      const [position, replayed] = [readPosition(report?.received ?? '') ?? 0n, readPosition(replica.log ?? '') ?? 0n];
+      const [position, replayed] = [
+        parseWalPosition(report?.received ?? '') ?? 0n,
+        parseWalPosition(replica.log ?? '') ?? 0n,
+      ];
       const isReady = replica.cut !== true && replica.impaired?.cause !== 'blocked' && report?.readOnly !== true;
       return { node: replica.node, timeline: replica.term ?? 0, position, replayed, isReady };
     })
@@ -29,7 +36,7 @@ export function failoverAdvice(lab: string, { replicas }: DatabaseView, facts: r
     );
   const findStop = (node: string) => facts.find((one) => one.node.name === node)?.stop ?? null;
   // Leave out servers that fail to start, which have their own warning.
-  const stopped = replicas.filter(({ kind, node }) => kind === 'stopped' && canStart(findStop(node)));
+  const stopped = replicas.filter(({ kind, node }) => kind === 'stopped' && canServerStart(findStop(node)));
   // Only suggest starting the single primary of the newest timeline. An old primary that was replaced would cause a
   // split brain.
   const newestTimeline = Math.max(...replicas.map(({ term }) => term ?? 0));
@@ -51,7 +58,7 @@ export function failoverAdvice(lab: string, { replicas }: DatabaseView, facts: r
   const candidates = standbys.filter((one) => !behind.includes(one) && one.isReady).map(({ node }) => node);
   const mostClause = behind.length === 0 ? '' : `, which ${candidates.length > 1 ? 'have' : 'has'} received most`;
   const promoteHint = best.isReady
-    ? `Promote ${listed(candidates, 'or')}${mostClause}: ${quoted(lab, actionRemedy('promote', best.node))}`
+    ? `Promote ${formatList(candidates, 'or')}${mostClause}: ${quoteRemedy(lab, actionRemedy('promote', best.node))}`
     : `Repair ${best.node}${mostClause}, and then promote it`;
   const advice =
     lagNotes.length === 0 && primary === undefined && best.isReady
@@ -61,7 +68,7 @@ export function failoverAdvice(lab: string, { replicas }: DatabaseView, facts: r
   if (primary === undefined) return { fix: advice, remedies };
   const start = actionRemedy('start-server', primary.node);
   return {
-    fix: `${advice} Or start the server on ${primary.node} again, which keeps all its writes: ${quoted(lab, start)}`,
+    fix: `${advice} Or start the server on ${primary.node} again, which keeps all its writes: ${quoteRemedy(lab, start)}`,
     remedies: [start, ...remedies],
   };
 }

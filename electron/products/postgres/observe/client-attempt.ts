@@ -1,11 +1,11 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
-import { readFile } from '../../../engines/nodes/read-file.ts';
-import type { Attempt } from '../../../core/observers/client-probe.ts';
-import type { Clients } from './clients.ts';
-import { mayBeEncryption, PostgresClient } from './postgres-client.ts';
-import { withoutPath } from '../../../engines/nodes/byte-stream.ts';
+import { readNodeFile } from '../../../engines/nodes/read-file.ts';
+import type { ClientAttempt } from '../../../core/observers/client-probe.ts';
+import type { PostgresClientProfile } from './clients.ts';
+import { mayBeTlsMismatch, PostgresClient } from './postgres-client.ts';
+import { stripSocketPath } from '../../../engines/nodes/byte-stream.ts';
 
 const firstTable = (condition: string) => `(SELECT oid::regclass::text FROM pg_class
   WHERE oid >= 16384 AND relkind IN ('r', 'p') AND relpersistence <> 't' AND relname <> 'quorate_canary' AND ${condition} LIMIT 1)`;
@@ -38,7 +38,7 @@ const emptyWrite = 'SELECT FROM pg_settings WHERE false FOR UPDATE';
  * write costs a transaction ID and write-ahead log, so it is only tried if it is expected to fail, to get the error
  * that clients get. A role that may fill tables but not create them counts as able to write.
  */
-export function writeFor({
+export function buildProbeStatements({
   isReadOnly,
   mayCreate,
   writable,
@@ -59,7 +59,7 @@ export function writeFor({
  * Creates `ClientProbe.attempt` for PostgreSQL: a function that logs in to a server as the lab's clients do, and tests
  * a write. It rejects with the error that a client would get.
  */
-export function attemptAs(clients: Clients): (attempt: Attempt) => Promise<void> {
+export function createClientAttempt(clients: PostgresClientProfile): (attempt: ClientAttempt) => Promise<void> {
   // The routes that need TLS. The choice is remembered, because each wrong one leaves a line in the server's log.
   const needsTls = new Set<string>();
   return async (attempt) => {
@@ -68,11 +68,11 @@ export function attemptAs(clients: Clients): (attempt: Attempt) => Promise<void>
     try {
       await runSession(clients, attempt, tls);
     } catch (firstError) {
-      if (!(firstError instanceof LabError) || !mayBeEncryption(firstError.message)) throw firstError;
+      if (!(firstError instanceof LabError) || !mayBeTlsMismatch(firstError.message)) throw firstError;
       try {
         await runSession(clients, attempt, !tls);
       } catch (secondError) {
-        if (secondError instanceof LabError && mayBeEncryption(secondError.message))
+        if (secondError instanceof LabError && mayBeTlsMismatch(secondError.message))
           throw firstError.code === 'source/unreadable' ? firstError : secondError;
         throw secondError;
       }
@@ -85,7 +85,7 @@ export function attemptAs(clients: Clients): (attempt: Attempt) => Promise<void>
  * Runs one login and test write. The timeout restarts whenever data arrives, because a login takes five round trips and
  * a slow link is not a broken one.
  */
-async function runSession(clients: Clients, attempt: Attempt, tls: boolean): Promise<void> {
+async function runSession(clients: PostgresClientProfile, attempt: ClientAttempt, tls: boolean): Promise<void> {
   const { sockets, address, timeout: timeoutMs, writes } = attempt;
   const timeoutSeconds = Math.ceil(timeoutMs / 1000);
   let stopTimer = () => {};
@@ -102,9 +102,9 @@ async function runSession(clients: Clients, attempt: Attempt, tls: boolean): Pro
   const query = (statement: string) => client.query(statement, [], timeoutMs * 5);
   try {
     const { rows } = await query(writes ? rightsQuery : '');
-    for (const statement of writes ? writeFor(v.parse(rightsSchema, rows[0])) : []) await query(statement);
+    for (const statement of writes ? buildProbeStatements(v.parse(rightsSchema, rows[0])) : []) await query(statement);
   } catch (error) {
-    throw error instanceof LabError ? withoutPath(error) : error;
+    throw error instanceof LabError ? stripSocketPath(error) : error;
   } finally {
     client.close();
     stopTimer();
@@ -112,18 +112,18 @@ async function runSession(clients: Clients, attempt: Attempt, tls: boolean): Pro
 }
 
 async function readPassword(
-  clients: Clients,
-  { sockets, node, from, address, timeout: timeoutMs }: Attempt,
+  clients: PostgresClientProfile,
+  { sockets, node, from, address, timeout: timeoutMs }: ClientAttempt,
 ): Promise<string> {
   const path = `${clients.needsPrivateFile ? 'private' : 'file'}:${clients.passwordFile}`;
-  const file = await readFile(sockets, path, timeoutMs).catch((error: unknown) => {
+  const file = await readNodeFile(sockets, path, timeoutMs).catch((error: unknown) => {
     // oxlint-disable-next-line quorate/own-words -- the words of the C library
     if (!(error instanceof LabError) || !/Operation not permitted/.test(error.message)) throw error;
     throw new LabError('source/unreadable', `${clients.passwordFile} on ${from} has group or world access`, {
       reason: 'open-password-file',
     });
   });
-  const password = clients.passwordIn(file?.toString() ?? '', [node, address.split(':')[1] ?? '']);
+  const password = clients.findPassword(file?.toString() ?? '', [node, address.split(':')[1] ?? '']);
   if (password !== null && password !== '') return password;
   throw new LabError('source/unreadable', `${clients.passwordFile} on ${from} has no password for ${clients.name}`, {
     reason: 'no-password',

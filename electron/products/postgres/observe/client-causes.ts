@@ -1,14 +1,20 @@
 import type { Advice } from '../../../../shared/verdict/remedy.ts';
-import type { Failure } from '../../../core/observers/client-probe.ts';
-import { explain, unknownCause, type KnownCause } from '../../../core/recipes/causes.ts';
-import type { Clients } from './clients.ts';
-import { noSpace, roomAdviceFor } from './low-disk.ts';
-import { clientSetting, type ServerReport } from './report.ts';
-import { allowLine, psqlLine, restartLine, setLine, typed } from './typed.ts';
+import type { ClientFailure } from '../../../core/observers/client-probe.ts';
+import { explainError, unknownCause, type KnownCause } from '../../../core/recipes/causes.ts';
+import type { PostgresClientProfile } from './clients.ts';
+import { noSpaceError, adviseOnNoSpaceError } from './low-disk.ts';
+import { findClientSetting, type ServerReport } from './report.ts';
+import {
+  formatAllowRole,
+  formatPsqlCommand,
+  formatSetAndRestart,
+  formatSetAndReload,
+  adviseShellCommand,
+} from './shell-advice.ts';
 
 /** The context in which a PostgreSQL server has refused a client. */
-export interface Refusing {
-  readonly clients: Clients;
+export interface RefusalContext {
+  readonly clients: PostgresClientProfile;
   /** The report of the server that refused the client. */
   readonly report: ServerReport;
   /** The node with the primary, on which roles and databases are changed. */
@@ -19,14 +25,18 @@ export interface Refusing {
  * Returns the advice for the error that a client got from a PostgreSQL server. The patterns are messages of PostgreSQL
  * 17.
  */
-export function clientAdvice({ node, address, quote, error }: Failure, context: Refusing): Advice {
+export function adviseOnClientError({ node, address, quote, error }: ClientFailure, context: RefusalContext): Advice {
   const { clients, report, primary } = context;
   const { name, passwordFile, recreate = { fix: `The role or the database ${name} does not exist.` } } = clients;
-  const adviseSql = (lead: string, statement: string) => () => typed(lead, primary, psqlLine(statement));
+  const adviseSql = (lead: string, statement: string) => () =>
+    adviseShellCommand(lead, primary, formatPsqlCommand(statement));
   const knownCauses: readonly KnownCause[] = [
-    { pattern: noSpace, advice: ({ input }) => ({ fix: roomAdviceFor(node, input) }) },
+    { pattern: noSpaceError, advice: ({ input }) => ({ fix: adviseOnNoSpaceError(node, input) }) },
     { pattern: /in a read-only transaction/, advice: () => readOnlyAdvice(context) },
-    { pattern: /pg_hba\.conf/, advice: () => typed(`Allow ${name} in pg_hba.conf`, node, allowLine(name, name)) },
+    {
+      pattern: /pg_hba\.conf/,
+      advice: () => adviseShellCommand(`Allow ${name} in pg_hba.conf`, node, formatAllowRole(name, name)),
+    },
     { pattern: /^password authentication failed/, advice: () => passwordAdvice(context) },
     {
       reason: 'no-password',
@@ -34,7 +44,7 @@ export function clientAdvice({ node, address, quote, error }: Failure, context: 
     },
     {
       reason: 'open-password-file',
-      advice: () => typed('libpq ignores such a file', quote.node, `chmod 600 ${passwordFile}`),
+      advice: () => adviseShellCommand('libpq ignores such a file', quote.node, `chmod 600 ${passwordFile}`),
     },
     { pattern: /is not permitted to log in/, advice: adviseSql('Let the role log in', `ALTER ROLE ${name} LOGIN`) },
     {
@@ -64,7 +74,7 @@ export function clientAdvice({ node, address, quote, error }: Failure, context: 
       pattern: /^permission denied for (schema|table) ([a-z_]\w*)$/,
       advice: ([, kind = '', object = '']) => {
         const grant = `GRANT ${kind === 'schema' ? 'USAGE, CREATE ON SCHEMA' : 'INSERT ON'} ${object} TO ${name}`;
-        return typed('Grant the right', primary, `${psqlLine(grant)} ${name}`);
+        return adviseShellCommand('Grant the right', primary, `${formatPsqlCommand(grant)} ${name}`);
       },
     },
     {
@@ -72,7 +82,7 @@ export function clientAdvice({ node, address, quote, error }: Failure, context: 
       advice: () => listenAdvice(node, address.split(':')[1] ?? '', report) ?? unknownCause(),
     },
   ];
-  return explain(quote, knownCauses, error.reason);
+  return explainError(quote, knownCauses, error.reason);
 }
 
 /**
@@ -81,39 +91,53 @@ export function clientAdvice({ node, address, quote, error }: Failure, context: 
  */
 export function listenAdvice(node: string, host: string, { listen, port }: ServerReport): Advice | null {
   if (port !== 5432)
-    return typed(`The server listens on port ${port}`, node, `PGPORT=${port} ${restartLine(['port', 5432])}`);
+    return adviseShellCommand(
+      `The server listens on port ${port}`,
+      node,
+      `PGPORT=${port} ${formatSetAndRestart(['port', 5432])}`,
+    );
   const addresses = listen.split(',').map((one) => one.trim());
   if (['*', '0.0.0.0', host, node].some((one) => addresses.includes(one))) return null;
-  return typed(`listen_addresses is '${listen}'`, node, restartLine(['listen_addresses', "'*'"]));
+  return adviseShellCommand(`listen_addresses is '${listen}'`, node, formatSetAndRestart(['listen_addresses', "'*'"]));
 }
 
 /**
  * Finds the level at which `default_transaction_read_only` is on (server, database or role), and advises how to turn it
  * off there.
  */
-function readOnlyAdvice({ clients: { name }, report, primary }: Refusing): Advice {
+function readOnlyAdvice({ clients: { name }, report, primary }: RefusalContext): Advice {
   const setting = 'default_transaction_read_only';
-  const override = clientSetting(report, setting);
+  const override = findClientSetting(report, setting);
   if (override === undefined)
-    return report.readOnly ? typed(`${setting} is on`, primary, setLine(setting, 'off')) : unknownCause();
+    return report.readOnly
+      ? adviseShellCommand(`${setting} is on`, primary, formatSetAndReload(setting, 'off'))
+      : unknownCause();
   const role = override.forRole ? `ROLE ${name}${override.forDatabase ? ` IN DATABASE ${name}` : ''}` : 'ROLE ALL';
   const target = override.forDatabase && !override.forRole ? `DATABASE ${name}` : role;
   const scope = override.forRole ? `the role ${name}` : override.forDatabase ? `the database ${name}` : 'all roles';
   // The superuser's own session can be read-only too, so it must first turn the setting off for itself.
   const preamble = report.readOnly || target === 'ROLE ALL' ? [`SET ${setting} = off`] : [];
-  return typed(`${setting} is on for ${scope}`, primary, psqlLine(...preamble, `ALTER ${target} RESET ${setting}`));
+  return adviseShellCommand(
+    `${setting} is on for ${scope}`,
+    primary,
+    formatPsqlCommand(...preamble, `ALTER ${target} RESET ${setting}`),
+  );
 }
 
 /**
  * Finds out why authentication failed. The server gives a client the same error for a wrong password, an expired one,
  * and a role that does not exist.
  */
-function passwordAdvice({ clients, report, primary }: Refusing): Advice {
+function passwordAdvice({ clients, report, primary }: RefusalContext): Advice {
   const { name, passwordFile, printPassword, recreate } = clients;
   if (!report.client.exists) return recreate ?? { fix: `The role ${name} does not exist.` };
   if (report.expired.includes(name))
-    return typed(`The password of ${name} has expired`, primary, psqlLine(`ALTER ROLE ${name} VALID UNTIL 'infinity'`));
-  return typed(
+    return adviseShellCommand(
+      `The password of ${name} has expired`,
+      primary,
+      formatPsqlCommand(`ALTER ROLE ${name} VALID UNTIL 'infinity'`),
+    );
+  return adviseShellCommand(
     `Put the new password of ${name} into ${passwordFile} on each node, or set the old one again`,
     primary,
     `psql -c "ALTER ROLE ${name} PASSWORD '$(${printPassword})'"`,

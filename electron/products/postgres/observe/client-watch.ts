@@ -1,25 +1,29 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { probeClients, type Probed } from '../../../core/observers/client-probe.ts';
-import type { Lasts } from '../../../core/observers/lasting.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import { probeClients, type ProbedDatabase } from '../../../core/observers/client-probe.ts';
+import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
 import { unknownCause } from '../../../core/recipes/causes.ts';
-import { attemptAs } from './client-attempt.ts';
-import { clientAdvice } from './client-causes.ts';
-import type { Clients } from './clients.ts';
-import type { ServerFacts } from './database-view.ts';
+import { createClientAttempt } from './client-attempt.ts';
+import { adviseOnClientError } from './client-causes.ts';
+import type { PostgresClientProfile } from './clients.ts';
+import type { PostgresServerFacts } from './database-view.ts';
 
 /** The time that a deployment may need from the start of the first server until the clients' database exists. */
 const databaseCreationMs = 6000;
 
-type ApplyProbes = (database: DatabaseView, servers: readonly ServerFacts[], lasts: Lasts) => Probed;
+type ApplyProbes = (
+  database: DatabaseView,
+  servers: readonly PostgresServerFacts[],
+  lasts: HasPersisted,
+) => ProbedDatabase;
 
 /**
  * Starts probing each PostgreSQL server as the lab's clients would use it.
  * @returns a function that adds the probes' results to the database view
  */
-export function watchClients(lab: ObservedLab, clients: Clients): ApplyProbes {
-  let servers: readonly ServerFacts[] = [];
+export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientProfile): ApplyProbes {
+  let servers: readonly PostgresServerFacts[] = [];
   let primary: string | null = null;
   let isSetUp = false;
   const findReport = (node: string | null) => servers.find((one) => one.node.name === node)?.report ?? null;
@@ -32,20 +36,22 @@ export function watchClients(lab: ObservedLab, clients: Clients): ApplyProbes {
         name !== server && state === 'running' && detached.length === 0 && canRunOn(name),
     );
   const applyProbes = probeClients(lab, {
-    addressOf: ({ node, address }) => {
+    getAddress: ({ node, address }) => {
       if (!isSetUp || address === null) return null;
       return clients.useLoopback === true && isAlone(node) ? 'tcp:127.0.0.1:5432' : `tcp:${address}`;
     },
-    attempt: attemptAs(clients),
+    attempt: createClientAttempt(clients),
     explain: (failure) => {
       const report = findReport(failure.node);
-      return report === null || primary === null ? unknownCause() : clientAdvice(failure, { clients, report, primary });
+      return report === null || primary === null
+        ? unknownCause()
+        : adviseOnClientError(failure, { clients, report, primary });
     },
     canRunOn,
   });
   return (database, facts, lasts) => {
     servers = facts;
-    primary = quorumOf(database).leader;
+    primary = getQuorum(database).leader;
     // Do not probe before the clients' database exists, or every new lab would have an error in its log. Other nodes
     // are set up after it is created, so they also show that it should exist.
     const databases = findReport(primary)?.databases;
@@ -62,7 +68,7 @@ export function watchClients(lab: ObservedLab, clients: Clients): ApplyProbes {
  * Marks a primary that refuses clients, and drops the warnings of standbys that refuse with the same error as the
  * primary. Roles and databases are replicated, so those have the same cause.
  */
-function deduplicateRefusals({ database, warnings }: Probed, primary: string | null): Probed {
+function deduplicateRefusals({ database, warnings }: ProbedDatabase, primary: string | null): ProbedDatabase {
   const primaryError = warnings.find(({ node, code }) => node === primary && code === 'client/refused')?.quote?.text;
   const replicas = database.replicas.map((one) =>
     one.node === primary && one.refusesClients !== undefined ? { ...one, status: 'clients cannot write' } : one,

@@ -1,7 +1,7 @@
 import type { Advice } from '../../../../shared/verdict/remedy.ts';
 
 /** Describes the clients of a recipe's PostgreSQL database, so that the observer can log in as they do. */
-export interface Clients {
+export interface PostgresClientProfile {
   /** The name of their role and of their database. */
   readonly name: string;
   /** The path of the file on their nodes that has their password. */
@@ -13,7 +13,7 @@ export interface Clients {
    * @param hosts the name and the address of the server
    * @returns null if the file has no password for that server
    */
-  passwordIn(text: string, hosts: readonly string[]): string | null;
+  findPassword(text: string, hosts: readonly string[]): string | null;
   /** A shell command that prints the password, for advice. */
   readonly printPassword: string;
   /** Whether clients run on this node. By default, they run on every node with a replica. */

@@ -1,20 +1,20 @@
-import type { DatabaseView, Outage } from '../../../../shared/model/database.ts';
-import type { AddressBook, ServerFacts } from './database-view.ts';
-import { sentenceOf } from './low-disk.ts';
-import { commitModeOf, commitsWaitFor, waitsForStandbys, type ServerReport } from './report.ts';
+import type { DatabaseView, DatabaseOutage } from '../../../../shared/model/database.ts';
+import type { AddressBook, PostgresServerFacts } from './database-view.ts';
+import { describeLowDisk } from './low-disk.ts';
+import { getCommitMode, countRequiredStandbys, waitsForStandbys, type ServerReport } from './report.ts';
 
 type CommitStatus = Pick<DatabaseView, 'commitsNeed' | 'needsFollowers' | 'outage'>;
 
-const listPrimaries = (servers: readonly ServerFacts[]) =>
+const listPrimaries = (servers: readonly PostgresServerFacts[]) =>
   servers.filter(({ node, answers, report }) => node.state === 'running' && answers && report?.recovery === false);
 
 /**
  * In a split brain, returns the primaries that acknowledge no commits because their synchronous standbys are missing.
  * Returns none if there are fewer than two primaries.
  */
-export function waitingPrimaries(servers: readonly ServerFacts[], book: AddressBook): readonly string[] {
+export function listWaitingPrimaries(servers: readonly PostgresServerFacts[], book: AddressBook): readonly string[] {
   const primaries = listPrimaries(servers);
-  const waits = ({ node, report }: ServerFacts) =>
+  const waits = ({ node, report }: PostgresServerFacts) =>
     report !== null &&
     waitsForStandbys(report) &&
     readConfirmations(servers, node.name, report, book).outage !== undefined;
@@ -25,7 +25,7 @@ export function waitingPrimaries(servers: readonly ServerFacts[], book: AddressB
  * Determines whether commits on the PostgreSQL primary work. Returns the standbys that they depend on, or the outage if
  * they already wait or fail.
  */
-export function readCommits(servers: readonly ServerFacts[], book: AddressBook): CommitStatus {
+export function assessCommits(servers: readonly PostgresServerFacts[], book: AddressBook): CommitStatus {
   const primaries = listPrimaries(servers);
   const [primary] = primaries;
   const hung = servers.find(
@@ -42,7 +42,7 @@ export function readCommits(servers: readonly ServerFacts[], book: AddressBook):
   // A full data disk is only a partial outage, because rows still fit into pages that have free space.
   const diskOutage: CommitStatus =
     lowDisk?.holds === 'data'
-      ? { outage: { why: `Tables on ${node.name} cannot grow: ${sentenceOf(lowDisk)}`, partly: true } }
+      ? { outage: { why: `Tables on ${node.name} cannot grow: ${describeLowDisk(lowDisk)}`, partly: true } }
       : {};
   return { ...diskOutage, ...(waitsForStandbys(report) ? readConfirmations(servers, node.name, report, book) : {}) };
 }
@@ -51,17 +51,17 @@ export function readCommits(servers: readonly ServerFacts[], book: AddressBook):
  * Compares the number of standbys that `synchronous_standby_names` requires with those that can confirm a commit now.
  */
 function readConfirmations(
-  servers: readonly ServerFacts[],
+  servers: readonly PostgresServerFacts[],
   primary: string,
   report: ServerReport,
   { nodeAt, isCut }: AddressBook,
 ): CommitStatus {
-  const needed = commitsWaitFor(report.synchronous);
+  const needed = countRequiredStandbys(report.synchronous);
   if (needed === 0) return {};
   const syncStandbys = report.standbys.flatMap(({ state, sync, address }) => {
     const node = address === null ? null : nodeAt(address);
     if (state !== 'streaming' || sync === null || sync === 'async') return [];
-    const applyBlocker = commitModeOf(report) === 'remote_apply' ? findApplyBlocker(servers, node) : null;
+    const applyBlocker = getCommitMode(report) === 'remote_apply' ? findApplyBlocker(servers, node) : null;
     const isCutOff = node !== null && isCut?.(primary, node) === true;
     return [{ node, sync, applyBlocker, isAvailable: !isCutOff && isReachable(servers, node) }];
   });
@@ -69,7 +69,7 @@ function readConfirmations(
   const among = confirming.flatMap(({ node }) => node ?? []);
   // Standbys outside the lab reduce the number that is needed within it, because they are not lost with a node.
   const needsFollowers = { count: Math.max(0, needed - (confirming.length - among.length)), among };
-  const waiting = (why: Outage['why']): CommitStatus => ({ outage: { why } });
+  const waiting = (why: DatabaseOutage['why']): CommitStatus => ({ outage: { why } });
   // A standby that does not apply commits blocks them even if others could confirm: a `potential` standby only replaces
   // a `sync` one that has lost its connection.
   const blocking = syncStandbys.find(
@@ -91,7 +91,7 @@ function readConfirmations(
 /** An apply delay of this length or more counts as blocking commits. */
 const blockingDelayMs = 5000;
 
-function findApplyBlocker(servers: readonly ServerFacts[], name: string | null): string | null {
+function findApplyBlocker(servers: readonly PostgresServerFacts[], name: string | null): string | null {
   const report = servers.find(({ node }) => node.name === name)?.report;
   if (report?.paused === true) return 'its replay is paused';
   const applyDelayMs = report?.applyDelay ?? 0;
@@ -102,7 +102,7 @@ function findApplyBlocker(servers: readonly ServerFacts[], name: string | null):
  * Whether a standby's node is running, connected and not stalled. The engine's state is used because the primary
  * notices only after a minute that a standby is gone.
  */
-function isReachable(servers: readonly ServerFacts[], name: string | null): boolean {
+function isReachable(servers: readonly PostgresServerFacts[], name: string | null): boolean {
   const facts = servers.find(({ node }) => node.name === name);
   return (
     facts === undefined ||

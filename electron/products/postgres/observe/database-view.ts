@@ -1,29 +1,29 @@
-import { replicaWith, type Impairment, type Replica, type ReplicaKind } from '../../../../shared/model/database.ts';
+import { createReplica, type Impairment, type Replica, type ReplicaKind } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WatchedNode } from '../../../core/observers/node-sources.ts';
 import { unknownCause } from '../../../core/recipes/causes.ts';
-import { roomAdvice, sentenceOf } from './low-disk.ts';
+import { adviseFreeingSpace, describeLowDisk } from './low-disk.ts';
 import type { ServerReport } from './report.ts';
 import type { LowDisk } from './server-files.ts';
-import type { Absence } from './server-source.ts';
-import type { Stop } from './stop-reason.ts';
-import { streamOf } from './stream.ts';
-import { restartLine, typed } from './typed.ts';
+import type { ServerAbsence } from './server-source.ts';
+import type { ServerStop } from './stop-reason.ts';
+import { readStreamStatus } from './stream.ts';
+import { formatSetAndRestart, adviseShellCommand } from './shell-advice.ts';
 
 /** Everything that is known about the PostgreSQL server of one node. */
-export interface ServerFacts {
+export interface PostgresServerFacts {
   readonly node: WatchedNode;
   readonly answers: boolean;
   readonly asking: boolean;
-  readonly absence: Absence;
+  readonly absence: ServerAbsence;
   /** The role of a server that does not respond, according to its files. */
   readonly startsAsPrimary?: boolean | null;
   readonly refusal: string | null;
   readonly report: ServerReport | null;
   readonly lastAnswerAt: Millis | null;
   /** Why the server is stopped. */
-  readonly stop?: Stop | null;
-  /** See `ServerSource.hasLostData`. */
+  readonly stop?: ServerStop | null;
+  /** See `PostgresServerSource.hasLostData`. */
   readonly hasLostData?: boolean;
   readonly lowDisk?: LowDisk | null;
   /** Whether the server is stalled, see `withStalls`. */
@@ -45,11 +45,18 @@ export interface AddressBook {
  * standbys, and each standby knows whether it is still connected. If a server does not respond, its replica has the
  * last known values, `answers` is false, and `kind` gives the reason.
  */
-export function readReplicas(servers: readonly ServerFacts[], addressBook: AddressBook): readonly Replica[] {
+export function buildPostgresReplicas(
+  servers: readonly PostgresServerFacts[],
+  addressBook: AddressBook,
+): readonly Replica[] {
   return servers.map((facts) => buildReplica(facts, servers, addressBook));
 }
 
-function buildReplica(facts: ServerFacts, servers: readonly ServerFacts[], addressBook: AddressBook): Replica {
+function buildReplica(
+  facts: PostgresServerFacts,
+  servers: readonly PostgresServerFacts[],
+  addressBook: AddressBook,
+): Replica {
   const { node, report, asking } = facts;
   const kind = classifyReplica(facts);
   const isPrimary = facts.startsAsPrimary ?? (report === null ? null : !report.recovery);
@@ -57,7 +64,7 @@ function buildReplica(facts: ServerFacts, servers: readonly ServerFacts[], addre
   const source = report?.primary ?? null;
   const sourceNode = source === null ? null : addressBook.nodeAt(source);
   const address = addressBook.addressOf(node.name);
-  return replicaWith({
+  return createReplica({
     node: node.name,
     kind,
     role: isPrimary === null ? null : isPrimary ? 'primary' : 'standby',
@@ -81,7 +88,7 @@ function buildReplica(facts: ServerFacts, servers: readonly ServerFacts[], addre
             behind: null,
             exclude: [],
             cascades: true as const,
-            ...streamOf(facts, sourceNode, servers, addressBook.nodeAt),
+            ...readStreamStatus(facts, sourceNode, servers, addressBook.nodeAt),
             ...(report.paused ? { paused: true as const } : {}),
           },
         }),
@@ -98,8 +105,8 @@ function buildReplica(facts: ServerFacts, servers: readonly ServerFacts[], addre
  * lower than the primary's, a stall, or a full disk.
  */
 function findImpairment(
-  { node, report, isStalled, lowDisk }: ServerFacts,
-  servers: readonly ServerFacts[],
+  { node, report, isStalled, lowDisk }: PostgresServerFacts,
+  servers: readonly PostgresServerFacts[],
 ): Impairment | null {
   const primaries = servers.flatMap((one) => (one.answers && one.report?.recovery === false ? [one.report] : []));
   // In a split brain, ignore the primaries' settings, because those of the other side do not apply.
@@ -113,15 +120,15 @@ function findImpairment(
   return {
     cause: 'blocked',
     message: `The standby on ${node.name} cannot take over, and replays nothing: ${differences.join('; ')}`,
-    ...typed('Raise the setting', node.name, restartLine(...tooLow)),
+    ...adviseShellCommand('Raise the setting', node.name, formatSetAndRestart(...tooLow)),
     ...(report?.limitsQuote == null ? {} : { quote: report.limitsQuote }),
   };
 }
 
 const fullDiskImpairment = (node: string, disk: LowDisk): Impairment => ({
   cause: 'cannot-write',
-  message: `The standby on ${node} cannot take over: ${sentenceOf(disk)}`,
-  fix: roomAdvice(node, disk),
+  message: `The standby on ${node} cannot take over: ${describeLowDisk(disk)}`,
+  fix: adviseFreeingSpace(node, disk),
 });
 
 const stalledImpairment = (node: string): Impairment => ({
@@ -130,7 +137,7 @@ const stalledImpairment = (node: string): Impairment => ({
   ...unknownCause(`Check the network, the disk and the process \`walreceiver\` of ${node}.`),
 });
 
-function classifyReplica({ node, answers, absence, report }: ServerFacts): ReplicaKind {
+function classifyReplica({ node, answers, absence, report }: PostgresServerFacts): ReplicaKind {
   if (node.state === 'paused') return 'frozen';
   if (node.state === 'stopped' || node.state === 'gone') return 'gone';
   if (node.state !== 'running') return 'unknown';
@@ -142,7 +149,7 @@ function classifyReplica({ node, answers, absence, report }: ServerFacts): Repli
  * Returns the status text of a replica: the state of a standby's WAL receiver, e.g. `streaming`, or why the server
  * accepts no sessions.
  */
-function describeStatus({ refusal, report }: ServerFacts): string | null {
+function describeStatus({ refusal, report }: PostgresServerFacts): string | null {
   if (refusal !== null) return refusal;
   if (report === null) return null;
   if (!report.recovery) return 'accepts writes';

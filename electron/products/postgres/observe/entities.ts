@@ -1,13 +1,13 @@
 import type { EntitiesView, EntityView } from '../../../../shared/model/entity.ts';
-import type { ServerFacts } from './database-view.ts';
+import type { PostgresServerFacts } from './database-view.ts';
 
 /**
  * Builds the views of PostgreSQL's databases and login roles, as the primary lists them. In a split brain, it lists
  * those of all primaries, and without a primary those of a standby.
  */
-export function readEntities(servers: readonly ServerFacts[]): EntitiesView {
+export function buildPostgresEntities(servers: readonly PostgresServerFacts[]): EntitiesView {
   const withReport = servers.filter(({ report }) => report !== null);
-  const rank = ({ answers, report }: ServerFacts) => (answers ? 2 : 0) + (report?.recovery === false ? 1 : 0);
+  const rank = ({ answers, report }: PostgresServerFacts) => (answers ? 2 : 0) + (report?.recovery === false ? 1 : 0);
   const [best] = withReport.toSorted((a, b) => rank(b) - rank(a));
   const report = best?.report ?? null;
   const otherPrimaries = withReport.filter((one) => one !== best && one.answers && one.report?.recovery === false);

@@ -1,25 +1,34 @@
 import { expect, it } from 'vitest';
-import { Lasting } from '../../../core/observers/lasting.ts';
-import { readCommits } from './commits.ts';
-import { readReplicas } from './database-view.ts';
-import { place, server, standby } from '../../../../test/fakes/products/postgres-servers.ts';
+import { ProblemDebouncer } from '../../../core/observers/problem-debouncer.ts';
+import { assessCommits } from './commits.ts';
+import { buildPostgresReplicas } from './database-view.ts';
+import {
+  postgresAddressBook,
+  postgresServerFacts,
+  postgresStandbyFacts,
+} from '../../../../test/fakes/products/postgres-servers.ts';
 import { withStalls } from './observe-postgres.ts';
 
 /** A primary with one synchronous standby, after it has reported these positions of the standby five seconds apart. */
 function after(...reports: readonly (readonly (string | null)[])[]) {
-  const lasting = new Lasting();
+  const lasting = new ProblemDebouncer();
   const row = { address: '172.28.0.12', name: 'node-2', state: 'streaming', sync: 'quorum', bytes: 1, seconds: null };
   const facts =
     reports
       .map((positions, index) => {
-        const primary = server('node-1', {
+        const primary = postgresServerFacts('node-1', {
           synchronous: '*',
           standbys: positions.map((behindAt) => ({ ...row, behindAt })),
         });
-        return lasting.round(index * 5000, (lasts) => withStalls([primary, standby('node-2', 1)], place, lasts));
+        return lasting.round(index * 5000, (lasts) =>
+          withStalls([primary, postgresStandbyFacts('node-2', 1)], postgresAddressBook, lasts),
+        );
       })
       .at(-1) ?? [];
-  return { cause: readReplicas(facts, place)[1]?.impaired?.cause, commitsWait: 'outage' in readCommits(facts, place) };
+  return {
+    cause: buildPostgresReplicas(facts, postgresAddressBook)[1]?.impaired?.cause,
+    commitsWait: 'outage' in assessCommits(facts, postgresAddressBook),
+  };
 }
 
 it('does not count a standby that is streaming but confirms no new writes', () => {

@@ -1,21 +1,21 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import { markLinks } from '../../../../shared/verdict/mark-links.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { Lasting, type Lasts } from '../../../core/observers/lasting.ts';
-import { Leaderless } from '../../../core/observers/leaderless.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import { ProblemDebouncer, type HasPersisted } from '../../../core/observers/problem-debouncer.ts';
+import { LeaderlessTimer } from '../../../core/observers/leaderless.ts';
 import type { NodeSources } from '../../../core/observers/node-sources.ts';
-import type { ObservedLab, Watch } from '../../../core/observers/observed-lab.ts';
-import { observedBy } from '../../../core/observers/poll-nodes.ts';
-import { forms } from '../deploy.ts';
-import { streaming } from '../traits.ts';
-import { watchClients } from './client-watch.ts';
-import type { Clients } from './clients.ts';
-import { readCommits, waitingPrimaries } from './commits.ts';
-import { readReplicas, type AddressBook, type ServerFacts } from './database-view.ts';
-import { readEntities } from './entities.ts';
-import { ServerSource } from './server-source.ts';
-import { linkCommands } from './stream.ts';
-import { postgresWarnings } from './warnings.ts';
+import type { ObservedLab, ProductWatch } from '../../../core/observers/observed-lab.ts';
+import { toObserved } from '../../../core/observers/poll-nodes.ts';
+import { shouldSetUpServers } from '../deploy.ts';
+import { streamingReplication } from '../traits.ts';
+import { watchPostgresClients } from './client-watch.ts';
+import type { PostgresClientProfile } from './clients.ts';
+import { assessCommits, listWaitingPrimaries } from './commits.ts';
+import { buildPostgresReplicas, type AddressBook, type PostgresServerFacts } from './database-view.ts';
+import { buildPostgresEntities } from './entities.ts';
+import { PostgresServerSource } from './server-source.ts';
+import { replicationLinkCommands } from './stream.ts';
+import { buildPostgresWarnings } from './warnings.ts';
 
 /** The ID and the titles that a recipe gives its PostgreSQL database. */
 export type PostgresSubject = Pick<DatabaseView, 'id' | 'title' | 'short'>;
@@ -42,16 +42,20 @@ const stallThresholdMs = { standby: 4000, primary: 2000 };
  * Starts observing a PostgreSQL primary and its standbys: polls each server, probes it as a client, and derives the
  * database view and the warnings.
  */
-export function watchPostgres(lab: ObservedLab, subject: PostgresSubject, clients: Clients): Watch {
+export function watchPostgres(
+  lab: ObservedLab,
+  subject: PostgresSubject,
+  clients: PostgresClientProfile,
+): ProductWatch {
   const { nodes } = lab;
   const sources = lab.sources((options, { id }) => {
     const exec = (command: readonly string[]) =>
       lab.engine.exec(id, command, { timeout: commandTimeoutMs * options.sockets.timeoutFactor });
-    return new ServerSource({ ...options, exec }, clients.name);
+    return new PostgresServerSource({ ...options, exec }, clients.name);
   });
   // Do not probe as a client if the user sets up the servers by hand, because the clients are then unknown.
-  const applyClientProbes = forms(lab.request) ? watchClients(lab, clients) : null;
-  const stalls = new Lasting(lab.changed);
+  const applyClientProbes = shouldSetUpServers(lab.request) ? watchPostgresClients(lab, clients) : null;
+  const stalls = new ProblemDebouncer(lab.changed);
   lab.add({
     // Limit the wait: a busy standby is always behind, each time at a new position, which must not keep a view waiting
     // forever.
@@ -60,28 +64,28 @@ export function watchPostgres(lab: ObservedLab, subject: PostgresSubject, client
     },
     close: () => stalls.close(),
   });
-  const leaderless = new Leaderless();
+  const leaderless = new LeaderlessTimer();
   const addressBook: AddressBook = {
-    nodeAt: (host) => nodes.at(host) ?? nodes.named(host.split('.')[0] ?? '')?.node ?? null,
-    addressOf: (node) => nodes.addressesOf(node)[0] ?? null,
+    nodeAt: (host) => nodes.findByAddress(host) ?? nodes.findByName(host.split('.')[0] ?? '')?.node ?? null,
+    addressOf: (node) => nodes.listAddresses(node)[0] ?? null,
     isCut: (a, b) => lab.links.isCut(a, b, { port }),
   };
 
   const collectServerFacts = () =>
     stalls.round(lab.now(), (lasts) => withStalls(readServerFacts(sources), addressBook, lasts));
 
-  const buildDatabaseView = (facts: readonly ServerFacts[]): DatabaseView => {
+  const buildDatabaseView = (facts: readonly PostgresServerFacts[]): DatabaseView => {
     const { since } = leaderless;
-    const waiting = waitingPrimaries(facts, addressBook);
+    const waiting = listWaitingPrimaries(facts, addressBook);
     const database = {
       ...subject,
-      ...streaming,
+      ...streamingReplication,
       ports: { peers: port, clients: port },
       electionTimer: null,
-      linkCommands,
-      ...readCommits(facts, addressBook),
+      linkCommands: replicationLinkCommands,
+      ...assessCommits(facts, addressBook),
       ...(since === null ? {} : { leaderlessSince: since }),
-      replicas: readReplicas(facts, addressBook).map((one): Replica =>
+      replicas: buildPostgresReplicas(facts, addressBook).map((one): Replica =>
         waiting.includes(one.node) ? { ...one, commitsWait: true, status: 'commits wait for a standby' } : one,
       ),
     };
@@ -89,16 +93,16 @@ export function watchPostgres(lab: ObservedLab, subject: PostgresSubject, client
   };
 
   /** A node counts as responding even if its server does not, as long as its files show why. */
-  const getResponseStatus = (server: ServerFacts) => {
+  const getResponseStatus = (server: PostgresServerFacts) => {
     const answers = sources.of(server.node.name)?.answers === true || server.absence !== 'unknown';
-    return observedBy('PostgreSQL', { ...server, answers });
+    return toObserved('PostgreSQL', { ...server, answers });
   };
 
   return {
     react: () => {
-      const { state } = quorumOf(buildDatabaseView(collectServerFacts()));
+      const { state } = getQuorum(buildDatabaseView(collectServerFacts()));
       // If no server responds, it is unknown whether there is a primary.
-      if (state !== 'unknown') leaderless.see(state !== 'no-leader', lab.now());
+      if (state !== 'unknown') leaderless.record(state !== 'no-leader', lab.now());
     },
     current: (lasts) => {
       const servers = collectServerFacts();
@@ -106,16 +110,16 @@ export function watchPostgres(lab: ObservedLab, subject: PostgresSubject, client
       const probed = applyClientProbes?.(database, servers, lasts) ?? { database, warnings: [] };
       return {
         databases: [probed.database],
-        entities: readEntities(servers),
+        entities: buildPostgresEntities(servers),
         services: new Map(nodes.names.map((node) => [node, sources.of(node)?.answers === true ? ['postgresql'] : []])),
         answers: new Map(servers.map((server) => [server.node.name, getResponseStatus(server)])),
-        warnings: [...probed.warnings, ...postgresWarnings({ lab: lab.request.name, database, servers }, lasts)],
+        warnings: [...probed.warnings, ...buildPostgresWarnings({ lab: lab.request.name, database, servers }, lasts)],
       };
     },
   };
 }
 
-function readServerFacts(sources: NodeSources<ServerSource>): readonly ServerFacts[] {
+function readServerFacts(sources: NodeSources<PostgresServerSource>): readonly PostgresServerFacts[] {
   return sources.nodes.map((node) => {
     const source = sources.of(node.name);
     return {
@@ -140,12 +144,12 @@ function readServerFacts(sources: NodeSources<ServerSource>): readonly ServerFac
  * (`wal_sender_timeout`).
  */
 export function withStalls(
-  servers: readonly ServerFacts[],
+  servers: readonly PostgresServerFacts[],
   { nodeAt }: AddressBook,
-  lasts: Lasts,
-): readonly ServerFacts[] {
+  lasts: HasPersisted,
+): readonly PostgresServerFacts[] {
   const standbys = servers.flatMap(({ answers, report }) => (answers ? (report?.standbys ?? []) : []));
-  const isStalled = ({ node, answers, absence, report, startsAsPrimary, refusal }: ServerFacts) => {
+  const isStalled = ({ node, answers, absence, report, startsAsPrimary, refusal }: PostgresServerFacts) => {
     // A server that only locks out the superuser may still serve clients.
     if (node.state !== 'running' || /pg_hba\.conf|authentication failed/.test(refusal ?? '')) return false;
     if (startsAsPrimary ?? report?.recovery === false)

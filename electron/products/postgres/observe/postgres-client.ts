@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import pg from 'pg';
 import { LabError } from '../../../../shared/errors.ts';
-import { unverified } from '../../../lib/unverified.ts';
+import { unverifiedTlsOptions } from '../../../lib/unverified-tls.ts';
 import { withTimeout } from '../../../lib/with-timeout.ts';
 
 export interface PostgresLogin {
@@ -17,7 +17,7 @@ export interface PostgresLogin {
 }
 
 /** A statement that the server plans only once in a session. */
-export interface Prepared {
+export interface PreparedStatement {
   readonly name: string;
   readonly text: string;
 }
@@ -53,7 +53,7 @@ export class PostgresClient {
       database,
       host: 'node',
       port: 5432,
-      ssl: tls === true && { ...unverified },
+      ssl: tls === true && { ...unverifiedTlsOptions },
       application_name: 'quorate',
       password: typeof password === 'string' ? () => password : password,
       stream: () => asSocket(stream),
@@ -83,7 +83,11 @@ export class PostgresClient {
    * @throws LabError 'source/silent' if the server does not respond, 'source/unreadable' with the SQLSTATE as detail if
    *   it returns an error
    */
-  async query(statement: string | Prepared, values: readonly unknown[], timeoutMs: number): Promise<PostgresResult> {
+  async query(
+    statement: string | PreparedStatement,
+    values: readonly unknown[],
+    timeoutMs: number,
+  ): Promise<PostgresResult> {
     const createTimeoutError = () => new LabError('source/silent', `no answer within ${timeoutMs / 1000} s`);
     try {
       return await withTimeout(this.#run(statement, values), timeoutMs, createTimeoutError, { ref: false });
@@ -103,7 +107,7 @@ export class PostgresClient {
     if (!this.#isLoggedIn) this.#stream.destroy();
   }
 
-  async #run(statement: string | Prepared, values: readonly unknown[]): Promise<PostgresResult> {
+  async #run(statement: string | PreparedStatement, values: readonly unknown[]): Promise<PostgresResult> {
     await this.#ready;
     const config = typeof statement === 'string' ? { text: statement } : statement;
     const query = this.#previousQuery.then(() =>
@@ -119,7 +123,7 @@ export class PostgresClient {
  * Whether a login that failed with this message may succeed with the opposite setting of `tls`. libpq tries both
  * (`sslmode=prefer`), because `pg_hba.conf` may allow only one.
  */
-export const mayBeEncryption = (reason: string): boolean => /pg_hba\.conf|does not support SSL/.test(reason);
+export const mayBeTlsMismatch = (reason: string): boolean => /pg_hba\.conf|does not support SSL/.test(reason);
 
 const getErrorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 

@@ -1,10 +1,10 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
-import { readLines } from '../../../core/recipes/log-file.ts';
-import { serverLog } from '../logs.ts';
-import { limits, readLog, type Logged } from './server-log.ts';
+import { parseLogLines } from '../../../core/recipes/log-file.ts';
+import { postgresServerLog } from '../logs.ts';
+import { hotStandbyLimits, analyseStandbyLog, type StandbyLogFindings } from './server-log.ts';
 
-const logFile = serverLog.path;
+const logFile = postgresServerLog.path;
 
 /**
  * The query with which the observer polls a PostgreSQL server. It returns one JSON object about the server and its
@@ -27,7 +27,7 @@ export const reportQuery = `SELECT json_build_object(
     ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END,
   'position', CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END,
   'received', CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) END,
-  'limits', json_build_object(${limits.map((name) => `'${name}', current_setting('${name}')::int`).join(', ')}),
+  'limits', json_build_object(${hotStandbyLimits.map((name) => `'${name}', current_setting('${name}')::int`).join(', ')}),
   'log', CASE WHEN NOT pg_is_in_recovery() THEN NULL
     WHEN pg_is_wal_replay_paused() OR NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')
     THEN encode(pg_read_binary_file('${logFile}', greatest((pg_stat_file('${logFile}', true)).size - 16384, 0), 16384, true), 'base64') END,
@@ -98,7 +98,7 @@ const reportSchema = v.object({
   primary: v.nullable(v.string()),
   /** `synchronous_standby_names`, empty if no commit waits for a standby. */
   synchronous: v.string(),
-  /** `synchronous_commit` of the server, e.g. `on`, `local`, `remote_apply`. See {@link commitModeOf}. */
+  /** `synchronous_commit` of the server, e.g. `on`, `local`, `remote_apply`. See {@link getCommitMode}. */
   commit: v.string(),
   /** `recovery_min_apply_delay`, in milliseconds. */
   applyDelay: v.number(),
@@ -130,42 +130,45 @@ const reportSchema = v.object({
  * What a PostgreSQL server reports about itself and its standbys. It has the findings from the log, but not the log
  * itself, whose statements can contain passwords.
  */
-export type ServerReport = Omit<v.InferOutput<typeof reportSchema>, 'log'> & Logged;
+export type ServerReport = Omit<v.InferOutput<typeof reportSchema>, 'log'> & StandbyLogFindings;
 
 /**
  * Validates and parses a server's report.
  * @param value the column `report` of {@link reportQuery}
  * @throws LabError 'source/unreadable'
  */
-export function readReport(value: unknown, node: string): ServerReport {
+export function parseServerReport(value: unknown, node: string): ServerReport {
   const parsed = v.safeParse(reportSchema, value);
   if (!parsed.success)
     throw new LabError('source/unreadable', `PostgreSQL's report cannot be read: ${v.summarize(parsed.issues)}`);
   const { log, ...fields } = parsed.output;
   const text = Buffer.from(log ?? '', 'base64').toString();
-  return { ...fields, ...readLog(readLines(text, serverLog, { node, before: null, changedAt: Date.now() })) };
+  return {
+    ...fields,
+    ...analyseStandbyLog(parseLogLines(text, postgresServerLog, { node, before: null, changedAt: Date.now() })),
+  };
 }
 
 /**
  * Returns the number of standbys that a commit waits for according to `synchronous_standby_names`, e.g. 2 for
  * `ANY 2 (a, b, c)`, and 0 if it is empty. A list without a number means one (PostgreSQL 17 documentation, 19.6.2).
  */
-export function commitsWaitFor(names: string): number {
+export function countRequiredStandbys(names: string): number {
   if (names.trim() === '') return 0;
   return Number(/^\s*(?:FIRST|ANY)?\s*(\d+)\s*\(/i.exec(names)?.[1] ?? 1);
 }
 
 /** Finds the role or database setting that overrides the server's setting `name` in the sessions of clients. */
-export const clientSetting = ({ client }: ServerReport, name: string) =>
+export const findClientSetting = ({ client }: ServerReport, name: string) =>
   client.settings.find((one) => one.name === name);
 
 /** Returns the value of `synchronous_commit` in the sessions of clients, unless a session overrides it. */
-export const commitModeOf = (report: ServerReport): string =>
-  clientSetting(report, 'synchronous_commit')?.value ?? report.commit;
+export const getCommitMode = (report: ServerReport): string =>
+  findClientSetting(report, 'synchronous_commit')?.value ?? report.commit;
 
 /**
  * Whether the clients' commits wait for synchronous standbys. With `synchronous_commit` set to `off` or `local` they do
  * not, regardless of `synchronous_standby_names` (19.5.1).
  */
 export const waitsForStandbys = (report: ServerReport): boolean =>
-  !['off', 'false', 'no', '0', 'local'].includes(commitModeOf(report));
+  !['off', 'false', 'no', '0', 'local'].includes(getCommitMode(report));

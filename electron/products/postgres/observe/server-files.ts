@@ -1,8 +1,8 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { freeBytes } from '../../../engines/nodes/free-space.ts';
+import { readFreeBytes } from '../../../engines/nodes/free-space.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
-import { readFile } from '../../../engines/nodes/read-file.ts';
-import { dataFolder, walFolder } from '../commands.ts';
+import { readNodeFile } from '../../../engines/nodes/read-file.ts';
+import { postgresDataFolder, walFolder } from '../commands.ts';
 
 /** The timeout for reading a file. */
 const readTimeoutMs = 3000;
@@ -11,7 +11,8 @@ const readTimeoutMs = 3000;
 async function readText(sockets: NodeSockets, path: string): Promise<string | null | undefined> {
   try {
     return (
-      (await readFile(sockets, `file-as:postgres:${path}`, readTimeoutMs * sockets.timeoutFactor))?.toString() ?? null
+      (await readNodeFile(sockets, `file-as:postgres:${path}`, readTimeoutMs * sockets.timeoutFactor))?.toString() ??
+      null
     );
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
@@ -20,15 +21,18 @@ async function readText(sockets: NodeSockets, path: string): Promise<string | nu
 }
 
 /** Whether PostgreSQL's data directory has this file, or null if it cannot be read. */
-export async function hasFile(sockets: NodeSockets, file: string): Promise<boolean | null> {
-  const text = await readText(sockets, `${dataFolder}/${file}`);
+export async function hasDataFile(sockets: NodeSockets, file: string): Promise<boolean | null> {
+  const text = await readText(sockets, `${postgresDataFolder}/${file}`);
   return text === undefined ? null : text !== null;
 }
 
 /** Whether a server would start as a primary, according to its files. Null if they cannot be read. */
 export async function isPrimaryByFiles(sockets: NodeSockets): Promise<boolean | null> {
   // Check both files, because `pg_basebackup` writes `backup_label` first and `standby.signal` last.
-  const hasStandbyFiles = await Promise.all([hasFile(sockets, 'standby.signal'), hasFile(sockets, 'backup_label')]);
+  const hasStandbyFiles = await Promise.all([
+    hasDataFile(sockets, 'standby.signal'),
+    hasDataFile(sockets, 'backup_label'),
+  ]);
   return hasStandbyFiles.includes(true) ? false : hasStandbyFiles.includes(null) ? null : true;
 }
 
@@ -37,9 +41,9 @@ export async function isPrimaryByFiles(sockets: NodeSockets): Promise<boolean | 
  * the start time, the port and the socket directory (`pidfile.h` of PostgreSQL 17). Returns null if no server is
  * running.
  */
-export async function runningServer(sockets: NodeSockets): Promise<{ readonly socket: string | null } | null> {
+export async function findRunningServer(sockets: NodeSockets): Promise<{ readonly socket: string | null } | null> {
   const [pid = '', , , port = '', folder = ''] =
-    (await readText(sockets, `${dataFolder}/postmaster.pid`))?.split('\n') ?? [];
+    (await readText(sockets, `${postgresDataFolder}/postmaster.pid`))?.split('\n') ?? [];
   if (!/^\d+$/.test(pid) || !/^\d+ \(postgres\) [^Z]/.test((await readText(sockets, `/proc/${pid}/stat`)) ?? ''))
     return null;
   return { socket: folder.startsWith('/') ? `${folder}/.s.PGSQL.${port}` : null };
@@ -63,11 +67,11 @@ const minFreeBytes = { data: 64 * 1024, log: 16 * 1024 * 1024 };
  */
 export async function findLowDisk(sockets: NodeSockets): Promise<LowDisk | null> {
   const [dataFreeBytes, walFreeBytes] = await Promise.all([
-    freeBytes(sockets, `${dataFolder}/base`, 'postgres'),
-    freeBytes(sockets, walFolder, 'postgres'),
+    readFreeBytes(sockets, `${postgresDataFolder}/base`, 'postgres'),
+    readFreeBytes(sockets, walFolder, 'postgres'),
   ]);
   if (dataFreeBytes !== null && dataFreeBytes < minFreeBytes.data)
-    return { holds: 'data', folder: `${dataFolder}/base` };
+    return { holds: 'data', folder: `${postgresDataFolder}/base` };
   return walFreeBytes !== null && walFreeBytes < minFreeBytes.log
     ? { holds: 'write-ahead log', folder: walFolder }
     : null;

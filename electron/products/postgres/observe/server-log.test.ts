@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { readLines } from '../../../core/recipes/log-file.ts';
-import { serverLog } from '../logs.ts';
-import { readLog, whyStopped } from './server-log.ts';
+import { parseLogLines } from '../../../core/recipes/log-file.ts';
+import { postgresServerLog } from '../logs.ts';
+import { analyseStandbyLog, findStopReasonInLog } from './server-log.ts';
 
 const log = (...lines: readonly string[]) =>
-  readLines(lines.map((line, at) => `2026-01-02 10:00:0${at}.000 UTC [57] ${line}\n`).join(''), serverLog, {
+  parseLogLines(lines.map((line, at) => `2026-01-02 10:00:0${at}.000 UTC [57] ${line}\n`).join(''), postgresServerLog, {
     node: 'node-2',
     before: null,
     changedAt: 0,
@@ -14,7 +14,7 @@ const lower = 'DETAIL:  max_connections = 100 is a lower setting than on the pri
 
 it('finds the last error of the server itself, not of a session', () => {
   const lines = log(slot, 'app@app FATAL:  password authentication failed for user "app"', 'LOG:  waiting for WAL');
-  expect(readLog(lines).error).toEqual({
+  expect(analyseStandbyLog(lines).error).toEqual({
     node: 'node-2',
     text: `[57] ${slot}`,
     log: { file: 'postgresql', at: Date.parse('2026-01-02T10:00:00Z') },
@@ -26,15 +26,15 @@ it('forgets errors from before a change of the source', () => {
     'LOG:  parameter "primary_conninfo" changed to ""',
     'FATAL:  terminating walreceiver process due to administrator command',
   ];
-  expect(readLog(log(slot, ...change)).error).toBeNull();
+  expect(analyseStandbyLog(log(slot, ...change)).error).toBeNull();
 });
 
 it('finds the settings because of which replay has paused', () => {
-  expect(readLog(log(lower, 'LOG:  recovery has paused')).neededLimits).toEqual({ max_connections: 200 });
+  expect(analyseStandbyLog(log(lower, 'LOG:  recovery has paused')).neededLimits).toEqual({ max_connections: 200 });
 });
 
 it('forgets these settings with a restart', () => {
-  expect(readLog(log(lower, 'LOG:  entering standby mode'))).toEqual({
+  expect(analyseStandbyLog(log(lower, 'LOG:  entering standby mode'))).toEqual({
     error: null,
     neededLimits: {},
     limitsQuote: null,
@@ -65,6 +65,6 @@ describe('the reason of a stopped server', () => {
       null,
     ],
   ])('is found for %s', (_what, lines, reason) => {
-    expect(whyStopped(log(...lines))?.text.slice('[57] '.length) ?? null).toBe(reason);
+    expect(findStopReasonInLog(log(...lines))?.text.slice('[57] '.length) ?? null).toBe(reason);
   });
 });

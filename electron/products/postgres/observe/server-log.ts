@@ -1,13 +1,13 @@
 /* oxlint-disable quorate/own-words -- the messages are those of PostgreSQL */
 import type { LogLine } from '../../../../shared/model/logs.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
-import { quoteOf } from '../../../core/recipes/causes.ts';
+import { quoteLogLine } from '../../../core/recipes/causes.ts';
 
 /**
  * The settings that must be at least as high on a standby as on its primary, or the standby pauses its replay
  * (PostgreSQL 17 documentation, 26.4.3).
  */
-export const limits = [
+export const hotStandbyLimits = [
   'max_connections',
   'max_locks_per_transaction',
   'max_prepared_transactions',
@@ -16,7 +16,7 @@ export const limits = [
 ] as const;
 
 /** What the log of a standby says about its replication. */
-export interface Logged {
+export interface StandbyLogFindings {
   /**
    * The last error since the standby started, began to stream or got another source, as the server logged it. Null if
    * there is none.
@@ -53,13 +53,13 @@ const freshStart = /^(entering standby mode|started streaming WAL|parameter "pri
 const forked = /^new timeline \d+ forked off/;
 
 /** Matches the message about a setting that is too low, and captures its name and the primary's value. */
-export const lowerLimit = /(\w+) = \d+ is a lower setting than on the primary server, .* (\d+)\.$/;
+export const settingTooLowError = /(\w+) = \d+ is a lower setting than on the primary server, .* (\d+)\.$/;
 
 /**
  * Extracts the replication error and the settings that are too low from the end of a running standby's log, as
  * PostgreSQL 17 writes it.
  */
-export function readLog(lines: readonly LogLine[]): Logged {
+export function analyseStandbyLog(lines: readonly LogLine[]): StandbyLogFindings {
   let error: Quote | null = null;
   let limitsQuote: Quote | null = null;
   let neededLimits: Record<string, number> = {};
@@ -69,11 +69,11 @@ export function readLog(lines: readonly LogLine[]): Logged {
     if (freshStart.test(message)) error = null;
     // Ignore the termination of the WAL receiver, which happens at every change of its source.
     else if ((level === 'FATAL' && !message.startsWith('terminating walreceiver')) || forked.test(message))
-      error = quoteOf(line);
-    const [, name, value] = lowerLimit.exec(message) ?? [];
+      error = quoteLogLine(line);
+    const [, name, value] = settingTooLowError.exec(message) ?? [];
     if (name === undefined) continue;
     neededLimits[name] = Number(value);
-    limitsQuote = quoteOf(line);
+    limitsQuote = quoteLogLine(line);
   }
   return { error, neededLimits, limitsQuote };
 }
@@ -87,7 +87,7 @@ const startupFailed = /^startup process \(PID \d+\) (exited|was terminated)/;
  * Finds the log line that says why a stopped server has exited or has failed to start. Returns null if there is none,
  * as after SIGKILL.
  */
-export function whyStopped(lines: readonly LogLine[]): Quote | null {
+export function findStopReasonInLog(lines: readonly LogLine[]): Quote | null {
   let reason: LogLine | null = null;
   let lastError: LogLine | null = null;
   let isRunning = true;
@@ -103,7 +103,7 @@ export function whyStopped(lines: readonly LogLine[]): Quote | null {
     else if (message === 'database system is shut down') {
       reason ??= lastError;
       isRunning = false;
-    } else if ((level === 'FATAL' && !notFatalToServer.test(message)) || lowerLimit.test(message)) {
+    } else if ((level === 'FATAL' && !notFatalToServer.test(message)) || settingTooLowError.test(message)) {
       lastError = line;
       if (!isRunning) reason = line;
     }
@@ -112,5 +112,5 @@ export function whyStopped(lines: readonly LogLine[]): Quote | null {
   // marks the end of the previous run.
   const last = lines.findLast(({ untimed }) => untimed !== true);
   const reasonLine = lastError !== null && lastError.at === last?.at ? lastError : reason;
-  return reasonLine === null ? null : quoteOf(reasonLine);
+  return reasonLine === null ? null : quoteLogLine(reasonLine);
 }

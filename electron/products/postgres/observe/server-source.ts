@@ -1,11 +1,11 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { PolledSource } from '../../../core/observers/polled-source.ts';
 import { PostgresClient } from './postgres-client.ts';
-import { readReport, reportQuery, type ServerReport } from './report.ts';
-import { findLowDisk, hasFile, isPrimaryByFiles, runningServer, type LowDisk } from './server-files.ts';
-import { StopReason, type ServerOptions, type Stop } from './stop-reason.ts';
-import { lastLines } from '../../../core/recipes/causes.ts';
-import { serverLog } from '../logs.ts';
+import { parseServerReport, reportQuery, type ServerReport } from './report.ts';
+import { findLowDisk, hasDataFile, isPrimaryByFiles, findRunningServer, type LowDisk } from './server-files.ts';
+import { StopReasonFinder, type ServerSourceOptions, type ServerStop } from './stop-reason.ts';
+import { readLastLogLines } from '../../../core/recipes/causes.ts';
+import { postgresServerLog } from '../logs.ts';
 
 /** The intervals between polls, and the timeout of a poll. */
 const timingMs = {
@@ -25,28 +25,28 @@ const timingMs = {
 const defaultSocket = '/var/run/postgresql/.s.PGSQL.5432';
 
 /** Why a server does not respond: it has no data (`none`), it is stopped, or the reason is unknown. */
-export type Absence = 'none' | 'stopped' | 'unknown';
+export type ServerAbsence = 'none' | 'stopped' | 'unknown';
 
 /**
  * Polls the PostgreSQL server of one node over its unix socket, in one persistent session. If the server does not
  * respond, it inspects the node's files to find out why.
  */
-export class ServerSource extends PolledSource {
+export class PostgresServerSource extends PolledSource {
   #client: PostgresClient | null = null;
   #report: ServerReport | null = null;
-  #absence: Absence = 'unknown';
+  #absence: ServerAbsence = 'unknown';
   #startsAsPrimary: boolean | null = null;
   /** The last refusal, e.g. `the database system is starting up`. */
   #refusal: string | null = null;
   #socket = defaultSocket;
-  #stop: StopReason | null = null;
+  #stop: StopReasonFinder | null = null;
   #hasLostData: boolean | null = null;
   #lowDisk: LowDisk | null = null;
   #disksCheckedAt = Number.NEGATIVE_INFINITY;
 
   /** @param clientName the name of the clients' role and database */
   constructor(
-    private readonly options: ServerOptions,
+    private readonly options: ServerSourceOptions,
     private readonly clientName: string,
   ) {
     super(options.now);
@@ -58,7 +58,7 @@ export class ServerSource extends PolledSource {
     return this.#report;
   }
 
-  get absence(): Absence {
+  get absence(): ServerAbsence {
     return this.#absence;
   }
 
@@ -71,7 +71,7 @@ export class ServerSource extends PolledSource {
   }
 
   /** Why the server is stopped. Null if it is not, or while the reason is still being looked for. */
-  get stop(): Stop | null {
+  get stop(): ServerStop | null {
     return this.#stop?.found ?? null;
   }
 
@@ -98,19 +98,28 @@ export class ServerSource extends PolledSource {
     this.#closeSession();
   }
 
-  protected async ask(): Promise<void> {
+  protected async pollOnce(): Promise<void> {
     await Promise.all([this.#queryServer(), this.#checkDisks()]);
-    this.#stop = this.#absence === 'stopped' ? (this.#stop ?? new StopReason(this.options)) : null;
+    this.#stop = this.#absence === 'stopped' ? (this.#stop ?? new StopReasonFinder(this.options)) : null;
     void this.#stop?.refresh();
     this.#hasLostData = this.#absence === 'none' ? (this.#hasLostData ?? (await this.#hasLog())) : null;
   }
 
-  protected asked(): void {
-    if (this.isNews(this.answers, this.#absence, this.#startsAsPrimary, this.#refusal, this.#report, this.#lowDisk))
+  protected afterPoll(): void {
+    if (
+      this.hasResultChanged(
+        this.answers,
+        this.#absence,
+        this.#startsAsPrimary,
+        this.#refusal,
+        this.#report,
+        this.#lowDisk,
+      )
+    )
       this.options.onChange();
   }
 
-  protected pause(): number {
+  protected getPollIntervalMs(): number {
     if (this.answers) return timingMs.responsive;
     return this.#refusal !== null && !this.mayBeSlow ? timingMs.refused : timingMs.unresponsive;
   }
@@ -122,11 +131,11 @@ export class ServerSource extends PolledSource {
       this.#client ??= new PostgresClient(sockets.stream(this.#socket), login, () => undefined);
       const statement = { name: 'report', text: reportQuery };
       const { rows } = await this.#client.query(statement, [this.clientName], timingMs.timeout * sockets.timeoutFactor);
-      this.#report = readReport(rows[0]?.['report'], node);
+      this.#report = parseServerReport(rows[0]?.['report'], node);
       this.#absence = 'unknown';
       this.#refusal = null;
       this.#startsAsPrimary = null;
-      this.heard();
+      this.recordResponse();
       // Close the session, because a smart shutdown would wait for it forever.
       if (this.#report.isStopping === true) this.#closeSession();
     } catch (error) {
@@ -136,16 +145,16 @@ export class ServerSource extends PolledSource {
       if (absence === 'moved') return this.#queryServer();
       const needsFiles =
         absence === 'stopped' ||
-        (this.#report === null && absence === 'unknown' && (await hasFile(sockets, 'PG_VERSION')) === true);
+        (this.#report === null && absence === 'unknown' && (await hasDataFile(sockets, 'PG_VERSION')) === true);
       this.#startsAsPrimary = needsFiles ? await isPrimaryByFiles(sockets) : null;
       this.#refusal = error.code === 'source/unreadable' ? error.message : null;
       this.#absence = absence;
-      this.silent();
+      this.recordNoResponse();
     }
   }
 
   async #hasLog(): Promise<boolean> {
-    return ((await lastLines(this.options.sockets, this.options.node, serverLog)) ?? []).length > 0;
+    return ((await readLastLogLines(this.options.sockets, this.options.node, postgresServerLog)) ?? []).length > 0;
   }
 
   async #checkDisks(): Promise<void> {
@@ -164,11 +173,11 @@ export class ServerSource extends PolledSource {
    * Finds out why nothing listens on the server's socket. Returns `moved` and switches the socket if the server has
    * another one, e.g. after a change of `port`.
    */
-  async #findAbsence(): Promise<Absence | 'moved'> {
+  async #findAbsence(): Promise<ServerAbsence | 'moved'> {
     const { sockets } = this.options;
-    const hasData = await hasFile(sockets, 'PG_VERSION');
+    const hasData = await hasDataFile(sockets, 'PG_VERSION');
     if (hasData !== true) return hasData === false ? 'none' : 'unknown';
-    const running = await runningServer(sockets);
+    const running = await findRunningServer(sockets);
     if (running === null) return 'stopped';
     if (running.socket === null || running.socket === this.#socket) return 'unknown';
     this.#socket = running.socket;

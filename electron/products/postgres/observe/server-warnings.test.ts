@@ -1,23 +1,28 @@
 import { expect, it } from 'vitest';
-import { place, primary, server, standby } from '../../../../test/fakes/products/postgres-servers.ts';
-import { streaming } from '../traits.ts';
-import { readReplicas, type ServerFacts } from './database-view.ts';
-import { postgresWarnings } from './warnings.ts';
+import {
+  postgresAddressBook,
+  postgresPrimaryFacts,
+  postgresServerFacts,
+  postgresStandbyFacts,
+} from '../../../../test/fakes/products/postgres-servers.ts';
+import { streamingReplication } from '../traits.ts';
+import { buildPostgresReplicas, type PostgresServerFacts } from './database-view.ts';
+import { buildPostgresWarnings } from './warnings.ts';
 
-function fixes(...servers: readonly ServerFacts[]) {
+function fixes(...servers: readonly PostgresServerFacts[]) {
   const database = {
     id: 'postgres',
     title: '',
     short: 'PostgreSQL',
-    ...streaming,
+    ...streamingReplication,
     electionTimer: null,
-    replicas: readReplicas(servers, place),
+    replicas: buildPostgresReplicas(servers, postgresAddressBook),
   };
-  return postgresWarnings({ lab: 'a', database, servers }, () => true).map(({ fix }) => fix);
+  return buildPostgresWarnings({ lab: 'a', database, servers }, () => true).map(({ fix }) => fix);
 }
 
 const stoppedPrimary = (name: string, text = 'LOG:  received fast shutdown request') =>
-  server(
+  postgresServerFacts(
     name,
     {},
     {
@@ -29,7 +34,7 @@ const stoppedPrimary = (name: string, text = 'LOG:  received fast shutdown reque
   );
 
 it('does not advise starting a primary that was replaced', () => {
-  expect(fixes(stoppedPrimary('node-1'), primary('node-2', []))).toEqual([
+  expect(fixes(stoppedPrimary('node-1'), postgresPrimaryFacts('node-2', []))).toEqual([
     'It would start as a second primary. Let it follow node-2: `quorate do a rejoin node-1`',
   ]);
 });
@@ -44,6 +49,6 @@ it('does not advise starting a primary that has failed for an unknown reason', (
 });
 
 it('advises resuming the replay of a standby that does not connect because it is paused', () => {
-  const paused = standby('node-2', 1, { paused: true, receiver: null });
-  expect(fixes(primary('node-1', []), paused).join()).toContain('pg_wal_replay_resume()');
+  const paused = postgresStandbyFacts('node-2', 1, { paused: true, receiver: null });
+  expect(fixes(postgresPrimaryFacts('node-1', []), paused).join()).toContain('pg_wal_replay_resume()');
 });

@@ -1,16 +1,16 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
-import { followers } from '../../../../shared/verdict/activity.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { Lasts } from '../../../core/observers/lasting.ts';
-import { explain } from '../../../core/recipes/causes.ts';
-import { replicaOn } from '../../../core/recipes/promote-by-hand.ts';
+import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
+import { explainError } from '../../../core/recipes/causes.ts';
+import { findReplica } from '../../../core/recipes/manual-promotion.ts';
 import { anyStandby } from '../commands.ts';
-import type { ServerFacts } from './database-view.ts';
-import { noSpace, roomAdvice, roomAdviceFor, sentenceOf } from './low-disk.ts';
-import { commitsWaitFor, waitsForStandbys } from './report.ts';
-import { canStart, stoppedAdvice } from './stop-causes.ts';
-import { setLine, typed } from './typed.ts';
+import type { PostgresServerFacts } from './database-view.ts';
+import { noSpaceError, adviseFreeingSpace, adviseOnNoSpaceError, describeLowDisk } from './low-disk.ts';
+import { countRequiredStandbys, waitsForStandbys } from './report.ts';
+import { canServerStart, adviseOnStoppedServer } from './stop-causes.ts';
+import { formatSetAndReload, adviseShellCommand } from './shell-advice.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 
 /**
@@ -19,18 +19,18 @@ import { advise } from '../../../../shared/verdict/remedy.ts';
  */
 const debounceMs = { stopped: 1000, refusal: 8000, confirmation: 1500 };
 
-export interface WarningFacts {
+export interface PostgresWarningFacts {
   /** The name of the lab, for the commands in the advice. */
   readonly lab: string;
   readonly database: DatabaseView;
-  readonly servers: readonly ServerFacts[];
+  readonly servers: readonly PostgresServerFacts[];
 }
 
 /**
  * Returns the warnings about individual PostgreSQL servers: stopped, without data, refusing sessions, low on disk
  * space, read-only, or with commits that no standby confirms.
  */
-export function serverWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+export function buildServerWarnings(facts: PostgresWarningFacts, lasts: HasPersisted): readonly Warning[] {
   const running = facts.servers.filter(({ node }) => node.state === 'running');
   return running.flatMap((server) =>
     [
@@ -47,22 +47,22 @@ export function serverWarnings(facts: WarningFacts, lasts: Lasts): readonly Warn
 }
 
 function stoppedWarning(
-  { node: { name }, stop }: ServerFacts,
-  { lab, database }: WarningFacts,
-  lasts: Lasts,
+  { node: { name }, stop }: PostgresServerFacts,
+  { lab, database }: PostgresWarningFacts,
+  lasts: HasPersisted,
 ): Warning | null {
-  const replica = replicaOn(database, name);
+  const replica = findReplica(database, name);
   if (replica?.kind !== 'stopped' || !lasts(`${name} stopped`, debounceMs.stopped) || stop == null) return null;
-  const { leaders, asking } = quorumOf(database);
+  const { leaders, asking } = getQuorum(database);
   // Wait for the initial poll of all servers, because the advice depends on whether there is a primary.
   if (asking) return null;
   const rivals = database.replicas.filter(({ node, leads }) => node !== name && leads === true).map(({ node }) => node);
-  const how = canStart(stop) ? 'is stopped' : 'has failed';
+  const how = canServerStart(stop) ? 'is stopped' : 'has failed';
   const noReasonNote = stop.quote === null && !stop.neverRan ? ' Its log names no reason, as after a kill.' : '';
   return {
     code: 'replica/stopped',
     message: `The server on ${name} ${how}.${noReasonNote}`,
-    ...stoppedAdvice({ lab, replica, stop, primary: leaders[0] ?? null, rivals }),
+    ...adviseOnStoppedServer({ lab, replica, stop, primary: leaders[0] ?? null, rivals }),
     // Mark the warning as `unfinished`, because deployments and actions stop servers on purpose.
     ...(stop.neverRan || stop.quote?.text.includes('shutdown request') === true ? { unfinished: true } : {}),
   };
@@ -70,11 +70,11 @@ function stoppedWarning(
 
 /** Warns of a server that has lost its data. It needs a primary to copy from; a lab without one has its own warning. */
 function lostDataWarning(
-  { node: { name }, hasLostData }: ServerFacts,
-  { lab, database }: WarningFacts,
-  lasts: Lasts,
+  { node: { name }, hasLostData }: PostgresServerFacts,
+  { lab, database }: PostgresWarningFacts,
+  lasts: HasPersisted,
 ): Warning | null {
-  if (hasLostData !== true || quorumOf(database).leaders.length !== 1) return null;
+  if (hasLostData !== true || getQuorum(database).leaders.length !== 1) return null;
   if (!lasts(`${name} emptied`, debounceMs.stopped)) return null;
   return {
     code: 'replica/damaged',
@@ -85,12 +85,12 @@ function lostDataWarning(
   };
 }
 
-function refusalWarning({ node: { name }, refusal }: ServerFacts, lasts: Lasts): Warning | null {
+function refusalWarning({ node: { name }, refusal }: PostgresServerFacts, lasts: HasPersisted): Warning | null {
   if (refusal === null || !lasts(`${name} refuses`, debounceMs.refusal)) return null;
   const shuttingDown = {
     pattern: /the database system is shutting down/,
     advice: () =>
-      typed(
+      adviseShellCommand(
         'It waits for its last sessions. This ends them, and starts it again',
         name,
         'systemctl restart postgresql',
@@ -99,21 +99,21 @@ function refusalWarning({ node: { name }, refusal }: ServerFacts, lasts: Lasts):
   return {
     code: 'replica/stopped',
     message: `The server on ${name} runs, but accepts no session of the superuser.`,
-    ...explain({ node: name, text: refusal }, [
+    ...explainError({ node: name, text: refusal }, [
       shuttingDown,
-      { pattern: noSpace, advice: () => ({ fix: roomAdviceFor(name, refusal) }) },
+      { pattern: noSpaceError, advice: () => ({ fix: adviseOnNoSpaceError(name, refusal) }) },
     ]),
   };
 }
 
 /** Warns of a primary that is low on disk space. On a standby, that is reported as an impairment instead. */
-function lowDiskWarning({ node: { name }, answers, report, lowDisk }: ServerFacts): Warning | null {
+function lowDiskWarning({ node: { name }, answers, report, lowDisk }: PostgresServerFacts): Warning | null {
   if (!answers || report?.recovery !== false || lowDisk == null) return null;
   const effect = lowDisk.holds === 'data' ? 'cannot grow its tables' : 'crashes when it needs another file for its log';
   return {
     code: 'replica/low-on-disk',
-    message: `The primary on ${name} ${effect}: ${sentenceOf(lowDisk)}.`,
-    fix: roomAdvice(name, lowDisk),
+    message: `The primary on ${name} ${effect}: ${describeLowDisk(lowDisk)}.`,
+    fix: adviseFreeingSpace(name, lowDisk),
   };
 }
 
@@ -122,8 +122,8 @@ function lowDiskWarning({ node: { name }, answers, report, lowDisk }: ServerFact
  * warning.
  */
 function readOnlyStandbyWarning(
-  { node: { name }, answers, report }: ServerFacts,
-  { servers }: WarningFacts,
+  { node: { name }, answers, report }: PostgresServerFacts,
+  { servers }: PostgresWarningFacts,
 ): Warning | null {
   if (!answers || report?.recovery !== true || !report.readOnly) return null;
   if (servers.some((one) => one.answers && one.report?.recovery === false && one.report.readOnly)) return null;
@@ -131,7 +131,7 @@ function readOnlyStandbyWarning(
   return {
     code: 'replica/blocked',
     message: `The standby on ${name} would refuse writes as the primary: it has ${setting} = on.`,
-    ...typed('Turn it off', name, setLine(setting, 'off')),
+    ...adviseShellCommand('Turn it off', name, formatSetAndReload(setting, 'off')),
     unfinished: true,
   };
 }
@@ -141,9 +141,9 @@ function readOnlyStandbyWarning(
  * standbys or too many.
  */
 function waitingCommitsWarning(
-  { node: { name }, answers, report }: ServerFacts,
-  { database }: WarningFacts,
-  lasts: Lasts,
+  { node: { name }, answers, report }: PostgresServerFacts,
+  { database }: PostgresWarningFacts,
+  lasts: HasPersisted,
 ): Warning | null {
   const { replicas } = database;
   if (!answers || report?.recovery !== false || !waitsForStandbys(report)) return null;
@@ -151,10 +151,11 @@ function waitingCommitsWarning(
   const synchronousStandbys = streamingStandbys.filter(({ sync }) => sync !== 'async');
   const replicaCount = replicas.filter(({ kind }) => kind !== 'none').length;
   const doAllReplicate =
-    (streamingStandbys.length > 0 || replicaCount === 1) && followers(database).length === replicaCount - 1;
+    (streamingStandbys.length > 0 || replicaCount === 1) &&
+    listFailoverReadyNodes(database).length === replicaCount - 1;
   if (
     !doAllReplicate ||
-    synchronousStandbys.length >= commitsWaitFor(report.synchronous) ||
+    synchronousStandbys.length >= countRequiredStandbys(report.synchronous) ||
     !lasts('unconfirmed', debounceMs.confirmation)
   )
     return null;
@@ -162,13 +163,17 @@ function waitingCommitsWarning(
     return {
       code: 'database/commits-wait',
       message: `Commits on ${name} wait for a standby, but the lab has none: synchronous_standby_names is '${report.synchronous}'.`,
-      ...typed('Let them go on without one', name, setLine('synchronous_standby_names', "''")),
+      ...adviseShellCommand('Let them go on without one', name, formatSetAndReload('synchronous_standby_names', "''")),
       unfinished: true,
     };
   return {
     code: 'database/commits-wait',
     message: `Commits wait although every standby replicates: synchronous_standby_names is '${report.synchronous}', and the standbys of ${name} are called ${streamingStandbys.map((one) => one.name).join(', ')}.`,
-    ...typed('Let any standby confirm them', name, setLine('synchronous_standby_names', `'${anyStandby}'`)),
+    ...adviseShellCommand(
+      'Let any standby confirm them',
+      name,
+      formatSetAndReload('synchronous_standby_names', `'${anyStandby}'`),
+    ),
     unfinished: true,
   };
 }

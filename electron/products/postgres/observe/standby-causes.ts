@@ -1,35 +1,39 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { explain, unknownCause, type KnownCause } from '../../../core/recipes/causes.ts';
+import { explainError, unknownCause, type KnownCause } from '../../../core/recipes/causes.ts';
 import { listenAdvice } from './client-causes.ts';
-import type { ServerFacts } from './database-view.ts';
-import { noSpace, roomAdviceFor } from './low-disk.ts';
-import { allowLine, psqlLine, typed } from './typed.ts';
+import type { PostgresServerFacts } from './database-view.ts';
+import { noSpaceError, adviseOnNoSpaceError } from './low-disk.ts';
+import { formatAllowRole, formatPsqlCommand, adviseShellCommand } from './shell-advice.ts';
 
 /**
  * Returns the advice for a PostgreSQL standby that does not replicate: its last error, and the repair if the cause is
  * recognised. The patterns are messages of PostgreSQL 17. No repair is suggested while there is no primary to follow.
  */
-export function standbyAdvice(
+export function adviseOnStandby(
   lab: string,
   replica: Replica,
   database: DatabaseView,
-  servers: readonly ServerFacts[],
+  servers: readonly PostgresServerFacts[],
 ): Advice {
   const { node, cut, sync } = replica;
   const findReport = (name: string) => servers.find((one) => one.node.name === name)?.report ?? null;
   const error = findReport(node)?.error ?? null;
   const quote = error === null ? {} : { quote: error };
-  const { leader } = quorumOf(database);
+  const { leader } = getQuorum(database);
   if (leader === null) return quote;
   if (cut === true) return { ...advise(lab, `Reconnect ${node}`, { do: 'reconnect', nodes: [node] }), ...quote };
   // A standby whose replay is paused never reconnects. But do not suggest resuming if a setting that is too low has
   // paused it (an impairment), because the standby would shut down.
   if (sync?.paused === true && replica.impaired === undefined)
-    return { ...typed('Its replay is paused', node, psqlLine('SELECT pg_wal_replay_resume()')), ...quote };
+    return {
+      ...adviseShellCommand('Its replay is paused', node, formatPsqlCommand('SELECT pg_wal_replay_resume()')),
+      ...quote,
+    };
   const rejoinAdvice = advise(lab, `Let it follow ${leader}`, actionRemedy('rejoin', node));
-  const adviseSql = (lead: string, statement: string) => () => typed(lead, leader, psqlLine(statement));
+  const adviseSql = (lead: string, statement: string) => () =>
+    adviseShellCommand(lead, leader, formatPsqlCommand(statement));
   // These causes take precedence over suggesting `rejoin`, because that has to log in too.
   const loginCauses: readonly KnownCause[] = [
     {
@@ -52,13 +56,17 @@ export function standbyAdvice(
     {
       pattern: /pg_hba\.conf/,
       advice: () =>
-        typed('Allow replication in pg_hba.conf', sync?.node ?? leader, allowLine('replication', 'replicator')),
+        adviseShellCommand(
+          'Allow replication in pg_hba.conf',
+          sync?.node ?? leader,
+          formatAllowRole('replication', 'replicator'),
+        ),
     },
-    { pattern: noSpace, advice: ({ input }) => ({ fix: roomAdviceFor(node, input) }) },
+    { pattern: noSpaceError, advice: ({ input }) => ({ fix: adviseOnNoSpaceError(node, input) }) },
   ];
   const isRecognised = loginCauses.some((one) => 'pattern' in one && one.pattern.test(error?.text ?? ''));
   if (sync?.node !== leader && !isRecognised) return { ...rejoinAdvice, ...quote };
-  return explain(error, [
+  return explainError(error, [
     ...loginCauses,
     { pattern: /forked off/, advice: () => rejoinAdvice },
     {

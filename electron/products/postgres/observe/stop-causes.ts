@@ -1,12 +1,12 @@
 import type { Replica } from '../../../../shared/model/database.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { actionRemedy, advise, quoted, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { explain, type KnownCause } from '../../../core/recipes/causes.ts';
-import { dataFolder, settingsFolder } from '../commands.ts';
-import { noSpace, roomAdviceFor } from './low-disk.ts';
-import { lowerLimit } from './server-log.ts';
-import type { Stop } from './stop-reason.ts';
-import { typed } from './typed.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { actionRemedy, advise, quoteRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
+import { explainError, type KnownCause } from '../../../core/recipes/causes.ts';
+import { postgresDataFolder, postgresConfigFolder } from '../commands.ts';
+import { noSpaceError, adviseOnNoSpaceError } from './low-disk.ts';
+import { settingTooLowError } from './server-log.ts';
+import type { ServerStop } from './stop-reason.ts';
+import { adviseShellCommand } from './shell-advice.ts';
 
 const deliberateStop = /received \w+ shutdown request|unexpected postmaster exit/;
 
@@ -14,13 +14,14 @@ const deliberateStop = /received \w+ shutdown request|unexpected postmaster exit
  * Whether nothing is known that would keep a stopped server from starting, i.e. somebody has simply stopped or killed
  * it.
  */
-export const canStart = (stop: Stop | null): boolean => stop?.quote == null || deliberateStop.test(stop.quote.text);
+export const canServerStart = (stop: ServerStop | null): boolean =>
+  stop?.quote == null || deliberateStop.test(stop.quote.text);
 
 /** A PostgreSQL server that is stopped while its node is running. */
-export interface Stopped {
+export interface StoppedServer {
   readonly lab: string;
   readonly replica: Replica;
-  readonly stop: Stop;
+  readonly stop: ServerStop;
   /** The node with a running primary, or null. */
   readonly primary: string | null;
   /** The other nodes whose server is also a primary, even if it is down or unreachable. */
@@ -31,7 +32,7 @@ export interface Stopped {
  * Returns the advice for a stopped PostgreSQL server: how to repair the cause in its log, and whether to start it or
  * make it a standby. The patterns are messages of PostgreSQL 17.
  */
-export function stoppedAdvice({ lab, replica, stop, primary, rivals }: Stopped): Advice {
+export function adviseOnStoppedServer({ lab, replica, stop, primary, rivals }: StoppedServer): Advice {
   const { node } = replica;
   const isReplaced = replica.leads === true && primary !== null;
   const start = actionRemedy(isReplaced ? 'rejoin' : 'start-server', node);
@@ -39,24 +40,24 @@ export function stoppedAdvice({ lab, replica, stop, primary, rivals }: Stopped):
   const quote = stop.quote === null ? {} : { quote: stop.quote };
   if (replica.leads === true && primary === null && rivals.length > 0)
     return {
-      fix: `${listed([node, ...rivals].toSorted())} are primaries. Start only the one that was promoted last.`,
+      fix: `${formatList([node, ...rivals].toSorted())} are primaries. Start only the one that was promoted last.`,
       ...quote,
     };
-  if (canStart(stop)) return { ...advise(lab, lead, start), ...quote };
-  const thenStart = `Then: ${quoted(lab, start)}`;
+  if (canServerStart(stop)) return { ...advise(lab, lead, start), ...quote };
+  const thenStart = `Then: ${quoteRemedy(lab, start)}`;
   const repairThenStart = (repair: string): Advice => ({ fix: `${repair} ${thenStart}` });
   const runThenStart = (what: string, command: string): Advice => {
-    const { fix, remedies } = typed(what, node, command);
+    const { fix, remedies } = adviseShellCommand(what, node, command);
     return { fix: `${fix}. ${thenStart}`, remedies };
   };
   const knownCauses: readonly KnownCause[] = [
-    { pattern: noSpace, advice: ({ input }) => repairThenStart(roomAdviceFor(node, input)) },
+    { pattern: noSpaceError, advice: ({ input }) => repairThenStart(adviseOnNoSpaceError(node, input)) },
     {
-      pattern: lowerLimit,
+      pattern: settingTooLowError,
       advice: ([, name = '', value = '']) =>
         runThenStart(
           `Raise ${name}`,
-          `echo '${name} = ${value}' | runuser -u postgres -- tee -a ${dataFolder}/postgresql.auto.conf`,
+          `echo '${name} = ${value}' | runuser -u postgres -- tee -a ${postgresDataFolder}/postgresql.auto.conf`,
         ),
     },
     {
@@ -66,7 +67,7 @@ export function stoppedAdvice({ lab, replica, stop, primary, rivals }: Stopped):
     {
       pattern: /(?:invalid value for|outside the valid range for) parameter "(\w+)"/,
       advice: ([, name]) =>
-        repairThenStart(`Correct ${name} in ${settingsFolder} or in postgresql.auto.conf on ${node}.`),
+        repairThenStart(`Correct ${name} in ${postgresConfigFolder} or in postgresql.auto.conf on ${node}.`),
     },
     {
       pattern: /could not load (\S*pg_hba\.conf)/,
@@ -76,13 +77,16 @@ export function stoppedAdvice({ lab, replica, stop, primary, rivals }: Stopped):
       pattern: /could not access file "([\w-]+)": No such file/,
       advice: ([, library]) =>
         repairThenStart(
-          `Remove ${library} from shared_preload_libraries in ${settingsFolder} or in postgresql.auto.conf on ${node}.`,
+          `Remove ${library} from shared_preload_libraries in ${postgresConfigFolder} or in postgresql.auto.conf on ${node}.`,
         ),
     },
     {
       pattern: /data directory ".*" has invalid permissions/,
       advice: () =>
-        runThenStart('Only its owner may write to the folder', `runuser -u postgres -- chmod 0750 ${dataFolder}`),
+        runThenStart(
+          'Only its owner may write to the folder',
+          `runuser -u postgres -- chmod 0750 ${postgresDataFolder}`,
+        ),
     },
   ];
   const damaged: KnownCause = {
@@ -95,5 +99,5 @@ export function stoppedAdvice({ lab, replica, stop, primary, rivals }: Stopped):
         settings: { how: 'copy' },
       }),
   };
-  return explain(stop.quote, primary === null ? knownCauses : [...knownCauses, damaged]);
+  return explainError(stop.quote, primary === null ? knownCauses : [...knownCauses, damaged]);
 }

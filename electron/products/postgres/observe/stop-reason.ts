@@ -3,10 +3,10 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
 import type { SourceOptions } from '../../../core/observers/observed-lab.ts';
-import { lastLines } from '../../../core/recipes/causes.ts';
-import { programs, settingsFolder } from '../commands.ts';
-import { serverLog } from '../logs.ts';
-import { whyStopped } from './server-log.ts';
+import { readLastLogLines } from '../../../core/recipes/causes.ts';
+import { postgresBinFolder, postgresConfigFolder } from '../commands.ts';
+import { postgresServerLog } from '../logs.ts';
+import { findStopReasonInLog } from './server-log.ts';
 
 /** The intervals between two reads of the log, and between two checks of the configuration. */
 const intervalsMs = { log: 1000, settings: 10_000 };
@@ -20,20 +20,20 @@ const checkConfigCommand = [
   '-u',
   'postgres',
   '--',
-  `${programs}/postgres`,
+  `${postgresBinFolder}/postgres`,
   '-D',
-  settingsFolder,
+  postgresConfigFolder,
   '-C',
   'data_directory',
 ];
 
-export interface ServerOptions extends SourceOptions {
+export interface ServerSourceOptions extends SourceOptions {
   /** Runs a command in the node. @throws LabError */
   readonly exec: (command: readonly string[]) => Promise<ExecResult>;
 }
 
 /** What is known about why a server is stopped. */
-export interface Stop {
+export interface ServerStop {
   /** The message that gives the reason, or null if there is none. */
   readonly quote: Quote | null;
   /** Whether the server has no log, which means that its data may still be arriving. */
@@ -44,25 +44,25 @@ export interface Stop {
  * Finds out why a PostgreSQL server is stopped, from its log and its configuration. It is refreshed for as long as the
  * server is stopped.
  */
-export class StopReason {
+export class StopReasonFinder {
   /** The result, or null until the first refresh has finished. */
-  found: Stop | null = null;
+  found: ServerStop | null = null;
   #isRefreshing = false;
   #refreshedAt: Millis = Number.NEGATIVE_INFINITY;
   #checkedAt: Millis = Number.NEGATIVE_INFINITY;
   #badSetting: Quote | null = null;
 
-  constructor(private readonly options: ServerOptions) {}
+  constructor(private readonly options: ServerSourceOptions) {}
 
   /** Reads the log and checks the configuration again if that is due. Only rejects for bugs in Quorate. */
   async refresh(): Promise<void> {
     const { now, sockets, node, onChange } = this.options;
     if (this.#isRefreshing || now() - this.#refreshedAt < intervalsMs.log) return;
     this.#isRefreshing = true;
-    const lines = await lastLines(sockets, node, serverLog);
+    const lines = await readLastLogLines(sockets, node, postgresServerLog);
     if (lines !== null && now() - this.#checkedAt >= intervalsMs.settings) await this.#checkSettings();
     const previous = JSON.stringify(this.found);
-    const quote = this.#badSetting ?? whyStopped(lines ?? []);
+    const quote = this.#badSetting ?? findStopReasonInLog(lines ?? []);
     // Once true, `neverRan` stays true until the log names a reason, because the log of a first start exists a moment
     // before the server does.
     this.found = {

@@ -1,9 +1,15 @@
 import { expect, test } from 'vitest';
-import { place, primary, server, standby } from '../../../../test/fakes/products/postgres-servers.ts';
-import { readReplicas, type ServerFacts } from './database-view.ts';
+import {
+  postgresAddressBook,
+  postgresPrimaryFacts,
+  postgresServerFacts,
+  postgresStandbyFacts,
+} from '../../../../test/fakes/products/postgres-servers.ts';
+import { buildPostgresReplicas, type PostgresServerFacts } from './database-view.ts';
 
-const syncs = (...all: readonly ServerFacts[]) => readReplicas(all, place).map(({ sync }) => sync);
-const dead = (facts: ServerFacts): ServerFacts => ({ ...facts, answers: false });
+const syncs = (...all: readonly PostgresServerFacts[]) =>
+  buildPostgresReplicas(all, postgresAddressBook).map(({ sync }) => sync);
+const dead = (facts: PostgresServerFacts): PostgresServerFacts => ({ ...facts, answers: false });
 
 test('a standby has the mode and the stages that its source reports', () => {
   const stages = { Sent: '0/1100', Written: '0/1080', Flushed: null, Replayed: '0/1000' };
@@ -16,7 +22,7 @@ test('a standby has the mode and the stages that its source reports', () => {
     seconds: 1,
     stages,
   };
-  const [, sync] = syncs(server('node-1', { standbys: [listed] }), standby('node-2', 1));
+  const [, sync] = syncs(postgresServerFacts('node-1', { standbys: [listed] }), postgresStandbyFacts('node-2', 1));
   expect(sync).toMatchObject({ mode: 'quorum', synchronous: true });
   expect(sync?.lag?.stages).toEqual([
     { name: 'Sent', position: '0/1100', bytes: 0 },
@@ -26,14 +32,18 @@ test('a standby has the mode and the stages that its source reports', () => {
 });
 
 test('in a split, a primary that still lists a standby of the other side does not count', () => {
-  const [, , sync] = syncs(primary('node-1', [3], { synchronous: '*' }), primary('node-2', []), standby('node-3', 2));
+  const [, , sync] = syncs(
+    postgresPrimaryFacts('node-1', [3], { synchronous: '*' }),
+    postgresPrimaryFacts('node-2', []),
+    postgresStandbyFacts('node-3', 2),
+  );
   expect([sync?.node, sync?.lag, sync?.mode]).toEqual(['node-2', null, undefined]);
 });
 
 test('without a primary there is no lag, and standbys on one timeline are compared with each other', () => {
-  const ahead = standby('node-2', 1, { received: '0/2000' });
-  const behind = (timeline: number) => standby('node-3', 1, { received: '0/1F00', timeline });
-  const source = primary('node-1', [2, 3]);
+  const ahead = postgresStandbyFacts('node-2', 1, { received: '0/2000' });
+  const behind = (timeline: number) => postgresStandbyFacts('node-3', 1, { received: '0/1F00', timeline });
+  const source = postgresPrimaryFacts('node-1', [2, 3]);
   expect(syncs(dead(source), ahead, behind(1))).toMatchObject([
     undefined,
     { lag: null, mode: 'async', lacks: 0 },

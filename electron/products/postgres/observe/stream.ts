@@ -1,6 +1,6 @@
-import type { Lag, Sync } from '../../../../shared/model/database.ts';
+import type { ReplicationLag, ReplicaSync } from '../../../../shared/model/database.ts';
 import { waitsForStandbys, type ServerReport } from './report.ts';
-import { readPosition } from './wal-position.ts';
+import { parseWalPosition } from './wal-position.ts';
 
 interface Server {
   readonly node: { readonly name: string };
@@ -11,7 +11,7 @@ interface Server {
 type StandbyEntry = ServerReport['standbys'][number];
 
 /** The commands with which users can see what {@link readStreamStatus} reads, on the source and on the standby. */
-export const linkCommands = {
+export const replicationLinkCommands = {
   source: 'psql -xc "TABLE pg_stat_replication"',
   standby: 'psql -xc "TABLE pg_stat_wal_receiver"',
 };
@@ -21,12 +21,12 @@ export const linkCommands = {
  * behind the other standbys. Only its current source counts, because a former one keeps listing it until a timeout.
  * @param source the node that the standby follows, or null if its setting names no node of the lab
  */
-export function streamOf(
+export function readStreamStatus(
   standby: Server,
   source: string | null,
   servers: readonly Server[],
   nodeAt: (host: string) => string | null,
-): Pick<Sync, 'lag' | 'mode' | 'synchronous' | 'lacks'> {
+): Pick<ReplicaSync, 'lag' | 'mode' | 'synchronous' | 'lacks'> {
   const findEntry = ({ report }: Server) =>
     report?.standbys.find(
       ({ address, state }) => state !== 'backup' && address !== null && nodeAt(address) === standby.node.name,
@@ -44,11 +44,11 @@ export function streamOf(
   };
 }
 
-function computeLag({ bytes, seconds, stages: positions = {} }: StandbyEntry): Lag | null {
+function computeLag({ bytes, seconds, stages: positions = {} }: StandbyEntry): ReplicationLag | null {
   if (bytes === null) return null;
-  const replayed = readPosition(positions['Replayed'] ?? '');
+  const replayed = parseWalPosition(positions['Replayed'] ?? '');
   const stages = Object.entries(positions).flatMap(([name, position]) => {
-    const offset = readPosition(position ?? '');
+    const offset = parseWalPosition(position ?? '');
     if (position === null || offset === null || replayed === null) return [];
     return [{ name, position, bytes: Math.max(0, bytes - Number(offset - replayed)) }];
   });
@@ -64,8 +64,8 @@ function countMissingBytes({ answers, report: standbyReport }: Server, servers: 
   const reports = servers.flatMap((one) => (one.answers ? (one.report ?? []) : []));
   const isComparable = ({ recovery, system, timeline }: ServerReport) =>
     recovery && system === standbyReport?.system && timeline === standbyReport.timeline;
-  const positions = reports.flatMap(({ received }) => readPosition(received ?? '') ?? []);
-  const received = readPosition(standbyReport?.received ?? '');
+  const positions = reports.flatMap(({ received }) => parseWalPosition(received ?? '') ?? []);
+  const received = parseWalPosition(standbyReport?.received ?? '');
   if (!answers || received === null || !reports.every(isComparable) || positions.length < 2) return null;
   return Math.max(...positions.map((position) => Number(position - received)));
 }

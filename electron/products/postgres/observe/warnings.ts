@@ -1,19 +1,19 @@
-import { followingOf } from '../../../../shared/verdict/activity.ts';
-import { waitingWords } from '../../../../shared/verdict/activity-words.ts';
+import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
+import { describeBlockedCommits } from '../../../../shared/verdict/activity-text.ts';
 import type { Replica } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
-import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
-import { actionRemedy, advise, quoted } from '../../../../shared/verdict/remedy.ts';
-import { listed, plural } from '../../../../shared/text/sentences.ts';
-import type { Lasts } from '../../../core/observers/lasting.ts';
-import { impairments } from '../../../core/observers/quorum-remedies.ts';
+import { actionRemedy, advise, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
+import { listImpairmentWarnings } from '../../../core/observers/quorum-warnings.ts';
 import { unknownCause } from '../../../core/recipes/causes.ts';
-import { replicaOn } from '../../../core/recipes/promote-by-hand.ts';
-import { failoverAdvice } from './advice.ts';
-import { serverWarnings, type WarningFacts } from './server-warnings.ts';
-import { standbyAdvice } from './standby-causes.ts';
-import { psqlLine, typed } from './typed.ts';
+import { findReplica } from '../../../core/recipes/manual-promotion.ts';
+import { adviseOnPostgresFailover } from './advice.ts';
+import { buildServerWarnings, type PostgresWarningFacts } from './server-warnings.ts';
+import { adviseOnStandby } from './standby-causes.ts';
+import { formatPsqlCommand, adviseShellCommand } from './shell-advice.ts';
 
 /**
  * How long each problem must persist before it causes a warning. Servers report a promotion one by one, and a standby
@@ -25,26 +25,30 @@ const debounceMs = { role: 500, connection: 6000 };
  * Returns all warnings about a PostgreSQL database: a split brain, a missing or hanging primary, standbys that do not
  * replicate, and problems of individual servers.
  */
-export function postgresWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
-  return [...roleWarnings(facts, lasts), ...serverWarnings(facts, lasts)];
+export function buildPostgresWarnings(facts: PostgresWarningFacts, lasts: HasPersisted): readonly Warning[] {
+  return [...roleWarnings(facts, lasts), ...buildServerWarnings(facts, lasts)];
 }
 
-function roleWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+function roleWarnings(facts: PostgresWarningFacts, lasts: HasPersisted): readonly Warning[] {
   const { database } = facts;
-  const quorum = quorumOf(database);
+  const quorum = getQuorum(database);
   if (quorum.state === 'split') return splitBrainWarnings(facts, quorum, lasts);
   const hung = facts.servers.find(
     ({ isStalled, answers, refusal }) => isStalled === true && !answers && refusal === null,
   );
-  if (quorum.state === 'unknown' && hung !== undefined && replicaOn(database, hung.node.name)?.leads === true)
+  if (quorum.state === 'unknown' && hung !== undefined && findReplica(database, hung.node.name)?.leads === true)
     return [hangingPrimaryWarning(hung.node.name, facts)];
   if (quorum.state !== 'no-leader')
     return database.replicas.flatMap((one) => notReplicatingWarnings(one, facts, lasts));
   const blocked = database.replicas.filter(({ impaired }) => impaired?.cause === 'blocked');
-  return [...noPrimaryWarnings(facts, quorum, lasts), ...impairments({ ...database, replicas: blocked })];
+  return [...noPrimaryWarnings(facts, quorum, lasts), ...listImpairmentWarnings({ ...database, replicas: blocked })];
 }
 
-function splitBrainWarnings({ lab, database }: WarningFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
+function splitBrainWarnings(
+  { lab, database }: PostgresWarningFacts,
+  quorum: Quorum,
+  lasts: HasPersisted,
+): readonly Warning[] {
   const { leaders } = quorum;
   const { id, short, replicas } = database;
   if (!lasts('split', debounceMs.role)) return [];
@@ -52,22 +56,22 @@ function splitBrainWarnings({ lab, database }: WarningFacts, quorum: Quorum, las
   const [newest = '', ...older] = leaders.toSorted((a, b) => timeline(b) - timeline(a));
   const rejoin = actionRemedy('rejoin', older[0]);
   const isCut = replicas.some(({ node, cut }) => cut === true && leaders.includes(node));
-  const waitingNote = waitingWords(quorum);
+  const waitingNote = describeBlockedCommits(quorum);
   const acceptClause = waitingNote === null ? `, and ${leaders.length === 2 ? 'both' : 'all'} accept writes` : '';
   const timelines = leaders.map((node) => `${node} on timeline ${timeline(node)}`);
   return [
     {
       code: 'database/split',
-      message: `${short} is split: ${listed(leaders)} are primaries${acceptClause} (${listed(timelines)}).${waitingNote === null ? '' : ` ${waitingNote}.`}`,
-      fix: `${isCut ? 'Reconnect them. Then keep' : 'Keep'} ${newest}, which was promoted last: ${quoted(lab, rejoin)}. If ${older[0] ?? ''} has writes of its own, this counts them and changes nothing.`,
+      message: `${short} is split: ${formatList(leaders)} are primaries${acceptClause} (${formatList(timelines)}).${waitingNote === null ? '' : ` ${waitingNote}.`}`,
+      fix: `${isCut ? 'Reconnect them. Then keep' : 'Keep'} ${newest}, which was promoted last: ${quoteRemedy(lab, rejoin)}. If ${older[0] ?? ''} has writes of its own, this counts them and changes nothing.`,
       remedies: isCut ? [] : [rejoin],
       database: id,
     },
   ];
 }
 
-function hangingPrimaryWarning(node: string, { lab, database, servers }: WarningFacts): Warning {
-  const promote = failoverAdvice(lab, database, servers).remedies?.find(
+function hangingPrimaryWarning(node: string, { lab, database, servers }: PostgresWarningFacts): Warning {
+  const promote = adviseOnPostgresFailover(lab, database, servers).remedies?.find(
     (one) => one.do === 'action' && one.action === 'promote',
   );
   const restart = advise(lab, `A restart of ${node} keeps all its writes`, {
@@ -77,16 +81,18 @@ function hangingPrimaryWarning(node: string, { lab, database, servers }: Warning
   return {
     code: 'database/no-active',
     message: `The server on ${node} is the primary of ${database.short}, but does not respond.`,
-    ...unknownCause(promote === undefined ? restart.fix : `${restart.fix}. Or replace it: ${quoted(lab, promote)}`),
+    ...unknownCause(
+      promote === undefined ? restart.fix : `${restart.fix}. Or replace it: ${quoteRemedy(lab, promote)}`,
+    ),
     remedies: [...restart.remedies, ...(promote === undefined ? [] : [promote])],
     database: database.id,
   };
 }
 
 function noPrimaryWarnings(
-  { lab, database, servers }: WarningFacts,
+  { lab, database, servers }: PostgresWarningFacts,
   { leaders, voting }: Quorum,
-  lasts: Lasts,
+  lasts: HasPersisted,
 ): readonly Warning[] {
   const { id, short, replicas } = database;
   const standbys = voting.filter((node) => !leaders.includes(node));
@@ -100,9 +106,9 @@ function noPrimaryWarnings(
       : `${short} has no primary, so writes fail.`;
   const serversNote =
     standby === undefined
-      ? `Its ${plural(stopped.length, 'server', 'servers')} on ${listed(stopped)} ${plural(stopped.length, 'is', 'are')} stopped.`
-      : `The ${plural(standbys.length, 'standby', 'standbys')} on ${listed(standbys)} can only be read.`;
-  const advice = failoverAdvice(lab, database, servers);
+      ? `Its ${plural(stopped.length, 'server', 'servers')} on ${formatList(stopped)} ${plural(stopped.length, 'is', 'are')} stopped.`
+      : `The ${plural(standbys.length, 'standby', 'standbys')} on ${formatList(standbys)} can only be read.`;
+  const advice = adviseOnPostgresFailover(lab, database, servers);
   // Mark the warning as `unfinished` if no stopped server has ever run: `initdb` leaves data without a server for a
   // moment.
   const isNew =
@@ -120,23 +126,23 @@ function noPrimaryWarnings(
 
 function notReplicatingWarnings(
   replica: Replica,
-  { lab, database, servers }: WarningFacts,
-  lasts: Lasts,
+  { lab, database, servers }: PostgresWarningFacts,
+  lasts: HasPersisted,
 ): readonly Warning[] {
-  const following = followingOf(replica, database);
+  const following = getReplicationStatus(replica, database);
   const { node, impaired } = replica;
   if (replica.answers && replica.sync?.paused === true && impaired === undefined && following?.state !== 'outOfSync') {
     const message = `The standby on ${node} receives the writes, but its replay is paused.`;
-    const advice = typed('Resume it', node, psqlLine('SELECT pg_wal_replay_resume()'));
+    const advice = adviseShellCommand('Resume it', node, formatPsqlCommand('SELECT pg_wal_replay_resume()'));
     return [{ code: 'replica/paused', message, ...advice, node, database: database.id }];
   }
   if (impaired?.cause === 'blocked' || following?.state !== 'outOfSync')
-    return impairments({ ...database, replicas: [replica] });
+    return listImpairmentWarnings({ ...database, replicas: [replica] });
   // A source that only refuses new sessions keeps sending WAL, and has its own warning.
   const source = servers.find((one) => one.node.name === replica.sync?.node);
   if (source?.refusal != null && replica.sync?.connected === true) return [];
   if (!lasts(node, debounceMs.connection)) return [];
-  const advice = standbyAdvice(lab, replica, database, servers);
+  const advice = adviseOnStandby(lab, replica, database, servers);
   const status = replica.status === null ? '' : ` It reports \`${replica.status}\`.`;
   return [
     {

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import { summaryOf } from '../../../../shared/verdict/summary.ts';
+import { summariseVerdict } from '../../../../shared/verdict/summary.ts';
 import { canLose, cannotLose } from '../../../core/recipes/troubles/claims.ts';
-import type { Claim, Move, Trouble, Who } from '../../../core/recipes/troubles/trouble.ts';
+import type { TroubleClaim, FaultStep, Trouble, NodeSelector } from '../../../core/recipes/troubles/trouble.ts';
 import { cutLinks, delayLinks, exactTrouble } from '../../../core/recipes/troubles/verdict-troubles.ts';
-import { sql } from './scripts.ts';
-import { matches } from '../../../../shared/text/matches.ts';
+import { sqlScript } from './scripts.ts';
+import { containsPattern } from '../../../../shared/text/matches.ts';
 
 const isolatePrimary = cutLinks('leader', 'followers');
 const expectsSplit = { headline: 'is split', expect: 'split', warnings: ['database/split', 'link/cut'] } as const;
@@ -12,19 +12,22 @@ const expectsNoWrites = { headline: 'Clients cannot write', expect: 'no-writes' 
 const synchronous = { synchronous: true };
 const startTime = "psql -XAtc 'SELECT pg_postmaster_start_time()'";
 
-const query = (on: Who, statement: string): Move => ({ on, run: `timeout 5 ${sql(statement)}` });
-const failingQuery = (on: Who, statement: string): Move => ({ on, run: `! timeout 5 ${sql(statement)}` });
+const query = (on: NodeSelector, statement: string): FaultStep => ({ on, run: `timeout 5 ${sqlScript(statement)}` });
+const failingQuery = (on: NodeSelector, statement: string): FaultStep => ({
+  on,
+  run: `! timeout 5 ${sqlScript(statement)}`,
+});
 
-const onlyNewPrimaryCommits: Claim = {
+const onlyNewPrimaryCommits: TroubleClaim = {
   text: 'the old primary acknowledges no write',
   holds: (view, nodes) =>
-    matches(
-      summaryOf(view).detail,
+    containsPattern(
+      summariseVerdict(view).detail,
       `${nodes('follower').join()} takes writes; ${nodes('leader').join()} acknowledges no write, but still answers reads`,
     ),
 };
 
-const proposesOther: Claim = {
+const proposesOther: TroubleClaim = {
   text: 'only the standby with all commits is proposed',
   holds: ({ warnings }, nodes) =>
     isDeepStrictEqual(warnings.find(({ code }) => code === 'database/no-active')?.remedies, [
@@ -36,7 +39,7 @@ const proposesOther: Claim = {
  * The troubles with partitions and slow links in a PostgreSQL lab, each with its expected headline and the expected
  * outcome of further actions.
  */
-export const linkTroubles: readonly Trouble[] = [
+export const postgresLinkTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'primary-isolated',
     title: 'The primary is isolated',

@@ -1,42 +1,49 @@
-import { copiesInSync } from '../../../core/recipes/troubles/claims.ts';
-import type { Move, Trouble } from '../../../core/recipes/troubles/trouble.ts';
-import { afterPromotion, marginTrouble, outage } from '../../../core/recipes/troubles/verdict-troubles.ts';
-import { pidFile, settingsFolder } from '../commands.ts';
-import { asPostgres, set, sql } from './scripts.ts';
+import { replicasInSync } from '../../../core/recipes/troubles/claims.ts';
+import type { FaultStep, Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import {
+  resumesAfterPromotion,
+  marginTrouble,
+  expectsOutage,
+} from '../../../core/recipes/troubles/verdict-troubles.ts';
+import { pidFile, postgresConfigFolder } from '../commands.ts';
+import { asPostgresScript, alterSystemScript, sqlScript } from './scripts.ts';
 import { nodeLosses } from '../../../core/recipes/troubles/common.ts';
 
-const promote = sql('SELECT pg_promote()');
+const promote = sqlScript('SELECT pg_promote()');
 
 /** Writes on the primary without waiting for standbys, so that they have something to replicate. */
-const writeOnPrimary: Move = { on: 'leader', run: sql('SET synchronous_commit = local', 'CREATE TABLE ahead ()') };
-const makeSynchronous: Move = { on: 'leader', run: set("synchronous_standby_names = 'ANY 1 (*)'") };
+const writeOnPrimary: FaultStep = {
+  on: 'leader',
+  run: sqlScript('SET synchronous_commit = local', 'CREATE TABLE ahead ()'),
+};
+const makeSynchronous: FaultStep = { on: 'leader', run: alterSystemScript("synchronous_standby_names = 'ANY 1 (*)'") };
 
 /**
  * The troubles that test the verdict on a PostgreSQL lab in states where a standby may or may not be able to take over.
  * `margin` is what the lab is expected to survive.
  */
-export const marginTroubles: readonly Trouble[] = [
+export const postgresMarginTroubles: readonly Trouble[] = [
   ...nodeLosses.map(([act, state]) =>
     marginTrouble({
       name: `standby-node-${state}`,
       title: `A standby's node is ${state}`,
       stage: [{ on: 'follower', act }],
-      margin: afterPromotion(promote, 1, 'lost'),
+      margin: resumesAfterPromotion(promote, 1, 'lost'),
       ...(act === 'cut' && { warning: 'replica/not-in-sync' }),
     }),
   ),
   marginTrouble({
     name: 'primary-hangs',
     title: 'The server of the primary hangs',
-    stage: [{ on: 'leader', run: asPostgres('pkill -STOP -x postgres') }],
-    margin: outage,
+    stage: [{ on: 'leader', run: asPostgresScript('pkill -STOP -x postgres') }],
+    margin: expectsOutage,
     warning: 'database/no-active',
   }),
   marginTrouble({
     name: 'standby-killed',
     title: 'The server of a standby was killed',
-    stage: [{ on: 'follower', run: asPostgres(`pkill -KILL -F ${pidFile}`) }, writeOnPrimary],
-    margin: afterPromotion(promote, 1, 'running'),
+    stage: [{ on: 'follower', run: asPostgresScript(`pkill -KILL -F ${pidFile}`) }, writeOnPrimary],
+    margin: resumesAfterPromotion(promote, 1, 'running'),
     warning: 'replica/stopped',
   }),
   marginTrouble({
@@ -45,10 +52,10 @@ export const marginTroubles: readonly Trouble[] = [
     stage: [
       {
         on: 'leader',
-        run: `sed -i 's/^host all app/hostssl all app/' ${settingsFolder}/pg_hba.conf && systemctl reload postgresql`,
+        run: `sed -i 's/^host all app/hostssl all app/' ${postgresConfigFolder}/pg_hba.conf && systemctl reload postgresql`,
       },
     ],
-    margin: afterPromotion(promote, 2, 'running'),
+    margin: resumesAfterPromotion(promote, 2, 'running'),
   }),
   marginTrouble({
     name: 'split-loses-writes',
@@ -56,10 +63,10 @@ export const marginTroubles: readonly Trouble[] = [
     stage: [{ on: 'follower', run: promote }, writeOnPrimary],
     margin: {
       expect: 'split',
-      claims: [copiesInSync(1)],
+      claims: [replicasInSync(1)],
       sequel: [
         { on: 'leader', act: 'kill' },
-        { on: 'follower', run: sql('CREATE TABLE ahead ()') },
+        { on: 'follower', run: sqlScript('CREATE TABLE ahead ()') },
       ],
     },
     warning: 'database/split',
@@ -67,27 +74,34 @@ export const marginTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'synchronous-receivers-hang',
     title: 'Commits wait for standbys whose receivers hang',
-    stage: [makeSynchronous, { on: 'followers', run: asPostgres('pkill -STOP -f "walreceive[r]"') }, writeOnPrimary],
-    margin: outage,
+    stage: [
+      makeSynchronous,
+      { on: 'followers', run: asPostgresScript('pkill -STOP -f "walreceive[r]"') },
+      writeOnPrimary,
+    ],
+    margin: expectsOutage,
     warning: 'replica/behind',
   }),
   marginTrouble({
     name: 'synchronous-replay-paused',
     title: 'Commits wait until a standby has applied them, and replay is paused',
     stage: [
-      { on: 'followers', run: sql('SELECT pg_wal_replay_pause()') },
-      { on: 'leader', run: set('synchronous_commit = remote_apply') },
+      { on: 'followers', run: sqlScript('SELECT pg_wal_replay_pause()') },
+      { on: 'leader', run: alterSystemScript('synchronous_commit = remote_apply') },
       makeSynchronous,
     ],
-    margin: outage,
+    margin: expectsOutage,
     warning: 'replica/paused',
   }),
   marginTrouble({
     name: 'local-commits',
     title: 'The synchronous standby does not exist, but commits are local',
     stage: [
-      { on: 'leader', run: `${set('synchronous_commit = local')} && ${set("synchronous_standby_names = 'typo'")}` },
+      {
+        on: 'leader',
+        run: `${alterSystemScript('synchronous_commit = local')} && ${alterSystemScript("synchronous_standby_names = 'typo'")}`,
+      },
     ],
-    margin: afterPromotion(promote, 2, 'running'),
+    margin: resumesAfterPromotion(promote, 2, 'running'),
   }),
 ];

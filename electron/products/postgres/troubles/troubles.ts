@@ -1,15 +1,21 @@
 import {
-  clientTimeout,
+  clientTimeoutExpression,
   fillSmallDisk,
   freeSmallDisk,
   nodeTroubles,
   serviceTroubles,
 } from '../../../core/recipes/troubles/common.ts';
-import type { ClientScripts, Expected, RecipeTroubles, Says, Trouble } from '../../../core/recipes/troubles/trouble.ts';
-import { dataFolder, pidFile, settingsFolder, walFolder } from '../commands.ts';
-import { linkTroubles } from './links.ts';
-import { marginTroubles } from './margins.ts';
-import { asPostgres, restart, set, sql, whileStopped } from './scripts.ts';
+import type {
+  ClientScripts,
+  ExpectedVerdict,
+  RecipeTroubles,
+  ExpectedWarning,
+  Trouble,
+} from '../../../core/recipes/troubles/trouble.ts';
+import { postgresDataFolder, pidFile, postgresConfigFolder, walFolder } from '../commands.ts';
+import { postgresLinkTroubles } from './links.ts';
+import { postgresMarginTroubles } from './margins.ts';
+import { asPostgresScript, restartServerScript, alterSystemScript, sqlScript, whileStopped } from './scripts.ts';
 
 /**
  * Returns the shell scripts of a test client that uses `psql`. `has` reads the replica on its own node, which only the
@@ -18,7 +24,7 @@ import { asPostgres, restart, set, sql, whileStopped } from './scripts.ts';
  */
 export function psqlClient(database: string, connect: string): ClientScripts {
   const run = (statement: string) =>
-    `${connect}\nPGCONNECT_TIMEOUT=${clientTimeout(2)} psql -XAtq -v ON_ERROR_STOP=1 -c "${statement}"`;
+    `${connect}\nPGCONNECT_TIMEOUT=${clientTimeoutExpression(2)} psql -XAtq -v ON_ERROR_STOP=1 -c "${statement}"`;
   return {
     database: 'postgres',
     failover: 15,
@@ -34,8 +40,8 @@ export function psqlClient(database: string, connect: string): ClientScripts {
  * node.
  */
 const troubleOn =
-  (who: 'leader' | 'follower', expect: Expected) =>
-  (name: string, title: string, run: string, says: Says): Trouble => ({
+  (who: 'leader' | 'follower', expect: ExpectedVerdict) =>
+  (name: string, title: string, run: string, says: ExpectedWarning): Trouble => ({
     name,
     title,
     stage: [{ on: who, run }],
@@ -54,13 +60,18 @@ const onStandby = troubleOn('follower', 'followers');
  * Returns the troubles of the primary that apply to every recipe with PostgreSQL.
  * @param role the name of the clients' role
  */
-export const primaryTroubles = (role: string): readonly Trouble[] => [
-  onPrimary('primary-killed', 'The server of the primary was killed', asPostgres(`pkill -KILL -F ${pidFile}`), {}),
+export const postgresPrimaryTroubles = (role: string): readonly Trouble[] => [
+  onPrimary(
+    'primary-killed',
+    'The server of the primary was killed',
+    asPostgresScript(`pkill -KILL -F ${pidFile}`),
+    {},
+  ),
   {
     ...onPrimary(
       'role-read-only',
       'The role of clients is read-only',
-      sql(`ALTER ROLE ${role} SET default_transaction_read_only = on`),
+      sqlScript(`ALTER ROLE ${role} SET default_transaction_read_only = on`),
       {
         code: 'client/refused',
         quote: 'read-only transaction',
@@ -72,14 +83,19 @@ export const primaryTroubles = (role: string): readonly Trouble[] => [
       look: `Try a write as the application: \`psql -h $leaderAddress -U ${role} ${role}\`. Then see what its role brings along: \`psql -c "\\drds"\``,
     },
   },
-  onPrimary('password-changed', 'The password of clients was changed', sql(`ALTER ROLE ${role} PASSWORD 'other'`), {
-    code: 'client/refused',
-    quote: 'password authentication failed',
-  }),
+  onPrimary(
+    'password-changed',
+    'The password of clients was changed',
+    sqlScript(`ALTER ROLE ${role} PASSWORD 'other'`),
+    {
+      code: 'client/refused',
+      quote: 'password authentication failed',
+    },
+  ),
   onPrimary(
     'password-expired',
     'The password of clients has expired',
-    sql(`ALTER ROLE ${role} VALID UNTIL '2020-01-01'`),
+    sqlScript(`ALTER ROLE ${role} VALID UNTIL '2020-01-01'`),
     {
       texts: ['has expired'],
     },
@@ -88,7 +104,7 @@ export const primaryTroubles = (role: string): readonly Trouble[] => [
     ...onPrimary(
       'clients-rejected',
       'pg_hba.conf rejects the clients',
-      `sed -i '1i host ${role} ${role} all reject' ${settingsFolder}/pg_hba.conf && systemctl reload postgresql`,
+      `sed -i '1i host ${role} ${role} all reject' ${postgresConfigFolder}/pg_hba.conf && systemctl reload postgresql`,
       { code: 'client/refused', quote: 'pg_hba.conf' },
     ),
     challenge: {
@@ -103,7 +119,7 @@ export const primaryTroubles = (role: string): readonly Trouble[] => [
     ...troubleOn('leader', 'no-writes')(
       'synchronous-typo',
       'Commits wait for a standby that does not exist',
-      set("synchronous_standby_names = 'typo'"),
+      alterSystemScript("synchronous_standby_names = 'typo'"),
       {
         code: 'database/commits-wait',
       },
@@ -119,10 +135,10 @@ export const primaryTroubles = (role: string): readonly Trouble[] => [
     ...onPrimary(
       'config-typo',
       'The configuration of the primary has a typo',
-      `systemctl stop postgresql && echo 'wal_level = high' >${settingsFolder}/conf.d/typo.conf && ! systemctl start postgresql`,
+      `systemctl stop postgresql && echo 'wal_level = high' >${postgresConfigFolder}/conf.d/typo.conf && ! systemctl start postgresql`,
       { texts: ['Correct'], quote: 'wal_level' },
     ),
-    mend: [{ on: 'leader', run: `rm ${settingsFolder}/conf.d/typo.conf && systemctl start postgresql` }],
+    mend: [{ on: 'leader', run: `rm ${postgresConfigFolder}/conf.d/typo.conf && systemctl start postgresql` }],
   },
 ];
 
@@ -131,40 +147,45 @@ export const primaryTroubles = (role: string): readonly Trouble[] => [
  * are only linked, and only new ones are written to it.
  */
 export const fillLogDisk = `${whileStopped(
-  `mv ${walFolder} ${dataFolder}.wal && mkdir /dev/shm/wal && ln -s ${dataFolder}.wal/* /dev/shm/wal/ && ln -s /dev/shm/wal ${walFolder}`,
+  `mv ${walFolder} ${postgresDataFolder}.wal && mkdir /dev/shm/wal && ln -s ${postgresDataFolder}.wal/* /dev/shm/wal/ && ln -s /dev/shm/wal ${walFolder}`,
 )}\n${fillSmallDisk}`;
 
 const standbyTroubles: readonly Trouble[] = [
   ...serviceTroubles({
     name: 'standby',
     stop: 'systemctl stop postgresql',
-    freeze: asPostgres('pkill -STOP -x postgres'),
+    freeze: asPostgresScript('pkill -STOP -x postgres'),
   }),
   {
     ...onStandby('disk-full', 'The disk of a standby is full', fillLogDisk, { texts: ['Make room'] }),
     stage: [
       { on: 'follower', run: fillLogDisk },
-      { on: 'leader', run: sql('SELECT txid_current()', 'SELECT pg_switch_wal()') },
+      { on: 'leader', run: sqlScript('SELECT txid_current()', 'SELECT pg_switch_wal()') },
     ],
     mend: [{ on: 'follower', run: freeSmallDisk }],
   },
   {
-    ...onStandby('receiver-hangs', 'The receiver of a standby hangs', asPostgres('pkill -STOP -f "walreceive[r]"'), {
-      code: 'replica/behind',
-    }),
-    mend: [{ on: 'follower', run: asPostgres('pkill -CONT -f "walreceive[r]"') }],
+    ...onStandby(
+      'receiver-hangs',
+      'The receiver of a standby hangs',
+      asPostgresScript('pkill -STOP -f "walreceive[r]"'),
+      {
+        code: 'replica/behind',
+      },
+    ),
+    mend: [{ on: 'follower', run: asPostgresScript('pkill -CONT -f "walreceive[r]"') }],
     leavesNoTrace: true,
   },
   onStandby(
     'successor-read-only',
     'A standby would be read-only as the primary',
-    set('default_transaction_read_only = on'),
+    alterSystemScript('default_transaction_read_only = on'),
     {
       code: 'replica/blocked',
       texts: ['default_transaction_read_only'],
     },
   ),
-  onStandby('no-source', 'A standby follows nobody', set("primary_conninfo = ''"), {
+  onStandby('no-source', 'A standby follows nobody', alterSystemScript("primary_conninfo = ''"), {
     code: 'replica/not-in-sync',
     texts: ['rejoin'],
   }),
@@ -172,7 +193,7 @@ const standbyTroubles: readonly Trouble[] = [
     ...onStandby(
       'slot-missing',
       'A standby asks for a slot that does not exist',
-      set("primary_slot_name = 'missing'"),
+      alterSystemScript("primary_slot_name = 'missing'"),
       {
         quote: 'replication slot "missing" does not exist',
       },
@@ -184,7 +205,7 @@ const standbyTroubles: readonly Trouble[] = [
     },
   },
   {
-    ...onStandby('replay-paused', 'Replay is paused on a standby', sql('SELECT pg_wal_replay_pause()'), {
+    ...onStandby('replay-paused', 'Replay is paused on a standby', sqlScript('SELECT pg_wal_replay_pause()'), {
       texts: ['pg_wal_replay_resume'],
     }),
     challenge: {
@@ -200,7 +221,7 @@ const standbyTroubles: readonly Trouble[] = [
     stage: [
       {
         on: 'leader',
-        run: sql('ALTER ROLE replicator NOLOGIN', 'SELECT pg_terminate_backend(pid) FROM pg_stat_replication'),
+        run: sqlScript('ALTER ROLE replicator NOLOGIN', 'SELECT pg_terminate_backend(pid) FROM pg_stat_replication'),
       },
     ],
     says: { about: 'followers', code: 'replica/not-in-sync', quote: 'is not permitted to log in' },
@@ -215,11 +236,11 @@ const standbyTroubles: readonly Trouble[] = [
   {
     name: 'successor-limit',
     title: 'The primary has a higher max_connections than its standbys',
-    stage: [{ on: 'leader', run: `${set('max_connections = 200')} && ${restart}` }],
+    stage: [{ on: 'leader', run: `${alterSystemScript('max_connections = 200')} && ${restartServerScript}` }],
     says: { about: 'followers', texts: ['max_connections'] },
   },
   {
-    ...onStandby('second-primary', 'A standby was promoted beside the primary', sql('SELECT pg_promote()'), {
+    ...onStandby('second-primary', 'A standby was promoted beside the primary', sqlScript('SELECT pg_promote()'), {
       code: 'database/split',
     }),
     expect: 'split',
@@ -232,19 +253,19 @@ const standbyTroubles: readonly Trouble[] = [
  * that Quorate must show. The client gets all addresses, and libpq finds the primary among them.
  * @param role the name of the clients' role and database
  */
-export const troublesOf = (role: string): RecipeTroubles => ({
+export const buildPostgresTroubles = (role: string): RecipeTroubles => ({
   client: psqlClient(
     role,
     `export PGHOST=\${addresses// /,} PGUSER=${role} PGDATABASE=${role} PGTARGETSESSIONATTRS=primary PGLOADBALANCEHOSTS=random`,
   ),
   troubles: [
     ...nodeTroubles({ leader: 'primary' }),
-    ...primaryTroubles(role),
+    ...postgresPrimaryTroubles(role),
     {
       ...onPrimary(
         'listens-locally',
         'The primary only listens on localhost',
-        `${set("listen_addresses = 'localhost'")} && ${restart}`,
+        `${alterSystemScript("listen_addresses = 'localhost'")} && ${restartServerScript}`,
         {
           code: 'client/unreachable',
           texts: ['listen_addresses'],
@@ -252,7 +273,7 @@ export const troublesOf = (role: string): RecipeTroubles => ({
       ),
     },
     ...standbyTroubles,
-    ...marginTroubles,
-    ...linkTroubles,
+    ...postgresMarginTroubles,
+    ...postgresLinkTroubles,
   ],
 });

@@ -3,12 +3,12 @@
   import Percent from '@lucide/svelte/icons/percent';
   import Timer from '@lucide/svelte/icons/timer';
   import X from '@lucide/svelte/icons/x';
-  import { endsOf, type BadLink } from '../../../../shared/links/overview.ts';
+  import { formatLinkEnds, type FaultyLink } from '../../../../shared/links/overview.ts';
   import Icon from '../../../parts/icon.svelte';
   import { getLab } from '../../lab-state.svelte.ts';
   import { labWords } from '../../words.ts';
   import { getCanvas } from '../canvas-state.svelte.ts';
-  import { rove, tabStop } from '../roving.ts';
+  import { handleRovingKey, getTabStopKey } from '../roving.ts';
 
   // The labels on the lines of faulty links in the Cluster view. Each is a button that selects the link's two nodes.
   const lab = getLab();
@@ -16,19 +16,20 @@
   const labelled = $derived(canvas.routes.flatMap(({ link, label }) => (label === null ? [] : [{ link, label }])));
   let focused = $state<string | null>(null);
   const tabStopKey = $derived(
-    tabStop(
+    getTabStopKey(
       labelled.map(({ link }) => link.key),
       focused,
     ),
   );
 
-  const getIcon = ({ loss, delayMs }: BadLink) => (loss === 100 ? X : delayMs > 0 ? Timer : loss > 0 ? Percent : Gauge);
+  const getIcon = ({ loss, delayMs }: FaultyLink) =>
+    loss === 100 ? X : delayMs > 0 ? Timer : loss > 0 ? Percent : Gauge;
 </script>
 
 {#if labelled.length > 0}
   <div role="group" aria-label={labWords.links.drawn}>
     {#each labelled as { link, label } (link.key)}
-      {@const name = `${endsOf(link)}: ${link.short}`}
+      {@const name = `${formatLinkEnds(link)}: ${link.short}`}
       <button
         class={['nopan', { lost: link.loss === 100, bare: !label.hasText }]}
         style="left:{label.x}px;top:{label.y}px"
@@ -36,7 +37,7 @@
         aria-label={name}
         aria-pressed={lab.isPair(link.from, link.to)}
         tabindex={tabStopKey === link.key ? 0 : -1}
-        onkeydown={rove}
+        onkeydown={handleRovingKey}
         onfocus={() => (focused = link.key)}
         onclick={(event) => {
           event.stopPropagation();

@@ -2,7 +2,7 @@
   import { getLab } from '../../lab-state.svelte.ts';
   import { getCanvas } from '../canvas-state.svelte.ts';
   import Lines from '../lines.svelte';
-  import { pathsOf } from './routes.ts';
+  import { buildFaultLinePaths } from './routes.ts';
 
   // The arrows between nodes in the Cluster view that mark links with an injected fault, such as loss or delay.
   const lab = getLab();
@@ -11,7 +11,7 @@
 
 <Lines>
   {#each canvas.routes as { link, points } (link.key)}
-    {@const { line, heads } = pathsOf(points, link.isBothWays, 8 * canvas.inverse)}
+    {@const { line, heads } = buildFaultLinePaths(points, link.isBothWays, 8 * canvas.inverse)}
     <!-- Mouse only: keyboard users select the link by its label, which is a button, or in the side panel. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g

@@ -1,8 +1,8 @@
-import type { Size } from '../form.ts';
-import type { Point } from '../layout.ts';
+import type { BoxSize } from '../form.ts';
+import type { WorldPoint } from '../layout.ts';
 
 /** A rectangle on the canvas, in world units (pixels at a zoom of 100 %). */
-export interface Rect {
+export interface WorldRect {
   readonly left: number;
   readonly top: number;
   readonly right: number;
@@ -10,12 +10,12 @@ export interface Rect {
 }
 
 /** Returns the rectangle of the given size that is centred on a point. */
-export function around({ x, y }: Point, { width, height }: Size): Rect {
+export function getCentredRect({ x, y }: WorldPoint, { width, height }: BoxSize): WorldRect {
   return { left: x - width / 2, top: y - height / 2, right: x + width / 2, bottom: y + height / 2 };
 }
 
 /** Returns the smallest rectangle that contains all points, enlarged by a margin on each side. */
-export function spanning(points: readonly Point[], margin: Size = { width: 0, height: 0 }): Rect {
+export function getBoundingRect(points: readonly WorldPoint[], margin: BoxSize = { width: 0, height: 0 }): WorldRect {
   const xs = points.map(({ x }) => x);
   const ys = points.map(({ y }) => y);
   return {
@@ -27,6 +27,6 @@ export function spanning(points: readonly Point[], margin: Size = { width: 0, he
 }
 
 /** Whether two rectangles overlap. Rectangles that only touch do not. */
-export function overlap(a: Rect, b: Rect): boolean {
+export function isOverlapping(a: WorldRect, b: WorldRect): boolean {
   return a.left < b.right - 0.5 && b.left < a.right - 0.5 && a.top < b.bottom - 0.5 && b.top < a.bottom - 0.5;
 }

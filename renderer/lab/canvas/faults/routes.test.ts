@@ -1,29 +1,32 @@
 import { expect, it } from 'vitest';
-import { layoutNodes, type Layout } from '../layout.ts';
-import { layoutLinked } from '../replication/arrange.ts';
-import { arrowsOf } from '../replication/arrows.ts';
-import { around, overlap, spanning } from './rects.ts';
-import { roomOf, textsOf } from './room.ts';
-import { labelSize, routesOf } from './routes.ts';
+import { layoutNodes, type CanvasLayout } from '../layout.ts';
+import { layoutReplicationNodes } from '../replication/arrange.ts';
+import { routeReplicationArrows } from '../replication/arrows.ts';
+import { getCentredRect, isOverlapping, getBoundingRect } from './rects.ts';
+import { getRoutingSpace, listReplicationLabelRects } from './routing-space.ts';
+import { estimateFaultLabelSize, routeFaultLines } from './routes.ts';
 
 const screen = { width: 1096, height: 400 };
 const names = (count: number) => Array.from({ length: count }, (_, index) => `node-${index + 1}`);
 const streams = ['node-2', 'node-3'].map((to) => ({ from: 'node-1', to }));
 const alone = { buses: 0, arcs: false, below: 0, belowTiles: 0, frames: false };
-const layouts: Readonly<Record<string, Layout>> = {
+const layouts: Readonly<Record<string, CanvasLayout>> = {
   'a row': layoutNodes(names(3), screen),
   'two rows': layoutNodes(names(9), screen),
-  'a tree': layoutLinked(names(3), streams, screen, alone),
-  'a row with replication': layoutLinked(names(3), streams, screen, { ...alone, buses: 1 }),
+  'a tree': layoutReplicationNodes(names(3), streams, screen, alone),
+  'a row with replication': layoutReplicationNodes(names(3), streams, screen, { ...alone, buses: 1 }),
 };
 
-function draw(layout: Layout, pairs: readonly (readonly [string, string])[]) {
+function draw(layout: CanvasLayout, pairs: readonly (readonly [string, string])[]) {
   const { places, box } = layout;
-  const arrows = layout.links === undefined ? [] : arrowsOf(streams, places, box, layout.links);
+  const arrows = layout.links === undefined ? [] : routeReplicationArrows(streams, places, box, layout.links);
   const drawn = { layout, places, drawnBox: box, inverse: 1, arrows };
   const links = pairs.map(([from, to]) => ({ from, to, short: '50 ms' }));
-  const routes = routesOf(links, places, roomOf(drawn, false), textsOf(drawn));
-  return { routes, taken: [...[...places.values()].map((at) => around(at, box)), ...textsOf(drawn)] };
+  const routes = routeFaultLines(links, places, getRoutingSpace(drawn, false), listReplicationLabelRects(drawn));
+  return {
+    routes,
+    taken: [...[...places.values()].map((at) => getCentredRect(at, box)), ...listReplicationLabelRects(drawn)],
+  };
 }
 
 it.each(Object.entries(layouts))('joins any two nodes of %s without covering anything', (_name, layout) => {
@@ -32,15 +35,15 @@ it.each(Object.entries(layouts))('joins any two nodes of %s without covering any
     for (const [to, end] of all.filter(([name]) => name !== from)) {
       const { routes, taken } = draw(layout, [[from, to]]);
       const { points = [], label = null } = routes[0] ?? {};
-      const parts = points.slice(1).map((point, at) => spanning([points[at] ?? point, point]));
-      const areas = label === null ? parts : [...parts, around(label, labelSize('50 ms'))];
+      const parts = points.slice(1).map((point, at) => getBoundingRect([points[at] ?? point, point]));
+      const areas = label === null ? parts : [...parts, getCentredRect(label, estimateFaultLabelSize('50 ms'))];
       const touches = (at: number, node: typeof start) =>
-        overlap(around(points.at(at) ?? node, { width: 4, height: 4 }), around(node, layout.box));
+        isOverlapping(getCentredRect(points.at(at) ?? node, { width: 4, height: 4 }), getCentredRect(node, layout.box));
       expect(
         {
           ends: [touches(0, start), touches(-1, end)],
           hasText: label?.hasText,
-          covered: taken.filter((one) => areas.some((area) => overlap(one, area))),
+          covered: taken.filter((one) => areas.some((area) => isOverlapping(one, area))),
         },
         `${from} to ${to}`,
       ).toEqual({ ends: [true, true], hasText: true, covered: [] });
@@ -54,6 +57,8 @@ it.each(Object.entries(layouts))('keeps the labels of several links in %s apart'
     ['node-1', 'node-3'],
     ['node-2', 'node-3'],
   ]);
-  const labels = routes.flatMap(({ label }) => (label ? [around(label, labelSize(label.hasText ? '50 ms' : ''))] : []));
-  expect(labels.map((one) => labels.filter((other) => overlap(one, other)).length)).toEqual([1, 1, 1, 1]);
+  const labels = routes.flatMap(({ label }) =>
+    label ? [getCentredRect(label, estimateFaultLabelSize(label.hasText ? '50 ms' : ''))] : [],
+  );
+  expect(labels.map((one) => labels.filter((other) => isOverlapping(one, other)).length)).toEqual([1, 1, 1, 1]);
 });

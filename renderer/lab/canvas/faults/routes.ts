@@ -1,10 +1,10 @@
-import type { Size } from '../form.ts';
-import type { Point } from '../layout.ts';
-import { around, overlap, spanning, type Rect } from './rects.ts';
-import { waysBetween, type Room, type Way } from './ways.ts';
+import type { BoxSize } from '../form.ts';
+import type { WorldPoint } from '../layout.ts';
+import { getCentredRect, isOverlapping, getBoundingRect, type WorldRect } from './rects.ts';
+import { listCandidatePaths, type RoutingSpace, type OrthogonalPath } from './candidate-paths.ts';
 
 /** A faulty link for which a line is to be drawn between two nodes. */
-export interface Wanted {
+export interface LinkToRoute {
   readonly from: string;
   readonly to: string;
   /** The text of its label. */
@@ -12,18 +12,21 @@ export interface Wanted {
 }
 
 /** The routed line of a faulty link, and the centre of its label, in world units. */
-export interface Route<Link> {
+export interface FaultLineRoute<Link> {
   readonly link: Link;
-  readonly points: Way;
+  readonly points: OrthogonalPath;
   /**
    * The label's position, or null if there is no room. With little room, the label is only an icon (`hasText` is
    * false).
    */
-  readonly label: (Point & { readonly hasText: boolean }) | null;
+  readonly label: (WorldPoint & { readonly hasText: boolean }) | null;
 }
 
 /** Estimates the size of a label in CSS pixels, allowing for wide fonts. */
-export const labelSize = (text: string): Size => ({ width: text === '' ? 20 : 30 + text.length * 7.2, height: 18 });
+export const estimateFaultLabelSize = (text: string): BoxSize => ({
+  width: text === '' ? 20 : 30 + text.length * 7.2,
+  height: 18,
+});
 
 /**
  * The penalties for a candidate path, expressed as extra length in CSS pixels: for hitting a node, running along a
@@ -36,14 +39,14 @@ const costs = { node: 20_000, line: 6000, noLabel: 5000, noText: 2500, text: 200
  * lines routed before it, with a free spot for its label. Short lines are routed first.
  * @param texts the rectangles of the texts already on the canvas
  */
-export function routesOf<Link extends Wanted>(
+export function routeFaultLines<Link extends LinkToRoute>(
   links: readonly Link[],
-  places: ReadonlyMap<string, Point>,
-  room: Room,
-  texts: readonly Rect[],
-): readonly Route<Link>[] {
+  places: ReadonlyMap<string, WorldPoint>,
+  room: RoutingSpace,
+  texts: readonly WorldRect[],
+): readonly FaultLineRoute<Link>[] {
   const occupied: OccupiedAreas = {
-    nodes: [...places.values()].map((at) => around(at, room.box)),
+    nodes: [...places.values()].map((at) => getCentredRect(at, room.box)),
     texts: [...texts],
     lines: [],
   };
@@ -53,8 +56,8 @@ export function routesOf<Link extends Wanted>(
   });
   const routes = placed
     .toSorted((a, b) => getLength([a.from, a.to]) - getLength([b.from, b.to]))
-    .map(({ link, from, to }): Route<Link> => {
-      const candidates = waysBetween(from, to, room).map((points) => {
+    .map(({ link, from, to }): FaultLineRoute<Link> => {
+      const candidates = listCandidatePaths(from, to, room).map((points) => {
         const label = findLabelSpot(points, link.short, occupied, room.scale);
         return { points, label, cost: getPathCost(points, label, occupied, room) };
       });
@@ -67,26 +70,26 @@ export function routesOf<Link extends Wanted>(
 }
 
 interface OccupiedAreas {
-  readonly nodes: readonly Rect[];
-  readonly texts: Rect[];
-  readonly lines: Rect[];
+  readonly nodes: readonly WorldRect[];
+  readonly texts: WorldRect[];
+  readonly lines: WorldRect[];
 }
 
-const listSegments = (path: Way) => path.slice(1).map((end, index) => [path[index] ?? end, end] as const);
+const listSegments = (path: OrthogonalPath) => path.slice(1).map((end, index) => [path[index] ?? end, end] as const);
 
-const getLength = (path: Way): number =>
+const getLength = (path: OrthogonalPath): number =>
   listSegments(path).reduce((sum, [a, b]) => sum + Math.abs(b.x - a.x) + Math.abs(b.y - a.y), 0);
 
 /** Returns each straight segment of a path as a thin rectangle. */
-function getSegmentRects(path: Way, scale: number): readonly Rect[] {
+function getSegmentRects(path: OrthogonalPath, scale: number): readonly WorldRect[] {
   return listSegments(path).map(([a, b]) =>
-    spanning([a, b], a.y === b.y ? { width: 0, height: 2 * scale } : { width: 2 * scale, height: 0 }),
+    getBoundingRect([a, b], a.y === b.y ? { width: 0, height: 2 * scale } : { width: 2 * scale, height: 0 }),
   );
 }
 
-function getLabelRect(at: Point, text: string, scale: number): Rect {
-  const { width, height } = labelSize(text);
-  return around(at, { width: width * scale, height: height * scale });
+function getLabelRect(at: WorldPoint, text: string, scale: number): WorldRect {
+  const { width, height } = estimateFaultLabelSize(text);
+  return getCentredRect(at, { width: width * scale, height: height * scale });
 }
 
 /**
@@ -94,24 +97,24 @@ function getLabelRect(at: Point, text: string, scale: number): Rect {
  * tries the icon alone.
  */
 function findLabelSpot(
-  path: Way,
+  path: OrthogonalPath,
   text: string,
   { nodes, texts, lines }: OccupiedAreas,
   scale: number,
-): Route<unknown>['label'] {
+): FaultLineRoute<unknown>['label'] {
   const spots = listSegments(path)
     .toSorted((a, b) => getLength(b) - getLength(a))
     .flatMap(([a, b]) =>
       [0.5, 0.35, 0.65, 0.2, 0.8].map((part) => ({ x: a.x + (b.x - a.x) * part, y: a.y + (b.y - a.y) * part })),
     );
   const heads = [...path.slice(0, 1), ...path.slice(-1)].map((end) =>
-    around(end, { width: 18 * scale, height: 18 * scale }),
+    getCentredRect(end, { width: 18 * scale, height: 18 * scale }),
   );
   const others = [...nodes, ...texts, ...lines, ...heads];
   for (const hasText of [true, false]) {
     const free = spots.find((at) => {
       const rect = getLabelRect(at, hasText ? text : '', scale);
-      return !others.some((other) => overlap(rect, other));
+      return !others.some((other) => isOverlapping(rect, other));
     });
     if (free !== undefined) return { ...free, hasText };
   }
@@ -119,21 +122,21 @@ function findLabelSpot(
 }
 
 function getPathCost(
-  path: Way,
-  label: Route<unknown>['label'],
+  path: OrthogonalPath,
+  label: FaultLineRoute<unknown>['label'],
   occupied: OccupiedAreas,
-  { box, scale, lastRow }: Room,
+  { box, scale, lastRow }: RoutingSpace,
 ): number {
-  const isHorizontal = ({ left, right, top, bottom }: Rect) => right - left > bottom - top;
+  const isHorizontal = ({ left, right, top, bottom }: WorldRect) => right - left > bottom - top;
   const hits = getSegmentRects(path, scale).flatMap((part) => [
-    ...occupied.nodes.filter((node) => overlap(part, node)).map(() => costs.node),
-    ...occupied.texts.filter((text) => overlap(part, text)).map(() => costs.text),
+    ...occupied.nodes.filter((node) => isOverlapping(part, node)).map(() => costs.node),
+    ...occupied.texts.filter((text) => isOverlapping(part, text)).map(() => costs.text),
     ...occupied.lines
-      .filter((line) => overlap(part, line))
+      .filter((line) => isOverlapping(part, line))
       .map((line) => (isHorizontal(line) === isHorizontal(part) ? costs.line : costs.crossing)),
   ]);
   // Penalise depth: a line below the nodes makes the picture taller, and so everything smaller.
-  const depth = Math.max(0, spanning(path).bottom - lastRow - box.height / 2);
+  const depth = Math.max(0, getBoundingRect(path).bottom - lastRow - box.height / 2);
   const labelCost = label === null ? costs.noLabel : label.hasText ? 0 : costs.noText;
   return hits.reduce((sum, cost) => sum + cost, labelCost + (getLength(path) + depth * costs.depth) / scale);
 }
@@ -143,8 +146,12 @@ function getPathCost(
  * @param isBothWays whether the line also has an arrowhead at its start
  * @param size the size of an arrowhead in world units
  */
-export function pathsOf(path: Way, isBothWays: boolean, size: number): { line: string; heads: string } {
-  const head = ([tip, before]: Way): string => {
+export function buildFaultLinePaths(
+  path: OrthogonalPath,
+  isBothWays: boolean,
+  size: number,
+): { line: string; heads: string } {
+  const head = ([tip, before]: OrthogonalPath): string => {
     if (tip === undefined || before === undefined) return '';
     const [dx, dy] = [Math.sign(before.x - tip.x) * size, Math.sign(before.y - tip.y) * size];
     return `M${tip.x} ${tip.y}l${dx - dy * 0.6} ${dy - dx * 0.6}l${dy * 1.2} ${dx * 1.2}Z`;

@@ -1,13 +1,13 @@
-import type { BadLink, LinkOverview } from '../../../../shared/links/overview.ts';
-import { sideOf } from '../../links/sides.ts';
-import type { Layout } from '../layout.ts';
-import type { Shape } from '../sides/shape.ts';
+import type { FaultyLink, LinkOverview } from '../../../../shared/links/overview.ts';
+import { findNodeSideName } from '../../links/sides.ts';
+import type { CanvasLayout } from '../layout.ts';
+import type { PartitionPicture } from '../sides/shape.ts';
 
 /**
  * Returns how many faulty links can all be drawn. With more, only those of one node are drawn, and each node shows its
  * count. The limit is lower with several rows, because there is little room between them.
  */
-const getMaxLines = ({ rows, links }: Layout): number => (rows.length > 1 && links === undefined ? 2 : 5);
+const getMaxLines = ({ rows, links }: CanvasLayout): number => (rows.length > 1 && links === undefined ? 2 : 5);
 
 /**
  * The maximum number of lines that are drawn for one node. Beyond that, only its link to a second selected node is
@@ -15,14 +15,18 @@ const getMaxLines = ({ rows, links }: Layout): number => (rows.length > 1 && lin
  */
 const maxLinesPerNode = 8;
 
-const touches = ({ from, to }: BadLink, node: string | undefined): boolean => from === node || to === node;
+const touches = ({ from, to }: FaultyLink, node: string | undefined): boolean => from === node || to === node;
 
 /**
  * Selects the faulty links that get a line on the canvas. The cuts of a partition get none, because its sides are
  * framed.
  * @param focus the hovered or selected nodes
  */
-export function drawnLinks({ others }: LinkOverview, layout: Layout, focus: readonly string[]): readonly BadLink[] {
+export function selectDrawnLinks(
+  { others }: LinkOverview,
+  layout: CanvasLayout,
+  focus: readonly string[],
+): readonly FaultyLink[] {
   if (others.length <= getMaxLines(layout)) return others;
   const nodeLinks = others.filter((link) => touches(link, focus[0]));
   return nodeLinks.length <= maxLinesPerNode ? nodeLinks : nodeLinks.filter((link) => touches(link, focus[1]));
@@ -37,8 +41,13 @@ export interface FaultTag {
 }
 
 /** Builds the tag of a node. */
-export function tagOf({ sides, others }: LinkOverview, layout: Layout, node: string, shape: Shape | null): FaultTag {
+export function buildFaultTag(
+  { sides, others }: LinkOverview,
+  layout: CanvasLayout,
+  node: string,
+  shape: PartitionPicture | null,
+): FaultTag {
   const hidden = others.length <= getMaxLines(layout) ? 0 : others.filter((link) => touches(link, node)).length;
   const drawn = shape?.is === 'sides' ? { groups: shape.groups, bridges: shape.between, only: [] } : sides;
-  return { side: sideOf(drawn, node), hidden };
+  return { side: findNodeSideName(drawn, node), hidden };
 }

@@ -1,14 +1,14 @@
 <script lang="ts">
   import Unbroken from '../../../parts/unbroken.svelte';
   import { getLab } from '../../lab-state.svelte.ts';
-  import { firstCommand } from '../../network/commands.ts';
+  import { formatFirstSwitchCommand } from '../../network/commands.ts';
   import { networkWords } from '../../network/words.ts';
   import { labWords } from '../../words.ts';
   import BeneathNote from '../beneath-note.svelte';
   import PortPill from './port-pill.svelte';
   import { getCanvas } from '../canvas-state.svelte.ts';
   import Lines from '../lines.svelte';
-  import { pillPitch, portPills, summaryAt, summaryOf } from './logical.ts';
+  import { getPortPillPitch, buildPortPills, getLogicalSummaryY, summariseLogicalNetwork } from './logical.ts';
   import { logicalWords } from './words.ts';
 
   // The layer below the nodes in the Cluster view of an OVN lab: each node's workload ports, and a summary of the
@@ -21,12 +21,12 @@
   const pills = $derived.by(() => {
     const { layout, places, floor } = canvas;
     const isRunning = (node: string) => lab.cards.get(node)?.state === 'running';
-    return logical === undefined ? [] : portPills({ layout, places, floor, runs: isRunning }, logical);
+    return logical === undefined ? [] : buildPortPills({ layout, places, floor, runs: isRunning }, logical);
   });
   const isStale = $derived(logical?.nb.answers === false);
   /** The number of characters of the summary that fit next to the button. */
   const maxSummaryChars = $derived((canvas.screen.width - (isStale ? 320 : 220)) / 8);
-  const summary = $derived(logical === undefined ? '' : summaryOf(logical, maxSummaryChars));
+  const summary = $derived(logical === undefined ? '' : summariseLogicalNetwork(logical, maxSummaryChars));
 </script>
 
 <!-- Show only what works for any logical network. The topology is left to the Network view. -->
@@ -35,10 +35,10 @@
     {#each pills as { key, isOff, path } (key)}<path class:off={isOff} d={path} />{/each}
   </Lines>
   {#each pills as { key, name, detail, place, isOff } (key)}
-    <PortPill {name} state={detail} {place} room={pillPitch(canvas.layout) - 6} off={isOff} old={isStale} />
+    <PortPill {name} state={detail} {place} room={getPortPillPitch(canvas.layout) - 6} off={isOff} old={isStale} />
   {/each}
   {#if summary !== ''}
-    <BeneathNote x={canvas.center} y={summaryAt(canvas.floor, canvas.inverse)} plain>
+    <BeneathNote x={canvas.center} y={getLogicalSummaryY(canvas.floor, canvas.inverse)} plain>
       <span class="sub">{summary}{isStale ? ` · ${networkWords.side.lastKnown}` : ''}</span>
       {#if lab.recipe?.hasNetwork}
         <button class="nopan" onclick={() => lab.showCanvas('network')}>{networkWords.views.open}</button>
@@ -52,7 +52,8 @@
       {:else if isStale}
         {words.silent(logicalWords.source)}
       {:else}
-        <b>{logicalWords.noSwitch}</b> {logicalWords.isEmpty} <code><Unbroken text={firstCommand(lab.recipe)} /></code>
+        <b>{logicalWords.noSwitch}</b>
+        {logicalWords.isEmpty} <code><Unbroken text={formatFirstSwitchCommand(lab.recipe)} /></code>
       {/if}
     </BeneathNote>
   {/if}

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LogicalPortView, LogicalView } from '../../../../shared/model/logical-view.ts';
 import { layoutNodes } from '../layout.ts';
-import { ipOf, portPills, summaryOf } from './logical.ts';
+import { findFirstIpv4, buildPortPills, summariseLogicalNetwork } from './logical.ts';
 
 const seen = { source: 'test', observedAt: 1, answers: true };
 const port = (name: string, node: string | null, parent = 'ls0'): LogicalPortView => ({
@@ -23,7 +23,7 @@ const logical: LogicalView = {
 };
 const layout = layoutNodes(['node-1', 'node-2', 'node-3'], { width: 1096, height: 430 });
 const pills = (of: LogicalView, dead = '') =>
-  portPills({ layout, places: layout.places, floor: 90, runs: (node) => node !== dead }, of).map(
+  buildPortPills({ layout, places: layout.places, floor: 90, runs: (node) => node !== dead }, of).map(
     ({ name, detail, place, isOff }) => [name, detail, place.x, isOff],
   );
 
@@ -42,24 +42,24 @@ it('a port on a dead node is down, although OVN calls it up', () => {
 });
 
 it('counts all switches and routers, and names as many as fit', () => {
-  expect([80, 40, 10].map((room) => summaryOf(logical, room))).toEqual([
+  expect([80, 40, 10].map((room) => summariseLogicalNetwork(logical, room))).toEqual([
     '4 switches: a, b, c, ls0 · 2 routers: lr0, …',
     '4 switches: a, b, … · 2 routers: lr0, …',
     '4 switches · 2 routers',
   ]);
-  expect(summaryOf({ ...logical, switches: [], routers: [] }, 80)).toBe('');
+  expect(summariseLogicalNetwork({ ...logical, switches: [], routers: [] }, 80)).toBe('');
 });
 
 it('finds the IP address among the addresses of an OVN port', () => {
-  expect(ipOf(['00:00:00:00:00:01 10.0.0.1/24'])).toBe('10.0.0.1');
-  expect(ipOf(['dynamic'])).toBe('');
+  expect(findFirstIpv4(['00:00:00:00:00:01 10.0.0.1/24'])).toBe('10.0.0.1');
+  expect(findFirstIpv4(['dynamic'])).toBe('');
 });
 
 it("uses the owners' names, which two ports can share", () => {
   const ports = ['p1', 'p2'].map((name) => ({ ...port(name, 'node-1'), alias: 'web' }));
   const cloud = { ...logical, switches: [{ name: 'neutron-1', alias: 'front', ports: 2 }], routers: [], ports };
-  expect(summaryOf(cloud, 80)).toBe('1 switch: front');
-  const drawn = portPills({ layout, places: layout.places, floor: 90, runs: () => true }, cloud);
+  expect(summariseLogicalNetwork(cloud, 80)).toBe('1 switch: front');
+  const drawn = buildPortPills({ layout, places: layout.places, floor: 90, runs: () => true }, cloud);
   expect(drawn.map(({ name }) => name)).toEqual(['web', 'web']);
   expect(drawn[0]?.key).not.toBe(drawn[1]?.key);
 });

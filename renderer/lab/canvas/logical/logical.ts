@@ -1,23 +1,23 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { LogicalPortView, LogicalView } from '../../../../shared/model/logical-view.ts';
 import { compareNames } from '../../../../shared/text/name-order.ts';
-import { count } from '../../../lib/format.ts';
+import { formatCountWithNoun } from '../../../lib/format.ts';
 import { networkWords } from '../../network/words.ts';
-import type { Layout, Point } from '../layout.ts';
+import type { CanvasLayout, WorldPoint } from '../layout.ts';
 
 /** Whether the lab has a logical network, described by OVN's Northbound database. */
-export const hasLogical = (view: LabView): boolean =>
+export const hasLogicalNetwork = (view: LabView): boolean =>
   // Exclude labs from recipe folders (which have a `recipeVersion`), because their databases can have any id, including
   // `nb`.
   view.request.recipeVersion === undefined && view.databases.some(({ id }) => id === 'nb');
 
 /** A pill below a node in the Cluster view. It shows one workload port, or the number of ports if they do not fit. */
-export interface PortPill {
+export interface PortPillModel {
   readonly key: string;
   readonly name: string;
   /** The port's address, or what is wrong with it. */
   readonly detail: string;
-  readonly place: Point;
+  readonly place: WorldPoint;
   /** Whether the port is down or its node is not running. */
   readonly isOff: boolean;
   /** The SVG path of the line from its node. */
@@ -31,10 +31,10 @@ const drop = { ports: 24, summary: 56 };
  * The height of the logical layer below the arcs, in world units. It is constant, so that a change of the logical
  * network never moves the nodes.
  */
-export const logicalHeight = drop.summary + 14;
+export const logicalLayerHeight = drop.summary + 14;
 
 /** Ports are only drawn if all nodes are in one row, so that each port is under its node. */
-const drawsPorts = (layout: Layout): boolean =>
+const drawsPorts = (layout: CanvasLayout): boolean =>
   layout.rows.length <= 1 && (layout.base === 'card' || layout.base === 'small');
 
 /**
@@ -43,13 +43,13 @@ const drawsPorts = (layout: Layout): boolean =>
  * @param floor the y coordinate at which the tunnel arcs end
  * @param scale world units per CSS pixel
  */
-export const summaryAt = (floor: number, scale: number): number =>
+export const getLogicalSummaryY = (floor: number, scale: number): number =>
   floor + Math.max(drop.summary, drop.ports + 22 * scale);
 
 /** The layout of the nodes under which the ports are drawn. `runs` tells whether a node is running. */
-export interface Ground {
-  readonly layout: Layout;
-  readonly places: ReadonlyMap<string, Point>;
+export interface PortLayoutContext {
+  readonly layout: CanvasLayout;
+  readonly places: ReadonlyMap<string, WorldPoint>;
   readonly floor: number;
   runs(node: string): boolean;
 }
@@ -58,7 +58,10 @@ export interface Ground {
  * Builds the pills for the workload ports of each node, on any switch. A port on a node that is not running is shown as
  * down, because OVN keeps it bound and still reports it as up.
  */
-export function portPills({ layout, places, floor, runs }: Ground, logical: LogicalView): readonly PortPill[] {
+export function buildPortPills(
+  { layout, places, floor, runs }: PortLayoutContext,
+  logical: LogicalView,
+): readonly PortPillModel[] {
   if (!drawsPorts(layout)) return [];
   const down = networkWords.states['node-down'];
   const maxPills = layout.base === 'card' ? 2 : 1;
@@ -71,31 +74,32 @@ export function portPills({ layout, places, floor, runs }: Ground, logical: Logi
       nodePorts.length > maxPills
         ? [
             {
-              name: count(nodePorts.length, 'port'),
+              name: formatCountWithNoun(nodePorts.length, 'port'),
               detail: downCount === 0 ? '' : `${downCount} ${down}`,
               isOff: downCount > 0,
             },
           ]
         : nodePorts.map((port) => ({
             name: port.alias ?? port.name,
-            detail: isOff(port) ? down : ipOf(port.addresses),
+            detail: isOff(port) ? down : findFirstIpv4(port.addresses),
             isOff: isOff(port),
           }));
-    return pills.map((pill, index): PortPill => {
-      const x = at.x + (index - (pills.length - 1) / 2) * pillPitch(layout);
+    return pills.map((pill, index): PortPillModel => {
+      const x = at.x + (index - (pills.length - 1) / 2) * getPortPillPitch(layout);
       return { ...pill, key: `${node} ${index}`, place: { x, y }, path: `M${x} ${at.y}V${y}` };
     });
   });
 }
 
 /** Returns the distance between two ports of a node, in world units. */
-export const pillPitch = ({ base, pitch }: Layout): number => Math.min(180, pitch.width / (base === 'card' ? 2 : 1));
+export const getPortPillPitch = ({ base, pitch }: CanvasLayout): number =>
+  Math.min(180, pitch.width / (base === 'card' ? 2 : 1));
 
 /**
  * Summarises the logical network, e.g. `2 switches: ls0, web · 1 router: edge`. Names are dropped until the text fits
  * into `maxChars` characters.
  */
-export function summaryOf({ switches, routers }: LogicalView, maxChars: number): string {
+export function summariseLogicalNetwork({ switches, routers }: LogicalView, maxChars: number): string {
   const kinds = [
     [switches, networkWords.switches],
     [routers, networkWords.routers],
@@ -119,6 +123,6 @@ export function summaryOf({ switches, routers }: LogicalView, maxChars: number):
  * Finds the first IPv4 address in OVN's address lists, e.g. `10.0.0.1` in `00:00:00:00:00:01 10.0.0.1`. Returns an
  * empty string if there is none.
  */
-export function ipOf(addresses: readonly string[]): string {
+export function findFirstIpv4(addresses: readonly string[]): string {
   return /(?:^|\s)(\d+\.\d+\.\d+\.\d+)(?:\/\d+)?(?:\s|$)/.exec(addresses.join(' '))?.[1] ?? '';
 }

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { getCanvas } from '../canvas-state.svelte.ts';
-  import type { Point } from '../layout.ts';
+  import type { WorldPoint } from '../layout.ts';
 
   /** A workload port of OVN, drawn as a pill below its node in the Cluster view. */
   interface Props {
@@ -8,7 +8,7 @@
     /** The text next to the name: an address or a problem. May be empty. */
     state: string;
     /** The pill's centre, in world units. */
-    place: Point;
+    place: WorldPoint;
     /** Maximum width in world units. */
     room: number;
     /** Whether the port is down. */

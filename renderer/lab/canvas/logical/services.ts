@@ -1,6 +1,6 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { labWords } from '../../words.ts';
-import { roleWord } from '../role.ts';
+import { formatReplicaRole } from '../role.ts';
 
 const words = labWords.node.service;
 
@@ -8,7 +8,7 @@ const words = labWords.node.service;
  * Describes the state of one of OVN's services (`chassis`, `switch` or `central`) on a node, for the side panel.
  * Returns null for other services, and if nothing is known.
  */
-export function networkService(name: string, view: LabView, node: string): string | null {
+export function describeOvnService(name: string, view: LabView, node: string): string | null {
   if (name === 'chassis') {
     const chassis = view.logical.chassis.find((one) => one.hostname === node || one.name === node);
     const bound = view.logical.ports.filter((port) => port.node === node).length;
@@ -20,7 +20,9 @@ export function networkService(name: string, view: LabView, node: string): strin
   }
   const roles = (name === 'central' ? view.databases : []).flatMap((database) => {
     const replica = database.replicas.find((one) => one.node === node && one.kind !== 'none');
-    return replica === undefined || database.id === 'cluster' ? [] : `${database.short} ${roleWord(replica, database)}`;
+    return replica === undefined || database.id === 'cluster'
+      ? []
+      : `${database.short} ${formatReplicaRole(replica, database)}`;
   });
   return roles.length === 0 ? null : roles.join(', ');
 }

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { formAt, type Size } from '../form.ts';
-import type { Point } from '../layout.ts';
-import { busOf } from '../wires.ts';
-import { layoutLinked, leastZoom, type Others } from './arrange.ts';
-import { arrowsOf, labelHeight } from './arrows.ts';
-import type { Ends } from './links.ts';
+import { chooseNodeForm, type BoxSize } from '../form.ts';
+import type { WorldPoint } from '../layout.ts';
+import { buildNetworkBus } from '../wires.ts';
+import { layoutReplicationNodes, minZoomForLinkLabels, type LinkedLayoutSurroundings } from './arrange.ts';
+import { routeReplicationArrows, arrowLabelHeightPx } from './arrows.ts';
+import type { ReplicationEnds } from './links.ts';
 
 interface Box {
   readonly left: number;
@@ -16,11 +16,11 @@ interface Box {
 
 const wide = { width: 1096, height: 430 };
 const narrow = { width: 728, height: 327 };
-const alone: Others = { buses: 0, arcs: false, below: 0, belowTiles: 0, frames: false };
+const alone: LinkedLayoutSurroundings = { buses: 0, arcs: false, below: 0, belowTiles: 0, frames: false };
 const nameOf = (index: number) => `node-${index + 1}`;
 
 /** @param sources of each node, by number from 1; 0 for none */
-function lab(...sources: readonly number[]): { names: string[]; links: Ends[] } {
+function lab(...sources: readonly number[]): { names: string[]; links: ReplicationEnds[] } {
   const links = sources.flatMap((source, index) =>
     source === 0 ? [] : { from: nameOf(source - 1), to: nameOf(index) },
   );
@@ -40,7 +40,7 @@ const labs = fc.integer({ min: 2, max: 9 }).chain((count) => {
       .tuple(...all.map((index) => fc.integer({ min: index === 1 ? 1 : 0, max: index })))
       .map((sources) => lab(...sources)),
     anySources.map((sources) => {
-      const links = sources.map((source, index): Ends => {
+      const links = sources.map((source, index): ReplicationEnds => {
         const to = nameOf(index % count);
         return { from: source < 1 || nameOf(source - 1) === to ? null : nameOf(source - 1), to };
       });
@@ -66,13 +66,13 @@ const screens = fc.oneof(
   fc.record({ width: fc.integer({ min: 400, max: 2400 }), height: fc.integer({ min: 160, max: 1000 }) }),
 );
 
-const around = ({ x, y }: Point, { width, height }: Size): Box => ({
+const around = ({ x, y }: WorldPoint, { width, height }: BoxSize): Box => ({
   left: x - width / 2,
   right: x + width / 2,
   top: y - height / 2,
   bottom: y + height / 2,
 });
-const between = (a: Point, b: Point): Box =>
+const between = (a: WorldPoint, b: WorldPoint): Box =>
   around({ x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 }, { width: Math.abs(a.x - b.x), height: Math.abs(a.y - b.y) });
 /** Touching does not count. */
 const meets = (a: Box, b: Box) =>
@@ -83,30 +83,33 @@ const grown = (box: Box): Box => ({
   top: box.top - 1,
   bottom: box.bottom + 1,
 });
-const partsOf = (points: readonly Point[]) => points.slice(1).map((end, index) => between(points[index] ?? end, end));
+const partsOf = (points: readonly WorldPoint[]) =>
+  points.slice(1).map((end, index) => between(points[index] ?? end, end));
 
 test('every node and link is drawn once, nothing overlaps, and no line passes behind a node or a label', () => {
   const property = fc.property(labs, screens, others, ({ names, links }, screen, other) => {
-    const layout = layoutLinked(names, links, screen, other);
+    const layout = layoutReplicationNodes(names, links, screen, other);
     const { places, box, bounds } = layout;
-    const arrows = layout.links === undefined ? [] : arrowsOf(links, places, box, layout.links);
+    const arrows = layout.links === undefined ? [] : routeReplicationArrows(links, places, box, layout.links);
     expect([...places.keys()].toSorted()).toEqual(names);
     expect(arrows.map(({ link }) => link)).toEqual(links);
-    expect(formAt(layout.room, 1)).toBe(layout.base);
+    expect(chooseNodeForm(layout.room, 1)).toBe(layout.base);
 
     const nodes = new Map([...places].map(([name, at]) => [name, around(at, box)]));
     const labels = arrows.map(({ label: { x, y, width } }) =>
-      around({ x: x + width / 2, y }, { width, height: labelHeight / leastZoom }),
+      around({ x: x + width / 2, y }, { width, height: arrowLabelHeightPx / minZoomForLinkLabels }),
     );
     const boxes = [...nodes.values(), ...labels];
     expect(boxes.filter((one) => boxes.some((next) => next !== one && meets(one, next)))).toEqual([]);
     const whole = between(bounds, { x: bounds.x + bounds.width, y: bounds.y + bounds.height });
-    const buses = Array.from({ length: other.buses }, (_, index) => busOf(layout, places, index, other.buses));
+    const buses = Array.from({ length: other.buses }, (_, index) =>
+      buildNetworkBus(layout, places, index, other.buses),
+    );
     const drops = buses.flatMap((bus) => bus.drops.map(({ ring }) => between(ring, { x: ring.x, y: -box.height / 2 })));
     expect(drops.filter((drop) => boxes.some((one) => meets(drop, one)))).toEqual([]);
 
     for (const [index, { link, points, label }] of arrows.entries()) {
-      const touches = (at: Point | undefined) =>
+      const touches = (at: WorldPoint | undefined) =>
         [...nodes].flatMap(([name, node]) => (at !== undefined && meets(between(at, at), grown(node)) ? name : []));
       expect([touches(points[0]), touches(points.at(-1))]).toEqual([link.from === null ? [] : [link.from], [link.to]]);
       const foreign = boxes.filter((one) => label.is === 'beside' || one !== labels[index]);
@@ -125,13 +128,13 @@ test('every node and link is drawn once, nothing overlaps, and no line passes be
 
 test('a cascade is a tree if it has a wide canvas to itself, and a row if not', () => {
   const { names, links } = lab(0, 1, 1, 3);
-  const tree = layoutLinked(names, links, wide, alone);
+  const tree = layoutReplicationNodes(names, links, wide, alone);
   const cells = names
     .map((name) => tree.places.get(name))
     .map((at) => [(at?.x ?? 0) / tree.pitch.width, (at?.y ?? 0) / tree.pitch.height]);
   expect([tree.base, ...cells]).toEqual(['card', [0, 0.5], [1, 0], [1, 1], [2, 1]]);
-  expect(layoutLinked(names, links, narrow, alone)).toMatchObject({ base: 'small', links: { shape: 'row' } });
-  expect(layoutLinked(names, links, wide, { ...alone, buses: 1 })).toMatchObject({
+  expect(layoutReplicationNodes(names, links, narrow, alone)).toMatchObject({ base: 'small', links: { shape: 'row' } });
+  expect(layoutReplicationNodes(names, links, wide, { ...alone, buses: 1 })).toMatchObject({
     rows: [0],
     links: { shape: 'row' },
   });
@@ -139,7 +142,9 @@ test('a cascade is a tree if it has a wide canvas to itself, and a row if not', 
 
 test('a primary with eight standbys keeps its names and labels in the smallest window', () => {
   const { names, links } = lab(0, 1, 1, 1, 1, 1, 1, 1, 1);
-  const { base, bounds } = layoutLinked(names, links, narrow, alone);
+  const { base, bounds } = layoutReplicationNodes(names, links, narrow, alone);
   expect(base).toBe('tile');
-  expect(Math.min(narrow.width / bounds.width, narrow.height / bounds.height)).toBeGreaterThanOrEqual(leastZoom);
+  expect(Math.min(narrow.width / bounds.width, narrow.height / bounds.height)).toBeGreaterThanOrEqual(
+    minZoomForLinkLabels,
+  );
 });

@@ -1,11 +1,11 @@
-import { formBox, formPitch, narrowest, sideMargin, spaceBeside, type Form, type Size } from '../form.ts';
-import { arcRoom, margin, type Layout, type Point } from '../layout.ts';
+import { formBox, formPitch, getMinFormWidth, sideMargin, getFormGap, type NodeForm, type BoxSize } from '../form.ts';
+import { getRowArcHeight, margin, type CanvasLayout, type WorldPoint } from '../layout.ts';
 import { dropGap } from '../wires.ts';
-import { labelRoom, laneGap, lanesOf, treeGap } from './arrows.ts';
-import type { Ends } from './links.ts';
+import { arrowLabelSpace, laneGap, assignArrowLanes, treeGap } from './arrows.ts';
+import type { ReplicationEnds } from './links.ts';
 
 /** The elements besides the nodes and their replication links for which the layout must leave room. */
-export interface Others {
+export interface LinkedLayoutSurroundings {
   /** Number of networks above the nodes. */
   readonly buses: number;
   /** Whether there are tunnels below the nodes. */
@@ -20,7 +20,7 @@ export interface Others {
 /**
  * The smallest zoom at which replication labels still fit. They keep their size on the screen while the canvas shrinks.
  */
-export const leastZoom = 0.9;
+export const minZoomForLinkLabels = 0.9;
 
 const bases = ['card', 'small', 'tile'] as const;
 type Base = (typeof bases)[number];
@@ -36,12 +36,12 @@ const frameRoom = 18;
  * drawn, they form a tree with each source left of its replicas. Otherwise, or if the links do not form a tree, the
  * nodes are in one row with the links above them, so that each has its network above and its tunnels and objects below.
  */
-export function layoutLinked(
+export function layoutReplicationNodes(
   names: readonly string[],
-  links: readonly Ends[],
-  screen: Size,
-  surroundings: Others,
-): Layout {
+  links: readonly ReplicationEnds[],
+  screen: BoxSize,
+  surroundings: LinkedLayoutSurroundings,
+): CanvasLayout {
   const drawsNothingElse =
     surroundings.buses === 0 && !surroundings.arcs && surroundings.below === 0 && !surroundings.frames;
   const cells = drawsNothingElse ? assignTreeCells(names, links) : null;
@@ -49,29 +49,32 @@ export function layoutLinked(
     ...(cells === null ? [] : [buildTreeLayout(cells, base, screen)]),
     buildRowLayout(names, links, base, screen, surroundings),
   ]);
-  const getFitZoom = ({ bounds }: Layout) => Math.min(screen.width / bounds.width, screen.height / bounds.height);
-  const fits = (layout: Layout) =>
-    getFitZoom(layout) >= leastZoom &&
+  const getFitZoom = ({ bounds }: CanvasLayout) => Math.min(screen.width / bounds.width, screen.height / bounds.height);
+  const fits = (layout: CanvasLayout) =>
+    getFitZoom(layout) >= minZoomForLinkLabels &&
     layout.room.width * Math.min(1, getFitZoom(layout)) >= getMinPitch(layout.base) - 1e-6;
   return layouts.find(fits) ?? layouts.reduce((best, next) => (getFitZoom(next) > getFitZoom(best) ? next : best));
 }
 
-const getMinPitch = (base: Form): number => narrowest(base) + spaceBeside(base);
+const getMinPitch = (base: NodeForm): number => getMinFormWidth(base) + getFormGap(base);
 
 /** Returns the width of a node if `columns` of them share the screen. */
-function getNodeWidth(base: Base, columns: number, gap: number, screen: Size): number {
+function getNodeWidth(base: Base, columns: number, gap: number, screen: BoxSize): number {
   const share = Math.floor((screen.width - 2 * sideMargin - (columns - 1) * gap) / columns);
-  return Math.max(narrowest(base), Math.min(formBox[base].width, share));
+  return Math.max(getMinFormWidth(base), Math.min(formBox[base].width, share));
 }
 
 /**
  * Assigns each node its column and row in the tree, with a source centred on its replicas. Returns null if the links do
  * not form trees.
  */
-function assignTreeCells(names: readonly string[], links: readonly Ends[]): ReadonlyMap<string, Point> | null {
+function assignTreeCells(
+  names: readonly string[],
+  links: readonly ReplicationEnds[],
+): ReadonlyMap<string, WorldPoint> | null {
   const sources = new Map(links.map(({ from, to }) => [to, from]));
   if (sources.size < links.length || links.some(({ from }) => from === null)) return null;
-  const cells = new Map<string, Point>();
+  const cells = new Map<string, WorldPoint>();
   let leaves = 0;
   const place = (name: string, x: number): number => {
     const ys = names.filter((other) => sources.get(other) === name).map((replica) => place(replica, x + 1));
@@ -84,7 +87,7 @@ function assignTreeCells(names: readonly string[], links: readonly Ends[]): Read
   return cells.size < names.length ? null : cells;
 }
 
-function buildTreeLayout(cells: ReadonlyMap<string, Point>, base: Base, screen: Size): Layout {
+function buildTreeLayout(cells: ReadonlyMap<string, WorldPoint>, base: Base, screen: BoxSize): CanvasLayout {
   const columns = Math.max(...[...cells.values()].map(({ x }) => x)) + 1;
   const box = { width: getNodeWidth(base, columns, treeGap, screen), height: formBox[base].height };
   const pitch = { width: box.width + treeGap, height: treePitch[base] };
@@ -94,7 +97,7 @@ function buildTreeLayout(cells: ReadonlyMap<string, Point>, base: Base, screen: 
     base,
     box,
     pitch,
-    room: { width: box.width + spaceBeside(base), height: pitch.height },
+    room: { width: box.width + getFormGap(base), height: pitch.height },
     arcs: false,
     beneath: false,
     columns,
@@ -112,22 +115,22 @@ function buildTreeLayout(cells: ReadonlyMap<string, Point>, base: Base, screen: 
 
 function buildRowLayout(
   names: readonly string[],
-  links: readonly Ends[],
+  links: readonly ReplicationEnds[],
   base: Base,
-  screen: Size,
-  surroundings: Others,
-): Layout {
+  screen: BoxSize,
+  surroundings: LinkedLayoutSurroundings,
+): CanvasLayout {
   const columns = names.length;
-  const box = { width: getNodeWidth(base, columns, spaceBeside(base), screen), height: formBox[base].height };
+  const box = { width: getNodeWidth(base, columns, getFormGap(base), screen), height: formBox[base].height };
   const spread = Math.floor((screen.width - 2 * sideMargin - box.width) / Math.max(1, columns - 1));
-  const width = Math.max(box.width + spaceBeside(base), Math.min(formPitch[base].width, spread));
+  const width = Math.max(box.width + getFormGap(base), Math.min(formPitch[base].width, spread));
   const pitch = { width, height: formPitch[base].height };
   const places = new Map(names.map((name, index) => [name, { x: index * width, y: 0 }]));
   const clear = surroundings.frames ? frameRoom : 0;
-  const lift = clear + labelRoom - 8 + Math.max(0, ...lanesOf(links, places).values()) * laneGap;
+  const lift = clear + arrowLabelSpace - 8 + Math.max(0, ...assignArrowLanes(links, places).values()) * laneGap;
   const above = lift + (surroundings.buses === 0 ? margin.below : margin.above + (surroundings.buses - 1) * margin.bus);
   const below = base === 'tile' ? surroundings.belowTiles : surroundings.below;
-  const arcs = surroundings.arcs ? arcRoom(base, columns) : 0;
+  const arcs = surroundings.arcs ? getRowArcHeight(base, columns) : 0;
   const beneath = below === 0 ? Math.max(arcs + margin.belowLogical, margin.below) : arcs + below + margin.belowLogical;
   // The labels occupy the left part of a node's upper edge, so the other lines start at its right.
   const drops = base === 'tile' ? 0 : surroundings.buses;

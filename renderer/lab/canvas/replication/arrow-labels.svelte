@@ -2,16 +2,16 @@
   import { getLab } from '../../lab-state.svelte.ts';
   import { labWords } from '../../words.ts';
   import { getCanvas } from '../canvas-state.svelte.ts';
-  import { rove, tabStop } from '../roving.ts';
-  import { leastZoom } from './arrange.ts';
-  import { labelHeight } from './arrows.ts';
+  import { handleRovingKey, getTabStopKey } from '../roving.ts';
+  import { minZoomForLinkLabels } from './arrange.ts';
+  import { arrowLabelHeightPx } from './arrows.ts';
 
   // The labels of the replication arrows in the Cluster view, e.g. the mode and the lag. Each is a button that selects
   // its link.
   const lab = getLab();
   const canvas = getCanvas();
   const tabStopKey = $derived(
-    tabStop(
+    getTabStopKey(
       canvas.arrows.map(({ link }) => link.key),
       lab.link,
     ),
@@ -19,17 +19,17 @@
 </script>
 
 <!-- At a zoom too small for the labels, the links are still listed in the side panel. -->
-{#if canvas.arrows.length > 0 && canvas.zoom >= leastZoom}
+{#if canvas.arrows.length > 0 && canvas.zoom >= minZoomForLinkLabels}
   <div role="group" aria-label={labWords.replication.links}>
     {#each canvas.arrows as { link, label } (link.key)}
       <button
         class={['link nopan', label.is, link.state, { odd: link.isOdd }]}
-        style="left:{label.x}px;top:{label.y}px;width:{label.width / canvas.inverse}px;height:{labelHeight}px"
+        style="left:{label.x}px;top:{label.y}px;width:{label.width / canvas.inverse}px;height:{arrowLabelHeightPx}px"
         title={link.label}
         aria-label={link.label}
         aria-pressed={lab.link === link.key}
         tabindex={tabStopKey === link.key ? 0 : -1}
-        onkeydown={rove}
+        onkeydown={handleRovingKey}
         onclick={(event) => {
           event.stopPropagation();
           lab.selectLink(link.key);

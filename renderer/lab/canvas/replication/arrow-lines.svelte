@@ -2,7 +2,7 @@
   import { getLab } from '../../lab-state.svelte.ts';
   import { getCanvas } from '../canvas-state.svelte.ts';
   import Lines from '../lines.svelte';
-  import { pathsOf } from './arrows.ts';
+  import { buildArrowPaths } from './arrows.ts';
   import type { ReplicationLink } from './links.ts';
 
   // The replication arrows in the Cluster view, from each source to its replicas.
@@ -22,7 +22,7 @@
 <Lines>
   {#each arrows as arrow (arrow.link.key)}
     {@const { link } = arrow}
-    {@const { line, head } = pathsOf(arrow, 9 * canvas.inverse)}
+    {@const { line, head } = buildArrowPaths(arrow, 9 * canvas.inverse)}
     <!-- Mouse only: keyboard users select the link by its label, which is a button. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g

@@ -1,31 +1,34 @@
-import type { Size } from '../form.ts';
-import type { Linked, Point } from '../layout.ts';
-import type { Ends } from './links.ts';
+import type { BoxSize } from '../form.ts';
+import type { LinkRouting, WorldPoint } from '../layout.ts';
+import type { ReplicationEnds } from './links.ts';
 
 /** The gap between the columns of a replication tree, in world units. */
 export const treeGap = 136;
 /** The height for labels between a row of nodes and the lowest lane of arrows above it, in world units. */
-export const labelRoom = 44;
+export const arrowLabelSpace = 44;
 /** The gap between two lanes of arrows, in world units. */
 export const laneGap = 8;
 
 /** Height of a label's two lines in CSS pixels. */
-export const labelHeight = 32;
+export const arrowLabelHeightPx = 32;
 
 /** The arrow of a replication link on the canvas and the position of its label, in world units. */
-export interface Arrow<Link> {
+export interface ReplicationArrow<Link> {
   readonly link: Link;
   /** The path from the source to the tip, which touches the replica. Each segment is horizontal or vertical. */
-  readonly points: readonly Point[];
+  readonly points: readonly WorldPoint[];
   /** The label. `across`: the arrow runs between its two lines of text. `beside`: the arrow runs down its left side. */
-  readonly label: Point & { readonly width: number; readonly is: 'across' | 'beside' };
+  readonly label: WorldPoint & { readonly width: number; readonly is: 'across' | 'beside' };
 }
 
 /**
  * Assigns each source a horizontal lane above the row, from 0 for the lowest. Sources share a lane if their arrows do
  * not overlap.
  */
-export function lanesOf(links: readonly Ends[], places: ReadonlyMap<string, Point>): ReadonlyMap<string, number> {
+export function assignArrowLanes(
+  links: readonly ReplicationEnds[],
+  places: ReadonlyMap<string, WorldPoint>,
+): ReadonlyMap<string, number> {
   const spans = [...new Set(links.flatMap(({ from }) => from ?? []))].map((source) => {
     const ends = [source, ...links.filter(({ from }) => from === source).map(({ to }) => to)];
     const xs = ends.map((name) => places.get(name)?.x ?? 0);
@@ -44,16 +47,16 @@ export function lanesOf(links: readonly Ends[], places: ReadonlyMap<string, Poin
  * replica elsewhere. Otherwise they run above the nodes.
  * @param box the size of a node as currently drawn, in world units
  */
-export function arrowsOf<Link extends Ends>(
+export function routeReplicationArrows<Link extends ReplicationEnds>(
   links: readonly Link[],
-  places: ReadonlyMap<string, Point>,
-  box: Size,
-  { shape, clear, outAt }: Linked,
-): readonly Arrow<Link>[] {
-  const lanes = lanesOf(links, places);
+  places: ReadonlyMap<string, WorldPoint>,
+  box: BoxSize,
+  { shape, clear, outAt }: LinkRouting,
+): readonly ReplicationArrow<Link>[] {
+  const lanes = assignArrowLanes(links, places);
   const half = { x: box.width / 2, y: box.height / 2 };
   const out = Math.min(outAt, half.x - 4);
-  return links.flatMap((link): Arrow<Link>[] => {
+  return links.flatMap((link): ReplicationArrow<Link>[] => {
     const from = link.from === null ? undefined : places.get(link.from);
     const to = places.get(link.to);
     if (to === undefined) return [];
@@ -67,16 +70,20 @@ export function arrowsOf<Link extends Ends>(
     const incoming = links.filter((other) => other.to === link.to);
     const width = (out + half.x - 10) / incoming.length;
     const tip = { x: to.x - half.x + 10 + incoming.indexOf(link) * width, y: to.y - half.y };
-    const label = { x: tip.x + 6, y: tip.y - clear - labelRoom / 2 + 2, width: width - 9, is: 'beside' } as const;
-    if (from === undefined) return [{ link, points: [{ x: tip.x, y: tip.y - clear - labelHeight }, tip], label }];
+    const label = { x: tip.x + 6, y: tip.y - clear - arrowLabelSpace / 2 + 2, width: width - 9, is: 'beside' } as const;
+    if (from === undefined)
+      return [{ link, points: [{ x: tip.x, y: tip.y - clear - arrowLabelHeightPx }, tip], label }];
     const start = { x: from.x + out, y: from.y - half.y };
-    const y = Math.min(start.y, tip.y) - clear - labelRoom - (lanes.get(link.from ?? '') ?? 0) * laneGap;
+    const y = Math.min(start.y, tip.y) - clear - arrowLabelSpace - (lanes.get(link.from ?? '') ?? 0) * laneGap;
     return [{ link, points: [start, { x: start.x, y }, { x: tip.x, y }, tip], label }];
   });
 }
 
 /** Returns the SVG paths of an arrow's line and head. @param size the size of the head in world units */
-export function pathsOf({ points, label }: Arrow<unknown>, size: number): { line: string; head: string } {
+export function buildArrowPaths(
+  { points, label }: ReplicationArrow<unknown>,
+  size: number,
+): { line: string; head: string } {
   const { x, y } = points.at(-1) ?? { x: 0, y: 0 };
   const [dx, dy] = label.is === 'across' ? [size, 0] : [0, size];
   const end = { x: x - dx, y: y - dy };

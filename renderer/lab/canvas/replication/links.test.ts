@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { DatabaseView, Replica, Sync } from '../../../../shared/model/database.ts';
+import type { DatabaseView, Replica, ReplicaSync } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { activeBackup, cluster } from '../../../../test/fakes/shared/replicas.ts';
-import { streamFacts } from '../../side/stream-facts.ts';
-import { linksOf } from './links.ts';
+import { listStreamFacts } from '../../side/stream-facts.ts';
+import { listReplicationLinks } from './links.ts';
 
 function viewOf(databases: readonly DatabaseView[], more: object = {}): LabView {
   const nodes = databases[0]?.replicas.map(({ node }) => ({ name: node, addresses: [] }));
@@ -14,7 +14,7 @@ function viewOf(databases: readonly DatabaseView[], more: object = {}): LabView 
 const changed = (
   database: DatabaseView,
   number: number,
-  sync: Partial<Sync>,
+  sync: Partial<ReplicaSync>,
   own: Partial<Replica> = {},
 ): DatabaseView => ({
   ...database,
@@ -22,7 +22,8 @@ const changed = (
     index + 1 === number && one.sync !== undefined ? { ...one, ...own, sync: { ...one.sync, ...sync } } : one,
   ),
 });
-const shown = (view: LabView) => linksOf(view).map(({ key, head, detail }) => `${key}: ${head}, ${detail}`);
+const shown = (view: LabView) =>
+  listReplicationLinks(view).map(({ key, head, detail }) => `${key}: ${head}, ${detail}`);
 const labels = (...databases: readonly DatabaseView[]) => shown(viewOf(databases));
 const pair = activeBackup(['active', 'backup']);
 
@@ -44,11 +45,13 @@ test('a link that is not up shows no lag, and its mode only as past', () => {
     changed(pair, 2, { ...sync, connected: false }),
     changed(pair, 2, sync, { kind: 'gone', answers: false }),
     changed(pair, 2, sync, { kind: 'frozen', answers: false }),
-  ].flatMap((database) => linksOf(viewOf([database])));
+  ].flatMap((database) => listReplicationLinks(viewOf([database])));
   expect(all.map(({ head, detail, synchronous }) => [head, detail, synchronous])).toEqual(
     ['down', 'down', 'down', 'unknown'].map((head) => [head, 'was sync', false]),
   );
-  const names = all.flatMap(({ streams }) => streams.flatMap((one) => streamFacts(one, false).map(({ name }) => name)));
+  const names = all.flatMap(({ streams }) =>
+    streams.flatMap((one) => listStreamFacts(one, false).map(({ name }) => name)),
+  );
   expect(new Set(names)).toEqual(new Set(['State', 'Mode', 'Replicates from']));
 });
 
@@ -81,11 +84,11 @@ test('behind an address of no server, the source is the node that has it, or the
   };
   const balancer = { name: 'balancer', entry: true, addresses: [{ address: '172.28.31.100' }] };
   const balanced = viewOf([database], { nodes: [balancer, ...viewOf([database]).nodes] });
-  expect([heldBy('node-1'), heldBy(), balanced].map((view) => linksOf(view)[0]?.from)).toEqual([
+  expect([heldBy('node-1'), heldBy(), balanced].map((view) => listReplicationLinks(view)[0]?.from)).toEqual([
     'node-1',
     null,
     'node-1',
   ]);
   const silent = viewOf([database], { entities: { ...heldBy().entities, answers: false } });
-  expect(linksOf(silent)[0]?.from).toBe('node-1');
+  expect(listReplicationLinks(silent)[0]?.from).toBe('node-1');
 });

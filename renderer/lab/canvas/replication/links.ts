@@ -1,9 +1,9 @@
-import { hasVotes, type DatabaseView, type Replica, type Sync } from '../../../../shared/model/database.ts';
+import { hasVotes, type DatabaseView, type Replica, type ReplicaSync } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { followingOf } from '../../../../shared/verdict/activity.ts';
-import { behindWords } from '../../../../shared/verdict/copy-words.ts';
+import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
+import { formatReplicationLag } from '../../../../shared/verdict/role-phrases.ts';
 import { labWords } from '../../words.ts';
-import { movingAddresses } from '../addresses.ts';
+import { listMovingAddresses } from '../addresses.ts';
 
 const words = labWords.replication;
 
@@ -11,17 +11,17 @@ const words = labWords.replication;
 export type StreamState = 'up' | 'unknown' | 'ignored' | 'down';
 
 /** The replication stream that one replica of one database receives from its source. */
-export interface Stream {
+export interface ReplicationStream {
   readonly database: DatabaseView;
   readonly replica: Replica;
-  readonly sync: Sync;
+  readonly sync: ReplicaSync;
   readonly state: StreamState;
   /** Why the stream is not up. May be empty. */
   readonly why: string;
 }
 
 /** The ends of an arrow. `from` is null if no other node is the source. */
-export interface Ends {
+export interface ReplicationEnds {
   readonly from: string | null;
   readonly to: string;
 }
@@ -30,9 +30,9 @@ export interface Ends {
  * One replication arrow on the canvas: all streams that a node receives from the same source. Its state and label are
  * those of the worst stream.
  */
-export interface ReplicationLink extends Ends {
+export interface ReplicationLink extends ReplicationEnds {
   readonly key: string;
-  readonly streams: readonly Stream[];
+  readonly streams: readonly ReplicationStream[];
   readonly state: StreamState;
   /** Whether commits currently wait for this replica. */
   readonly synchronous: boolean;
@@ -49,9 +49,9 @@ export interface ReplicationLink extends Ends {
  * Lists the replication links of a view: which node replicates from which, in all databases with a primary and
  * standbys. An unresponsive replica keeps its last known source.
  */
-export function linksOf(view: LabView): readonly ReplicationLink[] {
+export function listReplicationLinks(view: LabView): readonly ReplicationLink[] {
   const databases = view.databases.filter((database) => !hasVotes(database));
-  const byKey = new Map<string, Ends & { readonly streams: Stream[] }>();
+  const byKey = new Map<string, ReplicationEnds & { readonly streams: ReplicationStream[] }>();
   for (const database of databases) {
     for (const replica of database.replicas) {
       const { sync, node: to } = replica;
@@ -90,10 +90,14 @@ export function linksOf(view: LabView): readonly ReplicationLink[] {
  * Resolves the node that a replica replicates from, or null if that is not clear. The source's address may be a virtual
  * IP, or that of a load balancer, which leads to the primary.
  */
-function findSourceNode({ node, from, connected }: Sync, { replicas }: DatabaseView, view: LabView): string | null {
+function findSourceNode(
+  { node, from, connected }: ReplicaSync,
+  { replicas }: DatabaseView,
+  view: LabView,
+): string | null {
   if (replicas.some((one) => one.node === node)) return node;
   const hosts = from.split(':');
-  const moving = movingAddresses(view).find(({ address }) => hosts.includes(address));
+  const moving = listMovingAddresses(view).find(({ address }) => hosts.includes(address));
   const isBalanced = view.nodes.some(
     ({ entry, addresses }) => entry === true && addresses.some(({ address }) => hosts.includes(address)),
   );
@@ -105,13 +109,13 @@ function findSourceNode({ node, from, connected }: Sync, { replicas }: DatabaseV
   return nodes.length === 1 ? (nodes[0] ?? null) : null;
 }
 
-function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<Stream, 'state' | 'why'> {
+function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<ReplicationStream, 'state' | 'why'> {
   const { kind, node, sync } = replica;
   if (kind === 'gone' || kind === 'stopped') return { state: 'down', why: words.ended(node) };
   const source = replicas.find((one) => one.node === sync?.node && one !== replica);
   // In cascading replication, a link works whatever happens upstream of its source, so treat that source as a primary.
   const isCascading = sync?.cascades === true && source?.kind === 'standby';
-  const following = followingOf(replica, {
+  const following = getReplicationStatus(replica, {
     replicas: replicas.map((one) => (isCascading && one === source ? { ...one, leads: true } : one)),
   });
   if (following === null) return { state: 'unknown', why: words.silent(node) };
@@ -122,17 +126,17 @@ function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<Stre
   return { state: isConnected ? 'ignored' : 'down', why: following.why };
 }
 
-const isPausedOrImpaired = ({ sync, replica }: Stream): boolean =>
+const isPausedOrImpaired = ({ sync, replica }: ReplicationStream): boolean =>
   sync.paused === true || replica.impaired !== undefined;
 
-function getSeverity(stream: Stream): number {
+function getSeverity(stream: ReplicationStream): number {
   const { state, sync } = stream;
   if (state !== 'up') return { unknown: 3, ignored: 4, down: 5 }[state];
   return isPausedOrImpaired(stream) ? 2 : (sync.lag?.bytes ?? sync.behind ?? 0) > 0 ? 1 : 0;
 }
 
 /** Returns the two lines of a stream's label. The mode and the lag are only current while the stream is up. */
-function getLabelLines({ state, sync, replica }: Stream): readonly [head: string, detail: string] {
+function getLabelLines({ state, sync, replica }: ReplicationStream): readonly [head: string, detail: string] {
   if (state !== 'up') return [words.states[state], sync.mode === undefined ? '' : words.was(sync.mode)];
   const head = sync.mode ?? words.states.up;
   if (replica.impaired !== undefined) return [head, words.impaired[replica.impaired.cause]];
@@ -140,6 +144,6 @@ function getLabelLines({ state, sync, replica }: Stream): readonly [head: string
   const { lag, behind } = sync;
   if ((lag === undefined ? behind : lag?.bytes) === 0) return [head, words.noLag];
   // Omit the lag in seconds, which the side panel shows.
-  const amount = behindWords(lag ? { ...sync, lag: { ...lag, seconds: null } } : sync);
+  const amount = formatReplicationLag(lag ? { ...sync, lag: { ...lag, seconds: null } } : sync);
   return [head, amount === null ? '' : words.behind(amount)];
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { around, overlap } from '../faults/rects.ts';
-import { formAt } from '../form.ts';
-import { layoutShape } from './arrange.ts';
+import { getCentredRect, isOverlapping } from '../faults/rects.ts';
+import { chooseNodeForm } from '../form.ts';
+import { layoutPartition } from './arrange.ts';
 
 const names = (count: number) => Array.from({ length: count }, (_, at) => `node-${at + 1}`);
 const screen = { width: 1050, height: 600 };
@@ -13,30 +13,34 @@ test.each([
   [50, 'tile'],
 ])('%i nodes stand in the frames of their sides, as a %s each, and none covers another', (count, form) => {
   const groups = [names(count).filter((_, at) => at % 2 === 0), names(count).filter((_, at) => at % 2 === 1)];
-  const layout = layoutShape({ is: 'sides', groups, between: [] }, screen);
+  const layout = layoutPartition({ is: 'sides', groups, between: [] }, screen);
   if (layout === null) throw new Error('It has to fit.');
-  expect([layout.base, formAt(layout.room, 1)]).toEqual([form, form]);
-  const rectOf = (node: string) => around(layout.places.get(node) ?? { x: -1, y: -1 }, layout.box);
+  expect([layout.base, chooseNodeForm(layout.room, 1)]).toEqual([form, form]);
+  const rectOf = (node: string) => getCentredRect(layout.places.get(node) ?? { x: -1, y: -1 }, layout.box);
   const inside = layout.zones?.map(({ left, right, bottom, footer }) =>
     names(count).filter(
       (node) => rectOf(node).left > left && rectOf(node).right < right && rectOf(node).bottom < bottom - footer,
     ),
   );
   expect(inside).toEqual(groups);
-  expect(names(count).filter((a) => names(count).some((b) => a !== b && overlap(rectOf(a), rectOf(b))))).toEqual([]);
+  expect(names(count).filter((a) => names(count).some((b) => a !== b && isOverlapping(rectOf(a), rectOf(b))))).toEqual(
+    [],
+  );
 });
 
 test('a bridge stands between its sides', () => {
-  const layout = layoutShape({ is: 'sides', groups: [['a'], ['b']], between: ['bridge'] }, screen);
+  const layout = layoutPartition({ is: 'sides', groups: [['a'], ['b']], between: ['bridge'] }, screen);
   const fromLeft = [...(layout?.places ?? [])].sort(([, one], [, other]) => one.x - other.x);
   expect(fromLeft.map(([name]) => name)).toEqual(['a', 'bridge', 'b']);
 });
 
 test.each([4, 5, 9, 50])('a ring of %i fits the screen', (count) => {
-  const places = [...(layoutShape({ is: 'ring', members: names(count), between: [] }, screen)?.places.values() ?? [])];
+  const places = [
+    ...(layoutPartition({ is: 'ring', members: names(count), between: [] }, screen)?.places.values() ?? []),
+  ];
   expect(places.filter(({ x, y }) => x > 0 && x < screen.width && y > 0 && y < screen.height)).toHaveLength(count);
 });
 
 test('there is no layout for more sides than fit', () => {
-  expect(layoutShape({ is: 'sides', groups: names(9).map((name) => [name]), between: [] }, screen)).toBeNull();
+  expect(layoutPartition({ is: 'sides', groups: names(9).map((name) => [name]), between: [] }, screen)).toBeNull();
 });

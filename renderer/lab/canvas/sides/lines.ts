@@ -1,13 +1,16 @@
-import type { Size } from '../form.ts';
-import type { Point, Zone } from '../layout.ts';
+import type { BoxSize } from '../form.ts';
+import type { WorldPoint, PartitionZone } from '../layout.ts';
 
 /**
  * Builds the SVG path of the network when the canvas depicts a partition. Each side has its own vertical line, with a
  * stub that ends before the cut. Only the nodes between two sides are connected to both. Lines run to the centres of
  * nodes, which hide their ends.
  */
-export function networkOf(zones: readonly Zone[], places: ReadonlyMap<string, Point>): string {
-  const getPositions = (zone: Zone | undefined) => zone?.nodes.flatMap((node) => places.get(node) ?? []) ?? [];
+export function buildPartitionNetworkPath(
+  zones: readonly PartitionZone[],
+  places: ReadonlyMap<string, WorldPoint>,
+): string {
+  const getPositions = (zone: PartitionZone | undefined) => zone?.nodes.flatMap((node) => places.get(node) ?? []) ?? [];
   return zones
     .flatMap((zone, index) => {
       if (zone.side === null) return [];
@@ -30,7 +33,7 @@ export function networkOf(zones: readonly Zone[], places: ReadonlyMap<string, Po
 }
 
 /** Builds the SVG path of a straight arrow from the centre of one node to the edge of another. */
-export function arrowBetween(from: Point, to: Point, box: Size): string {
+export function buildStraightArrowPath(from: WorldPoint, to: WorldPoint, box: BoxSize): string {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
   const hiddenFraction = Math.min(box.width / 2 / Math.abs(dx), box.height / 2 / Math.abs(dy));
   const tip = { x: to.x - dx * hiddenFraction, y: to.y - dy * hiddenFraction };

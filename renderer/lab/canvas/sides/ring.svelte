@@ -1,7 +1,7 @@
 <script lang="ts">
   import { isWholeCut } from '../../../../shared/links/reach.ts';
-  import { someNodes } from '../../../../shared/text/link-summary.ts';
-  import { databaseOfClients, sideForecast } from '../../../../shared/verdict/side-forecast.ts';
+  import { formatNodeList } from '../../../../shared/text/link-summary.ts';
+  import { findForecastDatabase, forecastPartitionSide } from '../../../../shared/verdict/side-forecast.ts';
   import { getLab } from '../../lab-state.svelte.ts';
   import { getCanvas } from '../canvas-state.svelte.ts';
   import Lines from '../lines.svelte';
@@ -43,12 +43,12 @@
   const maxForecastMembers = 9;
   const forecast = $derived.by(() => {
     const { view } = lab;
-    const database = view === null ? undefined : databaseOfClients(view, lab.recipe?.drills?.database);
+    const database = view === null ? undefined : findForecastDatabase(view, lab.recipe?.drills?.database);
     if (view === null || database === undefined || members.length > maxForecastMembers) return '';
-    const marks = members.map((node) => sideForecast(view, database, [node]).writes);
+    const marks = members.map((node) => forecastPartitionSide(view, database, [node]).writes);
     if (marks.some(({ mark }) => mark === 'todo')) return '';
     const writers = members.filter((_node, at) => marks[at]?.mark !== 'danger' && marks[at]?.isLater !== true);
-    return `${words.forecast(database.short)}: ${writers.length === 0 ? words.ringNoWrites : words.ringWrites(someNodes(writers))}`;
+    return `${words.forecast(database.short)}: ${writers.length === 0 ? words.ringNoWrites : words.ringWrites(formatNodeList(writers))}`;
   });
 </script>
 

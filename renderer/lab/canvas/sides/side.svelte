@@ -1,13 +1,13 @@
 <script lang="ts">
   import type { WritingClient } from '../../../../shared/model/writing.ts';
-  import { databaseOfClients, sideForecast } from '../../../../shared/verdict/side-forecast.ts';
+  import { findForecastDatabase, forecastPartitionSide } from '../../../../shared/verdict/side-forecast.ts';
   import Mark from '../../../parts/mark.svelte';
   import { getLab } from '../../lab-state.svelte.ts';
-  import { letterOf } from '../../links/sides.ts';
+  import { getSideLetter } from '../../links/sides.ts';
   import { labWords } from '../../words.ts';
-  import type { Zone } from '../layout.ts';
-  import { footers } from './arrange.ts';
-  import { triedBy } from './tried.ts';
+  import type { PartitionZone } from '../layout.ts';
+  import { sideFooterHeights } from './arrange.ts';
+  import { describeClientResults } from './client-results.ts';
   import { sideWords as words } from './words.ts';
 
   /**
@@ -15,7 +15,7 @@
    * write and read: as measured by Keep writing if that has a result, otherwise as forecast.
    */
   interface Props {
-    zone: Zone;
+    zone: PartitionZone;
     index: number;
     /** The Keep writing client on this side, or null if there is none. */
     client: WritingClient | null;
@@ -23,12 +23,14 @@
   let { zone, index, client }: Props = $props();
   const lab = getLab();
 
-  const title = $derived(labWords.links.sideTitle(letterOf(index)));
-  const database = $derived(lab.view === null ? undefined : databaseOfClients(lab.view, lab.recipe?.drills?.database));
-  const forecast = $derived(
-    lab.view === null || database === undefined ? null : sideForecast(lab.view, database, zone.nodes),
+  const title = $derived(labWords.links.sideTitle(getSideLetter(index)));
+  const database = $derived(
+    lab.view === null ? undefined : findForecastDatabase(lab.view, lab.recipe?.drills?.database),
   );
-  const measured = $derived(client === null ? null : triedBy(client));
+  const forecast = $derived(
+    lab.view === null || database === undefined ? null : forecastPartitionSide(lab.view, database, zone.nodes),
+  );
+  const measured = $derived(client === null ? null : describeClientResults(client));
   const abilities = $derived(measured ?? forecast);
   const source = $derived(measured === null ? words.forecast(database?.short ?? '') : words.tried(client?.node ?? ''));
 </script>
@@ -46,7 +48,7 @@
       {#each [abilities.writes, abilities.reads] as { mark, text, why }, at (at)}
         <div class="ability" title={why === '' ? text : `${text}. ${why}`}>
           <Mark kind={mark} size={14} /><b class="cut">{text}</b>
-          {#if why !== '' && zone.footer === footers.whole}<span class="sub t12 cut">{why}</span>{/if}
+          {#if why !== '' && zone.footer === sideFooterHeights.whole}<span class="sub t12 cut">{why}</span>{/if}
         </div>
       {/each}
     </div>

@@ -5,9 +5,9 @@
   import { getWriting } from '../../writing/writing-state.svelte.ts';
   import { getCanvas } from '../canvas-state.svelte.ts';
   import Lines from '../lines.svelte';
-  import type { Zone } from '../layout.ts';
+  import type { PartitionZone } from '../layout.ts';
   import Side from './side.svelte';
-  import { arrowBetween, networkOf } from './lines.ts';
+  import { buildStraightArrowPath, buildPartitionNetworkPath } from './lines.ts';
   import { sideWords as words } from './words.ts';
 
   /**
@@ -15,7 +15,7 @@
    * replication arrows or the network.
    */
   interface Props {
-    zones: readonly Zone[];
+    zones: readonly PartitionZone[];
   }
   let { zones }: Props = $props();
   const lab = getLab();
@@ -35,7 +35,9 @@
   const arrows = $derived(
     (lab.layers.replication ? lab.links : []).flatMap((link) => {
       const [from, to] = [canvas.places.get(link.from ?? ''), canvas.places.get(link.to)];
-      return from === undefined || to === undefined ? [] : [{ link, path: arrowBetween(from, to, canvas.drawnBox) }];
+      return from === undefined || to === undefined
+        ? []
+        : [{ link, path: buildStraightArrowPath(from, to, canvas.drawnBox) }];
     }),
   );
   const hasNetwork = $derived(lab.layers.management && arrows.length === 0);
@@ -43,12 +45,12 @@
 
 {#each zones as zone, at (at)}
   {#if zone.side !== null}
-    <Side {zone} index={zone.side} client={lab.past.shown === null ? writing.clientOn(zone.nodes) : null} />
+    <Side {zone} index={zone.side} client={lab.past.shown === null ? writing.findSideClient(zone.nodes) : null} />
   {/if}
 {/each}
 <Lines>
   {#each cuts as { zone, x }, at (at)}<path class="gap" d="M{x} {zone.top + 36}V{zone.bottom}" />{/each}
-  {#if hasNetwork}<path class="network" d={networkOf(zones, canvas.places)} />{/if}
+  {#if hasNetwork}<path class="network" d={buildPartitionNetworkPath(zones, canvas.places)} />{/if}
   {#each arrows as { link, path } (link.key)}<path class={['copy', link.state]} d={path} />{/each}
 </Lines>
 {#each cuts as { zone, x }, at (at)}

@@ -1,9 +1,16 @@
 import type { Viewport } from '@xyflow/svelte';
 import { untrack } from 'svelte';
-import { drawnPart, type DrawnPart } from './drawn-part.ts';
-import type { Layout } from './layout.ts';
-import { middleOf, type Rect } from './shapes.ts';
-import { anchored, centred, fittingZoom, isWithin, worldOf, zoomRange } from './viewports.ts';
+import { chooseRenderedRegion, type RenderedRegion } from './rendered-region.ts';
+import type { DiagramLayout } from './layout.ts';
+import { getRectCentre, type DiagramRect } from './shapes.ts';
+import {
+  getAnchoredViewport,
+  getCentredViewport,
+  getFittingZoom,
+  isWithinRect,
+  screenToWorldRect,
+  diagramZoomRange,
+} from './viewports.ts';
 
 /** The zooms below which the names of boxes and the rows of ports are not drawn (see `getTextScale`). */
 const minZoom = { names: 0.3, rows: 0.58 };
@@ -11,7 +18,7 @@ const minZoom = { names: 0.3, rows: 0.58 };
 const margin = { top: 44, bottom: 48, side: 16 };
 
 /** The viewport of the Network view's diagram. It fits the whole diagram until the user pans or zooms. */
-export class Camera {
+export class DiagramCamera {
   viewport = $state.raw<Viewport>({ x: 0, y: 0, zoom: 1 });
   /** The size of the canvas, in CSS pixels. */
   width = $state(0);
@@ -19,8 +26,8 @@ export class Camera {
   /** Whether the user is dragging or zooming at this moment. */
   isMoving = $state(false);
   isMoved = false;
-  #lastDrawn: DrawnPart | null = null;
-  #previousLayout: Layout | null = null;
+  #lastDrawn: RenderedRegion | null = null;
+  #previousLayout: DiagramLayout | null = null;
 
   /**
    * @param getFraming returns the layout, and the heights in CSS pixels that are covered `above` and `below` in
@@ -29,22 +36,26 @@ export class Camera {
    *   next drag from the last one set this way
    */
   constructor(
-    private readonly getFraming: () => { readonly layout: Layout; readonly above: number; readonly below: number },
+    private readonly getFraming: () => {
+      readonly layout: DiagramLayout;
+      readonly above: number;
+      readonly below: number;
+    },
     private readonly setFlowViewport: (viewport: Viewport) => void,
   ) {}
 
-  readonly drawn: DrawnPart = $derived.by(() => {
+  readonly drawn: RenderedRegion = $derived.by(() => {
     const screen = { x: 0, y: 0, width: this.width, height: this.height };
-    return (this.#lastDrawn = drawnPart(this.#lastDrawn, screen, this.viewport, this.isMoving));
+    return (this.#lastDrawn = chooseRenderedRegion(this.#lastDrawn, screen, this.viewport, this.isMoving));
   });
 
-  get #freeArea(): Rect {
+  get #freeArea(): DiagramRect {
     const y = margin.top + this.getFraming().above;
     const [width, height] = [this.width - 2 * margin.side, this.height - y - margin.bottom - this.getFraming().below];
     return { x: margin.side, y, width: Math.max(80, width), height: Math.max(40, height) };
   }
 
-  get #diagramBounds(): Rect {
+  get #diagramBounds(): DiagramRect {
     const { width, height } = this.getFraming().layout;
     return { x: 0, y: 0, width, height };
   }
@@ -55,20 +66,22 @@ export class Camera {
     const before = this.#previousLayout;
     this.#previousLayout = layout;
     untrack(() => {
-      if (!this.isMoved) this.#show(centred(whole, free, Math.max(minZoom.names, fittingZoom(whole, free))));
-      else if (before !== null && before !== layout) this.#show(anchored(this.viewport, free, before, layout));
+      if (!this.isMoved)
+        this.#show(getCentredViewport(whole, free, Math.max(minZoom.names, getFittingZoom(whole, free))));
+      else if (before !== null && before !== layout)
+        this.#show(getAnchoredViewport(this.viewport, free, before, layout));
     });
   };
 
   fit(): void {
-    const zoom = fittingZoom(this.#diagramBounds, this.#freeArea);
+    const zoom = getFittingZoom(this.#diagramBounds, this.#freeArea);
     this.isMoved = zoom < minZoom.names;
-    this.#show(centred(this.#diagramBounds, this.#freeArea, zoom));
+    this.#show(getCentredViewport(this.#diagramBounds, this.#freeArea, zoom));
   }
 
   zoomBy(factor: number): void {
-    const zoom = Math.min(zoomRange.most, Math.max(zoomRange.least, this.viewport.zoom * factor));
-    this.#move(centred(worldOf(this.#freeArea, this.viewport), this.#freeArea, zoom));
+    const zoom = Math.min(diagramZoomRange.most, Math.max(diagramZoomRange.least, this.viewport.zoom * factor));
+    this.#move(getCentredViewport(screenToWorldRect(this.#freeArea, this.viewport), this.#freeArea, zoom));
   }
 
   /** Pans by a distance in CSS pixels. */
@@ -80,18 +93,18 @@ export class Camera {
    * Pans a rectangle (in world units) into view.
    * @param needsRows whether to zoom in too, if the rows of ports are not drawn
    */
-  reveal(part: Rect, needsRows: boolean): void {
+  reveal(part: DiagramRect, needsRows: boolean): void {
     const zoom = needsRows && this.viewport.zoom < minZoom.rows ? 1 : this.viewport.zoom;
-    if (zoom === this.viewport.zoom && isWithin(part, worldOf(this.#freeArea, this.viewport))) return;
-    this.#move(centred({ ...middleOf(part), width: 0, height: 0 }, this.#freeArea, zoom));
+    if (zoom === this.viewport.zoom && isWithinRect(part, screenToWorldRect(this.#freeArea, this.viewport))) return;
+    this.#move(getCentredViewport({ ...getRectCentre(part), width: 0, height: 0 }, this.#freeArea, zoom));
   }
 
   /** Zooms a rectangle (in world units) as large as possible, unless all of it is already visible and readable. */
-  frame(part: Rect): void {
-    const zoom = fittingZoom(part, this.#freeArea);
+  frame(part: DiagramRect): void {
+    const zoom = getFittingZoom(part, this.#freeArea);
     const isReadable = this.viewport.zoom >= Math.min(zoom, minZoom.rows);
-    if (!isReadable || !isWithin(part, worldOf(this.#freeArea, this.viewport)))
-      this.#move(centred(part, this.#freeArea, zoom));
+    if (!isReadable || !isWithinRect(part, screenToWorldRect(this.#freeArea, this.viewport)))
+      this.#move(getCentredViewport(part, this.#freeArea, zoom));
   }
 
   #move(viewport: Viewport): void {

@@ -1,56 +1,62 @@
-import { isDisabled, type Connection, type OwnedPort } from '../../../../shared/network/graph.ts';
-import { titleOf, type LogicalRouter, type LogicalSwitch } from '../../../../shared/network/network.ts';
-import { stopOf, type Hop, type Trace } from '../../../../shared/network/trace.ts';
-import { withIds, type Indexed } from '../objects.ts';
-import { gatewayStatus, placeName, portStatus, troubleOf, type Status } from '../status.ts';
+import { isPortDisabled, type PortConnection, type OwnedPort } from '../../../../shared/network/graph.ts';
+import { getRowTitle, type LogicalRouter, type LogicalSwitch } from '../../../../shared/network/network.ts';
+import { findStoppingHop, type TraceHop, type PacketTrace } from '../../../../shared/network/trace.ts';
+import { filterByIds, type IndexedNetwork } from '../objects.ts';
+import {
+  getGatewayStatus,
+  getChassisLabel,
+  getPortStatus,
+  summarisePortProblems,
+  type NetworkObjectStatus,
+} from '../status.ts';
 import { networkWords } from '../words.ts';
-import type { IconName } from './shapes.ts';
+import type { NetworkIconName } from './shapes.ts';
 
 const words = networkWords.picture;
 
 /** The content of the Network view's diagram, without any positions. */
-export interface Diagram {
-  readonly boxes: readonly Box[];
-  readonly lines: readonly Line[];
+export interface NetworkDiagram {
+  readonly boxes: readonly DiagramBox[];
+  readonly lines: readonly DiagramLine[];
 }
 
 /** A hop of the traced packet, as marked in the diagram. Hops are numbered from 1. */
-export interface Step {
+export interface DiagramHop {
   readonly number: number;
-  readonly state: Hop['state'];
+  readonly state: TraceHop['state'];
   /** Whether the hop belongs to the reply. The diagram shows only the hop at which the reply stops. */
   readonly isAnswer: boolean;
 }
 
 /** A logical switch or router in the diagram. */
-export interface Box {
+export interface DiagramBox {
   readonly id: string;
   readonly kind: 'switch' | 'router';
   readonly name: string;
-  readonly detail: Status;
+  readonly detail: NetworkObjectStatus;
   /** Whether the box leads out of OVN or is behind a gateway, and so belongs at the top. */
   readonly isUplink: boolean;
-  readonly rows: readonly Row[];
-  readonly step: Step | null;
+  readonly rows: readonly DiagramRow[];
+  readonly step: DiagramHop | null;
   readonly isFound: boolean;
 }
 
 /** A row in a box: a port, or a summary of rules or hidden ports. */
-export interface Row {
+export interface DiagramRow {
   /** The port's id, or null for a summary row. */
   readonly id: string | null;
-  readonly icon: IconName;
+  readonly icon: NetworkIconName;
   readonly name: string;
   /** Shown if there is no room for `name`. */
   readonly shortName?: string;
   readonly address: string;
-  readonly status: Status;
-  readonly step: Step | null;
+  readonly status: NetworkObjectStatus;
+  readonly step: DiagramHop | null;
   readonly isFound: boolean;
 }
 
 /** A connection between two boxes in the diagram. */
-export interface Line {
+export interface DiagramLine {
   readonly id: string;
   /** The ids of the boxes at the two ends. */
   readonly from: string;
@@ -59,7 +65,7 @@ export interface Line {
   readonly ports: readonly [string, string];
   readonly name: string;
   readonly address: string;
-  readonly status: Status | null;
+  readonly status: NetworkObjectStatus | null;
   /**
    * All texts that `status` can have. Room is reserved for the widest, so that a gateway's failover does not change the
    * layout.
@@ -71,8 +77,8 @@ export interface Line {
 }
 
 /** What the diagram highlights: the trace, the search results and the selection. */
-export interface Interest {
-  readonly trace: Trace | null;
+export interface DiagramHighlights {
+  readonly trace: PacketTrace | null;
   /** The ids of the search results. */
   readonly found: readonly string[];
   readonly selected: string | null;
@@ -82,11 +88,11 @@ export interface Interest {
  * A box with more ports than this has rows only for the selected, traced, found and faulty ones. This is also the limit
  * for those rows, unless more ports are traced.
  */
-export const mostRows = 6;
+export const maxPortRows = 6;
 
 interface Context {
-  readonly network: Indexed;
-  readonly hops: readonly (Hop & Step)[];
+  readonly network: IndexedNetwork;
+  readonly hops: readonly (TraceHop & DiagramHop)[];
   readonly found: ReadonlySet<string>;
   readonly selected: string | null;
 }
@@ -95,11 +101,14 @@ interface Context {
  * Builds the diagram of a network: a box for each switch and router, a line for each connection, and the other ports as
  * rows of their box.
  */
-export function diagramOf(network: Indexed, { trace, found, selected }: Interest): Diagram {
+export function buildNetworkDiagram(
+  network: IndexedNetwork,
+  { trace, found, selected }: DiagramHighlights,
+): NetworkDiagram {
   const { hops: outbound = [], answer = [] } = trace ?? {};
   const hops = [...outbound, ...answer].flatMap((hop, index) => {
     const isAnswer = index >= outbound.length;
-    return isAnswer && hop !== stopOf(answer) ? [] : { ...hop, number: index + 1, isAnswer };
+    return isAnswer && hop !== findStoppingHop(answer) ? [] : { ...hop, number: index + 1, isAnswer };
   });
   const context = { network, hops, found: new Set(found), selected };
   return {
@@ -120,7 +129,7 @@ function findHop({ hops }: Context, id: string) {
   return objectHops.find(({ state }) => state === 'dropped' || state === 'unknown') ?? objectHops[0] ?? null;
 }
 
-const summaryRow = (icon: IconName, name: string, status: Status): Row => ({
+const summaryRow = (icon: NetworkIconName, name: string, status: NetworkObjectStatus): DiagramRow => ({
   id: null,
   icon,
   name,
@@ -132,7 +141,7 @@ const summaryRow = (icon: IconName, name: string, status: Status): Row => ({
 
 const isGateway = (end: OwnedPort | undefined) => end?.kind === 'router' && end.port.gateways.length > 0;
 
-function buildSwitchBox(context: Context, owner: LogicalSwitch): Box {
+function buildSwitchBox(context: Context, owner: LogicalSwitch): DiagramBox {
   const { network, found } = context;
   const [subnet, ...others] = owner.subnets;
   const isRouted = owner.ports.some(({ id }) => network.peers.get(id)?.kind === 'router');
@@ -141,7 +150,7 @@ function buildSwitchBox(context: Context, owner: LogicalSwitch): Box {
   return {
     id: owner.id,
     kind: 'switch',
-    name: titleOf(owner),
+    name: getRowTitle(owner),
     detail: { text: subnets ?? (isRouted ? '' : words.noRouter), tone: 'idle' },
     isUplink: owner.ports.some(({ id, type }) => type === 'localnet' || isGateway(network.peers.get(id))),
     rows: [...buildRuleRows(context, owner), ...buildPortRows(context, ports)],
@@ -150,9 +159,9 @@ function buildSwitchBox(context: Context, owner: LogicalSwitch): Box {
   };
 }
 
-function buildRouterBox(context: Context, owner: LogicalRouter): Box {
+function buildRouterBox(context: Context, owner: LogicalRouter): DiagramBox {
   const { pinnedTo, enabled, routes, nat } = owner;
-  const node = pinnedTo === null ? null : placeName(pinnedTo);
+  const node = pinnedTo === null ? null : getChassisLabel(pinnedTo);
   const parts = [
     enabled ? '' : networkWords.states.disabled,
     node === null ? '' : pinnedTo?.runs === true ? words.on(node) : networkWords.isDown(node),
@@ -164,7 +173,7 @@ function buildRouterBox(context: Context, owner: LogicalRouter): Box {
   return {
     id: owner.id,
     kind: 'router',
-    name: titleOf(owner),
+    name: getRowTitle(owner),
     detail: { text: parts.filter(Boolean).join(' · '), tone: !enabled || pinnedTo?.runs === false ? 'fault' : 'idle' },
     isUplink: false,
     rows: buildPortRows(context, ports),
@@ -177,14 +186,14 @@ function buildRouterBox(context: Context, owner: LogicalRouter): Box {
  * Builds the row that counts a switch's ACLs and load balancers, or that names the ACL which allowed or dropped the
  * traced packet. Empty if the switch has neither.
  */
-function buildRuleRows(context: Context, { id, acls, loadBalancers }: LogicalSwitch): readonly Row[] {
+function buildRuleRows(context: Context, { id, acls, loadBalancers }: LogicalSwitch): readonly DiagramRow[] {
   const counts = [
     ...(acls.length === 0 ? [] : [words.acls(acls.length)]),
     ...(loadBalancers.length === 0 ? [] : [words.balancers(loadBalancers.length)]),
   ];
   if (counts.length === 0) return [];
   const hop = findHop(context, id);
-  const matched = withIds(context.network.acls, hop?.matched ?? []);
+  const matched = filterByIds(context.network.acls, hop?.matched ?? []);
   const decidingAcl = matched.findLast(({ action }) =>
     hop?.state === 'passed' ? action.startsWith('allow') : hop?.state === 'dropped' && /^(drop|reject)$/.test(action),
   );
@@ -202,30 +211,34 @@ function buildRuleRows(context: Context, { id, acls, loadBalancers }: LogicalSwi
 /**
  * Builds the rows of the ports that are not drawn as lines. Beyond {@link maxPortRows}, the rest share a summary row.
  */
-function buildPortRows(context: Context, allPorts: readonly OwnedPort[]): readonly Row[] {
+function buildPortRows(context: Context, allPorts: readonly OwnedPort[]): readonly DiagramRow[] {
   const ports = allPorts.filter(({ port }) => !context.network.peers.has(port.id));
   const rows = ports.map((one) => buildPortRow(context, one));
-  if (rows.length <= mostRows) return rows;
+  if (rows.length <= maxPortRows) return rows;
   const chosen = new Set(rows.filter(({ id, step }) => step !== null || id === context.selected));
   const ranked = [...rows.filter(({ isFound }) => isFound), ...rows.filter(({ status }) => status.tone === 'fault')];
-  for (const row of ranked) if (chosen.size < mostRows) chosen.add(row);
+  for (const row of ranked) if (chosen.size < maxPortRows) chosen.add(row);
   const ids = new Set([...chosen].map(({ id }) => id));
   const hidden = ports.filter(({ port }) => !ids.has(port.id));
   const name = chosen.size === 0 ? networkWords.ports(hidden.length) : words.morePorts(hidden.length);
-  const more = summaryRow('more', name, troubleOf(hidden.flatMap((one) => (one.kind === 'switch' ? one.port : []))));
+  const more = summaryRow(
+    'more',
+    name,
+    summarisePortProblems(hidden.flatMap((one) => (one.kind === 'switch' ? one.port : []))),
+  );
   const isFound = hidden.some(({ port }) => context.found.has(port.id));
   return [...rows.filter((row) => chosen.has(row)), ...(hidden.length === 0 ? [] : [{ ...more, isFound }])];
 }
 
-function buildPortRow(context: Context, owned: OwnedPort): Row {
+function buildPortRow(context: Context, owned: OwnedPort): DiagramRow {
   const { kind, port } = owned;
-  const status = portStatus(context.network, owned);
+  const status = getPortStatus(context.network, owned);
   const isUplink = kind === 'switch' && port.type === 'localnet';
   const addresses = kind === 'router' ? port.networks : isUplink ? [port.options['network_name'] ?? ''] : port.ips;
   return {
     id: port.id,
     icon: status.tone !== 'plain' ? status.tone : isUplink ? 'uplink' : 'port',
-    name: titleOf(port),
+    name: getRowTitle(port),
     address: addresses[0] ?? '',
     status,
     step: findHop(context, port.id),
@@ -233,11 +246,15 @@ function buildPortRow(context: Context, owned: OwnedPort): Row {
   };
 }
 
-function buildLine({ network, hops, found }: Context, { id, a, b }: Connection): Line {
+function buildLine({ network, hops, found }: Context, { id, a, b }: PortConnection): DiagramLine {
   const routerPorts = [a, b].flatMap((one) => (one.kind === 'router' ? one.port : []));
   const gateway = routerPorts.find(({ gateways }) => gateways.length > 0);
   const disabled = { text: networkWords.states.disabled, tone: 'fault' } as const;
-  const status = [a, b].some(isDisabled) ? disabled : gateway === undefined ? null : gatewayStatus(network, gateway);
+  const status = [a, b].some(isPortDisabled)
+    ? disabled
+    : gateway === undefined
+      ? null
+      : getGatewayStatus(network, gateway);
   const addresses = routerPorts.flatMap(({ networks }) => networks[0]?.replace(/\/\d+$/, '') ?? []);
   const leaves = ({ owner, port }: OwnedPort) =>
     hops.find((hop) => hop.state === 'passed' && hop.id === owner.id && hop.outPort === port.name)?.number ?? null;
@@ -246,12 +263,12 @@ function buildLine({ network, hops, found }: Context, { id, a, b }: Connection):
     from: a.owner.id,
     to: b.owner.id,
     ports: [a.port.id, b.port.id],
-    name: words.connection(titleOf(a.port), titleOf(b.port)),
-    address: addresses.length === 0 ? titleOf(a.port) : addresses.join(', '),
+    name: words.connection(getRowTitle(a.port), getRowTitle(b.port)),
+    address: addresses.length === 0 ? getRowTitle(a.port) : addresses.join(', '),
     status,
     statusTexts: [
       ...(status === null ? [] : [status.text]),
-      ...(gateway?.gateways.map((one) => networkWords.gatewayOn(placeName(one))) ?? []),
+      ...(gateway?.gateways.map((one) => networkWords.gatewayOn(getChassisLabel(one))) ?? []),
     ],
     leaves: [leaves(a), leaves(b)],
     isFound: found.has(a.port.id) || found.has(b.port.id),

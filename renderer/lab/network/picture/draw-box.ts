@@ -1,19 +1,30 @@
-import type { Status } from '../status.ts';
+import type { NetworkObjectStatus } from '../status.ts';
 import { networkWords } from '../words.ts';
-import type { Box, Row, Step } from './diagram.ts';
-import { area, icon, label, middleOf, paint, roundPath } from './shapes.ts';
-import type { Colour, Figure, IconName, Point, Rect, Shape, Target } from './shapes.ts';
-import { fonts, measures, widest } from './sizes.ts';
-import { shortened, widthOf, type Font } from './text.ts';
+import type { DiagramBox, DiagramRow, DiagramHop } from './diagram.ts';
+import { rectShape, iconShape, textShape, getRectCentre, toPaint, buildRoundedRectPath } from './shapes.ts';
+import type {
+  ColourToken,
+  DiagramFigure,
+  NetworkIconName,
+  DiagramPoint,
+  DiagramRect,
+  SvgShape,
+  FigureTarget,
+} from './shapes.ts';
+import { diagramFonts, boxMeasures, getMaxTextWidth } from './sizes.ts';
+import { truncateMiddle, estimateTextWidth, type DiagramFont } from './text.ts';
 
 const words = networkWords.picture;
-const { side, gap } = measures;
+const { side, gap } = boxMeasures;
 
 /** The largest text scale at which texts fit into rows. Above it, a box shows only its name. */
-export const mostRowScale = 1.6;
+export const maxRowScale = 1.6;
 
-const inks = { plain: 'ink-2', idle: 'ink-3', fault: 'danger' } satisfies Record<Status['tone'], Colour>;
-const scaled = (font: Font, scale: number): Font => ({ ...font, size: font.size * scale });
+const inks = { plain: 'ink-2', idle: 'ink-3', fault: 'danger' } satisfies Record<
+  NetworkObjectStatus['tone'],
+  ColourToken
+>;
+const scaled = (font: DiagramFont, scale: number): DiagramFont => ({ ...font, size: font.size * scale });
 const joinParts = (...parts: string[]) => parts.filter(Boolean).join(', ');
 
 /**
@@ -21,14 +32,14 @@ const joinParts = (...parts: string[]) => parts.filter(Boolean).join(', ');
  * @param scale the factor for texts and lines, which keep their size on the screen when the picture is zoomed out.
  *   Infinity omits texts.
  */
-export function drawBox(box: Box, bounds: Rect, scale: number): Figure {
-  const hasRows = scale <= mostRowScale;
-  const outline = roundPath(bounds, box.kind === 'router' ? 24 : 8);
-  const head = hasRows ? { ...bounds, height: measures.head[box.kind] } : bounds;
+export function drawDiagramBox(box: DiagramBox, bounds: DiagramRect, scale: number): DiagramFigure {
+  const hasRows = scale <= maxRowScale;
+  const outline = buildRoundedRectPath(bounds, box.kind === 'router' ? 24 : 8);
+  const head = hasRows ? { ...bounds, height: boxMeasures.head[box.kind] } : bounds;
   const rows = hasRows ? drawRows(box, bounds, scale) : [];
   const detail = getDetail(box);
   const name = joinParts(`${words.box[box.kind]} ${box.name}`, detail.text);
-  const rule = { d: `M${bounds.x} ${head.y + head.height}h${bounds.width}`, stroke: paint('line') };
+  const rule = { d: `M${bounds.x} ${head.y + head.height}h${bounds.width}`, stroke: toPaint('line') };
   const shapes = !hasRows
     ? drawNameOnly(box, bounds, scale)
     : (box.kind === 'router' ? drawRouterHead : drawSwitchHead)({ ...box, detail }, head, scale);
@@ -47,7 +58,7 @@ export function drawBox(box: Box, bounds: Rect, scale: number): Figure {
  * Returns the header's detail text, replaced by a note if the reply of a trace stops here. The box's size does not
  * depend on it, so that a trace does not change the layout.
  */
-function getDetail({ step, detail }: Box): Status {
+function getDetail({ step, detail }: DiagramBox): NetworkObjectStatus {
   if (step?.isAnswer !== true) return detail;
   return step.state === 'dropped'
     ? { text: words.answerDropped, tone: 'fault' }
@@ -57,7 +68,7 @@ function getDetail({ step, detail }: Box): Status {
 /**
  * Draws a box's frame. If its rows are not drawn, the frame's colour shows their faults, trace hops and search matches.
  */
-function drawFrame(box: Box, d: string, hasRows: boolean, scale: number): Shape {
+function drawFrame(box: DiagramBox, d: string, hasRows: boolean, scale: number): SvgShape {
   const parts = hasRows ? [] : [box, ...box.rows];
   const isPassed = parts.some(({ step }) => step?.state === 'passed');
   const hasFault =
@@ -74,33 +85,39 @@ function drawFrame(box: Box, d: string, hasRows: boolean, scale: number): Shape 
         : ['surface', 'edge'];
   return {
     tag: 'path',
-    attributes: { d, fill: paint(fill), stroke: paint(stroke), 'stroke-width': Math.min(scale, 8) },
+    attributes: { d, fill: toPaint(fill), stroke: toPaint(stroke), 'stroke-width': Math.min(scale, 8) },
   };
 }
 
-function drawNameOnly({ kind, name }: Box, bounds: Rect, scale: number): readonly Shape[] {
-  const font = scaled(kind === 'router' ? fonts.bold : fonts.plain, scale);
+function drawNameOnly({ kind, name }: DiagramBox, bounds: DiagramRect, scale: number): readonly SvgShape[] {
+  const font = scaled(kind === 'router' ? diagramFonts.bold : diagramFonts.plain, scale);
   if (font.size > bounds.height + 8) return [];
-  return [label(shortened(name, font, bounds.width - 2 * side), middleOf(bounds), font, 'ink', 'middle')];
+  return [textShape(truncateMiddle(name, font, bounds.width - 2 * side), getRectCentre(bounds), font, 'ink', 'middle')];
 }
 
 /** Draws the numbered circle of a trace hop or, without one, the icon. */
-function drawMark(step: Step | null, name: IconName, at: Point, size: number, colour: Colour): readonly Shape[] {
-  if (step === null) return [icon(name, at, size, colour)];
+function drawMark(
+  step: DiagramHop | null,
+  name: NetworkIconName,
+  at: DiagramPoint,
+  size: number,
+  colour: ColourToken,
+): readonly SvgShape[] {
+  if (step === null) return [iconShape(name, at, size, colour)];
   const [fill, ink] = {
     passed: ['accent', 'on-accent'],
     dropped: ['danger', 'surface'],
     unknown: ['warn', 'surface'],
     unreached: ['surface', 'ink-3'],
-  }[step.state] as [Colour, Colour];
-  const stroke = paint(step.state === 'unreached' ? 'edge' : fill);
+  }[step.state] as [ColourToken, ColourToken];
+  const stroke = toPaint(step.state === 'unreached' ? 'edge' : fill);
   return [
-    { tag: 'circle', attributes: { cx: at.x, cy: at.y, r: size / 2 + 1, fill: paint(fill), stroke } } as const,
-    label(String(step.number), at, { size: size * 0.79, isBold: true }, ink, 'middle'),
+    { tag: 'circle', attributes: { cx: at.x, cy: at.y, r: size / 2 + 1, fill: toPaint(fill), stroke } } as const,
+    textShape(String(step.number), at, { size: size * 0.79, isBold: true }, ink, 'middle'),
   ].map((shape) => ({ ...shape, hop: step.number }));
 }
 
-const inset = ({ x, y, width, height }: Rect, across: number, down: number): Rect => ({
+const inset = ({ x, y, width, height }: DiagramRect, across: number, down: number): DiagramRect => ({
   x: x + across,
   y: y + down,
   width: width - 2 * across,
@@ -110,57 +127,78 @@ const inset = ({ x, y, width, height }: Rect, across: number, down: number): Rec
 /** Returns a row's icon size, the x coordinate of the icon's centre, and the x coordinate at which its text starts. */
 function getColumns(x: number, scale: number) {
   const size = 14 * Math.min(scale, 1.4);
-  return { size, icon: x + side + 1 + size / 2, text: x + measures.text - 14 + size };
+  return { size, icon: x + side + 1 + size / 2, text: x + boxMeasures.text - 14 + size };
 }
 
-function drawSwitchHead({ name, detail, step, isFound }: Box, head: Rect, scale: number): readonly Shape[] {
-  const { y } = middleOf(head);
+function drawSwitchHead(
+  { name, detail, step, isFound }: DiagramBox,
+  head: DiagramRect,
+  scale: number,
+): readonly SvgShape[] {
+  const { y } = getRectCentre(head);
   const columns = getColumns(head.x, scale);
   const end = head.x + head.width - side;
   const [font, detailFont] = [
-    scaled(fonts.switch, scale),
-    scaled(/\d/.test(detail.text) ? fonts.mono : fonts.plain, scale),
+    scaled(diagramFonts.switch, scale),
+    scaled(/\d/.test(detail.text) ? diagramFonts.mono : diagramFonts.plain, scale),
   ];
-  const title = shortened(name, font, end - columns.text);
-  const fits = columns.text + widthOf(title, font) + gap + widthOf(detail.text, detailFont) <= end;
+  const title = truncateMiddle(name, font, end - columns.text);
+  const fits = columns.text + estimateTextWidth(title, font) + gap + estimateTextWidth(detail.text, detailFont) <= end;
   return [
-    ...(isFound ? [area(inset(head, 3, 3), 5, 'accent-soft')] : []),
+    ...(isFound ? [rectShape(inset(head, 3, 3), 5, 'accent-soft')] : []),
     ...drawMark(step, 'switch', { x: columns.icon, y }, columns.size, 'ink-2'),
-    label(title, { x: columns.text, y }, font, 'ink'),
-    ...(fits ? [label(detail.text, { x: end, y }, detailFont, inks[detail.tone], 'end')] : []),
+    textShape(title, { x: columns.text, y }, font, 'ink'),
+    ...(fits ? [textShape(detail.text, { x: end, y }, detailFont, inks[detail.tone], 'end')] : []),
   ];
 }
 
-function drawRouterHead({ name, detail, step, isFound }: Box, head: Rect, scale: number): readonly Shape[] {
-  const { y } = middleOf(head);
-  const [disc, x] = [{ x: head.x + 27, y }, head.x + measures.head.router];
+function drawRouterHead(
+  { name, detail, step, isFound }: DiagramBox,
+  head: DiagramRect,
+  scale: number,
+): readonly SvgShape[] {
+  const { y } = getRectCentre(head);
+  const [disc, x] = [{ x: head.x + 27, y }, head.x + boxMeasures.head.router];
   const room = head.x + head.width - side - x;
-  const [font, detailFont] = [scaled(fonts.router, Math.max(1, scale * 0.85)), scaled(fonts.plain, scale)];
+  const [font, detailFont] = [
+    scaled(diagramFonts.router, Math.max(1, scale * 0.85)),
+    scaled(diagramFonts.plain, scale),
+  ];
   const parts = detail.text.split(' · ');
   const fitting = parts.map((_, omitted) => parts.slice(0, parts.length - omitted).join(' · '));
-  const text = fitting.find((one) => widthOf(one, detailFont) <= room) ?? shortened(detail.text, detailFont, room);
+  const text =
+    fitting.find((one) => estimateTextWidth(one, detailFont) <= room) ?? truncateMiddle(detail.text, detailFont, room);
   const lineOffset = 7 + 2.5 * scale;
   return [
-    ...(isFound ? [area(inset(head, 3, 3), 21, 'accent-soft')] : []),
-    { tag: 'circle', attributes: { cx: disc.x, cy: y, r: 18, fill: paint('hover') } },
+    ...(isFound ? [rectShape(inset(head, 3, 3), 21, 'accent-soft')] : []),
+    { tag: 'circle', attributes: { cx: disc.x, cy: y, r: 18, fill: toPaint('hover') } },
     ...drawMark(step, 'router', disc, 20, 'ink-2'),
-    label(shortened(name, font, room), { x, y: y - lineOffset }, font, 'ink'),
-    label(text, { x, y: y + lineOffset }, detailFont, inks[detail.tone]),
+    textShape(truncateMiddle(name, font, room), { x, y: y - lineOffset }, font, 'ink'),
+    textShape(text, { x, y: y + lineOffset }, detailFont, inks[detail.tone]),
   ];
 }
 
 /** Draws a box's rows. Addresses are omitted if the picture is zoomed out too far for them to fit. */
-function drawRows({ kind, rows }: Box, bounds: Rect, scale: number): readonly (Target | Pick<Target, 'shapes'>)[] {
-  const [plain, bold, mono] = [scaled(fonts.plain, scale), scaled(fonts.bold, scale), scaled(fonts.mono, scale)];
+function drawRows(
+  { kind, rows }: DiagramBox,
+  bounds: DiagramRect,
+  scale: number,
+): readonly (FigureTarget | Pick<FigureTarget, 'shapes'>)[] {
+  const [plain, bold, mono] = [
+    scaled(diagramFonts.plain, scale),
+    scaled(diagramFonts.bold, scale),
+    scaled(diagramFonts.mono, scale),
+  ];
   const columns = getColumns(bounds.x, scale);
   const end = bounds.x + bounds.width - side;
   const ports = rows.filter(({ id }) => id !== null);
-  const getColumnWidth = (textOf: (row: Row) => string, font: Font) => widest(ports.map(textOf), font);
+  const getColumnWidth = (textOf: (row: DiagramRow) => string, font: DiagramFont) =>
+    getMaxTextWidth(ports.map(textOf), font);
   const namesWidth = getColumnWidth(({ name }) => name, bold);
   // The status gets the width that short names leave, because shortening `node-2 down` would cut out the number.
   const statusRoom = Math.max((end - columns.text) * 0.55, end - columns.text - namesWidth - gap);
-  const getStatusText = ({ id, status }: Row) =>
-    shortened(status.text, plain, id === null ? (end - columns.text) * 0.55 : statusRoom);
+  const getStatusText = ({ id, status }: DiagramRow) =>
+    truncateMiddle(status.text, plain, id === null ? (end - columns.text) * 0.55 : statusRoom);
   const room = end - columns.text - getColumnWidth(getStatusText, plain) - gap;
   const addressesWidth = getColumnWidth(({ address }) => address, mono);
   const hasAddresses = addressesWidth > 0 && (scale === 1 || namesWidth + gap + addressesWidth <= room);
@@ -168,17 +206,21 @@ function drawRows({ kind, rows }: Box, bounds: Rect, scale: number): readonly (T
 
   return rows.map((row, index) => {
     const { id, name, address, status, step } = row;
-    const rowRect = { ...bounds, y: bounds.y + measures.head[kind] + index * measures.row + 1, height: measures.row };
-    const { y } = middleOf(rowRect);
+    const rowRect = {
+      ...bounds,
+      y: bounds.y + boxMeasures.head[kind] + index * boxMeasures.row + 1,
+      height: boxMeasures.row,
+    };
+    const { y } = getRectCentre(rowRect);
     const highlight = step?.state === 'dropped' ? 'danger' : step?.state === 'passed' ? 'accent' : null;
     const font = step === null ? plain : bold;
-    const widthBesideStatus = end - columns.text - widthOf(getStatusText(row), plain) - gap;
+    const widthBesideStatus = end - columns.text - estimateTextWidth(getStatusText(row), plain) - gap;
     // If both do not fit, the name of the deciding ACL takes the place of the number of ACLs.
-    const hidesStatus = id === null && step !== null && widthOf(name, font) > widthBesideStatus;
+    const hidesStatus = id === null && step !== null && estimateTextWidth(name, font) > widthBesideStatus;
     const titleRoom = id !== null ? nameRoom : hidesStatus ? end - columns.text : widthBesideStatus;
-    const title = widthOf(name, font) > titleRoom ? (row.shortName ?? name) : name;
+    const title = estimateTextWidth(name, font) > titleRoom ? (row.shortName ?? name) : name;
     const ink = highlight ?? (id === null || status.tone === 'idle' ? 'ink-2' : 'ink');
-    const background = area(inset(rowRect, 3, 1), 4, `${highlight ?? 'accent'}-soft`);
+    const background = rectShape(inset(rowRect, 3, 1), 4, `${highlight ?? 'accent'}-soft`);
     const addressAt = { x: columns.text + nameRoom + gap, y };
     const shapes = [
       ...(step !== null && highlight !== null
@@ -193,9 +235,11 @@ function drawRows({ kind, rows }: Box, bounds: Rect, scale: number): readonly (T
         columns.size,
         highlight ?? inks[row.icon === 'fault' ? 'fault' : 'idle'],
       ),
-      label(shortened(title, font, titleRoom), { x: columns.text, y }, font, ink),
-      ...(hasAddresses ? [label(shortened(address, mono, room - gap - nameRoom), addressAt, mono, 'ink-3')] : []),
-      label(hidesStatus ? '' : getStatusText(row), { x: end, y }, plain, inks[status.tone], 'end'),
+      textShape(truncateMiddle(title, font, titleRoom), { x: columns.text, y }, font, ink),
+      ...(hasAddresses
+        ? [textShape(truncateMiddle(address, mono, room - gap - nameRoom), addressAt, mono, 'ink-3')]
+        : []),
+      textShape(hidesStatus ? '' : getStatusText(row), { x: end, y }, plain, inks[status.tone], 'end'),
     ].filter(({ text }) => text !== '');
     if (id === null) return { shapes };
     const accessibleName = joinParts(`${words.port} ${name}`, address, status.text);

@@ -17,7 +17,7 @@ const responseTimeoutMs = 120_000;
  * layout. The worker's file is shipped unchanged and separately, because it has a different licence. The messages
  * follow `elk-api.js` in elkjs 0.13.0.
  */
-export class Elk {
+export class ElkWorker {
   #worker: Worker | null = null;
   #queue: Promise<unknown> = Promise.resolve();
   readonly #closed = new AbortController();

@@ -1,10 +1,10 @@
 <script lang="ts">
-  import type { Placed } from './figures.ts';
-  import type { Shape } from './shapes.ts';
+  import type { PlacedFigure } from './figures.ts';
+  import type { SvgShape } from './shapes.ts';
 
   /** One box or line of the Network view's diagram in SVG, with a focusable button for each selectable part. */
   interface Props {
-    placed: Placed;
+    placed: PlacedFigure;
     scale: number;
     /** The id of the selected object. */
     selected: string | null;
@@ -22,7 +22,7 @@
   const isOutlined = $derived((figure.targets.length === 1 ? placed.ids : first.ids).includes(selected ?? ''));
 </script>
 
-{#snippet drawn(shapes: readonly Shape[])}
+{#snippet drawn(shapes: readonly SvgShape[])}
   {#each shapes as { tag, attributes, text, hop }, index (index)}
     <svelte:element
       this={tag}

@@ -1,28 +1,28 @@
-import { drawBox } from './draw-box.ts';
-import { drawLine } from './draw-line.ts';
-import type { Picture } from './layout.ts';
-import type { Figure, Point, Rect } from './shapes.ts';
+import { drawDiagramBox } from './draw-box.ts';
+import { drawDiagramLine } from './draw-line.ts';
+import type { LaidOutDiagram } from './layout.ts';
+import type { DiagramFigure, DiagramPoint, DiagramRect } from './shapes.ts';
 
 /** A box or a line of the Network view's diagram with its position. Its shapes are built on demand by `draw`. */
-export interface Placed {
+export interface PlacedFigure {
   readonly key: string;
   readonly kind: 'switch' | 'router' | 'line';
   /** The rectangle that contains all of it. */
-  readonly bounds: Rect;
+  readonly bounds: DiagramRect;
   /** The ids of the objects that it shows. */
   readonly ids: readonly string[];
   /** Builds the shapes. @param scale the factor for its texts, see {@link getTextScale} */
-  draw(scale: number): Figure;
+  draw(scale: number): DiagramFigure;
 }
 
 /** Lists the figures of a laid-out diagram in drawing order: the lines, then the boxes. */
-export function placedOf({ diagram, layout }: Picture): readonly Placed[] {
-  const lines = diagram.lines.flatMap((line): Placed | [] => {
+export function listPlacedFigures({ diagram, layout }: LaidOutDiagram): readonly PlacedFigure[] {
+  const lines = diagram.lines.flatMap((line): PlacedFigure | [] => {
     const place = layout.lines.get(line.id);
     if (place === undefined) return [];
     const { points, own, label } = place;
     const isTraced = line.leaves.some((hop) => hop !== null);
-    const bounds = around([
+    const bounds = getEnclosingRect([
       ...(isTraced ? points : own),
       label,
       { x: label.x + label.width, y: label.y + label.height },
@@ -32,30 +32,30 @@ export function placedOf({ diagram, layout }: Picture): readonly Placed[] {
       kind: 'line',
       bounds,
       ids: line.ports,
-      draw: (scale) => drawLine(line, place, scale),
+      draw: (scale) => drawDiagramLine(line, place, scale),
     };
   });
-  const boxes = diagram.boxes.flatMap((box): Placed | [] => {
+  const boxes = diagram.boxes.flatMap((box): PlacedFigure | [] => {
     const bounds = layout.boxes.get(box.id);
     if (bounds === undefined) return [];
     const ids = [box.id, ...box.rows.flatMap(({ id }) => id ?? [])];
-    return { key: box.id, kind: box.kind, bounds, ids, draw: (scale) => drawBox(box, bounds, scale) };
+    return { key: box.id, kind: box.kind, bounds, ids, draw: (scale) => drawDiagramBox(box, bounds, scale) };
   });
   return [...lines, ...boxes];
 }
 
 /** Returns the smallest rectangle that contains all of these points. */
-export function around(points: readonly Point[]): Rect {
+export function getEnclosingRect(points: readonly DiagramPoint[]): DiagramRect {
   const [xs, ys] = [points.map(({ x }) => x), points.map(({ y }) => y)];
   const [x, y] = [Math.min(...xs), Math.min(...ys)];
   return { x, y, width: Math.max(...xs) - x, height: Math.max(...ys) - y };
 }
 
 /** The possible text scales. There are few, so that zooming rarely causes a redraw. */
-export const scales = [1, 1.15, 1.35, 1.6, 2.2, 3.1, 4.6, Infinity];
+export const textScales = [1, 1.15, 1.35, 1.6, 2.2, 3.1, 4.6, Infinity];
 
 /**
  * Returns the scale that keeps a text of 12 world units at 11 pixels or more at this zoom. Infinity means that there is
  * no room for any text.
  */
-export const scaleAt = (zoom: number): number => scales.find((scale) => 12 * scale * zoom >= 11) ?? Infinity;
+export const getTextScale = (zoom: number): number => textScales.find((scale) => 12 * scale * zoom >= 11) ?? Infinity;

@@ -1,41 +1,41 @@
 import type { ElkNode } from 'elkjs/lib/elk-api.js';
-import type { Size } from '../../canvas/form.ts';
-import type { Box, Diagram } from './diagram.ts';
-import type { Point, Rect } from './shapes.ts';
-import { boxSize, labelSize } from './sizes.ts';
+import type { BoxSize } from '../../canvas/form.ts';
+import type { DiagramBox, NetworkDiagram } from './diagram.ts';
+import type { DiagramPoint, DiagramRect } from './shapes.ts';
+import { measureDiagramBox, measureLineLabel } from './sizes.ts';
 
 /** The largest network that the Network view draws as a diagram. A larger one is listed instead. */
-export const drawLimit = { boxes: 600, lines: 800 } as const;
+export const maxDiagramSize = { boxes: 600, lines: 800 } as const;
 
 /** The positions of a diagram's boxes and lines by id, in world units from the upper left corner. */
-export interface Layout extends Size {
-  readonly boxes: ReadonlyMap<string, Rect>;
-  readonly lines: ReadonlyMap<string, Course>;
+export interface DiagramLayout extends BoxSize {
+  readonly boxes: ReadonlyMap<string, DiagramRect>;
+  readonly lines: ReadonlyMap<string, DiagramLinePath>;
 }
 
 /** The path of a line, and the rectangle of its label. */
-export interface Course {
+export interface DiagramLinePath {
   /** The whole path, from the box `from` to the box `to`. */
-  readonly points: readonly Point[];
+  readonly points: readonly DiagramPoint[];
   /** The path without the stretch of a shared bus that shorter lines already draw. */
-  readonly own: readonly Point[];
-  readonly label: Rect;
+  readonly own: readonly DiagramPoint[];
+  readonly label: DiagramRect;
 }
 
 /** A diagram together with its layout, ready to be drawn. */
-export interface Picture {
-  readonly diagram: Diagram;
-  readonly layout: Layout;
+export interface LaidOutDiagram {
+  readonly diagram: NetworkDiagram;
+  readonly layout: DiagramLayout;
 }
 
 /** The input of a layout as plain data. Diagrams with equal plans have the same layout. */
-export interface Plan {
+export interface DiagramLayoutPlan {
   /** The connected boxes and their lines, as a graph for the layout engine ELK. */
   readonly graph: ElkNode;
   /** The ids of the lines whose direction is reversed in `graph`. */
   readonly turned: readonly string[];
   /** The boxes without a connection. They are placed separately, because ELK would put all of them in one row. */
-  readonly alone: readonly (Size & { readonly id: string })[];
+  readonly alone: readonly (BoxSize & { readonly id: string })[];
 }
 
 /**
@@ -50,7 +50,7 @@ const maxBoxesPerRow = 6;
 const maxParallelLines = 6;
 const gap = 24;
 /** The radius of the corners of lines. */
-export const bend = 6;
+export const lineCornerRadius = 6;
 
 /**
  * ELK's options. The order of the boxes is passed as their `position`, so that a new box does not make others swap
@@ -76,7 +76,7 @@ const options = {
  * Prepares a diagram for ELK. Lines are directed away from the uplinks or, in a network without one, from its first
  * router.
  */
-export function planOf(diagram: Diagram): Plan {
+export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
   const { order, depths } = orderBoxes(diagram);
   const indexById = new Map(order.map(({ id }, index) => [id, index]));
   const getIndex = (id: string) => indexById.get(id) ?? 0;
@@ -92,7 +92,7 @@ export function planOf(diagram: Diagram): Plan {
   const outDegrees = new Map<string, number>();
   for (const { source } of edges) outDegrees.set(source, (outDegrees.get(source) ?? 0) + 1);
   const listBusPorts = (id: string) => ((outDegrees.get(id) ?? 0) > maxParallelLines ? [`bus of ${id}`] : []);
-  const sized = (box: Box) => ({ id: box.id, ...boxSize(box) });
+  const sized = (box: DiagramBox) => ({ id: box.id, ...measureDiagramBox(box) });
   return {
     graph: {
       id: 'network',
@@ -107,7 +107,7 @@ export function planOf(diagram: Diagram): Plan {
         id: line.id,
         sources: [listBusPorts(source)[0] ?? source],
         targets: [target],
-        labels: [{ text: '.', ...labelSize(line) }],
+        labels: [{ text: '.', ...measureLineLabel(line) }],
       })),
     },
     turned: edges.filter(({ isTurned }) => isTurned).map(({ line }) => line.id),
@@ -119,7 +119,7 @@ export function planOf(diagram: Diagram): Plan {
  * Orders the connected boxes, each before those that it leads to, and finds the depth of each by a breadth-first search
  * from the top.
  */
-function orderBoxes({ boxes, lines }: Diagram) {
+function orderBoxes({ boxes, lines }: NetworkDiagram) {
   const neighbours = new Map<string, Set<string>>();
   const join = (one: string, other: string) =>
     neighbours.set(one, (neighbours.get(one) ?? new Set<string>()).add(other));
@@ -129,8 +129,8 @@ function orderBoxes({ boxes, lines }: Diagram) {
   }
   const connected = boxes.filter(({ id }) => neighbours.has(id));
   const depths = new Map<string, number>();
-  const below = new Map<Box, readonly Box[]>();
-  const visitFrom = (tops: readonly Box[]): readonly Box[] => {
+  const below = new Map<DiagramBox, readonly DiagramBox[]>();
+  const visitFrom = (tops: readonly DiagramBox[]): readonly DiagramBox[] => {
     const queue = [...tops];
     for (const { id } of tops) depths.set(id, 0);
     for (const box of queue) {
@@ -145,13 +145,16 @@ function orderBoxes({ boxes, lines }: Diagram) {
     ...visitFrom(connected.filter(({ isUplink }) => isUplink)),
     ...connected.flatMap((box) => (depths.has(box.id) ? [] : visitFrom([box]))),
   ];
-  const withBelow = (box: Box): readonly Box[] => [box, ...(below.get(box) ?? []).flatMap(withBelow)];
+  const withBelow = (box: DiagramBox): readonly DiagramBox[] => [box, ...(below.get(box) ?? []).flatMap(withBelow)];
   return { order: tops.flatMap(withBelow), depths };
 }
 
 /** Rounds to whole numbers, so that lines are sharp. */
-const toRoundedPoint = ({ x = 0, y = 0 }: Partial<Point>): Point => ({ x: Math.round(x), y: Math.round(y) });
-const toRect = (shape: Partial<Rect> = {}): Rect => ({
+const toRoundedPoint = ({ x = 0, y = 0 }: Partial<DiagramPoint>): DiagramPoint => ({
+  x: Math.round(x),
+  y: Math.round(y),
+});
+const toRect = (shape: Partial<DiagramRect> = {}): DiagramRect => ({
   ...toRoundedPoint(shape),
   width: shape.width ?? 0,
   height: shape.height ?? 0,
@@ -161,7 +164,7 @@ const toRect = (shape: Partial<Rect> = {}): Rect => ({
  * Converts ELK's result into a layout, and adds the unconnected boxes.
  * @param arranged ELK's result for `plan.graph`
  */
-export function layoutOf(plan: Plan, arranged: ElkNode): Layout {
+export function buildDiagramLayout(plan: DiagramLayoutPlan, arranged: ElkNode): DiagramLayout {
   const turned = new Set(plan.turned);
   const graph = toRect(arranged);
   const alone = placeInColumns(plan.alone, graph);
@@ -173,7 +176,7 @@ export function layoutOf(plan: Plan, arranged: ElkNode): Layout {
   });
   const unsharedParts = findUnsharedParts(edges.map(({ points }) => points));
   const lines = edges.map(({ id, points, label }) => {
-    const directed = (path: readonly Point[]) => (turned.has(id) ? path.toReversed() : path);
+    const directed = (path: readonly DiagramPoint[]) => (turned.has(id) ? path.toReversed() : path);
     return [id, { points: directed(points), own: directed(unsharedParts.get(points) ?? points), label }] as const;
   });
   return {
@@ -189,7 +192,9 @@ export function layoutOf(plan: Plan, arranged: ElkNode): Layout {
  * their second (entering the bus), and each leaves the bus at its third. Among lines that run the same way, each one's
  * part starts where the previous one leaves.
  */
-function findUnsharedParts(lines: readonly (readonly Point[])[]): ReadonlyMap<readonly Point[], readonly Point[]> {
+function findUnsharedParts(
+  lines: readonly (readonly DiagramPoint[])[],
+): ReadonlyMap<readonly DiagramPoint[], readonly DiagramPoint[]> {
   const branches = lines.flatMap((points) => {
     const [start, enters, leaves] = points;
     if (start === undefined || enters === undefined || leaves === undefined) return [];
@@ -197,12 +202,12 @@ function findUnsharedParts(lines: readonly (readonly Point[])[]): ReadonlyMap<re
     const direction = { x: Math.sign(x), y: Math.sign(y) };
     return { points, leaves, way: direction, bus: JSON.stringify([start, enters, direction]), length: Math.abs(x + y) };
   });
-  const busEnds = new Map<string, Point>();
-  const parts = new Map<readonly Point[], readonly Point[]>();
+  const busEnds = new Map<string, DiagramPoint>();
+  const parts = new Map<readonly DiagramPoint[], readonly DiagramPoint[]>();
   for (const { points, leaves, way: direction, bus } of branches.toSorted((a, b) => a.length - b.length)) {
     const end = busEnds.get(bus);
     if (end !== undefined) parts.set(points, [end, ...points.slice(2)]);
-    busEnds.set(bus, { x: leaves.x - direction.x * bend, y: leaves.y - direction.y * bend });
+    busEnds.set(bus, { x: leaves.x - direction.x * lineCornerRadius, y: leaves.y - direction.y * lineCornerRadius });
   }
   return parts;
 }
@@ -211,7 +216,10 @@ function findUnsharedParts(lines: readonly (readonly Point[])[]): ReadonlyMap<re
  * Places the unconnected boxes in columns to the right of the graph. The columns are at least as tall as the graph, and
  * taller if needed to approximate the shape of the canvas.
  */
-function placeInColumns(boxes: Plan['alone'], graph: Size): readonly (readonly [string, Rect])[] {
+function placeInColumns(
+  boxes: DiagramLayoutPlan['alone'],
+  graph: BoxSize,
+): readonly (readonly [string, DiagramRect])[] {
   const area = boxes.reduce((sum, { width, height }) => sum + (width + gap) * (height + gap), 0);
   const maxHeight = Math.max(graph.height, Math.sqrt(area / 2.5), 280);
   let x = graph.width === 0 ? 0 : Math.ceil(graph.width) + 2 * gap;

@@ -2,30 +2,30 @@
   import Download from '@lucide/svelte/icons/download';
   import { SvelteFlow, useSvelteFlow, ViewportPortal } from '@xyflow/svelte';
   import { tick, untrack, type Snippet } from 'svelte';
-  import { keyOf } from '../../../lib/keys.ts';
+  import { findShortcut } from '../../../lib/keys.ts';
   import { getShell } from '../../../lib/shell.svelte.ts';
   import Icon from '../../../parts/icon.svelte';
   import Menu from '../../../parts/menu.svelte';
-  import { noKey, panOf, wayOf } from '../../canvas/canvas-keys.ts';
-  import { nearestNode } from '../../canvas/nearest.ts';
+  import { unusedKey, getPanOffset, getArrowDirection } from '../../canvas/canvas-keys.ts';
+  import { findNearestNode } from '../../canvas/nearest.ts';
   import ZoomButtons from '../../canvas/zoom-buttons.svelte';
   import { getLab } from '../../lab-state.svelte.ts';
   import { getNetwork } from '../network-state.svelte.ts';
   import { networkWords } from '../words.ts';
-  import { Camera } from './camera.svelte.ts';
+  import { DiagramCamera } from './camera.svelte.ts';
   import Figure from './figure.svelte';
-  import { around, placedOf, scaleAt } from './figures.ts';
-  import type { Picture } from './layout.ts';
-  import { savePicture } from './save.ts';
-  import { middleOf, type Target } from './shapes.ts';
-  import { touches, zoomRange } from './viewports.ts';
+  import { getEnclosingRect, listPlacedFigures, getTextScale } from './figures.ts';
+  import type { LaidOutDiagram } from './layout.ts';
+  import { saveDiagram } from './save.ts';
+  import { getRectCentre, type FigureTarget } from './shapes.ts';
+  import { isTouchingRect, diagramZoomRange } from './viewports.ts';
 
   /**
    * The diagram in the Network view. It renders the visible boxes and lines as SVG, uses xyflow for panning and
    * zooming, and handles selection, the keyboard and export.
    */
   interface Props {
-    picture: Picture;
+    picture: LaidOutDiagram;
     /** The height of the notes that cover the diagram's upper edge, in CSS pixels. */
     above: number;
     /** Further buttons, shown beside the zoom controls. */
@@ -42,7 +42,7 @@
   const below = $derived(lab.past.cursor === null ? 0 : 40);
   const framing = $derived({ layout, above, below });
   const flow = useSvelteFlow();
-  const camera = new Camera(
+  const camera = new DiagramCamera(
     () => framing,
     (viewport) => void flow.setViewport(viewport),
   );
@@ -50,8 +50,8 @@
 
   let element = $state<HTMLElement | null>(null);
   let lastFocused = $state<string | null>(null);
-  const placed = $derived(placedOf(picture));
-  const scale = $derived(scaleAt(camera.drawn.zoom));
+  const placed = $derived(listPlacedFigures(picture));
+  const scale = $derived(getTextScale(camera.drawn.zoom));
   const tabStopFigure = $derived(
     placed.find(({ key, ids }) => key === lastFocused || ids.includes(lastFocused ?? '')) ??
       placed.find(({ kind }) => kind !== 'line'),
@@ -61,7 +61,9 @@
   );
   const selected = $derived(placed.find(({ ids }) => ids.includes(lab.object ?? '')));
   const renderedFigures = $derived(
-    placed.filter((one) => one === tabStopFigure || one === selected || touches(one.bounds, camera.drawn.bounds)),
+    placed.filter(
+      (one) => one === tabStopFigure || one === selected || isTouchingRect(one.bounds, camera.drawn.bounds),
+    ),
   );
 
   // The selected object to pan to. A port of a large switch only gets its row in the next layout, so this waits until
@@ -89,7 +91,7 @@
     if (traceKey === '') return;
     untrack(() => {
       const boxes = tracedBoxes.flatMap(({ id }) => layout.boxes.get(id) ?? []);
-      camera.frame(around(boxes.flatMap((box) => [box, { x: box.x + box.width, y: box.y + box.height }])));
+      camera.frame(getEnclosingRect(boxes.flatMap((box) => [box, { x: box.x + box.width, y: box.y + box.height }])));
     });
   });
 
@@ -100,7 +102,7 @@
     network.select(select);
   }
 
-  function goTo(target: Target | undefined): void {
+  function goTo(target: FigureTarget | undefined): void {
     if (target === undefined) return;
     lastFocused = target.key;
     lab.selectObject(target.ids[0]);
@@ -111,18 +113,22 @@
   /** Handles the same keys as a node in the Cluster view. */
   function onkeydown(event: KeyboardEvent): void {
     const { select, key } = event.target instanceof SVGElement ? event.target.dataset : {};
-    const shortcut = keyOf('node', event);
+    const shortcut = findShortcut('node', event);
     if (select === undefined || key === undefined || shortcut === null || shortcut === 'menu') return;
     event.preventDefault();
     event.stopPropagation();
     const listTargets = (figures: typeof placed) => figures.flatMap((one) => one.draw(scale).targets);
     if (shortcut === 'neighbour') {
       const targets = listTargets(placed);
-      const next = nearestNode(new Map(targets.map((one) => [one.key, middleOf(one.bounds)])), key, wayOf(event));
+      const next = findNearestNode(
+        new Map(targets.map((one) => [one.key, getRectCentre(one.bounds)])),
+        key,
+        getArrowDirection(event),
+      );
       goTo(targets.find((one) => one.key === next));
     } else if (shortcut === 'ends')
       goTo(listTargets(placed.filter(({ kind }) => kind !== 'line')).at(event.key === 'Home' ? 0 : -1));
-    else if (shortcut === 'pan') camera.panBy(...panOf(wayOf(event)));
+    else if (shortcut === 'pan') camera.panBy(...getPanOffset(getArrowDirection(event)));
     else if (shortcut === 'zoom') camera.zoomBy(event.key === '-' ? 0.8 : 1.25);
     else if (shortcut === 'fit') camera.fit();
     else network.select(select);
@@ -132,7 +138,7 @@
     id: format,
     title: words[format],
     run: () =>
-      void savePicture(picture, `${lab.name}-network`, format).catch(() =>
+      void saveDiagram(picture, `${lab.name}-network`, format).catch(() =>
         shell.toasts.show({ mark: 'danger', title: words.notExported }),
       ),
   }));
@@ -152,13 +158,13 @@
     nodes={[]}
     edges={[]}
     bind:viewport={camera.viewport}
-    minZoom={zoomRange.least}
-    maxZoom={zoomRange.most}
+    minZoom={diagramZoomRange.least}
+    maxZoom={diagramZoomRange.most}
     disableKeyboardA11y
     zoomOnDoubleClick={false}
-    panActivationKey={noKey}
-    selectionKey={noKey}
-    deleteKey={noKey}
+    panActivationKey={unusedKey}
+    selectionKey={unusedKey}
+    deleteKey={unusedKey}
     proOptions={{ hideAttribution: true }}
     onmove={(event) => {
       if (event !== null) camera.isMoved = camera.isMoving = true;

@@ -1,9 +1,9 @@
 import { saveText } from '../../../lib/save-text.ts';
 import { networkWords } from '../words.ts';
-import type { Picture } from './layout.ts';
-import { placedOf } from './figures.ts';
-import { area, type Shape } from './shapes.ts';
-import { printable } from './text.ts';
+import type { LaidOutDiagram } from './layout.ts';
+import { listPlacedFigures } from './figures.ts';
+import { rectShape, type SvgShape } from './shapes.ts';
+import { replaceUnprintable } from './text.ts';
 
 /** The largest canvas that all browsers support, in pixels: the length of a side, and the total area. */
 const maxCanvasPx = { side: 16_384, area: 64_000_000 };
@@ -11,7 +11,7 @@ const maxCanvasPx = { side: 16_384, area: 64_000_000 };
 /** The margin around an exported picture, in world units. */
 const svgMargin = 24;
 
-const escapeXml = (text: string) => printable(text).replace(/[<>&"']/g, (one) => `&#${one.charCodeAt(0)};`);
+const escapeXml = (text: string) => replaceUnprintable(text).replace(/[<>&"']/g, (one) => `&#${one.charCodeAt(0)};`);
 
 /**
  * Saves the Network view's diagram as a file, in the colours of the current theme. A PNG has twice the screen's
@@ -19,9 +19,9 @@ const escapeXml = (text: string) => printable(text).replace(/[<>&"']/g, (one) =>
  * @param name the file's name, without its extension
  * @throws Error if the browser cannot create the PNG
  */
-export async function savePicture(picture: Picture, name: string, format: 'svg' | 'png'): Promise<void> {
+export async function saveDiagram(picture: LaidOutDiagram, name: string, format: 'svg' | 'png'): Promise<void> {
   const style = getComputedStyle(document.documentElement);
-  const svg = svgOf(picture, (token) => style.getPropertyValue(token));
+  const svg = renderDiagramSvg(picture, (token) => style.getPropertyValue(token));
   if (format === 'svg') return saveText(`${name}.svg`, svg, 'image/svg+xml');
 
   const image = new Image();
@@ -41,15 +41,15 @@ export async function savePicture(picture: Picture, name: string, format: 'svg' 
  * Renders the whole diagram as a self-contained SVG document. Tooltips have the full text of shortened names.
  * @param resolveToken returns the value of a CSS variable such as `--ink`
  */
-export function svgOf(picture: Picture, resolveToken: (token: string) => string): string {
-  const element = ({ tag, attributes, text = '' }: Shape) => {
+export function renderDiagramSvg(picture: LaidOutDiagram, resolveToken: (token: string) => string): string {
+  const element = ({ tag, attributes, text = '' }: SvgShape) => {
     const pairs = Object.entries(attributes).map(([name, value]) => {
       const plain = String(value).replace(/var\((--[\w-]+)\)/g, (_, token: string) => resolveToken(token));
       return ` ${name}="${escapeXml(plain.replace(/\s+/g, ' ').trim())}"`;
     });
     return `<${tag}${pairs.join('')}>${escapeXml(text)}</${tag}>`;
   };
-  const figures = placedOf(picture).map((placed) => {
+  const figures = listPlacedFigures(picture).map((placed) => {
     const { shapes, targets } = placed.draw(1);
     const parts = targets.map(
       (one) => `<g><title>${escapeXml(one.name)}</title>${one.shapes.map(element).join('')}</g>`,
@@ -60,7 +60,7 @@ export function svgOf(picture: Picture, resolveToken: (token: string) => string)
   const viewBox = [-svgMargin, -svgMargin, width, height].join(' ');
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="${viewBox}">`,
-    element(area({ x: -svgMargin, y: -svgMargin, width, height }, 0, 'sunken')),
+    element(rectShape({ x: -svgMargin, y: -svgMargin, width, height }, 0, 'sunken')),
     ...figures,
     '</svg>\n',
   ].join('\n');

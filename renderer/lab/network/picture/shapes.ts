@@ -1,13 +1,13 @@
-import { printable, type Font } from './text.ts';
+import { replaceUnprintable, type DiagramFont } from './text.ts';
 
 /** A point of the Network view's diagram in world units, which are CSS pixels at a zoom of 100 %. */
-export interface Point {
+export interface DiagramPoint {
   readonly x: number;
   readonly y: number;
 }
 
 /** A rectangle whose upper left corner is at `x` and `y`. */
-export interface Rect extends Point {
+export interface DiagramRect extends DiagramPoint {
   readonly width: number;
   readonly height: number;
 }
@@ -16,7 +16,7 @@ export interface Rect extends Point {
  * An SVG element as plain data, so that the screen and the exported files are built from the same shapes. Colours and
  * fonts are CSS variables, e.g. `var(--ink)`.
  */
-export interface Shape {
+export interface SvgShape {
   readonly tag: 'rect' | 'circle' | 'path' | 'text';
   readonly attributes: Readonly<Record<string, string | number>>;
   readonly text?: string;
@@ -25,22 +25,22 @@ export interface Shape {
 }
 
 /** A part of a figure that can be selected and focused. */
-export interface Target {
+export interface FigureTarget {
   /** A key that is unique in the diagram. */
   readonly key: string;
   /** The ids of the objects that the target represents. A click selects the first. */
   readonly ids: readonly [string, ...string[]];
   /** The accessible name, with all of the target's texts unabbreviated. */
   readonly name: string;
-  readonly bounds: Rect;
-  readonly shapes: readonly Shape[];
+  readonly bounds: DiagramRect;
+  readonly shapes: readonly SvgShape[];
 }
 
 /** The drawing of a box or a line. */
-export interface Figure {
+export interface DiagramFigure {
   /** The background shapes, drawn first. A click on them counts as a click on the first target. */
-  readonly shapes: readonly Shape[];
-  readonly targets: readonly [Target, ...Target[]];
+  readonly shapes: readonly SvgShape[];
+  readonly targets: readonly [FigureTarget, ...FigureTarget[]];
   /** The SVG path that is highlighted while the first target is selected. */
   readonly outline: string;
   /** For a line, the path near which a click selects it. */
@@ -48,12 +48,12 @@ export interface Figure {
 }
 
 /** The name of a colour variable in lib/tokens.css, without its leading hyphens. */
-export type Colour = string;
+export type ColourToken = string;
 /** Returns the value for an SVG `fill` or `stroke` attribute. */
-export const paint = (colour: Colour | null): string => (colour === null ? 'none' : `var(--${colour})`);
+export const toPaint = (colour: ColourToken | null): string => (colour === null ? 'none' : `var(--${colour})`);
 
 /** The SVG paths of the Network view's icons, on a 16 × 16 grid. */
-export const iconPaths = {
+export const networkIconPaths = {
   switch: 'M2.5 5.25h11M11 2.75l2.5 2.5-2.5 2.5M13.5 10.75h-11M5 8.25l-2.5 2.5 2.5 2.5',
   router:
     'M8 1.5v13M1.5 8h13M6.2 3.3 8 1.5l1.8 1.8M6.2 12.7 8 14.5l1.8-1.8M3.3 6.2 1.5 8l1.8 1.8M12.7 6.2 14.5 8l-1.8 1.8',
@@ -67,39 +67,51 @@ export const iconPaths = {
   more: 'M3.5 8h.1M8 8h.1M12.5 8h.1',
 } as const;
 /** The name of one of the Network view's icons. */
-export type IconName = keyof typeof iconPaths;
+export type NetworkIconName = keyof typeof networkIconPaths;
 
 /** Returns the centre of a rectangle. */
-export const middleOf = ({ x, y, width, height }: Rect): Point => ({ x: x + width / 2, y: y + height / 2 });
+export const getRectCentre = ({ x, y, width, height }: DiagramRect): DiagramPoint => ({
+  x: x + width / 2,
+  y: y + height / 2,
+});
 
 /** Builds the shape of an icon. @param at its centre */
-export function icon(name: IconName, at: Point, size: number, colour: Colour): Shape {
+export function iconShape(name: NetworkIconName, at: DiagramPoint, size: number, colour: ColourToken): SvgShape {
   const transform = `translate(${at.x - size / 2} ${at.y - size / 2}) scale(${size / 16})`;
   const round = { 'stroke-linecap': 'round', 'stroke-linejoin': 'round', 'stroke-width': 1.5 };
-  return { tag: 'path', attributes: { ...round, d: iconPaths[name], transform, fill: 'none', stroke: paint(colour) } };
+  return {
+    tag: 'path',
+    attributes: { ...round, d: networkIconPaths[name], transform, fill: 'none', stroke: toPaint(colour) },
+  };
 }
 
 /** Builds the shape of one line of text. @param at the anchor, whose `y` is the vertical centre of the line */
-export function label(text: string, at: Point, font: Font, colour: Colour, anchor = 'start'): Shape {
+export function textShape(
+  text: string,
+  at: DiagramPoint,
+  font: DiagramFont,
+  colour: ColourToken,
+  anchor = 'start',
+): SvgShape {
   const attributes = {
     x: at.x,
     y: Math.round(at.y + font.size * 0.35),
-    fill: paint(colour),
+    fill: toPaint(colour),
     'font-family': font.isMono === true ? 'var(--mono)' : 'var(--sans)',
     'font-size': font.size,
     'font-weight': font.isBold === true ? 600 : 400,
     'text-anchor': anchor,
   };
-  return { tag: 'text', attributes, text: printable(text) };
+  return { tag: 'text', attributes, text: replaceUnprintable(text) };
 }
 
 /** Builds the shape of a filled rectangle with rounded corners. */
-export function area({ x, y, width, height }: Rect, radius: number, colour: Colour): Shape {
-  return { tag: 'rect', attributes: { x, y, width, height, rx: radius, fill: paint(colour) } };
+export function rectShape({ x, y, width, height }: DiagramRect, radius: number, colour: ColourToken): SvgShape {
+  return { tag: 'rect', attributes: { x, y, width, height, rx: radius, fill: toPaint(colour) } };
 }
 
 /** Builds the SVG path of a rectangle with corners of radius `r`. */
-export function roundPath({ x, y, width, height }: Rect, r: number): string {
+export function buildRoundedRectPath({ x, y, width, height }: DiagramRect, r: number): string {
   const corner = (dx: number, dy: number) => `a${r} ${r} 0 0 1 ${dx * r} ${dy * r}`;
   const [across, down] = [width - 2 * r, height - 2 * r];
   return `M${x + r} ${y}h${across}${corner(1, 1)}v${down}${corner(-1, 1)}h${-across}${corner(-1, -1)}v${-down}${corner(1, -1)}z`;

@@ -1,9 +1,9 @@
-import type { Size } from '../../canvas/form.ts';
-import type { Box, Line } from './diagram.ts';
-import { widthOf } from './text.ts';
+import type { BoxSize } from '../../canvas/form.ts';
+import type { DiagramBox, DiagramLine } from './diagram.ts';
+import { estimateTextWidth } from './text.ts';
 
 /** The fonts of the Network view's diagram, with their sizes at a zoom of 100 %. */
-export const fonts = {
+export const diagramFonts = {
   switch: { size: 13, isBold: true },
   router: { size: 15, isBold: true },
   plain: { size: 12 },
@@ -17,7 +17,7 @@ export const fonts = {
  * The dimensions of a box in the diagram, in world units. `text` is the offset at which a row's text starts, and `foot`
  * is the padding below the last row.
  */
-export const measures = { head: { switch: 34, router: 54 }, row: 24, foot: 3, side: 12, text: 36, gap: 10 } as const;
+export const boxMeasures = { head: { switch: 34, router: 54 }, row: 24, foot: 3, side: 12, text: 36, gap: 10 } as const;
 
 /** The possible widths of a box. There are few, so that most changes of a text do not change the layout. */
 const boxWidths = [280, 340, 400, 480];
@@ -25,25 +25,26 @@ const boxWidths = [280, 340, 400, 480];
 const statusWidthReserve = 88;
 
 /** Returns the estimated width of the widest of these texts. */
-export const widest = (texts: readonly string[], font: Parameters<typeof widthOf>[1]): number =>
-  Math.max(0, ...texts.map((text) => widthOf(text, font)));
+export const getMaxTextWidth = (texts: readonly string[], font: Parameters<typeof estimateTextWidth>[1]): number =>
+  Math.max(0, ...texts.map((text) => estimateTextWidth(text, font)));
 
 /** Computes the size of a switch's or router's box from its texts and its number of rows. */
-export function boxSize({ kind, name, detail, rows }: Box): Size {
-  const { head, row, foot, side, text, gap } = measures;
+export function measureDiagramBox({ kind, name, detail, rows }: DiagramBox): BoxSize {
+  const { head, row, foot, side, text, gap } = boxMeasures;
   const ports = rows.filter(({ id }) => id !== null);
-  const namesWidth = widest(
+  const namesWidth = getMaxTextWidth(
     ports.map((port) => port.name),
-    fonts.bold,
+    diagramFonts.bold,
   );
-  const addressesWidth = widest(
+  const addressesWidth = getMaxTextWidth(
     ports.map((port) => port.address),
-    fonts.mono,
+    diagramFonts.mono,
   );
   const titleWidth =
     kind === 'switch'
-      ? text + widthOf(name, fonts.switch) + gap + widthOf(detail.text, fonts.mono)
-      : head.router + Math.max(widthOf(name, fonts.router), widthOf(detail.text, fonts.plain));
+      ? text + estimateTextWidth(name, diagramFonts.switch) + gap + estimateTextWidth(detail.text, diagramFonts.mono)
+      : head.router +
+        Math.max(estimateTextWidth(name, diagramFonts.router), estimateTextWidth(detail.text, diagramFonts.plain));
   const needed = Math.max(titleWidth, text + namesWidth + gap + addressesWidth + gap + statusWidthReserve) + side;
   return {
     width: boxWidths.find((width) => width >= needed) ?? Math.max(...boxWidths),
@@ -52,15 +53,15 @@ export function boxSize({ kind, name, detail, rows }: Box): Size {
 }
 
 /** The largest text scale at which the labels of lines are shown. */
-export const mostLabelScale = 1.35;
+export const maxLabelScale = 1.35;
 
 /** Computes the size to reserve for a line's label, so that every status it can have fits. */
-export function labelSize({ address, statusTexts }: Line): Size {
-  const addressWidth = Math.min(240, widthOf(address, fonts.smallMono));
-  const statusWidth = Math.min(200, widest(statusTexts, fonts.small));
-  const combinedWidth = statusWidth === 0 ? 0 : addressWidth + measures.gap + statusWidth;
+export function measureLineLabel({ address, statusTexts }: DiagramLine): BoxSize {
+  const addressWidth = Math.min(240, estimateTextWidth(address, diagramFonts.smallMono));
+  const statusWidth = Math.min(200, getMaxTextWidth(statusTexts, diagramFonts.small));
+  const combinedWidth = statusWidth === 0 ? 0 : addressWidth + boxMeasures.gap + statusWidth;
   return {
-    width: Math.ceil(Math.max(combinedWidth, mostLabelScale * Math.max(addressWidth, statusWidth))) + 8,
+    width: Math.ceil(Math.max(combinedWidth, maxLabelScale * Math.max(addressWidth, statusWidth))) + 8,
     height: 16,
   };
 }

@@ -1,5 +1,5 @@
 /** A font of the Network view's diagram. `size` is in world units (pixels at a zoom of 100 %). */
-export interface Font {
+export interface DiagramFont {
   readonly size: number;
   readonly isMono?: boolean;
   readonly isBold?: boolean;
@@ -9,7 +9,7 @@ export interface Font {
  * Replaces with `□` the characters that XML forbids, that have no glyph, or that would reverse the direction of the
  * following text.
  */
-export const printable = (text: string): string =>
+export const replaceUnprintable = (text: string): string =>
   text.replace(/[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\ufffe\uffff]/gu, '□');
 
 /** The widths of ASCII characters in DejaVu Sans, in em and rounded up. */
@@ -26,7 +26,7 @@ function lookUpEmWidth(character: string): number {
   return widths.find(([pattern]) => pattern.test(character))?.[1] ?? (character < '\u0530' ? 0.9 : 1.25);
 }
 
-function getEmWidth(character: string, { isMono = false, isBold = false }: Font): number {
+function getEmWidth(character: string, { isMono = false, isBold = false }: DiagramFont): number {
   if (isMono) return character < '\u0530' || character === '…' ? 0.605 : 1.25;
   return (asciiWidths[character.charCodeAt(0)] ?? lookUpEmWidth(character)) * (isBold ? 1.14 : 1);
 }
@@ -35,9 +35,9 @@ function getEmWidth(character: string, { isMono = false, isBold = false }: Font)
  * Estimates the width of a text in the widest font that the page can get. The text is not measured, so that a network
  * has the same layout everywhere, and an exported picture still fits when it is opened with other fonts.
  */
-export function widthOf(text: string, font: Font): number {
+export function estimateTextWidth(text: string, font: DiagramFont): number {
   let em = 0;
-  for (const character of printable(text)) em += getEmWidth(character, font);
+  for (const character of replaceUnprintable(text)) em += getEmWidth(character, font);
   return em * font.size;
 }
 
@@ -45,15 +45,15 @@ export function widthOf(text: string, font: Font): number {
  * Shortens a text to `maxWidth` by replacing its middle with an ellipsis. The end is kept because generated names tend
  * to differ there.
  */
-export function shortened(text: string, font: Font, maxWidth: number): string {
-  if (widthOf(text, font) <= maxWidth + 0.01) return text;
-  const characters = [...printable(text)];
+export function truncateMiddle(text: string, font: DiagramFont, maxWidth: number): string {
+  if (estimateTextWidth(text, font) <= maxWidth + 0.01) return text;
+  const characters = [...replaceUnprintable(text)];
   let [start, end] = ['', ''];
-  let remainingWidth = maxWidth - widthOf('…', font);
+  let remainingWidth = maxWidth - estimateTextWidth('…', font);
   if (remainingWidth < 0) return '';
   for (let turn = 0; ; turn++) {
     const next = (turn % 2 === 0 ? characters.shift() : characters.pop()) ?? '';
-    remainingWidth -= widthOf(next, font);
+    remainingWidth -= estimateTextWidth(next, font);
     if (remainingWidth < 0) return `${start}…${end}`;
     if (turn % 2 === 0) start += next;
     else end = next + end;

@@ -1,38 +1,38 @@
 import type { Viewport } from '@xyflow/svelte';
-import type { Layout } from './layout.ts';
-import { middleOf, type Rect } from './shapes.ts';
+import type { DiagramLayout } from './layout.ts';
+import { getRectCentre, type DiagramRect } from './shapes.ts';
 
 /** The zoom limits of the Network view, where 1 is 100 %. */
-export const zoomRange = { least: 0.01, most: 3 } as const;
+export const diagramZoomRange = { least: 0.01, most: 3 } as const;
 
 /**
  * Returns the viewport that centres a rectangle of the diagram (in world units) on the screen at a given zoom.
  * @param free the part of the screen that no control covers, in CSS pixels
  */
-export function centred(world: Rect, free: Rect, zoom: number): Viewport {
-  const [from, to] = [middleOf(world), middleOf(free)];
+export function getCentredViewport(world: DiagramRect, free: DiagramRect, zoom: number): Viewport {
+  const [from, to] = [getRectCentre(world), getRectCentre(free)];
   return { zoom, x: Math.round(to.x - from.x * zoom), y: Math.round(to.y - from.y * zoom) };
 }
 
 /** Returns the zoom at which a rectangle of the diagram fills the free part of the screen, but at most 100 %. */
-export function fittingZoom(world: Rect, free: Rect): number {
+export function getFittingZoom(world: DiagramRect, free: DiagramRect): number {
   const zoom = Math.min(1, free.width / world.width, free.height / world.height);
   // Close to 100 %, shrink the margins instead of zooming out, because text is sharpest at 100 %.
-  return zoom > 0.97 ? 1 : Math.max(zoomRange.least, zoom);
+  return zoom > 0.97 ? 1 : Math.max(diagramZoomRange.least, zoom);
 }
 
 /** Converts a rectangle on the screen into the rectangle of the diagram that it shows. */
-export function worldOf({ x, y, width, height }: Rect, viewport: Viewport): Rect {
+export function screenToWorldRect({ x, y, width, height }: DiagramRect, viewport: Viewport): DiagramRect {
   const { zoom } = viewport;
   return { x: (x - viewport.x) / zoom, y: (y - viewport.y) / zoom, width: width / zoom, height: height / zoom };
 }
 
 /** Whether two rectangles overlap or touch. */
-export const touches = (a: Rect, b: Rect): boolean =>
+export const isTouchingRect = (a: DiagramRect, b: DiagramRect): boolean =>
   a.x <= b.x + b.width && b.x <= a.x + a.width && a.y <= b.y + b.height && b.y <= a.y + a.height;
 
 /** Whether one rectangle lies within another, with a tolerance of 8 units. */
-export const isWithin = (inner: Rect, outer: Rect): boolean =>
+export const isWithinRect = (inner: DiagramRect, outer: DiagramRect): boolean =>
   inner.x + 8 >= outer.x &&
   inner.y + 8 >= outer.y &&
   inner.x + inner.width - 8 <= outer.x + outer.width &&
@@ -42,12 +42,17 @@ export const isWithin = (inner: Rect, outer: Rect): boolean =>
  * Returns the viewport that keeps the box nearest to the centre of the screen in the same place after a change of
  * layout.
  */
-export function anchored(viewport: Viewport, free: Rect, before: Layout, after: Layout): Viewport {
-  const middle = middleOf(worldOf(free, viewport));
+export function getAnchoredViewport(
+  viewport: Viewport,
+  free: DiagramRect,
+  before: DiagramLayout,
+  after: DiagramLayout,
+): Viewport {
+  const middle = getRectCentre(screenToWorldRect(free, viewport));
   let best = { distance: Infinity, x: 0, y: 0 };
   for (const [id, oldBox] of before.boxes) {
     const newBox = after.boxes.get(id);
-    const distance = Math.hypot(middleOf(oldBox).x - middle.x, middleOf(oldBox).y - middle.y);
+    const distance = Math.hypot(getRectCentre(oldBox).x - middle.x, getRectCentre(oldBox).y - middle.y);
     if (newBox !== undefined && distance < best.distance)
       best = { distance, x: oldBox.x - newBox.x, y: oldBox.y - newBox.y };
   }

@@ -1,7 +1,7 @@
 import type { OwnedPort } from '../../../../shared/network/graph.ts';
-import { titleOf, type SwitchPort } from '../../../../shared/network/network.ts';
-import { rowOf, type Indexed, type NetworkObject } from '../objects.ts';
-import { placeName, portStatus } from '../status.ts';
+import { getRowTitle, type SwitchPort } from '../../../../shared/network/network.ts';
+import { getNorthboundRow, type IndexedNetwork, type NetworkObject } from '../objects.ts';
+import { getChassisLabel, getPortStatus } from '../status.ts';
 import { networkWords } from '../words.ts';
 
 const words = networkWords.side;
@@ -19,9 +19,9 @@ interface Fact {
 const plain = (name: string, value: string): Fact => ({ name, value, plain: true });
 
 /** Lists the single-valued properties of a switch, router or port for the side panel. Empty ones are omitted. */
-export function factsOf(network: Indexed, object: NetworkObject): readonly Fact[] {
+export function listNetworkObjectFacts(network: IndexedNetwork, object: NetworkObject): readonly Fact[] {
   const specificFacts = object.port === null ? listOwnerFacts(object) : listPortFacts(network, object);
-  const { id, name, alias } = rowOf(object);
+  const { id, name, alias } = getNorthboundRow(object);
   const inOvn = { name: names.inOvn, value: alias === undefined ? '' : name };
   return [...specificFacts, inOvn, { name: names.id, value: id }].filter(({ value }) => value !== '');
 }
@@ -29,23 +29,23 @@ export function factsOf(network: Indexed, object: NetworkObject): readonly Fact[
 function listOwnerFacts({ kind, owner }: NetworkObject): readonly Fact[] {
   if (kind === 'switch') return [{ name: names.subnets, value: owner.subnets.join(' ') }];
   const { enabled, pinnedTo } = owner;
-  const node = pinnedTo === null ? '' : placeName(pinnedTo);
+  const node = pinnedTo === null ? '' : getChassisLabel(pinnedTo);
   return [
     plain(names.state, !enabled ? networkWords.states.disabled : pinnedTo?.runs === false ? words.nodeDown(node) : ''),
     plain(names.pinnedTo, node),
   ];
 }
 
-function listPortFacts(network: Indexed, owned: OwnedPort): readonly Fact[] {
+function listPortFacts(network: IndexedNetwork, owned: OwnedPort): readonly Fact[] {
   const { kind, port } = owned;
-  const status = portStatus(network, owned);
+  const status = getPortStatus(network, owned);
   if (kind === 'router')
     return [
       plain(names.state, status.text),
       { name: names.addresses, value: port.networks.join(' ') },
       { name: names.mac, value: port.mac },
     ];
-  const node = port.boundTo === null ? '' : placeName(port.boundTo);
+  const node = port.boundTo === null ? '' : getChassisLabel(port.boundTo);
   const stateLabel = port.state === null ? '' : networkWords.states[port.state];
   const state = port.state === 'node-down' ? words.nodeDown(node) : status.tone === 'fault' ? status.text : stateLabel;
   const configuredAddresses = port.addresses.join(' ').split(' ');
@@ -64,24 +64,24 @@ function listPortFacts(network: Indexed, owned: OwnedPort): readonly Fact[] {
  * Lists the objects that the side panel links to from a port: its switch or router, the port that it is connected to,
  * and its parent or children in a VLAN trunk.
  */
-export function neighboursOf(network: Indexed, { kind, owner, port }: NetworkObject) {
+export function listRelatedObjects(network: IndexedNetwork, { kind, owner, port }: NetworkObject) {
   if (port === null) return [];
   const peer = network.peers.get(port.id);
   return [
-    { id: owner.id, role: names[kind], name: titleOf(owner) },
-    ...(peer === undefined ? [] : [{ id: peer.port.id, role: names.peer, name: titleOf(peer.port) }]),
+    { id: owner.id, role: names[kind], name: getRowTitle(owner) },
+    ...(peer === undefined ? [] : [{ id: peer.port.id, role: names.peer, name: getRowTitle(peer.port) }]),
     ...(kind === 'switch' ? listTrunkRelatives(network, port) : []),
   ];
 }
 
-function listTrunkRelatives({ switches }: Indexed, port: SwitchPort) {
+function listTrunkRelatives({ switches }: IndexedNetwork, port: SwitchPort) {
   const ports = switches.flatMap((one) => one.ports);
   const parent = ports.filter(({ name }) => name === port.trunk?.parent);
   const children = ports
     .filter(({ trunk }) => trunk?.parent === port.name)
     .toSorted((a, b) => (a.trunk?.tag ?? 0) - (b.trunk?.tag ?? 0));
   return [
-    ...parent.map((one) => ({ id: one.id, role: names.childOf(port.trunk?.tag ?? 0), name: titleOf(one) })),
-    ...children.map((one) => ({ id: one.id, role: names.child(one.trunk?.tag ?? 0), name: titleOf(one) })),
+    ...parent.map((one) => ({ id: one.id, role: names.childOf(port.trunk?.tag ?? 0), name: getRowTitle(one) })),
+    ...children.map((one) => ({ id: one.id, role: names.child(one.trunk?.tag ?? 0), name: getRowTitle(one) })),
   ];
 }

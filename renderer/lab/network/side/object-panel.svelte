@@ -1,7 +1,7 @@
 <script lang="ts">
   import List from '@lucide/svelte/icons/list';
   import Zap from '@lucide/svelte/icons/zap';
-  import { titleOf } from '../../../../shared/network/network.ts';
+  import { getRowTitle } from '../../../../shared/network/network.ts';
   import Button from '../../../parts/button.svelte';
   import type { ActionTasks } from '../../actions/action-tasks.svelte.ts';
   import { getLab } from '../../lab-state.svelte.ts';
@@ -9,14 +9,14 @@
   import PanelHead from '../../side/panel-head.svelte';
   import Section from '../../side/section.svelte';
   import TryCommands from '../../side/try-commands.svelte';
-  import { commandsOf, referenceOf } from '../commands.ts';
+  import { listInspectCommands, getNbctlReference } from '../commands.ts';
   import { getNetwork } from '../network-state.svelte.ts';
-  import { rowOf } from '../objects.ts';
+  import { getNorthboundRow } from '../objects.ts';
   import { networkWords } from '../words.ts';
-  import { factsOf, neighboursOf } from './facts.ts';
+  import { listNetworkObjectFacts, listRelatedObjects } from './facts.ts';
   import FlowsDialog from './flows-dialog.svelte';
   import Table from './table.svelte';
-  import { tablesOf } from './tables.ts';
+  import { buildNetworkTables } from './tables.ts';
 
   /**
    * The side panel for the switch, router or port that is selected in the Network view: its actions, its properties,
@@ -59,7 +59,7 @@
   </PanelHead>
 {:else}
   {@const { kind, port } = object}
-  {@const name = titleOf(rowOf(object))}
+  {@const name = getRowTitle(getNorthboundRow(object))}
   {@const kindLabel = networkWords.kinds[port === null ? kind : (`${kind}Port` as const)]}
   <PanelHead
     title={name}
@@ -71,7 +71,10 @@
         {#if port === null}
           <Button small icon={List} onclick={() => (showsFlows = true)}>{words.flows}</Button>
           {#if kind === 'switch' && addWorkload !== undefined}
-            <Button small onclick={() => actions.ask(addWorkload, null, { switch: referenceOf(shown, object) })}>
+            <Button
+              small
+              onclick={() => actions.openDialog(addWorkload, null, { switch: getNbctlReference(shown, object) })}
+            >
               {words.addWorkload}
             </Button>
           {/if}
@@ -81,7 +84,7 @@
             <Button
               small
               onclick={() => {
-                network.trace[end] = rowOf(object).name;
+                network.trace[end] = getNorthboundRow(object).name;
                 network.openTrace();
               }}
             >
@@ -97,21 +100,21 @@
   </PanelHead>
   {#snippet details()}
     <Section title={words.details}>
-      {#each neighboursOf(shown, object) as other (other.id)}
+      {#each listRelatedObjects(shown, object) as other (other.id)}
         <p class="link">
           <span class="dim">{other.role}</span><button onclick={() => network.select(other.id)}>{other.name}</button>
         </p>
       {/each}
-      <Facts facts={factsOf(shown, object)} />
+      <Facts facts={listNetworkObjectFacts(shown, object)} />
     </Section>
   {/snippet}
   {#if port !== null}{@render details()}{/if}
-  {#each tablesOf(shown, object) as table, index (`${index} ${table.title} ${table.note}`)}<Table
+  {#each buildNetworkTables(shown, object) as table, index (`${index} ${table.title} ${table.note}`)}<Table
       {table}
       {hops}
     />{/each}
   {#if isLive && node !== undefined}
-    <TryCommands {node} commands={commandsOf(shown, object, lab.recipe)} {onTry} />
+    <TryCommands {node} commands={listInspectCommands(shown, object, lab.recipe)} {onTry} />
   {/if}
   {#if port === null}{@render details()}{/if}
   {#if showsFlows}<FlowsDialog {id} {name} onClose={() => (showsFlows = false)} />{/if}

@@ -1,20 +1,20 @@
 <script lang="ts">
-  import type { Hop } from '../../../../shared/network/trace.ts';
+  import type { TraceHop } from '../../../../shared/network/trace.ts';
   import Button from '../../../parts/button.svelte';
   import WholeWords from '../../../parts/whole-words.svelte';
   import Section from '../../side/section.svelte';
   import { getNetwork } from '../network-state.svelte.ts';
   import { networkWords } from '../words.ts';
-  import { markOf, type Table, type TableRow } from './tables.ts';
+  import { getRowTraceMark, type NetworkTable, type NetworkTableRow } from './tables.ts';
 
   /**
    * One table of a logical switch, router or port in the side panel, such as its routes or ACLs. Rows that the traced
    * packet matched are marked.
    */
   interface Props {
-    table: Table;
+    table: NetworkTable;
     /** The hops of the traced packet. */
-    hops: readonly Hop[];
+    hops: readonly TraceHop[];
   }
   let { table, hops }: Props = $props();
 
@@ -27,12 +27,12 @@
   const words = networkWords.side;
   let showsAll = $state(false);
   const rows = $derived(
-    table.rows.filter((row, index) => showsAll || index < collapsedRowCount || markOf(row, hops) !== null),
+    table.rows.filter((row, index) => showsAll || index < collapsedRowCount || getRowTraceMark(row, hops) !== null),
   );
 </script>
 
-{#snippet content(row: TableRow)}
-  {@const mark = markOf(row, hops)}
+{#snippet content(row: NetworkTableRow)}
+  {@const mark = getRowTraceMark(row, hops)}
   {#each row.cells.filter(({ text }) => text !== '') as { text, tone = 'plain' }, index (index)}
     <span class="cell {tone}"><WholeWords {text} /></span>
   {/each}
@@ -44,7 +44,7 @@
   <ul>
     {#each rows as row, index (index)}
       {@const { opens } = row}
-      <li class={markOf(row, hops)}>
+      <li class={getRowTraceMark(row, hops)}>
         {#if opens === undefined}<div>{@render content(row)}</div>
         {:else}<button onclick={() => network.select(opens)}>{@render content(row)}</button>{/if}
       </li>

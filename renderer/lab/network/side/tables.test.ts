@@ -1,22 +1,36 @@
 import { expect, it } from 'vitest';
-import type { Hop } from '../../../../shared/network/trace.ts';
-import { aclOf, networkOf, routerOf, routerPort, switchOf } from '../../../../test/fakes/shared/networks.ts';
-import { indexed } from '../objects.ts';
-import { markOf, tablesOf, type TableRow } from './tables.ts';
+import type { TraceHop } from '../../../../shared/network/trace.ts';
+import {
+  buildTestAcl,
+  buildTestNetwork,
+  buildTestRouter,
+  routerPort,
+  buildTestSwitch,
+} from '../../../../test/fakes/shared/networks.ts';
+import { indexNetwork } from '../objects.ts';
+import { getRowTraceMark, buildNetworkTables, type NetworkTableRow } from './tables.ts';
 
-const textOf = ({ cells }: TableRow) => cells.flatMap(({ text }) => text || []).join(' ');
+const textOf = ({ cells }: NetworkTableRow) => cells.flatMap(({ text }) => text || []).join(' ');
 
 it('lists ACLs in the order of evaluation, and marks the one that drops the traced packet', () => {
   const acls = [
-    aclOf('d', 3000, 'allow', { tier: 1 }),
-    aclOf('b', 2000, 'drop', { direction: 'from-lport', afterLb: true }),
-    aclOf('a', 1000, 'allow', { direction: 'from-lport' }),
-    aclOf('c', 100, 'drop'),
+    buildTestAcl('d', 3000, 'allow', { tier: 1 }),
+    buildTestAcl('b', 2000, 'drop', { direction: 'from-lport', afterLb: true }),
+    buildTestAcl('a', 1000, 'allow', { direction: 'from-lport' }),
+    buildTestAcl('c', 100, 'drop'),
   ];
-  const owner = switchOf('web', [], { acls: acls.map(({ id }) => id) });
-  const [table] = tablesOf(indexed(networkOf({ acls, switches: [owner] })), { kind: 'switch', owner, port: null });
-  const hop: Partial<Hop> = { state: 'dropped', matched: ['acl a', 'acl b'], unparsed: [{ id: 'acl c', text: '' }] };
-  expect(table?.rows.map((row) => [textOf(row), markOf(row, [hop as Hop])])).toEqual([
+  const owner = buildTestSwitch('web', [], { acls: acls.map(({ id }) => id) });
+  const [table] = buildNetworkTables(indexNetwork(buildTestNetwork({ acls, switches: [owner] })), {
+    kind: 'switch',
+    owner,
+    port: null,
+  });
+  const hop: Partial<TraceHop> = {
+    state: 'dropped',
+    matched: ['acl a', 'acl b'],
+    unparsed: [{ id: 'acl c', text: '' }],
+  };
+  expect(table?.rows.map((row) => [textOf(row), getRowTraceMark(row, [hop as TraceHop])])).toEqual([
     ['a allow from-lport 1000', 'matched'],
     ['b drop from-lport after load balancers 2000', 'drops'],
     ['c drop to-lport 100', 'unparsed'],
@@ -26,11 +40,15 @@ it('lists ACLs in the order of evaluation, and marks the one that drops the trac
 
 it('says of a route that its port or its router is disabled', () => {
   const route = { id: 'r', prefix: '10.2.0.0/24', nextHop: null, port: 'edge-db', bySource: false, table: '' };
-  const owner = routerOf('edge', [routerPort('edge-db', '10.2.0.1/24', { enabled: false })], {
+  const owner = buildTestRouter('edge', [routerPort('edge-db', '10.2.0.1/24', { enabled: false })], {
     enabled: false,
     routes: [{ ...route, kind: 'connected' }],
   });
-  const table = tablesOf(indexed(networkOf({ routers: [owner] })), { kind: 'router', owner, port: null }).at(-1);
+  const table = buildNetworkTables(indexNetwork(buildTestNetwork({ routers: [owner] })), {
+    kind: 'router',
+    owner,
+    port: null,
+  }).at(-1);
   expect(table?.note).toBe('edge is disabled');
   expect(table?.rows.map(textOf)).toEqual(['10.2.0.0/24 edge-db is disabled connected']);
 });

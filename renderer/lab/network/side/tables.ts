@@ -1,23 +1,23 @@
-import { inEvaluationOrder, isDropping } from '../../../../shared/network/acl-order.ts';
+import { sortByEvaluationOrder, isDropping } from '../../../../shared/network/acl-order.ts';
 import { portTitle, type OwnedPort } from '../../../../shared/network/graph.ts';
-import { titleOf } from '../../../../shared/network/network.ts';
+import { getRowTitle } from '../../../../shared/network/network.ts';
 import type { Acl, LogicalRouter, NatRule, PortGroup, RouterPort } from '../../../../shared/network/network.ts';
-import type { Hop } from '../../../../shared/network/trace.ts';
-import { withIds, type Indexed, type NetworkObject } from '../objects.ts';
-import { placeName, portStatus, type Status } from '../status.ts';
+import type { TraceHop } from '../../../../shared/network/trace.ts';
+import { filterByIds, type IndexedNetwork, type NetworkObject } from '../objects.ts';
+import { getChassisLabel, getPortStatus, type NetworkObjectStatus } from '../status.ts';
 import { networkWords } from '../words.ts';
 
 const words = networkWords.side;
 
 /** A table in the side panel of an object of OVN's logical network, such as a router's routes. */
-export interface Table {
+export interface NetworkTable {
   readonly title: string;
   readonly note?: string;
-  readonly rows: readonly TableRow[];
+  readonly rows: readonly NetworkTableRow[];
 }
 
 /** A row of such a table. */
-export interface TableRow {
+export interface NetworkTableRow {
   /** The id of the row in OVN Northbound, by which a trace's matches are recognised. */
   readonly id?: string;
   /** Whether the rule drops the packets that it matches. */
@@ -25,25 +25,28 @@ export interface TableRow {
   /** The id of the object that a click selects. */
   readonly opens?: string;
   /** The cells. Empty ones are not displayed. */
-  readonly cells: readonly Cell[];
+  readonly cells: readonly NetworkTableCell[];
   /** A second line with OVN's own text, e.g. the match of an ACL. */
   readonly below?: string;
 }
 
 /** A cell of such a table, with its style. */
-export interface Cell {
+export interface NetworkTableCell {
   readonly text: string;
-  readonly tone?: Status['tone'] | 'mono' | 'leads';
+  readonly tone?: NetworkObjectStatus['tone'] | 'mono' | 'leads';
 }
 
-const mono = (text: string): Cell => ({ text, tone: 'mono' });
-const dim = (text: string): Cell => ({ text, tone: 'idle' });
+const mono = (text: string): NetworkTableCell => ({ text, tone: 'mono' });
+const dim = (text: string): NetworkTableCell => ({ text, tone: 'idle' });
 
 /**
  * Returns how the traced packet relates to a row: the row matched it, dropped it, or could not be parsed by ovn-trace.
  * Null if it is unrelated.
  */
-export function markOf({ id = '', drops }: TableRow, hops: readonly Hop[]): 'matched' | 'drops' | 'unparsed' | null {
+export function getRowTraceMark(
+  { id = '', drops }: NetworkTableRow,
+  hops: readonly TraceHop[],
+): 'matched' | 'drops' | 'unparsed' | null {
   if (hops.some(({ unparsed }) => unparsed?.some((rule) => rule.id === id))) return 'unparsed';
   const hop = hops.findLast(({ matched }) => matched.includes(id));
   if (hop === undefined) return null;
@@ -51,11 +54,11 @@ export function markOf({ id = '', drops }: TableRow, hops: readonly Hop[]): 'mat
 }
 
 /** Builds the side panel's tables for a switch, router or port. Empty tables are omitted. */
-export function tablesOf(network: Indexed, object: NetworkObject): readonly Table[] {
+export function buildNetworkTables(network: IndexedNetwork, object: NetworkObject): readonly NetworkTable[] {
   return buildAllTables(network, object).filter(({ rows }) => rows.length > 0);
 }
 
-function buildAllTables(network: Indexed, { kind, owner, port }: NetworkObject): readonly Table[] {
+function buildAllTables(network: IndexedNetwork, { kind, owner, port }: NetworkObject): readonly NetworkTable[] {
   if (kind === 'router' && port !== null) {
     const routes = owner.routes.filter((route) => route.port === port.name);
     return [gatewayTable(network, port), routeTable(network, owner, routes)];
@@ -74,8 +77,8 @@ function buildAllTables(network: Indexed, { kind, owner, port }: NetworkObject):
     ];
   const names = new Set((port === null ? owner.ports : [port]).map(({ name }) => name));
   const groups = network.portGroups.filter((group) => group.ports.some((name) => names.has(name)));
-  const acls = withIds(network.acls, owner.acls);
-  const rules = [aclTable(acls, titleOf(owner)), groupTable(network, groups), addressSetTable(network, acls)];
+  const acls = filterByIds(network.acls, owner.acls);
+  const rules = [aclTable(acls, getRowTitle(owner)), groupTable(network, groups), addressSetTable(network, acls)];
   if (port === null)
     return [
       portTable(
@@ -95,39 +98,39 @@ function buildAllTables(network: Indexed, { kind, owner, port }: NetworkObject):
   return [{ title: words.options, rows: options }, natTable(network, natRules), ...rules];
 }
 
-function portTable(network: Indexed, ownedPorts: readonly OwnedPort[]): Table {
-  const rows = ownedPorts.map((owned): TableRow => {
+function portTable(network: IndexedNetwork, ownedPorts: readonly OwnedPort[]): NetworkTable {
+  const rows = ownedPorts.map((owned): NetworkTableRow => {
     const { kind, port } = owned;
-    const status = portStatus(network, owned);
+    const status = getPortStatus(network, owned);
     const peer = network.peers.get(port.id);
     const isPlain = status.tone === 'plain' && peer !== undefined;
     const addresses = kind === 'switch' ? port.ips : port.networks;
-    const last = isPlain ? dim(`→ ${titleOf(peer.owner)}`) : status;
-    return { opens: port.id, cells: [{ text: titleOf(port) }, mono(addresses.join(' ')), last] };
+    const last = isPlain ? dim(`→ ${getRowTitle(peer.owner)}`) : status;
+    return { opens: port.id, cells: [{ text: getRowTitle(port) }, mono(addresses.join(' ')), last] };
   });
   return { title: words.ports, rows };
 }
 
-function gatewayTable({ southbound, ports }: Indexed, { name, gateways, activeOn }: RouterPort): Table {
+function gatewayTable({ southbound, ports }: IndexedNetwork, { name, gateways, activeOn }: RouterPort): NetworkTable {
   const { roles } = words;
   const title = portTitle(ports, name);
-  const rows = gateways.map((one): TableRow => {
+  const rows = gateways.map((one): NetworkTableRow => {
     const isActive = southbound.answers && one.runs && one.chassis === activeOn?.chassis;
-    const role: Cell = !one.runs
+    const role: NetworkTableCell = !one.runs
       ? { text: one.node === null ? roles.missing : roles.down, tone: 'fault' }
       : isActive
         ? { text: roles.active, tone: 'leads' }
         : { text: southbound.answers ? roles.standby : roles.unknown };
-    const bfd: Cell = { text: words.bfd(one.bfd), tone: one.bfd === 'down' ? 'fault' : 'idle' };
-    const node: Cell = { text: placeName(one), tone: isActive ? 'leads' : 'plain' };
+    const bfd: NetworkTableCell = { text: words.bfd(one.bfd), tone: one.bfd === 'down' ? 'fault' : 'idle' };
+    const node: NetworkTableCell = { text: getChassisLabel(one), tone: isActive ? 'leads' : 'plain' };
     return { cells: [node, role, bfd, dim(words.priority(one.priority))] };
   });
   return { title: words.gateways, note: title === name ? words.of(name) : words.towards(title), rows };
 }
 
-function routeTable(network: Indexed, router: LogicalRouter, routes: LogicalRouter['routes']): Table {
+function routeTable(network: IndexedNetwork, router: LogicalRouter, routes: LogicalRouter['routes']): NetworkTable {
   const disabled = new Set(router.ports.flatMap(({ name, enabled }) => (enabled ? [] : name)));
-  const rows = routes.map(({ id, kind, prefix, nextHop, port, bySource, table }): TableRow => ({
+  const rows = routes.map(({ id, kind, prefix, nextHop, port, bySource, table }): NetworkTableRow => ({
     id,
     drops: nextHop === 'discard',
     cells: [
@@ -139,10 +142,10 @@ function routeTable(network: Indexed, router: LogicalRouter, routes: LogicalRout
       dim([kind, bySource ? words.bySource : '', table === '' ? '' : words.table(table)].filter(Boolean).join(', ')),
     ],
   }));
-  return { title: words.routes, note: router.enabled ? '' : words.isDisabled(titleOf(router)), rows };
+  return { title: words.routes, note: router.enabled ? '' : words.isDisabled(getRowTitle(router)), rows };
 }
 
-function policyTable(router: LogicalRouter): Table {
+function policyTable(router: LogicalRouter): NetworkTable {
   const rows = router.policies.map(({ id, priority, match, action, nextHops }) => ({
     id,
     drops: isDropping({ action }),
@@ -152,7 +155,7 @@ function policyTable(router: LogicalRouter): Table {
   return { title: words.policies, rows };
 }
 
-function natTable(network: Indexed, rules: readonly NatRule[]): Table {
+function natTable(network: IndexedNetwork, rules: readonly NatRule[]): NetworkTable {
   const getArrow = (type: string) => (type === 'snat' ? '→' : type === 'dnat' ? '←' : '↔');
   const rows = rules.map(({ id, type, logicalIp, externalIp, logicalPort }) => ({
     id,
@@ -165,9 +168,9 @@ function natTable(network: Indexed, rules: readonly NatRule[]): Table {
   return { title: words.nat, rows };
 }
 
-function balancerTable(network: Indexed, ids: readonly string[]): Table {
-  const rows = withIds(network.loadBalancers, ids).flatMap((one): readonly TableRow[] => {
-    const name = { text: titleOf(one) };
+function balancerTable(network: IndexedNetwork, ids: readonly string[]): NetworkTable {
+  const rows = filterByIds(network.loadBalancers, ids).flatMap((one): readonly NetworkTableRow[] => {
+    const name = { text: getRowTitle(one) };
     if (one.vips.length === 0) return [{ cells: [name] }];
     return one.vips.map(({ vip, backends }) => ({
       id: one.id,
@@ -182,8 +185,8 @@ function balancerTable(network: Indexed, ids: readonly string[]): Table {
  * Builds the table of ACLs. OVN applies the ACLs of a port group to the whole switch, so a port has the same ones as
  * its switch.
  */
-function aclTable(acls: readonly Acl[], name: string): Table {
-  const rows = inEvaluationOrder(acls).map(({ id, name, direction, priority, tier, afterLb, action, match }) => ({
+function aclTable(acls: readonly Acl[], name: string): NetworkTable {
+  const rows = sortByEvaluationOrder(acls).map(({ id, name, direction, priority, tier, afterLb, action, match }) => ({
     id,
     drops: isDropping({ action }),
     cells: [
@@ -199,7 +202,7 @@ function aclTable(acls: readonly Acl[], name: string): Table {
   return { title: words.acls, note: words.of(name), rows };
 }
 
-function groupTable(network: Indexed, groups: readonly PortGroup[]): Table {
+function groupTable(network: IndexedNetwork, groups: readonly PortGroup[]): NetworkTable {
   const rows = groups.map(({ name, ports, acls }) => ({
     cells: [{ text: name }, dim(networkWords.picture.acls(acls.length))],
     below: joinFirst(ports.map((port) => portTitle(network.ports, port))),
@@ -208,7 +211,7 @@ function groupTable(network: Indexed, groups: readonly PortGroup[]): Table {
 }
 
 /** Builds the table of the address sets that these ACLs refer to. */
-function addressSetTable(network: Indexed, acls: readonly Acl[]): Table {
+function addressSetTable(network: IndexedNetwork, acls: readonly Acl[]): NetworkTable {
   const used = new Set(acls.flatMap(({ match }) => match.match(/(?<=\$)[\w.]+/g) ?? []));
   const rows = network.addressSets
     .filter(({ name }) => used.has(name))

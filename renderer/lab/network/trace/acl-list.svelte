@@ -1,9 +1,9 @@
 <script lang="ts">
   import { isDropping } from '../../../../shared/network/acl-order.ts';
   import type { Acl, LogicalNetwork } from '../../../../shared/network/network.ts';
-  import type { Hop } from '../../../../shared/network/trace.ts';
+  import type { TraceHop } from '../../../../shared/network/trace.ts';
   import { networkWords } from '../words.ts';
-  import { aclsAt, actionOf, resultOf } from './acl-results.ts';
+  import { listHopAcls, describeAclAction, inferAclResult } from './acl-results.ts';
 
   /**
    * The list in the dock's Trace tab with the ACLs of one hop's switch, in evaluation order, each with what it did to
@@ -11,12 +11,12 @@
    */
   interface Props {
     network: LogicalNetwork;
-    hop: Hop;
+    hop: TraceHop;
   }
   let { network, hop }: Props = $props();
 
   const words = networkWords.trace;
-  const hopAcls = $derived(aclsAt(network, hop));
+  const hopAcls = $derived(listHopAcls(network, hop));
   const matched = $derived(hopAcls.filter(({ id }) => hop.matched.includes(id)));
   /**
    * The directions to list. If an ACL has matched, only its direction is listed, because only those ACLs compete with
@@ -55,13 +55,13 @@
     </h3>
     <ol>
       {#each hopAcls.filter((acl) => acl.direction === direction) as acl (acl.id)}
-        {@const result = resultOf(acl, hopAcls, hop)}
+        {@const result = inferAclResult(acl, hopAcls, hop)}
         {@const groups = describeGroups(acl)}
         {@const drops = isDropping(acl)}
         <li class={result} class:drops {@attach result === 'matches' ? scrollTo : undefined}>
           <code>{acl.priority}</code>
           <span class="rule">
-            {#if acl.name !== ''}<span class="name">{acl.name}</span>{/if} <span>{actionOf(acl)}</span>
+            {#if acl.name !== ''}<span class="name">{acl.name}</span>{/if} <span>{describeAclAction(acl)}</span>
           </span>
           <span class="result">{words.results[result]}</span>
           <span class="match">

@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest';
-import { aclOf, networkOf, switchOf } from '../../../../test/fakes/shared/networks.ts';
-import type { Hop } from '../../../../shared/network/trace.ts';
-import { aclsAt, actionOf, decidingHop, resultOf } from './acl-results.ts';
+import { buildTestAcl, buildTestNetwork, buildTestSwitch } from '../../../../test/fakes/shared/networks.ts';
+import type { TraceHop } from '../../../../shared/network/trace.ts';
+import { listHopAcls, describeAclAction, findDecidingHop, inferAclResult } from './acl-results.ts';
 
 const inbound = { direction: 'from-lport' };
 const acls = [
-  aclOf('high', 3, 'allow'),
-  aclOf('same', 2, 'allow'),
-  aclOf('out', 2, 'drop'),
-  aclOf('low', 1, 'allow'),
-  aclOf('later', 9, 'allow', { tier: 1 }),
-  aclOf('in-high', 3, 'allow', inbound),
-  aclOf('in', 2, 'drop', inbound),
+  buildTestAcl('high', 3, 'allow'),
+  buildTestAcl('same', 2, 'allow'),
+  buildTestAcl('out', 2, 'drop'),
+  buildTestAcl('low', 1, 'allow'),
+  buildTestAcl('later', 9, 'allow', { tier: 1 }),
+  buildTestAcl('in-high', 3, 'allow', inbound),
+  buildTestAcl('in', 2, 'drop', inbound),
 ];
-const hop = (name: string, rest: Partial<Hop> = {}): Hop => ({
+const hop = (name: string, rest: Partial<TraceHop> = {}): TraceHop => ({
   kind: 'switch',
   id: `ls ${name}`,
   name,
@@ -26,7 +26,7 @@ const hop = (name: string, rest: Partial<Hop> = {}): Hop => ({
   matched: [],
   ...rest,
 });
-const resultsAt = (at: Hop) => acls.map((acl) => resultOf(acl, acls, at));
+const resultsAt = (at: TraceHop) => acls.map((acl) => inferAclResult(acl, acls, at));
 
 it('only says "no match" of ACLs that come before the one that matched', () => {
   const results = resultsAt(hop('db', { state: 'dropped', stage: 'ls_out_acl_eval', matched: ['acl out'] }));
@@ -39,12 +39,15 @@ it('a packet that is dropped as it enters meets no to-lport ACL', () => {
 });
 
 it('an ACL after the load balancers comes after the others, and does not compete with them', () => {
-  const all = [...acls, aclOf('late', 8, 'drop', { ...inbound, afterLb: true })];
-  const network = networkOf({ acls: all, switches: [switchOf('db', [], { acls: all.map(({ id }) => id) })] });
+  const all = [...acls, buildTestAcl('late', 8, 'drop', { ...inbound, afterLb: true })];
+  const network = buildTestNetwork({
+    acls: all,
+    switches: [buildTestSwitch('db', [], { acls: all.map(({ id }) => id) })],
+  });
   const at = hop('db', { state: 'dropped', stage: 'ls_in_acl_after_lb_eval', matched: ['acl in-high', 'acl late'] });
-  const listed = aclsAt(network, at);
+  const listed = listHopAcls(network, at);
   expect(listed.map(({ name }) => name).join(' ')).toBe('in-high in late high same out low later');
-  expect(listed.slice(0, 3).map((acl) => `${actionOf(acl)}: ${resultOf(acl, listed, at)}`)).toEqual([
+  expect(listed.slice(0, 3).map((acl) => `${describeAclAction(acl)}: ${inferAclResult(acl, listed, at)}`)).toEqual([
     'allow: matches',
     'drop: skipped',
     'drop, after load balancers: matches',
@@ -56,10 +59,12 @@ it('does not say "no match" of an ACL that was not parsed', () => {
 });
 
 it('explains the last switch with a matching ACL, and never one that the packet did not reach', () => {
-  const switches = ['a', 'b', 'c'].map((name) => switchOf(name, [], { acls: ['acl high'] }));
-  const network = networkOf({ acls, switches });
+  const switches = ['a', 'b', 'c'].map((name) => buildTestSwitch(name, [], { acls: ['acl high'] }));
+  const network = buildTestNetwork({ acls, switches });
   const matched = ['acl high'];
-  expect(decidingHop(network, [hop('a', { matched }), hop('b'), hop('c', { matched, state: 'unreached' })])).toBe(0);
-  expect(decidingHop(network, [hop('a'), hop('b'), hop('other')])).toBe(1);
-  expect(decidingHop(network, [hop('other')])).toBe(-1);
+  expect(findDecidingHop(network, [hop('a', { matched }), hop('b'), hop('c', { matched, state: 'unreached' })])).toBe(
+    0,
+  );
+  expect(findDecidingHop(network, [hop('a'), hop('b'), hop('other')])).toBe(1);
+  expect(findDecidingHop(network, [hop('other')])).toBe(-1);
 });

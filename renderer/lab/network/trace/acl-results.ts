@@ -1,7 +1,7 @@
-import { inEvaluationOrder, stageOf } from '../../../../shared/network/acl-order.ts';
+import { sortByEvaluationOrder, getAclStage } from '../../../../shared/network/acl-order.ts';
 import type { Acl, LogicalNetwork } from '../../../../shared/network/network.ts';
-import type { Hop } from '../../../../shared/network/trace.ts';
-import { withIds } from '../objects.ts';
+import type { TraceHop } from '../../../../shared/network/trace.ts';
+import { filterByIds } from '../objects.ts';
 import { networkWords } from '../words.ts';
 
 /** What an ACL did with a traced packet. `unknown`: the trace does not show whether it was evaluated. */
@@ -11,17 +11,17 @@ export type AclResult = 'matches' | 'no-match' | 'skipped' | 'unparsed' | 'unkno
  * Lists the ACLs of a hop's switch, in evaluation order. Empty for hops that are not switches, and for those that the
  * packet did not reach.
  */
-export function aclsAt({ switches, acls }: LogicalNetwork, hop: Hop): readonly Acl[] {
+export function listHopAcls({ switches, acls }: LogicalNetwork, hop: TraceHop): readonly Acl[] {
   return hop.state === 'unreached'
     ? []
-    : inEvaluationOrder(withIds(acls, switches.find(({ id }) => id === hop.id)?.acls ?? []));
+    : sortByEvaluationOrder(filterByIds(acls, switches.find(({ id }) => id === hop.id)?.acls ?? []));
 }
 
 /**
  * Describes an ACL's action, plus the settings (after load balancers, tier) that make it run after ACLs of a lower
  * priority.
  */
-export const actionOf = ({ action, afterLb, tier }: Acl): string =>
+export const describeAclAction = ({ action, afterLb, tier }: Acl): string =>
   [action, afterLb ? networkWords.side.afterLb : '', tier === 0 ? '' : networkWords.side.tier(tier)]
     .filter(Boolean)
     .join(', ');
@@ -30,13 +30,13 @@ export const actionOf = ({ action, afterLb, tier }: Acl): string =>
  * Finds the index of the hop whose ACLs explain the trace's result: the last switch with a matching ACL, or else the
  * last with any ACLs. Returns -1 if there is none.
  */
-export function decidingHop(network: LogicalNetwork, hops: readonly Hop[]): number {
+export function findDecidingHop(network: LogicalNetwork, hops: readonly TraceHop[]): number {
   const withMatch = hops.findLastIndex(
     (hop) =>
-      aclsAt(network, hop).some(({ id }) => hop.matched.includes(id)) ||
+      listHopAcls(network, hop).some(({ id }) => hop.matched.includes(id)) ||
       (hop.state === 'dropped' && hop.stage?.includes('_acl') === true),
   );
-  return withMatch >= 0 ? withMatch : hops.findLastIndex((hop) => aclsAt(network, hop).length > 0);
+  return withMatch >= 0 ? withMatch : hops.findLastIndex((hop) => listHopAcls(network, hop).length > 0);
 }
 
 /**
@@ -45,14 +45,14 @@ export function decidingHop(network: LogicalNetwork, hops: readonly Hop[]): numb
  * equal priority, OVN leaves the order undefined.
  * @param switchAcls all ACLs of this hop's switch
  */
-export function resultOf(acl: Acl, switchAcls: readonly Acl[], hop: Hop): AclResult {
+export function inferAclResult(acl: Acl, switchAcls: readonly Acl[], hop: TraceHop): AclResult {
   if (hop.matched.includes(acl.id)) return 'matches';
   if (hop.unparsed?.some(({ id }) => id === acl.id) === true) return 'unparsed';
   const isEgress = acl.direction === 'to-lport';
   if (isEgress && hop.state === 'dropped' && hop.outPort === null && hop.stage?.startsWith('ls_in_') === true)
     return 'skipped';
-  const rivals = withIds(switchAcls, hop.matched).filter(
-    (one) => stageOf(one) === stageOf(acl) && one.tier === acl.tier,
+  const rivals = filterByIds(switchAcls, hop.matched).filter(
+    (one) => getAclStage(one) === getAclStage(acl) && one.tier === acl.tier,
   );
   const [rival] = rivals;
   if (rival === undefined || rivals.length > 1 || rival.priority === acl.priority) return 'unknown';

@@ -1,16 +1,16 @@
 <script lang="ts">
-  import type { Hop } from '../../../../shared/network/trace.ts';
+  import type { TraceHop } from '../../../../shared/network/trace.ts';
   import Unbroken from '../../../parts/unbroken.svelte';
   import { networkWords } from '../words.ts';
 
   /** The numbered hops of a traced packet in the dock's Trace tab. A click selects a hop. */
   interface Props {
-    hops: readonly Hop[];
+    hops: readonly TraceHop[];
     /** The index of the first hop of the reply. */
     answerAt: number;
     /** The index of the hop whose ACLs are shown, or -1. */
     explained: number;
-    onChoose: (hop: Hop, index: number) => void;
+    onChoose: (hop: TraceHop, index: number) => void;
   }
   let { hops, answerAt, explained, onChoose }: Props = $props();
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Trace } from '../../../../shared/network/trace.ts';
+  import type { PacketTrace } from '../../../../shared/network/trace.ts';
   import { words as pageWords } from '../../../lib/words.ts';
   import Button from '../../../parts/button.svelte';
   import CommandLine from '../../../parts/command-line.svelte';
@@ -9,7 +9,7 @@
 
   /** The dialog that shows the raw output of `ovn-trace` for the last trace, and the command that produced it. */
   interface Props {
-    simulation: NonNullable<Trace['simulation']>;
+    simulation: NonNullable<PacketTrace['simulation']>;
     onClose: () => void;
   }
   let { simulation, onClose }: Props = $props();

@@ -1,8 +1,8 @@
 <script lang="ts">
-  import { titleOf } from '../../../../shared/network/network.ts';
+  import { getRowTitle } from '../../../../shared/network/network.ts';
   import Button from '../../../parts/button.svelte';
   import { networkWords } from '../words.ts';
-  import type { EndGroup } from './ends.ts';
+  import type { TraceEndpointGroup } from './endpoints.ts';
   import type { TraceState } from './trace-state.svelte.ts';
 
   /**
@@ -24,10 +24,10 @@
   }
 </script>
 
-{#snippet options(groups: readonly EndGroup[])}
+{#snippet options(groups: readonly TraceEndpointGroup[])}
   {#each groups as { id, title, ports } (id)}
     <optgroup label={title}>
-      {#each ports as port (port.id)}<option value={port.name}>{titleOf(port)}</option>{/each}
+      {#each ports as port (port.id)}<option value={port.name}>{getRowTitle(port)}</option>{/each}
     </optgroup>
   {/each}
 {/snippet}

@@ -1,13 +1,13 @@
 import { toWireError, type WireError } from '../../../../shared/errors.ts';
-import type { Trace, TraceInput } from '../../../../shared/network/trace.ts';
+import type { PacketTrace, TraceInput } from '../../../../shared/network/trace.ts';
 import type { LabState } from '../../lab-state.svelte.ts';
-import type { Indexed } from '../objects.ts';
-import { choiceOf, endsOf } from './ends.ts';
+import type { IndexedNetwork } from '../objects.ts';
+import { resolveTraceEndpoint, listTraceEndpoints } from './endpoints.ts';
 
 /** A completed trace, with the network that it was computed on. */
-export interface Traced {
-  readonly trace: Trace;
-  readonly network: Indexed;
+export interface CompletedTrace {
+  readonly trace: PacketTrace;
+  readonly network: IndexedNetwork;
   /** Everything that the result depends on, serialised, so that a later change can be detected. */
   readonly basis: string;
 }
@@ -19,7 +19,7 @@ export interface Traced {
 export class TraceState {
   #from = $state<string | null>(null);
   #to = $state<string | null>(null);
-  #last = $state.raw<Traced | null>(null);
+  #last = $state.raw<CompletedTrace | null>(null);
   #error = $state.raw<WireError | null>(null);
   #running = $state.raw<{ readonly sends: boolean; readonly stop: AbortController } | null>(null);
   readonly #basis: string;
@@ -29,7 +29,7 @@ export class TraceState {
    */
   #isRulesOnly = false;
 
-  readonly ends: ReturnType<typeof endsOf>;
+  readonly ends: ReturnType<typeof listTraceEndpoints>;
   /** The destination address, used if `to` is empty. */
   address = $state('');
   protocol = $state<TraceInput['protocol']>('icmp');
@@ -37,9 +37,9 @@ export class TraceState {
 
   constructor(
     private readonly lab: LabState,
-    private readonly getLiveNetwork: () => Indexed | null,
+    private readonly getLiveNetwork: () => IndexedNetwork | null,
   ) {
-    this.ends = $derived(endsOf(getLiveNetwork()));
+    this.ends = $derived(listTraceEndpoints(getLiveNetwork()));
     const rows = $derived.by(() => {
       const network = getLiveNetwork();
       if (network === null) return '';
@@ -54,7 +54,7 @@ export class TraceState {
 
   /** The name of the source port, or empty if there is none. */
   get from(): string {
-    return choiceOf(this.ends.from, this.#from);
+    return resolveTraceEndpoint(this.ends.from, this.#from);
   }
   set from(name: string) {
     this.#from = name;
@@ -62,13 +62,13 @@ export class TraceState {
 
   /** The name of the destination port, or empty for a typed address. */
   get to(): string {
-    return this.#to === '' ? '' : choiceOf(this.ends.to, this.#to, this.from);
+    return this.#to === '' ? '' : resolveTraceEndpoint(this.ends.to, this.#to, this.from);
   }
   set to(name: string) {
     this.#to = name;
   }
 
-  get last(): Traced | null {
+  get last(): CompletedTrace | null {
     return this.#last;
   }
   /** Whether the network has changed since the last trace. */
@@ -76,7 +76,7 @@ export class TraceState {
     return this.#last !== null && this.#last.basis !== this.#basis;
   }
   /** The last trace, or null if there is none or it is outdated. */
-  get current(): Trace | null {
+  get current(): PacketTrace | null {
     return this.isOutdated ? null : (this.#last?.trace ?? null);
   }
   get error(): WireError | null {
@@ -102,7 +102,7 @@ export class TraceState {
     this.clear();
     // Pin the default ports, so that they do not change while their result is shown.
     [this.#from, this.#to] = [from, this.to];
-    lab.past.live();
+    lab.past.returnToLive();
     lab.showCanvas('network');
     const stop = new AbortController();
     this.#running = { sends, stop };

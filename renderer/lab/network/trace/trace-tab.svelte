@@ -1,7 +1,7 @@
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
   import { onMount } from 'svelte';
-  import { stopOf, warningsOf } from '../../../../shared/network/trace.ts';
+  import { findStoppingHop, listTraceWarnings } from '../../../../shared/network/trace.ts';
   import Button from '../../../parts/button.svelte';
   import Mark from '../../../parts/mark.svelte';
   import RichText from '../../../parts/rich-text.svelte';
@@ -10,7 +10,7 @@
   import { getNetwork } from '../network-state.svelte.ts';
   import { networkWords } from '../words.ts';
   import AclList from './acl-list.svelte';
-  import { aclsAt, decidingHop } from './acl-results.ts';
+  import { listHopAcls, findDecidingHop } from './acl-results.ts';
   import HopList from './hop-list.svelte';
   import OutputDialog from './output-dialog.svelte';
   import PacketForm from './packet-form.svelte';
@@ -20,7 +20,7 @@
   const network = getNetwork();
   const { trace } = network;
   const words = networkWords.trace;
-  onMount(network.want);
+  onMount(network.requestNetwork);
 
   let showsOutput = $state(false);
   const last = $derived(trace.last);
@@ -28,7 +28,7 @@
   /** The hops to list. Those of the reply are included only if it stops somewhere. */
   const hops = $derived.by(() => {
     const { hops: outbound = [], answer = [] } = last?.trace ?? {};
-    return stopOf(answer) === undefined ? outbound : [...outbound, ...answer];
+    return findStoppingHop(answer) === undefined ? outbound : [...outbound, ...answer];
   });
   /**
    * The index of the hop whose ACLs are shown. It defaults to the deciding hop, and the user can override it until the
@@ -36,12 +36,12 @@
    */
   let explained = $derived.by(() => {
     if (last === null) return -1;
-    const stop = stopOf(last.trace.answer);
-    return stop === undefined ? decidingHop(last.network, hops) : hops.indexOf(stop);
+    const stop = findStoppingHop(last.trace.answer);
+    return stop === undefined ? findDecidingHop(last.network, hops) : hops.indexOf(stop);
   });
   const explainedHop = $derived.by(() => {
     const hop = hops[explained];
-    return last !== null && hop !== undefined && aclsAt(last.network, hop).length > 0 ? hop : undefined;
+    return last !== null && hop !== undefined && listHopAcls(last.network, hop).length > 0 ? hop : undefined;
   });
   const noNetworkText = $derived(
     network.error?.message ?? networkWords.view[lab.live?.logical.nb.answers === true ? 'loading' : 'noResponseYet'],
@@ -80,7 +80,7 @@
         <Mark kind={agrees === true ? 'ok' : 'warn'} size={14} /><span><Unbroken {text} /></span>
       </p>
     {/if}
-    {#each warningsOf(hops) as text (text)}
+    {#each listTraceWarnings(hops) as text (text)}
       <p class="note warn"><Mark kind="warn" size={14} /><span>{text}</span></p>
     {/each}
   </div>
@@ -91,7 +91,7 @@
         answerAt={last.trace.hops.length}
         {explained}
         onChoose={(hop, index) => {
-          if (aclsAt(last.network, hop).length > 0) explained = index;
+          if (listHopAcls(last.network, hop).length > 0) explained = index;
           network.select(hop.id);
         }}
       />

@@ -2,12 +2,12 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import type { Found } from '../../../../electron/engines/found.ts';
+import type { FoundResources } from '../../../../electron/engines/found-resources.ts';
 import type { ExecResult } from '../../../../electron/engines/node-access.ts';
 import { readRecipeFile } from '../../../../electron/core/recipe-folders/format/read-recipe-file.ts';
 import type { RecipeFile } from '../../../../electron/core/recipe-folders/format/recipe-file.ts';
-import type { Backend, ScriptCall } from '../../../../electron/features/trials/scripted/backend.ts';
-import { Cluster, type Flaws } from './cluster.ts';
+import type { RecipeTestBackend, ScriptCall } from '../../../../electron/features/trials/scripted/backend.ts';
+import { SimulatedCluster, type SimulatedFlaws } from './cluster.ts';
 import { OpenTrials } from '../../../../electron/features/trials/open-trials.ts';
 import { RecordsInMemory } from '../backend.ts';
 
@@ -55,8 +55,8 @@ const execResult = (succeeds: boolean, stdout = '', stderr = ''): ExecResult => 
  * A simulated backend on which `quorate recipe test` itself is tested. Each lab is an in-memory
  * {@link SimulatedCluster} with the given flaws, scripts are interpreted by keyword, and every run completes at once.
  */
-export class SimulatedBackend implements Backend {
-  readonly labs = new Map<string, Cluster>();
+export class SimulatedBackend implements RecipeTestBackend {
+  readonly labs = new Map<string, SimulatedCluster>();
   /** The log of every change to a lab, e.g. `kill node-1`. */
   readonly log: string[] = [];
   /** The largest number of labs that existed at the same time. */
@@ -72,7 +72,7 @@ export class SimulatedBackend implements Backend {
 
   constructor(
     private readonly kind: 'majority' | 'primary',
-    private readonly flaws: Flaws = {},
+    private readonly flaws: SimulatedFlaws = {},
   ) {}
 
   readonly records = new RecordsInMemory();
@@ -90,7 +90,7 @@ export class SimulatedBackend implements Backend {
           attached: cut ? [] : [{}],
         })),
       );
-      return Promise.resolve({ nodes, networks: labs.map((lab) => ({ lab, name: lab })) } as unknown as Found);
+      return Promise.resolve({ nodes, networks: labs.map((lab) => ({ lab, name: lab })) } as unknown as FoundResources);
     },
   };
 
@@ -108,7 +108,7 @@ export class SimulatedBackend implements Backend {
       }, 500);
       return () => clearInterval(timer);
     },
-  } as unknown as Backend['client'];
+  } as unknown as RecipeTestBackend['client'];
 
   async runScript({ name }: LabView, node: string, { text, values = {} }: ScriptCall): Promise<ExecResult> {
     const cluster = this.#cluster(name);
@@ -118,14 +118,14 @@ export class SimulatedBackend implements Backend {
     const override = this.overrides.get(keyword)?.(values) ?? null;
     if (override !== null) return { ...execResult(true), ...override };
     const row = `${values['drill']} ${values['n']}`;
-    const canWrite = cluster.takesWrites && cluster.works(node);
+    const canWrite = cluster.acceptsWrites && cluster.isServing(node);
     const { acknowledges } = this.flaws;
     if (keyword === 'write' && canWrite) cluster.rows.add(row);
     if (keyword === 'write')
       return execResult(canWrite || acknowledges === 'everything' || (acknowledges === 'refusals' && serves === true));
     if (keyword === 'has') return execResult(serves === true && cluster.rows.has(row));
     if (keyword === 'list') return execResult(canWrite, [...cluster.rows].join('\n'));
-    if (keyword === 'status') return execResult(true, JSON.stringify({ role: cluster.roleOf(node) }));
+    if (keyword === 'status') return execResult(true, JSON.stringify({ role: cluster.getRole(node) }));
     if (keyword === 'remove')
       cluster.rows = new Set([...cluster.rows].filter((one) => !one.startsWith(`${values['drill']} `)));
     if (keyword === 'no-promotion') cluster.change(node, { promotable: false });
@@ -152,7 +152,7 @@ export class SimulatedBackend implements Backend {
     if (name === 'lab.inspect') return this.#cluster(lab).view();
     this.#logChange(name === 'node.act' ? `${action} ${node}` : name);
     if (name === 'lab.deploy') {
-      this.labs.set(input.name, new Cluster(input, this.kind, this.flaws));
+      this.labs.set(input.name, new SimulatedCluster(input, this.kind, this.flaws));
       this.mostLabs = Math.max(this.mostLabs, this.labs.size);
       return run;
     }
@@ -178,7 +178,7 @@ export class SimulatedBackend implements Backend {
     this.log.push(line);
   }
 
-  #cluster(lab: string): Cluster {
+  #cluster(lab: string): SimulatedCluster {
     const cluster = this.labs.get(lab);
     if (cluster === undefined) throw new LabError('input/unknown', `There is no lab ${lab}.`);
     return cluster;

@@ -9,7 +9,7 @@ import { withMissingWarnings } from '../../../../electron/core/labs/missing-warn
  * Defects that a test injects into the simulated product or its recipe, to check that `quorate recipe test` detects
  * them. With none set, both are correct.
  */
-export interface Flaws {
+export interface SimulatedFlaws {
   /** The status of a running node is always that of a healthy lab, in which node-1 leads. */
   readonly alwaysHealthy?: true;
   /** The status claims that a quorum needs this many votes. */
@@ -54,7 +54,7 @@ interface Node {
  * it needs a quorum; with `primary`, any promotable node can take over. Elections depend on the clock, so tests use
  * fake timers.
  */
-export class Cluster {
+export class SimulatedCluster {
   readonly nodes = new Map<string, Node>();
   /** The stored writes, each as `DRILL N`. */
   rows = new Set<string>();
@@ -66,7 +66,7 @@ export class Cluster {
   constructor(
     readonly request: LabRequest,
     private readonly kind: 'majority' | 'primary',
-    private readonly flaws: Flaws,
+    private readonly flaws: SimulatedFlaws,
   ) {
     while (this.nodes.size < request.nodes) this.add();
   }
@@ -93,7 +93,7 @@ export class Cluster {
     this.tick();
   }
 
-  works(name: string | null): boolean {
+  isServing(name: string | null): boolean {
     const node = this.nodes.get(name ?? '');
     return node?.state === 'running' && !node.cut && node.serves;
   }
@@ -103,9 +103,9 @@ export class Cluster {
    * leader is replaced after `electionMs`.
    */
   tick(): void {
-    const working = [...this.nodes.keys()].filter((name) => this.works(name));
+    const working = [...this.nodes.keys()].filter((name) => this.isServing(name));
     const hasQuorum = this.kind === 'primary' || working.length > (this.nodes.size + this.#phantomMembers) / 2;
-    if (hasQuorum && this.works(this.#leader)) return void (this.#brokenSince = null);
+    if (hasQuorum && this.isServing(this.#leader)) return void (this.#brokenSince = null);
     const brokenForMs = Date.now() - (this.#brokenSince ??= Date.now());
     if (!hasQuorum && brokenForMs >= (this.flaws.writesOn ?? 0)) this.#leader = null;
     const next = working.find((name) => this.nodes.get(name)?.promotable);
@@ -114,17 +114,17 @@ export class Cluster {
     if (this.flaws.losesWrites) this.rows.clear();
   }
 
-  get takesWrites(): boolean {
-    return this.works(this.#leader);
+  get acceptsWrites(): boolean {
+    return this.isServing(this.#leader);
   }
 
   /** Returns the role that a running node's status script prints. */
-  roleOf(name: string): string {
+  getRole(name: string): string {
     if (!this.isFormed) return 'none';
     if (this.flaws.alwaysHealthy) return name === 'node-1' ? 'leader' : 'follower';
     if (this.nodes.get(name)?.serves !== true) return 'stopped';
-    if (name === this.#leader && this.works(name)) return 'leader';
-    return this.kind === 'primary' || (this.takesWrites && this.works(name)) ? 'follower' : 'candidate';
+    if (name === this.#leader && this.isServing(name)) return 'leader';
+    return this.kind === 'primary' || (this.acceptsWrites && this.isServing(name)) ? 'follower' : 'candidate';
   }
 
   view(): LabView {
@@ -145,16 +145,16 @@ export class Cluster {
   #unresponsiveOverrides(name: string): Partial<Replica> | null {
     const { state } = this.nodes.get(name) ?? {};
     if (state !== 'running') return { kind: state === 'paused' ? 'frozen' : 'gone', answers: false, leads: null };
-    return this.roleOf(name) === 'stopped' ? { kind: 'stopped', answers: false, leads: null } : null;
+    return this.getRole(name) === 'stopped' ? { kind: 'stopped', answers: false, leads: null } : null;
   }
 
   #buildMajorityDatabase(): DatabaseView {
     const names = [...this.nodes.keys()];
     const servers = names.map((node) => ({ id: node, address: node, node }));
     const leader =
-      names.find((name) => this.roleOf(name) === 'leader' && this.#unresponsiveOverrides(name) === null) ?? null;
+      names.find((name) => this.getRole(name) === 'leader' && this.#unresponsiveOverrides(name) === null) ?? null;
     const replicas = names.map((node) => {
-      const role = this.roleOf(node);
+      const role = this.getRole(node);
       const kind = role === 'leader' ? 'leader' : role === 'follower' ? 'voter' : 'candidate';
       const facts = { node, serverId: node, role, kind, servers, leads: role === 'leader', connected: null } as const;
       return replica(1, {
@@ -175,9 +175,9 @@ export class Cluster {
     });
     const [active, backup] = replicas as [Replica, Replica];
     const nodeReplicas = [...this.nodes].map(([node, { cut, promotable }]): Replica => {
-      const sync = { from: '', node: this.#leader, connected: this.takesWrites, behind: null, exclude: [] };
+      const sync = { from: '', node: this.#leader, connected: this.acceptsWrites, behind: null, exclude: [] };
       const passedOver = promotable || this.flaws.hidesPassedOver ? {} : { passedOver: `${node} has priority 0` };
-      const template = this.roleOf(node) === 'leader' ? active : { ...backup, sync, ...passedOver };
+      const template = this.getRole(node) === 'leader' ? active : { ...backup, sync, ...passedOver };
       return { ...template, node, leader: this.#leader, ...(cut ? { cut } : {}), ...this.#unresponsiveOverrides(node) };
     });
     return { ...databaseFields, id: 'db', short: 'db', replicas: nodeReplicas };

@@ -2,20 +2,20 @@ import { LabError } from '../../../../../shared/errors.ts';
 import { planPartition } from '../../../../../shared/links/partition.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../../../shared/model/request.ts';
-import { generalWords, offeredWords, roleOf } from '../../../../../shared/model/role-words.ts';
-import { mistake, type Mistake } from '../../../../lib/files/mistakes.ts';
-import { AllErrors } from '../../../../lib/all-errors.ts';
+import { generalRoleNames, listRoleNames, findRole } from '../../../../../shared/model/role-words.ts';
+import { createValidationError, type ValidationError } from '../../../../lib/files/validation-errors.ts';
+import { ErrorCollector } from '../../../../lib/error-collector.ts';
 import { didYouMean } from '../../../../lib/did-you-mean.ts';
-import { forceParameter, hasForce } from '../../../../core/recipes/losses.ts';
+import { forceParameter, hasForceParameter } from '../../../../core/recipes/losses.ts';
 import type { Recipe } from '../../../../core/recipes/recipe.ts';
-import { readRequestedAction, type RecipeRules } from '../../../../core/requests/read-next.ts';
-import { shorten } from '../../../../core/requests/read-settings.ts';
-import { partitionOf, type ScheduleStep } from './schedule.ts';
-import { usableNodes } from '../../trial-lab.ts';
-import { diskFor } from '../../../../core/runs/disks/break-disks.ts';
+import { readRequestedAction, type RecipeRules } from '../../../../core/requests/read-actions.ts';
+import { truncateUserInput } from '../../../../core/requests/read-settings.ts';
+import { toStepPartition, type ScheduleStep } from './schedule.ts';
+import { listUsableNodes } from '../../trial-lab.ts';
+import { requireFaultableDisk } from '../../../../core/runs/disks/break-disks.ts';
 
 /** The lab against which the steps of an experiment are validated. */
-export interface StepsLab {
+export interface StepValidationContext {
   readonly recipe: Recipe;
   readonly request: LabRequest;
   readonly view: Pick<LabView, 'name' | 'nodes' | 'networks'>;
@@ -32,24 +32,27 @@ type ActionStep = Extract<ScheduleStep, { kind: 'action' }>;
  * Returns the validation errors of an experiment's steps that hold for every lab: misspelt roles, and actions that no
  * recipe has.
  */
-export function checkWithoutLab(steps: readonly ScheduleStep[], recipes: Iterable<RecipeRules>): readonly Mistake[] {
+export function checkStepsWithoutLab(
+  steps: readonly ScheduleStep[],
+  recipes: Iterable<RecipeRules>,
+): readonly ValidationError[] {
   const infos = [...recipes].map(({ info }) => info);
   const actions = [...new Set(infos.flatMap(({ actions }) => actions.map(({ id }) => id)))];
-  const isRole = (selector: string) => infos.some(({ databases }) => roleOf(selector, databases) !== undefined);
+  const isRole = (selector: string) => infos.some(({ databases }) => findRole(selector, databases) !== undefined);
   return collectStepErrors(steps, (step, aliases, report) => {
     // Recipes choose the names of their auxiliary nodes, so an unknown name is only reported if it resembles a known
     // one.
-    const known = [...Object.keys(generalWords), ...aliases];
+    const known = [...Object.keys(generalRoleNames), ...aliases];
     for (const selector of step.nodes.filter((one) => !known.includes(one) && !isRole(one))) {
       const suggestion = didYouMean(selector, known);
       if (suggestion !== null)
-        report('nodes', `There is no node "${shorten(selector)}".`, `Did you mean "${suggestion}"?`);
+        report('nodes', `There is no node "${truncateUserInput(selector)}".`, `Did you mean "${suggestion}"?`);
     }
     if (step.kind !== 'action' || actions.includes(step.action)) return;
     const suggestion = didYouMean(step.action, actions);
     const fix =
       suggestion === null ? 'The reference of the recipes lists their actions.' : `Did you mean "${suggestion}"?`;
-    report('do', `No recipe has an action "${shorten(step.action)}".`, fix);
+    report('do', `No recipe has an action "${truncateUserInput(step.action)}".`, fix);
   });
 }
 
@@ -57,23 +60,27 @@ export function checkWithoutLab(steps: readonly ScheduleStep[], recipes: Iterabl
  * Returns the validation errors of an experiment's steps in a given lab, such as unknown nodes and networks, or
  * unsupported faults.
  */
-export function checkWithLab(steps: readonly ScheduleStep[], lab: StepsLab): readonly Mistake[] {
+export function checkStepsAgainstLab(
+  steps: readonly ScheduleStep[],
+  lab: StepValidationContext,
+): readonly ValidationError[] {
   const { view, lacks } = lab;
   const nodeNames = view.nodes.map(({ name }) => name);
-  const usable = usableNodes(view);
+  const usable = listUsableNodes(view);
   const { databases } = lab.recipe.info;
   const networks = view.networks.map(({ role }) => role);
   return collectStepErrors(steps, (step, aliases, report) => {
     const unusableNodes = step.nodes.filter(
-      (selector) => roleOf(selector, databases) === undefined && ![...usable, ...aliases].includes(selector),
+      (selector) => findRole(selector, databases) === undefined && ![...usable, ...aliases].includes(selector),
     );
     for (const selector of unusableNodes) {
-      const known = `Use ${[...offeredWords(databases), ...aliases, ...usable].join(', ')}.`;
+      const known = `Use ${[...listRoleNames(databases), ...aliases, ...usable].join(', ')}.`;
       if (nodeNames.includes(selector))
         report('nodes', `${selector} is not running, or is disconnected.`, 'Bring it back first.');
-      else report('nodes', `${view.name} has no node "${shorten(selector)}".`, known);
+      else report('nodes', `${view.name} has no node "${truncateUserInput(selector)}".`, known);
     }
-    const isFollower = (selector: string) => roleOf(selector, databases) === 'follower' && !aliases.includes(selector);
+    const isFollower = (selector: string) =>
+      findRole(selector, databases) === 'follower' && !aliases.includes(selector);
     const duplicate = step.nodes.find((selector, at) => !isFollower(selector) && step.nodes.indexOf(selector) !== at);
     if (duplicate !== undefined) report('nodes', `${duplicate} is named twice.`);
     if (step.as !== undefined && nodeNames.includes(step.as)) report('as', `"${step.as}" is the name of a node.`);
@@ -83,7 +90,11 @@ export function checkWithLab(steps: readonly ScheduleStep[], lab: StepsLab): rea
     if (step.kind !== 'link' && step.kind !== 'partition') return;
     const { network } = step.kind === 'link' ? step.fault : step;
     if (network !== undefined && !networks.includes(network))
-      report('network', `${view.name} has no network "${shorten(network)}".`, `It has ${networks.join(', ')}.`);
+      report(
+        'network',
+        `${view.name} has no network "${truncateUserInput(network)}".`,
+        `It has ${networks.join(', ')}.`,
+      );
     if (step.kind === 'partition' && unusableNodes.length === 0 && duplicate === undefined)
       checkShape(step, lab, report);
   });
@@ -96,13 +107,13 @@ export function checkWithLab(steps: readonly ScheduleStep[], lab: StepsLab): rea
 function collectStepErrors(
   steps: readonly ScheduleStep[],
   check: (step: ScheduleStep, aliases: readonly string[], report: ReportError) => void,
-): readonly Mistake[] {
-  const mistakes: Mistake[] = [];
+): readonly ValidationError[] {
+  const mistakes: ValidationError[] = [];
   for (const [index, step] of steps.entries()) {
     const aliases = steps.slice(0, index).flatMap(({ as }) => as ?? []);
     check(step, aliases, (key, message, fix) => {
       const at = step.places?.[key] ?? step.places?.['step'] ?? { line: 1, column: 1 };
-      mistakes.push(mistake(at, '', message, fix));
+      mistakes.push(createValidationError(at, '', message, fix));
     });
   }
   return mistakes;
@@ -112,14 +123,18 @@ function collectStepErrors(
  * Checks that the lab has enough members for a partition's shape. That does not depend on which node has which role, so
  * roles are replaced by arbitrary unused nodes.
  */
-function checkShape(step: Extract<ScheduleStep, { kind: 'partition' }>, { view }: StepsLab, report: ReportError): void {
+function checkShape(
+  step: Extract<ScheduleStep, { kind: 'partition' }>,
+  { view }: StepValidationContext,
+  report: ReportError,
+): void {
   const nodeNames = view.nodes.map(({ name }) => name);
   const unassigned = nodeNames.filter((name) => !step.nodes.includes(name));
   const nodes = step.nodes.map((selector) =>
     nodeNames.includes(selector) ? selector : (unassigned.shift() ?? selector),
   );
   try {
-    planPartition({ ...view, databases: [] }, partitionOf({ ...step, nodes }));
+    planPartition({ ...view, databases: [] }, toStepPartition({ ...step, nodes }));
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     report('step', error.message);
@@ -128,18 +143,18 @@ function checkShape(step: Extract<ScheduleStep, { kind: 'partition' }>, { view }
 
 function checkDisk(
   { fault }: Extract<ScheduleStep, { kind: 'disk' }>,
-  { recipe, request }: StepsLab,
+  { recipe, request }: StepValidationContext,
   report: ReportError,
 ): void {
-  const errors = new AllErrors();
-  errors.of(() => diskFor(recipe, request, fault), undefined);
+  const errors = new ErrorCollector();
+  errors.of(() => requireFaultableDisk(recipe, request, fault), undefined);
   for (const { message, fix } of errors.all) report('step', message, fix);
   if (fault.is === 'wipe' && !recipe.info.canResize)
-    report('step', `${recipe.info.title} cannot replace a node, so the lab could not be put back.`);
+    report('step', `${recipe.info.title} cannot replace a node, so the lab could not be restored.`);
 }
 
-function checkAction(step: ActionStep, { recipe, request, force }: StepsLab, report: ReportError): void {
-  const errors = new AllErrors();
+function checkAction(step: ActionStep, { recipe, request, force }: StepValidationContext, report: ReportError): void {
+  const errors = new ErrorCollector();
   const actionInput = { action: step.action, node: step.nodes[0], settings: step.settings };
   const nodes = [...step.nodes, 'leader', 'follower'];
   errors.of(() => {
@@ -153,7 +168,7 @@ function checkAction(step: ActionStep, { recipe, request, force }: StepsLab, rep
         'With "force", this action can erase your own data.',
         `Remove it: the rows of the clients need none. Or: ${consent}`,
       );
-    const isGuarded = hasForce(info) || recipe.canary?.byHand?.replaceCopies.includes(info.id) === true;
+    const isGuarded = hasForceParameter(info) || recipe.canary?.byHand?.replaceCopies.includes(info.id) === true;
     if (!force && info.loses !== undefined && !isGuarded)
       report('do', `"${info.id}" loses something: ${info.loses}`, consent);
     recipe.actions.find((one) => one.info.id === info.id)?.check?.({ request, settings });

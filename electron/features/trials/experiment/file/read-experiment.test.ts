@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { checkFile } from '../../../../backend/check-file.ts';
 import { decodeText } from '../../../../lib/files/decode-text.ts';
 import { recipes } from '../../../../products/index.ts';
-import { drawSteps } from './draw-steps.ts';
+import { generateRandomSteps } from './random-steps.ts';
 import { readExperiment } from './read-experiment.ts';
-import { stepWords } from './schedule.ts';
-import { readShipped } from './sources.ts';
+import { describeScheduleStep } from './schedule.ts';
+import { readBuiltInExperiments } from './sources.ts';
 
 const fileOf = (...steps: readonly string[]) => ['experiment: Test', 'steps:', ...steps].join('\n');
 const problemsIn = (text: string) =>
@@ -31,7 +31,9 @@ test('reads every kind of step', () => {
   const { experiment, mistakes } = readExperiment(fileOf(...Object.keys(steps).map((step) => `- ${step}`)));
   const read = 'steps' in experiment.schedule ? experiment.schedule.steps : [];
   expect(mistakes).toEqual([]);
-  expect(read.map((step) => stepWords(step, [{ id: 'promote', title: 'Promote NODE' }]))).toEqual(Object.values(steps));
+  expect(read.map((step) => describeScheduleStep(step, [{ id: 'promote', title: 'Promote NODE' }]))).toEqual(
+    Object.values(steps),
+  );
 });
 
 test('names all mistakes with their lines', () => {
@@ -79,7 +81,7 @@ test('reads a file as Windows saves it, and keeps control characters out of its 
 });
 
 test('the shipped experiments have no mistakes', async () => {
-  const shipped = await readShipped();
+  const shipped = await readBuiltInExperiments();
   expect(shipped.map(({ name }) => name)).toContain('split-brain');
   expect(shipped.flatMap(({ mistakes }) => mistakes)).toEqual([]);
 });
@@ -87,9 +89,9 @@ test('the shipped experiments have no mistakes', async () => {
 test('a seed gives the same steps in every version, and only faults that the lab can have', () => {
   const lab = { nodes: ['node-1', 'node-2', 'node-3'], canPause: true };
   const faults = (seed: number, count: number, facts = {}) =>
-    drawSteps(seed, count, { ...lab, ...facts })
+    generateRandomSteps(seed, count, { ...lab, ...facts })
       .filter(({ kind }) => kind === 'node' || kind === 'link' || kind === 'partition')
-      .map((step) => stepWords(step, []));
+      .map((step) => describeScheduleStep(step, []));
   expect(faults(7, 3)).toMatchInlineSnapshot(`
     [
       "Isolate the leader",

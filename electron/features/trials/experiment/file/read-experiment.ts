@@ -1,13 +1,13 @@
 import { maxSeed } from '../../../../../shared/model/experiment.ts';
-import { mistake, type Mistake } from '../../../../lib/files/mistakes.ts';
+import { createValidationError, type ValidationError } from '../../../../lib/files/validation-errors.ts';
 import { checkYaml } from '../../../../lib/files/shape/check-yaml.ts';
-import type { Findings } from '../../../../lib/files/shape/findings.ts';
+import type { ValidationFindings } from '../../../../lib/files/shape/findings.ts';
 import { optional, required, section } from '../../../../lib/files/shape/section.ts';
-import { listOf } from '../../../../lib/files/shape/shape.ts';
-import { integer, phrase } from '../../../../lib/files/shape/values.ts';
+import { listShape } from '../../../../lib/files/shape/shape.ts';
+import { integer, phraseShape } from '../../../../lib/files/shape/values.ts';
 import { YamlText } from '../../../../lib/files/yaml-text.ts';
-import { step } from './read-step.ts';
-import { scheduleLimits, waitsOf, type Experiment } from './schedule.ts';
+import { scheduleStepShape } from './read-step.ts';
+import { scheduleLimits, sumWaitsMs, type Experiment } from './schedule.ts';
 
 const maxWaitMinutes = scheduleLimits.waits / 60_000;
 
@@ -15,10 +15,10 @@ const maxWaitMinutes = scheduleLimits.waits / 60_000;
 export const experimentShape = section(
   'an experiment',
   {
-    experiment: required(phrase(200), 'The title.'),
-    description: optional(phrase(2000), '', 'What it shows.'),
+    experiment: required(phraseShape(200), 'The title.'),
+    description: optional(phraseShape(2000), '', 'What it shows.'),
     steps: optional(
-      listOf(step, 'a list of steps', { least: 1, most: scheduleLimits.steps }),
+      listShape(scheduleStepShape, 'a list of steps', { least: 1, most: scheduleLimits.steps }),
       null,
       `The schedule: up to ${scheduleLimits.steps} steps, with ${maxWaitMinutes} minutes of waits in all. They run one after the other while the clients write.`,
     ),
@@ -42,11 +42,11 @@ export const experimentShape = section(
  */
 export interface ExperimentFile {
   readonly experiment: Experiment;
-  readonly mistakes: readonly Mistake[];
+  readonly mistakes: readonly ValidationError[];
 }
 
 /** Whether a file is meant to be an experiment, judging by its name or its keys, even if its YAML is invalid. */
-export function isExperiment(text: string, name: string): boolean {
+export function isExperimentFile(text: string, name: string): boolean {
   if (/\.experiment\.(?:ya?ml|json)$/i.test(name)) return true;
   if (!/\b(?:experiment|steps|seed)["']? ?:/.test(text)) return false;
   const { map } = new YamlText(text);
@@ -63,8 +63,8 @@ const emptyExperiment: Experiment = { title: '', description: '', schedule: { st
 export function readExperiment(text: string): ExperimentFile {
   const yaml = new YamlText(text);
   if (yaml.map?.has('recipe') === true) {
-    const wrongKindError = mistake(
-      yaml.placeOf(null),
+    const wrongKindError = createValidationError(
+      yaml.getPosition(null),
       '',
       'This is a lab file, not an experiment.',
       'Deploy it instead.',
@@ -80,7 +80,7 @@ export function readExperiment(text: string): ExperimentFile {
   return { experiment, mistakes: findings.mistakes.map((one) => ({ ...one, field: '' })) };
 }
 
-function readSchedule(values: typeof experimentShape.blank, findings: Findings): Experiment['schedule'] {
+function readSchedule(values: typeof experimentShape.blank, findings: ValidationFindings): Experiment['schedule'] {
   if (values.steps === null) {
     if (values.seed !== null) return { seed: values.seed, faults: values.faults ?? scheduleLimits.faults.usual };
     findings.refuse(['steps'], ['`steps` is missing.', 'Add a list of steps, or `seed: 1` for random faults.']);
@@ -89,7 +89,7 @@ function readSchedule(values: typeof experimentShape.blank, findings: Findings):
   for (const key of ['seed', 'faults'] as const)
     if (values[key] !== null) findings.refuse([key], [`\`${key}\` cannot be used with \`steps\`.`]);
   const steps = values.steps.slice(0, scheduleLimits.steps).filter((one) => one !== null);
-  if (waitsOf(steps) > scheduleLimits.waits)
+  if (sumWaitsMs(steps) > scheduleLimits.waits)
     findings.refuse(['steps'], [`The waits add up to more than ${maxWaitMinutes} minutes.`]);
   return { steps };
 }

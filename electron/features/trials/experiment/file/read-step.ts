@@ -1,10 +1,15 @@
-import { roleOf } from '../../../../../shared/model/role-words.ts';
-import { shown } from '../../../../../shared/text/printable.ts';
-import { isExtension } from '../../../../lib/files/shape/section.ts';
-import { isNothing, suggest, type Shape, type Spot } from '../../../../lib/files/shape/shape.ts';
-import type { MapTree, Tree } from '../../../../lib/files/shape/tree.ts';
+import { findRole } from '../../../../../shared/model/role-words.ts';
+import { sanitiseInput } from '../../../../../shared/text/printable.ts';
+import { isExtensionKey } from '../../../../lib/files/shape/section.ts';
+import {
+  isEmptyValue,
+  suggestKnownWord,
+  type YamlShape,
+  type ValueLocation,
+} from '../../../../lib/files/shape/shape.ts';
+import type { YamlMapTree, YamlTree } from '../../../../lib/files/shape/tree.ts';
 import type { ScheduleStep } from './schedule.ts';
-import { plainSteps, stepKinds, type ReadStep } from './step-kinds.ts';
+import { plainSteps, stepKinds, type ParsedStep } from './step-kinds.ts';
 
 const plainStepNames = Object.keys(plainSteps) as (keyof typeof plainSteps)[];
 const allStepNames = [...stepKinds.keys(), ...plainStepNames];
@@ -13,7 +18,7 @@ const allStepNames = [...stepKinds.keys(), ...plainStepNames];
  * The parser and schema for one item of an experiment's `steps`: either a single word (`- heal`) or a map
  * (`- wait: 5s`). It reads as much as it can despite errors, and yields null if the kind of step is unclear.
  */
-export const step: Shape<ScheduleStep | null> = {
+export const scheduleStepShape: YamlShape<ScheduleStep | null> = {
   what: 'a step',
   blank: null,
   schema: {
@@ -25,18 +30,18 @@ export const step: Shape<ScheduleStep | null> = {
   read: readStep,
 };
 
-function readStep(tree: Tree, spot: Spot): ScheduleStep | null {
+function readStep(tree: YamlTree, spot: ValueLocation): ScheduleStep | null {
   const refuse = (message: string, fix: string) => {
-    spot.found.unreadable(spot.path, tree.at, [message, fix]);
+    spot.found.reportUnreadable(spot.path, tree.at, [message, fix]);
     return null;
   };
-  const entries = tree.kind === 'map' ? [...tree.entries].filter(([key]) => !isExtension(key)) : [];
+  const entries = tree.kind === 'map' ? [...tree.entries].filter(([key]) => !isExtensionKey(key)) : [];
   const keys = entries.map(([key]) => key);
-  const stepName = tree.kind === 'leaf' && !isNothing(tree) ? tree.text : keys[0];
+  const stepName = tree.kind === 'leaf' && !isEmptyValue(tree) ? tree.text : keys[0];
   if (stepName === undefined) return refuse('This is not a step.', 'Write one such as `- wait: 5s` or `- heal`.');
   const plain = plainStepNames.find((name) => name === stepName);
   if (plain !== undefined) {
-    const isAlone = entries.every(([key, { value }]) => key === plain && isNothing(value));
+    const isAlone = entries.every(([key, { value }]) => key === plain && isEmptyValue(value));
     if (isAlone) return { kind: plain, nodes: [], places: { step: tree.at } };
     return refuse(`\`${plain}\` takes nothing else.`, `Write \`- ${plain}\`.`);
   }
@@ -44,7 +49,7 @@ function readStep(tree: Tree, spot: Spot): ScheduleStep | null {
   const mainKey = keys.includes('link') ? 'link' : (keys.find((key) => stepKinds.has(key)) ?? stepName);
   const kind = stepKinds.get(mainKey);
   if (kind === undefined)
-    return refuse(`"${shown(stepName)}" is not a step.`, suggest(stepName, allStepNames, 'The steps'));
+    return refuse(`"${sanitiseInput(stepName)}" is not a step.`, suggestKnownWord(stepName, allStepNames, 'The steps'));
   if (tree.kind !== 'map') return refuse(`\`${stepName}\` has no value.`, `Write \`- ${stepName}: …\`.`);
   const parsed = kind.read(withoutOtherSteps(tree, kind, spot), spot);
   if (parsed === null) return null;
@@ -53,31 +58,38 @@ function readStep(tree: Tree, spot: Spot): ScheduleStep | null {
 }
 
 /** Reports and removes keys that name another step, which usually means that a `- ` is missing in the YAML. */
-function withoutOtherSteps(tree: MapTree, kind: Shape<ReadStep>, { path, found: findings }: Spot): MapTree {
+function withoutOtherSteps(
+  tree: YamlMapTree,
+  kind: YamlShape<ParsedStep>,
+  { path, found: findings }: ValueLocation,
+): YamlMapTree {
   const entries = new Map(tree.entries);
   for (const [key, { at }] of tree.entries) {
     if (!allStepNames.includes(key) || Object.hasOwn(kind.section?.keys ?? {}, key)) continue;
-    findings.unreadable([...path, key], at, [`\`${key}\` is a step of its own.`, 'Begin its line with `- `.']);
+    findings.reportUnreadable([...path, key], at, [`\`${key}\` is a step of its own.`, 'Begin its line with `- `.']);
     entries.delete(key);
   }
   return { ...tree, entries };
 }
 
-function checkAlias({ as, nodes }: NonNullable<ReadStep>, { path, found: findings }: Spot): void {
+function checkAlias({ as, nodes }: NonNullable<ParsedStep>, { path, found: findings }: ValueLocation): void {
   if (as === undefined) return;
   if (nodes.length !== 1) findings.refuse([...path, 'as'], ['`as` is for a step with one node.']);
   // An alias must not be a role. These two are exempt because files for released versions may use them; the alias then
   // wins over the role.
-  if (roleOf(as) !== undefined && !['replica', 'gateway'].includes(as))
+  if (findRole(as) !== undefined && !['replica', 'gateway'].includes(as))
     findings.refuse([...path, 'as'], [`"${as}" is a role.`, `Write \`as: old-${as}\`.`], 0);
 }
 
 /** Returns the position of the step and of each of its keys in the file, for errors that are found later. */
-function collectPositions(mainKey: string, { path, found: findings }: Spot): NonNullable<ScheduleStep['places']> {
-  const getPosition = (...keys: readonly string[]) => findings.placeOfValue([...path, ...keys]);
+function collectPositions(
+  mainKey: string,
+  { path, found: findings }: ValueLocation,
+): NonNullable<ScheduleStep['places']> {
+  const getPosition = (...keys: readonly string[]) => findings.getValuePosition([...path, ...keys]);
   return {
-    ...Object.fromEntries(findings.keysAt(path).map((key) => [key, getPosition(key)])),
-    ...Object.fromEntries(findings.keysAt([...path, 'with']).map((key) => [`with.${key}`, getPosition('with', key)])),
+    ...Object.fromEntries(findings.listKeys(path).map((key) => [key, getPosition(key)])),
+    ...Object.fromEntries(findings.listKeys([...path, 'with']).map((key) => [`with.${key}`, getPosition('with', key)])),
     step: getPosition(),
     nodes: getPosition(findings.has([...path, 'on']) ? 'on' : mainKey),
   };

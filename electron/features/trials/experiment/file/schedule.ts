@@ -4,9 +4,13 @@ import type { NodeAction } from '../../../../../shared/model/node-action.ts';
 import type { ActionInfo } from '../../../../../shared/model/recipe.ts';
 import type { Setting } from '../../../../../shared/model/request.ts';
 import { actionTitle } from '../../../../../shared/text/action-title.ts';
-import { faultWords, nodeOrRole, partitionWords } from '../../../../../shared/text/link-words.ts';
+import {
+  describeLinkEffect,
+  formatNodeOrRole,
+  describePartitionRequest,
+} from '../../../../../shared/text/link-text.ts';
 import { nodeVerbs } from '../../../../../shared/text/node-verbs.ts';
-import { diskTitle, type DiskFault } from '../../../../../shared/model/disk.ts';
+import { formatDiskFaultTitle, type DiskFault } from '../../../../../shared/model/disk.ts';
 import { upgradeId } from '../../../../../shared/model/recipe.ts';
 
 /**
@@ -16,7 +20,7 @@ import { upgradeId } from '../../../../../shared/model/recipe.ts';
 export const scheduleLimits = { steps: 200, waits: 600_000, faults: { usual: 3, most: 20 } } as const;
 
 /** What a step of an experiment does, without the nodes that it applies to. */
-export type StepWork =
+export type ScheduleStepAction =
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'node'; readonly action: NodeAction }
   /** A network partition. With the shape `groups`, `sizes` says how many of the step's nodes are on each side. */
@@ -33,7 +37,7 @@ export type StepWork =
   | { readonly kind: 'heal' | 'failover' | 'recover' };
 
 /** One step of an experiment's schedule, with its nodes. */
-export type ScheduleStep = StepWork & {
+export type ScheduleStep = ScheduleStepAction & {
   /** Each is the name of a node, a role such as `leader`, or an alias that an earlier step defined with `as`. */
   readonly nodes: readonly string[];
   /** An alias by which later steps can refer to this step's node, whatever role it has by then. */
@@ -54,11 +58,11 @@ export interface Experiment {
 }
 
 /** Returns the total duration of the `wait` steps. */
-export const waitsOf = (steps: readonly ScheduleStep[]): number =>
+export const sumWaitsMs = (steps: readonly ScheduleStep[]): number =>
   steps.reduce((sum, step) => sum + (step.kind === 'wait' ? step.ms : 0), 0);
 
 /** Converts a `partition` step to the `Partition` that it requests. */
-export function partitionOf({ shape, sizes, nodes }: Extract<ScheduleStep, { kind: 'partition' }>): Partition {
+export function toStepPartition({ shape, sizes, nodes }: Extract<ScheduleStep, { kind: 'partition' }>): Partition {
   const remaining = [...nodes];
   return shape === 'groups'
     ? { shape, groups: sizes.map((size) => remaining.splice(0, size)) }
@@ -69,7 +73,7 @@ export function partitionOf({ shape, sizes, nodes }: Extract<ScheduleStep, { kin
  * Expands a `link` step into one fault for each direction of each link.
  * @param allNodes the nodes to use if the step names none
  */
-export function linksOf(step: Extract<ScheduleStep, { kind: 'link' }>, allNodes: readonly string[]): LinkInput[] {
+export function listStepLinks(step: Extract<ScheduleStep, { kind: 'link' }>, allNodes: readonly string[]): LinkInput[] {
   const endpoints = step.nodes.length > 0 ? step.nodes : allNodes;
   return (step.oneWay ? endpoints.slice(0, 1) : endpoints).flatMap((from) =>
     endpoints.flatMap((to) => (to === from ? [] : [{ ...step.fault, from, to }])),
@@ -80,8 +84,8 @@ export function linksOf(step: Extract<ScheduleStep, { kind: 'link' }>, allNodes:
  * Returns a step's title, e.g. `Isolate the leader`, or `Isolate node-1` once its nodes are resolved.
  * @param actions the recipe's actions
  */
-export function stepWords(step: ScheduleStep, actions: readonly Pick<ActionInfo, 'id' | 'title'>[]): string {
-  const nodes = step.nodes.map(nodeOrRole);
+export function describeScheduleStep(step: ScheduleStep, actions: readonly Pick<ActionInfo, 'id' | 'title'>[]): string {
+  const nodes = step.nodes.map(formatNodeOrRole);
   const [first = '', second] = nodes;
   switch (step.kind) {
     case 'wait':
@@ -89,12 +93,12 @@ export function stepWords(step: ScheduleStep, actions: readonly Pick<ActionInfo,
     case 'node':
       return `${nodeVerbs[step.action]} ${first}`;
     case 'disk':
-      return diskTitle(step.fault, first);
+      return formatDiskFaultTitle(step.fault, first);
     case 'partition':
-      return `${partitionWords(partitionOf(step))}${describeScope(step)}`;
+      return `${describePartitionRequest(toStepPartition(step))}${describeScope(step)}`;
     case 'link': {
       const pair = step.oneWay ? `Link from ${first} to ${second}` : `Link between ${first} and ${second}`;
-      return `${second === undefined ? 'All links' : pair}${describeScope(step.fault)}: ${faultWords(step.fault)}`;
+      return `${second === undefined ? 'All links' : pair}${describeScope(step.fault)}: ${describeLinkEffect(step.fault)}`;
     }
     case 'action': {
       const title = actionTitle(

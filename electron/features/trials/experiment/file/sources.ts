@@ -2,10 +2,10 @@ import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { LabError } from '../../../../../shared/errors.ts';
 import type { ExperimentCard, ExperimentSource } from '../../../../../shared/model/experiment.ts';
-import { readText, readTextFile } from '../../../../lib/files/read-text-file.ts';
+import { decodeUserFile, readTextFile } from '../../../../lib/files/read-text-file.ts';
 import { didYouMean } from '../../../../lib/did-you-mean.ts';
 import { packageRoot } from '../../../../lib/package-root.ts';
-import { shorten } from '../../../../core/requests/read-settings.ts';
+import { truncateUserInput } from '../../../../core/requests/read-settings.ts';
 import { readExperiment, type ExperimentFile } from './read-experiment.ts';
 import { scheduleLimits } from './schedule.ts';
 
@@ -21,7 +21,7 @@ export interface NamedExperiment extends ExperimentFile {
 }
 
 /** Returns the paths of the built-in experiments, by name. */
-export function shippedExperiments(): ReadonlyMap<string, string> {
+export function listBuiltInExperimentPaths(): ReadonlyMap<string, string> {
   const files = readdirSync(builtInFolder)
     .filter((file) => file.endsWith(fileSuffix))
     .toSorted();
@@ -29,12 +29,12 @@ export function shippedExperiments(): ReadonlyMap<string, string> {
 }
 
 /** Reads all built-in experiments. */
-export async function readShipped(): Promise<readonly NamedExperiment[]> {
-  return Promise.all([...shippedExperiments().keys()].map((shipped) => readSource({ shipped })));
+export async function readBuiltInExperiments(): Promise<readonly NamedExperiment[]> {
+  return Promise.all([...listBuiltInExperimentPaths().keys()].map((shipped) => readExperimentSource({ shipped })));
 }
 
 /** Returns the summary of an experiment that lists show. */
-export const cardOf = ({ name, experiment: { title, description } }: NamedExperiment): ExperimentCard => ({
+export const toExperimentCard = ({ name, experiment: { title, description } }: NamedExperiment): ExperimentCard => ({
   name,
   title,
   description,
@@ -45,7 +45,7 @@ export const cardOf = ({ name, experiment: { title, description } }: NamedExperi
  * built-in experiment.
  * @throws LabError 'input/unknown' with the most similar name | 'input/invalid' if the file is not text
  */
-export async function readSource(source: ExperimentSource): Promise<NamedExperiment> {
+export async function readExperimentSource(source: ExperimentSource): Promise<NamedExperiment> {
   if ('seed' in source) {
     const schedule = { seed: source.seed, faults: scheduleLimits.faults.usual };
     const description = 'Faults that are drawn from a seed, each with a failover and a recovery.';
@@ -58,20 +58,20 @@ export async function readSource(source: ExperimentSource): Promise<NamedExperim
   }
   if ('content' in source) {
     const file = basename(source.fileName);
-    const { text } = readText(Buffer.from(source.content, 'base64'), `the experiment ${file}`);
+    const { text } = decodeUserFile(Buffer.from(source.content, 'base64'), `the experiment ${file}`);
     return { ...readExperiment(text), name: file.replace(/(?:\.experiment)?\.\w+$/, ''), file };
   }
-  const path = shippedExperiments().get(source.shipped);
-  if (path === undefined) throw unknownExperiment(source.shipped);
+  const path = listBuiltInExperimentPaths().get(source.shipped);
+  if (path === undefined) throw createUnknownExperimentError(source.shipped);
   const { text } = await readTextFile(path, 'the experiment');
   return { ...readExperiment(text), name: source.shipped, file: basename(path) };
 }
 
 /** Creates the error for a name that no built-in experiment has. */
-export function unknownExperiment(name: string): LabError {
-  const names = [...shippedExperiments().keys()];
+export function createUnknownExperimentError(name: string): LabError {
+  const names = [...listBuiltInExperimentPaths().keys()];
   const suggestion = didYouMean(name, names);
-  return new LabError('input/unknown', `There is no experiment "${shorten(name)}".`, {
+  return new LabError('input/unknown', `There is no experiment "${truncateUserInput(name)}".`, {
     field: 'experiment',
     fix: suggestion === null ? `Available: ${names.join(', ')}.` : `Did you mean ${suggestion}?`,
   });

@@ -1,16 +1,28 @@
 import { linkAmounts, partitionShapes } from '../../../../../shared/model/link.ts';
 import type { NodeAction } from '../../../../../shared/model/node-action.ts';
-import { shown } from '../../../../../shared/text/printable.ts';
-import { onlyWritten, optional, required, section, type Written } from '../../../../lib/files/shape/section.ts';
-import { listOf, mapped, refined, shortOrLong, suggest } from '../../../../lib/files/shape/shape.ts';
-import type { Section, Shape, Spot } from '../../../../lib/files/shape/shape.ts';
-import { amount, phrase, settingValues, truth } from '../../../../lib/files/shape/values.ts';
+import { sanitiseInput } from '../../../../../shared/text/printable.ts';
+import {
+  pickWrittenValues,
+  optional,
+  required,
+  section,
+  type WrittenValues,
+} from '../../../../lib/files/shape/section.ts';
+import {
+  listShape,
+  transformShape,
+  refineShape,
+  shortOrLong,
+  suggestKnownWord,
+} from '../../../../lib/files/shape/shape.ts';
+import type { SectionDefinition, YamlShape, ValueLocation } from '../../../../lib/files/shape/shape.ts';
+import { amountShape, phraseShape, settingValues, booleanShape } from '../../../../lib/files/shape/values.ts';
 import { didYouMean } from '../../../../lib/did-you-mean.ts';
-import { scheduleLimits, type ScheduleStep, type StepWork } from './schedule.ts';
-import { slowDisk } from '../../../../../shared/model/disk.ts';
+import { scheduleLimits, type ScheduleStep, type ScheduleStepAction } from './schedule.ts';
+import { slowDiskLimits } from '../../../../../shared/model/disk.ts';
 
 /** A parsed step of an experiment, without its positions in the file. Null if it is unclear what it does. */
-export type ReadStep = (StepWork & Pick<ScheduleStep, 'nodes' | 'as'>) | null;
+export type ParsedStep = (ScheduleStepAction & Pick<ScheduleStep, 'nodes' | 'as'>) | null;
 
 /** Reports a validation error in the value of one of the step's keys. */
 type ReportError = (key: string, message: string, fix?: string) => null;
@@ -19,24 +31,28 @@ type ReportError = (key: string, message: string, fix?: string) => null;
  * Defines the schema and parser of one kind of step, which is identified by its first key.
  * @param convert receives the values that are present and valid
  */
-function defineStepKind<K extends Section['keys']>(
+function defineStepKind<K extends SectionDefinition['keys']>(
   keys: K,
-  convert: (values: Written<ReturnType<typeof section<K>>['blank']>, refuse: ReportError, spot: Spot) => ReadStep,
-): Shape<ReadStep> {
-  return refined(section(`a step with \`${Object.keys(keys)[0]}\``, keys), null, (values, spot) => {
+  convert: (
+    values: WrittenValues<ReturnType<typeof section<K>>['blank']>,
+    refuse: ReportError,
+    spot: ValueLocation,
+  ) => ParsedStep,
+): YamlShape<ParsedStep> {
+  return refineShape(section(`a step with \`${Object.keys(keys)[0]}\``, keys), null, (values, spot) => {
     const refuse: ReportError = (key, message, fix) => {
       spot.found.refuse([...spot.path, key], [message, fix], 0);
       return null;
     };
-    const written = onlyWritten(values, spot);
+    const written = pickWrittenValues(values, spot);
     const parsed = convert(written, refuse, spot);
     const { as } = written as { readonly as?: string };
     return parsed === null || as === undefined ? parsed : { ...parsed, as };
   });
 }
 
-const node: Shape<string> = {
-  ...phrase(63),
+const node: YamlShape<string> = {
+  ...phraseShape(63),
   what: 'node',
   schema: { type: 'string', examples: ['leader', 'follower', 'node-1'] },
 };
@@ -45,29 +61,29 @@ const splitNodeNames = (names: string): readonly string[] => names.match(/[^ ,]+
 
 /** A YAML list of nodes, or a string with spaces or commas between them. */
 const nodes = shortOrLong(
-  mapped(phrase(200), splitNodeNames),
-  mapped(listOf(phrase(200), 'a list of nodes'), (all) => all.flatMap(splitNodeNames)),
+  transformShape(phraseShape(200), splitNodeNames),
+  transformShape(listShape(phraseShape(200), 'a list of nodes'), (all) => all.flatMap(splitNodeNames)),
 );
 
 const as = optional(
-  phrase(63),
+  phraseShape(63),
   null,
-  'A name by which later steps mean the node of this step, whatever role it has then.',
+  'A name by which later steps can refer to the node of this step, whatever role it has by then.',
 );
-const network = optional(phrase(200), null, 'Only in this network, e.g. `mgmt`.');
-const delay = amount({ ...linkAmounts.delay, needsUnit: true });
+const network = optional(phraseShape(200), null, 'Only in this network, e.g. `mgmt`.');
+const delay = amountShape({ ...linkAmounts.delay, needsUnit: true });
 
 const wait = defineStepKind(
   {
     wait: required(
-      amount({ unit: 'ms', min: 0, max: scheduleLimits.waits, fractions: true, needsUnit: true }),
+      amountShape({ unit: 'ms', min: 0, max: scheduleLimits.waits, fractions: true, needsUnit: true }),
       'Lets the clients write for this time, e.g. `5s`.',
     ),
   },
   ({ wait: ms }) => (ms === undefined ? null : { kind: 'wait', ms, nodes: [] }),
 );
 
-const shapeOrSides = shortOrLong(phrase(1000), listOf(nodes, 'a list of sides'));
+const shapeOrSides = shortOrLong(phraseShape(1000), listShape(nodes, 'a list of sides'));
 
 const partition = defineStepKind(
   {
@@ -77,7 +93,7 @@ const partition = defineStepKind(
         what: `${partitionShapes.map((shape) => `\`${shape}\``).join(', ')}, or a list of sides`,
         schema: { anyOf: [{ enum: partitionShapes }, shapeOrSides.schema] },
       },
-      'Splits the lab, and replaces the earlier cuts. `ring` needs four members. With sides, e.g. `[node-1, [node-2, node-3]]`, the members that are not named form one more.',
+      'Splits the lab, and replaces the earlier cuts. `ring` needs four members. With sides, e.g. `[node-1, [node-2, node-3]]`, the members that are not named form one more side.',
     ),
     on: optional(node, null, 'The node of `isolate`, `bridge` or `one-way`. Default: `leader`.'),
     as,
@@ -89,7 +105,11 @@ const partition = defineStepKind(
     const shape = partitionShapes.find((name) => name === given);
     if (shape !== undefined && shape !== 'ring') return { ...common, shape, sizes: [], nodes: [on ?? 'leader'] };
     if (shape === undefined && typeof given === 'string' && didYouMean(given, partitionShapes) !== null)
-      return refuse('partition', `"${shown(given)}" is not a shape.`, suggest(given, partitionShapes, 'The shapes'));
+      return refuse(
+        'partition',
+        `"${sanitiseInput(given)}" is not a shape.`,
+        suggestKnownWord(given, partitionShapes, 'The shapes'),
+      );
     if (on !== undefined) refuse('on', '`on` is for the shapes isolate, bridge and one-way.');
     if (shape !== undefined) return { ...common, shape, sizes: [], nodes: [] };
     // A string has the syntax of the command line, where spaces separate the sides: `node-1 node-2,node-3`.
@@ -108,12 +128,12 @@ const link = defineStepKind(
     ),
     delay: optional(delay, null, 'In each direction, e.g. `50ms`.'),
     jitter: optional(delay, null, 'How much the delay varies. At most `delay`.'),
-    loss: optional(amount(linkAmounts.loss), null, 'The share of the packets that are dropped.'),
-    rate: optional(amount(linkAmounts.rate), null, 'The most that passes, e.g. `1mbit`.'),
-    cut: optional(truth, null, 'Drops all packets.'),
-    port: optional(amount(linkAmounts.port), null, 'Only this TCP or UDP port.'),
+    loss: optional(amountShape(linkAmounts.loss), null, 'The share of the packets that are dropped.'),
+    rate: optional(amountShape(linkAmounts.rate), null, 'The bandwidth limit, e.g. `1mbit`.'),
+    cut: optional(booleanShape, null, 'Drops all packets.'),
+    port: optional(amountShape(linkAmounts.port), null, 'Only this TCP or UDP port.'),
     network,
-    oneWay: optional(truth, null, 'Only from the first node to the second.'),
+    oneWay: optional(booleanShape, null, 'Only from the first node to the second.'),
   },
   (values, refuse, { path, found }) => {
     const { link: endpoints, delay: delayMs = 0, jitter: jitterMs, loss = 0, rate: rateKbit, port, network } = values;
@@ -133,7 +153,7 @@ const link = defineStepKind(
 const action = defineStepKind(
   {
     do: required(
-      { ...phrase(63), what: 'action', schema: { $ref: '#/$defs/action' } },
+      { ...phraseShape(63), what: 'action', schema: { $ref: '#/$defs/action' } },
       'Runs an action of the recipe.',
     ),
     on: optional(node, null, 'The node of the action, if it needs one.'),
@@ -147,7 +167,7 @@ const action = defineStepKind(
 const kill = defineStepKind(
   {
     kill: required(node, 'The same as `quorate kill`.'),
-    power: optional(truth, null, 'As a power failure: what was not synced is lost.'),
+    power: optional(booleanShape, null, 'As a power failure: what was not synced is lost.'),
     as,
   },
   ({ kill: name, power }) => {
@@ -161,11 +181,15 @@ const kill = defineStepKind(
 const disk = defineStepKind(
   {
     disk: required(node, 'The same as `quorate disk`. `heal` ends its faults.'),
-    slow: optional(amount({ ...slowDisk, needsUnit: true }), null, 'Each sync takes this much longer, e.g. `300ms`.'),
-    full: optional(truth, null, 'No file of the servers can grow.'),
-    errors: optional(truth, null, 'Each sync fails.'),
+    slow: optional(
+      amountShape({ ...slowDiskLimits, needsUnit: true }),
+      null,
+      'Each sync takes this much longer, e.g. `300ms`.',
+    ),
+    full: optional(booleanShape, null, 'No file of the servers can grow.'),
+    errors: optional(booleanShape, null, 'Each sync fails.'),
     wipe: optional(
-      truth,
+      booleanShape,
       null,
       'Erases the data of its servers. `recover`, or the end of the experiment, replaces the node.',
     ),
@@ -206,7 +230,7 @@ const defineNodeStep = (key: string, action: NodeAction) =>
   });
 
 /** The schema and parser of each kind of experiment step that is written as a map, by its identifying key. */
-export const stepKinds: ReadonlyMap<string, Shape<ReadStep>> = new Map([
+export const stepKinds: ReadonlyMap<string, YamlShape<ParsedStep>> = new Map([
   ['wait', wait],
   ['partition', partition],
   ['link', link],
@@ -218,8 +242,8 @@ export const stepKinds: ReadonlyMap<string, Shape<ReadStep>> = new Map([
 
 /** The steps that are written as a single word, each with its help text. */
 export const plainSteps = {
-  heal: 'Puts the links back as they were before the experiment, and ends its faults of disks.',
+  heal: 'Restores the links to their state before the experiment, and ends its disk faults.',
   failover:
-    'Where a person promotes: if the leader is down or has no majority on its side, promotes the best standby on the largest other side. Elsewhere: waits until a client on the largest side can write.',
+    'With manual failover: if the leader is down or has no majority on its side, promotes the best standby on the largest other side. With automatic failover: waits until a client on the largest side can write.',
   recover: 'Ends all faults, waits until all servers are back, and makes an old primary follow the new one.',
 } as const;

@@ -1,10 +1,10 @@
-import { allEnded } from '../../../../lib/all-ended.ts';
-import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
-import { shapeOf } from '../../scripted/shape.ts';
-import { mustRun, stopServices } from '../../scripted/services.ts';
-import { CanaryClient, printedBy } from '../../scripted/canary-client.ts';
-import { tryFaults, writtenLab } from '../writing/faults.ts';
-import { lackWords } from '../writing/judge.ts';
+import { waitForAll } from '../../../../lib/wait-for-all.ts';
+import { buildCheck, type FolderCase, type FolderCaseContext } from '../case.ts';
+import { getLabShape } from '../../scripted/lab-shape.ts';
+import { runScriptOrThrow, stopServices } from '../../scripted/services.ts';
+import { CanaryClient, formatScriptOutput } from '../../scripted/canary-client.ts';
+import { runFaultsAndRecover, prepareLabWithWrite } from '../writing/faults.ts';
+import { describeNodesMissingWrite } from '../writing/judge-fault.ts';
 
 /** The recipe-test cases that verify the recipe's test client (its `canary` scripts), on which all later cases rely. */
 export const canaryCases: readonly FolderCase[] = [
@@ -12,13 +12,17 @@ export const canaryCases: readonly FolderCase[] = [
   { id: 'canary/stopped', title: 'With all servers stopped, no write is acknowledged', quick: true, run: tryStopped },
 ];
 
-async function tryWrites(context: FolderTrying): Promise<void> {
-  const client = await writtenLab(context, shapeOf(context.recipe));
+async function tryWrites(context: FolderCaseContext): Promise<void> {
+  const client = await prepareLabWithWrite(context, getLabShape(context.recipe));
   const { lab } = client;
   const check = (what: string, claimed: string, failure: string | null) =>
-    context.report(checkOf(what, claimed, failure, client.lastFailure));
+    context.report(buildCheck(what, claimed, failure, client.lastFailure));
   if (client.canary.prepare !== null)
-    check('prepare, a second time', 'it succeeds', (await client.succeed('prepare')) === null ? 'it fails' : null);
+    check(
+      'prepare, a second time',
+      'it succeeds',
+      (await client.runUntilSuccess('prepare')) === null ? 'it fails' : null,
+    );
   for (const node of lab.usable)
     check(`write from ${node}`, 'all copies get it', await describeUnstoredWrite(client, await client.write([node])));
 
@@ -31,10 +35,10 @@ async function tryWrites(context: FolderTrying): Promise<void> {
     check(
       'probe',
       'it succeeds',
-      (await client.succeed('probe', () => getProbeVariables(client))) === null ? 'it fails' : null,
+      (await client.runUntilSuccess('probe', () => getProbeVariables(client))) === null ? 'it fails' : null,
     );
 
-  const otherClient = await writtenLab(context, shapeOf(context.recipe));
+  const otherClient = await prepareLabWithWrite(context, getLabShape(context.recipe));
   check('remove, twice', 'only the writes of its drill are gone', await describeFailedRemoval(client, otherClient));
 }
 
@@ -45,11 +49,11 @@ function getProbeVariables({ lab, roles }: CanaryClient): { readonly server: str
 }
 
 /** Checks that the `has` script reports a number that was never written as absent, on every node. */
-async function tryUnwritten({ report }: FolderTrying, client: CanaryClient, n: number): Promise<void> {
+async function tryUnwritten({ report }: FolderCaseContext, client: CanaryClient, n: number): Promise<void> {
   for (const node of client.lab.usable) {
     const result = await client.run('has', node, { n });
-    const details = printedBy('canary.has', node, result);
-    const check = checkOf(`has on ${node}, for another number`, 'no', result.exitCode === 0 ? 'yes' : null, details);
+    const details = formatScriptOutput('canary.has', node, result);
+    const check = buildCheck(`has on ${node}, for another number`, 'no', result.exitCode === 0 ? 'yes' : null, details);
     // Output on stderr earns a warning, because drills take it to mean that the replica cannot be read.
     const isNoisy = check.result === 'passed' && result.stderr.trim() !== '';
     report(isNoisy ? { ...check, happened: 'no, but with errors on stderr', result: 'warning', details } : check);
@@ -58,8 +62,8 @@ async function tryUnwritten({ report }: FolderTrying, client: CanaryClient, n: n
 
 async function describeUnstoredWrite(client: CanaryClient, n: number | null): Promise<string | null> {
   if (n === null) return 'it fails';
-  const nodesMissingWrite = await client.lacking(n);
-  if (nodesMissingWrite.length > 0) return `it was acknowledged, but ${lackWords(nodesMissingWrite)}`;
+  const nodesMissingWrite = await client.findNodesMissingWrite(n);
+  if (nodesMissingWrite.length > 0) return `it was acknowledged, but ${describeNodesMissingWrite(nodesMissingWrite)}`;
   client.rows.add(n);
   return null;
 }
@@ -76,21 +80,21 @@ function describeWrongList(
 }
 
 async function describeFailedRemoval(client: CanaryClient, otherClient: CanaryClient): Promise<string | null> {
-  if ((await client.succeed('remove')) === null) return 'it fails';
-  if ((await client.succeed('remove')) === null) return 'it fails if there are none';
-  if (!(await client.lab.until(client.timeout, async () => (await client.list())?.size === 0)))
+  if ((await client.runUntilSuccess('remove')) === null) return 'it fails';
+  if ((await client.runUntilSuccess('remove')) === null) return 'it fails if there are none';
+  if (!(await client.lab.waitUntil(client.timeoutMs, async () => (await client.list())?.size === 0)))
     return 'list fails, or still has them';
-  return (await otherClient.lostRows()) === 0 ? null : 'those of another drill are gone, too';
+  return (await otherClient.countLostRows()) === 0 ? null : 'those of another drill are gone, too';
 }
 
 /** Checks that writes and probes fail from every node while all servers are stopped. */
-async function tryStopped(context: FolderTrying): Promise<void> {
+async function tryStopped(context: FolderCaseContext): Promise<void> {
   const { recipe, bench, report } = context;
-  const client = await writtenLab(context, shapeOf(recipe));
+  const client = await prepareLabWithWrite(context, getLabShape(recipe));
   const { lab } = client;
   const server = getProbeVariables(client);
   const services = recipe.services.map(({ name }) => name);
-  await tryFaults(context, client, async () => {
+  await runFaultsAndRecover(context, client, async () => {
     if (services.length > 0) await stopServices(lab, lab.usable, services);
     else await killServers(context, client);
     const names = (['write', 'probe', 'probeFollower'] as const).filter((name) => client.canary[name] != null);
@@ -99,7 +103,12 @@ async function tryStopped(context: FolderTrying): Promise<void> {
         lab.usable.map(async (node) => {
           const result = await client.run(name, node, name === 'write' ? { n: client.next() } : server);
           const failure = result.exitCode === 0 ? 'it succeeds' : null;
-          return checkOf(`${name} from ${node}`, 'it fails', failure, printedBy(`canary.${name}`, node, result));
+          return buildCheck(
+            `${name} from ${node}`,
+            'it fails',
+            failure,
+            formatScriptOutput(`canary.${name}`, node, result),
+          );
         }),
       ),
     );
@@ -111,12 +120,12 @@ async function tryStopped(context: FolderTrying): Promise<void> {
 }
 
 /** Kills the servers on all nodes, for recipes without services. Nothing restarts them afterwards. */
-async function killServers({ recipe }: FolderTrying, { lab }: CanaryClient): Promise<void> {
+async function killServers({ recipe }: FolderCaseContext, { lab }: CanaryClient): Promise<void> {
   for (const { id, kill, user } of recipe.databases) {
     if (kill === null) continue;
     const killOn = async (node: string) => {
-      await mustRun(lab, node, `kill of ${id}`, { text: kill, user, kind: 'node' });
+      await runScriptOrThrow(lab, node, `kill of ${id}`, { text: kill, user, kind: 'node' });
     };
-    await allEnded(lab.usable.map(killOn));
+    await waitForAll(lab.usable.map(killOn));
   }
 }

@@ -1,18 +1,18 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { linkLimits } from '../../../../../shared/model/link.ts';
-import { tallyOf } from '../../../../../shared/verdict/quorum.ts';
-import { allEnded } from '../../../../lib/all-ended.ts';
+import { getTally } from '../../../../../shared/verdict/quorum.ts';
+import { waitForAll } from '../../../../lib/wait-for-all.ts';
 import {
-  effectOf,
-  mainDatabase,
+  getActionEffect,
+  getMainDatabase,
   type FileAction,
   type RecipeFile,
 } from '../../../../core/recipe-folders/format/recipe-file.ts';
-import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
-import { shapeOf, type Shape } from '../../scripted/shape.ts';
+import { buildCheck, type FolderCase, type FolderCaseContext } from '../case.ts';
+import { getLabShape, type LabShape } from '../../scripted/lab-shape.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { writtenLab } from '../writing/faults.ts';
-import { writeDuring } from '../../scripted/writes.ts';
+import { prepareLabWithWrite } from '../writing/faults.ts';
+import { writeDuringChange } from '../../scripted/concurrent-writes.ts';
 import { holdCases } from './hold.ts';
 
 /**
@@ -37,7 +37,7 @@ interface RiskyChange {
  */
 export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
   if (recipe.nodes.default === 1) return [];
-  const { words, leaderless, promotedBy } = mainDatabase(recipe);
+  const { words, leaderless, promotedBy } = getMainDatabase(recipe);
   const stalled = `while one ${words.follower} is stalled`;
   const actions = recipe.actions.map((action): FolderCase => ({
     id: `data/do-${action.id}`,
@@ -61,10 +61,10 @@ export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
   ];
 }
 
-async function tryAction(context: FolderTrying, action: FileAction): Promise<void> {
+async function tryAction(context: FolderCaseContext, action: FileAction): Promise<void> {
   const { recipe, bench } = context;
-  const shape = shapeOf(recipe);
-  const effect = effectOf(recipe, action);
+  const shape = getLabShape(recipe);
+  const effect = getActionEffect(recipe, action);
   const buildAttempt = ({ lab }: CanaryClient, node: string): RiskyChange => {
     const on = action.on === 'node' ? { node } : {};
     return {
@@ -80,34 +80,34 @@ async function tryAction(context: FolderTrying, action: FileAction): Promise<voi
   if (!wasRefused) return bench.discard();
   // The guard refused, so the action's steps have not run. Repeat it without a stall, to check that they preserve the
   // writes that arrive meanwhile.
-  const client = await writtenLab(context, shape);
+  const client = await prepareLabWithWrite(context, shape);
   const node = client.roles.pick('follower');
   if (!(await tryChange(context, { client, node, written: [], isStalled: false }, buildAttempt(client, node))))
     await bench.discard();
 }
 
-async function tryRemoval(context: FolderTrying, role: 'leader' | 'follower'): Promise<void> {
+async function tryRemoval(context: FolderCaseContext, role: 'leader' | 'follower'): Promise<void> {
   const { recipe, bench } = context;
-  const stall = await stallFollower(context, shapeOf(recipe, Math.max(recipe.nodes.default, recipe.nodes.min + 1)));
+  const stall = await stallFollower(context, getLabShape(recipe, Math.max(recipe.nodes.default, recipe.nodes.min + 1)));
   if (stall === null) return;
   const { lab, roles } = stall.client;
   const node = role === 'leader' ? roles.pick('leader') : stall.node;
   const run = () => lab.perform((backend) => backend.call('member.remove', { lab: lab.name, node, force: false }));
-  if (!(await tryChange(context, stall, { what: `remove ${roles.named(node)}`, run }))) await bench.discard();
+  if (!(await tryChange(context, stall, { what: `remove ${roles.formatNode(node)}`, run }))) await bench.discard();
 }
 
 /** Tests the recipe's claim `choosesNewest`: that its failover manager promotes the most up-to-date replica. */
-async function tryFailover(context: FolderTrying): Promise<void> {
+async function tryFailover(context: FolderCaseContext): Promise<void> {
   const { recipe, bench, report, note } = context;
-  const stall = await stallFollower(context, shapeOf(recipe));
+  const stall = await stallFollower(context, getLabShape(recipe));
   if (stall === null) return;
   const { client, node, written } = stall;
   const { lab, roles } = client;
   const leader = roles.pick('leader');
   const others = lab.usable.filter((one) => one !== node && one !== leader);
-  const isReplicated = async () => (await client.having(written.at(-1) ?? 0, others)).length > 0;
-  const what = `kill ${roles.named(leader)} while ${node} is stalled`;
-  if (!(await lab.until(client.timeout, isReplicated)))
+  const isReplicated = async () => (await client.findNodesWithWrite(written.at(-1) ?? 0, others)).length > 0;
+  const what = `kill ${roles.formatNode(leader)} while ${node} is stalled`;
+  if (!(await lab.waitUntil(client.timeoutMs, isReplicated)))
     report({
       what,
       claimed: 'the newest copy is promoted',
@@ -118,7 +118,7 @@ async function tryFailover(context: FolderTrying): Promise<void> {
     note(what);
     await lab.act('kill', [leader]);
     const failure = (await client.write()) === null ? 'no write works' : await describeLostWrites(client, written);
-    report(checkOf(what, 'the newest copy is promoted', failure, client.lastFailure));
+    report(buildCheck(what, 'the newest copy is promoted', failure, client.lastFailure));
   }
   await bench.discard();
 }
@@ -138,17 +138,17 @@ interface StalledFollower {
  * @returns null if the engine does not support link faults
  * @throws LabError 'command/failed' if no write is acknowledged
  */
-async function stallFollower(context: FolderTrying, shape: Shape): Promise<StalledFollower | null> {
-  const client = await writtenLab(context, shape);
+async function stallFollower(context: FolderCaseContext, shape: LabShape): Promise<StalledFollower | null> {
+  const client = await prepareLabWithWrite(context, shape);
   const { lab, roles } = client;
   const node = roles.pick('follower');
   const others = lab.usable.filter((one) => one !== node);
-  const port = mainDatabase(context.recipe).ports?.peers;
+  const port = getMainDatabase(context.recipe).ports?.peers;
   const fault = { delayMs: linkLimits.delayMs, loss: 0, ...(port === undefined ? {} : { port }) };
   const links = (roles.leader === null ? others : [roles.leader]).map((from) => ({ ...fault, from, to: node }));
   context.note(`stalling ${node}`);
   try {
-    await lab.setLinks({ links: links });
+    await lab.setLinks({ links });
   } catch (error) {
     if (!(error instanceof LabError) || !['input/invalid', 'engine/refused'].includes(error.code)) throw error;
     context.report({
@@ -171,7 +171,7 @@ async function stallFollower(context: FolderTrying, shape: Shape): Promise<Stall
  * @returns whether Quorate refused the change
  */
 async function tryChange(
-  context: FolderTrying,
+  context: FolderCaseContext,
   { client, node, written, isStalled }: StalledFollower,
   attempt: RiskyChange,
 ): Promise<boolean> {
@@ -191,16 +191,23 @@ async function tryChange(
     }
   };
   const heal = async () => {
-    await lab.until(maxStallMs[mainDatabase(context.recipe).kind] * lab.factor, () => changeState.isOver === true);
+    await lab.waitUntil(
+      maxStallMs[getMainDatabase(context.recipe).kind] * lab.factor,
+      () => changeState.isOver === true,
+    );
     await lab.repair();
   };
-  const concurrentWrites = await writeDuring(client, node, async () => void (await allEnded([change(), heal()])));
-  await lab.until(client.timeout, () => lab.isSteady);
+  const concurrentWrites = await writeDuringChange(
+    client,
+    node,
+    async () => void (await waitForAll([change(), heal()])),
+  );
+  await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
   const failure = await describeLostWrites(client, [...client.rows, ...written, ...concurrentWrites]);
   const wasRefused = changeState.failure?.code.startsWith('input/') === true;
   const outcome = wasRefused ? 'refused' : changeState.failure === undefined ? 'done' : 'it fails';
   const details = [changeState.failure?.message ?? [], client.lastFailure].flat();
-  const check = checkOf(what, 'no acknowledged write is lost', failure, details);
+  const check = buildCheck(what, 'no acknowledged write is lost', failure, details);
   if (failure === null) context.report({ ...check, happened: `${outcome}; all writes are kept` });
   else context.report(attempt.mayLose === true ? { ...check, result: 'warning' } : check);
   return wasRefused;
@@ -211,9 +218,9 @@ async function tryChange(
  * any side has it.
  */
 async function describeLostWrites(client: CanaryClient, acknowledged: readonly number[]): Promise<string | null> {
-  const { state, leaders } = tallyOf(client.roles.database);
-  if (state !== 'split') return client.whyNotListed(acknowledged);
+  const { state, leaders } = getTally(client.roles.database);
+  if (state !== 'split') return client.describeUnlistedWrites(acknowledged);
   let lost = 0;
-  for (const n of acknowledged) if ((await client.having(n, leaders)).length === 0) lost++;
+  for (const n of acknowledged) if ((await client.findNodesWithWrite(n, leaders)).length === 0) lost++;
   return lost === 0 ? null : `it has lost ${lost} of ${acknowledged.length} acknowledged writes`;
 }

@@ -1,12 +1,12 @@
-import { diskFaultsKey, diskTitle, type DiskFault } from '../../../../../shared/model/disk.ts';
+import { diskFaultsKey, formatDiskFaultTitle, type DiskFault } from '../../../../../shared/model/disk.ts';
 import type { RecipeInfo } from '../../../../../shared/model/recipe.ts';
-import { checkOf, type Case, type Trying } from '../case.ts';
-import { shapeOf } from '../../scripted/shape.ts';
+import { buildCheck, type RecipeTestCase, type CaseContext } from '../case.ts';
+import { getLabShape } from '../../scripted/lab-shape.ts';
 import { followAdvice } from '../troubles/follow-advice.ts';
-import { User } from '../../scripted/user.ts';
+import { SimulatedUser } from '../../scripted/simulated-user.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { writtenLab } from '../writing/faults.ts';
-import { lostWords } from '../writing/judge.ts';
+import { prepareLabWithWrite } from '../writing/faults.ts';
+import { describeLostWriteCount } from '../writing/judge-fault.ts';
 
 const persistentFaults: Readonly<Record<string, DiskFault>> = {
   slow: { is: 'bad', slowMs: 300 },
@@ -18,10 +18,10 @@ const persistentFaults: Readonly<Record<string, DiskFault>> = {
  * Returns a recipe-test case for each disk fault that the recipe supports. Each injects the fault on a follower,
  * follows the suggested repair, and checks that no write is lost.
  */
-export function diskCases({ disk, canResize }: RecipeInfo): readonly Case[] {
-  const buildCase = (name: string, fault: DiskFault): Case => ({
+export function diskCases({ disk, canResize }: RecipeInfo): readonly RecipeTestCase[] {
+  const buildCase = (name: string, fault: DiskFault): RecipeTestCase => ({
     id: `operations/disk-${name}`,
-    title: diskTitle(fault, 'one node'),
+    title: formatDiskFaultTitle(fault, 'one node'),
     run: (context) => tryFault(context, fault),
   });
   const power = { id: 'operations/power', title: 'Cut the power of a node, and start it', run: tryPower };
@@ -34,11 +34,11 @@ export function diskCases({ disk, canResize }: RecipeInfo): readonly Case[] {
 }
 
 async function breakFollowerDisk(
-  context: Trying,
+  context: CaseContext,
   fault: DiskFault,
 ): Promise<{ readonly client: CanaryClient; readonly node: string }> {
-  const defaultShape = shapeOf(context.recipe);
-  const client = await writtenLab(
+  const defaultShape = getLabShape(context.recipe);
+  const client = await prepareLabWithWrite(
     context,
     fault.is === 'wipe'
       ? defaultShape
@@ -46,7 +46,7 @@ async function breakFollowerDisk(
   );
   const { lab, roles } = client;
   const node = roles.followers[0] ?? lab.members.find((one) => one !== roles.leader) ?? '';
-  context.note(diskTitle(fault, node));
+  context.note(formatDiskFaultTitle(fault, node));
   await lab.perform((backend) => backend.call('disk.break', { lab: lab.name, nodes: [node], fault }));
   return { client, node };
 }
@@ -55,41 +55,45 @@ async function breakFollowerDisk(
  * Checks that writes continue during a disk fault on a follower, that a warning names the node, and that the repair
  * works.
  */
-async function tryFault(context: Trying, fault: DiskFault): Promise<void> {
+async function tryFault(context: CaseContext, fault: DiskFault): Promise<void> {
   const { report, bench } = context;
   const { client, node } = await breakFollowerDisk(context, fault);
   const { lab } = client;
   const writeDuringFault = await client.write(lab.members.filter((one) => one !== node));
   report(
-    checkOf('write meanwhile', 'it works', writeDuringFault === null ? 'no write works' : null, client.lastFailure),
+    buildCheck('write meanwhile', 'it works', writeDuringFault === null ? 'no write works' : null, client.lastFailure),
   );
   const isNamed = () => lab.view.warnings.some((warning) => warning.node === node || warning.message.includes(node));
   // After a wipe, a product can resynchronise its data by itself, so that no warning appears.
-  const mayHeal = () => fault.is === 'wipe' && lab.isSteady && bench.missing(lab) === null;
-  const isShown = await lab.until(bench.recovery, () => (isNamed() && lab.isSteady) || mayHeal());
+  const mayHeal = () => fault.is === 'wipe' && lab.isSteady && bench.describeDegradation(lab) === null;
+  const isShown = await lab.waitUntil(bench.recoveryTimeoutMs, () => (isNamed() && lab.isSteady) || mayHeal());
   report(
-    checkOf('law 4: look at the lab', `a warning names ${node}, unless it works again`, isShown ? null : 'none does'),
+    buildCheck(
+      'law 4: look at the lab',
+      `a warning names ${node}, unless it works again`,
+      isShown ? null : 'none does',
+    ),
   );
   await repairAndCheck(context, client, writeDuringFault === null ? [] : [writeDuringFault]);
   if (fault.is === 'wipe') await bench.discard();
 }
 
-async function tryPower(context: Trying): Promise<void> {
+async function tryPower(context: CaseContext): Promise<void> {
   const { client } = await breakFollowerDisk(context, { is: 'power' });
-  await client.lab.until(client.timeout, () => client.lab.isSteady);
+  await client.lab.waitUntil(client.timeoutMs, () => client.lab.isSteady);
   await repairAndCheck(context, client, []);
 }
 
 async function repairAndCheck(
-  context: Trying,
+  context: CaseContext,
   client: CanaryClient,
   writesDuringFault: readonly number[],
 ): Promise<void> {
-  const repaired = await followAdvice(context, await User.of(client.lab), client, false);
+  const repaired = await followAdvice(context, await SimulatedUser.create(client.lab), client, false);
   context.report(repaired);
   if (repaired.result === 'failed') return;
   for (const n of writesDuringFault) client.rows.add(n);
-  const lost = await client.lostRows();
-  const failure = lost === null ? 'no node can list the writes' : lost === 0 ? null : lostWords(lost);
-  context.report(checkOf('law 1: list', 'all acknowledged writes are there', failure, client.lastFailure));
+  const lost = await client.countLostRows();
+  const failure = lost === null ? 'no node can list the writes' : lost === 0 ? null : describeLostWriteCount(lost);
+  context.report(buildCheck('law 1: list', 'all acknowledged writes are there', failure, client.lastFailure));
 }

@@ -1,24 +1,24 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import { scriptsOf, type RecipeScript } from '../../../../core/recipe-folders/format/scripts-of.ts';
-import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
+import { listRecipeScripts, type RecipeScript } from '../../../../core/recipe-folders/format/recipe-scripts.ts';
+import { buildCheck, type FolderCase, type FolderCaseContext } from '../case.ts';
 import type { TestedLab } from '../../scripted/tested-lab.ts';
 import { type TestReport } from '../report.ts';
-import { lastLines } from '../../scripted/last-lines.ts';
+import { getLastOutputLines } from '../../scripted/last-lines.ts';
 
 /** Maps a line of a script to its line in `recipe.yaml`. Both count from 1. */
-export type LineOf = (script: RecipeScript, line: number) => number;
+export type ScriptLineMapper = (script: RecipeScript, line: number) => number;
 
 /** The timeout for `bash -n`. */
 const parseTimeoutMs = 10_000;
 
 /** The shape of a lab with one node on which `prepare` has run, but not `bootstrap`. */
-export const unformed = { nodes: 1, settings: { form: false } } as const;
+export const unformedShape = { nodes: 1, settings: { form: false } } as const;
 
 /**
  * Returns the recipe-test case that checks the syntax of each script with the image's own bash. All other validation
  * errors were found when the file was read.
  */
-export const fileCases = (mapScriptLine: LineOf): readonly FolderCase[] => [
+export const fileCases = (mapScriptLine: ScriptLineMapper): readonly FolderCase[] => [
   {
     id: 'file/scripts',
     title: 'The image builds, and its bash can read every script',
@@ -26,12 +26,12 @@ export const fileCases = (mapScriptLine: LineOf): readonly FolderCase[] => [
     run: async (context) => {
       const failure = await tryDeployUnformed(context);
       const lab = await context.bench.open();
-      const scripts = scriptsOf(context.recipe);
+      const scripts = listRecipeScripts(context.recipe);
       const syntaxErrors = [];
       for (const script of scripts) syntaxErrors.push(...(await findSyntaxErrors(lab, script, mapScriptLine)));
       for (const syntaxError of syntaxErrors) context.report(syntaxError);
       if (syntaxErrors.length > 0) return;
-      context.report(checkOf(`bash -n, ${scripts.length} scripts`, 'no syntax error', null));
+      context.report(buildCheck(`bash -n, ${scripts.length} scripts`, 'no syntax error', null));
       if (failure !== null) throw failure;
     },
   },
@@ -41,9 +41,9 @@ export const fileCases = (mapScriptLine: LineOf): readonly FolderCase[] => [
  * Deploys a one-node lab, and returns the error if a command fails. A syntax error in `prepare` fails the deploy, but
  * leaves a node in which bash can locate it.
  */
-async function tryDeployUnformed({ bench }: FolderTrying): Promise<LabError | null> {
+async function tryDeployUnformed({ bench }: FolderCaseContext): Promise<LabError | null> {
   try {
-    await bench.deploy(unformed);
+    await bench.deploy(unformedShape);
     return null;
   } catch (error) {
     if (error instanceof LabError && error.code === 'command/failed') return error;
@@ -54,15 +54,15 @@ async function tryDeployUnformed({ bench }: FolderTrying): Promise<LabError | nu
 const validSyntax = 'valid bash';
 
 /** Whether a test failed because bash cannot parse a script. */
-export const hasMistakes = ({ cases }: TestReport): boolean =>
+export const hasScriptSyntaxErrors = ({ cases }: TestReport): boolean =>
   cases.some(({ checks }) => checks.some(({ claimed }) => claimed === validSyntax));
 
-async function findSyntaxErrors(lab: TestedLab, script: RecipeScript, mapScriptLine: LineOf) {
+async function findSyntaxErrors(lab: TestedLab, script: RecipeScript, mapScriptLine: ScriptLineMapper) {
   const call = { text: 'bash -n -c "$script"', user: null, kind: 'node', values: { script: script.text } } as const;
   const { exitCode, stderr } = await lab.run(lab.view.nodes[0]?.name ?? '', call, parseTimeoutMs);
   if (exitCode === 0) return [];
   // E.g. "bash: -c: line 3: syntax error near unexpected token `fi'" (bash 5.2).
   const [, line = '1', message = `exit code ${exitCode}`] = /line (\d+): (?!warning)(.*)/.exec(stderr) ?? [];
   const where = `recipe.yaml:${mapScriptLine(script, Number(line))}`;
-  return [checkOf(script.title, validSyntax, `${where}: ${lastLines(message).join(' ')}`)];
+  return [buildCheck(script.title, validSyntax, `${where}: ${getLastOutputLines(message).join(' ')}`)];
 }

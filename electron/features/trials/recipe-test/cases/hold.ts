@@ -1,8 +1,8 @@
-import { mainDatabase, type RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
-import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
-import { mustRun } from '../../scripted/services.ts';
-import { shapeOf } from '../../scripted/shape.ts';
-import { writtenLab } from '../writing/faults.ts';
+import { getMainDatabase, type RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
+import { buildCheck, type FolderCase, type FolderCaseContext } from '../case.ts';
+import { runScriptOrThrow } from '../../scripted/services.ts';
+import { getLabShape } from '../../scripted/lab-shape.ts';
+import { prepareLabWithWrite } from '../writing/faults.ts';
 
 /**
  * Returns the recipe-test case that checks that the script `holdWrites` blocks a primary's writes, and that
@@ -10,27 +10,27 @@ import { writtenLab } from '../writing/faults.ts';
  * Recipes without manual promotion get no case.
  */
 export function holdCases(recipe: RecipeFile): readonly FolderCase[] {
-  const { promote, words } = mainDatabase(recipe);
+  const { promote, words } = getMainDatabase(recipe);
   return promote === null ? [] : [{ id: 'data/hold', title: `Hold the writes of the ${words.leader}`, run: tryHold }];
 }
 
-async function tryHold(context: FolderTrying): Promise<void> {
+async function tryHold(context: FolderCaseContext): Promise<void> {
   const { recipe, report } = context;
-  const { holdWrites, releaseWrites, user } = mainDatabase(recipe);
+  const { holdWrites, releaseWrites, user } = getMainDatabase(recipe);
   const [what, claimed] = ['write after `holdWrites`', 'none is acknowledged'];
   if (holdWrites === null || releaseWrites === null) {
     const happened =
       'the recipe has no `holdWrites`, so clients must be stopped before an old primary rejoins, or a write can be erased';
     return report({ what, claimed, happened, result: 'warning' });
   }
-  const client = await writtenLab(context, shapeOf(recipe));
+  const client = await prepareLabWithWrite(context, getLabShape(recipe));
   const { lab, roles } = client;
   const leader = roles.pick('leader');
-  const run = (title: string, text: string) => mustRun(lab, leader, title, { text, user, kind: 'node' });
+  const run = (title: string, text: string) => runScriptOrThrow(lab, leader, title, { text, user, kind: 'node' });
   await run('holdWrites', holdWrites);
   const writes = await Promise.all(lab.members.map((node) => client.run('write', node, { n: client.next() })));
   await run('releaseWrites', releaseWrites);
-  report(checkOf(what, claimed, writes.some(({ exitCode }) => exitCode === 0) ? 'one was' : null));
+  report(buildCheck(what, claimed, writes.some(({ exitCode }) => exitCode === 0) ? 'one was' : null));
   const failure = (await client.write()) === null ? 'no write works' : null;
-  report(checkOf('write after `releaseWrites`', 'it works', failure, client.lastFailure));
+  report(buildCheck('write after `releaseWrites`', 'it works', failure, client.lastFailure));
 }

@@ -1,15 +1,15 @@
-import { mainDatabase, type RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
-import type { FolderCase, FolderTrying } from '../case.ts';
-import { shapeOf, type Shape } from '../../scripted/shape.ts';
+import { getMainDatabase, type RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
+import type { FolderCase, FolderCaseContext } from '../case.ts';
+import { getLabShape, type LabShape } from '../../scripted/lab-shape.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { writtenLab } from '../writing/faults.ts';
-import { checkChange } from '../writing/check-change.ts';
-import { tryRounds } from '../writing/rounds.ts';
-import { writeDuring } from '../../scripted/writes.ts';
+import { prepareLabWithWrite } from '../writing/faults.ts';
+import { checkLabAfterChange } from '../writing/check-change.ts';
+import { tryKillRounds } from '../writing/kill-rounds.ts';
+import { writeDuringChange } from '../../scripted/concurrent-writes.ts';
 
 /** Returns the shape of the default lab, or of a smaller one if the default cannot grow. */
-const getGrowableShape = (recipe: RecipeFile): Shape =>
-  shapeOf(recipe, Math.min(recipe.nodes.default, recipe.nodes.max - 1));
+const getGrowableShape = (recipe: RecipeFile): LabShape =>
+  getLabShape(recipe, Math.min(recipe.nodes.default, recipe.nodes.max - 1));
 
 /**
  * Returns the recipe-test cases that add and remove members. Each removal begins with one node more than the lab was
@@ -17,7 +17,7 @@ const getGrowableShape = (recipe: RecipeFile): Shape =>
  */
 export function memberCases(recipe: RecipeFile): readonly FolderCase[] {
   if (recipe.join.length === 0 || recipe.nodes.max === recipe.nodes.min) return [];
-  const { words } = mainDatabase(recipe);
+  const { words } = getMainDatabase(recipe);
   const role = chooseRoleToRemove(recipe);
   // A single remaining node would have no majority to remove the dead one.
   const removeDeadCases =
@@ -43,25 +43,25 @@ export function memberCases(recipe: RecipeFile): readonly FolderCase[] {
  * switch over by itself.
  */
 function chooseRoleToRemove(recipe: RecipeFile): 'leader' | 'follower' {
-  const { kind, leaderless, promotedBy } = mainDatabase(recipe);
+  const { kind, leaderless, promotedBy } = getMainDatabase(recipe);
   const canSwitchOver = kind === 'majority' ? !leaderless : promotedBy !== null && recipe.leave.length > 0;
   return canSwitchOver ? 'leader' : 'follower';
 }
 
 /** Returns a client for a lab that has one added node, adding it unless the previous case did. */
-async function ensureAddedNode(context: FolderTrying): Promise<CanaryClient> {
+async function ensureAddedNode(context: FolderCaseContext): Promise<CanaryClient> {
   const shape = getGrowableShape(context.recipe);
-  const client = await writtenLab(context, shape);
+  const client = await prepareLabWithWrite(context, shape);
   const { lab } = client;
   if (lab.view.nodes.length > shape.nodes) return client;
   context.note('adding a node');
   const { node } = await lab.perform((backend) => backend.call('member.add', { lab: lab.name }));
-  await checkChange(context, client, `add ${node}`);
+  await checkLabAfterChange(context, client, `add ${node}`);
   return client;
 }
 
 async function remove(
-  context: FolderTrying,
+  context: FolderCaseContext,
   client: CanaryClient,
   node: string,
   what: string,
@@ -69,37 +69,37 @@ async function remove(
 ): Promise<void> {
   const { lab } = client;
   context.note(what);
-  const concurrentWrites = await writeDuring(client, node, async () => {
+  const concurrentWrites = await writeDuringChange(client, node, async () => {
     await lab.perform((backend) => backend.call('member.remove', { lab: lab.name, node, force }));
   });
-  await checkChange(context, client, what, concurrentWrites);
+  await checkLabAfterChange(context, client, what, concurrentWrites);
 }
 
-async function removeRunning(context: FolderTrying): Promise<void> {
+async function removeRunning(context: FolderCaseContext): Promise<void> {
   const client = await ensureAddedNode(context);
   const node = client.roles.pick(chooseRoleToRemove(context.recipe));
-  await remove(context, client, node, `remove ${client.roles.named(node)}`);
+  await remove(context, client, node, `remove ${client.roles.formatNode(node)}`);
 }
 
-async function removeDead(context: FolderTrying): Promise<void> {
+async function removeDead(context: FolderCaseContext): Promise<void> {
   const client = await ensureAddedNode(context);
   const { lab } = client;
   const node = client.roles.pick('follower');
   await lab.act('kill', [node]);
   lab.forgetFaults();
-  await lab.until(client.timeout, () => lab.isSteady);
+  await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
   await remove(context, client, node, `kill ${node}, and remove it`, true);
 }
 
 /** Checks that `leave` is idempotent, because `quorate finish` runs it again after an interrupted run. */
-async function leaveTwice(context: FolderTrying): Promise<void> {
+async function leaveTwice(context: FolderCaseContext): Promise<void> {
   const client = await ensureAddedNode(context);
   const { lab } = client;
   const node = client.roles.pick('follower');
   for (const time of ['first', 'second']) {
     context.note(`leave for ${node}, the ${time} time`);
     await lab.leave(node);
-    await lab.until(client.timeout, () => lab.isSteady);
+    await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
   }
   await remove(context, client, node, `run leave twice for ${node}, and remove it`, true);
 }
@@ -108,10 +108,10 @@ async function leaveTwice(context: FolderTrying): Promise<void> {
  * Kills nodes after the membership changes. A removed member that the cluster has not forgotten still counts towards
  * the majority, which only a failover reveals.
  */
-async function tryAfterwards(context: FolderTrying): Promise<void> {
+async function tryAfterwards(context: FolderCaseContext): Promise<void> {
   const shape = getGrowableShape(context.recipe);
-  const { view } = await context.bench.healthy(shape);
+  const { view } = await context.bench.getHealthyLab(shape);
   const isAsDeployed = view.nodes.every(({ name }, index) => name === `node-${index + 1}`);
   if (isAsDeployed || view.nodes.length > shape.nodes) await removeRunning(context);
-  await tryRounds(context, { shape, fault: 'members' });
+  await tryKillRounds(context, { shape, fault: 'members' });
 }

@@ -1,32 +1,40 @@
 import { LabError, toWireError } from '../../../../../shared/errors.ts';
-import { countWords } from '../../../../../shared/model/data.ts';
+import { formatDataCounts } from '../../../../../shared/model/data.ts';
 import { recoverQuorumId, upgradeId } from '../../../../../shared/model/recipe.ts';
 import { uploadLimits } from '../../../../../shared/model/upload.ts';
 import { saveLabData, withCheckedFiles } from '../../../../../shared/rpc/transfer-data.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
-import { versionWords } from '../../../../../shared/text/version-words.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import { formatNodeVersions } from '../../../../../shared/text/node-versions.ts';
 import type { Recipe } from '../../../../core/recipes/recipe.ts';
-import { checkOf, type Case, type Trying } from '../case.ts';
-import { shapeOf } from '../../scripted/shape.ts';
+import { buildCheck, type RecipeTestCase, type CaseContext } from '../case.ts';
+import { getLabShape } from '../../scripted/lab-shape.ts';
 import type { TestedLab } from '../../scripted/tested-lab.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { checkChange } from '../writing/check-change.ts';
-import { writtenLab } from '../writing/faults.ts';
-import { writeDuring } from '../../scripted/writes.ts';
+import { checkLabAfterChange } from '../writing/check-change.ts';
+import { prepareLabWithWrite } from '../writing/faults.ts';
+import { writeDuringChange } from '../../scripted/concurrent-writes.ts';
 import { diskCases } from './disks.ts';
-import { tallyOf } from '../../../../../shared/verdict/quorum.ts';
-import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
-import { lackWords } from '../writing/judge.ts';
+import { getTally } from '../../../../../shared/verdict/quorum.ts';
+import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
+import { describeNodesMissingWrite } from '../writing/judge-fault.ts';
 
 /**
  * Returns the recipe-test cases for the operations that the recipe offers: replacing a node, recovering from quorum
  * loss, upgrading, saving and loading data, and disk faults.
  */
-export function operationCases({ info, data, versions }: Pick<Recipe, 'info' | 'data' | 'versions'>): readonly Case[] {
+export function operationCases({
+  info,
+  data,
+  versions,
+}: Pick<Recipe, 'info' | 'data' | 'versions'>): readonly RecipeTestCase[] {
   const isCluster = info.defaultNodes > 1;
   const recovers = isCluster && info.actions.some(({ id }) => id === recoverQuorumId);
-  const caseIf = (isOffered: boolean, name: string, title: string, run: Case['run']): readonly Case[] =>
-    isOffered ? [{ id: `operations/${name}`, title, run }] : [];
+  const caseIf = (
+    isOffered: boolean,
+    name: string,
+    title: string,
+    run: RecipeTestCase['run'],
+  ): readonly RecipeTestCase[] => (isOffered ? [{ id: `operations/${name}`, title, run }] : []);
   return [
     ...caseIf(info.canResize && isCluster, 'replace', 'Replace a dead node', tryReplace),
     ...caseIf(recovers, 'recover-quorum', 'Lose all nodes but one for good', (caseContext) =>
@@ -47,10 +55,10 @@ export function operationCases({ info, data, versions }: Pick<Recipe, 'info' | '
 const replace = (lab: TestedLab, node: string) =>
   lab.perform((client) => client.call('member.replace', { lab: lab.name, node }));
 
-async function killPermanently({ lab, timeout }: CanaryClient, nodes: readonly string[]): Promise<void> {
+async function killPermanently({ lab, timeoutMs }: CanaryClient, nodes: readonly string[]): Promise<void> {
   await lab.act('kill', nodes);
   lab.forgetFaults();
-  await lab.until(timeout, () => lab.isSteady);
+  await lab.waitUntil(timeoutMs, () => lab.isSteady);
 }
 
 /** Awaits `work`. @returns the guard's refusal, or null if the work was done @throws any other error */
@@ -64,31 +72,31 @@ async function catchRefusal(work: Promise<unknown>): Promise<LabError | null> {
   }
 }
 
-async function tryReplace(caseContext: Trying): Promise<void> {
-  const client = await writtenLab(caseContext, shapeOf(caseContext.recipe));
+async function tryReplace(caseContext: CaseContext): Promise<void> {
+  const client = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
   const { lab, roles } = client;
   // Where hosts share one database, the others have no replica, so there may be no follower.
   const node = roles.followers.at(-1) ?? lab.members.findLast((one) => one !== roles.leader) ?? '';
   caseContext.note(`kill ${node}, and replace it`);
   await killPermanently(client, [node]);
   // The killed node may have led another database, so wait until all have a quorum again.
-  await lab.until(client.timeout, () => lab.view.databases.every((one) => tallyOf(one).state === 'quorum'));
+  await lab.waitUntil(client.timeoutMs, () => lab.view.databases.every((one) => getTally(one).state === 'quorum'));
   // The guard may refuse because a dead node's replica cannot always be compared. Force the replacement then.
   const refusal = await catchRefusal(replace(lab, node));
   if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
   if (refusal !== null)
     await lab.perform((backend) => backend.call('member.replace', { lab: lab.name, node, force: true }));
-  await checkChange(caseContext, client, `kill ${node}, and replace it`);
+  await checkLabAfterChange(caseContext, client, `kill ${node}, and replace it`);
 }
 
 /**
  * Kills all nodes but one, recovers the quorum on the survivor, and replaces the others. With a stale survivor, the
  * recovery must be refused.
  */
-async function tryRecovery(caseContext: Trying, survivorIs: 'current' | 'restarted' | 'stale'): Promise<void> {
+async function tryRecovery(caseContext: CaseContext, survivorIs: 'current' | 'restarted' | 'stale'): Promise<void> {
   const isStale = survivorIs === 'stale';
   const { report, note, bench } = caseContext;
-  const client = await writtenLab(caseContext, shapeOf(caseContext.recipe));
+  const client = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
   const { lab } = client;
   const lastWrite = Math.max(...client.rows);
   const survivor = client.roles.pick('follower');
@@ -102,26 +110,26 @@ async function tryRecovery(caseContext: Trying, survivorIs: 'current' | 'restart
     if ((await client.write(lostNodes)) === null)
       throw new LabError('command/failed', `No write works without ${survivor}.`);
   }
-  note(`kill ${listed(lostNodes)}, and recover with ${survivor}`);
+  note(`kill ${formatList(lostNodes)}, and recover with ${survivor}`);
   await killPermanently(client, survivorIs === 'restarted' ? [...lostNodes, survivor] : lostNodes);
   if (survivorIs === 'restarted') {
     await lab.change(() =>
       lab.client.call('node.act', { lab: lab.name, node: survivor, action: 'start', force: true }),
     );
-    const responds = () => lab.view.databases.every((one) => replicaOn(one, survivor)?.answers === true);
-    await lab.until(client.timeout, responds);
+    const responds = () => lab.view.databases.every((one) => findReplica(one, survivor)?.answers === true);
+    await lab.waitUntil(client.timeoutMs, responds);
   }
   if (isStale)
     await lab.change(() =>
       lab.client.call('node.act', { lab: lab.name, node: survivor, action: 'reconnect', force: true }),
     );
   // A leader continues for a moment without its majority, so wait until the outage is shown.
-  await lab.until(client.timeout, () => lab.isSteady && !lab.verdict.healthy);
+  await lab.waitUntil(client.timeoutMs, () => lab.isSteady && !lab.verdict.healthy);
   const refusal = await catchRefusal(recover(false));
   if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
   if (isStale) {
     report(
-      checkOf(
+      buildCheck(
         `law 1: recover with ${survivor}, which lacks a write`,
         'it is refused',
         refusal === null ? 'it was done' : null,
@@ -130,52 +138,52 @@ async function tryRecovery(caseContext: Trying, survivorIs: 'current' | 'restart
     return bench.discard();
   }
   if (refusal !== null) await recover(true);
-  note(`replace ${listed(lostNodes)}`);
+  note(`replace ${formatList(lostNodes)}`);
   for (const node of lostNodes) await replace(lab, node);
-  await checkChange(
+  await checkLabAfterChange(
     caseContext,
     client,
-    `recover with ${survivor}${refusal === null ? '' : ' by force'}, and replace ${listed(lostNodes)}`,
+    `recover with ${survivor}${refusal === null ? '' : ' by force'}, and replace ${formatList(lostNodes)}`,
   );
   // Check each replica, because a client that lists the writes may only query the survivor.
-  const nodesMissingWrite = await client.lacking(lastWrite);
+  const nodesMissingWrite = await client.findNodesMissingWrite(lastWrite);
   report(
-    checkOf(
+    buildCheck(
       'has',
       'the new copies have the last write from before',
-      nodesMissingWrite.length === 0 ? null : lackWords(nodesMissingWrite),
+      nodesMissingWrite.length === 0 ? null : describeNodesMissingWrite(nodesMissingWrite),
     ),
   );
 }
 
-async function tryUpgrade(caseContext: Trying): Promise<void> {
-  const defaultShape = shapeOf(caseContext.recipe);
-  const client = await writtenLab(caseContext, {
+async function tryUpgrade(caseContext: CaseContext): Promise<void> {
+  const defaultShape = getLabShape(caseContext.recipe);
+  const client = await prepareLabWithWrite(caseContext, {
     ...defaultShape,
     settings: { ...defaultShape.settings, version: 'previous' },
   });
   const { lab, roles } = client;
   const nodes = lab.members.toSorted((a, b) => Number(a === roles.leader) - Number(b === roles.leader));
-  const concurrentWrites = await writeDuring(client, '', async () => {
+  const concurrentWrites = await writeDuringChange(client, '', async () => {
     for (const node of nodes) {
       caseContext.note(`upgrade ${node}`);
       await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action: upgradeId, node }));
     }
   });
-  await checkChange(caseContext, client, `upgrade ${listed(nodes)}`, concurrentWrites);
-  const versions = [...new Set(lab.view.nodes.map(versionWords))];
+  await checkLabAfterChange(caseContext, client, `upgrade ${formatList(nodes)}`, concurrentWrites);
+  const versions = [...new Set(lab.view.nodes.map(formatNodeVersions))];
   const failure =
     versions.length === 1 && versions[0] !== '' ? null : `they show ${versions.map((one) => one || 'none').join('; ')}`;
-  caseContext.report(checkOf('look at the nodes', 'all show one version', failure));
+  caseContext.report(buildCheck('look at the nodes', 'all show one version', failure));
   await caseContext.bench.discard();
 }
 
-async function tryData(caseContext: Trying): Promise<void> {
+async function tryData(caseContext: CaseContext): Promise<void> {
   const { report, note, bench } = caseContext;
-  const client = await writtenLab(caseContext, shapeOf(caseContext.recipe));
+  const client = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
   const { lab } = client;
   const onCleanupError = (error: unknown) =>
-    report(checkOf('discard the temporary data', 'nothing is left', toWireError(error).message));
+    report(buildCheck('discard the temporary data', 'nothing is left', toWireError(error).message));
   const context = { client: lab.client, onCleanupError };
   const save = async () => {
     const parts: Buffer[] = [];
@@ -210,22 +218,22 @@ async function tryData(caseContext: Trying): Promise<void> {
     const failure =
       (await catchRefusal(load(file))) === null
         ? 'it was loaded'
-        : await client.whyNotListed([...client.rows, laterWrite]);
-    report(checkOf(`law 1: load ${what}`, 'it is refused, and nothing changes', failure));
+        : await client.describeUnlistedWrites([...client.rows, laterWrite]);
+    report(buildCheck(`law 1: load ${what}`, 'it is refused, and nothing changes', failure));
   }
   note('loading the data');
   await load(content);
-  const [before, after] = [saved.has, (await save()).has].map(countWords);
-  const hasLaterWrite = (await client.having(laterWrite, lab.members)).length > 0;
+  const [before, after] = [saved.has, (await save()).has].map(formatDataCounts);
+  const hasLaterWrite = (await client.findNodesWithWrite(laterWrite, lab.members)).length > 0;
   const failure = hasLaterWrite
     ? 'a later write is still there'
     : before === after
       ? null
       : `it had ${before}, and has ${after}`;
-  report(checkOf('load the saved data', 'the lab has that, and no later write', failure));
+  report(buildCheck('load the saved data', 'the lab has that, and no later write', failure));
   // A product may leave the rows of test clients out of its data file, so stop expecting them.
   client.rows.clear();
-  await client.succeed('prepare');
-  await checkChange(caseContext, client, 'write after the load');
+  await client.runUntilSuccess('prepare');
+  await checkLabAfterChange(caseContext, client, 'write after the load');
   await bench.discard();
 }

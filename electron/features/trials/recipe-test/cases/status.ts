@@ -1,13 +1,13 @@
 import type { FileDatabase, RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
-import type { FolderCase, FolderTrying } from '../case.ts';
-import { shapeOf } from '../../scripted/shape.ts';
-import { Roles } from '../../scripted/roles.ts';
+import type { FolderCase, FolderCaseContext } from '../case.ts';
+import { getLabShape } from '../../scripted/lab-shape.ts';
+import { LabRoles } from '../../scripted/roles.ts';
 import { stopServices } from '../../scripted/services.ts';
 import type { TestedLab } from '../../scripted/tested-lab.ts';
-import type { Check } from '../report.ts';
-import { runStatus, statusDetails, type StatusRun } from '../writing/status-run.ts';
-import { unformed } from './file.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
+import type { CaseCheck } from '../report.ts';
+import { runStatusScript, formatStatusOutput, type StatusRun } from '../writing/status-run.ts';
+import { unformedShape } from './file.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
 
 /** The processor time above which a status script gets a warning, since it runs every second or two on every node. */
 const maxStatusCpuMs = 50;
@@ -28,10 +28,10 @@ export const unformedCase: FolderCase = {
   title: 'Before bootstrap, every status is none',
   quick: true,
   run: async ({ recipe, bench, report }) => {
-    if (bench.lab === null) await bench.deploy(unformed);
+    if (bench.lab === null) await bench.deploy(unformedShape);
     const lab = await bench.open();
     for (const database of recipe.databases) {
-      const run = await runStatus(lab, database, lab.view.nodes[0]?.name ?? '');
+      const run = await runStatusScript(lab, database, lab.view.nodes[0]?.name ?? '');
       report(buildStatusCheck(`status of ${database.id}`, 'role none', run, run.role === 'none' ? 'passed' : 'failed'));
     }
   },
@@ -52,30 +52,30 @@ export const statusCases = (recipe: RecipeFile): readonly FolderCase[] => [
       ]),
 ];
 
-const buildStatusCheck = (what: string, claimed: string, run: StatusRun, result: Check['result']): Check => ({
+const buildStatusCheck = (what: string, claimed: string, run: StatusRun, result: CaseCheck['result']): CaseCheck => ({
   what,
   claimed,
-  happened: run.words,
+  happened: run.summary,
   result,
-  details: statusDetails(run),
+  details: formatStatusOutput(run),
 });
 
-async function tryHealthy({ recipe, bench, report }: FolderTrying): Promise<void> {
-  const lab = await bench.healthy(shapeOf(recipe));
+async function tryHealthy({ recipe, bench, report }: FolderCaseContext): Promise<void> {
+  const lab = await bench.getHealthyLab(getLabShape(recipe));
   for (const database of recipe.databases) {
     const cpuTimesMs = [];
     for (const node of lab.usable) {
-      const run = await runStatus(lab, database, node);
+      const run = await runStatusScript(lab, database, node);
       const check = buildStatusCheck(`status of ${database.id} on ${node}`, 'a valid line', run, 'passed');
       if (run.role === null) report({ ...check, result: 'failed' });
       else if (run.ignored.length > 0)
         report({
           ...check,
-          happened: `${run.words}, and ${listed(run.ignored)}, which this kind ignores`,
+          happened: `${run.summary}, and ${formatList(run.ignored)}, which this kind ignores`,
           result: 'warning',
         });
       else if (run.stderr.length === 0) report(check);
-      else report({ ...check, happened: `${run.words}, and errors on stderr`, result: 'warning' });
+      else report({ ...check, happened: `${run.summary}, and errors on stderr`, result: 'warning' });
       cpuTimesMs.push(await measureCpuMs(lab, database, node));
     }
     const worstCpuMs = Math.max(...cpuTimesMs);
@@ -102,14 +102,14 @@ async function measureCpuMs(lab: TestedLab, { status, user }: FileDatabase, node
   return Math.min(...runs.map(([, a, b, c, d]) => Number(`${a}${b}`) + Number(`${c}${d}`)));
 }
 
-async function tryStopped({ recipe, bench, report }: FolderTrying): Promise<void> {
-  const lab = await bench.healthy(shapeOf(recipe));
-  const roles = new Roles(recipe, lab.view);
+async function tryStopped({ recipe, bench, report }: FolderCaseContext): Promise<void> {
+  const lab = await bench.getHealthyLab(getLabShape(recipe));
+  const roles = new LabRoles(recipe, lab.view);
   const node = roles.followers[0] ?? roles.pick('leader');
   const services = recipe.services.map(({ name }) => name);
   await stopServices(lab, [node], services);
   for (const database of recipe.databases) {
-    const run = await runStatus(lab, database, node);
+    const run = await runStatusScript(lab, database, node);
     const works = run.role === 'leader' || run.role === 'follower';
     const result = works ? 'failed' : run.role === 'stopped' ? 'passed' : 'warning';
     report(buildStatusCheck(`status of ${database.id}, services of ${node} stopped`, 'role stopped', run, result));

@@ -1,57 +1,57 @@
 import type { Trouble } from '../../../../core/recipes/troubles/trouble.ts';
-import { checkOf, type Case, type Trying } from '../case.ts';
-import { shapeOf } from '../../scripted/shape.ts';
-import { worstOf } from '../report.ts';
-import { Cast } from '../../scripted/cast.ts';
+import { buildCheck, type RecipeTestCase, type CaseContext } from '../case.ts';
+import { getLabShape } from '../../scripted/lab-shape.ts';
+import { getWorstCheckResult } from '../report.ts';
+import { RoleAssignment } from '../../scripted/role-assignment.ts';
 import { followAdvice } from '../troubles/follow-advice.ts';
-import { judgeFirstLook } from '../troubles/judge-first-look.ts';
-import { judgeState, shownLines, type Staged } from '../troubles/judge-state.ts';
-import { Moves } from '../../scripted/moves.ts';
-import { User } from '../../scripted/user.ts';
+import { judgeInitialPoll } from '../troubles/judge-initial-poll.ts';
+import { judgeTroubleState, formatShownState, type TroubleInLab } from '../troubles/judge-state.ts';
+import { FaultStepRunner } from '../../scripted/fault-step-runner.ts';
+import { SimulatedUser } from '../../scripted/simulated-user.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { tryLoss, writtenLab } from '../writing/faults.ts';
+import { tryNodeLoss, prepareLabWithWrite } from '../writing/faults.ts';
 import { runSequel } from '../troubles/sequel.ts';
 import { canWrite } from '../../../../../shared/verdict/can-write.ts';
-import { runScripted } from '../../scripted/run-scripted.ts';
-import { whyNoWork } from '../../scripted/client-works.ts';
+import { runScriptedTrial } from '../../scripted/run-scripted.ts';
+import { describeClientFailure } from '../../scripted/client-works.ts';
 
 /**
  * Returns a recipe-test case for each trouble. A case stages the trouble, judges what the lab shows by the six laws
  * (docs/headline.md), follows the suggested repair, and checks that no write is lost.
  */
-export const troubleCases = (troubles: readonly Trouble[]): readonly Case[] =>
+export const troubleCases = (troubles: readonly Trouble[]): readonly RecipeTestCase[] =>
   troubles.map((trouble) => ({
     id: `troubles/${trouble.name}`,
     title: trouble.title,
     run: (context) => tryTrouble(context, trouble),
   }));
 
-async function tryTrouble(baseContext: Trying, trouble: Trouble): Promise<void> {
+async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<void> {
   const { bench, recipe } = baseContext;
   let hasFailed = false;
-  const report: Trying['report'] = (check) => {
+  const report: CaseContext['report'] = (check) => {
     hasFailed ||= check.result === 'failed';
     baseContext.report(check);
   };
   const context = { ...baseContext, report };
-  const shape = shapeOf(recipe, trouble.nodes, trouble.settings);
-  const client = await writtenLab(context, shape);
-  const repaired = await runScripted(client, {
+  const shape = getLabShape(recipe, trouble.nodes, trouble.settings);
+  const client = await prepareLabWithWrite(context, shape);
+  const repaired = await runScriptedTrial(client, {
     schedule: () => stageForRepair(context, client, trouble),
     undo: async (lab) => {
       if (lab === null) return false;
-      if (trouble.mend !== undefined) await lab.moves.make(trouble.mend);
+      if (trouble.mend !== undefined) await lab.moves.run(trouble.mend);
       const check = await followAdvice(context, lab.user, client, trouble.mend !== undefined);
       report(check);
       client.lab.forgetFaults();
       return check.result !== 'failed';
     },
     check: async (lab) => {
-      const lossFailure = await client.whyNotListed([
+      const lossFailure = await client.describeUnlistedWrites([
         ...client.rows,
         ...(lab?.user.hasForced === false ? lab.acknowledged : []),
       ]);
-      report(checkOf('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailure));
+      report(buildCheck('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailure));
     },
   });
   if (hasFailed) return;
@@ -59,7 +59,7 @@ async function tryTrouble(baseContext: Trying, trouble: Trouble): Promise<void> 
   if (repaired?.hasVictim !== true || context.skipsSlowKills) return;
   // Test the kill that the headline allows in a second staging, because it would have changed the state that the repair
   // advice was about.
-  const secondClient = await writtenLab(context, shape);
+  const secondClient = await prepareLabWithWrite(context, shape);
   if ((await stageTrouble({ ...context, witness: () => undefined }, secondClient, trouble, true)) !== null)
     await tryAllowedLoss(context, secondClient);
   if (!hasFailed) await bench.discard();
@@ -70,7 +70,7 @@ async function tryTrouble(baseContext: Trying, trouble: Trouble): Promise<void> 
  * @returns null if there is nothing to repair: a check has failed, the trouble does no harm, or it has a `sequel`
  *   instead of a repair
  */
-async function stageForRepair(context: Trying, client: CanaryClient, trouble: Trouble) {
+async function stageForRepair(context: CaseContext, client: CanaryClient, trouble: Trouble) {
   const staged = await stageTrouble(context, client, trouble);
   if (staged === null) return null;
   const { view, verdict } = client.lab;
@@ -82,7 +82,9 @@ async function stageForRepair(context: Trying, client: CanaryClient, trouble: Tr
   }
   if (!verdict.healthy || verdict.mark !== 'ok')
     return { ...staged, hasVictim: findExpendableNode(client) !== undefined };
-  context.report(checkOf('law 2: work on each node', 'it gets done', await whyNoWork(client), client.lastFailure));
+  context.report(
+    buildCheck('law 2: work on each node', 'it gets done', await describeClientFailure(client), client.lastFailure),
+  );
   await tryAllowedLoss(context, client);
   return null;
 }
@@ -92,23 +94,23 @@ async function stageForRepair(context: Trying, client: CanaryClient, trouble: Tr
  * @param isSecondStaging if true, only failures are reported
  * @returns null if the trouble cannot be staged, or a check has failed
  */
-async function stageTrouble(context: Trying, client: CanaryClient, trouble: Trouble, isSecondStaging = false) {
+async function stageTrouble(context: CaseContext, client: CanaryClient, trouble: Trouble, isSecondStaging = false) {
   const { report, note } = context;
   const { leader, followers } = client.roles;
-  const cast = new Cast(client.lab.view, { leader, followers });
+  const cast = new RoleAssignment(client.lab.view, { leader, followers });
   context.witness({ is: 'healthy', view: client.lab.view, leader, followers });
-  const user = await User.of(client.lab, trouble.loses);
-  const moves = new Moves(user, cast, note);
-  if (!(await moves.make(trouble.stage))) {
+  const user = await SimulatedUser.create(client.lab, trouble.loses);
+  const moves = new FaultStepRunner(user, cast, note);
+  if (!(await moves.run(trouble.stage))) {
     report({ what: 'stage it', claimed: 'it can be staged', happened: 'not in this lab', result: 'skipped' });
     return null;
   }
   client.slowdown = trouble.slowdown ?? 1;
-  const lab: Staged = { trouble, cast, client };
-  const { checks, acknowledged } = await judgeState(context, lab);
+  const lab: TroubleInLab = { trouble, cast, client };
+  const { checks, acknowledged } = await judgeTroubleState(context, lab);
   for (const check of checks) if (!isSecondStaging || check.result === 'failed') report(check);
-  if (worstOf(checks) === 'failed') return null;
-  if (!isSecondStaging) report(await judgeFirstLook(context, lab));
+  if (getWorstCheckResult(checks) === 'failed') return null;
+  if (!isSecondStaging) report(await judgeInitialPoll(context, lab));
   return { ...lab, user, moves, acknowledged };
 }
 
@@ -118,15 +120,15 @@ function findExpendableNode({ lab, roles }: CanaryClient): string | undefined {
   return lab.members.length < 2 ? undefined : working.find((node) => lab.verdict.expendable.includes(node));
 }
 
-async function tryAllowedLoss(context: Trying, client: CanaryClient): Promise<void> {
+async function tryAllowedLoss(context: CaseContext, client: CanaryClient): Promise<void> {
   const victim = findExpendableNode(client);
   if (victim === undefined) return;
-  const warningsBeforeKill = shownLines(client).slice(1);
-  const report: Trying['report'] = (check) =>
+  const warningsBeforeKill = formatShownState(client).slice(1);
+  const report: CaseContext['report'] = (check) =>
     context.report({
       ...check,
       what: `law 2: ${check.what}`,
       details: [...(check.details ?? []), ...warningsBeforeKill],
     });
-  await tryLoss({ ...context, report }, client, 'kill', [victim]);
+  await tryNodeLoss({ ...context, report }, client, 'kill', [victim]);
 }

@@ -1,27 +1,27 @@
-import { listed } from '../../../../../shared/text/sentences.ts';
-import { mainDatabase, type RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
-import type { Case, Trying } from '../case.ts';
-import { shapeOf } from '../../scripted/shape.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import { getMainDatabase, type RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
+import type { RecipeTestCase, CaseContext } from '../case.ts';
+import { getLabShape } from '../../scripted/lab-shape.ts';
 import { stopServices } from '../../scripted/services.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { tryLoss, tryState } from '../writing/faults.ts';
-import { keyOfKill, tryRounds, type State } from '../writing/rounds.ts';
-import type { Tested } from '../../scripted/tested.ts';
+import { tryNodeLoss, tryWritesInState } from '../writing/faults.ts';
+import { getKillKey, tryKillRounds, type TestedLabState } from '../writing/kill-rounds.ts';
+import type { RecipeUnderTest } from '../../scripted/recipe-under-test.ts';
 
 const lossNames = { kill: 'killed', pause: 'paused', cut: 'cut' } as const;
 
 /** The smallest lab in which a majority survives the loss of two nodes. */
 const largeLabNodeCount = 5;
 
-const buildCase = (name: string, title: string, state: State): Case => ({
+const buildCase = (name: string, title: string, state: TestedLabState): RecipeTestCase => ({
   id: `verdict/${name}`,
   title,
-  run: (context) => tryRounds(context, state),
+  run: (context) => tryKillRounds(context, state),
 });
 
 /** Returns the case that verifies the headline of a healthy lab with real kills. */
-export const healthyCase = (recipe: Tested): Case => ({
-  ...buildCase('healthy', 'Healthy', { shape: shapeOf(recipe), fault: '' }),
+export const healthyCase = (recipe: RecipeUnderTest): RecipeTestCase => ({
+  ...buildCase('healthy', 'Healthy', { shape: getLabShape(recipe), fault: '' }),
   quick: true,
 });
 
@@ -29,12 +29,12 @@ export const healthyCase = (recipe: Tested): Case => ({
  * Returns the recipe-test cases that bring a recipe folder's default lab into a degraded state (a node killed, paused
  * or disconnected, a service stopped, no quorum), and verify the headline there with real kills and writes.
  */
-export function stateCases(recipe: RecipeFile): readonly Case[] {
-  const shape = shapeOf(recipe);
+export function stateCases(recipe: RecipeFile): readonly RecipeTestCase[] {
+  const shape = getLabShape(recipe);
   const healthy = healthyCase(recipe);
   // A single-node lab has no degraded states to test, because the client needs a surviving node.
   if (shape.nodes === 1) return [healthy];
-  const { leaderless, words } = mainDatabase(recipe);
+  const { leaderless, words } = getMainDatabase(recipe);
   const roles = leaderless ? (['follower'] as const) : (['follower', 'leader'] as const);
   const describeRole = (role: 'leader' | 'follower') =>
     role === 'leader' ? `the ${words.leader}` : `one ${words.follower}`;
@@ -46,7 +46,7 @@ export function stateCases(recipe: RecipeFile): readonly Case[] {
         {
           shape,
           fault: action,
-          reach: (context, client) => tryLoss(context, client, action, [client.roles.pick(role)], true),
+          reach: (context, client) => tryNodeLoss(context, client, action, [client.roles.pick(role)], true),
         },
       ),
     ),
@@ -58,9 +58,9 @@ export function stateCases(recipe: RecipeFile): readonly Case[] {
         fault: `stop ${name}`,
         reach: async (context, client) => {
           const node = client.roles.pick(role);
-          const what = `stop ${name} on ${client.roles.named(node)}`;
+          const what = `stop ${name} on ${client.roles.formatNode(node)}`;
           await stopServices(client.lab, [node], [name]);
-          await tryState(context, client, what);
+          await tryWritesInState(context, client, what);
         },
       }),
     ),
@@ -75,23 +75,23 @@ export function stateCases(recipe: RecipeFile): readonly Case[] {
 const pickNodesToLoseQuorum = ({ lab, roles }: CanaryClient) =>
   roles.followers.slice(0, Math.ceil(lab.usable.length / 2));
 
-function quorumCases(recipe: RecipeFile): readonly Case[] {
+function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   if (!recipe.databases.some(({ kind }) => kind === 'majority')) return [];
-  const shape = shapeOf(recipe);
-  const lose = (context: Trying, client: CanaryClient) => {
-    context.tried.set(keyOfKill({ shape, fault: '' }, client, pickNodesToLoseQuorum(client)), context.id);
-    return tryLoss(context, client, 'kill', pickNodesToLoseQuorum(client));
+  const shape = getLabShape(recipe);
+  const lose = (context: CaseContext, client: CanaryClient) => {
+    context.tried.set(getKillKey({ shape, fault: '' }, client, pickNodesToLoseQuorum(client)), context.id);
+    return tryNodeLoss(context, client, 'kill', pickNodesToLoseQuorum(client));
   };
-  const restart = async (context: Trying, client: CanaryClient) => {
+  const restart = async (context: CaseContext, client: CanaryClient) => {
     const { lab, roles } = client;
     const killed = pickNodesToLoseQuorum(client);
     const survivors = lab.usable.filter((node) => !killed.includes(node));
     await lab.act('kill', killed);
     await lab.act('restart', survivors);
-    await tryState(
+    await tryWritesInState(
       context,
       client,
-      `kill ${listed(killed)}, restart ${listed(survivors.map((node) => roles.named(node)))}`,
+      `kill ${formatList(killed)}, restart ${formatList(survivors.map((node) => roles.formatNode(node)))}`,
     );
   };
   return [
@@ -105,16 +105,16 @@ function quorumCases(recipe: RecipeFile): readonly Case[] {
 }
 
 /** Returns the healthy case for variants of the lab: with each boolean setting flipped, and with five nodes. */
-export function variantCases(recipe: RecipeFile): readonly Case[] {
+export function variantCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   const flipped = recipe.settings.flatMap(({ key, type, default: defaultValue }) => {
     if (type !== 'boolean') return [];
-    const shape = shapeOf(recipe, null, { [key]: !defaultValue });
+    const shape = getLabShape(recipe, null, { [key]: !defaultValue });
     return [buildCase(`${key}-${!defaultValue}`, `Healthy, with ${key}=${!defaultValue}`, { shape, fault: '' })];
   });
   const { min, max, default: defaultNodeCount } = recipe.nodes;
   if (min > largeLabNodeCount || max < largeLabNodeCount || defaultNodeCount === largeLabNodeCount) return flipped;
   return [
     ...flipped,
-    buildCase('five-nodes', 'Healthy, with five nodes', { shape: shapeOf(recipe, largeLabNodeCount), fault: '' }),
+    buildCase('five-nodes', 'Healthy, with five nodes', { shape: getLabShape(recipe, largeLabNodeCount), fault: '' }),
   ];
 }

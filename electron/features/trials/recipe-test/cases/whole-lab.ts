@@ -1,16 +1,16 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import { checkOf, type Case, type Trying } from '../case.ts';
-import { shapeOf } from '../../scripted/shape.ts';
+import { buildCheck, type RecipeTestCase, type CaseContext } from '../case.ts';
+import { getLabShape } from '../../scripted/lab-shape.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { writtenLab } from '../writing/faults.ts';
-import { lostWords } from '../writing/judge.ts';
+import { prepareLabWithWrite } from '../writing/faults.ts';
+import { describeLostWriteCount } from '../writing/judge-fault.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import { headlineOf } from '../../checks/prediction.ts';
+import { getIdleHeadline } from '../../checks/prediction.ts';
 import type { TestedLab } from '../../scripted/tested-lab.ts';
-import { User } from '../../scripted/user.ts';
+import { SimulatedUser } from '../../scripted/simulated-user.ts';
 
 /** The recipe-test cases for operations on a whole lab: restart, snapshot and destroy. */
-export const labCases: readonly Case[] = [
+export const wholeLabCases: readonly RecipeTestCase[] = [
   { id: 'lab/restart', title: 'Stop and start all nodes', run: tryRestart },
   { id: 'lab/snapshot', title: 'Restore a snapshot', run: trySnapshot },
   { id: 'lab/destroy', title: 'Destroy the lab', run: tryDestroy },
@@ -21,24 +21,29 @@ export const labCases: readonly Case[] = [
  * keep its data in memory by design.
  * @returns whether the lab works
  */
-async function checkStart({ bench, report }: Trying, client: CanaryClient, what: string): Promise<boolean> {
+async function checkStart({ bench, report }: CaseContext, client: CanaryClient, what: string): Promise<boolean> {
   client.lastFailure = [];
-  const failure = (await bench.whyNotBack()) ?? (await describeWriteFailure(client));
-  report(checkOf(what, 'the lab is healthy, and writes work', failure, client.lastFailure));
+  const failure = (await bench.awaitRecovery()) ?? (await describeWriteFailure(client));
+  report(buildCheck(what, 'the lab is healthy, and writes work', failure, client.lastFailure));
   if (failure !== null) return false;
-  const lost = await client.lostRows();
-  const check = checkOf('list', 'the earlier writes are there', lost === null ? 'it fails' : null, client.lastFailure);
-  report(lost === null || lost === 0 ? check : { ...check, happened: lostWords(lost), result: 'warning' });
+  const lost = await client.countLostRows();
+  const check = buildCheck(
+    'list',
+    'the earlier writes are there',
+    lost === null ? 'it fails' : null,
+    client.lastFailure,
+  );
+  report(lost === null || lost === 0 ? check : { ...check, happened: describeLostWriteCount(lost), result: 'warning' });
   return true;
 }
 
 async function describeWriteFailure(client: CanaryClient): Promise<string | null> {
-  if ((await client.succeed('prepare')) === null) return 'canary.prepare fails';
+  if ((await client.runUntilSuccess('prepare')) === null) return 'canary.prepare fails';
   return (await client.write()) === null ? 'no write works' : null;
 }
 
-async function tryRestart(context: Trying): Promise<void> {
-  const client = await writtenLab(context, shapeOf(context.recipe));
+async function tryRestart(context: CaseContext): Promise<void> {
+  const client = await prepareLabWithWrite(context, getLabShape(context.recipe));
   context.note('stopping and starting all nodes');
   await client.lab.actOnAll('stop');
   await client.lab.actOnAll('start');
@@ -50,14 +55,14 @@ async function tryRestart(context: Trying): Promise<void> {
  * Follows the quorum repair if one is offered, since some products need manual recovery after all their servers were
  * stopped.
  */
-async function repairQuorum({ bench, note }: Trying, { lab }: CanaryClient): Promise<void> {
-  const user = await User.of(lab);
+async function repairQuorum({ bench, note }: CaseContext, { lab }: CanaryClient): Promise<void> {
+  const user = await SimulatedUser.create(lab);
   const action = user.recipe.actions.find(({ repairs }) => repairs === 'quorum')?.id;
   if (action === undefined) return;
   const findOfferedRemedy = () =>
     user.offered.find((one) => one.do === 'action' && one.action === action && !('caution' in one));
-  await lab.until(
-    bench.recovery * lab.factor,
+  await lab.waitUntil(
+    bench.recoveryTimeoutMs * lab.factor,
     () => lab.isSteady && (lab.verdict.healthy || findOfferedRemedy() !== undefined),
   );
   const remedy = findOfferedRemedy();
@@ -73,7 +78,7 @@ async function repairQuorum({ bench, note }: Trying, { lab }: CanaryClient): Pro
 function watchAlarms({ client, name, verdict, view }: TestedLab): () => string | null {
   let alarm: string | null = null;
   const onView = (currentView: LabView) => {
-    const { text, mark } = headlineOf(currentView);
+    const { text, mark } = getIdleHeadline(currentView);
     if (mark !== verdict.mark) alarm ??= `"${text}"`;
     alarm ??= currentView.warnings.find(({ code }) => view.warnings.every((old) => old.code !== code))?.message ?? null;
   };
@@ -85,16 +90,16 @@ function watchAlarms({ client, name, verdict, view }: TestedLab): () => string |
   };
 }
 
-async function trySnapshot(context: Trying): Promise<void> {
+async function trySnapshot(context: CaseContext): Promise<void> {
   const { recipe, report, note } = context;
-  const client = await writtenLab(context, shapeOf(recipe));
+  const client = await prepareLabWithWrite(context, getLabShape(recipe));
   const { lab } = client;
   const snapshot = { lab: lab.name, name: 'test' };
   note('taking a snapshot');
   const endWatch = watchAlarms(lab);
   try {
     await lab.perform((backend) => backend.call('snapshot.take', { ...snapshot, force: true }));
-    await lab.until(client.timeout, () => lab.view.saving === undefined);
+    await lab.waitUntil(client.timeoutMs, () => lab.view.saving === undefined);
   } catch (error) {
     endWatch();
     if (!(error instanceof LabError) || error.code !== 'engine/refused') throw error;
@@ -102,21 +107,21 @@ async function trySnapshot(context: Trying): Promise<void> {
     report({ what: 'take a snapshot', claimed: 'it is taken', happened: error.message, result: 'warning' });
     return;
   }
-  const noAlarmCheck = checkOf('law 6: take a snapshot', 'it raises no alarm', endWatch());
+  const noAlarmCheck = buildCheck('law 6: take a snapshot', 'it raises no alarm', endWatch());
   // Only warn, because the snapshot's pause can really harm a product, and the alarm is then correct.
   report(noAlarmCheck.result === 'failed' ? { ...noAlarmCheck, result: 'warning' } : noAlarmCheck);
   const laterWrite = await client.write();
   if (laterWrite === null)
-    return report(checkOf('take a snapshot', 'writes go on', 'no write works', client.lastFailure));
+    return report(buildCheck('take a snapshot', 'writes go on', 'no write works', client.lastFailure));
   note('restoring the snapshot');
   await lab.perform((backend) => backend.call('snapshot.restore', snapshot));
   if (!(await checkStart(context, client, 'restore a snapshot'))) return;
-  const hasLaterWrite = (await client.having(laterWrite, lab.usable)).length > 0;
-  report(checkOf('has', 'a write after the snapshot is gone', hasLaterWrite ? 'it is still there' : null));
+  const hasLaterWrite = (await client.findNodesWithWrite(laterWrite, lab.usable)).length > 0;
+  report(buildCheck('has', 'a write after the snapshot is gone', hasLaterWrite ? 'it is still there' : null));
 }
 
-async function tryDestroy({ recipe, bench, report }: Trying): Promise<void> {
-  await bench.healthy(shapeOf(recipe));
+async function tryDestroy({ recipe, bench, report }: CaseContext): Promise<void> {
+  await bench.getHealthyLab(getLabShape(recipe));
   await bench.discard();
-  report(checkOf('destroy', 'no node, network or snapshot is left', null));
+  report(buildCheck('destroy', 'no node, network or snapshot is left', null));
 }

@@ -1,27 +1,27 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { LabError, toWireError } from '../../../../../shared/errors.ts';
-import { currentOwner } from '../../../../engines/owner.ts';
+import { getCurrentOwner } from '../../../../engines/owner.ts';
 import { takeProcessLock } from '../../../../lib/state/process-lock.mjs';
-import { removeLab, type Backend } from '../../scripted/backend.ts';
+import { destroyTestLab, type RecipeTestBackend } from '../../scripted/backend.ts';
 
 // The labs of a recipe test are named `recipe-test-OOOORRRR-N`: O identifies their owner, R the run. Ownership is
 // stored nowhere but in the name, so it also identifies a snapshot whose lab is gone. A run holds a lock on its prefix,
 // which the operating system releases when its process exits.
 
-const getOwnerCode = (): string => createHash('sha256').update(currentOwner()).digest('hex').slice(0, 4);
+const getOwnerCode = (): string => createHash('sha256').update(getCurrentOwner()).digest('hex').slice(0, 4);
 
 /** How long to wait for the lock of a run that is just ending. */
 const lockTimeoutMs = 50;
 
 /** A reserved sequence of lab names for one run of a recipe test. */
-export interface LabNames {
+export interface TestLabNames {
   next(): string;
   /** Releases the reservation. From then on, the next test removes any labs that remain. */
   release(): void;
 }
 
 /** Reserves names for the labs of one run. */
-export async function reserveNames(): Promise<LabNames> {
+export async function reserveTestLabNames(): Promise<TestLabNames> {
   const run = `recipe-test-${getOwnerCode()}${randomBytes(2).toString('hex')}`;
   const release = await takeProcessLock(run, lockTimeoutMs);
   if (release === null) throw new LabError('lab/busy', `Another test uses the name ${run}.`, { fix: 'Try again.' });
@@ -33,7 +33,7 @@ export async function reserveNames(): Promise<LabNames> {
  * Removes the labs and snapshots of this user's recipe tests that are not running any more, because they were killed or
  * kept their labs.
  */
-export async function removeAbandonedLabs(backend: Backend, note: (text: string) => void): Promise<void> {
+export async function removeAbandonedLabs(backend: RecipeTestBackend, note: (text: string) => void): Promise<void> {
   const [{ nodes, networks }, snapshots] = await Promise.all([
     backend.engine.list(),
     backend.client.call('snapshot.list', {}),
@@ -45,7 +45,7 @@ export async function removeAbandonedLabs(backend: Backend, note: (text: string)
     if (release === null) continue;
     try {
       note(`Removing ${lab} of an earlier test.`);
-      await removeLab(backend, lab);
+      await destroyTestLab(backend, lab);
     } catch (error) {
       // Only warn, because the leftover lab does not block this test.
       note(`warning: ${lab} could not be removed: ${toWireError(error).message}`);

@@ -1,10 +1,10 @@
-import { commandOf, type Remedy } from '../../../../../shared/verdict/remedy.ts';
-import { checkOf, type Trying } from '../case.ts';
-import type { Check } from '../report.ts';
+import { formatRemedyCommand, type Remedy } from '../../../../../shared/verdict/remedy.ts';
+import { buildCheck, type CaseContext } from '../case.ts';
+import type { CaseCheck } from '../report.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { shownLines } from './judge-state.ts';
-import type { User } from '../../scripted/user.ts';
-import { whyNoWork } from '../../scripted/client-works.ts';
+import { formatShownState } from './judge-state.ts';
+import type { SimulatedUser } from '../../scripted/simulated-user.ts';
+import { describeClientFailure } from '../../scripted/client-works.ts';
 
 /** The time that a repair gets to take effect, before a remedy that only appeared after it is followed. */
 const repairGraceMs = 30_000;
@@ -19,24 +19,24 @@ const maxRepairs = 10;
  * @throws LabError of a repair that fails
  */
 export async function followAdvice(
-  { bench, note, witness }: Trying,
-  user: User,
+  { bench, note, witness }: CaseContext,
+  user: SimulatedUser,
   client: CanaryClient,
   wasRepairedByHand: boolean,
-): Promise<Check> {
+): Promise<CaseCheck> {
   const { lab } = user;
-  const formatRemedy = (remedy: Remedy) => commandOf(lab.name, remedy);
+  const formatRemedy = (remedy: Remedy) => formatRemedyCommand(lab.name, remedy);
   const followed: string[] = [];
   const findNextRemedy = () => user.offered.find((remedy) => !followed.includes(formatRemedy(remedy)));
   let isDue: (remedy: Remedy) => boolean = () => !wasRepairedByHand;
   let lastRepairAt = Date.now();
-  const isRecovered = () => lab.isSteady && bench.missing(lab) === null;
+  const isRecovered = () => lab.isSteady && bench.describeDegradation(lab) === null;
   const isNextRemedyDue = () => {
     const remedy = lab.isSteady ? findNextRemedy() : undefined;
     return remedy !== undefined && (isDue(remedy) || Date.now() - lastRepairAt > repairGraceMs * lab.factor);
   };
   while (followed.length < maxRepairs) {
-    await lab.until(bench.recovery * lab.factor, () => isRecovered() || isNextRemedyDue());
+    await lab.waitUntil(bench.recoveryTimeoutMs * lab.factor, () => isRecovered() || isNextRemedyDue());
     const remedy = isRecovered() ? undefined : findNextRemedy();
     if (remedy === undefined) break;
     followed.push(formatRemedy(remedy));
@@ -54,9 +54,12 @@ export async function followAdvice(
     ...followed.map((line) => line.replaceAll(` ${lab.name}`, ' LAB')),
   ];
   const { view } = lab;
-  const failure = bench.missing(lab) ?? (await whyNoWork(client));
+  const failure = bench.describeDegradation(lab) ?? (await describeClientFailure(client));
   if (failure === null) witness({ is: 'repaired', view });
   const what = `law 5: ${done.join('; ') || 'follow the advice'}`;
   const happened = failure !== null && done.length === 0 ? 'no repair is offered' : failure;
-  return checkOf(what, 'the lab is healthy, and works', happened, [...shownLines(client), ...client.lastFailure]);
+  return buildCheck(what, 'the lab is healthy, and works', happened, [
+    ...formatShownState(client),
+    ...client.lastFailure,
+  ]);
 }

@@ -1,15 +1,15 @@
 import { canWrite } from '../../../../../shared/verdict/can-write.ts';
 import type { Trouble } from '../../../../core/recipes/troubles/trouble.ts';
-import { checkOf, type Trying } from '../case.ts';
-import { worstOf, type Check } from '../report.ts';
+import { buildCheck, type CaseContext } from '../case.ts';
+import { getWorstCheckResult, type CaseCheck } from '../report.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { headlineWords } from '../writing/faults.ts';
-import { lackWords } from '../writing/judge.ts';
-import { Writes } from '../../scripted/writes.ts';
-import type { Cast } from '../../scripted/cast.ts';
-import { warningLines } from '../../scripted/judge-warnings.ts';
-import { judgeClaims, judgeView, judgeWrites, outageMs } from './laws.ts';
-import type { Moment } from '../moment.ts';
+import { quoteHeadline } from '../writing/faults.ts';
+import { describeNodesMissingWrite } from '../writing/judge-fault.ts';
+import { ConcurrentWrites } from '../../scripted/concurrent-writes.ts';
+import type { RoleAssignment } from '../../scripted/role-assignment.ts';
+import { formatWarningLines } from '../../scripted/judge-warnings.ts';
+import { judgeClaims, judgeTroubleView, judgeWrites, outageMs } from './laws.ts';
+import type { JudgedMoment } from '../moment.ts';
 
 const durationsMs = {
   /** The interval between two writes. */
@@ -21,16 +21,16 @@ const durationsMs = {
 } as const;
 
 /** A trouble that has been staged in a lab, with the nodes that play its roles (`cast`) and a test client. */
-export interface Staged {
+export interface TroubleInLab {
   readonly trouble: Trouble;
-  readonly cast: Cast;
+  readonly cast: RoleAssignment;
   readonly client: CanaryClient;
 }
 
 /** Returns the headline and the warnings as lines, for the details of a check. */
-export const shownLines = ({ lab }: CanaryClient): readonly string[] => [
-  `The verdict is ${headlineWords(lab)}.`,
-  ...warningLines(lab.view),
+export const formatShownState = ({ lab }: CanaryClient): readonly string[] => [
+  `The verdict is ${quoteHeadline(lab)}.`,
+  ...formatWarningLines(lab.view),
 ];
 
 /**
@@ -38,32 +38,32 @@ export const shownLines = ({ lab }: CanaryClient): readonly string[] => [
  * those writes.
  * @returns the checks, and the writes that were acknowledged once the trouble was shown
  */
-export async function judgeState({ note, witness }: Trying, staged: Staged) {
+export async function judgeTroubleState({ note, witness }: CaseContext, staged: TroubleInLab) {
   const { client } = staged;
-  const { lab, failover } = client;
+  const { lab, failoverMs } = client;
   note('waiting for the warning');
   client.lastFailure = [];
-  const writes = new Writes(client);
+  const writes = new ConcurrentWrites(client);
   const state = new TroubleWatcher(staged, writes);
   try {
-    await lab.until(failover + durationsMs.notice * lab.factor + (staged.trouble.stableMs ?? 0), () => {
-      writes.keepUp(durationsMs.pace);
-      return state.isClear();
+    await lab.waitUntil(failoverMs + durationsMs.notice * lab.factor + (staged.trouble.stableMs ?? 0), () => {
+      writes.sendIfDue(durationsMs.pace);
+      return state.isConclusive();
     });
     if (state.moment !== null) witness(state.moment);
   } finally {
     await writes.stop();
   }
-  const details = shownLines(client);
+  const details = formatShownState(client);
   const checks = state.checks().map((check) => ({ ...check, details: [...details, ...(check.details ?? [])] }));
   const acknowledged = writes.history.acknowledged(state.shownAt ?? Infinity).map(({ n }) => n);
   const lastWrite = acknowledged.at(-1);
   const nodesMissingWrite =
-    lastWrite !== undefined && canWrite(lab.view, []).can ? await client.lacking(lastWrite) : null;
+    lastWrite !== undefined && canWrite(lab.view, []).can ? await client.findNodesMissingWrite(lastWrite) : null;
   if (nodesMissingWrite === null) return { checks, acknowledged };
-  const failure = nodesMissingWrite.length === 0 ? null : lackWords(nodesMissingWrite);
+  const failure = nodesMissingWrite.length === 0 ? null : describeNodesMissingWrite(nodesMissingWrite);
   return {
-    checks: [...checks, checkOf('has', 'each copy that counts gets the writes', failure, details)],
+    checks: [...checks, buildCheck('has', 'each copy that counts gets the writes', failure, details)],
     acknowledged,
   };
 }
@@ -75,30 +75,30 @@ class TroubleWatcher {
   /** Like {@link shownAt}, but including the time in which the headline became stable. */
   #correctSinceAt: number | null = null;
   /** What the last call of {@link isConclusive} has judged. */
-  moment: Moment | null = null;
+  moment: JudgedMoment | null = null;
   readonly #startedAt = Date.now();
-  #checks: readonly Check[] = [];
+  #checks: readonly CaseCheck[] = [];
 
   constructor(
-    private readonly staged: Staged,
-    private readonly writes: Writes,
+    private readonly staged: TroubleInLab,
+    private readonly writes: ConcurrentWrites,
   ) {}
 
   /** Returns the checks of the last call of {@link isConclusive}. */
-  checks(): readonly Check[] {
+  checks(): readonly CaseCheck[] {
     return this.#checks;
   }
 
   /** Judges the current view, and returns whether waiting longer would not change the result. */
-  isClear(): boolean {
+  isConclusive(): boolean {
     const { trouble, cast, client } = this.staged;
     const { stableMs = 0, invariants = [], expect = null } = trouble;
-    const { lab, failover, recipe, lastFailure } = client;
+    const { lab, failoverMs, recipe, lastFailure } = client;
     const { view } = lab;
     const now = Date.now();
-    const viewChecks = judgeView(view, recipe, trouble, cast);
+    const viewChecks = judgeTroubleView(view, recipe, trouble, cast);
     const invariantChecks = judgeClaims(view, invariants, cast);
-    const isRight = worstOf(viewChecks) === 'passed';
+    const isRight = getWorstCheckResult(viewChecks) === 'passed';
     const hasFlickered = !isRight && this.shownAt !== null && stableMs > 0;
     this.shownAt = isRight && lab.isSteady ? (this.shownAt ?? now) : null;
     this.#correctSinceAt = isRight ? Math.max(this.#correctSinceAt ?? now, lab.changedAt) : null;
@@ -107,11 +107,11 @@ class TroubleWatcher {
     const colourCheck = judgeWrites(view, writes, lab.factor);
     this.#checks = [...viewChecks, ...invariantChecks, colourCheck];
     this.moment = { is: 'staged', view, writes };
-    if (hasFlickered || worstOf(invariantChecks) === 'failed') return true;
+    if (hasFlickered || getWorstCheckResult(invariantChecks) === 'failed') return true;
     const elapsedMs = now - this.#startedAt;
     if (lab.verdict.healthy && elapsedMs < durationsMs.harmless * lab.factor) return false;
     // Keep waiting if the trouble expects no particular headline, since a failover may still end the outage.
-    if (!canWrite(view, []).can && expect === null && elapsedMs < failover) return false;
+    if (!canWrite(view, []).can && expect === null && elapsedMs < failoverMs) return false;
     return this.shownAt !== null && now - this.shownAt >= stableMs && colourCheck.result !== 'failed';
   }
 }

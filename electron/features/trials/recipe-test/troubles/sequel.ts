@@ -1,20 +1,20 @@
 import { canWrite } from '../../../../../shared/verdict/can-write.ts';
-import type { SequelStep, Who } from '../../../../core/recipes/troubles/trouble.ts';
-import { checkOf, type Trying } from '../case.ts';
-import { tryLoss } from '../writing/faults.ts';
-import type { Staged } from './judge-state.ts';
-import type { Moves } from '../../scripted/moves.ts';
+import type { SequelStep, NodeSelector } from '../../../../core/recipes/troubles/trouble.ts';
+import { buildCheck, type CaseContext } from '../case.ts';
+import { tryNodeLoss } from '../writing/faults.ts';
+import type { TroubleInLab } from './judge-state.ts';
+import type { FaultStepRunner } from '../../scripted/fault-step-runner.ts';
 
 /**
  * Runs a trouble's `sequel`: the steps that a recipe test takes instead of a repair once the trouble is staged. Each is
  * a kill, a write from given nodes, or another fault step.
  * @throws LabError of a fault step
  */
-export async function runSequel(context: Trying, staged: Staged, moves: Moves): Promise<void> {
+export async function runSequel(context: CaseContext, staged: TroubleInLab, moves: FaultStepRunner): Promise<void> {
   for (const step of staged.trouble.sequel ?? []) {
     if ('kill' in step) await tryKill(context, staged, step);
     else if ('writeOn' in step) await tryClients(context, staged, step);
-    else await moves.make([step]);
+    else await moves.run([step]);
   }
 }
 
@@ -23,9 +23,9 @@ export async function runSequel(context: Trying, staged: Staged, moves: Moves): 
  * `survives` only runs if the headline promises that writes survive.
  */
 async function tryKill(
-  context: Trying,
-  { cast, client }: Staged,
-  { kill, survives }: Extract<SequelStep, { kill: Who }>,
+  context: CaseContext,
+  { cast, client }: TroubleInLab,
+  { kill, survives }: Extract<SequelStep, { kill: NodeSelector }>,
 ): Promise<void> {
   const { lab, roles } = client;
   const nodes = kill === 'leader' && roles.leader !== null ? [roles.leader] : cast.nodes(kill);
@@ -35,33 +35,35 @@ async function tryKill(
     context.report({ what: `kill the ${kill}`, claimed: 'writes stop', happened: 'not watched', result: 'skipped' });
     return lab.act('kill', nodes);
   }
-  const hasSurvived = await tryLoss(context, client, 'kill', nodes);
+  const hasSurvived = await tryNodeLoss(context, client, 'kill', nodes);
   if (survives === undefined) return;
   const failure =
     hasSurvived !== survives ? 'they do not' : isPromised !== survives ? 'the verdict has not said so' : null;
-  context.report(checkOf(`kill the ${kill}`, survives ? 'writes go on' : 'writes stop', failure, client.lastFailure));
+  context.report(
+    buildCheck(`kill the ${kill}`, survives ? 'writes go on' : 'writes stop', failure, client.lastFailure),
+  );
 }
 
 /** Checks that writes succeed from the nodes in `writeOn`, and fail from those in `failOn`. */
 async function tryClients(
-  { report, note }: Trying,
-  { cast, client }: Staged,
+  { report, note }: CaseContext,
+  { cast, client }: TroubleInLab,
   { writeOn, failOn = [] }: Extract<SequelStep, { writeOn: unknown }>,
 ): Promise<void> {
   note('writing from each node');
-  const resolveNodes = (roles: readonly Who[]) => roles.flatMap((who) => cast.nodes(who));
+  const resolveNodes = (roles: readonly NodeSelector[]) => roles.flatMap((who) => cast.nodes(who));
   const writers = resolveNodes(writeOn);
   for (const node of writers) {
     const failure = (await client.write([node])) === null ? 'it fails' : null;
-    report(checkOf(`write on ${node}`, 'it works', failure, client.lastFailure));
+    report(buildCheck(`write on ${node}`, 'it works', failure, client.lastFailure));
   }
   if (writers.length > 0) {
-    const lossFailure = await client.whyNotListed([...client.rows], writers);
-    report(checkOf('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailure));
+    const lossFailure = await client.describeUnlistedWrites([...client.rows], writers);
+    report(buildCheck('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailure));
   }
   const results = resolveNodes(failOn).map(async (node) => {
     const { exitCode } = await client.run('write', node, { n: client.next() });
-    return checkOf(`write on ${node}`, 'it fails', exitCode === 0 ? 'it works' : null);
+    return buildCheck(`write on ${node}`, 'it fails', exitCode === 0 ? 'it works' : null);
   });
   for (const check of await Promise.all(results)) report(check);
 }

@@ -1,21 +1,27 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
 import { canWrite, type Writability } from '../../../../../shared/verdict/can-write.ts';
-import { tallyOf } from '../../../../../shared/verdict/quorum.ts';
-import { headlineOf } from '../../checks/prediction.ts';
-import type { Trying } from '../case.ts';
-import type { Shape } from '../../scripted/shape.ts';
+import { getTally } from '../../../../../shared/verdict/quorum.ts';
+import { getIdleHeadline } from '../../checks/prediction.ts';
+import type { CaseContext } from '../case.ts';
+import type { LabShape } from '../../scripted/lab-shape.ts';
 import type { TestedLab } from '../../scripted/tested-lab.ts';
-import { secondsSince } from '../report.ts';
+import { getElapsedSeconds } from '../report.ts';
 import { CanaryClient } from '../../scripted/canary-client.ts';
-import { judgeFault, lackWords, lostWords, type Evidence, type Rows } from './judge.ts';
-import { silentServers, silentStatuses } from './status-run.ts';
-import { watchWrites, type Watched } from './watch-writes.ts';
-import { runScripted } from '../../scripted/run-scripted.ts';
+import {
+  judgeFault,
+  describeNodesMissingWrite,
+  describeLostWriteCount,
+  type FaultEvidence,
+  type RowsAfterFault,
+} from './judge-fault.ts';
+import { listUnresponsiveServers, checkFailingStatusScripts } from './status-run.ts';
+import { watchWrites, type ObservedWrites } from './watch-writes.ts';
+import { runScriptedTrial } from '../../scripted/run-scripted.ts';
 
 /** Returns the quoted headline with its second line, for the details of a check. */
-export function headlineWords({ view }: Pick<TestedLab, 'view'>): string {
-  const { text, detail } = headlineOf(view);
+export function quoteHeadline({ view }: Pick<TestedLab, 'view'>): string {
+  const { text, detail } = getIdleHeadline(view);
   return detail === '' ? `"${text}"` : `"${text}" (${detail})`;
 }
 
@@ -24,16 +30,20 @@ export function headlineWords({ view }: Pick<TestedLab, 'view'>): string {
  * replicas.
  * @throws LabError if that write fails or is not replicated, or of the deploy
  */
-export async function writtenLab({ recipe, bench, note }: Trying, shape: Shape): Promise<CanaryClient> {
-  const client = new CanaryClient(recipe, await bench.healthy(shape));
+export async function prepareLabWithWrite(
+  { recipe, bench, note }: CaseContext,
+  shape: LabShape,
+): Promise<CanaryClient> {
+  const client = new CanaryClient(recipe, await bench.getHealthyLab(shape));
   note('writing to the healthy lab');
   const createFailure = (message: string) =>
     new LabError('command/failed', message, { detail: client.lastFailure.join('\n') });
-  if ((await client.succeed('prepare')) === null) throw createFailure('canary.prepare fails in a healthy lab.');
+  if ((await client.runUntilSuccess('prepare')) === null) throw createFailure('canary.prepare fails in a healthy lab.');
   const n = await client.write();
-  if (n === null) throw createFailure(`No write works, although the verdict is ${headlineWords(client.lab)}.`);
-  const nodesMissingWrite = await client.lacking(n);
-  if (nodesMissingWrite.length > 0) throw createFailure(`${lackWords(nodesMissingWrite)} in a healthy lab.`);
+  if (n === null) throw createFailure(`No write works, although the verdict is ${quoteHeadline(client.lab)}.`);
+  const nodesMissingWrite = await client.findNodesMissingWrite(n);
+  if (nodesMissingWrite.length > 0)
+    throw createFailure(`${describeNodesMissingWrite(nodesMissingWrite)} in a healthy lab.`);
   client.rows.add(n);
   return client;
 }
@@ -43,8 +53,8 @@ export async function writtenLab({ recipe, bench, note }: Trying, shape: Shape):
  * that loss.
  * @returns whether writes continued, and none was lost
  */
-export async function tryLoss(
-  context: Trying,
+export async function tryNodeLoss(
+  context: CaseContext,
   client: CanaryClient,
   action: 'kill' | 'pause' | 'cut',
   nodes: readonly string[],
@@ -53,17 +63,22 @@ export async function tryLoss(
 ): Promise<boolean> {
   const { lab, roles } = client;
   const { view } = lab;
-  const what = `${action} ${listed(nodes.map((node) => roles.named(node)))}`;
+  const what = `${action} ${formatList(nodes.map((node) => roles.formatNode(node)))}`;
   const prediction = canWrite(view, nodes);
-  const headlineLine = `The verdict was ${headlineWords(lab)}${prediction.can ? '' : `: ${prediction.why}`}.`;
-  const silent = silentServers(lab);
+  const headlineLine = `The verdict was ${quoteHeadline(lab)}${prediction.can ? '' : `: ${prediction.why}`}.`;
+  const silent = listUnresponsiveServers(lab);
   context.note(what);
   await lab.act(action, nodes);
   // If the leader is lost, working writes are conclusive, because a new leader needed a quorum to be elected. An old
   // leader may just not have noticed yet that it lost its quorum.
   const needsNewLeader = roles.leader !== null && nodes.includes(roles.leader);
   const watched = await watchWrites(client, !needsNewLeader && !(isFirstStep && prediction.can));
-  const lost = await reportFault(context, client, { what, before: prediction, said: [headlineLine], silent }, watched);
+  const lost = await reportFault(
+    context,
+    client,
+    { what, before: prediction, headlineLines: [headlineLine], silent },
+    watched,
+  );
   const hasSurvived = watched.writes !== 'stop' && lost === 0;
   context.witness({ is: 'before kill', view, nodes, hasSurvived });
   context.witness({ is: 'after kill', view: watched.view, writes: watched.writes });
@@ -74,45 +89,53 @@ export async function tryLoss(
  * Reports a check that compares the writes with the current headline, after a fault for which the headline makes no
  * prediction.
  */
-export async function tryState(context: Trying, client: CanaryClient, what: string): Promise<void> {
+export async function tryWritesInState(context: CaseContext, client: CanaryClient, what: string): Promise<void> {
   context.note(what);
   const watched = await watchWrites(client, !canWrite(client.lab.view, []).can);
-  await reportFault(context, client, { what, before: null, said: [], silent: [] }, watched);
+  await reportFault(context, client, { what, before: null, headlineLines: [], silent: [] }, watched);
 }
 
-interface InjectedFault extends Pick<Evidence, 'before'> {
+interface InjectedFault extends Pick<FaultEvidence, 'before'> {
   readonly what: string;
   /** Lines about the headline before the fault, for the check's details. */
-  readonly said: readonly string[];
+  readonly headlineLines: readonly string[];
   /** The nodes whose servers did not respond before the fault, e.g. because they hang. */
   readonly silent: readonly string[];
 }
 
 /** Judges a fault, and reports the checks. @returns how many earlier writes are known to be lost */
-async function reportFault(context: Trying, client: CanaryClient, fault: InjectedFault, watched: Watched) {
-  const { what, before, said, silent } = fault;
+async function reportFault(context: CaseContext, client: CanaryClient, fault: InjectedFault, watched: ObservedWrites) {
+  const { what, before, headlineLines, silent } = fault;
   const { writes, pause, last, view } = watched;
   const writability = canWrite(view, []);
   const rows =
     writes === 'stop' || last === null ? {} : { rows: await inspectRowsAfterFault(client, last, writability) };
   const outcome = judgeFault({ before, now: writability, writes, pause, ...rows });
   const printed = outcome.result === 'failed' ? client.lastFailure : [];
-  context.report({ what, ...outcome, details: [...said, `Afterwards it was ${headlineWords(watched)}.`, ...printed] });
-  for (const check of await silentStatuses(context.recipe, client.lab, silent)) context.report(check);
+  context.report({
+    what,
+    ...outcome,
+    details: [...headlineLines, `Afterwards it was ${quoteHeadline(watched)}.`, ...printed],
+  });
+  for (const check of await checkFailingStatusScripts(context.recipe, client.lab, silent)) context.report(check);
   return rows.rows?.lost ?? 0;
 }
 
-async function inspectRowsAfterFault(client: CanaryClient, lastWrite: number, writability: Writability): Promise<Rows> {
+async function inspectRowsAfterFault(
+  client: CanaryClient,
+  lastWrite: number,
+  writability: Writability,
+): Promise<RowsAfterFault> {
   const { lab } = client;
-  const laggingNodes = writability.can ? await client.lacking(lastWrite) : [];
+  const laggingNodes = writability.can ? await client.findNodesMissingWrite(lastWrite) : [];
   const running = lab.view.nodes.filter(({ state }) => state === 'running').map(({ name }) => name);
-  const nodesWithWrite = await client.having(lastWrite, running);
+  const nodesWithWrite = await client.findNodesWithWrite(lastWrite, running);
   if (nodesWithWrite.length === 0) return { stored: false, lacking: [], lost: null };
   if (!writability.can && writability.cause === 'split') {
-    const { leaders } = tallyOf(client.roles.database);
+    const { leaders } = getTally(client.roles.database);
     return { stored: true, lacking: leaders.filter((node) => !nodesWithWrite.includes(node)), lost: null };
   }
-  const lost = await client.lostRows();
+  const lost = await client.countLostRows();
   if (writability.can) client.rows.add(lastWrite);
   return { stored: true, lacking: laggingNodes, lost };
 }
@@ -122,8 +145,8 @@ async function inspectRowsAfterFault(client: CanaryClient, lastWrite: number, wr
  * is only a warning, since no headline promises that nodes recover by themselves.
  * @param schedule returns false to leave the lab as it is
  */
-export async function tryFaults(
-  { bench, report, note }: Trying,
+export async function runFaultsAndRecover(
+  { bench, report, note }: CaseContext,
   client: CanaryClient,
   schedule: () => Promise<boolean>,
 ): Promise<void> {
@@ -132,21 +155,21 @@ export async function tryFaults(
     mustDiscardLab = true;
     report({ what: 'end the faults', claimed: 'the lab recovers', result: 'warning', happened, details });
   };
-  await runScripted(client, {
+  await runScriptedTrial(client, {
     schedule,
     undo: async (shouldRecover) => {
       if (!shouldRecover || bench.lab !== client.lab || !client.lab.isBroken) return false;
       note('ending the faults');
       const startedAt = Date.now();
       await client.lab.repair();
-      const problem = await bench.whyNotBack();
-      if (problem !== null) warn(`not after ${secondsSince(startedAt).toFixed(0)} s`, [`${problem}.`]);
+      const problem = await bench.awaitRecovery();
+      if (problem !== null) warn(`not after ${getElapsedSeconds(startedAt).toFixed(0)} s`, [`${problem}.`]);
       return problem === null;
     },
     check: async () => {
-      const lost = await client.lostRows();
+      const lost = await client.countLostRows();
       if (lost === null) warn('no node can list the writes', client.lastFailure);
-      else if (lost > 0) warn(lostWords(lost));
+      else if (lost > 0) warn(describeLostWriteCount(lost));
     },
   });
   if (mustDiscardLab) await bench.discard();

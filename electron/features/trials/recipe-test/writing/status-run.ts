@@ -1,8 +1,8 @@
-import type { Tested } from '../../scripted/tested.ts';
-import { ignoredFields, readStatusLine } from '../../../../core/recipe-folders/observe/status-line.ts';
+import type { RecipeUnderTest } from '../../scripted/recipe-under-test.ts';
+import { listIgnoredFields, parseStatusLine } from '../../../../core/recipe-folders/observe/status-line.ts';
 import type { TestedLab } from '../../scripted/tested-lab.ts';
-import { type Check } from '../report.ts';
-import { lastLines } from '../../scripted/last-lines.ts';
+import { type CaseCheck } from '../report.ts';
+import { getLastOutputLines } from '../../scripted/last-lines.ts';
 
 /** The time after which a status counts as unknown. */
 const statusTimeoutMs = 3000;
@@ -12,7 +12,7 @@ export interface StatusRun {
   /** The role that the script printed. Null if it printed no valid line. */
   readonly role: string | null;
   /** The result for a check, e.g. `role leader`, or why there is no valid line. */
-  readonly words: string;
+  readonly summary: string;
   /** The printed fields that this kind of database does not use. */
   readonly ignored: readonly string[];
   readonly stdout: readonly string[];
@@ -23,48 +23,48 @@ export interface StatusRun {
  * Runs the status script of a database on a node, and parses its output. After a timeout it tries once more, since the
  * machine can be busy.
  */
-export async function runStatus(
+export async function runStatusScript(
   lab: TestedLab,
-  database: Tested['databases'][number],
+  database: RecipeUnderTest['databases'][number],
   node: string,
 ): Promise<StatusRun> {
   const { status = '', user = null } = database;
   const run = () => lab.run(node, { text: status, user, kind: 'node' }, statusTimeoutMs);
   const first = await run();
   const { exitCode, stdout, stderr, timedOut } = first.timedOut ? await run() : first;
-  const printed = { ignored: [], stdout: lastLines(stdout), stderr: lastLines(stderr) };
-  if (timedOut) return { role: null, words: `no line within ${statusTimeoutMs / 1000} s`, ...printed };
-  if (exitCode !== 0) return { role: null, words: `exit code ${exitCode}`, ...printed };
-  const parsed = readStatusLine(stdout);
-  if ('problem' in parsed) return { role: null, words: `it ${parsed.problem}`, ...printed };
+  const printed = { ignored: [], stdout: getLastOutputLines(stdout), stderr: getLastOutputLines(stderr) };
+  if (timedOut) return { role: null, summary: `no line within ${statusTimeoutMs / 1000} s`, ...printed };
+  if (exitCode !== 0) return { role: null, summary: `exit code ${exitCode}`, ...printed };
+  const parsed = parseStatusLine(stdout);
+  if ('problem' in parsed) return { role: null, summary: `it ${parsed.problem}`, ...printed };
   return {
     role: parsed.status.role,
-    words: `role ${parsed.status.role}`,
+    summary: `role ${parsed.status.role}`,
     ...printed,
-    ignored: ignoredFields(database, parsed.status),
+    ignored: listIgnoredFields(database, parsed.status),
   };
 }
 
 /** Returns a status script's output as lines, for the details of a check. */
-export const statusDetails = ({ stdout, stderr }: StatusRun): readonly string[] => [
+export const formatStatusOutput = ({ stdout, stderr }: StatusRun): readonly string[] => [
   ...stdout.map((line) => `stdout: ${line}`),
   ...stderr.map((line) => `stderr: ${line}`),
 ];
 
 /** Returns the nodes with a server whose state is unknown. */
-export const silentServers = ({ view }: TestedLab): readonly string[] =>
+export const listUnresponsiveServers = ({ view }: TestedLab): readonly string[] =>
   view.databases.flatMap(({ replicas }) => replicas.filter(({ kind }) => kind === 'unknown').map(({ node }) => node));
 
 /**
  * Returns a warning check for each database whose status script currently fails on a running node, since the script has
  * to work in a broken lab too.
  */
-export async function silentStatuses(
-  recipe: Tested,
+export async function checkFailingStatusScripts(
+  recipe: RecipeUnderTest,
   lab: TestedLab,
   except: readonly string[] = [],
-): Promise<readonly Check[]> {
-  const checks: Check[] = [];
+): Promise<readonly CaseCheck[]> {
+  const checks: CaseCheck[] = [];
   for (const database of recipe.databases.filter(({ status }) => status !== undefined)) {
     const { replicas = [] } = lab.view.databases.find(({ id }) => id === database.id) ?? {};
     const isRunning = (node: string) => lab.view.nodes.some(({ name, state }) => name === node && state === 'running');
@@ -72,10 +72,16 @@ export async function silentStatuses(
       ({ kind, node }) => kind === 'unknown' && isRunning(node) && !except.includes(node),
     );
     if (unresponsive === undefined) continue;
-    const run = await runStatus(lab, database, unresponsive.node);
+    const run = await runStatusScript(lab, database, unresponsive.node);
     if (run.role !== null) continue;
     const what = `status of ${database.id} on ${unresponsive.node}`;
-    checks.push({ what, claimed: 'a valid line', happened: run.words, result: 'warning', details: statusDetails(run) });
+    checks.push({
+      what,
+      claimed: 'a valid line',
+      happened: run.summary,
+      result: 'warning',
+      details: formatStatusOutput(run),
+    });
   }
   return checks;
 }

@@ -1,10 +1,10 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import { canWrite } from '../../../../../shared/verdict/can-write.ts';
-import { secondsWithoutWrites, shortestPause } from '../../checks/pauses.ts';
-import { writesWork } from '../../checks/writes-work.ts';
+import { measureDowntimeSeconds, getPauseThresholdMs } from '../../checks/pauses.ts';
+import { areWritesWorking } from '../../checks/writes-work.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { Writes } from '../../scripted/writes.ts';
+import { ConcurrentWrites } from '../../scripted/concurrent-writes.ts';
 
 /** The interval between two writes, while they are expected to work and while they are not. */
 const writeIntervalsMs = { expected: 500, unexpected: 1000 } as const;
@@ -13,7 +13,7 @@ const writeIntervalsMs = { expected: 500, unexpected: 1000 } as const;
 const catchUpGraceMs = 10_000;
 
 /** What the clients of a recipe test observed after a fault. */
-export interface Watched {
+export interface ObservedWrites {
   /** Whether writes work. `late`: they work, but only after the recipe's `failover` time. */
   readonly writes: 'work' | 'late' | 'stop';
   /** The longest time without an acknowledged write, in seconds. */
@@ -31,15 +31,15 @@ export interface Watched {
  *   of `failover` count
  * @throws LabError 'cancelled' | 'engine/*'
  */
-export async function watchWrites(client: CanaryClient, mayStopLater: boolean): Promise<Watched> {
-  const { lab, failover } = client;
+export async function watchWrites(client: CanaryClient, mayStopLater: boolean): Promise<ObservedWrites> {
+  const { lab, failoverMs } = client;
   client.lastFailure = [];
   const startedAt = Date.now();
-  const lastThirdAt = startedAt + (failover * 2) / 3;
-  const writes = new Writes(client);
+  const lastThirdAt = startedAt + (failoverMs * 2) / 3;
+  const writes = new ConcurrentWrites(client);
   const acknowledged = (from: Millis, to = Number.POSITIVE_INFINITY) =>
     writes.history.acknowledged().filter(({ endedAt }) => endedAt >= from && endedAt <= to);
-  const areWorking = () => writesWork(writes.history, startedAt, Date.now());
+  const areWorking = () => areWritesWorking(writes.history, startedAt, Date.now());
   /**
    * Whether the headline is stable and known, and says what the writes show. A split brain agrees with either result,
    * since some writes work.
@@ -50,26 +50,27 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
     return writability.cause === 'split' || (writability.cause !== 'unknown' && !doWork);
   };
   const writeUntil = (timeoutMs: number, isMet: () => boolean) =>
-    lab.until(timeoutMs, () => {
-      writes.keepUp(
+    lab.waitUntil(timeoutMs, () => {
+      writes.sendIfDue(
         canWrite(lab.view, []).can || areWorking() ? writeIntervalsMs.expected : writeIntervalsMs.unexpected,
       );
       return isMet();
     });
   try {
     const isConclusive = await writeUntil(
-      failover,
+      failoverMs,
       () => (!mayStopLater || Date.now() >= lastThirdAt) && areWorking() && headlineAgrees(true),
     );
     const deadlineAt = Date.now();
     // Writes that have only just begun need some more time to count as working.
-    const areStarting = () => !areWorking() && acknowledged(Date.now() - shortestPause(writes.history)).length > 0;
+    const areStarting = () =>
+      !areWorking() && acknowledged(Date.now() - getPauseThresholdMs(writes.history)).length > 0;
     if (!isConclusive)
       await writeUntil(catchUpGraceMs * lab.factor, () => !areStarting() && headlineAgrees(areWorking()));
     const hasBegunInTime = acknowledged(lastThirdAt, deadlineAt).length > 0;
     return {
       writes: isConclusive ? 'work' : !areWorking() ? 'stop' : hasBegunInTime ? 'work' : 'late',
-      pause: secondsWithoutWrites(writes.history, startedAt, Date.now()),
+      pause: measureDowntimeSeconds(writes.history, startedAt, Date.now()),
       last: acknowledged(startedAt).at(-1)?.n ?? null,
       view: lab.view,
     };

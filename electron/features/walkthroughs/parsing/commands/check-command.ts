@@ -1,19 +1,19 @@
 import { didYouMean } from '../../../../lib/did-you-mean.ts';
-import type { Add } from '../problems.ts';
+import type { ReportProblem } from '../problems.ts';
 import { looksLikeCommand } from './prompts.ts';
-import type { Reading } from '../reading.ts';
+import type { ParseContext } from '../parse-context.ts';
 import { scanShell } from './shell-text.ts';
-import { variablesIn } from '../../variables.ts';
+import { listShellVariables } from '../../variables.ts';
 
 /**
  * Lints a shell command of a walkthrough, and reports whatever would make it behave differently than it appears to: a
  * removed node, an unclosed quote, a misplaced prompt, or an unset variable.
  */
-export function checkCommand(
+export function lintShellCommand(
   { node, text }: { readonly node: string; readonly text: string },
-  context: Reading,
-  add: Add,
-  warn: Add,
+  context: ParseContext,
+  add: ReportProblem,
+  warn: ReportProblem,
 ): void {
   const { bare, missing, expanded } = scanShell(text);
   if (context.removed.has(node)) warn(`An earlier command removes ${node}.`);
@@ -33,10 +33,16 @@ const shellVariables = /^(?:_|PWD|OLDPWD|HOME|PATH|USER|HOSTNAME|SHELL|RANDOM|SE
  * Reports variables that would be empty. Unknown ones in capitals are accepted, because they can come from the node's
  * environment, e.g. `$PGDATA`.
  */
-function checkVariables(text: string, expanded: ReadonlySet<string>, context: Reading, add: Add, warn: Add): void {
+function checkVariables(
+  text: string,
+  expanded: ReadonlySet<string>,
+  context: ParseContext,
+  add: ReportProblem,
+  warn: ReportProblem,
+): void {
   const { saved, assigned, nodes } = context;
   const assignedHere = listAssignedVariables(text);
-  for (const name of variablesIn(text)) {
+  for (const name of listShellVariables(text)) {
     if (
       saved.has(name) ||
       assignedHere.has(name) ||

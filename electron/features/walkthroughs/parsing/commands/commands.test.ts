@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readStep } from '../../../../../test/fakes/walkthroughs/read.ts';
+import { parseSingleStepWalkthrough } from '../../../../../test/fakes/walkthroughs/read.ts';
 
 const fence = (info: string, text: string) => `'''${info}\n${text}\n'''\n`;
 
@@ -30,11 +30,15 @@ describe('a command is read as it is meant', () => {
     ['bash node-1', "cat <<'END'\n<name> it's\n# ls\nEND", "cat <<'END'\n<name> it's\n# ls\nEND"],
     ['yaml node-1', 'cat > a <<EOF\nkey: 1\nEOF', 'cat > a <<EOF\nkey: 1\nEOF'],
   ])('%s: %j', (info, text, typed) => {
-    expect(readStep(fence(info, text))).toMatchObject({ mistakes: [], warnings: [], commands: [`node-1$ ${typed}`] });
+    expect(parseSingleStepWalkthrough(fence(info, text))).toMatchObject({
+      mistakes: [],
+      warnings: [],
+      commands: [`node-1$ ${typed}`],
+    });
   });
 
   it('without the comments of a file that it printed', () => {
-    expect(readStep(fence('console node-1', '$ cat a\n# rm this line'))).toMatchObject({
+    expect(parseSingleStepWalkthrough(fence('console node-1', '$ cat a\n# rm this line'))).toMatchObject({
       commands: ['node-1$ cat a'],
       warnings: [expect.stringMatching(/^12: This line is a comment/)],
     });
@@ -42,17 +46,19 @@ describe('a command is read as it is meant', () => {
 
   it('with a variable of the shell that is similar to a saved one', () => {
     const body = fence('bash node-1 save=pid', 'ls') + fence('bash node-1', 'echo $PWD $IP');
-    expect(readStep(body)).toMatchObject({ mistakes: [], warnings: [] });
+    expect(parseSingleStepWalkthrough(body)).toMatchObject({ mistakes: [], warnings: [] });
   });
 
   it('on a node that was removed and added again', () => {
     const own = fence('bash quorate', 'quorate member remove $lab node-3\nquorate member add $lab');
-    expect(readStep(own + fence('bash node-3', 'ls'))).toMatchObject({ mistakes: [], warnings: [] });
-    expect(readStep(own + fence('bash node-4', 'ls')).mistakes).toEqual([expect.stringContaining('no node "node-4"')]);
+    expect(parseSingleStepWalkthrough(own + fence('bash node-3', 'ls'))).toMatchObject({ mistakes: [], warnings: [] });
+    expect(parseSingleStepWalkthrough(own + fence('bash node-4', 'ls')).mistakes).toEqual([
+      expect.stringContaining('no node "node-4"'),
+    ]);
   });
 
   it('with what it printed as a sample, and `save` for the last one', () => {
-    expect(readStep(fence('console node-2 save=id', '$ ls\na\n\nb\n$ id')).blocks).toMatchObject([
+    expect(parseSingleStepWalkthrough(fence('console node-2 save=id', '$ ls\na\n\nb\n$ id')).blocks).toMatchObject([
       { text: 'ls', save: null, line: 10 },
       { type: 'sample', text: 'a\n\nb' },
       { text: 'id', save: 'id', line: 15 },
@@ -67,13 +73,15 @@ describe('a command is read as it is meant', () => {
     ['sql', 'psql -c "SELECT 1"', 'psql -c "SELECT 1"'],
     ['bash', 'truncate -s 0 a', 'truncate -s 0 a'],
   ])('SQL in %s: %j', (language, text, typed) => {
-    expect(readStep(fence(`${language} node-1`, text), { recipe: 'postgres' }).commands).toEqual([`node-1$ ${typed}`]);
+    expect(parseSingleStepWalkthrough(fence(`${language} node-1`, text), { recipe: 'postgres' }).commands).toEqual([
+      `node-1$ ${typed}`,
+    ]);
   });
 
   it('SQL whose output is saved, without its table', () => {
-    expect(readStep(fence('sql node-1 save=count', 'SELECT 1;'), { recipe: 'postgres' }).commands).toEqual([
-      'node-1$ psql -qAt -c "SELECT 1;"',
-    ]);
+    expect(
+      parseSingleStepWalkthrough(fence('sql node-1 save=count', 'SELECT 1;'), { recipe: 'postgres' }).commands,
+    ).toEqual(['node-1$ psql -qAt -c "SELECT 1;"']);
   });
 
   it('on the default node, unless its language or its prompt says otherwise', () => {
@@ -85,21 +93,21 @@ describe('a command is read as it is meant', () => {
       "'''\npwd\n'''{{exec}}\n\nThen `date`{{exec}}, not `this`{{copy}}.\n",
       fence('bash', 'ls <folder>'),
     ].join('\n');
-    expect(readStep(body, { front: 'node: node-2' })).toMatchObject({
+    expect(parseSingleStepWalkthrough(body, { front: 'node: node-2' })).toMatchObject({
       commands: ['node-2$ ls', 'node-3$ id', '$ quorate kill $lab node-1', 'node-2$ pwd', 'node-2$ date'],
       warnings: [expect.stringMatching(/^33: .*`<folder>`.*only shown/)],
     });
   });
 
   it('if it is indented and begins with a well-known program, on the default node', () => {
-    expect(readStep('    lxc list\n\nIt prints:\n\n    Nothing\n', { front: 'node: node-1' }).commands).toEqual([
-      'node-1$ lxc list',
-    ]);
+    expect(
+      parseSingleStepWalkthrough('    lxc list\n\nIt prints:\n\n    Nothing\n', { front: 'node: node-1' }).commands,
+    ).toEqual(['node-1$ lxc list']);
   });
 
   it('with the quotes of a shell in commands of Quorate, one in each line', () => {
     const text = `quorate do "$lab" failure-domain node-1 --set domain="rack 1" # why\nquorate reconnect \${lab} node-2`;
-    expect(readStep(fence('bash quorate', text), { recipe: 'lxd' }).blocks).toMatchObject([
+    expect(parseSingleStepWalkthrough(fence('bash quorate', text), { recipe: 'lxd' }).blocks).toMatchObject([
       { action: { id: 'failure-domain', settings: { domain: 'rack 1' } } },
       { action: { verb: 'node', action: 'reconnect', node: 'node-2' } },
     ]);
@@ -147,7 +155,7 @@ describe('what cannot work is a mistake in its line', () => {
     [fence('bash quorate', 'quorate kill $lab node-1 && ls'), /^10: .*cannot have "&&"/],
     [fence('bash quorate', 'quorate do $lab election-timer --set 2000'), /^10: "2000" is not a setting/],
   ])('%j', (body, mistake) => {
-    expect(readStep(body).mistakes).toEqual([expect.stringMatching(mistake)]);
+    expect(parseSingleStepWalkthrough(body).mistakes).toEqual([expect.stringMatching(mistake)]);
   });
 });
 
@@ -174,6 +182,9 @@ describe('what looks like a command and does not run gets a warning', () => {
     ['##Two', /^10: This is not read as a step/],
     ["'''bash node-1\nls\n", /^10: This fence is not closed/],
   ])('%j', (body, warning) => {
-    expect(readStep(body)).toMatchObject({ mistakes: [], warnings: [expect.stringMatching(warning)] });
+    expect(parseSingleStepWalkthrough(body)).toMatchObject({
+      mistakes: [],
+      warnings: [expect.stringMatching(warning)],
+    });
   });
 });

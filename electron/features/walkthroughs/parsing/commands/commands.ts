@@ -1,18 +1,18 @@
 import type { TextPosition } from '../../../../../shared/errors.ts';
-import type { Block, CommandBlock } from '../../../../../shared/walkthrough/walkthrough.ts';
-import { checkCommand } from './check-command.ts';
-import { isSession, isShell, type FenceWords } from '../fence-words.ts';
-import { refuseUnknownNode } from '../node-names.ts';
-import { readOwn } from './own-command.ts';
-import type { Add, Why } from '../problems.ts';
-import { looksLikeCommand, readPassages, type Passage } from './prompts.ts';
-import type { Reading } from '../reading.ts';
+import type { WalkthroughBlock, CommandBlock } from '../../../../../shared/walkthrough/walkthrough.ts';
+import { lintShellCommand } from './check-command.ts';
+import { isTranscriptLanguage, isShellLanguage, type FenceInfo } from '../fence-info.ts';
+import { reportUnknownNode } from '../node-names.ts';
+import { parseQuorateCommand } from './quorate-command.ts';
+import type { ReportProblem, ProblemText } from '../problems.ts';
+import { looksLikeCommand, splitTranscript, type TranscriptPassage } from './prompts.ts';
+import type { ParseContext } from '../parse-context.ts';
 import { scanShell } from './shell-text.ts';
-import { isSql, sqlClientOf, sqlPassages } from './sql.ts';
-import { whyNotTypable } from './typable.ts';
+import { isSql, findSqlClient, toSqlPassages } from './sql.ts';
+import { findUntypableText } from './typable.ts';
 
 /** The text of a code block that is meant to run, with its node, options and position. */
-export interface Asked extends FenceWords {
+export interface CommandSource extends FenceInfo {
   readonly on: string;
   readonly text: string;
   readonly at: TextPosition;
@@ -29,18 +29,20 @@ export interface Asked extends FenceWords {
  * Converts a code block of a walkthrough to command blocks, and to samples of the output between them. The options
  * `save` and `fails` apply to the last command.
  */
-export function readCommands(source: Asked, context: Reading): readonly Block[] {
+export function parseCommandBlocks(source: CommandSource, context: ParseContext): readonly WalkthroughBlock[] {
   const { on, text, at, firstLine, language, isGuess } = source;
   const { problems } = context;
-  const add: Add = (...why) => problems.add(at, ...why);
+  const add: ReportProblem = (...why) => problems.add(at, ...why);
   const getLinePosition = (line: number) => ({ line: firstLine + line, column: 1 });
   const isQuorateCommand = on === 'quorate';
-  if (!isQuorateCommand) refuseUnknownNode(on, context, add);
+  if (!isQuorateCommand) reportUnknownNode(on, context, add);
   if (isQuorateCommand && source.save !== null) add('Only the output of a command on a node can be saved.');
   const isQuery = !isQuorateCommand && isSql(text, language, context);
   const parts = isQuery
-    ? sqlPassages(text, source.save !== null, context)
-    : readPassages(text, isSession(language), context, (line, why) => problems.warn(getLinePosition(line), ...why));
+    ? toSqlPassages(text, source.save !== null, context)
+    : splitTranscript(text, isTranscriptLanguage(language), context, (line, why) =>
+        problems.warn(getLinePosition(line), ...why),
+      );
   const passages = isQuorateCommand ? parts.flatMap(splitIntoSingleCommands) : parts;
   const commands = passages.filter(({ is }) => is === 'command');
   const blockError = validateBlock(source, commands, isQuery, context);
@@ -54,7 +56,7 @@ export function readCommands(source: Asked, context: Reading): readonly Block[] 
     if (isGuess) problems.warn(place, `${why[0]} The block is only shown.`, why[1]);
     else problems.add(place, ...why);
   if (isGuess && faults.length > 0) return [{ type: 'sample', text }];
-  return passages.map((passage): Block => {
+  return passages.map((passage): WalkthroughBlock => {
     if (passage.is === 'output') return { type: 'sample', text: passage.text.trimEnd() };
     const isLast = passage === commands.at(-1);
     const line = passage === commands[0] ? at.line : firstLine + passage.line;
@@ -71,20 +73,20 @@ export function readCommands(source: Asked, context: Reading): readonly Block[] 
 function buildCommandBlock(
   command: Omit<CommandBlock, 'type' | 'id' | 'action'>,
   isValid: boolean,
-  context: Reading,
+  context: ParseContext,
 ): CommandBlock {
   const at = { line: command.line, column: 1 };
-  const add: Add = (...why) => context.problems.add(at, ...why);
+  const add: ReportProblem = (...why) => context.problems.add(at, ...why);
   const { text, node } = command;
-  if (node !== null) checkCommand({ node, text }, context, add, (...why) => context.problems.warn(at, ...why));
-  const action = node === null && isValid ? readOwn(command, context, add) : null;
+  if (node !== null) lintShellCommand({ node, text }, context, add, (...why) => context.problems.warn(at, ...why));
+  const action = node === null && isValid ? parseQuorateCommand(command, context, add) : null;
   // Register the saved name only after the validation, because a command cannot use its own output.
   if (command.save !== null) context.saved.add(command.save);
   return { ...command, type: 'command', id: context.nextId('command'), action };
 }
 
 /** Splits a passage of Quorate's own commands into one passage per command, because no shell runs them. */
-function splitIntoSingleCommands(passage: Passage): readonly Passage[] {
+function splitIntoSingleCommands(passage: TranscriptPassage): readonly TranscriptPassage[] {
   if (passage.is === 'output') return [passage];
   return [...passage.text.matchAll(/(?:\\\n|.)+/g)]
     .filter(([text]) => scanShell(text).bare.trim() !== '')
@@ -100,22 +102,22 @@ function splitIntoSingleCommands(passage: Passage): readonly Passage[] {
  * would get.
  */
 function validateBlock(
-  { text, language }: Asked,
-  commands: readonly Passage[],
+  { text, language }: CommandSource,
+  commands: readonly TranscriptPassage[],
   isQuery: boolean,
-  context: Reading,
-): Why | null {
+  context: ParseContext,
+): ProblemText | null {
   const { recipe } = context;
   if (text.trim() === '') return ['This command is empty.'];
   if (commands.every((command) => scanShell(command.text).bare.trim() === ''))
     return ['This command has only comments, so it does nothing.', 'If `#` is the prompt of root, remove it.'];
-  if (isQuery && recipe !== null && sqlClientOf(context) === null)
+  if (isQuery && recipe !== null && findSqlClient(context) === null)
     return [`This is SQL, but ${recipe.title} has no SQL client.`, 'Write the command that passes it to a database.'];
   const isData =
     /^\s*(?:[\w.-]+:(?:\s|$)|\{\s*"|\[\s*["{\n]|\[[\w.-]+\]\s*\n|---|<[?\w]|[\w.]+ = |(?:import|def) |print\()/.test(
       text,
     );
-  if (isData && !isShell(language) && !isQuery && !looksLikeCommand(text, context))
+  if (isData && !isShellLanguage(language) && !isQuery && !looksLikeCommand(text, context))
     return [
       `This is ${language === '' ? 'the text of a file' : language}, but a shell would run it.`,
       "To write a file, put it between `cat > FILE <<'EOF'` and `EOF`. To only show it, leave out the node.",
@@ -125,11 +127,11 @@ function validateBlock(
 
 /** Returns the errors of one command, with lines relative to its passage. */
 function validatePassage(
-  { text, host }: Passage,
-  { on, isGuess }: Asked,
-  { nodes }: Reading,
-): ReturnType<typeof whyNotTypable> {
-  const faults = whyNotTypable(on === 'quorate' ? text.replace('quorate', '') : text);
+  { text, host }: TranscriptPassage,
+  { on, isGuess }: CommandSource,
+  { nodes }: ParseContext,
+): ReturnType<typeof findUntypableText> {
+  const faults = findUntypableText(on === 'quorate' ? text.replace('quorate', '') : text);
   if (host === undefined || host === on || isGuess || !nodes.includes(host)) return faults;
   return [
     ...faults,

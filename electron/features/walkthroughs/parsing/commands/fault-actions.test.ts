@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readAction } from './quorate-action.ts';
+import { parseQuorateAction } from './quorate-action.ts';
 
 test.each([
   ['partition $lab --isolate --for 30s', { partition: { shape: 'isolate', node: 'leader' }, seconds: 30 }],
@@ -10,7 +10,7 @@ test.each([
   ['experiment $lab split-brain --yes', { source: { shipped: 'split-brain' } }],
   ['experiment $lab --seed 7', { source: { seed: 7 } }],
 ])('reads %s', (words, action) => {
-  expect(readAction(`quorate ${words}`)).toMatchObject(action);
+  expect(parseQuorateAction(`quorate ${words}`)).toMatchObject(action);
 });
 
 test.each([
@@ -19,5 +19,5 @@ test.each([
   ['experiment $lab split-brian', 'Did you mean split-brain?'],
   ['experiment $lab split-brain --force', "Unknown option '--force'"],
 ])('says what is wrong with %s', (words, why) => {
-  expect(readAction(`quorate ${words}`)).toContain(why);
+  expect(parseQuorateAction(`quorate ${words}`)).toContain(why);
 });

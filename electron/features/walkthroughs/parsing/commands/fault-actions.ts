@@ -1,11 +1,11 @@
-import { needAmount } from '../../../../../shared/amounts/read-amount.ts';
+import { requireAmount } from '../../../../../shared/amounts/parse-amount.ts';
 import { maxSeed } from '../../../../../shared/model/experiment.ts';
 import type { LabAction } from '../../../../../shared/walkthrough/walkthrough.ts';
-import { wordsOf } from '../../../../../shared/links/partition.ts';
-import { shippedExperiments, unknownExperiment } from '../../../trials/experiment/file/sources.ts';
-import { readFault, readPartition, readSeconds } from '../../../../core/links/link-input.ts';
-import type { LinkOptions, PartitionOptions } from '../../../../core/links/link-input.ts';
-import { parse, tooMany } from './options.ts';
+import { listPartitionNames } from '../../../../../shared/links/partition.ts';
+import { listBuiltInExperimentPaths, createUnknownExperimentError } from '../../../trials/experiment/file/sources.ts';
+import { parseLinkFault, parsePartitionArguments, parseFaultDuration } from '../../../../core/links/link-input.ts';
+import type { LinkCommandOptions, PartitionOptions } from '../../../../core/links/link-input.ts';
+import { parseActionOptions, describeSurplusArguments } from './options.ts';
 
 type Action<V> = Extract<LabAction, { readonly verb: V }>;
 
@@ -15,29 +15,34 @@ const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
  * Parses the arguments after `quorate link $lab` in a walkthrough. Returns the action, or an error message.
  * @throws LabError | TypeError for an invalid option
  */
-export function linkOf(args: string[]): Action<'link'> | string {
+export function parseLinkArguments(args: string[]): Action<'link'> | string {
   const amounts = { delay: text, jitter: text, loss: text, rate: text, port: text, for: text };
-  const { values, positionals } = parse(args, { ...amounts, cut: flag, 'one-way': flag, network: text });
+  const { values, positionals } = parseActionOptions(args, { ...amounts, cut: flag, 'one-way': flag, network: text });
   const [from, to, ...extraArgs] = positionals;
   if (from === undefined || to === undefined) return '`quorate link` needs two nodes.';
-  if (extraArgs.length > 0) return tooMany(extraArgs);
-  const options = values as LinkOptions;
-  const fault = { ...readFault(options), network: options.network };
+  if (extraArgs.length > 0) return describeSurplusArguments(extraArgs);
+  const options = values as LinkCommandOptions;
+  const fault = { ...parseLinkFault(options), network: options.network };
   const directions = [{ from, to }, ...(values['one-way'] === true ? [] : [{ from: to, to: from }])];
-  return { verb: 'link', links: directions.map((one) => ({ ...one, ...fault })), ...readSeconds(options) };
+  return { verb: 'link', links: directions.map((one) => ({ ...one, ...fault })), ...parseFaultDuration(options) };
 }
 
 /** Parses the arguments after `quorate partition $lab`. @throws LabError | TypeError for an invalid option */
-export function partitionOf(args: string[]): Action<'partition'> {
+export function parsePartitionAction(args: string[]): Action<'partition'> {
   // Insert the default value `leader`, because `parseArgs` does not support options with an optional value.
   const completedArgs = args.flatMap((word, at) =>
     /^--(?:isolate|bridge|one-way)$/.test(word) && (args[at + 1] ?? '-').startsWith('-') ? [word, 'leader'] : [word],
   );
   const shapes = { isolate: text, bridge: text, 'one-way': text, ring: flag };
-  const { values, positionals } = parse(completedArgs, { ...shapes, network: text, for: text });
+  const { values, positionals } = parseActionOptions(completedArgs, { ...shapes, network: text, for: text });
   const options = { ...values, oneWay: values['one-way'] } as PartitionOptions;
   const network = options.network === undefined ? {} : { network: options.network };
-  return { verb: 'partition', partition: readPartition(positionals, options), ...network, ...readSeconds(options) };
+  return {
+    verb: 'partition',
+    partition: parsePartitionArguments(positionals, options),
+    ...network,
+    ...parseFaultDuration(options),
+  };
 }
 
 /**
@@ -45,23 +50,23 @@ export function partitionOf(args: string[]): Action<'partition'> {
  * walkthrough is a single file and cannot refer to another.
  * @throws LabError | TypeError
  */
-export function experimentOf(args: string[]): Action<'experiment'> | string {
-  const { values, positionals } = parse(args, { seed: text, yes: { ...flag, short: 'y' } });
+export function parseExperimentArguments(args: string[]): Action<'experiment'> | string {
+  const { values, positionals } = parseActionOptions(args, { seed: text, yes: { ...flag, short: 'y' } });
   const { seed } = values;
   const [name, ...extraArgs] = positionals;
-  if (extraArgs.length > 0) return tooMany(extraArgs);
+  if (extraArgs.length > 0) return describeSurplusArguments(extraArgs);
   if (typeof seed === 'string' && name === undefined)
     return {
       verb: 'experiment',
-      source: { seed: needAmount(seed, { unit: '', min: 0, max: maxSeed }, '--seed') },
+      source: { seed: requireAmount(seed, { unit: '', min: 0, max: maxSeed }, '--seed') },
     };
   if (seed !== undefined || name === undefined) return '`quorate experiment` needs either a name or `--seed`.';
-  if (!shippedExperiments().has(name)) throw unknownExperiment(name);
+  if (!listBuiltInExperimentPaths().has(name)) throw createUnknownExperimentError(name);
   return { verb: 'experiment', source: { shipped: name } };
 }
 
 /** Returns the nodes and roles that a link or partition action names. */
-export function nodesOfLinks(action: Action<'link' | 'partition'>): readonly string[] {
+export function listLinkActionTargets(action: Action<'link' | 'partition'>): readonly string[] {
   if (action.verb === 'link') return [...new Set(action.links.flatMap(({ from, to }) => [from, to]))];
-  return wordsOf(action.partition);
+  return listPartitionNames(action.partition);
 }

@@ -4,7 +4,7 @@ import { parseArgs, type ParseArgsConfig } from 'node:util';
  * Parses the options and positional arguments of a Quorate command in a walkthrough. Only `--set` may be repeated.
  * @throws TypeError that names the invalid option
  */
-export function parse(args: string[], options: NonNullable<ParseArgsConfig['options']>) {
+export function parseActionOptions(args: string[], options: NonNullable<ParseArgsConfig['options']>) {
   const parsed = parseArgs({ args, options, allowPositionals: true, strict: true, tokens: true });
   const names = parsed.tokens.flatMap((token) => (token.kind === 'option' && token.name !== 'set' ? token.name : []));
   const duplicate = names.find((name, index) => names.indexOf(name) !== index);
@@ -13,4 +13,5 @@ export function parse(args: string[], options: NonNullable<ParseArgsConfig['opti
 }
 
 /** Returns the error message for surplus arguments. */
-export const tooMany = (args: readonly string[]) => `This command has no place for "${args.join(' ')}".`;
+export const describeSurplusArguments = (args: readonly string[]) =>
+  `This command has no place for "${args.join(' ')}".`;

@@ -1,9 +1,9 @@
-import type { Why } from '../problems.ts';
-import type { Reading } from '../reading.ts';
+import type { ProblemText } from '../problems.ts';
+import type { ParseContext } from '../parse-context.ts';
 import { scanShell } from './shell-text.ts';
 
 /** One part of a terminal transcript in a code block: a command, or the output of one. */
-export interface Passage {
+export interface TranscriptPassage {
   readonly is: 'command' | 'output';
   readonly text: string;
   /** The passage's first line in the block, counted from 0. */
@@ -24,7 +24,7 @@ const commonPrograms =
   /^(?:sudo|apt(?:-get)?|dnf|yum|snap|systemctl|journalctl|sv|ip|ss|ping|curl|wget|ssh|cat|ls|cd|rm|cp|mv|mkdir|touch|chmod|chown|echo|grep|sed|awk|tail|ps|pkill|sleep|true|false|git|docker|kubectl|quorate|\.?\/\w\S*)(?:\s|$)/;
 
 /** Whether a text begins with a prompt or a well-known program. */
-export function looksLikeCommand(text: string, { recipe, recipes }: Pick<Reading, 'recipe' | 'recipes'>): boolean {
+export function looksLikeCommand(text: string, { recipe, recipes }: Pick<ParseContext, 'recipe' | 'recipes'>): boolean {
   const [line = ''] = text.trimStart().split('\n', 1);
   const [first = ''] = line.split(/\s/, 1);
   const isProductProgram =
@@ -52,12 +52,12 @@ export const hasPrompt = (text: string): boolean =>
  * @param isSession whether the block's language marks it as a terminal transcript, e.g. `console`
  * @param warn called for lines that are ambiguous
  */
-export function readPassages(
+export function splitTranscript(
   text: string,
   isSession: boolean,
-  context: Pick<Reading, 'recipe' | 'recipes'>,
-  warn: (line: number, why: Why) => void,
-): readonly Passage[] {
+  context: Pick<ParseContext, 'recipe' | 'recipes'>,
+  warn: (line: number, why: ProblemText) => void,
+): readonly TranscriptPassage[] {
   const lines = text.split('\n');
   const afterHash = (line: string) => /^\s*# +(\S.*)$/.exec(line)?.[1];
   const nonEmptyLines = lines.filter((line) => line.trim() !== '');
@@ -69,7 +69,10 @@ export function readPassages(
       (looksLikeCommand(afterPrompt, context) || (isSession && hasOnlyHashes && /^[a-z]/.test(afterPrompt)))
     );
   };
-  const comment: Why = ['This line is a comment, so it does not run.', 'If `#` is the prompt of root, write `$`.'];
+  const comment: ProblemText = [
+    'This line is a comment, so it does not run.',
+    'If `#` is the prompt of root, write `$`.',
+  ];
   if (!hasPrompt(text) && !((isSession || hasOnlyHashes) && nonEmptyLines.some(isRootCommand) && /^\s*#/.test(text))) {
     const bare = scanShell(text).bare.split('\n');
     for (const [index, line] of lines.entries())
@@ -80,8 +83,8 @@ export function readPassages(
   // `#` only counts as root's prompt if the block has no other prompts. Otherwise such a line may be a comment in a
   // printed file, which must not run.
   const isHashPrompt = !lines.some((line) => prompt.test(line));
-  const passages: Passage[] = [];
-  const append = (passage: Passage) => {
+  const passages: TranscriptPassage[] = [];
+  const append = (passage: TranscriptPassage) => {
     const last = passages.at(-1);
     if (last?.is !== passage.is || last.host !== passage.host) passages.push(passage);
     else passages[passages.length - 1] = { ...last, text: `${last.text}\n${passage.text}` };

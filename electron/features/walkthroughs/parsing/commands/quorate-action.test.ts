@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readAction } from './quorate-action.ts';
+import { parseQuorateAction } from './quorate-action.ts';
 
 it.each([
   ["capture $lab all 'port 1' --link", { verb: 'capture', request: { nodes: [], link: true, filter: 'port 1' } }],
@@ -13,5 +13,5 @@ it.each([
   ['disk $lab a --wipe --full', expect.stringContaining('--wipe cannot be used with another fault.')],
   ['capture $lab a -w file', "Unknown option '-w'."],
 ])('reads quorate %s', (words, action) => {
-  expect(readAction(`quorate ${words}`)).toEqual(action);
+  expect(parseQuorateAction(`quorate ${words}`)).toEqual(action);
 });

@@ -1,16 +1,16 @@
 import * as v from 'valibot';
-import { optionAmount } from '../../../../../shared/amounts/read-amount.ts';
+import { parseOptionAmount } from '../../../../../shared/amounts/parse-amount.ts';
 import { LabError } from '../../../../../shared/errors.ts';
-import { drillInput, drillLimit, faults } from '../../../../../shared/model/drill.ts';
+import { drillInput, drillTimeoutSeconds, drillFaults } from '../../../../../shared/model/drill.ts';
 import type { RequestInput } from '../../../../../shared/model/request.ts';
 import { nodeActions } from '../../../../../shared/model/node-action.ts';
-import { captureNodes } from '../../../../../shared/text/capture-words.ts';
+import { parseCaptureNodes } from '../../../../../shared/text/capture-text.ts';
 import type { LabAction } from '../../../../../shared/walkthrough/walkthrough.ts';
 import { didYouMean } from '../../../../lib/did-you-mean.ts';
-import { experimentOf, linkOf, partitionOf } from './fault-actions.ts';
-import { parse, tooMany } from './options.ts';
-import { shellWords } from './shell-text.ts';
-import { diskFaultOf, type DiskFlags } from '../../../../core/requests/disk-fault.ts';
+import { parseExperimentArguments, parseLinkArguments, parsePartitionAction } from './fault-actions.ts';
+import { parseActionOptions, describeSurplusArguments } from './options.ts';
+import { splitShellArguments } from './shell-text.ts';
+import { parseDiskFault, type DiskFlags } from '../../../../core/requests/disk-fault.ts';
 
 const verbs = [
   ...nodeActions,
@@ -30,7 +30,7 @@ const verbs = [
 /**
  * A lab action as a walkthrough writes it. The input of a `deploy` is validated later, because that needs the recipes.
  */
-export type AskedAction =
+export type ParsedLabAction =
   | Exclude<LabAction, { readonly verb: 'deploy' }>
   | { readonly verb: 'deploy'; readonly input: RequestInput };
 
@@ -44,8 +44,8 @@ const labPlaceholder = '$lab';
  * Parses a Quorate command line in a walkthrough, e.g. `quorate kill $lab node-3`. Only `capture` and the commands that
  * change the lab's state are available. Returns the action, or an error message.
  */
-export function readAction(line: string): AskedAction | string {
-  const argv = shellWords(line.replaceAll('${lab}', labPlaceholder));
+export function parseQuorateAction(line: string): ParsedLabAction | string {
+  const argv = splitShellArguments(line.replaceAll('${lab}', labPlaceholder));
   if (typeof argv === 'string') return argv;
   const [program, verb = '', ...rest] = argv;
   if (program !== 'quorate') return 'Commands for `quorate` begin with `quorate`.';
@@ -63,7 +63,7 @@ export function readAction(line: string): AskedAction | string {
 }
 
 /** Runs a parser, and turns the errors that it throws into messages. */
-function catchErrors(read: () => AskedAction | string): AskedAction | string {
+function catchErrors(read: () => ParsedLabAction | string): ParsedLabAction | string {
   try {
     return read();
   } catch (error) {
@@ -74,12 +74,12 @@ function catchErrors(read: () => AskedAction | string): AskedAction | string {
   }
 }
 
-function parseArguments(verb: string, sub: string, args: string[]): AskedAction | string {
+function parseArguments(verb: string, sub: string, args: string[]): ParsedLabAction | string {
   const action = nodeActions.find((known) => known === (verb === 'restore' ? 'reconnect' : verb));
   if (action !== undefined) {
-    const { values, positionals } = parse(args, action === 'kill' ? { power: { type: 'boolean' } } : {});
+    const { values, positionals } = parseActionOptions(args, action === 'kill' ? { power: { type: 'boolean' } } : {});
     const [node = null, ...extraArgs] = positionals;
-    if (extraArgs.length > 0) return tooMany(extraArgs);
+    if (extraArgs.length > 0) return describeSurplusArguments(extraArgs);
     return 'power' in values
       ? { verb: 'disk', node, fault: { is: 'power' }, force: false }
       : { verb: 'node', action, node };
@@ -87,31 +87,33 @@ function parseArguments(verb: string, sub: string, args: string[]): AskedAction 
   if (verb === 'member') return parseMember(sub, args);
   if (verb === 'disk') return parseDisk(args);
   if (verb === 'capture') return parseCapture(args);
-  if (verb === 'link') return linkOf(args);
-  if (verb === 'partition') return partitionOf(args);
-  if (verb === 'heal') return args.length > 0 ? tooMany(args) : { verb };
-  if (verb === 'experiment') return experimentOf(args);
+  if (verb === 'link') return parseLinkArguments(args);
+  if (verb === 'partition') return parsePartitionAction(args);
+  if (verb === 'heal') return args.length > 0 ? describeSurplusArguments(args) : { verb };
+  if (verb === 'experiment') return parseExperimentArguments(args);
   if (verb === 'do') return parseRecipeAction(args);
-  const { values, positionals } = parse(args, {
+  const { values, positionals } = parseActionOptions(args, {
     fault: { type: 'string' },
     target: { type: 'string' },
     limit: { type: 'string' },
     restore: { type: 'boolean' },
   });
   if (positionals.length > 0) {
-    const options = positionals.map((word) => `--${faults.some((one) => one === word) ? 'fault' : 'target'} ${word}`);
-    return `${tooMany(positionals)} Did you mean \`${options.join(' ')}\`?`;
+    const options = positionals.map(
+      (word) => `--${drillFaults.some((one) => one === word) ? 'fault' : 'target'} ${word}`,
+    );
+    return `${describeSurplusArguments(positionals)} Did you mean \`${options.join(' ')}\`?`;
   }
   const { limit, ...drillOptions } = values;
   const read = v.safeParse(v.object(drillInput), {
     fault: 'kill',
     ...drillOptions,
-    ...(limit === undefined ? {} : { limit: optionAmount('limit', String(limit), drillLimit) }),
+    ...(limit === undefined ? {} : { limit: parseOptionAmount('limit', String(limit), drillTimeoutSeconds) }),
   });
   if (read.success) return { verb: 'drill', asked: read.output };
   const option = v.getDotPath(read.issues[0]) ?? '';
   if (option === 'fault')
-    return `There is no fault "${String(drillOptions['fault'])}". Available: ${faults.join(', ')}.`;
+    return `There is no fault "${String(drillOptions['fault'])}". Available: ${drillFaults.join(', ')}.`;
   return `\`--${option}\` is too long.`;
 }
 
@@ -119,8 +121,8 @@ function parseArguments(verb: string, sub: string, args: string[]): AskedAction 
  * Parses `quorate deploy`. It must replace the lab under the same name, or the walkthrough would continue in the old
  * one.
  */
-function parseDeploy(args: string[]): AskedAction | string {
-  const { values, positionals } = parse(args, {
+function parseDeploy(args: string[]): ParsedLabAction | string {
+  const { values, positionals } = parseActionOptions(args, {
     name: { type: 'string' },
     nodes: { type: 'string' },
     replace: { type: 'boolean' },
@@ -135,47 +137,58 @@ function parseDeploy(args: string[]): AskedAction | string {
   return { verb: 'deploy', input: { recipe, settings, ...(typeof nodes === 'string' ? { nodes } : {}) } };
 }
 
-function parseDisk(args: string[]): AskedAction | string {
+function parseDisk(args: string[]): ParsedLabAction | string {
   const flag = { type: 'boolean' } as const;
   const options = { slow: { type: 'string' }, full: flag, errors: flag, wipe: flag, force: flag } as const;
-  const { values, positionals } = parse(args, { ...options, yes: { ...flag, short: 'y' } });
+  const { values, positionals } = parseActionOptions(args, { ...options, yes: { ...flag, short: 'y' } });
   const [node, ...extraArgs] = positionals;
   if (node === undefined) return '`quorate disk` needs a node.';
-  if (extraArgs.length > 0) return tooMany(extraArgs);
-  return { verb: 'disk', node, fault: diskFaultOf(values as DiskFlags), force: values['force'] === true };
+  if (extraArgs.length > 0) return describeSurplusArguments(extraArgs);
+  return { verb: 'disk', node, fault: parseDiskFault(values as DiskFlags), force: values['force'] === true };
 }
 
-function parseCapture(args: string[]): AskedAction | string {
-  const { values, positionals } = parse(args, { link: { type: 'boolean' }, network: { type: 'string' } });
+function parseCapture(args: string[]): ParsedLabAction | string {
+  const { values, positionals } = parseActionOptions(args, { link: { type: 'boolean' }, network: { type: 'string' } });
   const [nodes, ...filter] = positionals;
   if (nodes === undefined) return '`quorate capture` needs a node, several with commas, or `all`.';
   return {
     verb: 'capture',
-    request: { nodes: captureNodes(nodes), ...values, ...(filter.length === 0 ? {} : { filter: filter.join(' ') }) },
+    request: {
+      nodes: parseCaptureNodes(nodes),
+      ...values,
+      ...(filter.length === 0 ? {} : { filter: filter.join(' ') }),
+    },
   };
 }
 
-function parseMember(sub: string, args: string[]): AskedAction | string {
+function parseMember(sub: string, args: string[]): ParsedLabAction | string {
   if (sub === 'add') {
-    const { positionals: names } = parse(args, { keep: { type: 'boolean' }, json: { type: 'boolean' } });
-    return names.length > 0 ? `${tooMany(names)} The new node gets the first free name.` : { verb: 'add-member' };
+    const { positionals: names } = parseActionOptions(args, { keep: { type: 'boolean' }, json: { type: 'boolean' } });
+    return names.length > 0
+      ? `${describeSurplusArguments(names)} The new node gets the first free name.`
+      : { verb: 'add-member' };
   }
   if (sub !== 'remove' && sub !== 'replace')
     return 'Use `quorate member add $lab`, or `remove` or `replace` with `$lab NODE`.';
-  const { values, positionals } = parse(args, { force: { type: 'boolean' }, yes: { type: 'boolean', short: 'y' } });
+  const { values, positionals } = parseActionOptions(args, {
+    force: { type: 'boolean' },
+    yes: { type: 'boolean', short: 'y' },
+  });
   const [node, ...extraArgs] = positionals;
   if (node === undefined) return `Which node is to be ${sub}d?`;
-  return extraArgs.length > 0 ? tooMany(extraArgs) : { verb: `${sub}-member`, node, force: values['force'] === true };
+  return extraArgs.length > 0
+    ? describeSurplusArguments(extraArgs)
+    : { verb: `${sub}-member`, node, force: values['force'] === true };
 }
 
-function parseRecipeAction(args: string[]): AskedAction | string {
-  const { values, positionals } = parse(args, {
+function parseRecipeAction(args: string[]): ParsedLabAction | string {
+  const { values, positionals } = parseActionOptions(args, {
     set: { type: 'string', multiple: true },
     yes: { type: 'boolean', short: 'y' },
   });
   const [id, node = null, ...extraArgs] = positionals;
   if (id === undefined) return '`quorate do` needs the name of an action. `quorate do LAB` lists them.';
-  if (extraArgs.length > 0) return tooMany(extraArgs);
+  if (extraArgs.length > 0) return describeSurplusArguments(extraArgs);
   return { verb: 'do', id, node, settings: parseSettings(values['set']) };
 }
 

@@ -1,5 +1,5 @@
 /** The result of scanning a shell command, which tells its syntax from the text that it only passes on. */
-export interface ShellText {
+export interface ShellScan {
   /**
    * The command with everything that is quoted, escaped or in a here-document replaced by `_`, and comments by spaces.
    * It has the same length as the command.
@@ -20,7 +20,7 @@ const hereDocument = /<<-?[ \t]*(?:'([^'\n]+)'|"([^"\n]+)"|\\?([A-Za-z_][\w.-]*)
  * Scans a shell command by bash's rules for quoting and here-documents (Bash Reference Manual 5.2, sections 3.1.2 and
  * 3.6.6).
  */
-export function scanShell(text: string): ShellText {
+export function scanShell(text: string): ShellScan {
   let bare = '';
   /** The stack of open quotes and `$(`. */
   const open: string[] = [];
@@ -91,7 +91,7 @@ function findMissingKeyword(bare: string): string | null {
  * Splits one simple command into its arguments, without their quotes. Returns an error message if it has shell
  * operators or an open quote.
  */
-export function shellWords(line: string): readonly string[] | string {
+export function splitShellArguments(line: string): readonly string[] | string {
   const { bare, open } = scanShell(line);
   if (open !== null) return `The closing ${open} is missing.`;
   const operator = /[;&|<>`]+|\$\(/.exec(bare)?.[0];

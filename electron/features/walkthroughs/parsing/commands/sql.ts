@@ -1,14 +1,14 @@
-import type { Passage } from './prompts.ts';
+import type { TranscriptPassage } from './prompts.ts';
 import type { SqlClient } from '../../../../core/recipes/sql-client.ts';
-import type { Reading } from '../reading.ts';
+import type { ParseContext } from '../parse-context.ts';
 
 const keywords =
   'SELECT|INSERT|UPDATE|DELETE|CREATE|ALTER|DROP|GRANT|REVOKE|SHOW|SET|RESET|BEGIN|WITH|TABLE|TRUNCATE|COPY|EXPLAIN|VACUUM|ANALYZE|CHECKPOINT|CALL|DO';
 
-type Recipes = Pick<Reading, 'recipe' | 'recipes'>;
+type Recipes = Pick<ParseContext, 'recipe' | 'recipes'>;
 
 /** Returns the SQL client of the walkthrough's recipe, or null if its labs cannot run SQL or the recipe is unknown. */
-export const sqlClientOf = ({ recipe, recipes }: Recipes): SqlClient | null =>
+export const findSqlClient = ({ recipe, recipes }: Recipes): SqlClient | null =>
   (recipe && recipes.get(recipe.kind)?.sql) ?? null;
 
 /**
@@ -37,8 +37,8 @@ export function isSql(text: string, language: string, context: Recipes): boolean
 /**
  * Converts an SQL block to the shell command that runs it, and the output between its prompts. See `SqlClient.command`.
  */
-export function sqlPassages(text: string, isSaved: boolean, context: Recipes): readonly Passage[] {
-  const client = sqlClientOf(context) ?? allClients(context)[0];
+export function toSqlPassages(text: string, isSaved: boolean, context: Recipes): readonly TranscriptPassage[] {
+  const client = findSqlClient(context) ?? allClients(context)[0];
   const { line, printed } = client?.command(text, isSaved) ?? { line: text, printed: '' };
   return [
     { is: 'command', text: line, line: 0 },

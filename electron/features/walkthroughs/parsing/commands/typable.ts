@@ -1,5 +1,5 @@
 import { controlCharacter } from '../../../../../shared/text/printable.ts';
-import type { Why } from '../problems.ts';
+import type { ProblemText } from '../problems.ts';
 import { scanShell } from './shell-text.ts';
 
 /**
@@ -20,10 +20,10 @@ const placeholder = /(?<![<\w])<\w(?:[\w .@:/-]*\w)?(?<! \d)>(?![>&A-Za-z]|\/dev
  * Finds everything in a command that a shell would interpret differently than a human reader: control characters,
  * typographic quotes, placeholders, stray prompts, and calls of `quorate` on a node. `line` is counted from 0.
  */
-export function whyNotTypable(text: string): readonly { readonly line: number; readonly why: Why }[] {
+export function findUntypableText(text: string): readonly { readonly line: number; readonly why: ProblemText }[] {
   const { bare } = scanShell(text);
-  const problems: { line: number; why: Why }[] = [];
-  const reportFirstMatch = (haystack: string, pattern: RegExp, why: (match: string) => Why) => {
+  const problems: { line: number; why: ProblemText }[] = [];
+  const reportFirstMatch = (haystack: string, pattern: RegExp, why: (match: string) => ProblemText) => {
     const match = pattern.exec(haystack);
     if (match !== null)
       problems.push({ line: haystack.slice(0, match.index).split('\n').length - 1, why: why(match[0]) });

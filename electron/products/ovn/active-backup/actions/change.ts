@@ -3,55 +3,66 @@ import type { NodeCommand, Step } from '../../../../core/steps/step.ts';
 import type { ActionRequest } from '../../../../core/recipes/lab.ts';
 import { commandsStep, on } from '../../../../core/recipes/commands.ts';
 import {
-  appctl,
+  ovsdbServerCommand,
   awaitStart,
-  control,
+  getControlSocket,
   saveOptions,
   northdOptions,
-  optionsFile,
+  ovnCentralOptionsFile,
   ovnCtl,
-  remoteOf,
+  formatOvsdbRemote,
   serverOptions,
   startNorthd,
   stopNorthd,
-  databases,
+  activeBackupDatabases,
   type OvnDatabase,
-  type Server,
-  type Sources,
+  type ActiveBackupNode,
+  type ReplicationSources,
 } from '../commands.ts';
-import { activeNodes, databaseIn } from '../server-state.ts';
-import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
-import { placeFor } from './guards.ts';
-import { beyondCut } from '../../../../core/recipes/across-cuts.ts';
+import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
+import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
+import { getActiveBackupNode } from './guards.ts';
+import { listNodesBeyondCut } from '../../../../core/recipes/across-cuts.ts';
 
 /**
  * Builds the command that makes a server stop replicating and accept writes. The server also forgets its source for the
  * next start (ovn-ctl(8)).
  */
-export const promote = (node: string, { id }: OvnDatabase): NodeCommand => on(node, ovnCtl, `promote_ovn${id}`);
+export const buildPromoteCommand = (node: string, { id }: OvnDatabase): NodeCommand =>
+  on(node, ovnCtl, `promote_ovn${id}`);
 
 /**
  * Builds the command that makes an active server replicate from `source`. Rows that only this server has are lost as
  * soon as the source responds.
  */
-export const demote = (node: string, { id }: OvnDatabase, source: Server): NodeCommand =>
+export const buildDemoteCommand = (node: string, { id }: OvnDatabase, source: ActiveBackupNode): NodeCommand =>
   on(node, ovnCtl, `--db-${id}-sync-from-addr=${source.address.mgmt}`, `demote_ovn${id}`);
 
 /** Builds a command that succeeds if the server is a backup. */
-export const isBackup = (node: string, database: OvnDatabase): NodeCommand =>
-  on(node, 'sh', '-c', `ovn-appctl -t ${control(database)} ovsdb-server/sync-status | grep -x 'state: backup'`);
+export const buildBackupCheckCommand = (node: string, database: OvnDatabase): NodeCommand =>
+  on(
+    node,
+    'sh',
+    '-c',
+    `ovn-appctl -t ${getControlSocket(database)} ovsdb-server/sync-status | grep -x 'state: backup'`,
+  );
 
 /**
  * Builds the commands that make a backup replicate from a different source. In OVS 3.4 and later,
  * `connect-active-ovsdb-server` and `ovn-ctl demote_ovnnb` have no effect on a server that is already a backup. Setting
  * its excluded tables again makes it connect to the new source, and it never accepts writes in between.
  */
-export function repoint(view: LabView, node: string, database: OvnDatabase, source: Server): readonly NodeCommand[] {
-  const exclude = replicaOn(databaseIn(view, database), node)?.sync?.exclude ?? [];
+export function buildRepointCommands(
+  view: LabView,
+  node: string,
+  database: OvnDatabase,
+  source: ActiveBackupNode,
+): readonly NodeCommand[] {
+  const exclude = findReplica(findOvnDatabaseView(view, database), node)?.sync?.exclude ?? [];
   return [
-    appctl(node, database, 'set-active-ovsdb-server', remoteOf(database, source)),
-    appctl(node, database, 'connect-active-ovsdb-server'),
-    appctl(node, database, 'set-sync-exclude-tables', exclude.join(',')),
+    ovsdbServerCommand(node, database, 'set-active-ovsdb-server', formatOvsdbRemote(database, source)),
+    ovsdbServerCommand(node, database, 'connect-active-ovsdb-server'),
+    ovsdbServerCommand(node, database, 'set-sync-exclude-tables', exclude.join(',')),
   ];
 }
 
@@ -59,13 +70,19 @@ export function repoint(view: LabView, node: string, database: OvnDatabase, sour
  * Builds the commands that make a server replicate from `source`. The server is a backup, or was active until
  * `holdWrites` made it read-only. Its rows are replaced as soon as the source responds.
  */
-export function follow(view: LabView, node: string, database: OvnDatabase, source: Server): readonly NodeCommand[] {
-  if (replicaOn(databaseIn(view, database), node)?.leads !== true) return repoint(view, node, database, source);
+export function buildFollowCommands(
+  view: LabView,
+  node: string,
+  database: OvnDatabase,
+  source: ActiveBackupNode,
+): readonly NodeCommand[] {
+  if (findReplica(findOvnDatabaseView(view, database), node)?.leads !== true)
+    return buildRepointCommands(view, node, database, source);
   return [
-    demote(node, database, source),
+    buildDemoteCommand(node, database, source),
     // Holding its writes has already made it a backup, so it only reconnects when its excluded tables are set (see
     // `buildRepointCommands`).
-    appctl(node, database, 'set-sync-exclude-tables', ''),
+    ovsdbServerCommand(node, database, 'set-sync-exclude-tables', ''),
   ];
 }
 
@@ -73,12 +90,16 @@ export function follow(view: LabView, node: string, database: OvnDatabase, sourc
  * Returns the nodes from which a node's servers currently replicate. An entry is null for an active server, or if the
  * source is not a node of the lab.
  */
-export function sourcesNow(request: Pick<ActionRequest, 'subnets'>, view: LabView, node: string): Sources {
+export function getCurrentSources(
+  request: Pick<ActionRequest, 'subnets'>,
+  view: LabView,
+  node: string,
+): ReplicationSources {
   const source = (database: OvnDatabase) => {
-    const from = replicaOn(databaseIn(view, database), node)?.sync?.node ?? null;
-    return from === null ? null : placeFor(request, from);
+    const from = findReplica(findOvnDatabaseView(view, database), node)?.sync?.node ?? null;
+    return from === null ? null : getActiveBackupNode(request, from);
   };
-  const [nb, sb] = databases.map(source);
+  const [nb, sb] = activeBackupDatabases.map(source);
   return { nb: nb ?? null, sb: sb ?? null };
 }
 
@@ -86,7 +107,11 @@ export function sourcesNow(request: Pick<ActionRequest, 'subnets'>, view: LabVie
  * Builds the command that saves the roles of a node's servers for its next start.
  * @param northd the active nodes, if northd runs on this node; otherwise null
  */
-export function saveRoles(node: string, sources: Sources, northd: { nb: Server; sb: Server } | null): NodeCommand {
+export function saveRoles(
+  node: string,
+  sources: ReplicationSources,
+  northd: { nb: ActiveBackupNode; sb: ActiveBackupNode } | null,
+): NodeCommand {
   return saveOptions(node, [
     ...serverOptions(sources),
     ...(northd === null ? [] : northdOptions(northd.nb, northd.sb)),
@@ -105,7 +130,9 @@ export interface NorthdNode {
 
 /** Lists the running nodes that have northd, or may be about to start it because they are active for the Northbound. */
 function listNorthdNodes(view: LabView, activeNode: string): readonly NorthdNode[] {
-  const active = databases.flatMap((database) => (database.id === 'nb' ? activeNodes(view, database) : []));
+  const active = activeBackupDatabases.flatMap((database) =>
+    database.id === 'nb' ? listActiveNodes(view, database) : [],
+  );
   return view.nodes
     .filter(({ state }) => state === 'running')
     .map(({ name, services }) => ({ node: name, isSeen: services.includes('northd') }))
@@ -122,7 +149,7 @@ export function stopNorthdStep(nodes: readonly NorthdNode[]): readonly Step[] {
   const startIfSaved = `case $OVN_CTL_OPTS in *--ovn-northd-nb-db=*) ${start} ;; esac`;
   const stop = nodes.flatMap(({ node, isSeen }) => [...(isSeen ? [] : [awaitStart(node)]), stopNorthd(node)]);
   const undo = nodes.map(({ node, isSeen }) =>
-    on(node, 'sh', '-c', `. ${optionsFile} && ${isSeen ? start : startIfSaved}`),
+    on(node, 'sh', '-c', `. ${ovnCentralOptionsFile} && ${isSeen ? start : startIfSaved}`),
   );
   return [commandsStep('stop-northd', 'Stop northd during the change', [stop], { undo, undoAtOnce: true })];
 }
@@ -131,8 +158,12 @@ export function stopNorthdStep(nodes: readonly NorthdNode[]): readonly Step[] {
  * Plans moving northd to the node with the active Northbound. Returns the nodes on that node's side of any partition on
  * which northd has to stop, and the commands that start it.
  */
-export function moveNorthd(view: LabView, nb: Server, sb: Server): { stop: NorthdNode[]; start: NodeCommand[] } {
-  const partitionedNodes = beyondCut(view, nb.node);
+export function planNorthdMove(
+  view: LabView,
+  nb: ActiveBackupNode,
+  sb: ActiveBackupNode,
+): { stop: NorthdNode[]; start: NodeCommand[] } {
+  const partitionedNodes = listNodesBeyondCut(view, nb.node);
   const stop = listNorthdNodes(view, nb.node).filter(({ node }) => !partitionedNodes.includes(node));
   return { stop, start: [startNorthd(nb.node, nb, sb)] };
 }
@@ -141,17 +172,17 @@ export function moveNorthd(view: LabView, nb: Server, sb: Server): { stop: North
  * Predicts the active node of each database after those in `changed` have become active on `labNode`. Returns null if a
  * database would have no active node, or more than one.
  */
-export function activeAfter(
+export function predictActiveNodes(
   request: Pick<ActionRequest, 'subnets'>,
   view: LabView,
   changed: readonly OvnDatabase[],
-  labNode: Server,
-): { readonly nb: Server; readonly sb: Server } | null {
+  labNode: ActiveBackupNode,
+): { readonly nb: ActiveBackupNode; readonly sb: ActiveBackupNode } | null {
   const findActiveNode = (database: OvnDatabase) => {
     if (changed.includes(database)) return labNode;
-    const [node, other] = activeNodes(view, database);
-    return node === undefined || other !== undefined ? null : placeFor(request, node);
+    const [node, other] = listActiveNodes(view, database);
+    return node === undefined || other !== undefined ? null : getActiveBackupNode(request, node);
   };
-  const [nb, sb] = databases.map(findActiveNode);
+  const [nb, sb] = activeBackupDatabases.map(findActiveNode);
   return nb && sb ? { nb, sb } : null;
 }

@@ -3,10 +3,10 @@ import type { Step } from '../../../../core/steps/step.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../../core/recipes/commands.ts';
-import { appctl, databases } from '../commands.ts';
-import { activeNodes, databaseIn } from '../server-state.ts';
-import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
-import { answering } from './guards.ts';
+import { ovsdbServerCommand, activeBackupDatabases } from '../commands.ts';
+import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
+import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
+import { requireRespondingServers } from './guards.ts';
 
 /**
  * The table with which the action demonstrates an exclusion. It is suitable because no other table refers to its rows.
@@ -17,7 +17,7 @@ const demoTable = 'Address_Set';
  * The action `exclude`: sets the Northbound tables that a backup does not replicate, and can demonstrate the effect
  * with a test row.
  */
-export const excludeAction = nodeAction({
+export const excludeTablesAction = nodeAction({
   info: {
     id: 'exclude',
     title: 'Exclude tables on NODE',
@@ -47,18 +47,18 @@ export const excludeAction = nodeAction({
 
 function plan(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
-  const north = databases.filter(({ id }) => id === 'nb');
+  const north = activeBackupDatabases.filter(({ id }) => id === 'nb');
   const [database] = north;
   if (database === undefined) return [];
-  const view = answering(request, node, north);
-  if (replicaOn(databaseIn(view, database), node)?.leads === true) {
+  const view = requireRespondingServers(request, node, north);
+  if (findReplica(findOvnDatabaseView(view, database), node)?.leads === true) {
     throw new LabError('input/invalid', `${node} is active, so it does not replicate.`, {
       field: 'node',
       fix: 'Choose a backup.',
     });
   }
   const tables = parseTables(request);
-  const [active] = activeNodes(view, database);
+  const [active] = listActiveNodes(view, database);
   const excludesDemoTable = tables.includes(`OVN_Northbound:${demoTable}`);
   const showsEffect = excludesDemoTable && request.settings['show'] === true && active !== undefined;
   const listArgv = ['ovn-nbctl', '--no-leader-only', '--columns=name,addresses', 'list', demoTable];
@@ -69,8 +69,8 @@ function plan(request: NodeActionRequest): readonly Step[] {
       tables.length === 0 ? `Replicate all tables on ${node}` : `Exclude ${tables.join(', ')} on ${node}`,
       [
         [
-          appctl(node, database, 'set-sync-exclude-tables', tables.join(',')),
-          appctl(node, database, 'get-sync-exclude-tables'),
+          ovsdbServerCommand(node, database, 'set-sync-exclude-tables', tables.join(',')),
+          ovsdbServerCommand(node, database, 'get-sync-exclude-tables'),
         ],
       ],
     ),
@@ -91,11 +91,11 @@ function plan(request: NodeActionRequest): readonly Step[] {
       node,
       timeout: 20_000,
       unmet: (latestView) => {
-        const excluded = replicaOn(databaseIn(latestView, database), node)?.sync?.exclude ?? [];
+        const excluded = findReplica(findOvnDatabaseView(latestView, database), node)?.sync?.exclude ?? [];
         const same = excluded.toSorted().join() === tables.toSorted().join();
         return same ? null : `${node} excludes ${excluded.join(', ') || 'nothing'}`;
       },
-      script: [appctl(node, database, 'get-sync-exclude-tables')],
+      script: [ovsdbServerCommand(node, database, 'get-sync-exclude-tables')],
     },
     ...(excludesDemoTable || active === undefined
       ? []

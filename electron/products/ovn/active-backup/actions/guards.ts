@@ -2,10 +2,10 @@ import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { Parameter } from '../../../../../shared/model/request.ts';
 import type { ActionRequest } from '../../../../core/recipes/lab.ts';
-import { databases, type OvnDatabase, type Server } from '../commands.ts';
-import { databaseIn, places, viewOf } from '../server-state.ts';
-import { responds } from '../../../../core/recipes/promote-by-hand.ts';
-import { nodeInSetting } from '../../../../core/recipes/node-in-setting.ts';
+import { activeBackupDatabases, type OvnDatabase, type ActiveBackupNode } from '../commands.ts';
+import { findOvnDatabaseView, getActiveBackupNodes, requireActiveBackupView } from '../server-state.ts';
+import { respondsWithRole } from '../../../../core/recipes/manual-promotion.ts';
+import { resolveNodeSetting } from '../../../../core/recipes/resolve-node-setting.ts';
 
 /** The parameter with which an action is limited to one of the two databases. */
 export const databaseParameter: Parameter = {
@@ -22,14 +22,14 @@ export const databaseParameter: Parameter = {
 };
 
 /** Returns the databases that the action's setting `database` selects. */
-export function chosen({ settings }: Pick<ActionRequest, 'settings'>): readonly OvnDatabase[] {
+export function getSelectedDatabases({ settings }: Pick<ActionRequest, 'settings'>): readonly OvnDatabase[] {
   const selection = settings['database'] ?? 'both';
-  return databases.filter(({ id }) => selection === 'both' || selection === id);
+  return activeBackupDatabases.filter(({ id }) => selection === 'both' || selection === id);
 }
 
 /** Returns the addresses of one node. */
-export function placeFor(request: Pick<ActionRequest, 'subnets'>, node: string): Server {
-  const [labNode] = places([node], request.subnets);
+export function getActiveBackupNode(request: Pick<ActionRequest, 'subnets'>, node: string): ActiveBackupNode {
+  const [labNode] = getActiveBackupNodes([node], request.subnets);
   if (labNode === undefined) throw new LabError('internal', 'The node has no address.');
   return labNode;
 }
@@ -38,9 +38,9 @@ export function placeFor(request: Pick<ActionRequest, 'subnets'>, node: string):
  * Resolves the setting `key`, a node's name or role, to a node other than `node`.
  * @throws LabError 'input/unknown' | 'input/invalid' with field `settings.KEY`
  */
-export function otherNode(request: ActionRequest, key: string, node: string): string {
+export function resolveOtherNode(request: ActionRequest, key: string, node: string): string {
   const field = `settings.${key}`;
-  const name = nodeInSetting(request, key, [node]);
+  const name = resolveNodeSetting(request, key, [node]);
   if (name === node) throw new LabError('input/invalid', `${node} cannot follow itself.`, { field });
   return name;
 }
@@ -50,9 +50,15 @@ export function otherNode(request: ActionRequest, key: string, node: string): st
  * view.
  * @throws LabError 'node/not-running' with field `node` if they do not
  */
-export function answering(request: ActionRequest, node: string, requiredDatabases: readonly OvnDatabase[]): LabView {
-  const view = viewOf(request);
-  const unresponsive = requiredDatabases.filter((database) => !responds(databaseIn(view, database), node));
+export function requireRespondingServers(
+  request: ActionRequest,
+  node: string,
+  requiredDatabases: readonly OvnDatabase[],
+): LabView {
+  const view = requireActiveBackupView(request);
+  const unresponsive = requiredDatabases.filter(
+    (database) => !respondsWithRole(findOvnDatabaseView(view, database), node),
+  );
   if (unresponsive.length === 0) return view;
   const servers = unresponsive.map(({ short }) => short).join(' and ');
   throw new LabError('node/not-running', `${servers} on ${node} does not respond.`, {

@@ -1,22 +1,22 @@
 import type { RecipeAction } from '../../../../core/recipes/recipe.ts';
-import { excludeAction } from './exclude.ts';
-import { promoteAction } from './promote.ts';
-import { rejoinAction } from './rejoin.ts';
+import { excludeTablesAction } from './exclude.ts';
+import { promoteBackupAction } from './promote.ts';
+import { rejoinAsBackupAction } from './rejoin.ts';
 import { demoteAction, repointAction } from './roles.ts';
-import { startNorthdAction, startServersAction, statusAction } from './servers.ts';
+import { startNorthdAction, startServersAction, syncStatusAction } from './servers.ts';
 import { repairSplitAction, restartAloneAction, startActiveAction } from './split.ts';
 
 /** The actions of the active-backup recipe, in the order in which they are shown. */
-export const actions: readonly RecipeAction[] = [
-  promoteAction,
-  rejoinAction,
+export const activeBackupActions: readonly RecipeAction[] = [
+  promoteBackupAction,
+  rejoinAsBackupAction,
   demoteAction,
   repointAction,
-  excludeAction,
+  excludeTablesAction,
   restartAloneAction,
   startActiveAction,
   repairSplitAction,
   startServersAction,
   startNorthdAction,
-  statusAction,
+  syncStatusAction,
 ];

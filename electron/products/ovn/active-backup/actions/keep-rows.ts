@@ -1,20 +1,20 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { Step, StepOf } from '../../../../core/steps/step.ts';
-import { difference, rowWords } from '../../observe/sync/behind.ts';
-import { isHeld, nowhere } from '../../observe/sync/held.ts';
+import { diffOvsdbRows, describeOvsdbRows } from '../../observe/sync/row-lag.ts';
+import { isHeldReadOnly, nonexistentSocket } from '../../observe/sync/held.ts';
 import { commandsStep, on, procedureStep } from '../../../../core/recipes/commands.ts';
-import type { Change } from '../../../../core/recipes/guard/changes.ts';
-import { guard } from '../../../../core/recipes/guard/guard.ts';
-import type { Consent } from '../../../../core/recipes/losses.ts';
-import { backupWords, ovsdbCopies, rowsOn } from '../../ovsdb-copies.ts';
-import { appctl, type OvnDatabase } from '../commands.ts';
-import { activeNodes, databaseIn } from '../server-state.ts';
-import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
-import { beyondCut } from '../../../../core/recipes/across-cuts.ts';
+import type { GuardedChange } from '../../../../core/recipes/guard/changes.ts';
+import { runGuard } from '../../../../core/recipes/guard/guard.ts';
+import type { LossConsent } from '../../../../core/recipes/losses.ts';
+import { buildOvsdbBackupArgv, ovsdbReplicaComparer, readOvsdbRows } from '../../ovsdb-replica-comparer.ts';
+import { ovsdbServerCommand, type OvnDatabase } from '../commands.ts';
+import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
+import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
+import { listNodesBeyondCut } from '../../../../core/recipes/across-cuts.ts';
 
 /** The server of one database on one node. */
-export interface Server {
+export interface DatabaseOnNode {
   readonly node: string;
   readonly database: OvnDatabase;
 }
@@ -24,26 +24,26 @@ export interface Server {
  * the user has consented.
  * @param replaced the servers whose rows will be replaced or deleted
  */
-export function compareStep(
+export function compareRowsStep(
   id: string,
   view: LabView,
-  replaced: readonly Server[],
+  replaced: readonly DatabaseOnNode[],
   survivor: string,
-  consent: Consent,
+  consent: LossConsent,
 ): Step {
-  const partitionedNodes = beyondCut(view, survivor);
-  const changes = replaced.flatMap(({ node, database }): readonly Change[] => {
-    const active = activeNodes(view, database).filter((one) => !partitionedNodes.includes(one) || one === node);
-    const databaseView = databaseIn(view, database);
+  const partitionedNodes = listNodesBeyondCut(view, survivor);
+  const changes = replaced.flatMap(({ node, database }): readonly GuardedChange[] => {
+    const active = listActiveNodes(view, database).filter((one) => !partitionedNodes.includes(one) || one === node);
+    const databaseView = findOvnDatabaseView(view, database);
     // A backup only has rows that it received from the active server, so it needs no comparison.
-    const isBackup = active.length > 0 && !active.includes(node) && !isHeld(replicaOn(databaseView, node));
+    const isBackup = active.length > 0 && !active.includes(node) && !isHeldReadOnly(findReplica(databaseView, node));
     if (databaseView === undefined || isBackup) return [];
-    return [{ does: 'replace', database: databaseView, source: node, keeper: survivor }];
+    return [{ does: 'replace', database: databaseView, source: node, survivor }];
   });
-  const others = listed([...new Set(replaced.map(({ node }) => node))]);
+  const others = formatList([...new Set(replaced.map(({ node }) => node))]);
   const instead = `Let ${survivor} replicate everything first, or promote the node that has the rows.`;
   return procedureStep(id, `Check that ${survivor} has every write`, async (operator) => {
-    const lost = await guard(operator, { changes, copies: ovsdbCopies, consent, instead });
+    const lost = await runGuard(operator, { changes, copies: ovsdbReplicaComparer, consent, instead });
     return lost ?? `${survivor} lacks no write of ${others}.`;
   });
 }
@@ -52,19 +52,19 @@ export function compareStep(
  * Returns the commands that make an active server refuse writes (`hold`) and accept them again (`release`). A held
  * server is a backup of a source that does not exist: it keeps its rows, and still serves its own backups.
  */
-export const holdWrites = ({ node, database }: Server) => ({
+export const holdWrites = ({ node, database }: DatabaseOnNode) => ({
   hold: [
-    appctl(node, database, 'set-active-ovsdb-server', `unix:${nowhere}`),
-    appctl(node, database, 'connect-active-ovsdb-server'),
+    ovsdbServerCommand(node, database, 'set-active-ovsdb-server', `unix:${nonexistentSocket}`),
+    ovsdbServerCommand(node, database, 'connect-active-ovsdb-server'),
   ],
-  release: [appctl(node, database, 'disconnect-active-ovsdb-server')],
+  release: [ovsdbServerCommand(node, database, 'disconnect-active-ovsdb-server')],
 });
 
 /** A step that runs {@link holdWrites} on these servers, so that no write is acknowledged after the last comparison. */
-export function holdWritesStep(servers: readonly Server[]): StepOf<'commands'> {
+export function holdWritesStep(servers: readonly DatabaseOnNode[]): StepOf<'commands'> {
   return commandsStep(
     'hold',
-    `Refuse writes on ${listed([...new Set(servers.map(({ node }) => node))])}`,
+    `Refuse writes on ${formatList([...new Set(servers.map(({ node }) => node))])}`,
     servers.map((server) => holdWrites(server).hold),
     {
       note: 'A backup whose source does not exist can only be read.',
@@ -80,18 +80,18 @@ export function holdWritesStep(servers: readonly Server[]): StepOf<'commands'> {
  * all its rows are saved to a file, because nothing shows which differences are its own writes. The servers must
  * already refuse writes.
  */
-export function saveRowsStep(servers: readonly Server[], survivor: string): Step {
+export function saveRowsStep(servers: readonly DatabaseOnNode[], survivor: string): Step {
   return procedureStep('save', `Save the rows that ${survivor} lacks`, async (operator) => {
     const sentences: string[] = [];
     const time = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
     for (const { node, database } of servers) {
-      const serverRows = await rowsOn(operator, node, database);
-      const { missing, changed } = difference(serverRows, await rowsOn(operator, survivor, database));
+      const serverRows = await readOvsdbRows(operator, node, database);
+      const { missing, changed } = diffOvsdbRows(serverRows, await readOvsdbRows(operator, survivor, database));
       if (missing.length + changed.length === 0) continue;
       const file = `/var/lib/ovn/ovn${database.id}_db.${time}.backup`;
-      await operator.run(on(node, 'sh', '-c', `${backupWords(database).join(' ')} >${file}`));
+      await operator.run(on(node, 'sh', '-c', `${buildOvsdbBackupArgv(database).join(' ')} >${file}`));
       sentences.push(
-        `${database.short} on ${node} gives up ${rowWords([...missing, ...changed])}. They are kept in ${file}.`,
+        `${database.short} on ${node} gives up ${describeOvsdbRows([...missing, ...changed])}. They are kept in ${file}.`,
       );
     }
     return sentences.join(' ') || `${survivor} has every row.`;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { laterRows, type DatedCopy } from './later-rows.ts';
+import { findLaterWrittenRows, type RowsWithHistory } from './later-rows.ts';
 
 /** Transactions as a time, a row, and its new value. Null deletes it, and the row `*` is a compaction. */
-function copy(...writes: readonly (readonly [number, string, string | null])[]): DatedCopy {
+function copy(...writes: readonly (readonly [number, string, string | null])[]): RowsWithHistory {
   const rows = new Map<string, { table: string; name: string; digest: string }>();
   let lines: string[] = [];
   for (const [_date, name, digest] of writes) {
@@ -14,7 +14,8 @@ function copy(...writes: readonly (readonly [number, string, string | null])[]):
   return { rows, log: lines.join('\n') };
 }
 
-const later = (old: DatedCopy, other: DatedCopy) => laterRows(old, other).map(({ name }) => name);
+const later = (old: RowsWithHistory, other: RowsWithHistory) =>
+  findLaterWrittenRows(old, other).map(({ name }) => name);
 const shared = [
   [1, 'a', 'one'],
   [1, 'b', 'one'],

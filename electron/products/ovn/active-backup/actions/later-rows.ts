@@ -1,14 +1,14 @@
 import * as v from 'valibot';
 import { on } from '../../../../core/recipes/commands.ts';
-import type { Copies } from '../../../../core/recipes/guard/copies.ts';
-import { rowWords } from '../../observe/sync/behind.ts';
-import type { KnownRow, Rows } from '../../observe/sync/rows.ts';
-import { rowsOn, withoutTestRows } from '../../ovsdb-copies.ts';
+import type { ReplicaComparer } from '../../../../core/recipes/guard/replica-comparer.ts';
+import { describeOvsdbRows } from '../../observe/sync/row-lag.ts';
+import type { OvsdbRowDigest, OvsdbRowDigests } from '../../observe/sync/rows.ts';
+import { readOvsdbRows, excludeTestRows } from '../../ovsdb-replica-comparer.ts';
 import { databaseFile } from '../commands.ts';
 
 /** The rows of one replica, with the database file that shows when each was written. */
-export interface DatedCopy {
-  readonly rows: Rows;
+export interface RowsWithHistory {
+  readonly rows: OvsdbRowDigests;
   /** The contents of the database file, which is a log of transactions. */
   readonly log: string;
 }
@@ -40,7 +40,7 @@ function parseWriteTimes(log: string): { readonly written: ReadonlyMap<string, n
  * Returns the rows that differ between two replicas because of a write on `old`, i.e. that `other` has not written
  * since. A row whose write time was erased by a compaction is dated to that compaction.
  */
-export function laterRows(old: DatedCopy, other: DatedCopy): readonly KnownRow[] {
+export function findLaterWrittenRows(old: RowsWithHistory, other: RowsWithHistory): readonly OvsdbRowDigest[] {
   const [oldDates, otherDates] = [parseWriteTimes(old.log), parseWriteTimes(other.log)];
   return [...new Map([...other.rows, ...old.rows])].flatMap(([uuid, row]) => {
     if (old.rows.get(uuid)?.digest === other.rows.get(uuid)?.digest) return [];
@@ -54,13 +54,15 @@ export function laterRows(old: DatedCopy, other: DatedCopy): readonly KnownRow[]
  * Finds the writes of a former active server that the new active server lacks. Rows that clients have changed or
  * deleted on the new one since the promotion do not count as lost.
  */
-export const oldActiveCopies: Copies = {
-  async lacks(operator, { database, source, keeper }) {
-    const read = async (node: string): Promise<DatedCopy> => ({
-      rows: withoutTestRows(await rowsOn(operator, node, database)),
+export const formerActiveComparer: ReplicaComparer = {
+  async findMissingWrites(operator, { database, source, survivor }) {
+    const read = async (node: string): Promise<RowsWithHistory> => ({
+      rows: excludeTestRows(await readOvsdbRows(operator, node, database)),
       log: await operator.read(on(node, 'cat', databaseFile(database))),
     });
-    const rows = laterRows(await read(source), await read(keeper));
-    return rows.length === 0 ? null : `${database.short} on ${keeper} lacks writes of ${source} to ${rowWords(rows)}`;
+    const rows = findLaterWrittenRows(await read(source), await read(survivor));
+    return rows.length === 0
+      ? null
+      : `${database.short} on ${survivor} lacks writes of ${source} to ${describeOvsdbRows(rows)}`;
   },
 };

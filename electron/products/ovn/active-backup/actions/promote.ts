@@ -1,29 +1,42 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { isCutFrom } from '../../../../../shared/model/database.ts';
-import { followingOf } from '../../../../../shared/verdict/activity.ts';
-import { quoted } from '../../../../../shared/verdict/remedy.ts';
+import { getReplicationStatus } from '../../../../../shared/verdict/activity.ts';
+import { quoteRemedy } from '../../../../../shared/verdict/remedy.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { Step } from '../../../../core/steps/step.ts';
 import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../../core/recipes/commands.ts';
-import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';
+import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
 import { startWithSavedOptions, type OvnDatabase } from '../commands.ts';
-import { statusOf, missingBackup } from '../health-step.ts';
-import { activeNodes, databaseIn } from '../server-state.ts';
-import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
-import { answering, chosen, databaseParameter, placeFor } from './guards.ts';
-import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesNow, stopNorthdStep } from './change.ts';
-import { compareStep, holdWritesStep, type Server } from './keep-rows.ts';
-import { beyondCut, leaveSteps, refuseAlone } from '../../../../core/recipes/across-cuts.ts';
+import { syncStatusCommands, describeUnsyncedBackup } from '../health-step.ts';
+import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
+import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
+import { requireRespondingServers, getSelectedDatabases, databaseParameter, getActiveBackupNode } from './guards.ts';
+import {
+  predictActiveNodes,
+  buildBackupCheckCommand,
+  saveRoles,
+  planNorthdMove,
+  buildPromoteCommand,
+  buildFollowCommands,
+  getCurrentSources,
+  stopNorthdStep,
+} from './change.ts';
+import { compareRowsStep, holdWritesStep, type DatabaseOnNode } from './keep-rows.ts';
+import {
+  listNodesBeyondCut,
+  unreachableNodesSteps,
+  refuseIsolatedCandidate,
+} from '../../../../core/recipes/across-cuts.ts';
 
 /**
  * The action `promote`: a manual failover or switchover to a backup. The active-backup recipe has no automatic
  * failover.
  */
-export const promoteAction = nodeAction({
+export const promoteBackupAction = nodeAction({
   info: {
     id: 'promote',
     title: 'Promote NODE',
@@ -55,23 +68,24 @@ export const promoteAction = nodeAction({
  */
 function plan(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
-  const selectedDatabases = chosen(request);
-  const view = answering(request, node, selectedDatabases);
+  const selectedDatabases = getSelectedDatabases(request);
+  const view = requireRespondingServers(request, node, selectedDatabases);
   const promotedDatabases = selectedDatabases.filter(
-    (database) => replicaOn(databaseIn(view, database), node)?.leads !== true,
+    (database) => findReplica(findOvnDatabaseView(view, database), node)?.leads !== true,
   );
   const [first] = promotedDatabases;
   if (first === undefined) {
-    const titles = listed(selectedDatabases.map(({ short }) => short));
+    const titles = formatList(selectedDatabases.map(({ short }) => short));
     throw new LabError('input/invalid', `${node} is already active for ${titles}.`, {
       field: 'node',
       fix: 'If a backup does not follow it, change its source. If northd does not run, start it.',
     });
   }
-  const labNode = placeFor(request, node);
+  const labNode = getActiveBackupNode(request, node);
   const withOthers = request.settings['others'] === true;
-  if (withOthers) for (const one of promotedDatabases) refuseAlone(view.name, databaseIn(view, one), node);
-  const partitionedNodes = beyondCut(view, node);
+  if (withOthers)
+    for (const one of promotedDatabases) refuseIsolatedCandidate(view.name, findOvnDatabaseView(view, one), node);
+  const partitionedNodes = listNodesBeyondCut(view, node);
   const responding = withOthers ? listRespondingServers(view, node, promotedDatabases) : [];
   const replaced = responding.filter((one) => !partitionedNodes.includes(one.node));
   const partitionedServers = responding.filter((one) => partitionedNodes.includes(one.node));
@@ -82,46 +96,48 @@ function plan(request: NodeActionRequest): readonly Step[] {
     : [];
   const partitionedServerNodes = [...new Set(partitionedServers.map((one) => one.node))];
   const partitionedActiveNodes = partitionedServerNodes.filter((name) =>
-    promotedDatabases.some((one) => activeNodes(view, one).includes(name)),
+    promotedDatabases.some((one) => listActiveNodes(view, one).includes(name)),
   );
   const others = [...new Set(replaced.map((one) => one.node))];
-  const isCut = (one: Server) => replicaOn(databaseIn(view, one.database), one.node)?.cut === true;
+  const isCut = (one: DatabaseOnNode) => findReplica(findOvnDatabaseView(view, one.database), one.node)?.cut === true;
   if (isCut({ node, database: first }) && !replaced.every(isCut))
     throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor backups would reach it.`, {
       field: 'node',
       fix: `Reconnect ${node} first.`,
     });
-  const active = activeAfter(request, view, promotedDatabases, labNode);
-  const northd = active === null ? null : moveNorthd(view, active.nb, active.sb);
-  const currentSources = sourcesNow(request, view, node);
+  const active = predictActiveNodes(request, view, promotedDatabases, labNode);
+  const northd = active === null ? null : planNorthdMove(view, active.nb, active.sb);
+  const currentSources = getCurrentSources(request, view, node);
   const promotedSources = { ...currentSources, ...Object.fromEntries(promotedDatabases.map(({ id }) => [id, null])) };
   const hostsNorthd = active !== null && active.nb.node === node;
-  const serversToHold = replaced.filter((one) => replicaOn(databaseIn(view, one.database), one.node)?.leads === true);
-  const consent = consentTo('promote', request, selectedDatabases.length === 1 ? { database: first.id } : {});
+  const serversToHold = replaced.filter(
+    (one) => findReplica(findOvnDatabaseView(view, one.database), one.node)?.leads === true,
+  );
+  const consent = getActionConsent('promote', request, selectedDatabases.length === 1 ? { database: first.id } : {});
   return [
-    ...leaveSteps(node, partitionedServerNodes, partitionedActiveNodes),
-    ...(compared.length === 0 ? [] : [compareStep('compare', view, compared, node, consent)]),
+    ...unreachableNodesSteps(node, partitionedServerNodes, partitionedActiveNodes),
+    ...(compared.length === 0 ? [] : [compareRowsStep('compare', view, compared, node, consent)]),
     ...stopNorthdStep(northd?.stop ?? []),
     ...fenceSteps(hung),
     ...(serversToHold.length === 0
       ? []
-      : [holdWritesStep(serversToHold), compareStep('compare-again', view, serversToHold, node, consent)]),
+      : [holdWritesStep(serversToHold), compareRowsStep('compare-again', view, serversToHold, node, consent)]),
     commandsStep(
       'promote',
       `Make ${node} active`,
       [
         [
-          ...promotedDatabases.map((database) => promote(node, database)),
+          ...promotedDatabases.map((database) => buildPromoteCommand(node, database)),
           saveRoles(node, promotedSources, hostsNorthd ? active : null),
         ],
       ],
-      { noWayBack: { hadNoEffect: isBackup(node, first), mustFinish: true } },
+      { noWayBack: { hadNoEffect: buildBackupCheckCommand(node, first), mustFinish: true } },
     ),
     commandsStep(
       'follow',
-      `Let ${listed(others)} replicate from ${node}`,
+      `Let ${formatList(others)} replicate from ${node}`,
       others.map((other) => {
-        const sources = sourcesNow(request, view, other);
+        const sources = getCurrentSources(request, view, other);
         // A stopped server was not compared, so it keeps its saved role, and with it its rows.
         const serversOfNode = replaced.filter((one) => one.node === other);
         const after = {
@@ -130,7 +146,9 @@ function plan(request: NodeActionRequest): readonly Step[] {
         };
         const keepsNorthd = active !== null && active.nb.node === other;
         return [
-          ...replaced.flatMap((one) => (one.node === other ? follow(view, other, one.database, labNode) : [])),
+          ...replaced.flatMap((one) =>
+            one.node === other ? buildFollowCommands(view, other, one.database, labNode) : [],
+          ),
           saveRoles(other, after, keepsNorthd ? active : null),
         ];
       }),
@@ -144,7 +162,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
       timeout: 30_000,
       unmet: (latestView: LabView) => describeUnfinishedPromotion(latestView, node, promotedDatabases, replaced),
       tells: (latestView: LabView) => describeOutcome(latestView, node, promotedDatabases, partitionedActiveNodes),
-      script: [...statusOf(node), ...others.flatMap(statusOf)],
+      script: [...syncStatusCommands(node), ...others.flatMap(syncStatusCommands)],
     } as const,
   ].filter((step) => step.kind !== 'commands' || step.chains.length > 0);
 }
@@ -154,20 +172,22 @@ function listRespondingServers(
   view: LabView,
   node: string,
   promotedDatabases: readonly OvnDatabase[],
-): readonly Server[] {
+): readonly DatabaseOnNode[] {
   return view.nodes
     .flatMap(({ name }) => (name === node ? [] : promotedDatabases.map((database) => ({ node: name, database }))))
     .filter((one) => {
-      const replica = replicaOn(databaseIn(view, one.database), one.node);
+      const replica = findReplica(findOvnDatabaseView(view, one.database), one.node);
       return replica?.answers === true && replica.leads !== null;
     });
 }
 
-function hasLostSource(view: LabView, { node, database }: Server): boolean {
-  const databaseView = databaseIn(view, database);
-  const replica = replicaOn(databaseView, node);
+function hasLostSource(view: LabView, { node, database }: DatabaseOnNode): boolean {
+  const databaseView = findOvnDatabaseView(view, database);
+  const replica = findReplica(databaseView, node);
   return (
-    databaseView !== undefined && replica !== undefined && followingOf(replica, databaseView)?.state === 'outOfSync'
+    databaseView !== undefined &&
+    replica !== undefined &&
+    getReplicationStatus(replica, databaseView)?.state === 'outOfSync'
   );
 }
 
@@ -175,17 +195,17 @@ function describeUnfinishedPromotion(
   view: LabView,
   node: string,
   promotedDatabases: readonly OvnDatabase[],
-  others: readonly Server[],
+  others: readonly DatabaseOnNode[],
 ): string | null {
   for (const { id, short } of promotedDatabases) {
     const database = view.databases.find((one) => one.id === id);
     if (database === undefined) return `${short} is not observed yet`;
-    const active = quorumOf(database).leaders;
+    const active = getQuorum(database).leaders;
     if (!active.includes(node)) return `${short} on ${node} is not active yet`;
     for (const { node: other } of others.filter((one) => one.database.id === id)) {
       const replica = database.replicas.find((one) => one.node === other);
       if (replica?.cut === true || isCutFrom(replica, node)) continue;
-      const missing = missingBackup(database, other);
+      const missing = describeUnsyncedBackup(database, other);
       if (missing !== null) return `${short} on ${other}: ${missing}`;
     }
   }
@@ -205,33 +225,33 @@ function describeOutcome(
   const others = view.nodes.map(({ name }) => name).filter((name) => name !== node);
   const unresponsive = others.filter((name) =>
     promotedDatabases.some((database) => {
-      const replica = replicaOn(databaseIn(view, database), name);
+      const replica = findReplica(findOvnDatabaseView(view, database), name);
       return replica !== undefined && !replica.answers;
     }),
   );
   const split = promotedDatabases
-    .filter((database) => activeNodes(view, database).length > 1)
+    .filter((database) => listActiveNodes(view, database).length > 1)
     .map(({ short }) => short);
   if (partitionedActiveNodes.length > 0)
-    return `${node} is active. ${listed(partitionedActiveNodes)} is beyond the cut and still active, which is split brain: what it acknowledges never reaches ${node}. After ${quoted(view.name, { do: 'heal' })}, choose whose rows to keep.`;
-  if (split.length > 0) return `${listed(split)} is split: another server is still active.`;
+    return `${node} is active. ${formatList(partitionedActiveNodes)} is beyond the cut and still active, which is split brain: what it acknowledges never reaches ${node}. After ${quoteRemedy(view.name, { do: 'heal' })}, choose whose rows to keep.`;
+  if (split.length > 0) return `${formatList(split)} is split: another server is still active.`;
   return unresponsive.length === 0
     ? `${node} is active.`
-    : `${node} is active. ${listed(unresponsive)} did not respond: if a server there was active, it comes back active, which is a split.`;
+    : `${node} is active. ${formatList(unresponsive)} did not respond: if a server there was active, it comes back active, which is a split.`;
 }
 
 /**
  * Lists the active servers that do not respond although their node runs. They would accept writes again if they
  * resumed.
  */
-function listHungServers(view: LabView, promotedDatabases: readonly OvnDatabase[]): readonly Server[] {
+function listHungServers(view: LabView, promotedDatabases: readonly OvnDatabase[]): readonly DatabaseOnNode[] {
   const isRunning = (node: string) => view.nodes.some(({ name, state }) => name === node && state === 'running');
   return promotedDatabases.flatMap((database) => {
-    const { replicas = [] } = databaseIn(view, database) ?? {};
+    const { replicas = [] } = findOvnDatabaseView(view, database) ?? {};
     // The role of a server that hung before the initial poll is unknown. It counts as active if backups still name it
     // as their source.
     const isSource = (node: string) =>
-      activeNodes(view, database).length === 0 && replicas.some(({ sync }) => sync?.node === node);
+      listActiveNodes(view, database).length === 0 && replicas.some(({ sync }) => sync?.node === node);
     return replicas
       .filter(
         ({ node, kind, answers, leads }) =>
@@ -245,13 +265,13 @@ function listHungServers(view: LabView, promotedDatabases: readonly OvnDatabase[
  * Returns a step that kills these servers, and starts them again if the action fails. Their files keep every write that
  * they have acknowledged.
  */
-function fenceSteps(hung: readonly Server[]): readonly Step[] {
+function fenceSteps(hung: readonly DatabaseOnNode[]): readonly Step[] {
   const nodes = [...new Set(hung.map(({ node }) => node))];
   if (nodes.length === 0) return [];
   return [
     commandsStep(
       'fence',
-      `Kill the active server on ${listed(nodes)}, which does not respond`,
+      `Kill the active server on ${formatList(nodes)}, which does not respond`,
       hung.map(({ node, database }) => [on(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database.id}_db.pid`)]),
       { undo: nodes.map(startWithSavedOptions), undoAtOnce: true, nothingToUndo: () => false },
     ),

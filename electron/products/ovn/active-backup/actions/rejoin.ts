@@ -1,43 +1,43 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
-import { returnsLeading } from '../../../../../shared/verdict/second-primary.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import { willReturnAsPrimary } from '../../../../../shared/verdict/second-primary.ts';
 import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
-import { apart } from '../../../../core/recipes/bring-back.ts';
+import { planIsolatedRestart } from '../../../../core/recipes/isolated-restart.ts';
 import { commandsStep, on, procedureStep } from '../../../../core/recipes/commands.ts';
-import { guard } from '../../../../core/recipes/guard/guard.ts';
-import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';
-import { replicaOn, responds } from '../../../../core/recipes/promote-by-hand.ts';
+import { runGuard } from '../../../../core/recipes/guard/guard.ts';
+import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
+import { findReplica, respondsWithRole } from '../../../../core/recipes/manual-promotion.ts';
 import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
 import type { Step } from '../../../../core/steps/step.ts';
-import { isHeld, nowhere } from '../../observe/sync/held.ts';
+import { isHeldReadOnly, nonexistentSocket } from '../../observe/sync/held.ts';
 import {
-  appctl,
+  ovsdbServerCommand,
   awaitStart,
-  databases,
-  optionsFile,
-  remoteOf,
+  activeBackupDatabases,
+  ovnCentralOptionsFile,
+  formatOvsdbRemote,
   startWithSavedOptions,
   stopNorthd,
 } from '../commands.ts';
 import type { OvnDatabase } from '../commands.ts';
-import { missingBackup, statusOf } from '../health-step.ts';
-import { activeNodes, databaseIn, viewOf } from '../server-state.ts';
+import { describeUnsyncedBackup, syncStatusCommands } from '../health-step.ts';
+import { listActiveNodes, findOvnDatabaseView, requireActiveBackupView } from '../server-state.ts';
 import { saveRoles } from './change.ts';
-import { placeFor } from './guards.ts';
+import { getActiveBackupNode } from './guards.ts';
 import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
-import { oldActiveCopies } from './later-rows.ts';
+import { formerActiveComparer } from './later-rows.ts';
 
 /**
  * The action `rejoin`: turns a former active server into a backup of the current one, whatever the state of its node.
  * The server is kept read-only while its rows are compared, so that it never causes a split brain.
  */
-export const rejoinAction = nodeAction({
+export const rejoinAsBackupAction = nodeAction({
   info: {
     id: 'rejoin',
     title: 'Make NODE a backup',
-    help: 'Lets an old active server replicate from the current one, also if its node is stopped, paused or disconnected. It takes no writes meanwhile. Refused if it has rows that the active server lacks.',
+    help: 'Lets an old active server replicate from the current one, even if its node is stopped, paused or disconnected. It accepts no writes meanwhile. Refused if it has rows that the active server lacks.',
     group: 'Roles',
     whichNode: 'The node that was active.',
     repairs: 'old primary',
@@ -49,24 +49,27 @@ export const rejoinAction = nodeAction({
 
 function plan(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
-  const view = viewOf(request);
-  const sources = databases.map((database) => ({ database, source: getOtherActiveNode(view, database, node) }));
-  const servers = databases.map((database) => ({ node, database }));
-  const databaseViews = databases.map((database) => databaseIn(view, database));
-  const replicas = databaseViews.flatMap((database) => replicaOn(database, node) ?? []);
-  if (!replicas.some((one) => returnsLeading(one) !== false || isHeld(one)))
+  const view = requireActiveBackupView(request);
+  const sources = activeBackupDatabases.map((database) => ({
+    database,
+    source: getOtherActiveNode(view, database, node),
+  }));
+  const servers = activeBackupDatabases.map((database) => ({ node, database }));
+  const databaseViews = activeBackupDatabases.map((database) => findOvnDatabaseView(view, database));
+  const replicas = databaseViews.flatMap((database) => findReplica(database, node) ?? []);
+  if (!replicas.some((one) => willReturnAsPrimary(one) !== false || isHeldReadOnly(one)))
     throw new LabError('input/invalid', `${node} was not active.`, {
       field: 'node',
       fix: 'Start it, or change its source if it does not replicate.',
     });
-  const returnPlan = apart(request, databaseViews, {
-    file: { path: optionsFile, mode: 0o644, edit: (text) => `${text}\n${heldOptions}\n` },
+  const returnPlan = planIsolatedRestart(request, databaseViews, {
+    file: { path: ovnCentralOptionsFile, mode: 0o644, edit: (text) => `${text}\n${heldOptions}\n` },
   });
   if (returnPlan === null && !view.nodes.some(({ name, state }) => name === node && state === 'running'))
     throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
-  const sourceNames = listed([...new Set(sources.map(({ source }) => source))]);
-  const [nb = null, sb = null] = sources.map(({ source }) => placeFor(request, source));
-  const isStopped = returnPlan?.starts !== true && !databaseViews.every((database) => responds(database, node));
+  const sourceNames = formatList([...new Set(sources.map(({ source }) => source))]);
+  const [nb = null, sb = null] = sources.map(({ source }) => getActiveBackupNode(request, source));
+  const isStopped = returnPlan?.starts !== true && !databaseViews.every((database) => respondsWithRole(database, node));
   const saveSteps = sources.map(({ database, source }) => ({
     ...saveRowsStep([{ node, database }], source),
     id: `save-${database.id}`,
@@ -76,7 +79,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
     ...(returnPlan?.starts === true ? [respondStep(node)] : []),
     commandsStep('save-held', `Keep ${node} from starting as active`, [
       [
-        { ...on(node, 'tee', '-a', optionsFile), stdin: [heldOptions] },
+        { ...on(node, 'tee', '-a', ovnCentralOptionsFile), stdin: [heldOptions] },
         ...(isStopped ? [startWithSavedOptions(node)] : []),
       ],
     ]),
@@ -88,14 +91,14 @@ function plan(request: NodeActionRequest): readonly Step[] {
     ]),
     ...(returnPlan === null ? [] : [returnPlan.reconnect]),
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {
-      const lost = await guard(operator, {
-        changes: sources.flatMap(({ database, source: keeper }) =>
+      const lost = await runGuard(operator, {
+        changes: sources.flatMap(({ database, source: survivor }) =>
           view.databases
             .filter(({ id }) => id === database.id)
-            .map((one) => ({ does: 'replace', database: one, source: node, keeper }) as const),
+            .map((one) => ({ does: 'replace', database: one, source: node, survivor }) as const),
         ),
-        copies: oldActiveCopies,
-        consent: consentTo('rejoin', request),
+        copies: formerActiveComparer,
+        consent: getActionConsent('rejoin', request),
         instead: `${node} keeps its rows, and can only be read. Add them on ${sourceNames} first.`,
       });
       return lost ?? `${sourceNames} lacks no write of ${node}.`;
@@ -107,9 +110,14 @@ function plan(request: NodeActionRequest): readonly Step[] {
       [
         [
           ...sources.flatMap(({ database, source }) => [
-            appctl(node, database, 'set-active-ovsdb-server', remoteOf(database, placeFor(request, source))),
+            ovsdbServerCommand(
+              node,
+              database,
+              'set-active-ovsdb-server',
+              formatOvsdbRemote(database, getActiveBackupNode(request, source)),
+            ),
             // A backup only connects to its new source when its excluded tables are set (see `buildRepointCommands`).
-            appctl(node, database, 'set-sync-exclude-tables', ''),
+            ovsdbServerCommand(node, database, 'set-sync-exclude-tables', ''),
           ]),
           saveRoles(node, { nb, sb }, null),
         ],
@@ -124,10 +132,10 @@ function plan(request: NodeActionRequest): readonly Step[] {
       timeout: 30_000,
       unmet: (latestView) =>
         latestView.databases.flatMap((database) => {
-          const missing = missingBackup(database, node);
+          const missing = describeUnsyncedBackup(database, node);
           return missing === null ? [] : [`${database.short} on ${node}: ${missing}`];
         })[0] ?? null,
-      script: statusOf(node),
+      script: syncStatusCommands(node),
     },
   ];
 }
@@ -136,10 +144,10 @@ function plan(request: NodeActionRequest): readonly Step[] {
  * A line for the saved options, with which both servers start read-only, as backups of a source that does not exist.
  * ovn-ctl joins the options into `PROTO:ADDR:PORT`.
  */
-const heldOptions = `OVN_CTL_OPTS="${databases
+const heldOptions = `OVN_CTL_OPTS="${activeBackupDatabases
   .flatMap(({ id }) => [
     `--db-${id}-sync-from-proto=unix`,
-    `--db-${id}-sync-from-addr=${nowhere}`,
+    `--db-${id}-sync-from-addr=${nonexistentSocket}`,
     `--db-${id}-create-insecure-remote=yes`,
   ])
   .join(' ')}"`;
@@ -151,7 +159,9 @@ const respondStep = (node: string): Step => ({
   node,
   timeout: 30_000,
   unmet: (view) => {
-    const unresponsive = databases.find((database) => !responds(databaseIn(view, database), node));
+    const unresponsive = activeBackupDatabases.find(
+      (database) => !respondsWithRole(findOvnDatabaseView(view, database), node),
+    );
     return unresponsive === undefined ? null : `${unresponsive.short} on ${node} does not respond`;
   },
   script: [],
@@ -162,7 +172,7 @@ const respondStep = (node: string): Step => ({
  * @throws LabError 'input/invalid' with field `node` if there is none or more than one
  */
 function getOtherActiveNode(view: LabView, database: OvnDatabase, node: string): string {
-  const [source, another] = activeNodes(view, database).filter((one) => one !== node);
+  const [source, another] = listActiveNodes(view, database).filter((one) => one !== node);
   const refuse = (why: string, fix: string) =>
     new LabError('input/invalid', `${node} cannot become a backup, because ${why} for ${database.short}.`, {
       field: 'node',
@@ -170,6 +180,6 @@ function getOtherActiveNode(view: LabView, database: OvnDatabase, node: string):
     });
   if (source === undefined) throw refuse('no other server is active', `Promote a backup for ${database.short} first.`);
   if (another !== undefined) throw refuse(`both ${source} and ${another} are active`, 'Repair the split first.');
-  refuseCutSource(view.name, databaseIn(view, database), node, source);
+  refuseCutSource(view.name, findOvnDatabaseView(view, database), node, source);
   return source;
 }

@@ -1,21 +1,34 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { Parameter } from '../../../../../shared/model/request.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import { isNumbered, roleOf } from '../../../../../shared/model/role-words.ts';
+import { isNumberedNodeName, findRole } from '../../../../../shared/model/role-words.ts';
 import type { Step } from '../../../../core/steps/step.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep } from '../../../../core/recipes/commands.ts';
-import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';
+import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
 import type { OvnDatabase } from '../commands.ts';
-import { isHeld } from '../../observe/sync/held.ts';
-import { statusOf, missingBackup } from '../health-step.ts';
-import { activeNodes, databaseIn } from '../server-state.ts';
-import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
-import { answering, chosen, databaseParameter, otherNode, placeFor } from './guards.ts';
-import { saveRoles, moveNorthd, follow, sourcesNow, activeAfter, stopNorthdStep } from './change.ts';
-import { compareStep, holdWritesStep, saveRowsStep } from './keep-rows.ts';
+import { isHeldReadOnly } from '../../observe/sync/held.ts';
+import { syncStatusCommands, describeUnsyncedBackup } from '../health-step.ts';
+import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
+import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
+import {
+  requireRespondingServers,
+  getSelectedDatabases,
+  databaseParameter,
+  resolveOtherNode,
+  getActiveBackupNode,
+} from './guards.ts';
+import {
+  saveRoles,
+  planNorthdMove,
+  buildFollowCommands,
+  getCurrentSources,
+  predictActiveNodes,
+  stopNorthdStep,
+} from './change.ts';
+import { compareRowsStep, holdWritesStep, saveRowsStep } from './keep-rows.ts';
 import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
 import { ovsdbSync } from '../../traits.ts';
 
@@ -64,7 +77,7 @@ export const repointAction = nodeAction({
 function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
   const name = String(settings[sourceParameter.key] ?? '').trim();
   const databases = ['nb', 'sb'].map((id) => ({ id, ...ovsdbSync }));
-  if (isNumbered(name) || roleOf(name, databases) !== undefined) return;
+  if (isNumberedNodeName(name) || findRole(name, databases) !== undefined) return;
   throw new LabError('input/unknown', `There is no node "${name.slice(0, 40)}".`, {
     field: `settings.${sourceParameter.key}`,
     fix: 'Use the name of a node, e.g. node-1, or a role, e.g. active.',
@@ -74,43 +87,54 @@ function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
 /** Plans both actions. `demotes` selects the node's active servers; otherwise its backups are changed. */
 function planSourceChange(request: NodeActionRequest, demotes: boolean): readonly Step[] {
   const { node } = request;
-  const source = placeFor(request, otherNode(request, 'source', node));
-  const selectedDatabases = chosen(request);
-  const view = answering(request, node, selectedDatabases);
+  const source = getActiveBackupNode(request, resolveOtherNode(request, 'source', node));
+  const selectedDatabases = getSelectedDatabases(request);
+  const view = requireRespondingServers(request, node, selectedDatabases);
   const changedDatabases = selectedDatabases.filter(
-    (database) => (replicaOn(databaseIn(view, database), node)?.leads === true) === demotes,
+    (database) => (findReplica(findOvnDatabaseView(view, database), node)?.leads === true) === demotes,
   );
   if (changedDatabases.length === 0) {
-    const titles = listed(selectedDatabases.map(({ short }) => short));
+    const titles = formatList(selectedDatabases.map(({ short }) => short));
     throw new LabError('input/invalid', `${node} is not ${demotes ? 'active' : 'a backup'} for ${titles}.`, {
       field: 'node',
       fix: demotes ? 'Change its source instead.' : 'Demote it instead.',
     });
   }
-  for (const database of changedDatabases) refuseCutSource(view.name, databaseIn(view, database), node, source.node);
+  for (const database of changedDatabases)
+    refuseCutSource(view.name, findOvnDatabaseView(view, database), node, source.node);
   if (demotes) assertOtherActiveServer(view, node, changedDatabases, source.node);
-  if (demotes || changedDatabases.some((database) => activeNodes(view, database).length === 0)) {
-    answering(request, source.node, changedDatabases);
+  if (demotes || changedDatabases.some((database) => listActiveNodes(view, database).length === 0)) {
+    requireRespondingServers(request, source.node, changedDatabases);
     assertNoReplicationCycle(view, node, changedDatabases, source.node);
   }
   const sources = {
-    ...sourcesNow(request, view, node),
+    ...getCurrentSources(request, view, node),
     ...Object.fromEntries(changedDatabases.map(({ id }) => [id, source])),
   };
-  const active = activeAfter(request, view, changedDatabases, source);
+  const active = predictActiveNodes(request, view, changedDatabases, source);
   const givesUpNorthd = demotes && changedDatabases.some(({ id }) => id === 'nb');
-  const northd = givesUpNorthd && active !== null ? moveNorthd(view, active.nb, active.sb) : null;
+  const northd = givesUpNorthd && active !== null ? planNorthdMove(view, active.nb, active.sb) : null;
   const keepsNorthd = !givesUpNorthd && active !== null && active.nb.node === node;
   const servers = changedDatabases.map((database) => ({ node, database }));
   const settings = { source: source.node, database: String(request.settings['database']) };
   // Without an active server, or while it is held read-only, a backup can be the only server that has a write.
   const serversToCompare = servers.filter(
-    ({ database }) => activeNodes(view, database).length === 0 || isHeld(replicaOn(databaseIn(view, database), node)),
+    ({ database }) =>
+      listActiveNodes(view, database).length === 0 ||
+      isHeldReadOnly(findReplica(findOvnDatabaseView(view, database), node)),
   );
   return [
     ...(serversToCompare.length === 0
       ? []
-      : [compareStep('compare', view, serversToCompare, source.node, consentTo('repoint', request, settings))]),
+      : [
+          compareRowsStep(
+            'compare',
+            view,
+            serversToCompare,
+            source.node,
+            getActionConsent('repoint', request, settings),
+          ),
+        ]),
     ...stopNorthdStep(northd?.stop ?? []),
     ...(demotes ? [holdWritesStep(servers), saveRowsStep(servers, source.node)] : []),
     commandsStep(
@@ -118,7 +142,7 @@ function planSourceChange(request: NodeActionRequest, demotes: boolean): readonl
       `Let ${node} replicate from ${source.node}`,
       [
         [
-          ...changedDatabases.flatMap((database) => follow(view, node, database, source)),
+          ...changedDatabases.flatMap((database) => buildFollowCommands(view, node, database, source)),
           saveRoles(node, sources, keepsNorthd ? active : null),
         ],
       ],
@@ -132,7 +156,7 @@ function planSourceChange(request: NodeActionRequest, demotes: boolean): readonl
       node,
       timeout: 30_000,
       unmet: (latestView) => describeUnfinishedChange(latestView, node, changedDatabases, source.node),
-      script: statusOf(node),
+      script: syncStatusCommands(node),
     },
   ];
 }
@@ -147,11 +171,11 @@ function assertOtherActiveServer(
   changedDatabases: readonly OvnDatabase[],
   source: string,
 ): void {
-  const last = changedDatabases.filter((database) => activeNodes(view, database).every((name) => name === node));
+  const last = changedDatabases.filter((database) => listActiveNodes(view, database).every((name) => name === node));
   if (last.length === 0) return;
   throw new LabError(
     'input/invalid',
-    `${node} is the only active server of ${listed(last.map(({ short }) => short))}.`,
+    `${node} is the only active server of ${formatList(last.map(({ short }) => short))}.`,
     { field: 'node', fix: `Promote ${source} instead. ${node} then replicates from it.` },
   );
 }
@@ -168,7 +192,8 @@ function assertNoReplicationCycle(
 ): void {
   for (const database of changedDatabases) {
     const upstreamNodes = new Set([source]);
-    for (const one of upstreamNodes) upstreamNodes.add(replicaOn(databaseIn(view, database), one)?.sync?.node ?? one);
+    for (const one of upstreamNodes)
+      upstreamNodes.add(findReplica(findOvnDatabaseView(view, database), one)?.sync?.node ?? one);
     if (!upstreamNodes.has(node)) continue;
     throw new LabError(
       'input/invalid',
@@ -199,7 +224,7 @@ function describeUnfinishedChange(
     if (replica.sync?.node !== source) return `${short} on ${node} replicates from ${replica.sync?.from ?? 'nowhere'}`;
     const sourceReplica = database.replicas.find((one) => one.node === source);
     if (sourceReplica?.leads === true && sourceReplica.answers && sourceReplica.cut !== true) {
-      const missing = missingBackup(database, node);
+      const missing = describeUnsyncedBackup(database, node);
       if (missing !== null) return `${short} on ${node}: ${missing}`;
     }
   }

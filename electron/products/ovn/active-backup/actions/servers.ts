@@ -1,18 +1,24 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { Step } from '../../../../core/steps/step.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep } from '../../../../core/recipes/commands.ts';
 import { guardSteps } from '../../../../core/recipes/guard/guard.ts';
-import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';
-import { appctl, databases, keepFile, startWithSavedOptions, type OvnDatabase } from '../commands.ts';
-import { activeBackupCopies } from '../copies.ts';
-import { activePlaces } from '../resize.ts';
-import { activeNodes, databaseIn, viewOf } from '../server-state.ts';
-import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
-import { moveNorthd, stopNorthdStep } from './change.ts';
-import { answering } from './guards.ts';
+import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
+import {
+  ovsdbServerCommand,
+  activeBackupDatabases,
+  backUpDatabaseFile,
+  startWithSavedOptions,
+  type OvnDatabase,
+} from '../commands.ts';
+import { activeBackupReplicaComparer } from '../replica-comparer.ts';
+import { getActiveNodeAddresses } from '../resize.ts';
+import { listActiveNodes, findOvnDatabaseView, requireActiveBackupView } from '../server-state.ts';
+import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
+import { planNorthdMove, stopNorthdStep } from './change.ts';
+import { requireRespondingServers } from './guards.ts';
 
 /**
  * The action `start-servers`: starts a node's stopped database servers. In the active-backup recipe, nothing restarts a
@@ -29,12 +35,12 @@ export const startServersAction = nodeAction({
   },
   plan: (request) => {
     const { node } = request;
-    const view = viewOf(request);
+    const view = requireActiveBackupView(request);
     const running = request.found.nodes.some((one) => one.node === node && one.state === 'running');
     if (!running)
       throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
-    const missing = databases.filter((database) => {
-      const replica = replicaOn(databaseIn(view, database), node);
+    const missing = activeBackupDatabases.filter((database) => {
+      const replica = findReplica(findOvnDatabaseView(view, database), node);
       return replica?.answers !== true || replica.kind === 'none';
     });
     if (missing.length === 0) {
@@ -43,12 +49,13 @@ export const startServersAction = nodeAction({
     // A stopped server may have been restarted as a second active server, which does not change its saved role. It
     // would start as a backup and discard its rows, so its file is backed up first.
     const databasesToBackUp = missing.filter(
-      (one) => replicaOn(databaseIn(view, one), node)?.kind === 'stopped' && activeNodes(view, one).length > 0,
+      (one) =>
+        findReplica(findOvnDatabaseView(view, one), node)?.kind === 'stopped' && listActiveNodes(view, one).length > 0,
     );
     return [
       ...checkFilesSteps(request, missing),
       commandsStep('start', `Start the servers of ${node}`, [
-        [...databasesToBackUp.map((database) => keepFile(node, database)), startWithSavedOptions(node)],
+        [...databasesToBackUp.map((database) => backUpDatabaseFile(node, database)), startWithSavedOptions(node)],
       ]),
       {
         kind: 'wait',
@@ -56,16 +63,18 @@ export const startServersAction = nodeAction({
         title: 'Wait until they respond',
         timeout: 20_000,
         unmet: (latestView) => {
-          const unresponsive = databases.find(
-            (database) => replicaOn(databaseIn(latestView, database), node)?.answers !== true,
+          const unresponsive = activeBackupDatabases.find(
+            (database) => findReplica(findOvnDatabaseView(latestView, database), node)?.answers !== true,
           );
           return unresponsive === undefined ? null : `${unresponsive.short} on ${node} does not respond`;
         },
         tells: (latestView) =>
-          listed(
-            missing.map((one) => `${one.short} ${replicaOn(databaseIn(latestView, one), node)?.role ?? 'unknown'}`),
+          formatList(
+            missing.map(
+              (one) => `${one.short} ${findReplica(findOvnDatabaseView(latestView, one), node)?.role ?? 'unknown'}`,
+            ),
           ),
-        script: databases.map((database) => appctl(node, database, 'sync-status')),
+        script: activeBackupDatabases.map((database) => ovsdbServerCommand(node, database, 'sync-status')),
       },
     ];
   },
@@ -75,9 +84,9 @@ export const startServersAction = nodeAction({
 function checkFilesSteps(request: NodeActionRequest, stopped: readonly OvnDatabase[]): readonly Step[] {
   const { node } = request;
   const changes = stopped
-    .flatMap((database) => databaseIn(viewOf(request), database) ?? [])
+    .flatMap((database) => findOvnDatabaseView(requireActiveBackupView(request), database) ?? [])
     .map((database) => ({ does: 'start', database, node }) as const);
-  const guarded = { changes, copies: activeBackupCopies, consent: consentTo('start-servers', request) };
+  const guarded = { changes, copies: activeBackupReplicaComparer, consent: getActionConsent('start-servers', request) };
   return guardSteps('files', guarded, `Check that ${node} still has its files`);
 }
 
@@ -92,9 +101,9 @@ export const startNorthdAction: RecipeAction = {
     parameters: [],
   },
   plan: (request: ActionRequest): readonly Step[] => {
-    const active = activePlaces(viewOf(request), request.subnets);
-    answering(request, active.nb.node, databases);
-    const { stop, start } = moveNorthd(viewOf(request), active.nb, active.sb);
+    const active = getActiveNodeAddresses(requireActiveBackupView(request), request.subnets);
+    requireRespondingServers(request, active.nb.node, activeBackupDatabases);
+    const { stop, start } = planNorthdMove(requireActiveBackupView(request), active.nb, active.sb);
     return [...stopNorthdStep(stop), commandsStep('start-northd', `Start northd on ${active.nb.node}`, [start])];
   },
 };
@@ -103,7 +112,7 @@ export const startNorthdAction: RecipeAction = {
  * The action `status`: prints the replication status that each server reports, for comparison with what Quorate
  * observes.
  */
-export const statusAction: RecipeAction = {
+export const syncStatusAction: RecipeAction = {
   info: {
     id: 'status',
     title: 'Show the status of every server',
@@ -114,16 +123,20 @@ export const statusAction: RecipeAction = {
   },
   onlyReads: true,
   plan: (request) => {
-    const view = viewOf(request);
+    const view = requireActiveBackupView(request);
     const nodes = view.nodes.filter(({ name }) =>
-      databases.every((database) => replicaOn(databaseIn(view, database), name)?.answers === true),
+      activeBackupDatabases.every(
+        (database) => findReplica(findOvnDatabaseView(view, database), name)?.answers === true,
+      ),
     );
     if (nodes.length === 0) throw new LabError('node/not-running', 'No server responds.');
     return [
       commandsStep(
         'status',
-        'Ask every server that responds',
-        nodes.map(({ name }) => databases.map((database) => appctl(name, database, 'sync-status'))),
+        'Query every server that responds',
+        nodes.map(({ name }) =>
+          activeBackupDatabases.map((database) => ovsdbServerCommand(name, database, 'sync-status')),
+        ),
       ),
     ];
   },

@@ -1,16 +1,28 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { Step, StepOf } from '../../../../core/steps/step.ts';
 import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../../core/recipes/commands.ts';
-import { databases, insecure, ovnCtl, type OvnDatabase } from '../commands.ts';
-import { healthStep, statusOf } from '../health-step.ts';
-import { activeNodes, databaseIn, places, viewOf } from '../server-state.ts';
-import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
-import { answering, chosen, databaseParameter, placeFor } from './guards.ts';
-import { activeAfter, follow, saveRoles, moveNorthd, sourcesNow, stopNorthdStep } from './change.ts';
+import { activeBackupDatabases, insecureRemoteOptions, ovnCtl, type OvnDatabase } from '../commands.ts';
+import { activeBackupHealthStep, syncStatusCommands } from '../health-step.ts';
+import {
+  listActiveNodes,
+  findOvnDatabaseView,
+  getActiveBackupNodes,
+  requireActiveBackupView,
+} from '../server-state.ts';
+import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
+import { requireRespondingServers, getSelectedDatabases, databaseParameter, getActiveBackupNode } from './guards.ts';
+import {
+  predictActiveNodes,
+  buildFollowCommands,
+  saveRoles,
+  planNorthdMove,
+  getCurrentSources,
+  stopNorthdStep,
+} from './change.ts';
 import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
 import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
 
@@ -50,16 +62,16 @@ export const restartAloneAction = nodeAction({
 
 function planRestartAsActive(request: NodeActionRequest, withSource: boolean): readonly Step[] {
   const { node } = request;
-  const affectedDatabases = chosen(request);
-  const view = answering(request, node, affectedDatabases);
-  const sources = sourcesNow(request, view, node);
+  const affectedDatabases = getSelectedDatabases(request);
+  const view = requireRespondingServers(request, node, affectedDatabases);
+  const sources = getCurrentSources(request, view, node);
   return [
     commandsStep('restart', `Restart the servers of ${node}`, [
       affectedDatabases.map(({ id }) => {
         const source = withSource ? sources[id] : null;
         const sync = source === null ? [] : [`--db-${id}-sync-from-addr=${source.address.mgmt}`];
         const extra = source === null ? [] : ['--', '--active'];
-        return on(node, ovnCtl, ...sync, ...insecure, `restart_${id}_ovsdb`, ...extra);
+        return on(node, ovnCtl, ...sync, ...insecureRemoteOptions, `restart_${id}_ovsdb`, ...extra);
       }),
     ]),
     activeStep(node, affectedDatabases),
@@ -75,16 +87,16 @@ function activeStep(node: string, affectedDatabases: readonly OvnDatabase[]): St
     node,
     timeout: 20_000,
     unmet: (view) => {
-      const passive = affectedDatabases.find((database) => !activeNodes(view, database).includes(node));
+      const passive = affectedDatabases.find((database) => !listActiveNodes(view, database).includes(node));
       return passive === undefined ? null : `${passive.short} on ${node} is not active`;
     },
     tells: (view) => {
-      const split = affectedDatabases.filter((database) => activeNodes(view, database).length > 1);
+      const split = affectedDatabases.filter((database) => listActiveNodes(view, database).length > 1);
       return split.length === 0
         ? `${node} is active.`
-        : `${listed(split.map((one) => `${one.short}: ${listed(activeNodes(view, one))}`))} take writes.`;
+        : `${formatList(split.map((one) => `${one.short}: ${formatList(listActiveNodes(view, one))}`))} take writes.`;
     },
-    script: statusOf(node),
+    script: syncStatusCommands(node),
   };
 }
 
@@ -107,47 +119,50 @@ export const repairSplitAction = nodeAction({
 
 function planSplitRepair(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
-  const view = viewOf(request);
-  const split = chosen(request).filter((database) => activeNodes(view, database).length > 1);
+  const view = requireActiveBackupView(request);
+  const split = getSelectedDatabases(request).filter((database) => listActiveNodes(view, database).length > 1);
   if (split.length === 0) throw new LabError('input/invalid', 'There is no split.', { field: 'database' });
-  answering(request, node, split);
-  const passive = split.find((database) => replicaOn(databaseIn(view, database), node)?.leads !== true);
+  requireRespondingServers(request, node, split);
+  const passive = split.find((database) => findReplica(findOvnDatabaseView(view, database), node)?.leads !== true);
   if (passive !== undefined) {
-    const names = listed(activeNodes(view, passive), 'or');
+    const names = formatList(listActiveNodes(view, passive), 'or');
     throw new LabError('input/invalid', `${node} is not active for ${passive.short}.`, {
       field: 'node',
       fix: `Keep the rows of ${names}.`,
     });
   }
-  const labNode = placeFor(request, node);
-  const others = [...new Set(split.flatMap((database) => activeNodes(view, database)))].filter((name) => name !== node);
-  const active = activeAfter(request, view, split, labNode);
-  const northd = active === null ? null : moveNorthd(view, active.nb, active.sb);
+  const labNode = getActiveBackupNode(request, node);
+  const others = [...new Set(split.flatMap((database) => listActiveNodes(view, database)))].filter(
+    (name) => name !== node,
+  );
+  const active = predictActiveNodes(request, view, split, labNode);
+  const northd = active === null ? null : planNorthdMove(view, active.nb, active.sb);
   const survivorSources = {
-    ...sourcesNow(request, view, node),
+    ...getCurrentSources(request, view, node),
     ...Object.fromEntries(split.map(({ id }) => [id, null])),
   };
   const discardedServers = split.flatMap((database) =>
-    activeNodes(view, database).flatMap((other) => (other === node ? [] : [{ node: other, database }])),
+    listActiveNodes(view, database).flatMap((other) => (other === node ? [] : [{ node: other, database }])),
   );
-  for (const one of discardedServers) refuseCutSource(view.name, databaseIn(view, one.database), one.node, node);
+  for (const one of discardedServers)
+    refuseCutSource(view.name, findOvnDatabaseView(view, one.database), one.node, node);
   return [
     ...stopNorthdStep(northd?.stop ?? []),
     holdWritesStep(discardedServers),
     saveRowsStep(discardedServers, node),
     commandsStep(
       'demote',
-      `Let ${listed(others)} replicate from ${node}`,
+      `Let ${formatList(others)} replicate from ${node}`,
       [
         [saveRoles(node, survivorSources, active?.nb.node === node ? active : null)],
         ...others.map((other) => {
-          const affectedDatabases = split.filter((database) => activeNodes(view, database).includes(other));
+          const affectedDatabases = split.filter((database) => listActiveNodes(view, database).includes(other));
           const sources = {
-            ...sourcesNow(request, view, other),
+            ...getCurrentSources(request, view, other),
             ...Object.fromEntries(affectedDatabases.map(({ id }) => [id, labNode])),
           };
           return [
-            ...affectedDatabases.flatMap((database) => follow(view, other, database, labNode)),
+            ...affectedDatabases.flatMap((database) => buildFollowCommands(view, other, database, labNode)),
             saveRoles(other, sources, null),
           ];
         }),
@@ -157,7 +172,10 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
     ...(active === null || northd === null
       ? []
       : [commandsStep('start-northd', `Start northd on ${active.nb.node}`, [northd.start])]),
-    { ...healthStep(places(listRepairedNodes(view, node, others), request.subnets)), id: 'settled' },
+    {
+      ...activeBackupHealthStep(getActiveBackupNodes(listRepairedNodes(view, node, others), request.subnets)),
+      id: 'settled',
+    },
   ];
 }
 
@@ -165,6 +183,10 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
 function listRepairedNodes(view: LabView, node: string, others: readonly string[]): readonly string[] {
   const following = view.nodes
     .map(({ name }) => name)
-    .filter((name) => databases.every((database) => replicaOn(databaseIn(view, database), name)?.sync?.node === node));
+    .filter((name) =>
+      activeBackupDatabases.every(
+        (database) => findReplica(findOvnDatabaseView(view, database), name)?.sync?.node === node,
+      ),
+    );
   return [...new Set([node, ...others, ...following])];
 }

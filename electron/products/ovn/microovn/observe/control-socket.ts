@@ -6,7 +6,7 @@ import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
  * (resources/images/microovn/src/api.ts). The response ends when the connection closes.
  * @returns the whole response with its headers, or null if the socket is absent or the request timed out
  */
-export function askDaemon(
+export function queryMicroovnDaemon(
   sockets: NodeSockets,
   path: string,
   endpoint: string,

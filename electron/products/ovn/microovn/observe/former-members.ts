@@ -1,9 +1,9 @@
 import type { Warning } from '../../../../../shared/model/warning.ts';
-import { listed, plural } from '../../../../../shared/text/sentences.ts';
+import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import { advise } from '../../../../../shared/verdict/remedy.ts';
-import type { Watch } from '../../../../core/observers/observed-lab.ts';
+import type { ProductWatch } from '../../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
-import { serversOn } from '../../../../core/recipes/database-health.ts';
+import { listRaftServerIds } from '../../../../core/recipes/database-health.ts';
 
 /**
  * How long a leftover vote must persist before it is reported. A member that leaves by itself gives up its votes first,
@@ -15,7 +15,7 @@ const debounceMs = 2000;
  * Wraps the observer of a MicroOVN lab to add a warning for each node that `microovn cluster remove --force` has
  * removed, which leaves its servers voting in OVN's databases.
  */
-export const withFormerMembers = (lab: string, watch: Watch): Watch => ({
+export const withFormerMembers = (lab: string, watch: ProductWatch): ProductWatch => ({
   react: () => watch.react?.(),
   current: (lasts) => {
     const observations = watch.current(lasts);
@@ -23,7 +23,7 @@ export const withFormerMembers = (lab: string, watch: Watch): Watch => ({
     if (former.length === 0) return observations;
     const warnings = former.map(({ node, shorts }): Warning => ({
       code: 'replica/leftover',
-      message: `${node} is no longer a member of MicroOVN, but ${listed(shorts)} still ${plural(shorts.length, 'counts', 'count')} its vote.`,
+      message: `${node} is no longer a member of MicroOVN, but ${formatList(shorts)} still ${plural(shorts.length, 'counts', 'count')} its vote.`,
       ...advise(lab, 'This kicks its servers, and removes the node', { do: 'remove-member', node, force: true }),
       node,
       unfinished: true,
@@ -41,7 +41,7 @@ function findLeftoverVoters({ members = [], databases }: Observations) {
   return nonMembers
     .map(({ node }) => ({
       node,
-      shorts: ovn.filter((one) => serversOn(one, node, 'all').length > 0).map(({ short }) => short),
+      shorts: ovn.filter((one) => listRaftServerIds(one, node, 'all').length > 0).map(({ short }) => short),
     }))
     .filter(({ shorts }) => shorts.length > 0);
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readStatuses } from './member-status.ts';
+import { parseMemberStatuses } from './member-status.ts';
 
 const answer = (status: string, body: string) =>
   `HTTP/1.1 ${status}\r\ncontent-type: application/json\r\nConnection: close\r\n\r\n${body}`;
@@ -7,7 +7,7 @@ const answer = (status: string, body: string) =>
 test('reads the status of each member, and ignores its other fields', () => {
   const body =
     '[{"name":"node-1","role":"voter","status":"ONLINE"},{"name":"node-2","certificate":"a\\r\\n\\r\\nb","status":"UNREACHABLE"}]';
-  expect(readStatuses(answer('200 OK', body)).map(({ name, status }) => [name, status])).toEqual([
+  expect(parseMemberStatuses(answer('200 OK', body)).map(({ name, status }) => [name, status])).toEqual([
     ['node-1', 'ONLINE'],
     ['node-2', 'UNREACHABLE'],
   ]);
@@ -19,5 +19,5 @@ test.each([
   answer('200 OK', '{"name":"node-1","status":"ONLINE"}'),
   '',
 ])('returns no members for another answer', (text) => {
-  expect(readStatuses(text)).toEqual([]);
+  expect(parseMemberStatuses(text)).toEqual([]);
 });

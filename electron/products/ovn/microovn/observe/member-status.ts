@@ -1,6 +1,6 @@
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import { askDaemon } from './control-socket.ts';
+import { queryMicroovnDaemon } from './control-socket.ts';
 
 /**
  * The timeout of a request, which is long because the daemon first queries every member, and the interval between
@@ -27,7 +27,7 @@ export interface RespondingNode {
  * Polls the status of every member as `microovn cluster list` shows it, e.g. `ONLINE`. The status is not in a database:
  * a daemon queries all members for it. So it is read after each change of the members, and every 5 s.
  */
-export class MemberStatus {
+export class MemberStatusPoller {
   #statuses: ReadonlyMap<string, string> = new Map();
   #polledFingerprint: string | null = null;
   #currentFingerprint = '';
@@ -46,7 +46,7 @@ export class MemberStatus {
   ) {}
 
   /** Returns the status of a member, or null if it is unknown or the last request got no response. */
-  of(member: string): string | null {
+  getStatus(member: string): string | null {
     return this.#statuses.get(member) ?? null;
   }
 
@@ -59,7 +59,7 @@ export class MemberStatus {
    * Reads all statuses again if the members have changed.
    * @param members a fingerprint, i.e. any text that changes with the members; empty if no daemon can be queried
    */
-  members(members: string): void {
+  updateMembers(members: string): void {
     this.#currentFingerprint = members;
     if (members !== this.#polledFingerprint && members !== '') void this.#poll();
   }
@@ -76,10 +76,10 @@ export class MemberStatus {
     this.#polledFingerprint = this.#currentFingerprint;
     const node = this.node();
     const response =
-      node === null ? null : await askDaemon(node.sockets, this.path, '/core/1.0/cluster', timingMs.timeout);
+      node === null ? null : await queryMicroovnDaemon(node.sockets, this.path, '/core/1.0/cluster', timingMs.timeout);
     this.#isPolling = false;
     if (this.#closed) return;
-    const members = response === null ? [] : readStatuses(response);
+    const members = response === null ? [] : parseMemberStatuses(response);
     const statuses = new Map(members.map(({ name, status }) => [name, status]));
     const changed = JSON.stringify([...statuses]) !== JSON.stringify([...this.#statuses]);
     this.#statuses = statuses;
@@ -91,7 +91,7 @@ export class MemberStatus {
 }
 
 /** Parses the members from an HTTP response. Returns none unless it has status 200 and a list of members. */
-export function readStatuses(response: string): readonly ListedMember[] {
+export function parseMemberStatuses(response: string): readonly ListedMember[] {
   const [head = '', body = ''] = response.split(/\r\n\r\n(.*)/s);
   if (!/^HTTP\/1\.[01] 200 /.test(head)) return [];
   try {

@@ -1,12 +1,12 @@
 import type { Observed } from '../../../../../shared/model/observed.ts';
 import { compareNames } from '../../../../../shared/text/name-order.ts';
-import { elements, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
+import { readSetColumn, readStringColumn, type OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
 import type { NodeSources } from '../../../../core/observers/node-sources.ts';
-import type { ObservedLab, Part } from '../../../../core/observers/observed-lab.ts';
+import type { ObservedLab, ObserverPart } from '../../../../core/observers/observed-lab.ts';
 import type { TablesWatch } from '../../observe/network/tables-watch.ts';
-import type { Member, Membership, OvnServers } from '../../observe/sources.ts';
+import type { ProductMember, ProductMembership, OvnServers } from '../../observe/sources.ts';
 import type { TableRequests } from '../../observe/ovsdb/monitors.ts';
-import { MemberStatus, type RespondingNode } from './member-status.ts';
+import { MemberStatusPoller, type RespondingNode } from './member-status.ts';
 import { UnjoinedSource } from './unjoined-source.ts';
 
 /**
@@ -21,9 +21,9 @@ const memberTables: TableRequests = {
  * Observes the members of a MicroOVN cluster. It combines the table `Member` of the cluster database with the status
  * that a daemon gets by querying all members.
  */
-export class MembersWatch implements Membership, Part {
+export class MembersWatch implements ProductMembership, ObserverPart {
   readonly #table: TablesWatch;
-  readonly #status: MemberStatus;
+  readonly #status: MemberStatusPoller;
   readonly #unjoined: NodeSources<UnjoinedSource>;
 
   /** @param path the path of the daemon's control socket in a node */
@@ -33,19 +33,19 @@ export class MembersWatch implements Membership, Part {
     path: string,
   ) {
     this.#table = ovn.contents('cluster', memberTables);
-    this.#status = new MemberStatus(path, () => this.#chooseNodeToQuery(), lab.changed);
+    this.#status = new MemberStatusPoller(path, () => this.#chooseNodeToQuery(), lab.changed);
     this.#unjoined = lab.sources(
-      (options) => new UnjoinedSource({ ...options, path, hasServers: () => ovn.respond(options.node) }),
+      (options) => new UnjoinedSource({ ...options, path, hasServers: () => ovn.isResponding(options.node) }),
     );
   }
 
-  get all(): readonly Member[] {
-    return readMembers(this.#table.tables, this.#table.observed(), (member) => this.#status.of(member));
+  get all(): readonly ProductMember[] {
+    return readMicroovnMembers(this.#table.tables, this.#table.observed(), (member) => this.#status.getStatus(member));
   }
 
   unjoined(node: string): Observed | null {
     const source = this.#unjoined.of(node);
-    if (source?.answers !== true || this.ovn.respond(node)) return null;
+    if (source?.answers !== true || this.ovn.isResponding(node)) return null;
     return { source: 'microovnd', observedAt: source.lastAnswerAt, answers: true };
   }
 
@@ -58,7 +58,7 @@ export class MembersWatch implements Membership, Part {
     const members = this.all.map(({ member }) => `${member.name} ${member.role}`);
     const responsiveness = this.lab.nodes.names.map((node) => `${node} ${this.#responds(node)}`);
     const node = this.#chooseNodeToQuery();
-    this.#status.members(node === null ? '' : [node.name, ...members, ...responsiveness].join('\n'));
+    this.#status.updateMembers(node === null ? '' : [node.name, ...members, ...responsiveness].join('\n'));
   }
 
   close(): void {
@@ -66,7 +66,7 @@ export class MembersWatch implements Membership, Part {
   }
 
   #responds(node: string): boolean {
-    return this.#unjoined.of(node)?.answers === true || this.ovn.respond(node);
+    return this.#unjoined.of(node)?.answers === true || this.ovn.isResponding(node);
   }
 
   #chooseNodeToQuery(): RespondingNode | null {
@@ -81,22 +81,22 @@ export class MembersWatch implements Membership, Part {
  * Converts the table `Member` to members sorted by name, with role and status as MicroOVN prints them.
  * @param getStatus returns a member's status, e.g. `ONLINE`, or null if it is unknown
  */
-export function readMembers(
-  tables: Tables,
+export function readMicroovnMembers(
+  tables: OvsdbTables,
   observed: Observed,
   getStatus: (member: string) => string | null,
-): readonly Member[] {
+): readonly ProductMember[] {
   return [...tables.table('Member').values()]
     .map((row) => ({
       member: {
         ...observed,
-        name: text(row['name']),
-        address: text(row['address']),
-        role: text(row['role']),
-        status: getStatus(text(row['name'])),
-        ...(elements(row['planned']).length > 0 ? { joining: true as const } : {}),
+        name: readStringColumn(row['name']),
+        address: readStringColumn(row['address']),
+        role: readStringColumn(row['role']),
+        status: getStatus(readStringColumn(row['name'])),
+        ...(readSetColumn(row['planned']).length > 0 ? { joining: true as const } : {}),
       },
-      services: elements(row['services']).map(String).toSorted(),
+      services: readSetColumn(row['services']).map(String).toSorted(),
     }))
     .toSorted((a, b) => compareNames(a.member.name, b.member.name));
 }

@@ -1,9 +1,9 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
 import { advise } from '../../../../../shared/verdict/remedy.ts';
-import type { ObservedLab, SourceOptions, Watch } from '../../../../core/observers/observed-lab.ts';
+import type { ObservedLab, SourceOptions, ProductWatch } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
-import { wantedState } from '../../observe/daemons/daemon-link.ts';
+import { readRunitWantedState } from '../../observe/daemons/daemon-link.ts';
 
 /**
  * The timeout of a poll, the interval between polls, and how long a daemon must stay stopped before it is reported,
@@ -15,12 +15,12 @@ const timingMs = { timeout: 3000, interval: 2000, debounce: 3000 };
  * Wraps the observer of a MicroOVN lab to add a warning for each node whose MicroOVN daemon was stopped. The node's
  * databases keep running, so nothing else would show it.
  */
-export function withStoppedDaemons(lab: ObservedLab, watch: Watch): Watch {
+export function withStoppedDaemons(lab: ObservedLab, watch: ProductWatch): ProductWatch {
   let online: readonly string[] = [];
   const sources = lab.sources((options) => new DaemonService(options, () => online.includes(options.node)));
   const buildWarning = (node: string): Warning => ({
     code: 'daemon/stopped',
-    message: `The MicroOVN daemon is not running on ${node}, so its commands fail there. OVN goes on.`,
+    message: `The MicroOVN daemon is not running on ${node}, so its commands fail there. OVN keeps running.`,
     ...advise(lab.request.name, 'Start it', { do: 'type', node, command: 'snap start microovn.daemon' }),
     node,
   });
@@ -60,22 +60,23 @@ class DaemonService extends PolledSource {
     return this.open && this.#isDown;
   }
 
-  protected async ask(): Promise<void> {
+  protected async pollOnce(): Promise<void> {
     const { sockets } = this.options;
     try {
       this.#isDown =
-        !this.isOnline() && (await wantedState(sockets, 'daemon', timingMs.timeout * sockets.timeoutFactor)) === 'd';
+        !this.isOnline() &&
+        (await readRunitWantedState(sockets, 'daemon', timingMs.timeout * sockets.timeoutFactor)) === 'd';
     } catch (error) {
       // The other sources report a node that does not respond.
       if (!(error instanceof LabError)) throw error;
     }
   }
 
-  protected pause(): number {
+  protected getPollIntervalMs(): number {
     return timingMs.interval;
   }
 
-  protected asked(): void {
-    if (this.isNews(this.#isDown)) this.options.onChange();
+  protected afterPoll(): void {
+    if (this.hasResultChanged(this.#isDown)) this.options.onChange();
   }
 }

@@ -1,6 +1,6 @@
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
-import { askDaemon } from './control-socket.ts';
+import { queryMicroovnDaemon } from './control-socket.ts';
 
 /** The timeout of a poll, and the interval between polls. */
 const timingMs = { timeout: 3000, interval: 1000 };
@@ -27,20 +27,20 @@ export class UnjoinedSource extends PolledSource {
     return !this.asking || this.options.hasServers();
   }
 
-  protected async ask(): Promise<void> {
+  protected async pollOnce(): Promise<void> {
     const { sockets, path, hasServers } = this.options;
     const response = hasServers()
       ? null
-      : await askDaemon(sockets, path, '/core/1.0/ready', timingMs.timeout * sockets.timeoutFactor);
-    if (/"database":\s*"uninitialised"/.test(response ?? '')) this.heard();
-    else this.silent();
+      : await queryMicroovnDaemon(sockets, path, '/core/1.0/ready', timingMs.timeout * sockets.timeoutFactor);
+    if (/"database":\s*"uninitialised"/.test(response ?? '')) this.recordResponse();
+    else this.recordNoResponse();
   }
 
-  protected pause(): number {
+  protected getPollIntervalMs(): number {
     return timingMs.interval;
   }
 
-  protected asked(): void {
-    if (this.isNews(this.answers)) this.options.onChange();
+  protected afterPoll(): void {
+    if (this.hasResultChanged(this.answers)) this.options.onChange();
   }
 }

@@ -1,7 +1,15 @@
 import type { Duplex } from 'node:stream';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import { countersRequest, decode, encode, messageType, packetOut, readCounter, type Message } from './openflow.ts';
+import {
+  buildPortStatsRequest,
+  decodeOpenFlow,
+  encodeOpenFlow,
+  openFlowMessageType,
+  buildPacketOut,
+  parsePortStatsReply,
+  type OpenFlowMessage,
+} from './openflow.ts';
 import { toWireError } from '../../../../../shared/errors.ts';
 
 /** How long ovs-vswitchd may take to respond. */
@@ -9,25 +17,28 @@ const responseTimeoutMs = 3000;
 const empty = Buffer.alloc(0);
 
 /** The operations on an Open vSwitch bridge that the tunnel probe needs. Neither call rejects. */
-export interface Bridge {
+export interface ProbeBridge {
   /** Sends a frame out of these OpenFlow ports. @returns false if the bridge did not respond */
   send(ports: readonly number[]): Promise<boolean>;
   /** Returns how many packets each of these ports has received, or null if the bridge did not respond. */
-  received(ports: readonly number[]): Promise<ReadonlyMap<number, number> | null>;
+  readReceivedCounts(ports: readonly number[]): Promise<ReadonlyMap<number, number> | null>;
 }
 
 /**
  * An OpenFlow connection to a bridge of a node, like the one that `ovs-ofctl` makes. After it breaks, the next call
  * reopens it.
  */
-export class BridgeLink implements Bridge {
+export class BridgeLink implements ProbeBridge {
   /** The outcome of the last call. `absent`: nothing listens on the socket. `silent`: no response in time. */
   state: 'answers' | 'absent' | 'silent' | null = null;
   #stream: Duplex | null = null;
   #nextId = 1;
   #closed = false;
   #etherType = Math.floor(Math.random() * 0xf00);
-  readonly #calls = new Map<number, { readonly replies: Message[]; readonly end: (answered: boolean) => void }>();
+  readonly #calls = new Map<
+    number,
+    { readonly replies: OpenFlowMessage[]; readonly end: (answered: boolean) => void }
+  >();
 
   /** @param socket the path of the bridge's management socket */
   constructor(
@@ -44,14 +55,14 @@ export class BridgeLink implements Bridge {
     // A packet that matches a cached flow is counted up to half a second late. Each frame gets a different, unassigned
     // EtherType, so that it matches none.
     const etherType = 0xf000 + (this.#etherType++ % 0xf00);
-    return (await this.#call(messageType.packetOut, [packetOut(ports, etherType)])) !== null;
+    return (await this.#call(openFlowMessageType.packetOut, [buildPacketOut(ports, etherType)])) !== null;
   }
 
-  async received(ports: readonly number[]): Promise<ReadonlyMap<number, number> | null> {
-    const replies = await this.#call(messageType.multipartRequest, ports.map(countersRequest));
+  async readReceivedCounts(ports: readonly number[]): Promise<ReadonlyMap<number, number> | null> {
+    const replies = await this.#call(openFlowMessageType.multipartRequest, ports.map(buildPortStatsRequest));
     if (replies === null) return null;
-    const counters = replies.filter(({ type }) => type === messageType.multipartReply);
-    return new Map(counters.map(({ body }) => readCounter(body)).filter((counter) => counter !== null));
+    const counters = replies.filter(({ type }) => type === openFlowMessageType.multipartReply);
+    return new Map(counters.map(({ body }) => parsePortStatsReply(body)).filter((counter) => counter !== null));
   }
 
   close(): void {
@@ -63,12 +74,12 @@ export class BridgeLink implements Bridge {
    * Sends requests followed by a barrier, whose reply comes after all of theirs.
    * @returns the replies, or null if the bridge did not respond
    */
-  #call(type: number, bodies: readonly Buffer[]): Promise<readonly Message[] | null> {
+  #call(type: number, bodies: readonly Buffer[]): Promise<readonly OpenFlowMessage[] | null> {
     if (this.#closed) return Promise.resolve(null);
     const stream = (this.#stream ??= this.#open());
     const id = this.#nextId++;
     return new Promise((resolve) => {
-      const replies: Message[] = [];
+      const replies: OpenFlowMessage[] = [];
       const stop = nodeTimers.after(responseTimeoutMs * this.sockets.timeoutFactor, () => this.#drop('silent'));
       const end = (answered: boolean) => {
         stop();
@@ -76,8 +87,8 @@ export class BridgeLink implements Bridge {
         resolve(answered ? replies : null);
       };
       this.#calls.set(id, { replies, end });
-      const barrier = { type: messageType.barrierRequest, id, body: empty };
-      stream.write(Buffer.concat([...bodies.map((body) => ({ type, id, body })), barrier].map(encode)));
+      const barrier = { type: openFlowMessageType.barrierRequest, id, body: empty };
+      stream.write(Buffer.concat([...bodies.map((body) => ({ type, id, body })), barrier].map(encodeOpenFlow)));
     });
   }
 
@@ -85,7 +96,7 @@ export class BridgeLink implements Bridge {
     const stream = this.sockets.stream(this.socket);
     let unread: Buffer = empty;
     stream.on('data', (bytes: Buffer) => {
-      const { messages, rest } = decode(Buffer.concat([unread, bytes]));
+      const { messages, rest } = decodeOpenFlow(Buffer.concat([unread, bytes]));
       unread = rest;
       for (const message of messages) this.#receive(stream, message);
     });
@@ -94,16 +105,17 @@ export class BridgeLink implements Bridge {
     };
     stream.on('error', (error) => ended(toWireError(error).reason === 'no-listener' ? 'absent' : 'silent'));
     stream.on('end', () => ended('silent'));
-    stream.write(encode({ type: messageType.hello, id: 0, body: empty }));
+    stream.write(encodeOpenFlow({ type: openFlowMessageType.hello, id: 0, body: empty }));
     return stream;
   }
 
-  #receive(stream: Duplex, message: Message): void {
-    if (message.type === messageType.echoRequest) stream.write(encode({ ...message, type: messageType.echoReply }));
-    else if (message.type === messageType.barrierReply) {
+  #receive(stream: Duplex, message: OpenFlowMessage): void {
+    if (message.type === openFlowMessageType.echoRequest)
+      stream.write(encodeOpenFlow({ ...message, type: openFlowMessageType.echoReply }));
+    else if (message.type === openFlowMessageType.barrierReply) {
       this.state = 'answers';
       this.#calls.get(message.id)?.end(true);
-    } else if (message.type !== messageType.hello) this.#calls.get(message.id)?.replies.push(message);
+    } else if (message.type !== openFlowMessageType.hello) this.#calls.get(message.id)?.replies.push(message);
   }
 
   #drop(state: 'absent' | 'silent' | null): void {

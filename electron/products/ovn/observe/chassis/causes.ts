@@ -1,14 +1,19 @@
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { explain } from '../../../../core/recipes/causes.ts';
-import { commitLines, connectionLines, silenceAdvice, silenceWords } from '../daemons/daemon-advice.ts';
-import type { Daemon } from '../daemons/daemon-link.ts';
+import { explainError } from '../../../../core/recipes/causes.ts';
+import {
+  commitLogPatterns,
+  connectionLogPatterns,
+  adviseUnresponsiveDaemon,
+  unresponsiveReasonTexts,
+} from '../daemons/daemon-advice.ts';
+import type { OvnDaemon } from '../daemons/daemon-link.ts';
 import type { TimedNode } from '../daemons/delays.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { ChassisSettings } from './settings.ts';
 import type { ChassisDaemon, ChassisFault } from './source.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { isOlderRelease, upgradeAdvice } from '../versions.ts';
-import { settingLine } from '../../client/probe.ts';
+import { formatSetExternalIdCommand } from '../../client/probe.ts';
 
 /** The observed state of a node that should work as a chassis, and is running and connected to its networks. */
 export interface ChassisFacts extends TimedNode {
@@ -32,7 +37,7 @@ export interface ChassisFacts extends TimedNode {
 export interface ChassisContext {
   /** The name of the lab, for suggested commands. */
   readonly lab: string;
-  readonly daemons: Readonly<Record<ChassisDaemon, Daemon & { readonly log: string }>>;
+  readonly daemons: Readonly<Record<ChassisDaemon, OvnDaemon & { readonly log: string }>>;
   readonly chassis: readonly ChassisFacts[];
   readonly find: FindQuote;
   /** The version of northd, as recorded in the Southbound. */
@@ -69,7 +74,7 @@ export function explainChassis(
 ): Advice & { readonly message: string } {
   const { lab, daemons, find } = context;
   const { node } = chassis;
-  const quoteLog = (patterns: readonly RegExp[]) => explain(find(node, daemons.controller.log, patterns), []);
+  const quoteLog = (patterns: readonly RegExp[]) => explainError(find(node, daemons.controller.log, patterns), []);
   switch (problem.is) {
     case 'paused':
       return {
@@ -79,20 +84,20 @@ export function explainChassis(
     case 'disconnected':
       return {
         message: `ovn-controller on ${node} is not connected to OVN SB. ${staleFlowsEffect}`,
-        ...quoteLog(connectionLines),
+        ...quoteLog(connectionLogPatterns),
         ...suggestRemoteRepair(context, chassis),
       };
     case 'unregistered':
       return {
         message: `${node} is not registered as a chassis in OVN SB.`,
-        ...quoteLog(commitLines),
-        ...(suggestSystemIdRepair(lab, chassis) ?? encapAdvice(context, node)),
+        ...quoteLog(commitLogPatterns),
+        ...(suggestSystemIdRepair(lab, chassis) ?? suggestEncapRepair(context, node)),
       };
     case 'unconfigured':
       return {
         message: `ovn-controller on ${node} lacks the settings of its tunnels. ${staleFlowsEffect}`,
         ...quoteLog([/Need to specify/, /Unknown encap|No supported encaps/]),
-        ...encapAdvice(context, node),
+        ...suggestEncapRepair(context, node),
       };
     case 'other-bridge':
       return {
@@ -102,7 +107,7 @@ export function explainChassis(
     case 'behind':
       return {
         message: `Changes do not reach the chassis ${node}: its nb_cfg stays at ${problem.has}, behind that of OVN SB.`,
-        ...quoteLog([/mismatch with northd version/, ...commitLines]),
+        ...quoteLog([/mismatch with northd version/, ...commitLogPatterns]),
         ...suggestRemoteRepair(context, chassis),
       };
     case 'other-version':
@@ -126,7 +131,7 @@ export function explainChassis(
     case 'no-bridge':
       return {
         message: `Open vSwitch on ${node} does not serve the bridge br-int. ${effects.vswitchd}`,
-        ...explain(find(node, daemons.vswitchd.log, commitLines), []),
+        ...explainError(find(node, daemons.vswitchd.log, commitLogPatterns), []),
       };
     case 'stopped':
     case 'failing':
@@ -135,8 +140,11 @@ export function explainChassis(
       const daemon = daemons[problem.of];
       const name = problem.of === 'database' ? 'The database of Open vSwitch' : daemon.program;
       return {
-        message: `${name} on ${node} ${silenceWords[problem.is]}. ${effects[problem.of]}`,
-        ...silenceAdvice({ lab, node, daemon, quote: (patterns) => find(node, daemon.log, patterns) }, problem.is),
+        message: `${name} on ${node} ${unresponsiveReasonTexts[problem.is]}. ${effects[problem.of]}`,
+        ...adviseUnresponsiveDaemon(
+          { lab, node, daemon, quote: (patterns) => find(node, daemon.log, patterns) },
+          problem.is,
+        ),
       };
     }
   }
@@ -149,7 +157,7 @@ function suggestSetting(
   correctValue: string,
   why: string,
 ): Advice {
-  const command = settingLine(key, correctValue);
+  const command = formatSetExternalIdCommand(key, correctValue);
   return advise(lab, `Its ${key} is ${settings?.get(key) ?? 'not set'}, but ${why}. Set it`, {
     do: 'type',
     node,
@@ -161,7 +169,7 @@ function suggestSetting(
  * Suggests a repair if a node's tunnel settings are missing or wrong: `ovn-encap-ip` must be its underlay address, and
  * `ovn-encap-type` geneve. Returns null if they are correct or unknown.
  */
-export function encapAdvice({ lab, chassis }: ChassisContext, node: string): Advice | null {
+export function suggestEncapRepair({ lab, chassis }: ChassisContext, node: string): Advice | null {
   const facts = chassis.find((each) => each.node === node);
   if (facts?.settings == null || facts.underlay === null) return null;
   if (facts.settings.get('ovn-encap-ip')?.split(',').includes(facts.underlay) !== true)
@@ -185,7 +193,7 @@ export const isOlderThanNorthd = ({ northdVersion }: ChassisContext, { version }
  * Finds the log line in which a chassis with `ovn-match-northd-version` reports that it waits for a matching version
  * (ovn-controller(8)). The line must be from after its last start, and about the current northd.
  */
-export function versionMismatch(
+export function findVersionMismatchLine(
   { find, daemons, northdVersion }: ChassisContext,
   { node, settings }: ChassisFacts,
 ): Quote | null {

@@ -1,19 +1,25 @@
 import { expect, test } from 'vitest';
-import { countersRequest, decode, encode, messageType, readCounter } from './openflow.ts';
+import {
+  buildPortStatsRequest,
+  decodeOpenFlow,
+  encodeOpenFlow,
+  openFlowMessageType,
+  parsePortStatsReply,
+} from './openflow.ts';
 
 test('messages are found wherever the stream is split', () => {
   const sent = [
-    { type: messageType.multipartRequest, id: 7, body: countersRequest(3) },
-    { type: messageType.barrierRequest, id: 7, body: Buffer.alloc(0) },
+    { type: openFlowMessageType.multipartRequest, id: 7, body: buildPortStatsRequest(3) },
+    { type: openFlowMessageType.barrierRequest, id: 7, body: Buffer.alloc(0) },
   ];
-  const bytes = Buffer.concat(sent.map(encode));
+  const bytes = Buffer.concat(sent.map(encodeOpenFlow));
   for (let at = 0; at <= bytes.length; at++) {
-    const first = decode(bytes.subarray(0, at));
-    const second = decode(Buffer.concat([first.rest, bytes.subarray(at)]));
+    const first = decodeOpenFlow(bytes.subarray(0, at));
+    const second = decodeOpenFlow(Buffer.concat([first.rest, bytes.subarray(at)]));
     expect([...first.messages, ...second.messages]).toEqual(sent);
   }
 });
 
 test('a reply without a port has no counter', () => {
-  expect(readCounter(Buffer.from('0004000000000000', 'hex'))).toBeNull();
+  expect(parsePortStatsReply(Buffer.from('0004000000000000', 'hex'))).toBeNull();
 });

@@ -8,7 +8,7 @@ const version = 6;
 const headerBytes = 8;
 
 /** The message types of `enum ofp_type`. */
-export const messageType = {
+export const openFlowMessageType = {
   hello: 0,
   error: 1,
   echoRequest: 2,
@@ -23,14 +23,14 @@ export const messageType = {
 const portStatistics = 4;
 const controllerPort = 0xfffffffd;
 
-export interface Message {
+export interface OpenFlowMessage {
   readonly type: number;
   /** The transaction id. A reply has the id of its request. */
   readonly id: number;
   readonly body: Buffer;
 }
 
-export function encode({ type, id, body }: Message): Buffer {
+export function encodeOpenFlow({ type, id, body }: OpenFlowMessage): Buffer {
   const header = Buffer.from([version, type, 0, 0, 0, 0, 0, 0]);
   header.writeUInt16BE(headerBytes + body.length, 2);
   header.writeUInt32BE(id, 4);
@@ -38,8 +38,11 @@ export function encode({ type, id, body }: Message): Buffer {
 }
 
 /** Decodes the complete messages at the start of these bytes, and returns the remaining bytes in `rest`. */
-export function decode(bytes: Buffer): { readonly messages: readonly Message[]; readonly rest: Buffer } {
-  const messages: Message[] = [];
+export function decodeOpenFlow(bytes: Buffer): {
+  readonly messages: readonly OpenFlowMessage[];
+  readonly rest: Buffer;
+} {
+  const messages: OpenFlowMessage[] = [];
   let rest = bytes;
   while (rest.length >= headerBytes) {
     const length = Math.max(headerBytes, rest.readUInt16BE(2));
@@ -51,7 +54,7 @@ export function decode(bytes: Buffer): { readonly messages: readonly Message[]; 
 }
 
 /** Builds the body of an `ofp_packet_out` that sends an Ethernet frame without payload out of these ports. */
-export function packetOut(ports: readonly number[], etherType: number): Buffer {
+export function buildPacketOut(ports: readonly number[], etherType: number): Buffer {
   const head = Buffer.from('ffffffff' + '00000000' + '0001000c' + '80000004' + '00000000' + '00000000', 'hex');
   head.writeUInt16BE(16 * ports.length, 4);
   head.writeUInt32BE(controllerPort, 16);
@@ -67,7 +70,7 @@ export function packetOut(ports: readonly number[], etherType: number): Buffer {
 }
 
 /** Builds the body of the request for the counters of one port. */
-export function countersRequest(port: number): Buffer {
+export function buildPortStatsRequest(port: number): Buffer {
   const body = Buffer.alloc(16);
   body.writeUInt16BE(portStatistics, 0);
   body.writeUInt32BE(port, 8);
@@ -78,7 +81,7 @@ export function countersRequest(port: number): Buffer {
  * Parses the port and `rx_packets` from the reply to {@link buildPortStatsRequest}. Returns null if the bridge has no
  * such port.
  */
-export function readCounter(body: Buffer): readonly [port: number, received: number] | null {
+export function parsePortStatsReply(body: Buffer): readonly [port: number, received: number] | null {
   if (body.length < 32 || body.readUInt16BE(0) !== portStatistics) return null;
   return [body.readUInt32BE(12), Number(body.readBigUInt64BE(24))];
 }

@@ -1,6 +1,6 @@
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
-import { DaemonLink, type Daemon, type Silence } from '../daemons/daemon-link.ts';
+import { DaemonLink, type OvnDaemon, type UnresponsiveReason } from '../daemons/daemon-link.ts';
 import { BridgeLink } from './bridge-link.ts';
 
 /** The daemons that a chassis needs. `database` is the ovsdb-server of its Open vSwitch. */
@@ -11,12 +11,12 @@ export type ChassisDaemon = 'controller' | 'vswitchd' | 'database';
  * that ovs-vswitchd runs but does not serve `br-int`.
  */
 export type ChassisFault =
-  | { readonly of: ChassisDaemon; readonly is: Silence }
+  | { readonly of: ChassisDaemon; readonly is: UnresponsiveReason }
   | { readonly of: 'controller'; readonly is: 'paused' | 'disconnected' }
   | { readonly of: 'vswitchd'; readonly is: 'no-bridge' };
 
 export interface ChassisOptions extends SourceOptions {
-  readonly daemons: Readonly<Record<ChassisDaemon, Daemon>>;
+  readonly daemons: Readonly<Record<ChassisDaemon, OvnDaemon>>;
   /** Whether the database of the node's Open vSwitch responds. */
   readonly hasDatabase: () => boolean;
 }
@@ -68,7 +68,7 @@ export class ChassisSource extends PolledSource {
   }
 
   /** Enables or disables polling. It is enabled only while the node should work as a chassis. */
-  want(isEnabled: boolean): void {
+  setEnabled(isEnabled: boolean): void {
     if (isEnabled === this.#isEnabled) return;
     this.#isEnabled = isEnabled;
     this.#checked = false;
@@ -86,26 +86,26 @@ export class ChassisSource extends PolledSource {
    * Polls all three daemons, and keeps the most fundamental fault: the other two need the database, and ovn-controller
    * creates the bridge.
    */
-  protected async ask(): Promise<void> {
+  protected async pollOnce(): Promise<void> {
     const faults = await Promise.all([this.#checkDatabase(), this.#checkController(), this.#checkBridge()]);
     this.#fault = faults.find((fault) => fault !== null) ?? null;
   }
 
-  protected pause(): number {
+  protected getPollIntervalMs(): number {
     if (this.fault === null) return pollIntervalMs.healthy;
     return this.#checks < startingChecks ? pollIntervalMs.starting : pollIntervalMs.fault;
   }
 
-  protected asked(): void {
+  protected afterPoll(): void {
     const isFirst = !this.#checked;
     this.#checked = true;
     this.#checks += 1;
-    if (this.isNews(this.#fault, this.version) || isFirst) this.options.onChange();
+    if (this.hasResultChanged(this.#fault, this.version) || isFirst) this.options.onChange();
   }
 
   async #checkDatabase(): Promise<ChassisFault | null> {
     if (this.options.hasDatabase()) return null;
-    const silence = await this.#links.database.whySilent();
+    const silence = await this.#links.database.diagnose();
     return this.options.hasDatabase() ? null : { of: 'database', is: silence };
   }
 
@@ -113,7 +113,7 @@ export class ChassisSource extends PolledSource {
    * Queries ovn-controller. It responds `connected` or `not connected`, and `running` or `paused` (ovn-controller(8)).
    */
   async #checkController(): Promise<ChassisFault | null> {
-    const responses = await this.#links.controller.ask('connection-status', 'debug/status');
+    const responses = await this.#links.controller.query('connection-status', 'debug/status');
     if (typeof responses === 'string') return { of: 'controller', is: responses };
     if (responses[1] === 'paused') return { of: 'controller', is: 'paused' };
     return responses[0] === 'connected' ? null : { of: 'controller', is: 'disconnected' };
@@ -121,11 +121,12 @@ export class ChassisSource extends PolledSource {
 
   async #checkBridge(): Promise<ChassisFault | null> {
     // The tunnel probe has usually just used the bridge, which makes a separate request unnecessary.
-    if (this.bridge.calls === this.#seenCalls || this.bridge.state !== 'answers') await this.bridge.received([]);
+    if (this.bridge.calls === this.#seenCalls || this.bridge.state !== 'answers')
+      await this.bridge.readReceivedCounts([]);
     this.#seenCalls = this.bridge.calls;
     const { state } = this.bridge;
     if (state !== 'absent' && state !== 'silent') return null;
-    const silence = await this.#links.vswitchd.whySilent();
+    const silence = await this.#links.vswitchd.diagnose();
     return silence === 'silent' && state === 'absent'
       ? { of: 'vswitchd', is: 'no-bridge' }
       : { of: 'vswitchd', is: silence };

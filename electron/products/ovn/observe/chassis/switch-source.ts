@@ -1,11 +1,11 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import type { Tables } from '../../../../../shared/ovsdb/rows.ts';
+import type { OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
-import { Monitors } from '../ovsdb/monitors.ts';
+import { OvsdbMonitors } from '../ovsdb/monitors.ts';
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { OvsdbConnection } from '../ovsdb/ovsdb-connection.ts';
-import { readSettings, type ChassisSettings } from './settings.ts';
+import { readChassisSettings, type ChassisSettings } from './settings.ts';
 import { readTunnelEnds, switchTables, type TunnelEnd } from './tunnels.ts';
 
 export interface SwitchOptions extends SourceOptions {
@@ -77,12 +77,12 @@ export class SwitchSource {
 
   async #monitor(session: JsonRpcSession): Promise<void> {
     try {
-      const read = (tables: Tables) => {
+      const read = (tables: OvsdbTables) => {
         this.#ends = readTunnelEnds(tables);
-        this.#settings = readSettings(tables);
+        this.#settings = readChassisSettings(tables);
         this.options.onChange();
       };
-      const tables = await new Monitors(session).follow('Open_vSwitch', switchTables, read, monitorTimeoutMs);
+      const tables = await new OvsdbMonitors(session).follow('Open_vSwitch', switchTables, read, monitorTimeoutMs);
       this.#loaded = true;
       read(tables);
     } catch (error) {

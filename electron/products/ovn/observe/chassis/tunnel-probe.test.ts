@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { Bridge } from './bridge-link.ts';
+import type { ProbeBridge } from './bridge-link.ts';
 import { TunnelProbe, type ProbedTunnel } from './tunnel-probe.ts';
 
 beforeEach(() => void vi.useFakeTimers());
@@ -10,7 +10,7 @@ function mesh(size: number) {
   const counts = new Map<string, number>();
   const never: (from: number, to: number) => boolean = () => false;
   const net = { delay: 0, sent: 0, silent: -1, drops: never };
-  const bridge = (node: number): Bridge => ({
+  const bridge = (node: number): ProbeBridge => ({
     send: (ports) => {
       for (const to of ports) {
         net.sent++;
@@ -21,7 +21,7 @@ function mesh(size: number) {
       }
       return Promise.resolve(true);
     },
-    received: (ports) =>
+    readReceivedCounts: (ports) =>
       Promise.resolve(
         net.silent === node ? null : new Map(ports.map((from) => [from, counts.get(`${from} ${node}`) ?? 0])),
       ),
@@ -47,12 +47,12 @@ const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 
 test('a tunnel is down within 6 s if packets are lost in one direction, and up soon after they cross again', async () => {
   const { net, probe, results } = mesh(3);
-  expect([probe.deciding, ...results()]).toEqual([true, null, null, null]);
+  expect([probe.isResultPending, ...results()]).toEqual([true, null, null, null]);
   await pass(1);
-  expect([probe.deciding, ...results()]).toEqual([false, true, true, true]);
+  expect([probe.isResultPending, ...results()]).toEqual([false, true, true, true]);
   net.drops = (from, to) => from === 2 && to === 0;
   await pass(6000);
-  expect([probe.deciding, ...results()]).toEqual([false, true, false, true]);
+  expect([probe.isResultPending, ...results()]).toEqual([false, true, false, true]);
   net.drops = () => false;
   await pass(1100);
   expect(results()).toEqual([true, true, true]);

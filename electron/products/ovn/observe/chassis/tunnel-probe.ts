@@ -1,11 +1,11 @@
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import type { Bridge } from './bridge-link.ts';
+import type { ProbeBridge } from './bridge-link.ts';
 
 /** One end of a tunnel: the OpenFlow port of a node's bridge. */
 export interface ProbedEnd {
   readonly node: string;
-  readonly bridge: Bridge;
+  readonly bridge: ProbeBridge;
   readonly port: number;
 }
 
@@ -94,7 +94,7 @@ export class TunnelProbe {
   }
 
   /** Whether a result is imminent: the first one of a tunnel, or the decision that one is down. */
-  get deciding(): boolean {
+  get isResultPending(): boolean {
     const tests = [...this.#tests.values()];
     if (this.#nextBatchAt <= this.now() && tests.some(({ dueAt }) => dueAt === null)) return true;
     return tests.some(({ crosses, busy, lost }) => (lost > 0 ? crosses !== false : busy && crosses === null));
@@ -185,16 +185,18 @@ interface Counts {
  * is null if an end did not respond.
  */
 async function sendAndCount(tunnels: readonly ProbedTunnel[]): Promise<readonly (Counts | null)[]> {
-  const ports = new Map<Bridge, number[]>();
+  const ports = new Map<ProbeBridge, number[]>();
   for (const { bridge, port } of tunnels.flatMap(({ ends }) => ends))
     ports.set(bridge, [...(ports.get(bridge) ?? []), port]);
-  const onEach = async <T>(bridges: readonly Bridge[], request: (bridge: Bridge, ports: number[]) => Promise<T>) =>
-    new Map(await Promise.all(bridges.map(async (one) => [one, await request(one, ports.get(one) ?? [])] as const)));
+  const onEach = async <T>(
+    bridges: readonly ProbeBridge[],
+    request: (bridge: ProbeBridge, ports: number[]) => Promise<T>,
+  ) => new Map(await Promise.all(bridges.map(async (one) => [one, await request(one, ports.get(one) ?? [])] as const)));
 
-  const before = await onEach([...ports.keys()], (bridge, bridgePorts) => bridge.received(bridgePorts));
+  const before = await onEach([...ports.keys()], (bridge, bridgePorts) => bridge.readReceivedCounts(bridgePorts));
   const responding = [...ports.keys()].filter((bridge) => before.get(bridge) !== null);
   const sent = await onEach(responding, (bridge, bridgePorts) => bridge.send(bridgePorts));
-  const after = await onEach(responding, (bridge, bridgePorts) => bridge.received(bridgePorts));
+  const after = await onEach(responding, (bridge, bridgePorts) => bridge.readReceivedCounts(bridgePorts));
   return tunnels.map(({ ends }) => {
     const selectCounters = (counts: typeof before) =>
       ends.flatMap(({ bridge, port }) => counts.get(bridge)?.get(port) ?? []);

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { Tables } from '../../../../../shared/ovsdb/rows.ts';
-import { readTunnelEnds, tunnelPairs, tunnelView, type TunnelEnds } from './tunnels.ts';
+import { OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
+import { readTunnelEnds, listTunnelPairs, buildTunnelView, type NodeTunnelEnds } from './tunnels.ts';
 
-const end = (node: string, to: readonly string[], facts: Partial<TunnelEnds> = {}): TunnelEnds => ({
+const end = (node: string, to: readonly string[], facts: Partial<NodeTunnelEnds> = {}): NodeTunnelEnds => ({
   node,
   runs: true,
   detached: [],
@@ -10,8 +10,8 @@ const end = (node: string, to: readonly string[], facts: Partial<TunnelEnds> = {
   remotes: to.map((address) => ({ address, port: 1, works: true })),
   ...facts,
 });
-const states = (crosses: boolean | null, ...ends: TunnelEnds[]) =>
-  tunnelPairs(ends, (address) => `node-${address.slice(-1)}`).map((pair) => tunnelView(pair, crosses).state);
+const states = (crosses: boolean | null, ...ends: NodeTunnelEnds[]) =>
+  listTunnelPairs(ends, (address) => `node-${address.slice(-1)}`).map((pair) => buildTunnelView(pair, crosses).state);
 const other = end('node-2', ['10.0.0.1']);
 
 test('a tunnel that both ends have is only up if packets cross it', () => {
@@ -25,7 +25,7 @@ test('a tunnel is half if only one end has it, and left out if it leads out of t
   expect(states(null, end('node-1', ['10.0.0.9']))).toEqual([]);
 });
 
-test.each<[string, Partial<TunnelEnds>, string]>([
+test.each<[string, Partial<NodeTunnelEnds>, string]>([
   ['is stopped', { runs: false }, 'down'],
   ['is cut from the underlay', { detached: ['10.0.0.1'] }, 'down'],
   ['is only cut from another network', { detached: ['10.1.0.1'] }, 'up'],
@@ -39,7 +39,7 @@ test("only OVN's own tunnel ports are read", () => {
   const port = (ip: string, key: string, more: object) => ({
     initial: { type: 'geneve', options: ['map', Object.entries({ key, remote_ip: ip })], ...more },
   });
-  const tables = new Tables({});
+  const tables = new OvsdbTables({});
   tables.apply({
     Interface: {
       a: port('10.0.0.2', 'flow', { ofport: 2 }),

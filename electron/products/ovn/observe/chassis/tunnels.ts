@@ -1,6 +1,6 @@
 import { compareNames } from '../../../../../shared/text/name-order.ts';
 import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
-import { elements, stringMap, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
+import { readSetColumn, readMapColumn, readStringColumn, type OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
 import type { TableRequests } from '../ovsdb/monitors.ts';
 
 /**
@@ -16,7 +16,7 @@ export const switchTables: TableRequests = {
 };
 
 /** A node, with the tunnel ports that its Open vSwitch has towards other nodes. */
-export interface TunnelEnds {
+export interface NodeTunnelEnds {
   readonly node: string;
   readonly runs: boolean;
   /** The node's addresses on networks from which it is disconnected. */
@@ -43,8 +43,8 @@ export interface TunnelEnd {
  * the node that has it.
  */
 export interface TunnelPair {
-  readonly from: TunnelEnds;
-  readonly to: TunnelEnds;
+  readonly from: NodeTunnelEnds;
+  readonly to: NodeTunnelEnds;
   readonly reports: readonly (TunnelEnd & { readonly by: string })[];
 }
 
@@ -52,13 +52,13 @@ export interface TunnelPair {
  * Extracts the ends of OVN's tunnels from a node's Open_vSwitch database. OVN's ports take their key from the flow. A
  * port with a fixed key was created by the user, and is skipped.
  */
-export function readTunnelEnds(tables: Tables): readonly TunnelEnd[] {
+export function readTunnelEnds(tables: OvsdbTables): readonly TunnelEnd[] {
   return [...tables.table('Interface').values()].flatMap((row) => {
-    const options = stringMap(row['options']);
+    const options = readMapColumn(row['options']);
     const address = options.get('remote_ip');
-    const bfd = stringMap(row['bfd_status']).get('state');
-    const works = text(row['error']) === '' && (bfd === undefined || bfd === 'up');
-    const [ofport] = elements(row['ofport']);
+    const bfd = readMapColumn(row['bfd_status']).get('state');
+    const works = readStringColumn(row['error']) === '' && (bfd === undefined || bfd === 'up');
+    const [ofport] = readSetColumn(row['ofport']);
     const port = typeof ofport === 'number' && ofport > 0 ? ofport : null;
     if (address === undefined || options.get('key') !== 'flow') return [];
     return [{ address, port, works, ...(bfd === undefined ? {} : { bfd: bfd === 'up' }) }];
@@ -66,12 +66,15 @@ export function readTunnelEnds(tables: Tables): readonly TunnelEnd[] {
 }
 
 /** Lists the pairs of nodes that have a tunnel, sorted by name. Tunnels to addresses outside the lab are left out. */
-export function tunnelPairs(
-  ends: readonly TunnelEnds[],
+export function listTunnelPairs(
+  ends: readonly NodeTunnelEnds[],
   nodeAt: (address: string) => string | null,
 ): readonly TunnelPair[] {
   const byNode = new Map(ends.map((end) => [end.node, end]));
-  const pairs = new Map<string, { from: TunnelEnds; to: TunnelEnds; reports: (TunnelEnd & { by: string })[] }>();
+  const pairs = new Map<
+    string,
+    { from: NodeTunnelEnds; to: NodeTunnelEnds; reports: (TunnelEnd & { by: string })[] }
+  >();
   for (const end of ends)
     for (const remote of end.remotes) {
       const peer = byNode.get(nodeAt(remote.address) ?? '');
@@ -91,7 +94,7 @@ export function tunnelPairs(
  * Builds the view of a tunnel. Its state is `half` if only one of the nodes has a port for it.
  * @param crosses whether packets were just seen to cross it in both directions; null if that is unknown
  */
-export function tunnelView(pair: TunnelPair, crosses: boolean | null): TunnelView {
+export function buildTunnelView(pair: TunnelPair, crosses: boolean | null): TunnelView {
   return { from: pair.from.node, to: pair.to.node, type: 'geneve', state: tunnelState(pair, crosses) };
 }
 

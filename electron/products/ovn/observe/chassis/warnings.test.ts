@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
 import { ovnSources } from '../../info.ts';
-import { delaysSince } from '../../../../../test/fakes/products/fault-delays.ts';
+import { createManualFaultDelays } from '../../../../../test/fakes/products/fault-delays.ts';
 import type { ChassisFacts } from './causes.ts';
-import { chassisWarnings } from './warnings.ts';
+import { listChassisWarnings } from './warnings.ts';
 
 const openedAt = 1_000_000;
 const quote = { node: 'node-3', text: 'the line' };
@@ -33,12 +33,12 @@ interface Lab {
 /** The first second at which a lab that is like this from second `begin` on has warnings, and these warnings. */
 function firstWarnings({ third = {}, state = 'up', southboundWorks = true }: Lab, begin: number) {
   const daemons = ovnSources.chassis ?? expect.fail('no daemons');
-  const delays = delaysSince(openedAt);
+  const delays = createManualFaultDelays(openedAt);
   const chassis = [good('node-1'), good('node-2'), ...(third === null ? [] : [{ ...good('node-3'), ...third }])];
   const tunnels = ['node-1', 'node-2'].map((from) => ({ from, to: 'node-3', type: 'geneve', state }));
   for (let second = begin; second < begin + 120; second++) {
     const found = delays.round(openedAt + second * 1000, (isDue) =>
-      chassisWarnings({ lab: 'a', daemons, find: () => quote, chassis, tunnels, southboundWorks }, isDue),
+      listChassisWarnings({ lab: 'a', daemons, find: () => quote, chassis, tunnels, southboundWorks }, isDue),
     );
     if (found.length > 0) return { after: second - begin, found };
   }

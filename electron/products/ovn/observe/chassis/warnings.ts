@@ -1,13 +1,13 @@
 import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
 import { unknownCause } from '../../../../core/recipes/causes.ts';
 import type { IsDue } from '../daemons/delays.ts';
 import {
-  encapAdvice,
+  suggestEncapRepair,
   explainChassis,
   isOlderThanNorthd,
-  versionMismatch,
+  findVersionMismatchLine,
   type ChassisContext,
   type ChassisFacts,
   type ChassisProblem,
@@ -17,7 +17,7 @@ import {
 const encapTypes = /\b(?:geneve|vxlan|stt)\b/;
 
 /** Everything that the warnings about chassis and tunnels are derived from. */
-export interface ChassisPicture extends ChassisContext {
+export interface ChassisWarningInputs extends ChassisContext {
   readonly tunnels: readonly TunnelView[];
   /**
    * Whether the Southbound accepts clients. If not, its own warning explains why chassis are not connected or
@@ -31,7 +31,7 @@ export interface ChassisPicture extends ChassisContext {
  * do.
  * @param isDue debounces a problem: it tells whether the problem has persisted long enough to be reported
  */
-export function chassisWarnings(inputs: ChassisPicture, isDue: IsDue): readonly Warning[] {
+export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue): readonly Warning[] {
   const { chassis, tunnels, southboundWorks } = inputs;
   const working = new Map<string, ChassisFacts>();
   const warnings = chassis.flatMap((one): readonly Warning[] => {
@@ -63,7 +63,7 @@ export function chassisWarnings(inputs: ChassisPicture, isDue: IsDue): readonly 
 function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisProblem | null {
   const { fault, registered, lag, settings } = chassis;
   if (fault !== null) return fault;
-  const quote = versionMismatch(context, chassis);
+  const quote = findVersionMismatchLine(context, chassis);
   if (quote !== null) return { is: 'other-version', quote };
   if (isOlderThanNorthd(context, chassis)) return { is: 'older' };
   if (settings !== null && !(settings.has('ovn-encap-ip') && encapTypes.test(settings.get('ovn-encap-type') ?? '')))
@@ -85,19 +85,19 @@ function getDebounceKind({ is }: ChassisProblem): Parameters<IsDue>[1] {
  * Groups broken tunnels into one warning per suspected node. A node with wrong tunnel settings is blamed first,
  * otherwise the node that most of the tunnels share, since the cause is usually there.
  */
-function tunnelWarnings(inputs: ChassisPicture, brokenTunnels: readonly TunnelView[]): readonly Warning[] {
+function tunnelWarnings(inputs: ChassisWarningInputs, brokenTunnels: readonly TunnelView[]): readonly Warning[] {
   const peers = new Map<string, string[]>();
   for (const { from, to } of brokenTunnels) {
     peers.set(to, [...(peers.get(to) ?? []), from]);
     peers.set(from, [...(peers.get(from) ?? []), to]);
   }
   const [suspect] = [...peers]
-    .map(([node, others]) => ({ node, others, advice: encapAdvice(inputs, node) }))
+    .map(([node, others]) => ({ node, others, advice: suggestEncapRepair(inputs, node) }))
     .toSorted((a, b) => Number(b.advice !== null) - Number(a.advice !== null) || b.others.length - a.others.length);
   if (suspect === undefined) return [];
   const { node, others, advice } = suspect;
   const noun = others.length === 1 ? 'tunnel' : 'tunnels';
-  const names = others.length > 4 ? `${others.length} other nodes` : listed(others);
+  const names = others.length > 4 ? `${others.length} other nodes` : formatList(others);
   const warning: Warning = {
     code: 'tunnel/down',
     message: `Packets do not cross ${node}'s ${noun} to ${names}, although the nodes are running.`,

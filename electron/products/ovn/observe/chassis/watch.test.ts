@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { LabRequest } from '../../../../../shared/model/request.ts';
 import { FakeEngine } from '../../../../../test/fakes/engines/fake-engine.ts';
-import type { FoundNode } from '../../../../engines/found.ts';
+import type { FoundNode } from '../../../../engines/found-resources.ts';
 import { LabSockets } from '../../../../engines/nodes/lab-sockets.ts';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { observeWith } from '../../../../core/observers/life-cycle.ts';
@@ -11,7 +11,7 @@ import { BridgeLink } from './bridge-link.ts';
 import { ChassisWatch, type ChassisRegistry } from './watch.ts';
 
 const registry: ChassisRegistry = {
-  namesOn: (node) => [node],
+  listChassisNames: (node) => [node],
   lags: new Map(),
   southboundWorks: true,
   northdVersion: null,
@@ -22,7 +22,12 @@ const registry: ChassisRegistry = {
 const observe = observeWith((lab) => {
   const chassis = lab.add(new ChassisWatch(lab, ovnSources.chassis ?? expect.fail('no daemons')));
   return {
-    current: () => ({ databases: [], services: new Map(), answers: new Map(), ...chassis.look(registry, () => null) }),
+    current: () => ({
+      databases: [],
+      services: new Map(),
+      answers: new Map(),
+      ...chassis.evaluate(registry, () => null),
+    }),
   };
 });
 
@@ -38,10 +43,10 @@ test.each([100, 6000])('a first look finds a stopped database of the switch, if 
     write: () => {},
     close: () => {},
   });
-  vi.spyOn(LabSockets.prototype, 'of').mockReturnValue({ open, timeoutFactor: 1 } as unknown as NodeSockets);
-  vi.spyOn(DaemonLink.prototype, 'ask').mockResolvedValue(['connected', 'running']);
-  vi.spyOn(DaemonLink.prototype, 'whySilent').mockResolvedValue('stopped');
-  vi.spyOn(BridgeLink.prototype, 'received').mockResolvedValue(null);
+  vi.spyOn(LabSockets.prototype, 'getForNode').mockReturnValue({ open, timeoutFactor: 1 } as unknown as NodeSockets);
+  vi.spyOn(DaemonLink.prototype, 'query').mockResolvedValue(['connected', 'running']);
+  vi.spyOn(DaemonLink.prototype, 'diagnose').mockResolvedValue('stopped');
+  vi.spyOn(BridgeLink.prototype, 'readReceivedCounts').mockResolvedValue(null);
   const observer = observe({
     request: { name: 'a', settings: {} } as LabRequest,
     engine: new FakeEngine(),

@@ -1,17 +1,17 @@
 import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
-import type { FoundNode } from '../../../../engines/found.ts';
-import { addressOn, detachedAddresses } from '../../../../engines/nodes/addresses.ts';
+import type { FoundNode } from '../../../../engines/found-resources.ts';
+import { findNodeAddress, listDetachedAddresses } from '../../../../engines/nodes/addresses.ts';
 import { NodeSources, type WatchedNode } from '../../../../core/observers/node-sources.ts';
 import { ChassisSource } from './source.ts';
 import { FaultDelays } from '../daemons/delays.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { ChassisContext, ChassisFacts } from './causes.ts';
-import { chassisWarnings } from './warnings.ts';
-import type { ObservedLab, Part } from '../../../../core/observers/observed-lab.ts';
+import { listChassisWarnings } from './warnings.ts';
+import type { ObservedLab, ObserverPart } from '../../../../core/observers/observed-lab.ts';
 import { SwitchSource } from './switch-source.ts';
 import { TunnelProbe, type ProbedTunnel } from './tunnel-probe.ts';
-import { tunnelPairs, tunnelView, type TunnelPair } from './tunnels.ts';
+import { listTunnelPairs, buildTunnelView, type TunnelPair } from './tunnels.ts';
 
 const geneve = { network: 'underlay', port: 6081 };
 
@@ -21,7 +21,7 @@ export type ChassisDaemons = ChassisContext['daemons'];
 /** What OVN's databases and the product report about the chassis. */
 export interface ChassisRegistry {
   /** Returns the names of the chassis that the Southbound lists for a node. */
-  readonly namesOn: (node: string) => readonly string[];
+  readonly listChassisNames: (node: string) => readonly string[];
   /** The `nb_cfg` that each lagging chassis has confirmed, by chassis name. */
   readonly lags: ReadonlyMap<string, ChassisFacts['lag']>;
   readonly southboundWorks: boolean;
@@ -35,7 +35,7 @@ export interface ChassisRegistry {
  * Observes the chassis of a lab and the tunnels between them. It monitors each node's Open vSwitch, polls its daemons,
  * and tests the tunnels with packets.
  */
-export class ChassisWatch implements Part {
+export class ChassisWatch implements ObserverPart {
   readonly switches: NodeSources<SwitchSource>;
   readonly #chassis: NodeSources<ChassisSource>;
   readonly #probe: TunnelProbe;
@@ -70,7 +70,7 @@ export class ChassisWatch implements Part {
 
   /** Whether a first result or a warning is imminent. */
   get waiting(): boolean {
-    return this.#probe.deciding || this.#delays.waiting || this.#chassis.all.some(({ asking }) => asking);
+    return this.#probe.isResultPending || this.#delays.waiting || this.#chassis.all.some(({ asking }) => asking);
   }
 
   /**
@@ -82,7 +82,7 @@ export class ChassisWatch implements Part {
   }
 
   /** Returns the version of a node's ovn-controller, or null if it is unknown. */
-  versionOn(node: string): string | null {
+  getVersion(node: string): string | null {
     return this.#chassis.of(node)?.version ?? null;
   }
 
@@ -90,11 +90,13 @@ export class ChassisWatch implements Part {
    * Returns whether any other node has a working BFD session to this one, or null if none has a session (see
    * `GatewayChassis.bfd`).
    */
-  bfdOf(node: string): 'up' | 'down' | null {
+  getBfdState(node: string): 'up' | 'down' | null {
     const { nodes } = this.lab;
     const sessions = this.switches.all
-      .filter((source) => source.answers && nodes.stateOf(source.node) === 'running')
-      .flatMap(({ ends }) => ends.filter(({ address, bfd }) => bfd !== undefined && nodes.at(address) === node));
+      .filter((source) => source.answers && nodes.getState(source.node) === 'running')
+      .flatMap(({ ends }) =>
+        ends.filter(({ address, bfd }) => bfd !== undefined && nodes.findByAddress(address) === node),
+      );
     if (sessions.length === 0) return null;
     return sessions.some(({ bfd }) => bfd) ? 'up' : 'down';
   }
@@ -103,7 +105,7 @@ export class ChassisWatch implements Part {
    * Returns the current tunnels and the warnings about chassis. It also selects which tunnels and chassis are tested
    * from then on.
    */
-  look(
+  evaluate(
     registry: ChassisRegistry,
     find: FindQuote,
   ): { readonly tunnels: readonly TunnelView[]; readonly warnings: readonly Warning[] } {
@@ -113,17 +115,17 @@ export class ChassisWatch implements Part {
       return {
         node: node.node,
         runs: node.state === 'running',
-        detached: detachedAddresses(node),
+        detached: listDetachedAddresses(node),
         answers: source?.answers === true,
         remotes: source?.ends ?? [],
       };
     });
     const byName = new Map(nodes.all.map((node, index) => [node.node, { ...node, index }]));
-    const pairs = tunnelPairs(ends, (address) => nodes.at(address));
+    const pairs = listTunnelPairs(ends, (address) => nodes.findByAddress(address));
     const probed = pairs.map((pair) => this.#buildProbedTunnel(pair, byName));
     if (!this.#closed) this.#probe.set(probed.filter((tunnel) => tunnel !== null));
     const tunnels = pairs.map((pair, index) =>
-      tunnelView(pair, this.#isCut(pair.from.node, pair.to.node) ? false : this.#crosses(probed[index] ?? null)),
+      buildTunnelView(pair, this.#isCut(pair.from.node, pair.to.node) ? false : this.#crosses(probed[index] ?? null)),
     );
     const chassis = nodes.all.flatMap((foundNode) => this.#collectFacts(foundNode, registry) ?? []);
     const { southboundWorks, northdVersion, remotes } = registry;
@@ -139,7 +141,7 @@ export class ChassisWatch implements Part {
       remotes,
       find,
     };
-    return { tunnels, warnings: this.#delays.round((isDue) => chassisWarnings(warningInputs, isDue)) };
+    return { tunnels, warnings: this.#delays.round((isDue) => listChassisWarnings(warningInputs, isDue)) };
   }
 
   close(): void {
@@ -154,16 +156,16 @@ export class ChassisWatch implements Part {
    * Collects the facts about a node's chassis, or returns null if the node should not work as a chassis at present.
    * Polling of its daemons is enabled only if it should.
    */
-  #collectFacts(foundNode: FoundNode, { namesOn, lags, isEnabled }: ChassisRegistry): ChassisFacts | null {
+  #collectFacts(foundNode: FoundNode, { listChassisNames, lags, isEnabled }: ChassisRegistry): ChassisFacts | null {
     const { node, state, since, timeoutFactor = 1 } = foundNode;
     const settings = this.switches.of(node)?.settings ?? null;
-    const names = namesOn(node);
+    const names = listChassisNames(node);
     const isChassis = isEnabled(node) && (names.length > 0 || settings?.has('ovn-remote') === true);
-    const shouldPoll = isChassis && state === 'running' && detachedAddresses(foundNode).length === 0;
+    const shouldPoll = isChassis && state === 'running' && listDetachedAddresses(foundNode).length === 0;
     const source = this.#chassis.of(node);
     // Polling waits for the first response of the switch's database, because a poll needs to know whether that
     // responds.
-    source?.want(shouldPoll && this.switches.of(node)?.asking !== true);
+    source?.setEnabled(shouldPoll && this.switches.of(node)?.asking !== true);
     if (!shouldPoll) return null;
     const name = (settings === null ? names[0] : settings.get('system-id')) ?? '';
     return {
@@ -175,7 +177,7 @@ export class ChassisWatch implements Part {
       listedAs: names[0] ?? null,
       lag: lags.get(name) ?? null,
       settings,
-      underlay: addressOn(foundNode, 'underlay'),
+      underlay: findNodeAddress(foundNode, 'underlay'),
       version: source?.version ?? null,
     };
   }
@@ -199,7 +201,7 @@ export class ChassisWatch implements Part {
     pair: TunnelPair,
     nodes: ReadonlyMap<string, FoundNode & { readonly index: number }>,
   ): ProbedTunnel | null {
-    if (tunnelView(pair, true).state !== 'up' || this.#isCut(pair.from.node, pair.to.node)) return null;
+    if (buildTunnelView(pair, true).state !== 'up' || this.#isCut(pair.from.node, pair.to.node)) return null;
     const [a, b] = pair.reports.flatMap(({ by, port, address }) => {
       const [node, bridge] = [nodes.get(by), this.#chassis.of(by)?.bridge];
       if (node === undefined || bridge === undefined || port === null) return [];

@@ -1,10 +1,10 @@
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { explain } from '../../../../core/recipes/causes.ts';
-import type { Daemon, Silence } from './daemon-link.ts';
+import { explainError } from '../../../../core/recipes/causes.ts';
+import type { OvnDaemon, UnresponsiveReason } from './daemon-link.ts';
 
 /** The text for each reason why a daemon is unresponsive. It follows the daemon's name in a message. */
-export const silenceWords: Readonly<Record<Silence, string>> = {
+export const unresponsiveReasonTexts: Readonly<Record<UnresponsiveReason, string>> = {
   stopped: 'is not running',
   failing: 'keeps crashing',
   frozen: 'is frozen',
@@ -12,10 +12,10 @@ export const silenceWords: Readonly<Record<Silence, string>> = {
 };
 
 /** Patterns of log lines that show why a daemon exited or is busy, the most informative first. */
-export const deathLines = [/\|(?:EMER|ERR)\|/, /\|fatal_signal\|/, /Unreasonably long \d+ms poll interval/];
+export const exitLogPatterns = [/\|(?:EMER|ERR)\|/, /\|fatal_signal\|/, /Unreasonably long \d+ms poll interval/];
 
 /** Patterns of log lines that show why a client of OVSDB is not connected, the most informative first. */
-export const connectionLines = [
+export const connectionLogPatterns = [
   /\|stream_ssl\|(?:WARN|ERR)\|/,
   /server does not have \w+ database|server has stale data/,
   /connection attempt failed|no response to inactivity probe|\|(?:WARN|ERR)\|.*(?:connect|resolve)/,
@@ -26,20 +26,20 @@ export const connectionLines = [
  * Restricts {@link connectionLogPatterns} to lines that contain one of these addresses or ports. With an empty list,
  * they are not restricted.
  */
-export function connectionLinesWith(addresses: readonly string[]): readonly RegExp[] {
+export function restrictConnectionPatterns(addresses: readonly string[]): readonly RegExp[] {
   const prefixPattern = addresses.length === 0 ? '' : `^(?=.*(?:${addresses.join('|').replaceAll('.', '\\.')})\\b).*`;
-  return connectionLines.map(({ source }) => new RegExp(`${prefixPattern}(?:${source})`));
+  return connectionLogPatterns.map(({ source }) => new RegExp(`${prefixPattern}(?:${source})`));
 }
 
 /** Patterns of log lines that show why a client of OVSDB cannot commit. */
-export const commitLines = [/transaction error/, /\|(?:WARN|ERR)\|/];
+export const commitLogPatterns = [/transaction error/, /\|(?:WARN|ERR)\|/];
 
 /** A daemon of OVN or Open vSwitch that does not respond. */
-export interface SilentDaemon {
+export interface UnresponsiveDaemon {
   /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly node: string;
-  readonly daemon: Daemon;
+  readonly daemon: OvnDaemon;
   /** Finds a line in the daemon's log. */
   readonly quote: (patterns: readonly RegExp[]) => Quote | null;
 }
@@ -48,12 +48,15 @@ export interface SilentDaemon {
  * Suggests a repair for a daemon that was stopped or frozen. For one that keeps crashing or hangs no repair is known,
  * so the advice only quotes its log.
  */
-export function silenceAdvice({ lab, node, daemon, quote }: SilentDaemon, silence: Silence): Advice {
+export function adviseUnresponsiveDaemon(
+  { lab, node, daemon, quote }: UnresponsiveDaemon,
+  silence: UnresponsiveReason,
+): Advice {
   const adviseCommand = (lead: string, command: string) => advise(lab, lead, { do: 'type', node, command });
   const { program, service } = daemon;
   if (silence === 'frozen')
     return adviseCommand('It got SIGSTOP. Let it continue', `pkill -CONT -F ${daemon.run}/${program}.pid`);
   if (silence === 'stopped' && service !== undefined)
     return adviseCommand('Its service is down. Start it', daemon.start ?? `sv up ${service}`);
-  return explain(quote(deathLines), []);
+  return explainError(quote(exitLogPatterns), []);
 }

@@ -31,7 +31,7 @@ test.each([
   ['is on a node that does not respond', { '/run/ovn-northd.pid': null }, 'silent', false],
 ])('a daemon that %s', async (_, files, silence, hasRun) => {
   const link = new DaemonLink(socketsWith(files), { program: 'ovn-northd', run: '/run', service: 'northd' });
-  expect([await link.whySilent(), link.hasRun]).toEqual([silence, hasRun]);
+  expect([await link.diagnose(), link.hasRun]).toEqual([silence, hasRun]);
 });
 
 test.each([
@@ -39,7 +39,7 @@ test.each([
   ['may not have started yet', {}, false],
 ])('a daemon without a service that %s', async (_, files, hasRun) => {
   const link = new DaemonLink(socketsWith(files), { program: 'ovn-northd', run: '/run' });
-  expect([await link.whySilent(), link.hasRun]).toEqual(['stopped', hasRun]);
+  expect([await link.diagnose(), link.hasRun]).toEqual(['stopped', hasRun]);
 });
 
 test('waits for the socket of a daemon that starts, but not of one that ends', async () => {
@@ -62,7 +62,7 @@ test('waits for the socket of a daemon that starts, but not of one that ends', a
   };
   const sockets = { stream, open, timeoutFactor: 1 } as unknown as NodeSockets;
   const link = new DaemonLink(sockets, { program: 'ovn-northd', run: '/run' });
-  const askedSoon = () => Promise.race([link.ask('status'), vi.advanceTimersByTimeAsync(100).then(() => 'waits')]);
+  const askedSoon = () => Promise.race([link.query('status'), vi.advanceTimersByTimeAsync(100).then(() => 'waits')]);
   expect(await askedSoon()).toEqual(['active']);
   listens = false;
   hangUp('ended');

@@ -1,12 +1,12 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import { parseStat } from '../../../../lib/process-stat.ts';
+import { parseProcessStat } from '../../../../lib/process-stat.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
-import { readFile } from '../../../../engines/nodes/read-file.ts';
+import { readNodeFile } from '../../../../engines/nodes/read-file.ts';
 
 /** A daemon of OVN or Open vSwitch in a node. */
-export interface Daemon {
+export interface OvnDaemon {
   /** The name of its program, e.g. `ovn-northd`. */
   readonly program: string;
   /** The folder with its pid file and its unixctl socket. */
@@ -21,7 +21,7 @@ export interface Daemon {
  * Why a daemon does not respond. `stopped`: it does not run, and nothing tries to start it. `failing`: it does not run,
  * although runit keeps starting it. `frozen`: it got SIGSTOP. `silent`: it runs, and may be busy.
  */
-export type Silence = 'stopped' | 'failing' | 'frozen' | 'silent';
+export type UnresponsiveReason = 'stopped' | 'failing' | 'frozen' | 'silent';
 
 /** How long a daemon may take to respond. */
 const responseTimeoutMs = 3000;
@@ -31,8 +31,8 @@ const responseTimeoutMs = 3000;
  * runit does not supervise it.
  * @throws LabError 'source/silent'
  */
-export async function wantedState(sockets: NodeSockets, service: string, timeoutMs: number): Promise<string> {
-  const status = await readFile(sockets, `file:/etc/service/${service}/supervise/status`, timeoutMs);
+export async function readRunitWantedState(sockets: NodeSockets, service: string, timeoutMs: number): Promise<string> {
+  const status = await readNodeFile(sockets, `file:/etc/service/${service}/supervise/status`, timeoutMs);
   return status?.toString('latin1').charAt(17) ?? '';
 }
 
@@ -42,7 +42,7 @@ export async function wantedState(sockets: NodeSockets, service: string, timeout
  */
 export class DaemonLink {
   /** The arguments of the daemon's command line. Empty until its process has been found. */
-  words: readonly string[] = [];
+  argv: readonly string[] = [];
   /**
    * Whether the daemon is known to have run: it has responded, or it was killed or its service stopped before the
    * initial poll. If not, its first start may still be to come.
@@ -58,7 +58,7 @@ export class DaemonLink {
   /** @param onEnd called when a connected process exits */
   constructor(
     private readonly sockets: NodeSockets,
-    private readonly daemon: Daemon,
+    private readonly daemon: OvnDaemon,
     private readonly onEnd: () => void = () => {},
   ) {}
 
@@ -71,7 +71,7 @@ export class DaemonLink {
    * Sends unixctl commands to the daemon.
    * @returns the trimmed response to each command, or the reason why the daemon does not respond
    */
-  async ask(...commands: readonly string[]): Promise<readonly string[] | Silence> {
+  async query(...commands: readonly string[]): Promise<readonly string[] | UnresponsiveReason> {
     try {
       const session = this.#session?.closed === false ? this.#session : await this.#connect();
       if (typeof session === 'string') return session;
@@ -81,12 +81,12 @@ export class DaemonLink {
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.#drop();
-      return this.whySilent();
+      return this.diagnose();
     }
   }
 
   /** Finds out why a daemon has not responded, by inspecting its process only. */
-  async whySilent(): Promise<Silence> {
+  async diagnose(): Promise<UnresponsiveReason> {
     try {
       const pidOrReason = await this.#findProcess();
       return typeof pidOrReason === 'string' ? pidOrReason : 'silent';
@@ -111,11 +111,11 @@ export class DaemonLink {
     session?.close();
   }
 
-  async #connect(): Promise<JsonRpcSession | Silence> {
+  async #connect(): Promise<JsonRpcSession | UnresponsiveReason> {
     const { program, run } = this.daemon;
     const pid = await this.#findProcess();
     if (typeof pid === 'string') return pid;
-    this.words = (await this.#read(`/proc/${pid}/cmdline`)).split('\0');
+    this.argv = (await this.#read(`/proc/${pid}/cmdline`)).split('\0');
     if (this.#closed) return 'silent';
     const socket = this.sockets.open(`${run}/${program}.${pid}.ctl`);
     const session = new JsonRpcSession(program, socket, nodeTimers);
@@ -138,10 +138,10 @@ export class DaemonLink {
    * Returns the pid of the daemon's running process, or the reason why there is none. The process name is compared too,
    * because the pid may have been reused.
    */
-  async #findProcess(): Promise<number | Silence> {
+  async #findProcess(): Promise<number | UnresponsiveReason> {
     const { program, run, service } = this.daemon;
     const pid = /^\d+$/m.exec(await this.#read(`${run}/${program}.pid`))?.[0];
-    const stat = pid === undefined ? null : parseStat(await this.#read(`/proc/${pid}/stat`));
+    const stat = pid === undefined ? null : parseProcessStat(await this.#read(`/proc/${pid}/stat`));
     const state = stat?.name === program.slice(0, 15) ? stat.state : 'X';
     if (state === 'T') return 'frozen';
     if (state !== 'X' && state !== 'Z') return Number(pid);
@@ -150,17 +150,17 @@ export class DaemonLink {
       this.hasRun ||= pid !== undefined;
       return 'stopped';
     }
-    const runitState = await wantedState(this.sockets, service, this.#timeoutMs);
+    const runitState = await readRunitWantedState(this.sockets, service, this.#timeoutMs);
     // A service that is down without the file `down` was stopped after it had run. This only holds on the first check:
     // later, a missing file can also mean that the first start has just begun.
     if (runitState === 'd' && !this.#hasSeenService)
-      this.hasRun ||= (await readFile(this.sockets, `file:/etc/service/${service}/down`, this.#timeoutMs)) === null;
+      this.hasRun ||= (await readNodeFile(this.sockets, `file:/etc/service/${service}/down`, this.#timeoutMs)) === null;
     this.#hasSeenService = true;
     return runitState === 'u' ? 'failing' : 'stopped';
   }
 
   /** Reads a file in the node. Returns an empty string if it does not exist. @throws LabError 'source/silent' */
   async #read(path: string): Promise<string> {
-    return (await readFile(this.sockets, `file:${path}`, this.#timeoutMs))?.toString('latin1') ?? '';
+    return (await readNodeFile(this.sockets, `file:${path}`, this.#timeoutMs))?.toString('latin1') ?? '';
   }
 }

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { delaysSince } from '../../../../../test/fakes/products/fault-delays.ts';
+import { createManualFaultDelays } from '../../../../../test/fakes/products/fault-delays.ts';
 
 test.for([
   ['a backlog is shown again at once', true, 0, true],
   ['not after its node has restarted', true, 125_000, false],
   ['nor is another problem', false, 0, false],
 ] as const)('after an election has hidden it, %s', ([, isBacklog, since, isShown]) => {
-  const delays = delaysSince(0);
+  const delays = createManualFaultDelays(0);
   const seen = (at: number, startedAt = 0) =>
     delays.round(at, (isDue) => isDue('node-1 7', 'stalled', [{ since: startedAt, timeoutFactor: 1 }], isBacklog));
   expect([seen(100_000), seen(120_000)]).toEqual([false, true]);
@@ -15,7 +15,7 @@ test.for([
 });
 
 test('a backlog that returns minutes later has to last again', () => {
-  const delays = delaysSince(0);
+  const delays = createManualFaultDelays(0);
   const seen = (at: number) =>
     delays.round(at, (isDue) => isDue('node-1 7', 'stalled', [{ since: 0, timeoutFactor: 1 }], true));
   expect([seen(100_000), seen(120_000), seen(300_000)]).toEqual([false, true, true]);

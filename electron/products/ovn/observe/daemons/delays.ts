@@ -1,5 +1,5 @@
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import { Lasting } from '../../../../core/observers/lasting.ts';
+import { ProblemDebouncer } from '../../../../core/observers/problem-debouncer.ts';
 import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 
 /**
@@ -59,7 +59,7 @@ export type IsDue = (
  */
 export class FaultDelays {
   readonly #openedAt: Millis;
-  readonly #lasting: Lasting;
+  readonly #lasting: ProblemDebouncer;
   /** The problems of the last round, and whether each already existed at the initial poll. */
   #problems = new Map<string, boolean>();
   /**
@@ -72,7 +72,7 @@ export class FaultDelays {
 
   constructor(private readonly lab: Pick<ObservedLab, 'now' | 'settledFor' | 'changed'>) {
     this.#openedAt = lab.now();
-    this.#lasting = new Lasting(lab.changed);
+    this.#lasting = new ProblemDebouncer(lab.changed);
   }
 
   /** Whether a problem that existed at the initial poll will get its warning within seconds. */
@@ -84,7 +84,7 @@ export class FaultDelays {
     this.#lasting.close();
   }
 
-  /** Runs one evaluation. Problems that `check` does not report again are forgotten (see `Lasting.round`). */
+  /** Runs one evaluation. Problems that `check` does not report again are forgotten (see `ProblemDebouncer.round`). */
   round<T>(check: (isDue: IsDue) => T): T {
     const now = this.lab.now();
     const previousProblems = this.#problems;

@@ -1,14 +1,16 @@
 import { expect, test } from 'vitest';
-import { ovsLines } from '../../../../../test/fakes/products/ovs-lines.ts';
-import { connectionLines } from './daemon-advice.ts';
-import { bestLine } from './log-quotes.ts';
+import { parseOvsLogText } from '../../../../../test/fakes/products/ovs-lines.ts';
+import { connectionLogPatterns } from './daemon-advice.ts';
+import { findBestLogLine } from './log-quotes.ts';
 
 const foreign = '00003|stream_ssl|WARN|SSL_connect: error:0A000086:SSL routines::certificate verify failed';
 const failed = '00004|reconnect|INFO|ssl:172.28.6.11:6642: connection attempt failed (Protocol error)';
 const memory = '00005|memory|INFO|13648 kB peak resident set size after 10.8 seconds';
 const best = (...lines: readonly (readonly [minute: number, text: string])[]) =>
-  bestLine(ovsLines(lines.map(([at, text]) => `2026-12-26T10:0${at}:00.000Z|${text}`).join('\n')), connectionLines)
-    ?.text;
+  findBestLogLine(
+    parseOvsLogText(lines.map(([at, text]) => `2026-12-26T10:0${at}:00.000Z|${text}`).join('\n')),
+    connectionLogPatterns,
+  )?.text;
 
 test('quotes the cause instead of a later line about its effect, unless it is old', () => {
   expect(best([1, foreign], [1, failed], [5, memory])).toBe(foreign);

@@ -1,9 +1,9 @@
 import type { LogLine } from '../../../../../shared/model/logs.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import type { ObservedLab, Part } from '../../../../core/observers/observed-lab.ts';
-import { lastLines, quoteOf } from '../../../../core/recipes/causes.ts';
-import { ovsLogAt } from '../../logs.ts';
+import type { ObservedLab, ObserverPart } from '../../../../core/observers/observed-lab.ts';
+import { readLastLogLines, quoteLogLine } from '../../../../core/recipes/causes.ts';
+import { ovsLogFile } from '../../logs.ts';
 
 /** The interval between two reads of a log. */
 const pollIntervalMs = 5000;
@@ -28,7 +28,7 @@ interface LogTail {
 /**
  * Polls the tails of the logs from which warnings quote lines. A log is only read for as long as a warning searches it.
  */
-export class LogQuotes implements Part {
+export class LogQuotes implements ObserverPart {
   #readings = new Map<string, LogTail>();
   #closed = false;
 
@@ -42,12 +42,12 @@ export class LogQuotes implements Part {
   round<T>(build: (find: FindQuote) => T): T {
     const used = new Map<string, LogTail>();
     const result = build((node, path, patterns) => {
-      const id = this.lab.nodes.named(node)?.id;
+      const id = this.lab.nodes.findByName(node)?.id;
       if (id === undefined || this.#closed) return null;
       const key = `${id} ${path}`;
       const reading = used.get(key) ?? this.#readings.get(key) ?? this.#open(id, node, path);
       used.set(key, reading);
-      return bestLine(reading.lines ?? [], patterns);
+      return findBestLogLine(reading.lines ?? [], patterns);
     });
     for (const [key, reading] of this.#readings) if (!used.has(key)) reading.stop();
     this.#readings = used;
@@ -70,7 +70,7 @@ export class LogQuotes implements Part {
       },
     };
     const read = async () => {
-      const lines = (await lastLines(this.lab.sockets(id), node, ovsLogAt(path))) ?? [];
+      const lines = (await readLastLogLines(this.lab.sockets(id), node, ovsLogFile(path))) ?? [];
       if (isStopped) return;
       const hasChanged = reading.lines === null || reading.lines.at(-1)?.text !== lines.at(-1)?.text;
       reading.lines = lines;
@@ -83,14 +83,14 @@ export class LogQuotes implements Part {
 }
 
 /** Returns the last recent line that matches the most preferred pattern, or null if none does. */
-export function bestLine(lines: readonly LogLine[], patterns: readonly RegExp[]): Quote | null {
+export function findBestLogLine(lines: readonly LogLine[], patterns: readonly RegExp[]): Quote | null {
   // Memory statistics do not mark the end of the log, because they are logged unprompted, long after an error.
   const lastLoggedAt = lines.findLast(({ text }) => !text.includes('|memory|'))?.at ?? 0;
   const recent = lines.filter(
     ({ at, text }, index) => lastLoggedAt - at <= recentWindowMs && !isResolved(text, lines.slice(index)),
   );
   const [line] = patterns.flatMap((pattern) => recent.findLast(({ text }) => pattern.test(text)) ?? []);
-  return line === undefined ? null : quoteOf(line);
+  return line === undefined ? null : quoteLogLine(line);
 }
 
 /** Whether a line is about a failed attempt to connect, and a later attempt has succeeded. */

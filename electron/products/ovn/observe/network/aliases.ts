@@ -1,4 +1,4 @@
-import { stringMap, text, type Row } from '../../../../../shared/ovsdb/rows.ts';
+import { readMapColumn, readStringColumn, type OvsdbRow } from '../../../../../shared/ovsdb/rows.ts';
 
 /**
  * The keys of `external_ids` in which a cloud management system stores its own name for a row: those that
@@ -16,8 +16,8 @@ const aliasKeys = {
  * Returns `{ alias }` with the name that OpenStack or Kubernetes gave a Northbound row, to be spread into its object.
  * Returns `{}` if it has none.
  */
-export function aliasOf(table: keyof typeof aliasKeys, row: Row): { readonly alias?: string } {
-  const [ids, name] = [stringMap(row['external_ids']), text(row['name'])];
+export function readRowAlias(table: keyof typeof aliasKeys, row: OvsdbRow): { readonly alias?: string } {
+  const [ids, name] = [readMapColumn(row['external_ids']), readStringColumn(row['name'])];
   const alias = aliasKeys[table].map((key) => ids.get(key)).find(Boolean) ?? findPodName(name, ids);
   return alias === undefined || alias === name ? {} : { alias };
 }

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { connectionsOf } from '../../../../../shared/network/graph.ts';
-import { Tables } from '../../../../../shared/ovsdb/rows.ts';
-import { hopsOf } from '../../trace/hops.ts';
-import { probeOf } from '../../trace/probe.ts';
-import { readTrace } from '../../trace/trace-output.ts';
-import { NetworkPlaces } from './places.ts';
+import { listPortConnections } from '../../../../../shared/network/graph.ts';
+import { OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
+import { buildTraceHops } from '../../trace/hops.ts';
+import { buildTraceProbe } from '../../trace/probe.ts';
+import { parseOvnTrace } from '../../trace/trace-output.ts';
+import { SouthboundIndex } from './southbound-index.ts';
 import { readNetwork } from './network.ts';
 
-function tables(contents: Record<string, Record<string, object>>): Tables {
-  const result = new Tables();
+function tables(contents: Record<string, Record<string, object>>): OvsdbTables {
+  const result = new OvsdbTables();
   for (const [table, rows] of Object.entries(contents))
     for (const [id, initial] of Object.entries(rows))
       result.apply({ [table]: { [id]: { initial: initial as never } } });
@@ -49,7 +49,7 @@ const southbound = tables({
 });
 
 function network(dead = '', answers = true) {
-  const places = new NetworkPlaces(southbound, {
+  const places = new SouthboundIndex(southbound, {
     nodeOf: ({ name }) => name,
     runs: (node) => node !== dead,
     bfdOf: () => 'up',
@@ -65,7 +65,9 @@ test('a switch has what it gets through groups, and its subnet from its router',
     acls: ['acl'],
     loadBalancers: ['lb'],
   });
-  expect(connectionsOf(network()).map(({ a, b }) => `${a.port.name} ${b.port.name}`)).toEqual(['edge-web web-edge']);
+  expect(listPortConnections(network()).map(({ a, b }) => `${a.port.name} ${b.port.name}`)).toEqual([
+    'edge-web web-edge',
+  ]);
   expect(network().routers[0]?.ports[0]?.gateways).toEqual([
     { chassis: 'node-2', node: 'node-2', runs: true, priority: 9, bfd: 'up' },
     { chassis: 'gone', node: null, runs: false, priority: 5, bfd: null },
@@ -83,9 +85,14 @@ test('a port is only up while its node runs and the Southbound responds', () => 
 test('a trace ends at a tunnel that is down', () => {
   const output =
     'ingress(dp="1", inport="a")\negress(dp="1", inport="a", outport="b")\n    /* output to "b", type "" */';
-  const probe = probeOf(network(), { from: 'a', to: '10.1.0.11', protocol: 'icmp' });
+  const probe = buildTraceProbe(network(), { from: 'a', to: '10.1.0.11', protocol: 'icmp' });
   const end = (state: 'up' | 'down') =>
-    hopsOf(network(), [{ from: 'node-1', to: 'node-2', type: 'geneve', state }], probe, readTrace(output)).at(-1);
+    buildTraceHops(
+      network(),
+      [{ from: 'node-1', to: 'node-2', type: 'geneve', state }],
+      probe,
+      parseOvnTrace(output),
+    ).at(-1);
   expect(end('up')).toMatchObject({ name: 'b', state: 'passed' });
   expect(end('down')).toMatchObject({ state: 'dropped', text: 'The tunnel between node-1 and node-2 is down' });
 });
@@ -99,5 +106,5 @@ test.each([
   [{ to: 'fd00::1' }, 'no addresses of the same IP version'],
   [{ protocol: 'tcp' as const }, 'TCP needs a port.'],
 ])('a trace refuses %j', (asked, message) => {
-  expect(() => probeOf(network(), { from: 'a', to: 'b', protocol: 'icmp', ...asked })).toThrow(message);
+  expect(() => buildTraceProbe(network(), { from: 'a', to: 'b', protocol: 'icmp', ...asked })).toThrow(message);
 });

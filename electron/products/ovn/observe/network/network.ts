@@ -1,10 +1,17 @@
 import { compareNames } from '../../../../../shared/text/name-order.ts';
 import type { LogicalNetwork, NetworkSource } from '../../../../../shared/network/network.ts';
-import { integer, references, stringMap, strings, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
-import { aliasOf } from './aliases.ts';
-import type { NetworkPlaces } from './places.ts';
+import {
+  readIntegerColumn,
+  readUuidColumn,
+  readMapColumn,
+  readStringsColumn,
+  readStringColumn,
+  type OvsdbTables,
+} from '../../../../../shared/ovsdb/rows.ts';
+import { readRowAlias } from './aliases.ts';
+import type { SouthboundIndex } from './southbound-index.ts';
 import { readRouters } from './routers.ts';
-import { byName, byPriority, referred } from './rows.ts';
+import { sortRowsByName, sortRowsByPriority, resolveReferences } from './rows.ts';
 import { readSwitches } from './switches.ts';
 
 /**
@@ -13,24 +20,25 @@ import { readSwitches } from './switches.ts';
  * @param southboundIndex says on which chassis each port is bound
  */
 export function readNetwork(
-  tables: Tables,
-  southboundIndex: NetworkPlaces,
+  tables: OvsdbTables,
+  southboundIndex: SouthboundIndex,
   sources: { readonly northbound: NetworkSource; readonly southbound: NetworkSource },
 ): LogicalNetwork {
-  const rows = (table: string) => [...tables.table(table)].map(([id, row]) => ({ id, name: text(row['name']), row }));
+  const rows = (table: string) =>
+    [...tables.table(table)].map(([id, row]) => ({ id, name: readStringColumn(row['name']), row }));
   const routers = readRouters(tables, southboundIndex);
-  const acls = byPriority(
+  const acls = sortRowsByPriority(
     rows('ACL').map(({ id, name, row }) => ({
       id,
       name,
-      direction: text(row['direction']),
-      priority: integer(row['priority']),
-      tier: integer(row['tier']),
+      direction: readStringColumn(row['direction']),
+      priority: readIntegerColumn(row['priority']),
+      tier: readIntegerColumn(row['tier']),
       afterLb:
-        text(row['direction']) === 'from-lport' &&
-        stringMap(row['options']).get('apply-after-lb')?.toLowerCase() === 'true',
-      match: text(row['match']),
-      action: text(row['action']),
+        readStringColumn(row['direction']) === 'from-lport' &&
+        readMapColumn(row['options']).get('apply-after-lb')?.toLowerCase() === 'true',
+      match: readStringColumn(row['match']),
+      action: readStringColumn(row['action']),
     })),
   );
   return {
@@ -41,27 +49,27 @@ export function readNetwork(
       acls,
     }),
     routers,
-    portGroups: byName(
+    portGroups: sortRowsByName(
       rows('Port_Group').map(({ id, name, row }) => ({
         id,
         name,
-        ports: referred(tables, 'Logical_Switch_Port', row['ports'])
-          .map(([, port]) => text(port['name']))
+        ports: resolveReferences(tables, 'Logical_Switch_Port', row['ports'])
+          .map(([, port]) => readStringColumn(port['name']))
           .toSorted(compareNames),
-        acls: references(row['acls']).toSorted(),
+        acls: readUuidColumn(row['acls']).toSorted(),
       })),
     ),
-    addressSets: byName(
-      rows('Address_Set').map(({ id, name, row }) => ({ id, name, addresses: strings(row['addresses']) })),
+    addressSets: sortRowsByName(
+      rows('Address_Set').map(({ id, name, row }) => ({ id, name, addresses: readStringsColumn(row['addresses']) })),
     ),
     acls,
-    loadBalancers: byName(
+    loadBalancers: sortRowsByName(
       rows('Load_Balancer').map(({ id, name, row }) => ({
         id,
         name,
-        ...aliasOf('Load_Balancer', row),
-        protocol: text(row['protocol']) || 'tcp',
-        vips: [...stringMap(row['vips'])]
+        ...readRowAlias('Load_Balancer', row),
+        protocol: readStringColumn(row['protocol']) || 'tcp',
+        vips: [...readMapColumn(row['vips'])]
           .map(([vip, backends]) => ({ vip, backends: backends.split(/[\s,]+/).filter((one) => one !== '') }))
           .toSorted((a, b) => compareNames(a.vip, b.vip)),
       })),

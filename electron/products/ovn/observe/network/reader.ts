@@ -1,10 +1,10 @@
 import type { LogicalView } from '../../../../../shared/model/logical-view.ts';
 import type { LogicalNetwork, NetworkSource } from '../../../../../shared/network/network.ts';
-import { backlogOf, laggingChassis, northdVersionOf } from '../northd/backlog.ts';
-import { NetworkPlaces, type NodeFacts } from './places.ts';
+import { findNorthdBacklog, findLaggingChassis, readNorthdVersion } from '../northd/backlog.ts';
+import { SouthboundIndex, type ChassisNodeFacts } from './southbound-index.ts';
 import { readNetwork } from './network.ts';
 import type { TablesWatch } from './tables-watch.ts';
-import { logicalOutline } from './topology.ts';
+import { buildLogicalOutline } from './topology.ts';
 
 /** The contents of one of OVN's databases, and the path of its socket in every node. */
 interface Contents {
@@ -15,8 +15,8 @@ interface Contents {
 /** Everything that is derived from the rows of the Northbound and the Southbound. */
 interface DerivedNetwork {
   readonly network: LogicalNetwork;
-  readonly backlog: ReturnType<typeof backlogOf>;
-  readonly lags: ReturnType<typeof laggingChassis>;
+  readonly backlog: ReturnType<typeof findNorthdBacklog>;
+  readonly lags: ReturnType<typeof findLaggingChassis>;
   readonly northdVersion: string | null;
 }
 
@@ -31,7 +31,7 @@ export class NetworkReader {
   constructor(
     private readonly nb: Contents,
     private readonly sb: Contents,
-    private readonly facts: NodeFacts,
+    private readonly facts: ChassisNodeFacts,
   ) {}
 
   /**
@@ -46,16 +46,18 @@ export class NetworkReader {
       JSON.stringify([sources, nodes.map((node) => [node, facts.runs(node), facts.bfdOf(node)])]),
     ];
     if (this.#last === null || inputs.some((input, index) => input !== this.#inputs[index])) {
-      const southboundIndex = new NetworkPlaces(sb.watch.tables, facts);
+      const southboundIndex = new SouthboundIndex(sb.watch.tables, facts);
       this.#inputs = inputs;
       const network = readNetwork(nb.watch.tables, southboundIndex, sources);
       this.#last = {
-        outline: { ...logicalOutline(nb.watch.tables, southboundIndex), ...summariseGateways(network) },
+        outline: { ...buildLogicalOutline(nb.watch.tables, southboundIndex), ...summariseGateways(network) },
         network,
         backlog:
-          sources.northbound.answers && sources.southbound.answers ? backlogOf(nb.watch.tables, sb.watch.tables) : null,
-        lags: laggingChassis(sb.watch.tables),
-        northdVersion: northdVersionOf(sb.watch.tables),
+          sources.northbound.answers && sources.southbound.answers
+            ? findNorthdBacklog(nb.watch.tables, sb.watch.tables)
+            : null,
+        lags: findLaggingChassis(sb.watch.tables),
+        northdVersion: readNorthdVersion(sb.watch.tables),
       };
     }
     const { outline, ...reading } = this.#last;

@@ -1,75 +1,89 @@
 import { compareNames } from '../../../../../shared/text/name-order.ts';
 import type { LogicalRouter, Route, RouterPort } from '../../../../../shared/network/network.ts';
-import { flag, integer, stringMap, strings, text, type Row, type Tables } from '../../../../../shared/ovsdb/rows.ts';
-import { subnetOf } from '../../../../lib/ip.ts';
-import { aliasOf } from './aliases.ts';
-import type { NetworkPlaces } from './places.ts';
-import { byName, byPriority, loadBalancersOf, referred } from './rows.ts';
+import {
+  readBooleanColumn,
+  readIntegerColumn,
+  readMapColumn,
+  readStringsColumn,
+  readStringColumn,
+  type OvsdbRow,
+  type OvsdbTables,
+} from '../../../../../shared/ovsdb/rows.ts';
+import { getSubnet } from '../../../../lib/ip.ts';
+import { readRowAlias } from './aliases.ts';
+import type { SouthboundIndex } from './southbound-index.ts';
+import { sortRowsByName, sortRowsByPriority, listLoadBalancerIds, resolveReferences } from './rows.ts';
 
 /** Converts the Northbound's logical routers, with their ports, routes, policies and NAT rules, sorted by name. */
-export function readRouters(northbound: Tables, southboundIndex: NetworkPlaces): readonly LogicalRouter[] {
-  return byName(
+export function readRouters(northbound: OvsdbTables, southboundIndex: SouthboundIndex): readonly LogicalRouter[] {
+  return sortRowsByName(
     [...northbound.table('Logical_Router')].map(([id, row]): LogicalRouter => {
-      const rows = (table: string, column: string) => referred(northbound, table, row[column]);
-      const ports = byName(
+      const rows = (table: string, column: string) => resolveReferences(northbound, table, row[column]);
+      const ports = sortRowsByName(
         rows('Logical_Router_Port', 'ports').map((port) => readPort(port, northbound, southboundIndex)),
       );
-      const chassis = stringMap(row['options']).get('chassis');
+      const chassis = readMapColumn(row['options']).get('chassis');
       const routes = rows('Logical_Router_Static_Route', 'static_routes').map(readRoute);
       const policies = rows('Logical_Router_Policy', 'policies').map(([uuid, policy]) => ({
         id: uuid,
-        priority: integer(policy['priority']),
-        match: text(policy['match']),
-        action: text(policy['action']),
-        nextHops: [...strings(policy['nexthop']), ...strings(policy['nexthops'])],
+        priority: readIntegerColumn(policy['priority']),
+        match: readStringColumn(policy['match']),
+        action: readStringColumn(policy['action']),
+        nextHops: [...readStringsColumn(policy['nexthop']), ...readStringsColumn(policy['nexthops'])],
       }));
       const nat = rows('NAT', 'nat').map(([uuid, rule]) => ({
         id: uuid,
-        type: text(rule['type']),
-        logicalIp: text(rule['logical_ip']),
-        externalIp: text(rule['external_ip']),
-        logicalPort: text(rule['logical_port']) || null,
+        type: readStringColumn(rule['type']),
+        logicalIp: readStringColumn(rule['logical_ip']),
+        externalIp: readStringColumn(rule['external_ip']),
+        logicalPort: readStringColumn(rule['logical_port']) || null,
       }));
       return {
         id,
-        name: text(row['name']),
-        ...aliasOf('Logical_Router', row),
-        enabled: flag(row['enabled']) !== false,
-        pinnedTo: chassis === undefined ? null : southboundIndex.named(chassis),
+        name: readStringColumn(row['name']),
+        ...readRowAlias('Logical_Router', row),
+        enabled: readBooleanColumn(row['enabled']) !== false,
+        pinnedTo: chassis === undefined ? null : southboundIndex.locateChassis(chassis),
         ports,
         routes: [...ports.flatMap(connectedRoutes), ...routes.toSorted((a, b) => compareNames(a.prefix, b.prefix))],
-        policies: byPriority(policies),
+        policies: sortRowsByPriority(policies),
         nat: nat.toSorted((a, b) => compareNames(`${a.type} ${a.logicalIp}`, `${b.type} ${b.logicalIp}`)),
-        loadBalancers: loadBalancersOf(northbound, row),
+        loadBalancers: listLoadBalancerIds(northbound, row),
       };
     }),
   );
 }
 
-function readPort([id, row]: readonly [string, Row], northbound: Tables, southboundIndex: NetworkPlaces): RouterPort {
-  const name = text(row['name']);
+function readPort(
+  [id, row]: readonly [string, OvsdbRow],
+  northbound: OvsdbTables,
+  southboundIndex: SouthboundIndex,
+): RouterPort {
+  const name = readStringColumn(row['name']);
   // If a port has an HA chassis group, ovn-northd ignores its `gateway_chassis`.
-  const [group] = referred(northbound, 'HA_Chassis_Group', row['ha_chassis_group']);
+  const [group] = resolveReferences(northbound, 'HA_Chassis_Group', row['ha_chassis_group']);
   const chassis =
     group === undefined
-      ? referred(northbound, 'Gateway_Chassis', row['gateway_chassis'])
-      : referred(northbound, 'HA_Chassis', group[1]['ha_chassis']);
+      ? resolveReferences(northbound, 'Gateway_Chassis', row['gateway_chassis'])
+      : resolveReferences(northbound, 'HA_Chassis', group[1]['ha_chassis']);
   return {
     id,
     name,
-    enabled: flag(row['enabled']) !== false,
-    mac: text(row['mac']),
-    networks: strings(row['networks']),
-    peer: text(row['peer']) || null,
+    enabled: readBooleanColumn(row['enabled']) !== false,
+    mac: readStringColumn(row['mac']),
+    networks: readStringsColumn(row['networks']),
+    peer: readStringColumn(row['peer']) || null,
     gateways: chassis
-      .map(([, one]) => southboundIndex.gateway(text(one['chassis_name']), integer(one['priority'])))
+      .map(([, one]) =>
+        southboundIndex.gateway(readStringColumn(one['chassis_name']), readIntegerColumn(one['priority'])),
+      )
       .toSorted((a, b) => b.priority - a.priority || compareNames(a.chassis, b.chassis)),
     activeOn: southboundIndex.binding(`cr-${name}`)?.place ?? null,
   };
 }
 
 function connectedRoutes({ id, name, networks }: RouterPort): readonly Route[] {
-  const subnets = networks.map(subnetOf).filter((subnet) => subnet !== null);
+  const subnets = networks.map(getSubnet).filter((subnet) => subnet !== null);
   return subnets.map((prefix) => ({
     id,
     kind: 'connected',
@@ -81,14 +95,14 @@ function connectedRoutes({ id, name, networks }: RouterPort): readonly Route[] {
   }));
 }
 
-function readRoute([id, row]: readonly [string, Row]): Route {
+function readRoute([id, row]: readonly [string, OvsdbRow]): Route {
   return {
     id,
     kind: 'static',
-    prefix: text(row['ip_prefix']),
-    nextHop: text(row['nexthop']) || null,
-    port: text(row['output_port']) || null,
-    bySource: text(row['policy']) === 'src-ip',
-    table: text(row['route_table']),
+    prefix: readStringColumn(row['ip_prefix']),
+    nextHop: readStringColumn(row['nexthop']) || null,
+    port: readStringColumn(row['output_port']) || null,
+    bySource: readStringColumn(row['policy']) === 'src-ip',
+    table: readStringColumn(row['route_table']),
   };
 }

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
-import { Monitors } from '../ovsdb/monitors.ts';
+import { OvsdbMonitors } from '../ovsdb/monitors.ts';
 import { TablesWatch } from './tables-watch.ts';
 
 test('loads the contents again when a conversion has ended the monitor', async () => {
@@ -10,7 +10,7 @@ test('loads the contents again when a conversion has ended the monitor', async (
     onNotify: (listener: typeof notify) => (notify = listener),
     call: () => Promise.resolve({ Chassis: { one: { initial: { name } } } }),
   };
-  const monitors = new Monitors(session as unknown as JsonRpcSession);
+  const monitors = new OvsdbMonitors(session as unknown as JsonRpcSession);
   const sources = [{ node: 'node-1', answers: true, lastAnswerAt: 1, monitors, rank: 2 } as const];
   const watch: TablesWatch = new TablesWatch('OVN_Southbound', { Chassis: {} }, () => watch.choose(sources));
   const shown = () => watch.tables.table('Chassis').get('one')?.['name'];

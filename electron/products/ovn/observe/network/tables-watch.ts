@@ -1,7 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Millis, Observed } from '../../../../../shared/model/observed.ts';
-import { Tables } from '../../../../../shared/ovsdb/rows.ts';
-import type { Monitors, TableRequests } from '../ovsdb/monitors.ts';
+import { OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
+import type { OvsdbMonitors, TableRequests } from '../ovsdb/monitors.ts';
 
 const monitorTimeoutMs = 10_000;
 
@@ -11,7 +11,7 @@ export interface ContentSource {
   readonly answers: boolean;
   readonly lastAnswerAt: Millis | null;
   /** The monitors of its connection, or null while it does not respond. */
-  readonly monitors: Monitors | null;
+  readonly monitors: OvsdbMonitors | null;
   /**
    * How current its contents are. 2: it is the leader or the active server. 1: it is in sync with that server. 0: it
    * may be stale.
@@ -25,9 +25,9 @@ export interface ContentSource {
  * then reports no response. The node only changes if necessary.
  */
 export class TablesWatch {
-  #tables = new Tables();
+  #tables = new OvsdbTables();
   #source: ContentSource | null = null;
-  #monitors: Monitors | null = null;
+  #monitors: OvsdbMonitors | null = null;
   #loaded = false;
   #observedAt: Millis | null = null;
 
@@ -37,7 +37,7 @@ export class TablesWatch {
     private readonly onChange: () => void,
   ) {}
 
-  get tables(): Tables {
+  get tables(): OvsdbTables {
     return this.#tables;
   }
 

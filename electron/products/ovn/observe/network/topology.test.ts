@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { Tables } from '../../../../../shared/ovsdb/rows.ts';
-import { readMembers } from '../../microovn/observe/members-watch.ts';
-import { NetworkPlaces } from './places.ts';
-import { logicalOutline } from './topology.ts';
+import { OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
+import { readMicroovnMembers } from '../../microovn/observe/members-watch.ts';
+import { SouthboundIndex } from './southbound-index.ts';
+import { buildLogicalOutline } from './topology.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };
-const tables = (contents: Record<string, Record<string, object>>): Tables => {
-  const result = new Tables();
+const tables = (contents: Record<string, Record<string, object>>): OvsdbTables => {
+  const result = new OvsdbTables();
   for (const [table, rows] of Object.entries(contents))
     for (const [id, initial] of Object.entries(rows))
       result.apply({ [table]: { [id]: { initial: initial as Record<string, string> } } });
@@ -46,7 +46,7 @@ test('logicalOutline binds ports to the nodes of their chassis', () => {
   });
   const nodeOf = ({ hostname }: { hostname: string }) => (hostname === 'node-1' ? 'node-1' : null);
   const outline = (runs: boolean) =>
-    logicalOutline(northbound, new NetworkPlaces(southbound, { nodeOf, runs: () => runs, bfdOf: () => null }));
+    buildLogicalOutline(northbound, new SouthboundIndex(southbound, { nodeOf, runs: () => runs, bfdOf: () => null }));
   expect(outline(false).ports.find(({ name }) => name === 'vm1')).toMatchObject({ node: 'node-1', up: false });
   expect(outline(true)).toEqual({
     switches: [{ name: 'demo', ports: 2 }],
@@ -81,7 +81,7 @@ test('readMembers returns roles and statuses as the product prints them', () => 
       m: { name: 'node-1', address: '172.28.31.11:6686', role: 'stand-by', services: ['set', ['switch', 'central']] },
     },
   });
-  expect(readMembers(member, observed, (name) => (name === 'node-1' ? 'ONLINE' : null))).toEqual([
+  expect(readMicroovnMembers(member, observed, (name) => (name === 'node-1' ? 'ONLINE' : null))).toEqual([
     {
       member: { ...observed, name: 'node-1', address: '172.28.31.11:6686', role: 'stand-by', status: 'ONLINE' },
       services: ['central', 'switch'],

@@ -1,15 +1,26 @@
 import { compareNames } from '../../../../../shared/text/name-order.ts';
 import type { LogicalPortView, LogicalView } from '../../../../../shared/model/logical-view.ts';
-import { flag, references, stringMap, strings, text, type Row, type Tables } from '../../../../../shared/ovsdb/rows.ts';
-import { aliasOf } from './aliases.ts';
-import type { NetworkPlaces } from './places.ts';
-import { referred } from './rows.ts';
+import {
+  readBooleanColumn,
+  readUuidColumn,
+  readMapColumn,
+  readStringsColumn,
+  readStringColumn,
+  type OvsdbRow,
+  type OvsdbTables,
+} from '../../../../../shared/ovsdb/rows.ts';
+import { readRowAlias } from './aliases.ts';
+import type { SouthboundIndex } from './southbound-index.ts';
+import { resolveReferences } from './rows.ts';
 
 /**
  * Builds the summary of the logical network that is part of a lab's view: switches, routers, ports and chassis, each
  * sorted by name.
  */
-export function logicalOutline(northbound: Tables, southboundIndex: NetworkPlaces): Omit<LogicalView, 'nb' | 'sb'> {
+export function buildLogicalOutline(
+  northbound: OvsdbTables,
+  southboundIndex: SouthboundIndex,
+): Omit<LogicalView, 'nb' | 'sb'> {
   const switches = [...northbound.table('Logical_Switch').values()];
   const routers = [...northbound.table('Logical_Router').values()];
   const ports = [
@@ -17,45 +28,50 @@ export function logicalOutline(northbound: Tables, southboundIndex: NetworkPlace
     ...routers.flatMap((parent) => listPorts(parent, northbound, 'Logical_Router_Port', southboundIndex)),
   ];
   return {
-    switches: byName(switches.map((row) => ({ ...summariseParent(row), ...aliasOf('Logical_Switch', row) }))),
-    routers: byName(routers.map((row) => ({ ...summariseParent(row), ...aliasOf('Logical_Router', row) }))),
+    switches: byName(switches.map((row) => ({ ...summariseParent(row), ...readRowAlias('Logical_Switch', row) }))),
+    routers: byName(routers.map((row) => ({ ...summariseParent(row), ...readRowAlias('Logical_Router', row) }))),
     ports: byName(ports),
     chassis: byName(southboundIndex.chassis),
   };
 }
 
-function summariseParent(row: Row): { name: string; ports: number } {
-  return { name: text(row['name']), ports: references(row['ports']).length };
+function summariseParent(row: OvsdbRow): { name: string; ports: number } {
+  return { name: readStringColumn(row['name']), ports: readUuidColumn(row['ports']).length };
 }
 
 function listPorts(
-  parent: Row,
-  northbound: Tables,
+  parent: OvsdbRow,
+  northbound: OvsdbTables,
   table: 'Logical_Switch_Port' | 'Logical_Router_Port',
-  southboundIndex: NetworkPlaces,
+  southboundIndex: SouthboundIndex,
 ): readonly LogicalPortView[] {
-  return referred(northbound, table, parent['ports']).map(([, row]) => {
-    const name = text(row['name']);
+  return resolveReferences(northbound, table, parent['ports']).map(([, row]) => {
+    const name = readStringColumn(row['name']);
     const { place = null, up: isBoundUp = null } = southboundIndex.binding(name) ?? {};
     const isSwitchPort = table === 'Logical_Switch_Port';
     const node = place?.node ?? null;
     // Both databases still report a port as `up` after its node has died, so the node's state takes precedence.
-    const up = node !== null && place?.runs === false ? false : isSwitchPort ? flag(row['up']) : isBoundUp;
-    const addresses = isSwitchPort ? strings(row['addresses']) : [text(row['mac']), ...strings(row['networks'])];
-    const type = isSwitchPort ? text(row['type']) : '';
-    const peer = type === 'router' ? stringMap(row['options']).get('router-port') : undefined;
-    const dynamic = text(row['dynamic_addresses']);
-    const [requestedChassis, childOf] = [stringMap(row['options']).get('requested-chassis'), text(row['parent_name'])];
-    const interfaceVersion = stringMap(row['options']).get('iface-id-ver');
+    const up = node !== null && place?.runs === false ? false : isSwitchPort ? readBooleanColumn(row['up']) : isBoundUp;
+    const addresses = isSwitchPort
+      ? readStringsColumn(row['addresses'])
+      : [readStringColumn(row['mac']), ...readStringsColumn(row['networks'])];
+    const type = isSwitchPort ? readStringColumn(row['type']) : '';
+    const peer = type === 'router' ? readMapColumn(row['options']).get('router-port') : undefined;
+    const dynamic = readStringColumn(row['dynamic_addresses']);
+    const [requestedChassis, childOf] = [
+      readMapColumn(row['options']).get('requested-chassis'),
+      readStringColumn(row['parent_name']),
+    ];
+    const interfaceVersion = readMapColumn(row['options']).get('iface-id-ver');
     const optional = {
-      ...(isSwitchPort && aliasOf(table, row)),
+      ...(isSwitchPort && readRowAlias(table, row)),
       ...(dynamic !== '' && { dynamic }),
       ...(peer !== undefined && { peer }),
       ...(requestedChassis !== undefined && { asksFor: requestedChassis }),
       ...(interfaceVersion !== undefined && { interfaceVersion }),
       ...(childOf !== '' && { childOf }),
     };
-    return { name, parent: text(parent['name']), type, addresses, ...optional, node, up };
+    return { name, parent: readStringColumn(parent['name']), type, addresses, ...optional, node, up };
   });
 }
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { Tables, type Row } from '../../../../../shared/ovsdb/rows.ts';
-import { backlogOf, laggingChassis } from './backlog.ts';
+import { OvsdbTables, type OvsdbRow } from '../../../../../shared/ovsdb/rows.ts';
+import { findNorthdBacklog, findLaggingChassis } from './backlog.ts';
 
-type Contents = Readonly<Record<string, Readonly<Record<string, Row>>>>;
+type Contents = Readonly<Record<string, Readonly<Record<string, OvsdbRow>>>>;
 
-function tablesOf(contents: Contents): Tables {
-  const tables = new Tables();
+function tablesOf(contents: Contents): OvsdbTables {
+  const tables = new OvsdbTables();
   for (const [name, rows] of Object.entries(contents))
     for (const [uuid, initial] of Object.entries(rows)) tables.apply({ [name]: { [uuid]: { initial } } });
   return tables;
@@ -41,10 +41,12 @@ test.each<[Contents, Contents, string | undefined]>([
   [{}, { Port_Binding: {} }, 'the port vm1 is missing there'],
   [{ Logical_Switch_Port: { p: { name: 'up', type: 'router' } } }, {}, undefined],
 ])('what northd has not passed on, with %j and %j', (nb, sb, words) => {
-  expect(backlogOf(tablesOf({ ...northbound, ...nb }), tablesOf({ ...southbound, ...sb }))?.words).toBe(words);
+  expect(findNorthdBacklog(tablesOf({ ...northbound, ...nb }), tablesOf({ ...southbound, ...sb }))?.words).toBe(words);
 });
 
 test('a chassis lags until it has confirmed the last nb_cfg', () => {
   const Chassis_Private = { a: { name: 'node-1', nb_cfg: 3 }, b: { name: 'node-2' } };
-  expect([...laggingChassis(tablesOf({ SB_Global: { g: { nb_cfg: 3 } }, Chassis_Private }))]).toEqual([['node-2', 0]]);
+  expect([...findLaggingChassis(tablesOf({ SB_Global: { g: { nb_cfg: 3 } }, Chassis_Private }))]).toEqual([
+    ['node-2', 0],
+  ]);
 });

@@ -1,21 +1,27 @@
-import { integer, references, stringMap, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
+import {
+  readIntegerColumn,
+  readUuidColumn,
+  readMapColumn,
+  readStringColumn,
+  type OvsdbTables,
+} from '../../../../../shared/ovsdb/rows.ts';
 
 /** A change of the Northbound that ovn-northd has not yet applied to the Southbound. */
-export interface Backlog {
+export interface NorthdBacklog {
   /** Identifies the change. It stays the same for as long as northd makes no progress. */
   readonly key: string;
   /** A description for messages, e.g. `the switch ls1 is missing there`. */
   readonly words: string;
 }
 
-const readGlobalCounter = (tables: Tables, table: string, column: string) =>
-  integer([...tables.table(table).values()][0]?.[column]);
+const readGlobalCounter = (tables: OvsdbTables, table: string, column: string) =>
+  readIntegerColumn([...tables.table(table).values()][0]?.[column]);
 
 /**
  * Finds a change that northd has not applied, by comparing the tables of both databases that are monitored anyway.
  * Returns null if there is none.
  */
-export function backlogOf(northbound: Tables, southbound: Tables): Backlog | null {
+export function findNorthdBacklog(northbound: OvsdbTables, southbound: OvsdbTables): NorthdBacklog | null {
   const requestedSeqno = readGlobalCounter(northbound, 'NB_Global', 'nb_cfg');
   const appliedSeqno = readGlobalCounter(northbound, 'NB_Global', 'sb_cfg');
   // Missing rows take precedence over the counter: northd also raises `sb_cfg` when its commit has failed, which would
@@ -27,27 +33,35 @@ export function backlogOf(northbound: Tables, southbound: Tables): Backlog | nul
   return findMissingRow(northbound, southbound) ?? behind;
 }
 
-function findMissingRow(northbound: Tables, southbound: Tables): Backlog | null {
+function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): NorthdBacklog | null {
   const switches = northbound.table('Logical_Switch');
   const datapaths = new Map(
     [...southbound.table('Datapath_Binding').values()].flatMap((row) => {
-      const ids = stringMap(row['external_ids']);
+      const ids = readMapColumn(row['external_ids']);
       const uuid = ids.get('logical-switch');
       return uuid === undefined ? [] : [[uuid, ids.get('name') ?? uuid] as const];
     }),
   );
   for (const [uuid, name] of datapaths)
     if (!switches.has(uuid)) return { key: `deleted ${uuid}`, words: `the deleted switch ${name} is still there` };
-  const bound = new Set([...southbound.table('Port_Binding').values()].map((row) => text(row['logical_port'])));
-  const routerPorts = new Set([...northbound.table('Logical_Router_Port').values()].map((row) => text(row['name'])));
+  const bound = new Set(
+    [...southbound.table('Port_Binding').values()].map((row) => readStringColumn(row['logical_port'])),
+  );
+  const routerPorts = new Set(
+    [...northbound.table('Logical_Router_Port').values()].map((row) => readStringColumn(row['name'])),
+  );
   for (const [uuid, row] of switches) {
-    if (!datapaths.has(uuid)) return { key: uuid, words: `the switch ${text(row['name'])} is missing there` };
-    for (const id of references(row['ports'])) {
+    if (!datapaths.has(uuid))
+      return { key: uuid, words: `the switch ${readStringColumn(row['name'])} is missing there` };
+    for (const id of readUuidColumn(row['ports'])) {
       const port = northbound.table('Logical_Switch_Port').get(id);
-      const name = text(port?.['name']);
+      const name = readStringColumn(port?.['name']);
       // northd deliberately skips a port whose name is taken, and may skip one with a type or a parent whose
       // counterpart is missing. So only plain ports are checked.
-      const isPlain = text(port?.['type']) === '' && text(port?.['parent_name']) === '' && !routerPorts.has(name);
+      const isPlain =
+        readStringColumn(port?.['type']) === '' &&
+        readStringColumn(port?.['parent_name']) === '' &&
+        !routerPorts.has(name);
       if (port !== undefined && isPlain && !bound.has(name))
         return { key: id, words: `the port ${name} is missing there` };
     }
@@ -59,15 +73,15 @@ function findMissingRow(northbound: Tables, southbound: Tables): Backlog | null 
  * Finds the chassis that have not confirmed the latest `nb_cfg`. Returns the value that each has confirmed, by chassis
  * name.
  */
-export function laggingChassis(southbound: Tables): ReadonlyMap<string, number> {
+export function findLaggingChassis(southbound: OvsdbTables): ReadonlyMap<string, number> {
   const latestSeqno = readGlobalCounter(southbound, 'SB_Global', 'nb_cfg');
   return new Map(
     [...southbound.table('Chassis_Private').values()]
-      .map((row) => [text(row['name']), integer(row['nb_cfg'])] as const)
+      .map((row) => [readStringColumn(row['name']), readIntegerColumn(row['nb_cfg'])] as const)
       .filter(([, confirmed]) => confirmed < latestSeqno),
   );
 }
 
 /** Returns the version that the active northd has announced to the chassis, or null if there is none. */
-export const northdVersionOf = (southbound: Tables): string | null =>
-  stringMap([...southbound.table('SB_Global').values()][0]?.['options']).get('northd_internal_version') ?? null;
+export const readNorthdVersion = (southbound: OvsdbTables): string | null =>
+  readMapColumn([...southbound.table('SB_Global').values()][0]?.['options']).get('northd_internal_version') ?? null;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { cluster } from '../../../../../test/fakes/shared/replicas.ts';
-import { delaysSince } from '../../../../../test/fakes/products/fault-delays.ts';
-import { judgeNorthd, type NorthdFacts, type NorthdPicture } from './judge.ts';
+import { createManualFaultDelays } from '../../../../../test/fakes/products/fault-delays.ts';
+import { judgeNorthd, type NorthdFacts, type NorthdInputs } from './judge.ts';
 import type { NorthdStatus } from './source.ts';
-import { northdWarnings } from './warnings.ts';
+import { listNorthdWarnings } from './warnings.ts';
 
 const openedAt = 1_000_000;
 const running = (role: NorthdStatus['role'], sb = true): Partial<NorthdFacts> => ({
@@ -15,17 +15,24 @@ const all = ['node-1', 'node-2', 'node-3'];
 const quote = { node: 'node-1', text: 'the line' };
 
 /** The result for a watched lab that has been like this for some seconds. */
-function after(seconds: number, each: readonly Partial<NorthdFacts>[], more: Partial<NorthdPicture> = {}) {
-  const usual = { since: 0, timeoutFactor: 1, state: null, hasRun: true, isMeant: true, reaches: { nb: all, sb: all } };
+function after(seconds: number, each: readonly Partial<NorthdFacts>[], more: Partial<NorthdInputs> = {}) {
+  const usual = {
+    since: 0,
+    timeoutFactor: 1,
+    state: null,
+    hasRun: true,
+    isExpected: true,
+    reaches: { nb: all, sb: all },
+  };
   const instances = each.map((one, at) => ({ ...usual, node: `node-${at + 1}`, ...one }));
   const nb = cluster(['up', 'up', 'up']);
   const picture = { instances, databases: { nb, sb: { ...nb, short: 'OVN SB' } }, backlog: null, ...more };
-  const delays = delaysSince(openedAt);
+  const delays = createManualFaultDelays(openedAt);
   const at = (second: number) => delays.round(openedAt + second * 1000, (isDue) => judgeNorthd(picture, isDue));
   for (let second = 60; second < 60 + seconds; second++) at(second);
   const judged = at(60 + seconds);
   const setup = { run: '/run', log: '', startedBy: 'runit' } as const;
-  return { ...judged, warnings: northdWarnings(judged, { lab: 'a', setup, find: () => quote }) };
+  return { ...judged, warnings: listNorthdWarnings(judged, { lab: 'a', setup, find: () => quote }) };
 }
 
 test('standbys count, because they take over', () => {
@@ -54,7 +61,7 @@ test('one that is about to start is neither promised nor reported', () => {
 });
 
 test('a node on which the recipe runs none needs none', () => {
-  expect(after(60, [active, { ...stopped, isMeant: false }]).warnings).toEqual([]);
+  expect(after(60, [active, { ...stopped, isExpected: false }]).warnings).toEqual([]);
 });
 
 test('a lost connection only counts if it lasts, and while the databases work', () => {

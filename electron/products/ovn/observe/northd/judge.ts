@@ -1,11 +1,11 @@
 import { hasVotes, type DatabaseView } from '../../../../../shared/model/database.ts';
-import type { NeededPart, Prediction } from '../../../../../shared/model/dependencies.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import { silenceWords } from '../daemons/daemon-advice.ts';
-import type { Silence } from '../daemons/daemon-link.ts';
+import type { NeededPart, FailoverPrediction } from '../../../../../shared/model/dependencies.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
+import { unresponsiveReasonTexts } from '../daemons/daemon-advice.ts';
+import type { UnresponsiveReason } from '../daemons/daemon-link.ts';
 import type { IsDue, TimedNode } from '../daemons/delays.ts';
-import type { Backlog } from './backlog.ts';
+import type { NorthdBacklog } from './backlog.ts';
 import type { NorthdStatus } from './source.ts';
 
 const ids = ['nb', 'sb'] as const;
@@ -14,21 +14,21 @@ const ids = ['nb', 'sb'] as const;
 export interface NorthdFacts extends TimedNode {
   readonly node: string;
   /** Its status, or the reason why it does not respond. Null before the initial poll. */
-  readonly state: NorthdStatus | Silence | null;
+  readonly state: NorthdStatus | UnresponsiveReason | null;
   /** Whether it is known to have run on this node (see `DaemonLink.hasRun`). */
   readonly hasRun: boolean;
   /** Whether the recipe runs a northd on this node. */
-  readonly isMeant: boolean;
+  readonly isExpected: boolean;
   /** For each database, the nodes whose servers its remotes name. Null while that is unknown. */
   readonly reaches: Readonly<Record<'nb' | 'sb', readonly string[] | null>>;
 }
 
 /** Everything from which the health of ovn-northd in a lab is judged. */
-export interface NorthdPicture {
+export interface NorthdInputs {
   readonly instances: readonly NorthdFacts[];
   readonly databases: Readonly<Record<'nb' | 'sb', DatabaseView>>;
   /** A change that northd has not applied. Null if there is none, or the contents of a database are unknown. */
-  readonly backlog: Backlog | null;
+  readonly backlog: NorthdBacklog | null;
 }
 
 /**
@@ -36,9 +36,9 @@ export interface NorthdPicture {
  * active, but does not apply changes.
  */
 export type NorthdFault =
-  | { readonly is: Silence | 'paused' }
+  | { readonly is: UnresponsiveReason | 'paused' }
   | { readonly is: 'misdirected' | 'disconnected'; readonly from: 'nb' | 'sb' }
-  | { readonly is: 'stuck'; readonly backlog: Backlog };
+  | { readonly is: 'stuck'; readonly backlog: NorthdBacklog };
 
 export interface FaultyNorthd {
   readonly node: string;
@@ -51,7 +51,7 @@ export interface FaultyNorthd {
 export interface NorthdJudgement {
   readonly part: NeededPart;
   /** The node losses after which no northd would reach a database. */
-  readonly predictions: readonly Prediction[];
+  readonly predictions: readonly FailoverPrediction[];
   readonly faulty: readonly FaultyNorthd[];
   /** The nodes of the standbys, if none of them has got the Southbound lock for a long time. */
   readonly waiting: readonly string[];
@@ -61,12 +61,12 @@ export interface NorthdJudgement {
  * Determines on which nodes ovn-northd works or could take over, and why it does not on the others.
  * @param isDue debounces a fault: it tells whether the fault has persisted long enough to be reported
  */
-export function judgeNorthd(inputs: NorthdPicture, isDue: IsDue): NorthdJudgement {
+export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement {
   const { instances, databases } = inputs;
   // While clients cannot use a database, neither can northd. That outage has its own warning, so connection faults are
   // not reported.
   const canConnect = ids.every(
-    (id) => quorumOf(databases[id]).state === 'quorum' && databases[id].outage === undefined,
+    (id) => getQuorum(databases[id]).state === 'quorum' && databases[id].outage === undefined,
   );
   const working: NorthdFacts[] = [];
   const faulty: FaultyNorthd[] = [];
@@ -74,11 +74,11 @@ export function judgeNorthd(inputs: NorthdPicture, isDue: IsDue): NorthdJudgemen
   let isUndecided = false;
   let isSettled = canConnect;
   for (const one of instances) {
-    const { node, state, isMeant, hasRun } = one;
+    const { node, state, isExpected, hasRun } = one;
     const fault = state === null ? null : findFault(one, state, inputs, canConnect);
-    if (state === null) isUndecided ||= isMeant;
+    if (state === null) isUndecided ||= isExpected;
     else if (fault === null) working.push(one);
-    else if (fault.is === 'stopped' && !isMeant) continue;
+    else if (fault.is === 'stopped' && !isExpected) continue;
     else if (isDue(`${node} ${getDebounceKey(fault)}`, getDebounceKind(fault, hasRun), [one], fault.is === 'stuck'))
       faulty.push({ node, fault, words: describeFault(fault, databases) });
     else {
@@ -96,7 +96,7 @@ export function judgeNorthd(inputs: NorthdPicture, isDue: IsDue): NorthdJudgemen
     hasNoActive && (faulty.some(({ fault }) => fault.is === 'stuck') || isDue('lock', 'stalled', standbys));
   const nodes = isBlocked ? [] : working.map(({ node }) => node);
   const why = describeAllFaults(faulty) || (isBlocked ? 'no ovn-northd is active' : '');
-  const expectedCount = instances.filter(({ isMeant }) => isMeant).length;
+  const expectedCount = instances.filter(({ isExpected }) => isExpected).length;
   return {
     part: {
       name: 'northd',
@@ -121,14 +121,14 @@ export function judgeNorthd(inputs: NorthdPicture, isDue: IsDue): NorthdJudgemen
  */
 function findFault(
   { reaches }: NorthdFacts,
-  state: NorthdStatus | Silence,
-  { databases, backlog }: NorthdPicture,
+  state: NorthdStatus | UnresponsiveReason,
+  { databases, backlog }: NorthdInputs,
   canConnect: boolean,
 ): NorthdFault | null {
   if (typeof state === 'string') return { is: state };
   if (state.role === 'paused') return { is: 'paused' };
   if (!canConnect) return null;
-  const wrong = ids.find((id) => reaches[id]?.includes(quorumOf(databases[id]).leader ?? '') === false);
+  const wrong = ids.find((id) => reaches[id]?.includes(getQuorum(databases[id]).leader ?? '') === false);
   if (wrong !== undefined) return { is: 'misdirected', from: wrong };
   const lost = ids.find((id) => !state.connected[id]);
   if (lost !== undefined) return { is: 'disconnected', from: lost };
@@ -151,12 +151,12 @@ function getDebounceKind({ is }: NorthdFault, hasRun: boolean): Parameters<IsDue
   return is === 'failing' ? 'absent' : is === 'silent' ? 'busy' : 'slow';
 }
 
-function describeFault(fault: NorthdFault, databases: NorthdPicture['databases']): string {
+function describeFault(fault: NorthdFault, databases: NorthdInputs['databases']): string {
   switch (fault.is) {
     case 'paused':
       return 'is paused';
     case 'misdirected':
-      return `lacks the address of the server that takes the writes of ${databases[fault.from].short}`;
+      return `lacks the address of the server that accepts the writes of ${databases[fault.from].short}`;
     case 'disconnected':
       return `is not connected to ${databases[fault.from].short}`;
     case 'stuck':
@@ -165,7 +165,7 @@ function describeFault(fault: NorthdFault, databases: NorthdPicture['databases']
     case 'failing':
     case 'frozen':
     case 'silent':
-      return silenceWords[fault.is];
+      return unresponsiveReasonTexts[fault.is];
   }
 }
 
@@ -175,7 +175,8 @@ function describeFault(fault: NorthdFault, databases: NorthdPicture['databases']
  */
 function describeAllFaults(faulty: readonly FaultyNorthd[]): string {
   const kinds = [...new Set(faulty.map(({ words }) => words))];
-  const formatNodes = (kind: string) => listed(faulty.filter(({ words }) => words === kind).map(({ node }) => node));
+  const formatNodes = (kind: string) =>
+    formatList(faulty.filter(({ words }) => words === kind).map(({ node }) => node));
   return kinds.map((kind) => `ovn-northd on ${formatNodes(kind)} ${kind}`).join('; ');
 }
 
@@ -185,10 +186,10 @@ function describeAllFaults(faulty: readonly FaultyNorthd[]): string {
  */
 function predictSingleRemoteFailures(
   working: readonly NorthdFacts[],
-  databases: NorthdPicture['databases'],
-): readonly Prediction[] {
+  databases: NorthdInputs['databases'],
+): readonly FailoverPrediction[] {
   if (!hasVotes(databases.nb)) return [];
-  return quorumOf(databases.nb).voting.flatMap((lost) => {
+  return getQuorum(databases.nb).voting.flatMap((lost) => {
     const knowsOther = ({ node, reaches }: NorthdFacts) =>
       node !== lost && ids.every((id) => reaches[id]?.some((server) => server !== lost) !== false);
     return working.some(knowsOther) ? [] : [{ without: [lost], fails: `ovn-northd only has the address of ${lost}` }];
@@ -200,14 +201,14 @@ function predictSingleRemoteFailures(
  * requests the Southbound lock, which is granted anew after the loss of its holder or of the Southbound's leader.
  */
 function predictLockTakeovers(
-  { instances, databases }: NorthdPicture,
+  { instances, databases }: NorthdInputs,
   faulty: readonly FaultyNorthd[],
-): readonly Prediction[] {
+): readonly FailoverPrediction[] {
   const inRole = (role: NorthdStatus['role']) =>
     instances.flatMap(({ node, state }) =>
       typeof state === 'object' && state?.role === role && state.connected.sb ? node : [],
     );
-  const losses = new Set([inRole('active'), quorumOf(databases.sb).leader ?? []].flat());
+  const losses = new Set([inRole('active'), getQuorum(databases.sb).leader ?? []].flat());
   return faulty
     .filter(({ node, fault }) => 'from' in fault && fault.from === 'nb' && inRole('standby').includes(node))
     .flatMap(({ node }) => {

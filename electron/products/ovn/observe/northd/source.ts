@@ -1,6 +1,6 @@
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
-import { DaemonLink, type Daemon, type Silence } from '../daemons/daemon-link.ts';
+import { DaemonLink, type OvnDaemon, type UnresponsiveReason } from '../daemons/daemon-link.ts';
 
 /** The status that a running ovn-northd reports. */
 export interface NorthdStatus {
@@ -22,13 +22,13 @@ const startingChecks = 40;
 /** Polls the status of the ovn-northd of one node. */
 export class NorthdSource extends PolledSource {
   /** Its status, or the reason why it does not respond. Null before the initial poll. */
-  state: NorthdStatus | Silence | null = null;
+  state: NorthdStatus | UnresponsiveReason | null = null;
   readonly #link: DaemonLink;
   #checks = 0;
 
   constructor(
     private readonly options: SourceOptions,
-    daemon: Daemon,
+    daemon: OvnDaemon,
   ) {
     super(options.now);
     this.#link = new DaemonLink(options.sockets, daemon, () => void this.poll());
@@ -51,7 +51,7 @@ export class NorthdSource extends PolledSource {
   }
 
   /** Polls at once, because something has happened that can change northd's role. */
-  news(): void {
+  pollNow(): void {
     void this.poll();
   }
 
@@ -60,17 +60,17 @@ export class NorthdSource extends PolledSource {
     this.#link.close();
   }
 
-  protected async ask(): Promise<void> {
-    const responses = await this.#link.ask('status', 'nb-connection-status', 'sb-connection-status');
-    this.state = typeof responses === 'string' ? responses : readStatus(responses, this.#link.words);
+  protected async pollOnce(): Promise<void> {
+    const responses = await this.#link.query('status', 'nb-connection-status', 'sb-connection-status');
+    this.state = typeof responses === 'string' ? responses : parseNorthdStatus(responses, this.#link.argv);
     this.#checks += 1;
   }
 
-  protected asked(): void {
-    if (this.isNews(this.state, this.hasRun, this.version)) this.options.onChange();
+  protected afterPoll(): void {
+    if (this.hasResultChanged(this.state, this.hasRun, this.version)) this.options.onChange();
   }
 
-  protected pause(): number {
+  protected getPollIntervalMs(): number {
     const { state } = this;
     if (typeof state === 'object' && state?.connected.nb === true && state.connected.sb) return pollIntervalMs.healthy;
     if (this.#checks < startingChecks) return pollIntervalMs.starting;
@@ -83,7 +83,7 @@ export class NorthdSource extends PolledSource {
  * `connected`, `not connected`.
  * @param argv its command line
  */
-export function readStatus([status = '', nb, sb]: readonly string[], argv: readonly string[]): NorthdStatus {
+export function parseNorthdStatus([status = '', nb, sb]: readonly string[], argv: readonly string[]): NorthdStatus {
   const parseRemotes = (option: string) => {
     const given = argv.flatMap((word, at) =>
       word === option ? (argv[at + 1] ?? []) : word.startsWith(`${option}=`) ? word.slice(option.length + 1) : [],

@@ -1,11 +1,11 @@
 import type { Warning } from '../../../../../shared/model/warning.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { explain, unknownCause } from '../../../../core/recipes/causes.ts';
-import { remoteKeys, setRemotesLine } from '../../client/probe.ts';
-import { commitLines, connectionLines, silenceAdvice } from '../daemons/daemon-advice.ts';
-import type { Daemon } from '../daemons/daemon-link.ts';
+import { explainError, unknownCause } from '../../../../core/recipes/causes.ts';
+import { remoteKeys, formatSetRemotesCommand } from '../../client/probe.ts';
+import { commitLogPatterns, connectionLogPatterns, adviseUnresponsiveDaemon } from '../daemons/daemon-advice.ts';
+import type { OvnDaemon } from '../daemons/daemon-link.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { FaultyNorthd, NorthdJudgement } from './judge.ts';
 
@@ -24,7 +24,7 @@ export interface NorthdSetup {
   readonly start?: string;
 }
 
-export const northdDaemon = ({ run, startedBy, start }: NorthdSetup): Daemon => ({
+export const northdDaemon = ({ run, startedBy, start }: NorthdSetup): OvnDaemon => ({
   program: 'ovn-northd',
   run,
   ...(startedBy === 'runit' ? { service: 'ovn-northd' } : {}),
@@ -41,13 +41,16 @@ export interface NorthdContext {
    * Returns the addresses of all servers of a database. Set if northd reads them from the settings of Open vSwitch when
    * it starts.
    */
-  readonly rightSetting?: (id: 'nb' | 'sb') => string | null;
+  readonly getCorrectRemotes?: (id: 'nb' | 'sb') => string | null;
 }
 
 const effect = 'Changes in OVN NB do not reach OVN SB.';
 
 /** Returns one warning for each node on which ovn-northd does not work, and one more if no standby takes over. */
-export function northdWarnings({ part, faulty, waiting }: NorthdJudgement, context: NorthdContext): readonly Warning[] {
+export function listNorthdWarnings(
+  { part, faulty, waiting }: NorthdJudgement,
+  context: NorthdContext,
+): readonly Warning[] {
   const isDown = part.nodes.length === 0 && part.asking !== true;
   const isAbsent = isDown && faulty.every(({ fault }) => fault.is === 'stopped');
   const nodeWarnings = faulty.map((one): Warning => {
@@ -63,13 +66,13 @@ export function northdWarnings({ part, faulty, waiting }: NorthdJudgement, conte
     };
   });
   if (waiting.length === 0) return nodeWarnings;
-  const message = `No ovn-northd is active: on ${listed(waiting)} it waits for the lock in OVN SB, which another client holds. ${effect}`;
+  const message = `No ovn-northd is active: on ${formatList(waiting)} it waits for the lock in OVN SB, which another client holds. ${effect}`;
   const holder = faulty.find(({ fault }) => fault.is === 'frozen' || fault.is === 'silent');
   const advice = holder === undefined ? unknownCause() : { fix: `ovn-northd on ${holder.node} may still hold it.` };
   return [...nodeWarnings, { code: 'northd/none-active', message, ...advice, database: 'nb' }];
 }
 
-function suggestRepair({ node, fault }: FaultyNorthd, { lab, setup, find, rightSetting }: NorthdContext): Advice {
+function suggestRepair({ node, fault }: FaultyNorthd, { lab, setup, find, getCorrectRemotes }: NorthdContext): Advice {
   const quote = (patterns: readonly RegExp[]) => find(node, setup.log, patterns);
   const isByUser = setup.startedBy === 'user';
   switch (fault.is) {
@@ -78,22 +81,22 @@ function suggestRepair({ node, fault }: FaultyNorthd, { lab, setup, find, rightS
     case 'misdirected': {
       if (isByUser)
         return advise(lab, 'Start it again with the addresses of the active servers', actionRemedy('start-northd'));
-      const correctRemotes = rightSetting?.(fault.from) ?? null;
+      const correctRemotes = getCorrectRemotes?.(fault.from) ?? null;
       if (correctRemotes === null) return { fix: `Correct its option --ovn${fault.from}-db, and start it again.` };
-      const command = `${setRemotesLine(fault.from, correctRemotes)} && sv term ovn-northd`;
+      const command = `${formatSetRemotesCommand(fault.from, correctRemotes)} && sv term ovn-northd`;
       const lead = `It reads ${remoteKeys[fault.from]} only when it starts. Set that, and restart it`;
       return advise(lab, lead, { do: 'type', node, command });
     }
     case 'disconnected':
-      return explain(quote(excludePort(fault.from === 'nb' ? 6642 : 6641)), []);
+      return explainError(quote(excludePort(fault.from === 'nb' ? 6642 : 6641)), []);
     case 'stuck':
-      return stuckAdvice(quote([...commitLines, /commit failed/]), setup.log);
+      return stuckAdvice(quote([...commitLogPatterns, /commit failed/]), setup.log);
     case 'stopped':
     case 'failing':
     case 'frozen':
     case 'silent':
       if (fault.is === 'stopped' && isByUser) return advise(lab, '', actionRemedy('start-northd'));
-      return silenceAdvice({ lab, node, daemon: northdDaemon(setup), quote }, fault.is);
+      return adviseUnresponsiveDaemon({ lab, node, daemon: northdDaemon(setup), quote }, fault.is);
   }
 }
 
@@ -111,4 +114,4 @@ function stuckAdvice(quote: Quote | null, log: string): Advice {
  * both databases.
  */
 const excludePort = (port: number): readonly RegExp[] =>
-  connectionLines.map(({ source }) => new RegExp(`^(?!.*:${port}\\b).*(?:${source})`));
+  connectionLogPatterns.map(({ source }) => new RegExp(`^(?!.*:${port}\\b).*(?:${source})`));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { northbound } from '../../info.ts';
-import { serversAt } from './watch.ts';
-import { readStatus } from './source.ts';
+import { resolveRemotes } from './watch.ts';
+import { parseNorthdStatus } from './source.ts';
 
 test.each([
   ['--ovnnb-db=tcp:10.0.0.1:6641,tcp:10.0.0.2:6641,cid:1234', false, ['node-1', 'node-2']],
@@ -15,6 +15,6 @@ test.each([
 ])('the servers that northd reaches with %s (shared address: %s)', (line, hasSharedAddress, servers) => {
   const database = { ...northbound, name: 'OVN_Northbound', socket: '/var/run/ovn/nb.sock', ctl: '' };
   const nodeAt = (host: string) => (/\.\d$/.test(host) ? `node-${host.at(-1)}` : null);
-  const { remotes } = readStatus([], ['ovn-northd', ...line.split(' ')]);
-  expect(serversAt(remotes.nb, { node: 'node-3', database, nodeAt, hasSharedAddress })).toEqual(servers);
+  const { remotes } = parseNorthdStatus([], ['ovn-northd', ...line.split(' ')]);
+  expect(resolveRemotes(remotes.nb, { node: 'node-3', database, nodeAt, hasSharedAddress })).toEqual(servers);
 });

@@ -1,21 +1,21 @@
 import { isIPv4 } from 'node:net';
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import type { FoundNode } from '../../../../engines/found.ts';
-import { addressOn, detachedAddresses } from '../../../../engines/nodes/addresses.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
+import type { FoundNode } from '../../../../engines/found-resources.ts';
+import { findNodeAddress, listDetachedAddresses } from '../../../../engines/nodes/addresses.ts';
 import type { NodeSources } from '../../../../core/observers/node-sources.ts';
-import type { ObservedLab, Part } from '../../../../core/observers/observed-lab.ts';
-import { allRemotes } from '../../client/probe.ts';
+import type { ObservedLab, ObserverPart } from '../../../../core/observers/observed-lab.ts';
+import { formatAllRemotes } from '../../client/probe.ts';
 import { FaultDelays } from '../daemons/delays.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { OvnSources } from '../sources.ts';
-import type { OvnDatabase } from '../ovsdb/database-server.ts';
-import type { Backlog } from './backlog.ts';
+import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
+import type { NorthdBacklog } from './backlog.ts';
 import { judgeNorthd, type NorthdFacts } from './judge.ts';
 import { NorthdSource } from './source.ts';
-import { northdDaemon, northdWarnings } from './warnings.ts';
-import { FailedCommits } from './failed-commits.ts';
+import { northdDaemon, listNorthdWarnings } from './warnings.ts';
+import { FailedCommitDetector } from './failed-commits.ts';
 
 export interface NorthdResult {
   /** The lab's databases, with northd added to the Northbound's `parts`, i.e. to what it needs in order to work. */
@@ -27,7 +27,7 @@ export interface NorthdResult {
 interface RemoteFacts {
   /** The node of the client. */
   readonly node: string;
-  readonly database: OvnDatabase;
+  readonly database: ObservedOvnDatabase;
   readonly nodeAt: (address: string) => string | null;
   /** Whether an address that belongs to no node, e.g. a virtual IP address, can lead to the servers. */
   readonly hasSharedAddress: boolean;
@@ -47,10 +47,10 @@ const normalisePath = (path: string) => path.replace(/^\/var\/run\//, '/run/').r
  * Observes ovn-northd on all nodes. Only northd applies changes of the Northbound to the Southbound, so without it
  * clients' writes have no effect.
  */
-export class NorthdWatch implements Part {
+export class NorthdWatch implements ObserverPart {
   readonly #sources: NodeSources<NorthdSource>;
   readonly #delays: FaultDelays;
-  readonly #commits = new FailedCommits();
+  readonly #commits = new FailedCommitDetector();
   #hasWorked = false;
   #leaders = '';
 
@@ -70,11 +70,11 @@ export class NorthdWatch implements Part {
   }
 
   /** Whether northd has a process on this node. */
-  runs(node: string): boolean {
+  isRunning(node: string): boolean {
     return this.#sources.of(node)?.runs === true;
   }
 
-  versionOn(node: string): string | null {
+  getVersion(node: string): string | null {
     return this.#sources.of(node)?.version ?? null;
   }
 
@@ -82,9 +82,9 @@ export class NorthdWatch implements Part {
    * Judges the health of northd. Returns its warnings, and the databases with its effect on fault tolerance added.
    * @param contents the change that northd has not applied, if any, and a `revision` that changes with the databases
    */
-  look(
+  evaluate(
     databases: readonly DatabaseView[],
-    contents: { readonly backlog: Backlog | null; readonly revision: unknown },
+    contents: { readonly backlog: NorthdBacklog | null; readonly revision: unknown },
     find: FindQuote,
   ): NorthdResult {
     const [nb, sb] = ['nb', 'sb'].map((id) => databases.find((one) => one.id === id));
@@ -94,20 +94,20 @@ export class NorthdWatch implements Part {
     const active = instances.find(({ state }) => typeof state === 'object' && state?.role === 'active')?.node;
     const findInActiveLog = (patterns: readonly RegExp[]) =>
       active === undefined ? null : find(active, this.ovn.northd.log, patterns);
-    const failing = this.#commits.look(this.lab.now(), contents.revision, findInActiveLog);
+    const failing = this.#commits.check(this.lab.now(), contents.revision, findInActiveLog);
     // While commits fail, the missing row changes with every write, which is not progress. So the backlog gets the
     // constant key of the failure.
     const backlog = failing === null ? contents.backlog : { ...(contents.backlog ?? failing), key: failing.key };
     const inputs = { instances, databases: { nb, sb }, backlog };
     const judged = this.#delays.round((isDue) => judgeNorthd(inputs, isDue));
     // Without a server that accepts writes, it is unknown where northd should run.
-    if (!instances.some(({ isMeant }) => isMeant)) return { databases, warnings: [] };
+    if (!instances.some(({ isExpected }) => isExpected)) return { databases, warnings: [] };
     const { part, predictions } = judged;
     this.#hasWorked ||= instances.some(({ hasRun }) => hasRun);
     const { northd: setup } = this.ovn;
     // In active-backup labs, whoever promotes another replica also starts northd there. So northd does not make the
     // loss of the active node any worse.
-    const followsPromotion = setup.startedBy !== 'runit' && part.nodes.includes(quorumOf(nb).leader ?? '');
+    const followsPromotion = setup.startedBy !== 'runit' && part.nodes.includes(getQuorum(nb).leader ?? '');
     const withPart: DatabaseView = {
       ...nb,
       ...(followsPromotion ? {} : { parts: [{ ...part, ...(this.#hasWorked ? {} : { initial: true }) }] }),
@@ -115,15 +115,15 @@ export class NorthdWatch implements Part {
     };
     const { clients } = this.ovn;
     const getCorrectRemotes = (id: 'nb' | 'sb') =>
-      clients?.usesOvnNb === true ? allRemotes(this.lab, clients, inputs.databases[id]) : null;
+      clients?.usesOvnNb === true ? formatAllRemotes(this.lab, clients, inputs.databases[id]) : null;
     const hasNeverRun = ({ node }: Warning) => this.#sources.of(node ?? '')?.hasRun === false;
     return {
       databases: databases.map((one) => (one === nb ? withPart : one)),
-      warnings: northdWarnings(judged, {
+      warnings: listNorthdWarnings(judged, {
         lab: this.lab.request.name,
         setup,
         find,
-        rightSetting: getCorrectRemotes,
+        getCorrectRemotes,
       }).map((warning) => (hasNeverRun(warning) ? { ...warning, unfinished: true } : warning)),
     };
   }
@@ -133,14 +133,14 @@ export class NorthdWatch implements Part {
   }
 
   #pollOnLeaderChange(...databases: readonly DatabaseView[]): void {
-    const leaders = databases.map((one) => quorumOf(one).leader).join();
-    if (leaders !== this.#leaders) for (const source of this.#sources.all) source.news();
+    const leaders = databases.map((one) => getQuorum(one).leader).join();
+    if (leaders !== this.#leaders) for (const source of this.#sources.all) source.pollNow();
     this.#leaders = leaders;
   }
 
   #collectInstances(nb: DatabaseView): readonly NorthdFacts[] {
     const { nodes } = this.lab;
-    const { leader, members } = quorumOf(nb);
+    const { leader, members } = getQuorum(nb);
     const isEverywhere = this.ovn.northd.startedBy === 'runit';
     return nodes.all.flatMap((foundNode): readonly NorthdFacts[] => {
       const { node, since, timeoutFactor = 1 } = foundNode;
@@ -151,7 +151,12 @@ export class NorthdWatch implements Part {
         const database = this.ovn.databases.find((one) => one.id === id);
         if (database === undefined || state === null || typeof state === 'string') return null;
         const hasSharedAddress = this.ovn.clients === undefined;
-        return serversAt(state.remotes[id], { node, database, nodeAt: (host) => nodes.at(host), hasSharedAddress });
+        return resolveRemotes(state.remotes[id], {
+          node,
+          database,
+          nodeAt: (host) => nodes.findByAddress(host),
+          hasSharedAddress,
+        });
       };
       const isExpected = isEverywhere ? members.includes(node) : node === leader;
       return [
@@ -161,7 +166,7 @@ export class NorthdWatch implements Part {
           timeoutFactor,
           state,
           hasRun,
-          isMeant: isExpected,
+          isExpected,
           reaches: { nb: resolveServers('nb'), sb: resolveServers('sb') },
         },
       ];
@@ -170,7 +175,7 @@ export class NorthdWatch implements Part {
 
   /** Whether a node is disconnected from the management network. northd does not need the underlay network. */
   #isCut(node: FoundNode): boolean {
-    return detachedAddresses(node).includes(addressOn(node, 'mgmt') ?? '');
+    return listDetachedAddresses(node).includes(findNodeAddress(node, 'mgmt') ?? '');
   }
 }
 
@@ -178,7 +183,7 @@ export class NorthdWatch implements Part {
  * Resolves OVSDB remotes to the nodes whose server of a database they lead to. Returns null if that cannot be
  * determined, e.g. for a host name.
  */
-export function serversAt(remotes: readonly string[], facts: RemoteFacts): readonly string[] | null {
+export function resolveRemotes(remotes: readonly string[], facts: RemoteFacts): readonly string[] | null {
   const nodesByRemote = remotes.map((remote) => resolveRemote(remote, facts));
   return nodesByRemote.length === 0 || nodesByRemote.includes(null)
     ? null

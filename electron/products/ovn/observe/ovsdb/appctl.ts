@@ -1,25 +1,25 @@
-import type { OvnDatabase } from './database-server.ts';
+import type { ObservedOvnDatabase } from './database-server.ts';
 
 /**
  * Formats a command for a database server as a user would type it in the node, e.g. `ovn-appctl -t
  * /var/run/ovn/ovnnb_db.ctl cluster/kick OVN_Northbound 44a2`.
  */
-export function appctl(database: OvnDatabase, verb: string, ...args: readonly string[]): string {
-  return [control(database), verb, database.name, ...args].join(' ');
+export function formatAppctlCommand(database: ObservedOvnDatabase, verb: string, ...args: readonly string[]): string {
+  return [formatAppctlPrefix(database), verb, database.name, ...args].join(' ');
 }
 
 /** Formats the command that restarts a database server: the server exits, and its supervisor starts it again. */
-export function restart(database: OvnDatabase): string {
-  return `${control(database)} exit`;
+export function formatServerRestartCommand(database: ObservedOvnDatabase): string {
+  return `${formatAppctlPrefix(database)} exit`;
 }
 
 /** Formats the command that shows what a backup replicates. */
-export function syncStatus(database: OvnDatabase): string {
-  return `${control(database)} ovsdb-server/sync-status`;
+export function formatSyncStatusCommand(database: ObservedOvnDatabase): string {
+  return `${formatAppctlPrefix(database)} ovsdb-server/sync-status`;
 }
 
 /** Formats the start of every `ovn-appctl` command for a database server. */
-export function control({ appctl: program = 'ovn-appctl', ctl }: OvnDatabase): string {
+export function formatAppctlPrefix({ appctl: program = 'ovn-appctl', ctl }: ObservedOvnDatabase): string {
   return `${program} -t ${ctl}`;
 }
 
@@ -27,6 +27,6 @@ export function control({ appctl: program = 'ovn-appctl', ctl }: OvnDatabase): s
  * Formats an `ovn-nbctl` or `ovn-sbctl` command that uses the server's Unix socket, which works even while clients
  * cannot connect over the network.
  */
-export function localCtl({ id, appctl: program = 'ovn-appctl', socket }: OvnDatabase): string {
+export function formatLocalCtlCommand({ id, appctl: program = 'ovn-appctl', socket }: ObservedOvnDatabase): string {
   return `${program.replace(/appctl$/, `${id}ctl`)} --db=unix:${socket} --no-leader-only`;
 }

@@ -4,11 +4,11 @@ import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import { Monitors } from './monitors.ts';
-import { OvsdbConnection, type Probe } from './ovsdb-connection.ts';
+import { OvsdbMonitors } from './monitors.ts';
+import { OvsdbConnection, type InactivityProbe } from './ovsdb-connection.ts';
 
 /** Where the observer finds one of OVN's databases in a node. */
-export interface OvnDatabase extends DatabaseInfo {
+export interface ObservedOvnDatabase extends DatabaseInfo {
   readonly id: 'cluster' | 'nb' | 'sb';
   /** The name of the schema, e.g. `OVN_Northbound`. */
   readonly name: string;
@@ -36,26 +36,26 @@ export interface OvnDatabase extends DatabaseInfo {
   readonly appctl?: string;
 }
 
-export interface ServerOptions {
+export interface DatabaseServerOptions {
   readonly sockets: NodeSockets;
   readonly node: string;
-  readonly database: OvnDatabase;
+  readonly database: ObservedOvnDatabase;
   readonly now: () => Millis;
   /** The name of the command that {@link poll} sends, for messages, e.g. `cluster/status`. */
-  readonly asks: string;
+  readonly pollCommand: string;
   /** The interval between two polls, until {@link DatabaseServer.setPollInterval} changes it. */
-  readonly pace: number;
+  readonly pollIntervalMs: number;
   /** Called when a new session begins, perhaps with a new process. Earlier responses are stale from then on. */
   readonly onSession: () => void;
   /**
    * Sends the first requests of a session.
    * @throws LabError if there is no response. The session is then closed, and another one opened
    */
-  readonly begin: (monitors: Monitors) => Promise<void>;
+  readonly begin: (monitors: OvsdbMonitors) => Promise<void>;
   /** Called when `begin` has succeeded. */
   readonly onBegun: () => void;
   /** Sends the status request to the unixctl socket. Never rejects. */
-  readonly question: (session: JsonRpcSession) => Promise<void>;
+  readonly poll: (session: JsonRpcSession) => Promise<void>;
   /** Called when `responds` or `absent` has changed. */
   readonly onChange: () => void;
 }
@@ -66,13 +66,13 @@ export interface ServerOptions {
  * Responses on the unixctl socket count too: the leader of a Raft database is polled so often that it never gets an
  * `echo`.
  */
-export const probe: Probe = { idle: 1000, limit: 800 };
+export const serverInactivityProbe: InactivityProbe = { idleMs: 1000, timeoutMs: 800 };
 
 /**
  * The timeout of a session's first requests, which may have to wait until the server has created its socket (see
  * `OvsdbConnection`).
  */
-export const firstAnswer = 10_000;
+export const firstResponseTimeoutMs = 10_000;
 
 /**
  * The observer's connections to the ovsdb-server of one database on one node. It checks on the database socket whether
@@ -82,7 +82,7 @@ export class DatabaseServer {
   readonly #connection: OvsdbConnection;
   #control: OvsdbConnection | null = null;
   #controlSession: JsonRpcSession | null = null;
-  #monitors: Monitors | null = null;
+  #monitors: OvsdbMonitors | null = null;
   #hasBegun = false;
   #pollInFlight: Promise<void> | null = null;
   #queuedPoll: Promise<void> | null = null;
@@ -91,15 +91,15 @@ export class DatabaseServer {
   #stopTimer: () => void = () => {};
   #closed = false;
 
-  constructor(private readonly options: ServerOptions) {
+  constructor(private readonly options: DatabaseServerOptions) {
     const { sockets, node, database, now } = options;
-    this.#pollIntervalMs = options.pace;
+    this.#pollIntervalMs = options.pollIntervalMs;
     this.#connection = new OvsdbConnection({
       sockets,
       socket: database.socket,
       name: `${database.name} on ${node}`,
       now,
-      probe,
+      probe: serverInactivityProbe,
       onSession: (session) => void this.#begin(session),
       onChange: () => options.onChange(),
     });
@@ -129,25 +129,25 @@ export class DatabaseServer {
   }
 
   /** The monitors of the current session, or null until it has begun. */
-  get monitors(): Monitors | null {
+  get monitors(): OvsdbMonitors | null {
     return this.#monitors;
   }
 
   /** Sets the interval between two polls. */
-  setPace(intervalMs: number): void {
+  setPollInterval(intervalMs: number): void {
     if (intervalMs === this.#pollIntervalMs) return;
     this.#pollIntervalMs = intervalMs;
-    this.askWithin(intervalMs);
+    this.pollWithin(intervalMs);
   }
 
   /** Polls at once, unless a poll is in flight. Resolves after the response or its timeout, and never rejects. */
-  ask(): Promise<void> {
+  poll(): Promise<void> {
     const session = this.#controlSession;
     // A new session polls by itself. A poll that waited for a session would count as in flight, and prevent that.
     if (session === null || session.closed || this.#closed) return Promise.resolve();
     this.#pollInFlight ??= this.#pollOnce(session).finally(() => {
       this.#pollInFlight = null;
-      this.askWithin(this.#pollIntervalMs);
+      this.pollWithin(this.#pollIntervalMs);
     });
     return this.#pollInFlight;
   }
@@ -156,21 +156,21 @@ export class DatabaseServer {
    * Polls at once, or once more after the poll that is in flight, because that one's response may predate the latest
    * change.
    */
-  askAgain(): Promise<void> {
-    if (this.#pollInFlight === null) return this.ask();
+  pollFresh(): Promise<void> {
+    if (this.#pollInFlight === null) return this.poll();
     this.#queuedPoll ??= this.#pollInFlight.then(() => {
       this.#queuedPoll = null;
-      return this.ask();
+      return this.poll();
     });
     return this.#queuedPoll;
   }
 
   /** Schedules the next poll for `ms` after the last one, or earlier if the regular interval is shorter. */
-  askWithin(ms: number): void {
+  pollWithin(ms: number): void {
     if (this.#closed || this.#pollInFlight !== null) return;
     this.#stopTimer();
     const delayMs = Math.max(10, this.#polledAt + Math.min(ms, this.#pollIntervalMs) - this.options.now());
-    this.#stopTimer = nodeTimers.after(delayMs, () => void this.ask());
+    this.#stopTimer = nodeTimers.after(delayMs, () => void this.poll());
   }
 
   close(): void {
@@ -182,13 +182,13 @@ export class DatabaseServer {
 
   async #begin(session: JsonRpcSession): Promise<void> {
     const { onSession, begin, onBegun } = this.options;
-    const monitors = new Monitors(session);
+    const monitors = new OvsdbMonitors(session);
     this.#monitors = null;
     onSession();
     try {
       // Without this request a server closes the connections of its clients when it joins a cluster (ovsdb-server(7),
       // `set_db_change_aware`).
-      await session.call('set_db_change_aware', [true], firstAnswer);
+      await session.call('set_db_change_aware', [true], firstResponseTimeoutMs);
       await begin(monitors);
       this.#monitors = monitors;
       this.#hasBegun = true;
@@ -202,25 +202,25 @@ export class DatabaseServer {
   }
 
   #openControl(): void {
-    const { sockets, node, database, now, asks } = this.options;
+    const { sockets, node, database, now, pollCommand } = this.options;
     if (this.#control !== null || this.#closed) return;
     this.#control = new OvsdbConnection({
       sockets,
       socket: database.ctl,
-      name: `${asks} of ${database.name} on ${node}`,
+      name: `${pollCommand} of ${database.name} on ${node}`,
       now,
       probe: null,
       onSession: (session) => {
         this.#controlSession = session;
-        void this.ask();
+        void this.poll();
       },
-      onData: () => this.#connection.processAnswered(),
+      onData: () => this.#connection.noteProcessResponded(),
       onChange: () => {},
     });
   }
 
   async #pollOnce(session: JsonRpcSession): Promise<void> {
     this.#polledAt = this.options.now();
-    await this.options.question(session);
+    await this.options.poll(session);
   }
 }

@@ -1,4 +1,4 @@
-import { freeBytes } from '../../../../engines/nodes/free-space.ts';
+import { readFreeBytes } from '../../../../engines/nodes/free-space.ts';
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 
@@ -25,16 +25,16 @@ export class DiskSource extends PolledSource {
     return this.open && this.#fullFiles.includes(file);
   }
 
-  protected async ask(): Promise<void> {
-    const free = await Promise.all(this.files.map((file) => freeBytes(this.options.sockets, file)));
+  protected async pollOnce(): Promise<void> {
+    const free = await Promise.all(this.files.map((file) => readFreeBytes(this.options.sockets, file)));
     this.#fullFiles = this.files.filter((_, index) => free[index] === 0);
   }
 
-  protected asked(): void {
-    if (this.isNews(this.#fullFiles)) this.options.onChange();
+  protected afterPoll(): void {
+    if (this.hasResultChanged(this.#fullFiles)) this.options.onChange();
   }
 
-  protected pause(): number {
+  protected getPollIntervalMs(): number {
     return pollIntervalMs;
   }
 }

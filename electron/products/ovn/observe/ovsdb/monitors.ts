@@ -1,4 +1,4 @@
-import { Tables } from '../../../../../shared/ovsdb/rows.ts';
+import { OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
 import type { Json, JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 
 /** Which rows and columns of an OVSDB table to monitor. */
@@ -17,7 +17,7 @@ export type TableRequests = Readonly<Record<string, TableRequest>>;
  * Manages the OVSDB monitors (`monitor_cond`) of one JSON-RPC session, one per database. Only one instance may exist
  * per session, because it consumes all notifications.
  */
-export class Monitors {
+export class OvsdbMonitors {
   readonly #listeners = new Map<string, { readonly update: (updates: Json) => void; readonly end: () => void }>();
 
   constructor(private readonly session: JsonRpcSession) {
@@ -42,13 +42,13 @@ export class Monitors {
   async follow(
     database: string,
     requests: TableRequests,
-    onChange: (tables: Tables) => void,
+    onChange: (tables: OvsdbTables) => void,
     timeoutMs: number,
     onEnd: () => void = () => {},
-  ): Promise<Tables> {
+  ): Promise<OvsdbTables> {
     const id = ['quorate', database];
     const sets = Object.fromEntries(Object.entries(requests).map(([name, { sets }]) => [name, sets ?? []]));
-    const tables = new Tables(sets);
+    const tables = new OvsdbTables(sets);
     const wire = Object.fromEntries(
       Object.entries(requests).map(([name, { columns, where }]) => [
         name,

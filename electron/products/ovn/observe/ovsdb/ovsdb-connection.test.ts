@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
-import { probe } from './database-server.ts';
-import { OvsdbConnection, type Probe } from './ovsdb-connection.ts';
+import { serverInactivityProbe } from './database-server.ts';
+import { OvsdbConnection, type InactivityProbe } from './ovsdb-connection.ts';
 
 /** One opened socket, and what a test can let happen on it. */
 interface Opened {
@@ -18,7 +18,7 @@ let echoes: number[];
 /** `answers` after each change. */
 let changes: boolean[];
 
-function connect(use: Probe | null = null, timeoutFactor = 1): OvsdbConnection {
+function connect(use: InactivityProbe | null = null, timeoutFactor = 1): OvsdbConnection {
   const open = (): NodeSocket => {
     const one: Opened = { text: () => {}, listening: () => {}, absent: () => {}, close: () => {} };
     opened.push(one);
@@ -79,7 +79,7 @@ test('a connection is in the state `asking` until the first data, or until somet
 });
 
 test('a database server that hangs right after an answer no longer counts after 1.8 s', async () => {
-  connect(probe);
+  connect(serverInactivityProbe);
   answer();
   await vi.advanceTimersByTimeAsync(1000);
   expect(echoes).toEqual([1000]);
@@ -93,7 +93,7 @@ test('a database server that hangs right after an answer no longer counts after 
 });
 
 test('a server on a slow node has more time to answer', async () => {
-  connect(probe, 5);
+  connect(serverInactivityProbe, 5);
   answer();
   await vi.advanceTimersByTimeAsync(4990);
   expect(connection.answers).toBe(true);
@@ -102,17 +102,17 @@ test('a server on a slow node has more time to answer', async () => {
 });
 
 test('the time starts again with each answer, also on another socket of the process', async () => {
-  connect(probe);
+  connect(serverInactivityProbe);
   answer();
   await vi.advanceTimersByTimeAsync(1100);
   answer();
   await vi.advanceTimersByTimeAsync(900);
-  connection.processAnswered();
+  connection.noteProcessResponded();
   await vi.advanceTimersByTimeAsync(990);
   expect(echoes).toEqual([1000]);
   await vi.advanceTimersByTimeAsync(10);
   expect(echoes).toEqual([1000, 3000]);
-  connection.processAnswered();
+  connection.noteProcessResponded();
   await vi.advanceTimersByTimeAsync(1790);
   expect(connection.answers).toBe(true);
   await vi.advanceTimersByTimeAsync(20);
@@ -120,7 +120,7 @@ test('the time starts again with each answer, also on another socket of the proc
 });
 
 test('an answer that arrived while this process was busy still counts', async () => {
-  connect(probe);
+  connect(serverInactivityProbe);
   answer();
   await vi.advanceTimersByTimeAsync(1000);
   // After it was busy, a process runs its timers first, and then reads its input.
@@ -131,7 +131,7 @@ test('an answer that arrived while this process was busy still counts', async ()
 });
 
 test('a server that already hangs is silent 3 s after it was reached, however long that took', async () => {
-  connect(probe);
+  connect(serverInactivityProbe);
   await vi.advanceTimersByTimeAsync(5000);
   opened[0]?.listening();
   await vi.advanceTimersByTimeAsync(2900);

@@ -4,14 +4,14 @@ import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 
 /** An inactivity probe, which detects a process that keeps its socket open but hangs. */
-export interface Probe {
+export interface InactivityProbe {
   /** The time without data after which an `echo` request is sent. */
-  readonly idle: number;
+  readonly idleMs: number;
   /** The time within which the process must respond to the `echo`. */
-  readonly limit: number;
+  readonly timeoutMs: number;
 }
 
-export interface ConnectionOptions {
+export interface OvsdbConnectionOptions {
   readonly sockets: NodeSockets;
   /** The path of a Unix socket in the node. */
   readonly socket: string;
@@ -19,7 +19,7 @@ export interface ConnectionOptions {
   readonly name: string;
   readonly now: () => Millis;
   /** The inactivity probe, or null to never send an `echo`. */
-  readonly probe: Probe | null;
+  readonly probe: InactivityProbe | null;
   /**
    * Called with each new session. The socket may not exist yet: everything written until then is sent as soon as it
    * does.
@@ -53,7 +53,7 @@ export class OvsdbConnection {
   #closed = false;
   #stopTimer: () => void = () => {};
 
-  constructor(private readonly options: ConnectionOptions) {
+  constructor(private readonly options: OvsdbConnectionOptions) {
     this.#open();
   }
 
@@ -83,7 +83,7 @@ export class OvsdbConnection {
   }
 
   /** Notes that the same process has responded on another socket, which postpones the next `echo`. */
-  processAnswered(): void {
+  noteProcessResponded(): void {
     if (this.#answers) this.#received();
   }
 
@@ -148,15 +148,16 @@ export class OvsdbConnection {
   #scheduleProbe(): void {
     const { probe, now, sockets } = this.options;
     if (probe === null || this.#closed) return;
-    const timeoutMs = probe.limit * sockets.timeoutFactor;
-    const dueAt = this.#echoSentAt === null ? (this.#lastAnswerAt ?? now()) + probe.idle : this.#echoSentAt + timeoutMs;
+    const timeoutMs = probe.timeoutMs * sockets.timeoutFactor;
+    const dueAt =
+      this.#echoSentAt === null ? (this.#lastAnswerAt ?? now()) + probe.idleMs : this.#echoSentAt + timeoutMs;
     this.#after(Math.max(1, dueAt - now()), () => {
       // If this process was itself busy, the response may be waiting in its input, which is read before the next timer
       // fires.
       if (this.#echoSentAt !== null && now() - this.#echoSentAt >= timeoutMs)
         this.#after(0, () => this.#onProbeTimeout());
       else {
-        if (this.#echoSentAt === null && now() - (this.#lastAnswerAt ?? now()) >= probe.idle) {
+        if (this.#echoSentAt === null && now() - (this.#lastAnswerAt ?? now()) >= probe.idleMs) {
           this.#echoSentAt = now();
           this.#session?.call('echo', [], 600_000).catch(() => undefined);
         }

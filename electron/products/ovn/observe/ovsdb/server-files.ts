@@ -1,10 +1,10 @@
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
-import { readEnd } from '../../../../engines/nodes/read-file.ts';
-import { lastLines } from '../../../../core/recipes/causes.ts';
-import { ovsLogAt } from '../../logs.ts';
-import type { OvnDatabase } from './database-server.ts';
-import { readLoggedError, type LoggedError } from './server-log.ts';
+import { readNodeFileTail } from '../../../../engines/nodes/read-file.ts';
+import { readLastLogLines } from '../../../../core/recipes/causes.ts';
+import { ovsLogFile } from '../../logs.ts';
+import type { ObservedOvnDatabase } from './database-server.ts';
+import { findOvsdbLogError, type LoggedError } from './server-log.ts';
 
 /** The minimum interval between two reads of the files. */
 const minReadIntervalMs = 2000;
@@ -23,7 +23,7 @@ export class ServerFiles {
   constructor(
     private readonly sockets: NodeSockets,
     private readonly node: string,
-    private readonly database: OvnDatabase,
+    private readonly database: ObservedOvnDatabase,
     private readonly now: () => Millis,
     private readonly onChange: () => void,
   ) {}
@@ -53,7 +53,7 @@ export class ServerFiles {
   }
 
   /** Starts reading the files, unless that was done a moment ago. */
-  look(): void {
+  refresh(): void {
     if (this.#reading || this.now() - (this.#readAt ?? Number.NEGATIVE_INFINITY) < minReadIntervalMs) return;
     this.#reading = true;
     void this.#read();
@@ -62,15 +62,15 @@ export class ServerFiles {
   async #read(): Promise<void> {
     const { file, log, unstarted } = this.database;
     const [lines, contents, unstartedMarker] = await Promise.all([
-      log === undefined ? null : lastLines(this.sockets, this.node, ovsLogAt(log)),
-      ...[file, unstarted].map((path) => (path === undefined ? null : readEnd(this.sockets, path))),
+      log === undefined ? null : readLastLogLines(this.sockets, this.node, ovsLogFile(log)),
+      ...[file, unstarted].map((path) => (path === undefined ? null : readNodeFileTail(this.sockets, path))),
     ]);
     this.#reading = false;
     this.#readAt = this.now();
     const before = JSON.stringify([this.#hasDatabase, this.#isUnstarted, this.#error]);
     this.#hasDatabase = file === undefined ? null : contents !== null && unstartedMarker === null;
     this.#isUnstarted = unstartedMarker !== null;
-    this.#error = lines == null ? null : readLoggedError(lines);
+    this.#error = lines == null ? null : findOvsdbLogError(lines);
     if (before !== JSON.stringify([this.#hasDatabase, this.#isUnstarted, this.#error])) this.onChange();
   }
 }

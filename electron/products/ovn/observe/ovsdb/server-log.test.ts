@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { ovsLines } from '../../../../../test/fakes/products/ovs-lines.ts';
-import { readLoggedError } from './server-log.ts';
+import { parseOvsLogText } from '../../../../../test/fakes/products/ovs-lines.ts';
+import { findOvsdbLogError } from './server-log.ts';
 
-const errorIn = (log: string) => readLoggedError(ovsLines(log));
+const errorIn = (log: string) => findOvsdbLogError(parseOvsLogText(log));
 
 const opened =
   '2026-12-20T21:40:19.018Z|00001|vlog|INFO|opened log file /var/log/ovn/ovsdb-server-nb.log\n2026-12-20T21:40:19.030Z|00002|raft|INFO|term 4: starting election\n';

@@ -1,6 +1,6 @@
 import type { LogLine } from '../../../../../shared/model/logs.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
-import { quoteOf } from '../../../../core/recipes/causes.ts';
+import { quoteLogLine } from '../../../../core/recipes/causes.ts';
 
 /** An error in the log of an ovsdb-server that explains why it does not work. */
 export interface LoggedError {
@@ -14,7 +14,7 @@ export interface LoggedError {
   readonly quote: Quote;
 }
 
-export const noSpace = 'No space left on device';
+export const noSpaceReason = 'No space left on device';
 
 const errors = [
   { of: 'write', line: /write failed \((.+?)\)/ },
@@ -29,7 +29,7 @@ const errors = [
  * `2026-01-31T21:39:56.083Z|00021|ovsdb_log|WARN|/var/lib/ovn/ovnnb_db.db: write failed (No space left on device)`.
  * Returns null if there is none.
  */
-export function readLoggedError(log: readonly LogLine[]): LoggedError | null {
+export function findOvsdbLogError(log: readonly LogLine[]): LoggedError | null {
   const isStart = ({ text }: LogLine) => text.includes('|vlog|INFO|opened log file ');
   // Skip a process that has only just started and logged nothing else: it is about to fail for the same reason as its
   // predecessor.
@@ -39,7 +39,7 @@ export function readLoggedError(log: readonly LogLine[]): LoggedError | null {
     if (line.text.includes('|ovsdb_server|INFO|compacting ')) return null;
     for (const { of, line: pattern } of errors) {
       const reason = pattern.exec(line.text)?.[1];
-      if (reason !== undefined) return { of, reason, quote: quoteOf(line) };
+      if (reason !== undefined) return { of, reason, quote: quoteLogLine(line) };
     }
   }
   return null;

@@ -1,5 +1,5 @@
-import type { Row, Tables } from '../../../../../shared/ovsdb/rows.ts';
-import { references, text } from '../../../../../shared/ovsdb/rows.ts';
+import type { OvsdbRow, OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
+import { readUuidColumn, readStringColumn } from '../../../../../shared/ovsdb/rows.ts';
 import type { TableRequests } from './monitors.ts';
 
 /**
@@ -28,16 +28,16 @@ export function serverRowRequest(name: string): TableRequests {
 }
 
 /** Returns the row of the monitored database, or null while the server does not have this database. */
-export function readServerRow(tables: Tables): ServerRow | null {
+export function readServerRow(tables: OvsdbTables): ServerRow | null {
   const [row] = tables.table('Database').values();
   return row === undefined ? null : readRow(row);
 }
 
-function readRow(row: Row): ServerRow {
-  const short = (column: string) => references(row[column])[0]?.slice(0, 4) ?? null;
+function readRow(row: OvsdbRow): ServerRow {
+  const short = (column: string) => readUuidColumn(row[column])[0]?.slice(0, 4) ?? null;
   return {
     // Columns with a default value (false, empty sets) are not transmitted.
-    model: text(row['model']),
+    model: readStringColumn(row['model']),
     connected: row['connected'] === true,
     leads: row['leader'] === true,
     clusterId: short('cid'),
@@ -47,7 +47,7 @@ function readRow(row: Row): ServerRow {
 }
 
 /** Whether anything has changed other than the index, which increases with each write. */
-export function changedRole(before: ServerRow | null, after: ServerRow | null): boolean {
+export function hasServerRoleChanged(before: ServerRow | null, after: ServerRow | null): boolean {
   if (before === null || after === null) return before !== after;
   return (
     before.model !== after.model ||

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { readClusterStatus } from './cluster-status.ts';
+import { parseRaftClusterStatus } from './cluster-status.ts';
 
 const recorded = (name: string) =>
   readFileSync(new URL(`../../../../../test/fixtures/ovn/cluster-status-${name}.txt`, import.meta.url), 'utf8');
 
 describe('readClusterStatus', () => {
   test('reads a leader of OVS 3.1', () => {
-    expect(readClusterStatus(recorded('nb-leader'))).toEqual({
+    expect(parseRaftClusterStatus(recorded('nb-leader'))).toEqual({
       serverId: 'bef7',
       clusterId: 'da88',
       address: 'tcp:172.28.31.11:6643',
@@ -31,7 +31,7 @@ describe('readClusterStatus', () => {
   });
 
   test('reads a follower whose lines lack ages and whose join peer is not identified', () => {
-    expect(readClusterStatus(recorded('nb-trixie-n2'))).toMatchObject({
+    expect(parseRaftClusterStatus(recorded('nb-trixie-n2'))).toMatchObject({
       serverId: 'a8c0',
       role: 'follower',
       leader: '03a5',
@@ -42,7 +42,7 @@ describe('readClusterStatus', () => {
   });
 
   test('reads a survivor without quorum, its broken connections in parentheses', () => {
-    expect(readClusterStatus(recorded('nb-quorum-lost'))).toMatchObject({
+    expect(parseRaftClusterStatus(recorded('nb-quorum-lost'))).toMatchObject({
       status: 'disconnected from the cluster (election timeout)',
       role: 'candidate',
       term: 13,
@@ -53,14 +53,14 @@ describe('readClusterStatus', () => {
   });
 
   test.each(['nb-5nodes', 'nb-follower', 'nb-trixie-n1', 'sb-n1', 'sb-n2', 'sb-ssl'])('reads %s', (name) => {
-    const status = readClusterStatus(recorded(name));
+    const status = parseRaftClusterStatus(recorded(name));
     expect(status.servers).toHaveLength(name === 'nb-5nodes' ? 5 : 3);
     expect(status.servers).toContainEqual(expect.objectContaining({ id: status.serverId, address: status.address }));
     expect(status.electionTimer).toBe(1000);
   });
 
   test('fails with other output, and keeps it in the error', () => {
-    const read = () => readClusterStatus(recorded('nb-left'));
+    const read = () => parseRaftClusterStatus(recorded('nb-left'));
     expect(read).toThrowError(expect.objectContaining({ code: 'source/unreadable', detail: recorded('nb-left') }));
   });
 });

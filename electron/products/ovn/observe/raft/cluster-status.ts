@@ -65,7 +65,7 @@ const serverLine = /^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)(.*)/;
  * @throws LabError 'source/unreadable' if one of these is missing
  * @see https://github.com/openvswitch/ovs/blob/main/ovsdb/raft.c raft_unixctl_status
  */
-export function readClusterStatus(text: string): ClusterStatus {
+export function parseRaftClusterStatus(text: string): ClusterStatus {
   const lines = text.split('\n');
   const fields = new Map<string, string>();
   for (const line of lines) {

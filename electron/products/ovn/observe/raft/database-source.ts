@@ -1,15 +1,15 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import type { Tables } from '../../../../../shared/ovsdb/rows.ts';
+import type { OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import { isSameStatus, readClusterStatus, type ClusterStatus } from './cluster-status.ts';
-import { DatabaseServer, firstAnswer, type ServerOptions } from '../ovsdb/database-server.ts';
-import type { Monitors } from '../ovsdb/monitors.ts';
+import { isSameStatus, parseRaftClusterStatus, type ClusterStatus } from './cluster-status.ts';
+import { DatabaseServer, firstResponseTimeoutMs, type DatabaseServerOptions } from '../ovsdb/database-server.ts';
+import type { OvsdbMonitors } from '../ovsdb/monitors.ts';
 import { ServerFiles } from '../ovsdb/server-files.ts';
-import { changedRole, readServerRow, serverRowRequest, type ServerRow } from '../ovsdb/server-row.ts';
+import { hasServerRoleChanged, readServerRow, serverRowRequest, type ServerRow } from '../ovsdb/server-row.ts';
 
-export interface SourceOptions extends Pick<ServerOptions, 'sockets' | 'node' | 'database' | 'now'> {
+export interface RaftSourceOptions extends Pick<DatabaseServerOptions, 'sockets' | 'node' | 'database' | 'now'> {
   readonly onChange: (what: SourceChange) => void;
 }
 
@@ -38,7 +38,7 @@ const newEntryPollIntervalMs = 250;
 export class DatabaseSource {
   readonly #server: DatabaseServer;
   readonly files: ServerFiles;
-  #tables: Tables | null = null;
+  #tables: OvsdbTables | null = null;
   #row: ServerRow | null = null;
   /** Whether the row belongs to the current session. After a restart, a server may have another role. */
   #isCurrent = false;
@@ -51,20 +51,20 @@ export class DatabaseSource {
   /** A changed row that is held back until the matching status has been read. */
   #pending: { row: ServerRow | null } | null = null;
 
-  constructor(private readonly options: SourceOptions) {
+  constructor(private readonly options: RaftSourceOptions) {
     this.#server = new DatabaseServer({
       ...options,
-      asks: 'cluster/status',
-      pace: 3000,
+      pollCommand: 'cluster/status',
+      pollIntervalMs: 3000,
       onSession: () => this.#sessionChanged(),
       begin: (monitors) => this.#monitorRow(monitors),
       onBegun: () => {
-        this.files.look();
+        this.files.refresh();
         this.#rowChanged(this.#readRow());
       },
-      question: (session) => this.#pollStatus(session),
+      poll: (session) => this.#pollStatus(session),
       onChange: () => {
-        if (this.#server.absent) this.files.look();
+        if (this.#server.absent) this.files.refresh();
         options.onChange('row');
       },
     });
@@ -145,21 +145,21 @@ export class DatabaseSource {
   }
 
   /** The monitors of the current session, for monitoring further tables. Null while there is no session. */
-  get monitors(): Monitors | null {
+  get monitors(): OvsdbMonitors | null {
     return this.answers && this.#row !== null ? this.#server.monitors : null;
   }
 
   /** Sets the interval between two polls of `cluster/status`. */
-  setPace(intervalMs: number): void {
-    this.#server.setPace(intervalMs);
+  setPollInterval(intervalMs: number): void {
+    this.#server.setPollInterval(intervalMs);
   }
 
   /**
    * Polls `cluster/status`, after any poll that is in flight. Resolves after the response or its timeout, and never
    * rejects.
    */
-  ask(): Promise<void> {
-    return this.#server.askAgain();
+  poll(): Promise<void> {
+    return this.#server.pollFresh();
   }
 
   close(): void {
@@ -173,9 +173,14 @@ export class DatabaseSource {
     this.#pending = null;
   }
 
-  async #monitorRow(monitors: Monitors): Promise<void> {
+  async #monitorRow(monitors: OvsdbMonitors): Promise<void> {
     const request = serverRowRequest(this.options.database.name);
-    this.#tables = await monitors.follow('_Server', request, () => this.#rowChanged(this.#readRow()), firstAnswer);
+    this.#tables = await monitors.follow(
+      '_Server',
+      request,
+      () => this.#rowChanged(this.#readRow()),
+      firstResponseTimeoutMs,
+    );
   }
 
   #readRow(): ServerRow | null {
@@ -188,11 +193,11 @@ export class DatabaseSource {
       this.#pending.row = row;
       return;
     }
-    if (this.#isCurrent && !changedRole(this.#row, row)) {
+    if (this.#isCurrent && !hasServerRoleChanged(this.#row, row)) {
       this.#row = row;
       this.options.onChange('facts');
       // A new entry may have changed the list of servers or the election timer.
-      this.#server.askWithin(newEntryPollIntervalMs);
+      this.#server.pollWithin(newEntryPollIntervalMs);
       return;
     }
     const pending = (this.#pending = { row });
@@ -205,7 +210,7 @@ export class DatabaseSource {
       this.options.onChange('row');
     };
     const stop = nodeTimers.after(roleChangeDelayMs, report);
-    void this.#server.askAgain().then(report);
+    void this.#server.pollFresh().then(report);
   }
 
   async #pollStatus(session: JsonRpcSession): Promise<void> {
@@ -217,11 +222,11 @@ export class DatabaseSource {
       const response = await session.call(
         'cluster/status',
         [this.options.database.name],
-        (this.#statusAt === null ? firstAnswer : statusTimeoutMs) * this.options.sockets.timeoutFactor,
+        (this.#statusAt === null ? firstResponseTimeoutMs : statusTimeoutMs) * this.options.sockets.timeoutFactor,
       );
       const before = this.#status;
       const wasCurrent = this.#statusAt !== null && this.status !== null;
-      this.#status = readClusterStatus(typeof response === 'string' ? response : '');
+      this.#status = parseRaftClusterStatus(typeof response === 'string' ? response : '');
       this.#statusAt = this.options.now();
       this.#hasLeftCluster = false;
       const { term, role, leader } = this.#status;

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import { FakeRaft } from '../../../../../test/fakes/products/fake-raft.ts';
 import { northbound } from '../../info.ts';
 import type { WatchedNode } from '../../../../core/observers/node-sources.ts';
-import { DatabaseWatch } from './database-watch.ts';
+import { RaftDatabaseWatch } from './database-watch.ts';
 
 beforeEach(() => void vi.useFakeTimers({ now: 1_000_000 }));
 afterEach(() => void vi.useRealTimers());
@@ -16,8 +16,8 @@ const nodes: readonly WatchedNode[] = [1, 2, 3].map((number) => ({
   detached: [],
 }));
 
-function watch(raft: FakeRaft, onChange = () => {}): DatabaseWatch {
-  const made = new DatabaseWatch(
+function watch(raft: FakeRaft, onChange = () => {}): RaftDatabaseWatch {
+  const made = new RaftDatabaseWatch(
     { ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', ctl: '/nb.ctl' },
     {
       sockets: (id) => raft.sockets(Number(id)),
@@ -44,7 +44,7 @@ async function timeUntilNoticed(breakIt: (raft: FakeRaft) => void, healthyFor: n
   // On a busy machine an answer takes this long.
   const raft = new FakeRaft(100);
   const watched = watch(raft);
-  const canLose = () => quorumOf(watched.view()).canLose;
+  const canLose = () => getQuorum(watched.view()).canLose;
   await vi.advanceTimersByTimeAsync(10_000 + healthyFor);
   expect(canLose()).toBe(1);
   breakIt(raft);
@@ -76,7 +76,7 @@ test('a leader that is cut off hears nobody, which is no fault of the others', a
   watched.nodes(nodes.map((node) => (node.name === 'node-1' ? { ...node, detached: ['172.28.31.11'] } : node)));
   await vi.advanceTimersByTimeAsync(3000);
   expect(watched.view().replicas.map(({ cut, impaired }) => ({ cut, impaired }))).toEqual([{ cut: true }, {}, {}]);
-  expect(quorumOf(watched.view())).toMatchObject({ state: 'no-leader', answering: 2 });
+  expect(getQuorum(watched.view())).toMatchObject({ state: 'no-leader', answering: 2 });
   watched.close();
 });
 

@@ -1,28 +1,28 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
-import { foreignIn, withoutForeign } from '../../../../../shared/verdict/foreign.ts';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import { hostOf } from '../../../../engines/nodes/addresses.ts';
-import { Leaderless } from '../../../../core/observers/leaderless.ts';
+import { listForeignReplicas, markForeignReplicas } from '../../../../../shared/verdict/foreign.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
+import { parseRaftHost } from '../../../../engines/nodes/addresses.ts';
+import { LeaderlessTimer } from '../../../../core/observers/leaderless.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { NodeSources, type WatchedNode } from '../../../../core/observers/node-sources.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import type { OvnDatabase } from '../ovsdb/database-server.ts';
+import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import { DatabaseSource, type SourceChange } from './database-source.ts';
-import { withBrokenLinks, withFullLeader } from './predictions.ts';
-import { impairmentOf, rewrite } from './impairment.ts';
+import { predictBrokenRaftLinks, predictFullLeaderDisk } from './predictions.ts';
+import { diagnoseRaftImpairment, adviseCompaction } from './impairment.ts';
 import { LeaderView, type FollowerProblem } from './leader-view.ts';
-import { replicaOf } from './replica.ts';
+import { buildRaftReplica } from './replica.ts';
 
 /** The facts that the observer of a Raft database needs from other sources. */
-export interface Surroundings {
+export interface RaftWatchContext {
   nodeAt(address: string): string | null;
   nodeAnswers(node: string): boolean;
   memberRole(node: string): string | null;
   /** Whether the product's list of members says that this node has servers of the Northbound and the Southbound. */
   isCentral?(node: string): boolean;
-  isDiskFull(node: string, database: OvnDatabase): boolean;
+  isDiskFull(node: string, database: ObservedOvnDatabase): boolean;
   /** Whether the node itself reports that it is in no cluster. */
   isUnjoined?(node: string): boolean;
   /** The milliseconds that slow links add to a round trip (see `KnownLinks.slowest`). */
@@ -41,9 +41,9 @@ const fastPollingDurationMs = 30_000;
  * Observes one clustered (Raft) OVSDB database across all nodes, and builds its `DatabaseView` from what each server
  * and the leader report.
  */
-export class DatabaseWatch {
+export class RaftDatabaseWatch {
   readonly #sources: NodeSources<DatabaseSource>;
-  readonly #leaderless = new Leaderless();
+  readonly #leaderless = new LeaderlessTimer();
   readonly #leaderView = new LeaderView();
   /** The server that describes itself as the leader, can write and is not cut off. */
   #leader: DatabaseSource | null = null;
@@ -52,11 +52,11 @@ export class DatabaseWatch {
   #view: DatabaseView | null = null;
 
   constructor(
-    readonly database: OvnDatabase,
+    readonly database: ObservedOvnDatabase,
     private readonly options: {
       readonly sockets: (nodeId: string) => NodeSockets;
       readonly now: () => Millis;
-      readonly surroundings: Surroundings;
+      readonly surroundings: RaftWatchContext;
       readonly onChange: () => void;
       /** Called when a poll has only confirmed the previous state (see `ObservedLab.confirmed`). */
       readonly onConfirm: () => void;
@@ -108,7 +108,7 @@ export class DatabaseWatch {
       if (!answers || impaired !== undefined) return [];
       if (error?.of === 'write') {
         const message = `The database file of ${short} on ${node} is incomplete, because a write failed. This server still works, but cannot start again.`;
-        const advice = rewrite(`Free disk space on ${node} if it is still full.`, node, database);
+        const advice = adviseCompaction(`Free disk space on ${node} if it is still full.`, node, database);
         return [{ code: 'replica/lost-entries', message, ...advice, quote: error.quote, node, database: id }];
       }
       if (node !== this.#findLeaderWithFullDisk()) return [];
@@ -133,12 +133,12 @@ export class DatabaseWatch {
 
   #changed(change: SourceChange): void {
     this.#view = null;
-    const wasCalm = this.#leaderView.isCalm;
+    const wasCalm = this.#leaderView.hasNoProblems;
     this.#readLeader();
-    if (change === 'same' && wasCalm && this.#leaderView.isCalm && this.#electingSince === null)
+    if (change === 'same' && wasCalm && this.#leaderView.hasNoProblems && this.#electingSince === null)
       return this.options.onConfirm();
     if (change === 'row' || change === 'status') this.#followElection();
-    if (change === 'row') for (const source of this.sources) void source.ask();
+    if (change === 'row') for (const source of this.sources) void source.poll();
     this.options.onChange();
   }
 
@@ -151,35 +151,35 @@ export class DatabaseWatch {
       ({ answers, row, status }) => answers && row?.leads && status?.role === 'leader',
     );
     // Servers of a foreign cluster are excluded, because the terms of two clusters cannot be compared.
-    const foreign = selfDeclaredLeaders.length < 2 ? [] : foreignIn(this.#build()).map(({ node }) => node);
+    const foreign = selfDeclaredLeaders.length < 2 ? [] : listForeignReplicas(this.#build()).map(({ node }) => node);
     const claims = selfDeclaredLeaders.filter(({ node }) => !foreign.includes(node));
     // A leader that is cut off is ignored. It receives no messages until it steps down, which says nothing about the
     // others.
     const workingLeaders = claims.filter((source) => source.status?.status !== 'failed' && !this.#isCut(source));
     const leader = workingLeaders.toSorted((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))[0] ?? null;
     if (leader?.status == null || leader.statusAt === null) this.#leaderView.forget();
-    else this.#leaderView.see(leader.status, leader.statusAt, this.options.surroundings.linkDelay?.());
+    else this.#leaderView.record(leader.status, leader.statusAt, this.options.surroundings.linkDelay?.());
     if (this.#leader !== leader) {
-      this.#leader?.setPace(pollIntervalMs.stable);
+      this.#leader?.setPollInterval(pollIntervalMs.stable);
       this.#leader = leader;
     }
-    if (this.#electingSince === null) leader?.setPace(this.#leaderView.askAfter);
+    if (this.#electingSince === null) leader?.setPollInterval(this.#leaderView.nextPollDelayMs);
     for (const source of this.sources) {
       // A server's response to the observer shows whether it hangs, or only cannot reach the leader.
-      if (this.#isMissing(source)) void source.ask();
+      if (this.#isMissing(source)) void source.poll();
       // Only the log shows that a file has been rewritten after a failed write.
       const isInDoubt = source.status?.status === 'failed' || source.files.error?.of === 'write';
-      if (isInDoubt || this.#getProblem(source) !== null) source.files.look();
+      if (isInDoubt || this.#getProblem(source) !== null) source.files.refresh();
     }
   }
 
   #isCut({ node, status }: DatabaseSource): boolean {
     const detached = this.#sources.nodes.find(({ name }) => name === node)?.detached ?? [];
-    return status?.address != null && detached.includes(hostOf(status.address));
+    return status?.address != null && detached.includes(parseRaftHost(status.address));
   }
 
   #getProblem({ serverId }: DatabaseSource): FollowerProblem | null {
-    return serverId === null ? null : this.#leaderView.problemOf(serverId);
+    return serverId === null ? null : this.#leaderView.getProblem(serverId);
   }
 
   #isMissing({ serverId, lastAnswerAt }: DatabaseSource): boolean {
@@ -192,9 +192,9 @@ export class DatabaseWatch {
    */
   #followElection(): void {
     const { now } = this.options;
-    const quorum = quorumOf(this.view());
+    const quorum = getQuorum(this.view());
     const before = this.#leaderless.since;
-    this.#leaderless.see(quorum.leader !== null, now());
+    this.#leaderless.record(quorum.leader !== null, now());
     if (before !== this.#leaderless.since) this.#view = null;
 
     const hasVoterWithoutLeader = this.view().replicas.some(
@@ -220,7 +220,7 @@ export class DatabaseWatch {
 
   #setPollInterval(ms: number): void {
     for (const source of this.sources)
-      source.setPace(source === this.#leader ? Math.min(ms, this.#leaderView.askAfter) : ms);
+      source.setPollInterval(source === this.#leader ? Math.min(ms, this.#leaderView.nextPollDelayMs) : ms);
   }
 
   #build(): DatabaseView {
@@ -233,7 +233,7 @@ export class DatabaseWatch {
       const hangs = source !== undefined && this.#isMissing(source) && this.#getProblem(source) !== null;
       const answers = node.state === 'running' && source?.answers === true && !hangs;
       const isListed = id !== 'cluster' && surroundings.isCentral?.(node.name) === true;
-      return replicaOf({
+      return buildRaftReplica({
         node: node.name,
         state: node.state,
         detached: node.detached,
@@ -247,7 +247,7 @@ export class DatabaseWatch {
         isExpected: source?.files.hasDatabase ?? (isListed ? true : null),
         impaired:
           source?.files.settled === true && node.state === 'running'
-            ? impairmentOf({
+            ? diagnoseRaftImpairment({
                 node: node.name,
                 database: this.database,
                 answers,
@@ -277,8 +277,8 @@ export class DatabaseWatch {
       ...(this.#leaderless.since === null ? {} : { leaderlessSince: this.#leaderless.since }),
     };
     const leaderWithFullDisk = this.#findLeaderWithFullDisk();
-    const linked = withBrokenLinks(withoutForeign(view));
-    return leaderWithFullDisk === null ? linked : withFullLeader(linked, leaderWithFullDisk);
+    const linked = predictBrokenRaftLinks(markForeignReplicas(view));
+    return leaderWithFullDisk === null ? linked : predictFullLeaderDisk(linked, leaderWithFullDisk);
   }
 
   #findLeaderWithFullDisk(): string | null {

@@ -1,11 +1,11 @@
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { LogLine } from '../../../../../shared/model/logs.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
-import { lastLines, quoteOf } from '../../../../core/recipes/causes.ts';
-import { ovsLogAt } from '../../logs.ts';
+import { readLastLogLines, quoteLogLine } from '../../../../core/recipes/causes.ts';
+import { ovsLogFile } from '../../logs.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
-import type { OvnDatabase } from '../ovsdb/database-server.ts';
-import { readEnd } from '../../../../engines/nodes/read-file.ts';
+import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
+import { readNodeFileTail } from '../../../../engines/nodes/read-file.ts';
 
 /** The minimum interval between two reads of the files. */
 const minReadIntervalMs = 2000;
@@ -21,14 +21,14 @@ const isFailure = ({ text }: LogLine) => text.includes(': write failed (');
  * @param log the end of the server's log
  * @param file the end of its database file
  */
-export function failedWrite(log: readonly LogLine[], file: string): Quote | null {
+export function findFailedWrite(log: readonly LogLine[], file: string): Quote | null {
   const line = log.findLast(isFailure);
   const [, writtenAt] = [...file.matchAll(/"_date":(\d+)/g)].at(-1) ?? [];
-  return line === undefined || writtenAt === undefined || line.at < Number(writtenAt) ? null : quoteOf(line);
+  return line === undefined || writtenAt === undefined || line.at < Number(writtenAt) ? null : quoteLogLine(line);
 }
 
 /** Watches the log of one active server for writes that fail, because the server itself does not report them. */
-export class FailedWrites {
+export class FailedWriteDetector {
   #reason: Quote | null = null;
   #readAt: Millis | null = null;
   #reading = false;
@@ -36,7 +36,7 @@ export class FailedWrites {
   constructor(
     private readonly sockets: NodeSockets,
     private readonly node: string,
-    private readonly database: OvnDatabase,
+    private readonly database: ObservedOvnDatabase,
     private readonly now: () => Millis,
     private readonly onChange: () => void,
   ) {}
@@ -47,7 +47,7 @@ export class FailedWrites {
   }
 
   /** Starts reading the log, unless that was done a moment ago. */
-  look(): void {
+  refresh(): void {
     if (this.#reading || this.now() - (this.#readAt ?? Number.NEGATIVE_INFINITY) < minReadIntervalMs) return;
     this.#reading = true;
     void this.#read();
@@ -55,12 +55,12 @@ export class FailedWrites {
 
   async #read(): Promise<void> {
     const { file, log } = this.database;
-    const lines = log === undefined ? null : await lastLines(this.sockets, this.node, ovsLogAt(log));
+    const lines = log === undefined ? null : await readLastLogLines(this.sockets, this.node, ovsLogFile(log));
     const isSuspect = lines?.some(isFailure) === true;
-    const contents = isSuspect && file !== undefined ? await readEnd(this.sockets, file) : null;
+    const contents = isSuspect && file !== undefined ? await readNodeFileTail(this.sockets, file) : null;
     this.#reading = false;
     this.#readAt = this.now();
-    const reason = lines === null || contents === null ? null : failedWrite(lines, contents);
+    const reason = lines === null || contents === null ? null : findFailedWrite(lines, contents);
     if (reason?.text === this.#reason?.text) return;
     this.#reason = reason;
     this.onChange();

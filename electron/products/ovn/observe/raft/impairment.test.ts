@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { northbound } from '../../info.ts';
-import { impairmentOf, type ServerProblems } from './impairment.ts';
+import { diagnoseRaftImpairment, type ServerProblems } from './impairment.ts';
 
 const healthy: ServerProblems = {
   node: 'node-2',
@@ -61,13 +61,13 @@ test.each([
     'OVN NB does not start on node-2, because its file is damaged',
   ],
 ] as const)('the reason why a server cannot vote, if %s', (_, more, message) => {
-  expect(impairmentOf({ ...healthy, ...more })?.message ?? null).toBe(message);
+  expect(diagnoseRaftImpairment({ ...healthy, ...more })?.message ?? null).toBe(message);
 });
 
 test.each([
   [{ answers: false, error: { of: 'open', reason: 'open failed (Permission denied)', quote } }],
   [{ status: 'failed', error: { of: 'write', reason: 'Input/output error', quote } }],
 ] as const)('an error that is not recognised is quoted, and gets no repair: %j', (more) => {
-  const { fix, remedies, quote: shown } = impairmentOf({ ...healthy, ...more }) ?? {};
+  const { fix, remedies, quote: shown } = diagnoseRaftImpairment({ ...healthy, ...more }) ?? {};
   expect([fix, remedies, shown]).toEqual(['The cause is not known.', undefined, quote]);
 });

@@ -1,17 +1,17 @@
 import type { Impairment } from '../../../../../shared/model/database.ts';
 import type { Advice, AdviceWithRemedy } from '../../../../../shared/verdict/remedy.ts';
 import { unknownCause } from '../../../../core/recipes/causes.ts';
-import { appctl, restart } from '../ovsdb/appctl.ts';
-import type { OvnDatabase } from '../ovsdb/database-server.ts';
+import { formatAppctlCommand, formatServerRestartCommand } from '../ovsdb/appctl.ts';
+import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import type { FollowerProblem } from './leader-view.ts';
-import { noSpace, type LoggedError } from '../ovsdb/server-log.ts';
+import { noSpaceReason, type LoggedError } from '../ovsdb/server-log.ts';
 
 const damagePattern = /error reading record|unexpected file format|cannot identify file type|parse error/;
 
 /** The evidence about what may be wrong with one server of a Raft database. */
 export interface ServerProblems {
   readonly node: string;
-  readonly database: OvnDatabase;
+  readonly database: ObservedOvnDatabase;
   /** The leader's node, or null while there is no leader. */
   readonly leader: string | null;
   readonly answers: boolean;
@@ -27,12 +27,12 @@ export interface ServerProblems {
  * Diagnoses why a Raft server cannot vote although it responds, or why it cannot start. Returns null if nothing is
  * wrong.
  */
-export function impairmentOf(problems: ServerProblems): Impairment | null {
+export function diagnoseRaftImpairment(problems: ServerProblems): Impairment | null {
   const { node, database, leader, answers, status, problem, error, isDiskFull } = problems;
   const { short } = database;
   if (!answers) return error?.of === 'open' ? cannotStart(problems, error) : null;
   const failed = error?.of === 'write' ? error : null;
-  const isFull = isDiskFull || failed?.reason === noSpace;
+  const isFull = isDiskFull || failed?.reason === noSpaceReason;
   const cannotWrite = (repair: Advice): Impairment => ({
     cause: 'cannot-write',
     message: `${node} cannot write to ${short}${isFull ? ': disk full' : ''}`,
@@ -40,11 +40,14 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
     ...(failed === null ? {} : { quote: failed.quote }),
   });
   if (status === 'failed')
-    return cannotWrite({ fix: `Free disk space on ${node}, then restart the server there: \`${restart(database)}\`` });
+    return cannotWrite({
+      fix: `Free disk space on ${node}, then restart the server there: \`${formatServerRestartCommand(database)}\``,
+    });
   // A leader with a full disk keeps its role until a write fails, so it is not impaired yet (see `predictions.ts`).
   if (leader === null || leader === node) return null;
   if (problem === null) return isDiskFull ? cannotWrite({ fix: `Free disk space on ${node}.` }) : null;
-  if (failed !== null || isDiskFull) return cannotWrite(rewrite(`Free disk space on ${node}.`, node, database));
+  if (failed !== null || isDiskFull)
+    return cannotWrite(adviseCompaction(`Free disk space on ${node}.`, node, database));
   if (error?.of === 'sync') return cannotSync(problems, error);
   return problem === 'unreachable'
     ? {
@@ -64,7 +67,7 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
  * and only retries that with the next write (ovsdb/log.c).
  */
 function cannotSync({ node, database }: ServerProblems, { quote }: LoggedError): Impairment {
-  const command = restart(database);
+  const command = formatServerRestartCommand(database);
   return {
     cause: 'cannot-write',
     message: `${node} could not sync its file of ${database.short}, and has stopped answering the leader`,
@@ -98,8 +101,8 @@ function cannotStart({ node, database }: ServerProblems, { reason, quote }: Logg
  * writes them all to a new file.
  * @param firstStep a sentence that says what to do before that
  */
-export function rewrite(firstStep: string, node: string, database: OvnDatabase): AdviceWithRemedy {
-  const command = appctl(database, 'ovsdb-server/compact');
+export function adviseCompaction(firstStep: string, node: string, database: ObservedOvnDatabase): AdviceWithRemedy {
+  const command = formatAppctlCommand(database, 'ovsdb-server/compact');
   return {
     fix: `${firstStep} Then rewrite the database file on ${node}: \`${command}\``,
     remedies: [{ do: 'type', node, command }],

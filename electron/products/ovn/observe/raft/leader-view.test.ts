@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { readClusterStatus, type ClusterStatus } from './cluster-status.ts';
+import { parseRaftClusterStatus, type ClusterStatus } from './cluster-status.ts';
 import { LeaderView } from './leader-view.ts';
 
 const recorded = (name: string) =>
-  readClusterStatus(
+  parseRaftClusterStatus(
     readFileSync(new URL(`../../../../../test/fixtures/ovn/cluster-status-nb-${name}.txt`, import.meta.url), 'utf8'),
   );
 
@@ -15,24 +15,24 @@ function with44a2(status: ClusterStatus, facts: Partial<ClusterStatus['servers']
 
 test('a healthy leader reports no problems, and is asked at a calm pace', () => {
   const view = new LeaderView();
-  for (const at of [0, 1000, 2000]) view.see(recorded('leader'), at);
-  expect([view.problemOf('fb82'), view.problemOf('e93e'), view.isUnconfirmed]).toEqual([null, null, false]);
-  expect(view.askAfter).toBe(900);
+  for (const at of [0, 1000, 2000]) view.record(recorded('leader'), at);
+  expect([view.getProblem('fb82'), view.getProblem('e93e'), view.isUnconfirmed]).toEqual([null, null, false]);
+  expect(view.nextPollDelayMs).toBe(900);
 });
 
 test('a follower with a full disk is unreachable after two answers of the leader', () => {
   const view = new LeaderView();
-  view.see(recorded('disk-full'), 1000);
-  expect([view.problemOf('44a2'), view.isUnconfirmed]).toEqual([null, true]);
-  view.see(recorded('disk-full'), 1350);
-  expect([view.problemOf('44a2'), view.problemOf('d525'), view.isUnconfirmed]).toEqual(['unreachable', null, false]);
-  view.see(with44a2(recorded('disk-full'), { lastMessage: 90, matchIndex: 31 }), 1700);
-  expect(view.problemOf('44a2')).toBeNull();
+  view.record(recorded('disk-full'), 1000);
+  expect([view.getProblem('44a2'), view.isUnconfirmed]).toEqual([null, true]);
+  view.record(recorded('disk-full'), 1350);
+  expect([view.getProblem('44a2'), view.getProblem('d525'), view.isUnconfirmed]).toEqual(['unreachable', null, false]);
+  view.record(with44a2(recorded('disk-full'), { lastMessage: 90, matchIndex: 31 }), 1700);
+  expect(view.getProblem('44a2')).toBeNull();
 });
 
 test('a follower is missing if it has not answered Quorate either', () => {
   const view = new LeaderView();
-  view.see(recorded('disk-full'), 1000);
+  view.record(recorded('disk-full'), 1000);
   expect([view.isMissing('44a2', 999), view.isMissing('44a2', 1001), view.isMissing('d525', 0)]).toEqual([
     true,
     false,
@@ -43,35 +43,35 @@ test('a follower is missing if it has not answered Quorate either', () => {
 test('a follower that is late is asked about again at the moment when it counts as silent', () => {
   const view = new LeaderView();
   const late = (lastMessage: number) => with44a2(recorded('disk-full'), { lastMessage, matchIndex: 31 });
-  view.see(late(390), 1000);
-  expect(view.askAfter).toBe(900);
-  view.see(late(700), 1900);
-  expect([view.askAfter, view.isUnconfirmed]).toEqual([310, false]);
+  view.record(late(390), 1000);
+  expect(view.nextPollDelayMs).toBe(900);
+  view.record(late(700), 1900);
+  expect([view.nextPollDelayMs, view.isUnconfirmed]).toEqual([310, false]);
 });
 
 test('a follower that does not catch up is behind, unless it makes progress', () => {
   const stuck = (index: number) => with44a2(recorded('disk-full'), { lastMessage: 90, matchIndex: index });
   const view = new LeaderView();
-  view.see(stuck(19), 1000);
-  view.see(stuck(19), 4000);
-  expect(view.problemOf('44a2'), 'a slow link').toBeNull();
-  view.see(stuck(19), 6000);
-  expect(view.problemOf('44a2')).toBe('behind');
-  view.see(stuck(25), 7000);
-  expect(view.problemOf('44a2')).toBeNull();
+  view.record(stuck(19), 1000);
+  view.record(stuck(19), 4000);
+  expect(view.getProblem('44a2'), 'a slow link').toBeNull();
+  view.record(stuck(19), 6000);
+  expect(view.getProblem('44a2')).toBe('behind');
+  view.record(stuck(25), 7000);
+  expect(view.getProblem('44a2')).toBeNull();
 });
 
 test('a new leader has the length of an election timer to receive messages from the others', () => {
   const view = new LeaderView();
-  for (const at of [1000, 1350]) view.see({ ...recorded('disk-full'), ledFor: 900, lastIndex: 19 }, at);
-  expect([view.problemOf('44a2'), view.isUnconfirmed]).toEqual([null, false]);
+  for (const at of [1000, 1350]) view.record({ ...recorded('disk-full'), ledFor: 900, lastIndex: 19 }, at);
+  expect([view.getProblem('44a2'), view.isUnconfirmed]).toEqual([null, false]);
 });
 
 test('the reports of one leader are forgotten with the next', () => {
   const view = new LeaderView();
-  for (const at of [1000, 1350]) view.see(recorded('disk-full'), at);
-  view.see({ ...recorded('disk-full'), term: 3 }, 1700);
-  expect(view.problemOf('44a2')).toBeNull();
+  for (const at of [1000, 1350]) view.record(recorded('disk-full'), at);
+  view.record({ ...recorded('disk-full'), term: 3 }, 1700);
+  expect(view.getProblem('44a2')).toBeNull();
   view.forget();
   expect(view.isUnconfirmed).toBe(false);
 });

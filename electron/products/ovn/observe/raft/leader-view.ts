@@ -47,7 +47,7 @@ export class LeaderView {
    * @param readAt when it was read
    * @param linkDelayMs the time that slow links add to a round trip
    */
-  see(status: ClusterStatus, readAt: Millis, linkDelayMs = 0): void {
+  record(status: ClusterStatus, readAt: Millis, linkDelayMs = 0): void {
     const leadership = `${status.serverId} ${status.term}`;
     if (leadership !== this.#leadership) this.forget();
     if (readAt === this.#seenAt) return;
@@ -78,7 +78,7 @@ export class LeaderView {
   }
 
   /** Returns the confirmed problem of a server, or null if there is none. */
-  problemOf(serverId: string): FollowerProblem | null {
+  getProblem(serverId: string): FollowerProblem | null {
     const reported = this.#reported.get(serverId);
     return reported !== undefined && this.#isConfirmed(reported) ? reported.problem : null;
   }
@@ -94,7 +94,7 @@ export class LeaderView {
   }
 
   /** Whether the leader reports no problem, not even an unconfirmed one. */
-  get isCalm(): boolean {
+  get hasNoProblems(): boolean {
     return this.#reported.size === 0;
   }
 
@@ -104,7 +104,7 @@ export class LeaderView {
   }
 
   /** The time from the last status to the next poll. */
-  get askAfter(): number {
+  get nextPollDelayMs(): number {
     return this.#nextPollDelayMs;
   }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readConnections } from './peer-connections.ts';
+import { parsePeerConnections } from './peer-connections.ts';
 
 test('established connections of /proc/net/tcp, as the kernel prints them', () => {
   const text = [
@@ -12,9 +12,9 @@ test('established connections of /proc/net/tcp, as the kernel prints them', () =
     '0000000000000000FFFF00000C07E70A:83BA 0000000000000000FFFF00000E07E70A:19F2 01',
     '',
   ].join('\n');
-  expect(readConnections(text)).toEqual([
+  expect(parsePeerConnections(text)).toEqual([
     { address: '10.231.7.11', port: 6641 },
     { address: '10.231.7.14', port: 6642 },
   ]);
-  expect(readConnections('')).toEqual([]);
+  expect(parsePeerConnections('')).toEqual([]);
 });

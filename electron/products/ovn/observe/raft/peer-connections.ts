@@ -17,7 +17,7 @@ const established = '01';
  * that use the same server. Returns null if they could not be read in time, or at all (no such process, or another
  * user's).
  */
-export function connectionsOf(
+export function readProcessConnections(
   sockets: NodeSockets,
   pidFile: string,
   timeoutMs: number,
@@ -26,7 +26,7 @@ export function connectionsOf(
   const connections = new Promise<readonly PeerConnection[] | null>((resolve) => {
     let text = '';
     socket.onText((chunk) => (text += chunk));
-    socket.onClose((reason) => resolve(reason === endOfFile ? readConnections(text) : null));
+    socket.onClose((reason) => resolve(reason === endOfFile ? parsePeerConnections(text) : null));
   });
   return withFallback(connections, timeoutMs, null, { ref: false }).finally(() => socket.close());
 }
@@ -35,7 +35,7 @@ export function connectionsOf(
  * Parses lines `LOCAL REMOTE STATE` from `/proc/net/tcp`. They are hexadecimal, with addresses in host order:
  * `0B07E70A:19F1` is 10.231.7.11 port 6641.
  */
-export function readConnections(text: string): readonly PeerConnection[] {
+export function parsePeerConnections(text: string): readonly PeerConnection[] {
   return text.split('\n').flatMap((line) => {
     const [, remote, state] = line.split(' ');
     // In tcp6, IPv4 addresses are mapped: the last eight digits are the address.

@@ -1,23 +1,27 @@
 import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import { setsOf, withFollowersApart } from '../../../../core/observers/followers-apart.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
+import { listNodeCombinations, withDisconnectedFollowers } from '../../../../core/observers/disconnected-followers.ts';
 
 /**
  * Adds to a Raft database's view the consequences of a full disk on its leader, `node`. The leader still commits until
  * the last block of its file is full too. Then it steps down, and the others need a majority without it. So this
  * predicts an outage, or the node losses that would cause one.
  */
-export function withFullLeader(database: DatabaseView, node: string): DatabaseView {
-  const { voting, needed } = quorumOf(database);
+export function predictFullLeaderDisk(database: DatabaseView, node: string): DatabaseView {
+  const { voting, needed } = getQuorum(database);
   const others = voting.filter((one) => one !== node);
   const why = `${node} is about to lose its vote in ${database.short}: disk full`;
   if (others.length < needed) return { ...database, outage: { why } };
-  const predictions = setsOf(others, others.length - needed + 1).map((without) => ({ without, fails: why }));
+  const predictions = listNodeCombinations(others, others.length - needed + 1).map((without) => ({
+    without,
+    fails: why,
+  }));
   return { ...database, predictions: [...(database.predictions ?? []), ...predictions] };
 }
 
 /** Adds to a Raft database's view the consequences of broken connections between followers. */
-export const withBrokenLinks = (database: DatabaseView): DatabaseView => withFollowersApart(database, areDisconnected);
+export const predictBrokenRaftLinks = (database: DatabaseView): DatabaseView =>
+  withDisconnectedFollowers(database, areDisconnected);
 
 /**
  * Whether two servers are disconnected from each other. A connection in either direction is enough. A failed attempt is

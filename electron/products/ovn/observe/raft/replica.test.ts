@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { Tables } from '../../../../../shared/ovsdb/rows.ts';
-import { readClusterStatus } from './cluster-status.ts';
-import { replicaOf, type ReplicaFacts } from './replica.ts';
-import { changedRole, readServerRow, type ServerRow } from '../ovsdb/server-row.ts';
+import { OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
+import { parseRaftClusterStatus } from './cluster-status.ts';
+import { buildRaftReplica, type RaftReplicaFacts } from './replica.ts';
+import { hasServerRoleChanged, readServerRow, type ServerRow } from '../ovsdb/server-row.ts';
 
 const status = (name: string) =>
-  readClusterStatus(
+  parseRaftClusterStatus(
     readFileSync(new URL(`../../../../../test/fixtures/ovn/cluster-status-${name}.txt`, import.meta.url), 'utf8'),
   );
 const row = (facts: Partial<ServerRow> = {}): ServerRow => ({
@@ -18,7 +18,7 @@ const row = (facts: Partial<ServerRow> = {}): ServerRow => ({
   index: 25,
   ...facts,
 });
-const facts = (more: Partial<ReplicaFacts> = {}): ReplicaFacts => ({
+const facts = (more: Partial<RaftReplicaFacts> = {}): RaftReplicaFacts => ({
   node: 'node-2',
   state: 'running',
   detached: [],
@@ -39,7 +39,7 @@ const facts = (more: Partial<ReplicaFacts> = {}): ReplicaFacts => ({
 
 describe('replicaOf', () => {
   test('combines the pushed row with the status', () => {
-    expect(replicaOf(facts())).toMatchObject({
+    expect(buildRaftReplica(facts())).toMatchObject({
       kind: 'voter',
       role: 'follower',
       status: 'cluster member',
@@ -55,20 +55,22 @@ describe('replicaOf', () => {
       answers: true,
       servers: [{ node: 'node-3' }, { node: 'node-1' }, { node: 'node-2' }],
     });
-    expect(replicaOf(facts({ node: 'node-1', row: row({ leads: true }), status: status('nb-leader') }))).toMatchObject({
+    expect(
+      buildRaftReplica(facts({ node: 'node-1', row: row({ leads: true }), status: status('nb-leader') })),
+    ).toMatchObject({
       kind: 'leader',
       role: 'leader',
       leader: 'node-1',
       vote: 'node-1',
     });
     expect(
-      replicaOf(facts({ node: 'node-1', row: row({ connected: false }), status: status('nb-quorum-lost') })),
+      buildRaftReplica(facts({ node: 'node-1', row: row({ connected: false }), status: status('nb-quorum-lost') })),
     ).toMatchObject({ kind: 'candidate', role: 'candidate', leader: null, vote: 'node-1', connected: false, term: 13 });
   });
 
   test('a pushed row is newer than a status that contradicts it', () => {
-    expect(replicaOf(facts({ row: row({ leads: true }) }))).toMatchObject({ kind: 'leader', role: 'leader' });
-    expect(replicaOf(facts({ status: status('nb-leader') }))).toMatchObject({ kind: 'voter', role: null });
+    expect(buildRaftReplica(facts({ row: row({ leads: true }) }))).toMatchObject({ kind: 'leader', role: 'leader' });
+    expect(buildRaftReplica(facts({ status: status('nb-leader') }))).toMatchObject({ kind: 'voter', role: null });
   });
 
   test.each([
@@ -87,18 +89,18 @@ describe('replicaOf', () => {
     ['none', { left: true, status: null }],
     ['unknown', { state: 'created', answers: false, row: null }],
   ] as const)('is %s when %j', (kind, more) => {
-    expect(replicaOf(facts(more)).kind).toBe(kind);
+    expect(buildRaftReplica(facts(more)).kind).toBe(kind);
   });
 
   test('a replica is cut if its own address is on a network from which the node is disconnected', () => {
-    const { address } = replicaOf(facts());
+    const { address } = buildRaftReplica(facts());
     const host = address?.split(':')[1] ?? '';
-    expect(replicaOf(facts({ detached: [host] })).cut).toBe(true);
-    expect(replicaOf(facts({ detached: ['192.0.2.1'] })).cut).toBeUndefined();
+    expect(buildRaftReplica(facts({ detached: [host] })).cut).toBe(true);
+    expect(buildRaftReplica(facts({ detached: ['192.0.2.1'] })).cut).toBeUndefined();
   });
 
   test('a replica that does not respond keeps the last known values', () => {
-    expect(replicaOf(facts({ answers: false }))).toMatchObject({
+    expect(buildRaftReplica(facts({ answers: false }))).toMatchObject({
       answers: false,
       role: 'follower',
       observedAt: 7,
@@ -107,16 +109,19 @@ describe('replicaOf', () => {
   });
 
   test('a stand-by and a server that has left do not vote', () => {
-    expect(replicaOf(facts({ row: row({ model: 'relay' }), status: null }))).toMatchObject({
+    expect(buildRaftReplica(facts({ row: row({ model: 'relay' }), status: null }))).toMatchObject({
       votes: false,
       role: 'stand-by',
     });
-    expect(replicaOf(facts({ left: true, status: null }))).toMatchObject({ votes: null, status: 'not in the cluster' });
+    expect(buildRaftReplica(facts({ left: true, status: null }))).toMatchObject({
+      votes: null,
+      status: 'not in the cluster',
+    });
   });
 });
 
 test('readServerRow uses the defaults for missing columns', () => {
-  const tables = new Tables();
+  const tables = new OvsdbTables();
   expect(readServerRow(tables)).toBeNull();
   tables.apply({
     Database: {
@@ -131,7 +136,7 @@ test('readServerRow uses the defaults for missing columns', () => {
 });
 
 test('a new index alone is not a change of role', () => {
-  expect(changedRole(row(), row({ index: 26 }))).toBe(false);
-  expect(changedRole(row(), row({ leads: true }))).toBe(true);
-  expect(changedRole(null, row())).toBe(true);
+  expect(hasServerRoleChanged(row(), row({ index: 26 }))).toBe(false);
+  expect(hasServerRoleChanged(row(), row({ leads: true }))).toBe(true);
+  expect(hasServerRoleChanged(null, row())).toBe(true);
 });

@@ -1,12 +1,12 @@
 import type { Impairment, Replica, ReplicaKind } from '../../../../../shared/model/database.ts';
 import type { NodeState } from '../../../../../shared/model/node.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import { hostOf } from '../../../../engines/nodes/addresses.ts';
+import { parseRaftHost } from '../../../../engines/nodes/addresses.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import type { ServerRow } from '../ovsdb/server-row.ts';
 
 /** Everything that is known about one Raft server, i.e. one database on one node. */
-export interface ReplicaFacts {
+export interface RaftReplicaFacts {
   readonly node: string;
   /** The node's state, as the engine reports it. */
   readonly state: NodeState;
@@ -41,7 +41,7 @@ export interface ReplicaFacts {
  * replica has the last known values, `answers` is false, and `kind` is the reason: `frozen` or `gone` from the engine,
  * `stopped` from the node, otherwise `unknown`.
  */
-export function replicaOf(facts: ReplicaFacts): Replica {
+export function buildRaftReplica(facts: RaftReplicaFacts): Replica {
   const { node, row, status, answers } = facts;
   const servers = (status?.servers ?? []).map(({ id, address }) => ({ id, address, node: facts.nodeAt(address) }));
   const findNodeOfServer = (id: string | null) => {
@@ -50,7 +50,7 @@ export function replicaOf(facts: ReplicaFacts): Replica {
   };
   const hasReplica = row !== null && !facts.left;
   const address = status?.address ?? null;
-  const isCut = address !== null && facts.detached.includes(hostOf(address));
+  const isCut = address !== null && facts.detached.includes(parseRaftHost(address));
   return {
     node,
     kind: getKind(facts),
@@ -93,7 +93,7 @@ export function replicaOf(facts: ReplicaFacts): Replica {
  * newer. The server of a stand-by member is a `relay` in OVSDB's terms; it is called stand-by here too, so that every
  * screen uses the same word.
  */
-function getRole({ row, status, answers, left, memberRole }: ReplicaFacts): string | null {
+function getRole({ row, status, answers, left, memberRole }: RaftReplicaFacts): string | null {
   if (row === null || left) return answers || memberRole === null ? null : memberRole;
   if (row.model === 'relay') return 'stand-by';
   if (row.model !== 'clustered') return row.model;
@@ -101,7 +101,7 @@ function getRole({ row, status, answers, left, memberRole }: ReplicaFacts): stri
   return status?.role === 'leader' ? null : (status?.role ?? null);
 }
 
-function getKind(facts: ReplicaFacts): ReplicaKind {
+function getKind(facts: RaftReplicaFacts): ReplicaKind {
   const { state, answers, absent, nodeAnswers, row, status, left, memberRole, isExpected } = facts;
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
@@ -122,7 +122,7 @@ function getKind(facts: ReplicaFacts): ReplicaKind {
 /**
  * Whether the server is still joining: its status is `joining cluster`, or, without a status, its log is still empty.
  */
-function isJoining({ row, status }: ReplicaFacts): boolean {
+function isJoining({ row, status }: RaftReplicaFacts): boolean {
   if (status?.status !== null && status !== null) return status.status.startsWith('joining');
   return row !== null && !row.connected && row.index === null;
 }

@@ -2,20 +2,20 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { DatabaseView, ReplicaKind } from '../../../../../shared/model/database.ts';
 import { cluster, database, replica, type VoterCondition } from '../../../../../test/fakes/shared/replicas.ts';
-import { leftoverWords } from '../../../../../shared/verdict/leftovers.ts';
-import { verdictOf } from '../../../../../shared/verdict/verdict.ts';
+import { describeLeftoverServers } from '../../../../../shared/verdict/leftovers.ts';
+import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
 import { northbound } from '../../info.ts';
-import { readClusterStatus } from './cluster-status.ts';
-import { replicaOf } from './replica.ts';
-import { Lasting } from '../../../../core/observers/lasting.ts';
-import { databaseWarnings } from './warnings.ts';
+import { parseRaftClusterStatus } from './cluster-status.ts';
+import { buildRaftReplica } from './replica.ts';
+import { ProblemDebouncer } from '../../../../core/observers/problem-debouncer.ts';
+import { listOvsdbWarnings } from './warnings.ts';
 
 const server = { ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', ctl: '/nb.ctl' };
 /** Returns the warnings of one lab at a time. */
 function make() {
-  const lasting = new Lasting();
+  const lasting = new ProblemDebouncer();
   return (database: DatabaseView, now: number) =>
-    lasting.round(now, (lasts) => databaseWarnings({ lab: 'a', database, server }, lasts));
+    lasting.round(now, (lasts) => listOvsdbWarnings({ lab: 'a', database, server }, lasts));
 }
 const codes = (warnings: ReturnType<typeof make>, database: DatabaseView, now = 0) =>
   warnings(database, now).map(({ code, node }) => (node === undefined ? code : `${code} ${node}`));
@@ -66,7 +66,7 @@ function recorded(answers: Readonly<Record<string, string>>): DatabaseView {
   const nodeAt = (address: string) => nodes.find((node) => address.includes(`.1${node.at(-1)}:`)) ?? null;
   const replicas = Object.entries(answers).map(([node, file]) => {
     const path = new URL(`../../../../../test/fixtures/ovn/cluster-status-nb-${file}.txt`, import.meta.url);
-    const status = readClusterStatus(readFileSync(path, 'utf8'));
+    const status = parseRaftClusterStatus(readFileSync(path, 'utf8'));
     const row = {
       model: 'clustered',
       connected: true,
@@ -75,7 +75,7 @@ function recorded(answers: Readonly<Record<string, string>>): DatabaseView {
       clusterId: status.clusterId,
       serverId: status.serverId,
     };
-    return replicaOf({
+    return buildRaftReplica({
       node,
       status,
       row,
@@ -112,7 +112,7 @@ describe('a server that no longer exists but still has a vote', () => {
       },
     ]);
     const lab = { state: 'complete', nodes: [], databases: [view] } as const;
-    expect(verdictOf(lab, 0)).toMatchObject({
+    expect(computeVerdict(lab, 0)).toMatchObject({
       text: 'Cannot lose another node',
       detail: 'OVN NB still counts a removed server at 172.28.31.13',
     });
@@ -129,11 +129,11 @@ describe('a server that no longer exists but still has a vote', () => {
       },
     ]);
     const south = { ...rebuilt, id: 'sb', short: 'OVN SB' };
-    expect(leftoverWords([rebuilt, south])).toBe('OVN NB and OVN SB still count an earlier server of node-2');
+    expect(describeLeftoverServers([rebuilt, south])).toBe('OVN NB and OVN SB still count an earlier server of node-2');
   });
 
   test('is not assumed if a server only does not respond', () => {
-    expect(leftoverWords([cluster(['up', 'up', 'silent'])])).toBe('');
+    expect(describeLeftoverServers([cluster(['up', 'up', 'silent'])])).toBe('');
   });
 });
 
@@ -159,7 +159,7 @@ test('a server that has left one database is named, unless its node has left the
   const left = replica(4, { kind: 'none', votes: null, connected: null, status: 'not in the cluster' });
   const database = { ...cluster([]), replicas: [...cluster(['up', 'up', 'up']).replicas, left] };
   const warned = (isMember: boolean) =>
-    databaseWarnings({ lab: 'a', database, server, isMember: () => isMember }, () => true).map(({ code }) => code);
+    listOvsdbWarnings({ lab: 'a', database, server, isMember: () => isMember }, () => true).map(({ code }) => code);
   expect([warned(true), warned(false)]).toEqual([['replica/kicked'], []]);
 });
 

@@ -1,14 +1,19 @@
 import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
-import { leftoverName, leftoversOf } from '../../../../../shared/verdict/leftovers.ts';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
+import { formatLeftoverName, listLeftoverServers } from '../../../../../shared/verdict/leftovers.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../../shared/model/quorum.ts';
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import type { Lasts } from '../../../../core/observers/lasting.ts';
-import { disagreement, foreignWarnings, impairments, remedies } from '../../../../core/observers/quorum-remedies.ts';
+import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
+import {
+  disagreementWarnings,
+  foreignWarnings,
+  listImpairmentWarnings,
+  describeMissingVoterRepairs,
+} from '../../../../core/observers/quorum-warnings.ts';
 import { unknownCause } from '../../../../core/recipes/causes.ts';
-import { appctl } from '../ovsdb/appctl.ts';
-import type { OvnDatabase } from '../ovsdb/database-server.ts';
+import { formatAppctlCommand } from '../ovsdb/appctl.ts';
+import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 
 /**
  * How long each problem must persist before it is reported. `broken`: after a restart, the other servers need a moment
@@ -18,12 +23,12 @@ import type { OvnDatabase } from '../ovsdb/database-server.ts';
  */
 const debounceMs = { broken: 5000, leftover: 2000, kicked: 30_000, unlisted: 3000 };
 
-export interface DatabaseFacts {
+export interface OvsdbWarningFacts {
   /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly database: DatabaseView;
   /** The paths of the database's server in a node. */
-  readonly server: OvnDatabase;
+  readonly server: ObservedOvnDatabase;
   /** Whether a node has a vote in any database. */
   readonly isMember?: (node: string) => boolean;
 }
@@ -32,30 +37,34 @@ export interface DatabaseFacts {
  * Returns the warnings about an OVSDB database that follow from the state of its replicas: a lost quorum, leftover
  * votes, kicked servers, broken connections and others.
  */
-export function databaseWarnings(facts: DatabaseFacts, lasts: Lasts): readonly Warning[] {
+export function listOvsdbWarnings(facts: OvsdbWarningFacts, lasts: HasPersisted): readonly Warning[] {
   const { database } = facts;
-  const quorum = quorumOf(database);
+  const quorum = getQuorum(database);
   const leftoverVotes = leftoverWarnings(facts, quorum, lasts);
   return [
     ...noQuorumWarnings(database, quorum),
     // A leftover vote suppresses the warning about an even number of voters, since the number may be odd without it.
     ...(leftoverVotes.length > 0 ? leftoverVotes : evenVoterWarnings(database, quorum)),
     ...foreignWarnings(facts.lab, database),
-    ...impairments(database),
-    ...disagreement(database, lasts),
+    ...listImpairmentWarnings(database),
+    ...disagreementWarnings(database, lasts),
     ...kickedWarnings(facts, quorum, lasts),
     ...brokenConnectionWarnings(facts, quorum, lasts),
   ];
 }
 
-function leftoverWarnings({ database, server }: DatabaseFacts, { leader }: Quorum, lasts: Lasts): readonly Warning[] {
+function leftoverWarnings(
+  { database, server }: OvsdbWarningFacts,
+  { leader }: Quorum,
+  lasts: HasPersisted,
+): readonly Warning[] {
   const { id, short } = database;
-  return leftoversOf(database)
+  return listLeftoverServers(database)
     .filter((one) => one.node !== null || lasts(`${id} leftover ${one.id}`, debounceMs.leftover))
     .map((one) => ({
       code: 'replica/leftover',
-      message: `${short} still counts the vote of ${leftoverName(one)} (${one.id}), so it can lose fewer nodes.`,
-      ...kickAdvice(appctl(server, 'cluster/kick', one.id), leader),
+      message: `${short} still counts the vote of ${formatLeftoverName(one)} (${one.id}), so it can lose fewer nodes.`,
+      ...kickAdvice(formatAppctlCommand(server, 'cluster/kick', one.id), leader),
       database: id,
     }));
 }
@@ -64,7 +73,11 @@ function leftoverWarnings({ database, server }: DatabaseFacts, { leader }: Quoru
  * Returns the warnings about servers that are not in the leader's list but still run: with their old database, or after
  * they have closed it.
  */
-function kickedWarnings({ lab, database, isMember }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
+function kickedWarnings(
+  { lab, database, isMember }: OvsdbWarningFacts,
+  quorum: Quorum,
+  lasts: HasPersisted,
+): readonly Warning[] {
   const { id, short, replicas } = database;
   const servers = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];
   if (servers.length === 0) return [];
@@ -88,7 +101,11 @@ function kickedWarnings({ lab, database, isMember }: DatabaseFacts, quorum: Quor
   return [...unaware, ...partlyRemoved];
 }
 
-function brokenConnectionWarnings({ database }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
+function brokenConnectionWarnings(
+  { database }: OvsdbWarningFacts,
+  quorum: Quorum,
+  lasts: HasPersisted,
+): readonly Warning[] {
   const { id, short, replicas } = database;
   const voting = new Set(quorum.voting);
   return replicas
@@ -118,7 +135,7 @@ function noQuorumWarnings(database: DatabaseView, quorum: Quorum): readonly Warn
   if (state !== 'lost') return [];
   const { id, short } = database;
   const verb = answering === 1 ? 'responds' : 'respond';
-  const fix = remedies(database, quorum);
+  const fix = describeMissingVoterRepairs(database, quorum);
   // A growing cluster can briefly seem to lack a quorum: the leader counts a new server a moment before that server has
   // joined, or has responded to Quorate.
   const isNew = (node: string) =>

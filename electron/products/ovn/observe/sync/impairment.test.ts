@@ -1,32 +1,32 @@
 import { expect, it } from 'vitest';
 import { activeBackup } from '../../../../../test/fakes/shared/replicas.ts';
-import { Behind } from './behind.ts';
-import { syncImpairment, syncOutage } from './impairment.ts';
+import { RowLagMeter } from './row-lag.ts';
+import { diagnoseSyncImpairment, diagnoseSyncOutage } from './impairment.ts';
 
 const [active, backup] = activeBackup(['active', 'backup']).replicas;
 const healthy = { short: 'OVN NB', lagging: 0, failedWrite: null, isDiskFull: false };
 
 it('copies that keep up and can write are not impaired', () => {
-  for (const replica of [active, backup]) expect(replica && syncImpairment(replica, healthy)).toBeNull();
+  for (const replica of [active, backup]) expect(replica && diagnoseSyncImpairment(replica, healthy)).toBeNull();
 });
 
 it('names an active server that cannot write, and a backup that does not catch up', () => {
   const failed = { ...healthy, failedWrite: { node: 'node-1', text: 'write failed (No space left on device)' } };
-  expect(active && syncImpairment(active, { ...failed, isDiskFull: true })).toMatchObject({
+  expect(active && diagnoseSyncImpairment(active, { ...failed, isDiskFull: true })).toMatchObject({
     cause: 'cannot-write',
     message: 'node-1 cannot write to OVN NB: disk full',
   });
-  expect(active && syncImpairment(active, failed), 'once there is room').toBeNull();
-  expect(backup && syncImpairment(backup, { ...healthy, lagging: 12 })).toMatchObject({
+  expect(active && diagnoseSyncImpairment(active, failed), 'once there is room').toBeNull();
+  expect(backup && diagnoseSyncImpairment(backup, { ...healthy, lagging: 12 })).toMatchObject({
     cause: 'behind',
     message: 'OVN NB on node-2 is 12 rows behind node-1 and does not catch up',
   });
 });
 
 it('a full disk counts before a write has failed, and another error gets no repair', () => {
-  expect(backup && syncImpairment(backup, { ...healthy, isDiskFull: true })?.fix).toBe('Free space on node-2.');
+  expect(backup && diagnoseSyncImpairment(backup, { ...healthy, isDiskFull: true })?.fix).toBe('Free space on node-2.');
   const quote = { node: 'node-1', text: 'write failed (Input/output error)' };
-  expect(active && syncImpairment(active, { ...healthy, failedWrite: quote })).toMatchObject({
+  expect(active && diagnoseSyncImpairment(active, { ...healthy, failedWrite: quote })).toMatchObject({
     fix: 'The cause is not known.',
     quote,
   });
@@ -34,9 +34,9 @@ it('a full disk counts before a write has failed, and another error gets no repa
 
 it('counts a row as lagging after it has been missing for 3 s', () => {
   const row = (name: string) => ({ table: 'Logical_Switch', name, digest: name });
-  const behind = new Behind();
+  const behind = new RowLagMeter();
   const at = (now: number, copy: readonly string[]) =>
-    behind.of(new Map([['1', row('a')]]), new Map(copy.map((uuid) => [uuid, row('a')])), [], now);
+    behind.measure(new Map([['1', row('a')]]), new Map(copy.map((uuid) => [uuid, row('a')])), [], now);
   expect(at(0, [])).toEqual({ rows: 0, lagging: 0, young: true });
   expect(at(300, [])).toEqual({ rows: 1, lagging: 0, young: true });
   expect(at(3000, [])).toEqual({ rows: 1, lagging: 1, young: false });
@@ -47,10 +47,10 @@ it('reports an outage if the only active server cannot write, or has not respond
   const [first, second] = activeBackup(['active', 'backup']).replicas;
   if (first === undefined || second === undefined) throw new Error('no replicas');
   const impaired = { cause: 'cannot-write', message: 'node-1 cannot write to OVN NB: disk full' } as const;
-  expect(syncOutage([first, second], 0)).toBeNull();
-  expect(syncOutage([{ ...first, impaired }, second], 0)).toEqual({ why: impaired.message });
+  expect(diagnoseSyncOutage([first, second], 0)).toBeNull();
+  expect(diagnoseSyncOutage([{ ...first, impaired }, second], 0)).toEqual({ why: impaired.message });
   expect(
-    syncOutage(
+    diagnoseSyncOutage(
       [
         { ...first, impaired },
         { ...second, leads: true },
@@ -59,11 +59,11 @@ it('reports an outage if the only active server cannot write, or has not respond
     ),
   ).toBeNull();
   const hung = { ...first, kind: 'unknown', answers: false, observedAt: 1000 } as const;
-  expect(syncOutage([hung, second], 6000)).toBeNull();
-  expect(syncOutage([hung, second], 6001)).toEqual({ why: 'node-1 is active, but does not respond' });
-  expect(syncOutage([{ ...hung, kind: 'gone' }, second], 6001)).toBeNull();
+  expect(diagnoseSyncOutage([hung, second], 6000)).toBeNull();
+  expect(diagnoseSyncOutage([hung, second], 6001)).toEqual({ why: 'node-1 is active, but does not respond' });
+  expect(diagnoseSyncOutage([{ ...hung, kind: 'gone' }, second], 6001)).toBeNull();
 });
 
 it('does not call it an unknown cause that a disconnected backup lacks rows', () => {
-  expect(backup && syncImpairment({ ...backup, cut: true }, { ...healthy, lagging: 2 })).toBeNull();
+  expect(backup && diagnoseSyncImpairment({ ...backup, cut: true }, { ...healthy, lagging: 2 })).toBeNull();
 });

@@ -1,9 +1,9 @@
 import { mayBeActive } from '../../../../../shared/verdict/activity.ts';
-import type { Impairment, Outage, Replica } from '../../../../../shared/model/database.ts';
+import type { Impairment, DatabaseOutage, Replica } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { unknownCause } from '../../../../core/recipes/causes.ts';
-import { noSpace } from '../ovsdb/server-log.ts';
+import { noSpaceReason } from '../ovsdb/server-log.ts';
 
 /**
  * The time after which an active server that does not respond counts as hung. It is long, because a busy machine
@@ -12,7 +12,7 @@ import { noSpace } from '../ovsdb/server-log.ts';
 const hangThresholdMs = 5000;
 
 /** What the observer has measured of one replica of an active-backup database. */
-export interface CopyFacts {
+export interface SyncReplicaMeasurements {
   /** The short name of the database, e.g. `OVN NB`. */
   readonly short: string;
   /** The number of rows that it has lacked for longer than replication takes; 0 if it keeps up. */
@@ -26,12 +26,15 @@ export interface CopyFacts {
  * Diagnoses why a responding replica of an active-backup database cannot be used, although its server reports no
  * problem: it cannot write, or does not catch up. Returns null if there is no known reason.
  */
-export function syncImpairment({ node, leads, sync, cut }: Replica, facts: CopyFacts): Impairment | null {
+export function diagnoseSyncImpairment(
+  { node, leads, sync, cut }: Replica,
+  facts: SyncReplicaMeasurements,
+): Impairment | null {
   const { short, lagging, failedWrite } = facts;
   const isFull = leads !== null && facts.isDiskFull;
   // A failure for lack of space only counts while the disk is full, because it stays the last line of the log until a
   // client writes again.
-  const failed = leads === true && (isFull || failedWrite?.text.includes(noSpace) === false) ? failedWrite : null;
+  const failed = leads === true && (isFull || failedWrite?.text.includes(noSpaceReason) === false) ? failedWrite : null;
   if (failed !== null || isFull) {
     // A backup that cannot write stops replicating and reports itself as active.
     const role = failed === null ? '' : ' If it was a backup before, make it a backup again.';
@@ -56,7 +59,7 @@ export function syncImpairment({ node, leads, sync, cut }: Replica, facts: CopyF
  * Diagnoses why clients cannot write although a server is active: it cannot write to its disk, or does not respond.
  * Returns null if neither is the case.
  */
-export function syncOutage(replicas: readonly Replica[], now: Millis): Outage | null {
+export function diagnoseSyncOutage(replicas: readonly Replica[], now: Millis): DatabaseOutage | null {
   const active = replicas.filter(({ answers, leads }) => answers && leads === true);
   const [first] = active;
   if (first !== undefined) {

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { followingOf } from '../../../../../shared/verdict/activity.ts';
+import { getReplicationStatus } from '../../../../../shared/verdict/activity.ts';
 import { database } from '../../../../../test/fakes/shared/replicas.ts';
 import type { NodeState } from '../../../../../shared/model/node.ts';
-import { syncReplica, type SyncFacts } from './replica.ts';
-import { readSyncStatus } from './status.ts';
+import { buildSyncReplica, type SyncServerFacts } from './replica.ts';
+import { parseOvsdbSyncStatus } from './status.ts';
 
-const backup = readSyncStatus('state: backup\nreplicating: tcp:10.1.0.11:6641\ndatabase: OVN_Northbound\n');
-const active = readSyncStatus('state: active\n');
-const answers: SyncFacts = {
+const backup = parseOvsdbSyncStatus('state: backup\nreplicating: tcp:10.1.0.11:6641\ndatabase: OVN_Northbound\n');
+const active = parseOvsdbSyncStatus('state: active\n');
+const answers: SyncServerFacts = {
   answers: true,
   absent: false,
   stopped: false,
@@ -17,11 +17,11 @@ const answers: SyncFacts = {
 };
 
 const replica = (
-  source: Partial<SyncFacts> | null,
+  source: Partial<SyncServerFacts> | null,
   more: { state?: NodeState; name?: string; detached?: readonly string[] } = {},
 ) => {
   const { state = 'running', name = 'node-2', detached = [] } = more;
-  return syncReplica({
+  return buildSyncReplica({
     node: { id: 'x', name, state, since: null, detached },
     source: source === null ? null : { ...answers, ...source },
     asking: false,
@@ -45,7 +45,7 @@ describe('syncReplica', () => {
     expect(one).not.toHaveProperty('sync');
   });
 
-  test.each<[string, Partial<SyncFacts> | null, NodeState, string, boolean]>([
+  test.each<[string, Partial<SyncServerFacts> | null, NodeState, string, boolean]>([
     ['paused', {}, 'paused', 'frozen', false],
     ['stopped', { answers: false }, 'stopped', 'gone', false],
     ['a server that does not respond', { answers: false }, 'running', 'unknown', false],
@@ -59,14 +59,16 @@ describe('syncReplica', () => {
 
   test('a backup can report `replicating` although its source is dead, or the connection broken', () => {
     const dead = replica({ answers: false, status: active }, { name: 'node-1', state: 'stopped' });
-    expect(followingOf(replica({}), database([dead, replica({})], { protocol: 'ovsdb-sync' }))?.state).toBe(
+    expect(getReplicationStatus(replica({}), database([dead, replica({})], { protocol: 'ovsdb-sync' }))?.state).toBe(
       'outOfSync',
     );
     const alive = replica({ status: active }, { name: 'node-1' });
     const lost = replica({ connected: false });
-    expect(followingOf(lost, database([alive, lost], { protocol: 'ovsdb-sync' }))?.why).toBe('no connection to node-1');
+    expect(getReplicationStatus(lost, database([alive, lost], { protocol: 'ovsdb-sync' }))?.why).toBe(
+      'no connection to node-1',
+    );
     const well = replica({});
-    expect(followingOf(well, database([alive, well], { protocol: 'ovsdb-sync' }))?.state).toBe('follows');
+    expect(getReplicationStatus(well, database([alive, well], { protocol: 'ovsdb-sync' }))?.state).toBe('follows');
   });
 
   test('a node that is disconnected from its network is cut', () => {

@@ -1,10 +1,10 @@
-import { replicaWith, type Replica, type ReplicaKind } from '../../../../../shared/model/database.ts';
+import { createReplica, type Replica, type ReplicaKind } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { WatchedNode } from '../../../../core/observers/node-sources.ts';
 import type { SyncStatus } from './status.ts';
 
 /** The properties of a `SyncSource`, the observer of one active-backup server, from which its replica is built. */
-export interface SyncFacts {
+export interface SyncServerFacts {
   readonly answers: boolean;
   readonly absent: boolean;
   /** Whether no server listens, although the node has had one. */
@@ -19,9 +19,9 @@ export interface SyncFacts {
  * respond, the replica has the last known values, `answers` is false, and `kind` is the reason. A node that never had a
  * server has the kind `none`. That is a definite result, so `answers` is true.
  */
-export function syncReplica(facts: {
+export function buildSyncReplica(facts: {
   readonly node: WatchedNode;
-  readonly source: SyncFacts | null;
+  readonly source: SyncServerFacts | null;
   readonly asking: boolean;
   readonly behind: number | null;
   readonly nodeAt: (address: string) => string | null;
@@ -32,7 +32,7 @@ export function syncReplica(facts: {
   const isActive = status === null ? null : status.state === 'active';
   const from = status?.from ?? null;
   const sourceNode = from === null ? null : nodeAt(from);
-  return replicaWith({
+  return createReplica({
     node: node.name,
     kind,
     role: status?.state ?? null,
@@ -60,7 +60,7 @@ export function syncReplica(facts: {
   });
 }
 
-function getKind({ state }: WatchedNode, source: SyncFacts | null): ReplicaKind {
+function getKind({ state }: WatchedNode, source: SyncServerFacts | null): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running' || source === null) return 'unknown';

@@ -1,17 +1,17 @@
 import { createHash } from 'node:crypto';
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import { text, type Row } from '../../../../../shared/ovsdb/rows.ts';
+import { readStringColumn, type OvsdbRow } from '../../../../../shared/ovsdb/rows.ts';
 import type { Json, JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
-import type { OvnDatabase } from '../ovsdb/database-server.ts';
+import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import { OvsdbConnection } from '../ovsdb/ovsdb-connection.ts';
 
 /**
  * A summary of an OVSDB row, by which it is compared between two replicas. Replication preserves the UUIDs
  * (replication.c), so they identify a row in both.
  */
-export interface KnownRow {
+export interface OvsdbRowDigest {
   readonly table: string;
   /** The row's name, or an empty string if it has none. */
   readonly name: string;
@@ -20,7 +20,7 @@ export interface KnownRow {
 }
 
 /** The summaries of all rows of a replica, by UUID. */
-export type Rows = ReadonlyMap<string, KnownRow>;
+export type OvsdbRowDigests = ReadonlyMap<string, OvsdbRowDigest>;
 
 const requestTimeoutMs = 10_000;
 
@@ -30,14 +30,14 @@ const requestTimeoutMs = 10_000;
  */
 export class SyncRows {
   readonly #connection: OvsdbConnection;
-  #rows = new Map<string, KnownRow>();
+  #rows = new Map<string, OvsdbRowDigest>();
   #loaded = false;
 
   constructor(
     private readonly options: {
       readonly sockets: NodeSockets;
       readonly node: string;
-      readonly database: OvnDatabase;
+      readonly database: ObservedOvnDatabase;
       readonly now: () => Millis;
       readonly onChange: () => void;
     },
@@ -55,7 +55,7 @@ export class SyncRows {
   }
 
   /** The rows, or null while the contents are unknown. */
-  get rows(): Rows | null {
+  get rows(): OvsdbRowDigests | null {
     return this.#loaded && this.#connection.answers ? this.#rows : null;
   }
 
@@ -75,7 +75,7 @@ export class SyncRows {
     });
     try {
       const schema = await session.call('get_schema', [name], requestTimeoutMs);
-      const contents = await session.call('monitor', [name, 'rows', monitorRequest(schema)], requestTimeoutMs);
+      const contents = await session.call('monitor', [name, 'rows', buildFullMonitorRequest(schema)], requestTimeoutMs);
       this.#rows = new Map();
       this.#loaded = true;
       for (const updates of [contents, ...queuedUpdates]) this.#apply(updates);
@@ -86,7 +86,7 @@ export class SyncRows {
   }
 
   #apply(updates: Json): void {
-    for (const [table, rows] of Object.entries(updates as Record<string, Record<string, { new?: Row }>>))
+    for (const [table, rows] of Object.entries(updates as Record<string, Record<string, { new?: OvsdbRow }>>))
       for (const [uuid, { new: row }] of Object.entries(rows)) {
         if (row === undefined) this.#rows.delete(uuid);
         else this.#rows.set(uuid, { table, name: getRowName(row), digest: digest(row) });
@@ -99,7 +99,7 @@ export class SyncRows {
  * Builds the monitor request for all columns of all tables, except the ephemeral ones.
  * @param schema the response to `get_schema` (RFC 7047 section 3.2)
  */
-export function monitorRequest(schema: Json): Record<string, { readonly columns: readonly string[] }[]> {
+export function buildFullMonitorRequest(schema: Json): Record<string, { readonly columns: readonly string[] }[]> {
   const { tables } = schema as unknown as {
     tables: Record<string, { columns: Record<string, { ephemeral?: boolean }> }>;
   };
@@ -111,11 +111,11 @@ export function monitorRequest(schema: Json): Record<string, { readonly columns:
   );
 }
 
-function digest(row: Row): string {
+function digest(row: OvsdbRow): string {
   const columns = Object.entries(row).toSorted(([a], [b]) => (a < b ? -1 : 1));
   return createHash('sha1').update(JSON.stringify(columns)).digest('base64');
 }
 
-function getRowName(row: Row): string {
-  return text(row['name']) || text(row['logical_port']) || text(row['hostname']);
+function getRowName(row: OvsdbRow): string {
+  return readStringColumn(row['name']) || readStringColumn(row['logical_port']) || readStringColumn(row['hostname']);
 }

@@ -67,7 +67,7 @@ test('a new server is asked for its role at once, even if its arrival causes mor
       database,
       now: () => 5,
       // As SyncWatch does after each change.
-      onChange: () => void source?.ask(),
+      onChange: () => void source?.poll(),
     });
     source = made;
     // No time passes. This only lets pending promises finish.
@@ -92,7 +92,7 @@ test('an established connection is checked every few seconds, and at once after 
     expect(checks()).toBe(1);
     await vi.advanceTimersByTimeAsync(10_000);
     expect([checks(), questions()]).toEqual([2, 12]);
-    await made.ask();
+    await made.poll();
     expect(checks()).toBe(3);
   } finally {
     vi.useRealTimers();

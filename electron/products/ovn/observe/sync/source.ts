@@ -1,12 +1,12 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
-import { DatabaseServer, firstAnswer, type ServerOptions } from '../ovsdb/database-server.ts';
-import type { Monitors } from '../ovsdb/monitors.ts';
-import { connectionsOf } from '../raft/peer-connections.ts';
-import { readSyncStatus, type SyncStatus } from './status.ts';
+import { DatabaseServer, firstResponseTimeoutMs, type DatabaseServerOptions } from '../ovsdb/database-server.ts';
+import type { OvsdbMonitors } from '../ovsdb/monitors.ts';
+import { readProcessConnections } from '../raft/peer-connections.ts';
+import { parseOvsdbSyncStatus, type SyncStatus } from './status.ts';
 
-export interface SyncSourceOptions extends Pick<ServerOptions, 'sockets' | 'node' | 'database' | 'now'> {
+export interface SyncSourceOptions extends Pick<DatabaseServerOptions, 'sockets' | 'node' | 'database' | 'now'> {
   /**
    * Called with `role` if the server has another role or source, or has started or stopped responding. Called with
    * `same` for a response like the last one.
@@ -18,7 +18,7 @@ export interface SyncSourceOptions extends Pick<ServerOptions, 'sockets' | 'node
  * The interval between two polls while all is well. It is less than `serverInactivityProbe.idleMs`, so that no server
  * needs an `echo` in addition.
  */
-export const calmPace = 900;
+export const syncPollIntervalMs = 900;
 const statusTimeoutMs = 2000;
 /** The age at which a status is stale. */
 const maxStatusAgeMs = 15_000;
@@ -50,12 +50,12 @@ export class SyncSource {
   constructor(private readonly options: SyncSourceOptions) {
     this.#server = new DatabaseServer({
       ...options,
-      asks: 'sync-status',
-      pace: calmPace,
+      pollCommand: 'sync-status',
+      pollIntervalMs: syncPollIntervalMs,
       onSession: () => (this.#isCurrent = false),
       begin: async () => undefined,
-      onBegun: () => void this.ask(),
-      question: (session) => this.#pollStatus(session),
+      onBegun: () => void this.poll(),
+      poll: (session) => this.#pollStatus(session),
       onChange: () => this.#serverChanged(),
     });
   }
@@ -113,7 +113,7 @@ export class SyncSource {
   }
 
   /** The monitors of the current session, for reading the contents. Null while the server does not respond. */
-  get monitors(): Monitors | null {
+  get monitors(): OvsdbMonitors | null {
     return this.answers ? this.#server.monitors : null;
   }
 
@@ -123,17 +123,17 @@ export class SyncSource {
   }
 
   /** Sets the interval between two polls. */
-  setPace(intervalMs: number): void {
-    this.#server.setPace(intervalMs);
+  setPollInterval(intervalMs: number): void {
+    this.#server.setPollInterval(intervalMs);
   }
 
   /**
    * Polls the status and the connection at once, because something has changed. Resolves after the response or its
    * timeout, and never rejects.
    */
-  ask(): Promise<void> {
+  poll(): Promise<void> {
     this.#connectionsAt = null;
-    return this.#server.ask();
+    return this.#server.poll();
   }
 
   close(): void {
@@ -185,9 +185,9 @@ export class SyncSource {
   async #pollStatus(session: JsonRpcSession): Promise<void> {
     const { now, onChange } = this.options;
     try {
-      const timeoutMs = this.#statusAt === null ? firstAnswer : statusTimeoutMs;
+      const timeoutMs = this.#statusAt === null ? firstResponseTimeoutMs : statusTimeoutMs;
       const response = await session.call('ovsdb-server/sync-status', [], timeoutMs);
-      const status = readSyncStatus(typeof response === 'string' ? response : '');
+      const status = parseOvsdbSyncStatus(typeof response === 'string' ? response : '');
       const connected = await this.#isConnectedTo(status.from);
       const before = [this.#status, this.#connected];
       const isFirst = !this.#isCurrent;
@@ -208,7 +208,7 @@ export class SyncSource {
     const isKnown = this.#connected === true && source === this.#status?.from && this.#connectionsAt !== null;
     if (isKnown && now() - (this.#connectionsAt ?? 0) < connectionCacheMs) return true;
     this.#connectionsAt = now();
-    const connections = await connectionsOf(sockets, database.ctl.replace(/\.ctl$/, '.pid'), statusTimeoutMs);
+    const connections = await readProcessConnections(sockets, database.ctl.replace(/\.ctl$/, '.pid'), statusTimeoutMs);
     return connections === null ? null : connections.some(leadsTo(source));
   }
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { readSyncStatus } from './status.ts';
+import { parseOvsdbSyncStatus } from './status.ts';
 
 /** Commands and answers, recorded with ovsdb-server 3.1.0. */
 const recorded = readFileSync(new URL('../../../../../test/fixtures/ovn/active-backup.txt', import.meta.url), 'utf8')
@@ -17,12 +17,12 @@ describe('readSyncStatus on what was recorded', () => {
   test('reads every answer with a state', () => {
     const answers = recorded.filter(({ answer }) => answer.startsWith('state: '));
     expect(answers.length).toBe(12);
-    for (const { answer } of answers) expect(['active', 'backup']).toContain(readSyncStatus(last(answer)).state);
+    for (const { answer } of answers) expect(['active', 'backup']).toContain(parseOvsdbSyncStatus(last(answer)).state);
   });
 
   test('reads an active server, a backup, and a backup that does not replicate all tables', () => {
     const of = (node: string, n: number) =>
-      readSyncStatus(recorded.filter((one) => one.node === node)[n]?.answer ?? '');
+      parseOvsdbSyncStatus(recorded.filter((one) => one.node === node)[n]?.answer ?? '');
     expect(of('db1', 0)).toEqual({ state: 'active', from: null, line: null, replicating: false, exclude: [] });
     expect(of('db2', 0)).toEqual({
       state: 'backup',
@@ -36,7 +36,7 @@ describe('readSyncStatus on what was recorded', () => {
 
   test('reads a backup whose source has never responded', () => {
     const connecting = recorded.find(({ answer }) => answer.includes('connecting: '));
-    expect(readSyncStatus(last(connecting?.answer ?? ''))).toMatchObject({
+    expect(parseOvsdbSyncStatus(last(connecting?.answer ?? ''))).toMatchObject({
       state: 'backup',
       from: 'tcp:192.0.2.254:6641',
       line: 'connecting: tcp:192.0.2.254:6641',
@@ -49,7 +49,7 @@ describe('readSyncStatus in other words', () => {
   test('reads the output of OVS 3.5, which has the database in the first line, and commas between tables', () => {
     const text =
       'database: OVN_Northbound\nstate: backup\nreplicating: tcp:10.1.0.11:6641\nexclude: OVN_Northbound:A,OVN_Northbound:B\n';
-    expect(readSyncStatus(text)).toMatchObject({
+    expect(parseOvsdbSyncStatus(text)).toMatchObject({
       from: 'tcp:10.1.0.11:6641',
       exclude: ['OVN_Northbound:A', 'OVN_Northbound:B'],
     });
@@ -59,13 +59,13 @@ describe('readSyncStatus in other words', () => {
     ['state: backup\nnot connected to ssl:10.1.0.11:6641\n', 'ssl:10.1.0.11:6641'],
     ['state: backup\nReplication to (tcp:10.1.0.11:6641) failed\n', 'tcp:10.1.0.11:6641'],
   ])('%j is not replicating', (text, from) => {
-    expect(readSyncStatus(text)).toMatchObject({ from, replicating: false });
+    expect(parseOvsdbSyncStatus(text)).toMatchObject({ from, replicating: false });
   });
 
   test.each(['', 'nothing', 'state: standby', '"ovsdb-server/sync-status" is not a valid command'])(
     'fails for %j',
     (text) => {
-      expect(() => readSyncStatus(text)).toThrow(/Unexpected output/);
+      expect(() => parseOvsdbSyncStatus(text)).toThrow(/Unexpected output/);
     },
   );
 });

@@ -31,7 +31,7 @@ const sourceLine = /^(?:replicating: |connecting: |not connected to |Replication
  * @throws LabError 'source/unreadable' if there is no line `state:`
  * @see https://github.com/openvswitch/ovs/blob/main/ovsdb/replication.c replication_status
  */
-export function readSyncStatus(text: string): SyncStatus {
+export function parseOvsdbSyncStatus(text: string): SyncStatus {
   const lines = text.split('\n').map((line) => line.trim());
   const field = (name: string) => lines.find((line) => line.startsWith(`${name}: `))?.slice(name.length + 2) ?? null;
   const state = field('state');

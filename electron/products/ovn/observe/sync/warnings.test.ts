@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import { activeBackup } from '../../../../../test/fakes/shared/replicas.ts';
-import { difference, type RowDifference } from './behind.ts';
-import { Lasting } from '../../../../core/observers/lasting.ts';
-import { syncWarnings, type SyncSubject } from './warnings.ts';
+import { diffOvsdbRows, type RowDifference } from './row-lag.ts';
+import { ProblemDebouncer } from '../../../../core/observers/problem-debouncer.ts';
+import { listActiveBackupWarnings, type SyncSubject } from './warnings.ts';
 
 const row = (name: string) => ({ table: 'Logical_Switch', name, digest: name });
 const nothing: RowDifference = { missing: [], changed: [], surplus: [] };
 
 /** Returns the warnings of one lab at a time. */
 const make =
-  (subject: SyncSubject, lasting = new Lasting()) =>
+  (subject: SyncSubject, lasting = new ProblemDebouncer()) =>
   (now: number) =>
-    lasting.round(now, (lasts) => syncWarnings({ lab: 'a', subjects: [subject] }, lasts));
+    lasting.round(now, (lasts) => listActiveBackupWarnings({ lab: 'a', subjects: [subject] }, lasts));
 
 /** Warnings about a database that has been in this state for four seconds. */
 function warned(view: DatabaseView, found: RowDifference | null = nothing) {
@@ -43,7 +43,7 @@ describe('the warnings of active-backup', () => {
   test('waits for the first comparison of a split, but not forever', () => {
     const split = activeBackup(['active', 'active']);
     let found: RowDifference | null = null;
-    const lasting = new Lasting();
+    const lasting = new ProblemDebouncer();
     const warnings = make({ view: () => split, difference: () => found }, lasting);
     const at = (now: number) => [warnings(now)[0]?.message, lasting.waiting];
     const message = 'OVN NB is split: node-1 and node-2 are active, and both accept writes.';
@@ -66,7 +66,7 @@ describe('the warnings of active-backup', () => {
     };
     const view = activeBackup(['active', 'active', 'active']);
     const compared = (source: string, copy: string) =>
-      difference(holds[source] ?? new Map<string, never>(), holds[copy] ?? new Map<string, never>());
+      diffOvsdbRows(holds[source] ?? new Map<string, never>(), holds[copy] ?? new Map<string, never>());
     const warnings = make({ view: () => view, difference: compared });
     warnings(0);
     expect(warnings(4000)[0]?.message).toBe(

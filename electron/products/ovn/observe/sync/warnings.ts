@@ -1,14 +1,14 @@
-import { followingOf, mayBeActive } from '../../../../../shared/verdict/activity.ts';
+import { getReplicationStatus, mayBeActive } from '../../../../../shared/verdict/activity.ts';
 import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import { advise, actionRemedy, quoted, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { listed, plural } from '../../../../../shared/text/sentences.ts';
-import type { Lasts } from '../../../../core/observers/lasting.ts';
-import { isHeld } from './held.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
+import { advise, actionRemedy, quoteRemedy, type Advice } from '../../../../../shared/verdict/remedy.ts';
+import { formatList, plural } from '../../../../../shared/text/sentences.ts';
+import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
+import { isHeldReadOnly } from './held.ts';
 import { unknownCause } from '../../../../core/recipes/causes.ts';
-import { splitWords } from './split-words.ts';
-import type { RowDifference } from './behind.ts';
+import { describeSplitDifferences } from './split-differences.ts';
+import type { RowDifference } from './row-lag.ts';
 
 /**
  * How long each problem must persist before it is reported. After a promotion the servers report their roles one by
@@ -25,7 +25,7 @@ export interface SyncSubject {
   difference(source: string, copy: string): RowDifference | null;
 }
 
-export interface SyncFacts {
+export interface SyncWarningFacts {
   /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly subjects: readonly SyncSubject[];
@@ -35,10 +35,10 @@ export interface SyncFacts {
  * Returns the warnings about active-backup databases: several active servers, none, and backups that replicate nothing
  * even if they report that they do.
  */
-export function syncWarnings({ lab, subjects }: SyncFacts, lasts: Lasts): readonly Warning[] {
+export function listActiveBackupWarnings({ lab, subjects }: SyncWarningFacts, lasts: HasPersisted): readonly Warning[] {
   return subjects.flatMap((subject) => {
     const database = subject.view();
-    const { state } = quorumOf(database);
+    const { state } = getQuorum(database);
     if (state === 'split') return splitWarnings(lab, subject, lasts);
     if (state === 'no-leader') return noActiveWarnings(lab, database, lasts);
     const hung = state === 'unknown' && database.outage !== undefined ? database.replicas.find(mayBeActive) : undefined;
@@ -50,24 +50,24 @@ export function syncWarnings({ lab, subjects }: SyncFacts, lasts: Lasts): readon
   });
 }
 
-function splitWarnings(lab: string, subject: SyncSubject, lasts: Lasts): readonly Warning[] {
+function splitWarnings(lab: string, subject: SyncSubject, lasts: HasPersisted): readonly Warning[] {
   const database = subject.view();
   const { id, short, promotedBy } = database;
-  const { leaders } = quorumOf(database);
-  const differences = splitWords(subject, leaders);
+  const { leaders } = getQuorum(database);
+  const differences = describeSplitDifferences(subject, leaders);
   // Registering a pending debounce makes `quorate inspect` wait for the comparison, but not forever.
   if (differences === null) lasts(`${id} contents`, firstComparisonTimeoutMs);
   if (!lasts(`${id} split`, debounceMs.role)) return [];
   const both = leaders.length === 2 ? 'both' : 'all';
   const choices = leaders.map((node) => actionRemedy('mend', node));
-  const commands = choices.map((one) => quoted(lab, one));
+  const commands = choices.map((one) => quoteRemedy(lab, one));
   return [
     {
       code: 'database/split',
-      message: `${short} is split: ${listed(leaders)} are active, and ${both} accept writes. ${differences ?? 'Their rows have not been compared yet.'}`,
+      message: `${short} is split: ${formatList(leaders)} are active, and ${both} accept writes. ${differences ?? 'Their rows have not been compared yet.'}`,
       ...(promotedBy === undefined
         ? {
-            fix: `Choose the node that keeps its rows: ${listed(commands, 'or')}. Rows that only the others have are saved in a file there.`,
+            fix: `Choose the node that keeps its rows: ${formatList(commands, 'or')}. Rows that only the others have are saved in a file there.`,
             remedies: choices,
           }
         : { fix: 'Make one of them a backup of the other. Rows that exist only on the new backup are lost.' }),
@@ -76,8 +76,8 @@ function splitWarnings(lab: string, subject: SyncSubject, lasts: Lasts): readonl
   ];
 }
 
-function noActiveWarnings(lab: string, database: DatabaseView, lasts: Lasts): readonly Warning[] {
-  const { leaders, voting: backups } = quorumOf(database);
+function noActiveWarnings(lab: string, database: DatabaseView, lasts: HasPersisted): readonly Warning[] {
+  const { leaders, voting: backups } = getQuorum(database);
   const { id, short, replicas } = database;
   if (!lasts(`${id} none`, debounceMs.role)) return [];
   const [cut] = leaders;
@@ -87,8 +87,8 @@ function noActiveWarnings(lab: string, database: DatabaseView, lasts: Lasts): re
     cut !== undefined
       ? `${cut} has the active copy of ${short}, but is cut off. The other copies are read-only, so writes fail.`
       : backups.length > 0
-        ? `${short} has no active copy, so writes fail. The ${plural(backups.length, 'copy', 'copies')} on ${listed(backups)} can only be read.`
-        : `${short} has no active copy, so writes fail. Its servers on ${listed(stopped)} are stopped.`;
+        ? `${short} has no active copy, so writes fail. The ${plural(backups.length, 'copy', 'copies')} on ${formatList(backups)} can only be read.`
+        : `${short} has no active copy, so writes fail. Its servers on ${formatList(stopped)} are stopped.`;
   const alternativeFix = cut !== undefined ? ` · Reconnect ${cut}` : paused === undefined ? '' : ` · Resume ${paused}`;
   const advice = suggestActivation(lab, database, backups);
   return [{ code: 'database/no-active', message, ...advice, fix: `${advice.fix}${alternativeFix}`, database: id }];
@@ -100,7 +100,7 @@ function noActiveWarnings(lab: string, database: DatabaseView, lasts: Lasts): re
  */
 function hungActiveWarnings(lab: string, database: DatabaseView, node: string): readonly Warning[] {
   const { id, short, promotedBy } = database;
-  const backups = quorumOf(database).voting;
+  const backups = getQuorum(database).voting;
   const [backup] = backups;
   const message = `The active server of ${short} on ${node} does not respond, so writes fail.`;
   // A failover must kill the hung server first. Otherwise it may resume later, and two servers would be active.
@@ -108,7 +108,7 @@ function hungActiveWarnings(lab: string, database: DatabaseView, node: string): 
   const failover =
     backup === undefined
       ? ''
-      : `. Or ${quoted(lab, { do: 'kill', nodes: [node] })}, then promote ${listed(backups, 'or')}: ${quoted(lab, actionRemedy('promote', backup))}`;
+      : `. Or ${quoteRemedy(lab, { do: 'kill', nodes: [node] })}, then promote ${formatList(backups, 'or')}: ${quoteRemedy(lab, actionRemedy('promote', backup))}`;
   const advice =
     promotedBy === undefined
       ? { ...restart, fix: `${restart.fix}${failover}` }
@@ -138,7 +138,7 @@ function suggestActivation(
     return advise(lab, `Start the servers on ${server.node}`, actionRemedy('start-servers', server.node));
   }
   const names = backups.map(({ node }) => node);
-  const promote = advise(lab, `Promote ${listed(names, 'or')}`, actionRemedy('promote', backup.node));
+  const promote = advise(lab, `Promote ${formatList(names, 'or')}`, actionRemedy('promote', backup.node));
   if (source === undefined) return promote;
   const start = advise(lab, `Start the servers on ${source.node} again`, actionRemedy('start-servers', source.node));
   return { fix: `${start.fix} · ${promote.fix}`, remedies: [...start.remedies, ...promote.remedies] };
@@ -151,7 +151,7 @@ function suggestActivation(
 function backupDownWarnings(
   { lab, database }: { readonly lab: string; readonly database: DatabaseView },
   { node, kind, answers, asking }: Replica,
-  lasts: Lasts,
+  lasts: HasPersisted,
 ): readonly Warning[] {
   const { id, short, promotedBy } = database;
   const isStopped = kind === 'stopped';
@@ -168,9 +168,9 @@ function backupDownWarnings(
 function outOfSyncWarnings(
   { lab, database }: { readonly lab: string; readonly database: DatabaseView },
   replica: Replica,
-  lasts: Lasts,
+  lasts: HasPersisted,
 ): readonly Warning[] {
-  const following = followingOf(replica, database);
+  const following = getReplicationStatus(replica, database);
   const { id, short } = database;
   const { node, sync } = replica;
   if (following?.state !== 'outOfSync' || !lasts(`${id} ${node}`, debounceMs.connection)) return [];
@@ -179,14 +179,14 @@ function outOfSyncWarnings(
   const code = isChain ? 'replica/backup-of-backup' : 'replica/not-in-sync';
   const status = replica.status === null ? '' : ` Its own status is \`${replica.status}\`.`;
   const message = `The copy of ${short} on ${node} is not in sync: ${following.why}.${status}`;
-  const { leader } = quorumOf(database);
+  const { leader } = getQuorum(database);
   // A failover manager such as Pacemaker sets the source of its backups itself, and would undo a manual change.
   const canRepointByHand = database.promotedBy === undefined && leader !== null && leader !== sync?.node;
   const fix = canRepointByHand
     ? advise(
         lab,
         `Let ${node} replicate from ${leader}`,
-        isHeld(replica)
+        isHeldReadOnly(replica)
           ? actionRemedy('rejoin', node)
           : {
               do: 'action',

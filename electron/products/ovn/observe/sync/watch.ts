@@ -1,19 +1,19 @@
-import { followingOf } from '../../../../../shared/verdict/activity.ts';
+import { getReplicationStatus } from '../../../../../shared/verdict/activity.ts';
 import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import { Leaderless } from '../../../../core/observers/leaderless.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
+import { LeaderlessTimer } from '../../../../core/observers/leaderless.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import { syncStatus } from '../ovsdb/appctl.ts';
-import type { OvnDatabase } from '../ovsdb/database-server.ts';
+import { formatSyncStatusCommand } from '../ovsdb/appctl.ts';
+import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import { NodeSources, type WatchedNode } from '../../../../core/observers/node-sources.ts';
-import { FailedWrites } from '../raft/failed-writes.ts';
-import { Behind, difference, type RowDifference } from './behind.ts';
-import { syncImpairment, syncOutage } from './impairment.ts';
-import { syncReplica } from './replica.ts';
-import { SyncRows, type Rows } from './rows.ts';
-import { calmPace, SyncSource } from './source.ts';
+import { FailedWriteDetector } from '../raft/failed-writes.ts';
+import { RowLagMeter, diffOvsdbRows, type RowDifference } from './row-lag.ts';
+import { diagnoseSyncImpairment, diagnoseSyncOutage } from './impairment.ts';
+import { buildSyncReplica } from './replica.ts';
+import { SyncRows, type OvsdbRowDigests } from './rows.ts';
+import { syncPollIntervalMs, SyncSource } from './source.ts';
 import { ovsdbSync } from '../../traits.ts';
 
 export interface SyncWatchOptions {
@@ -23,7 +23,7 @@ export interface SyncWatchOptions {
   readonly nodeAt: (address: string) => string | null;
   /** The failover manager that promotes a backup, e.g. `Pacemaker`. Omitted if the user does it. */
   readonly promotedBy?: string;
-  readonly isDiskFull: (node: string, database: OvnDatabase) => boolean;
+  readonly isDiskFull: (node: string, database: ObservedOvnDatabase) => boolean;
   readonly onChange: () => void;
   /** Called when a poll has only confirmed the previous state (see `ObservedLab.confirmed`). */
   readonly onConfirm: () => void;
@@ -33,7 +33,7 @@ export interface SyncWatchOptions {
  * The interval between two polls of each server: while all is well, for `fastPollingDurationMs` after a problem has
  * started, and after that.
  */
-const pollIntervalMs = { healthy: calmPace, newProblem: 100, stalled: 500 };
+const pollIntervalMs = { healthy: syncPollIntervalMs, newProblem: 100, stalled: 500 };
 const fastPollingDurationMs = 30_000;
 /** How long changes of rows are collected, to compare them together. */
 const compareDelayMs = 150;
@@ -47,9 +47,9 @@ const firstCompareDelayMs = 10;
 export class SyncWatch {
   readonly #sources: NodeSources<SyncSource>;
   readonly #contents: NodeSources<SyncRows & { readonly asking: boolean }>;
-  readonly #lagByNode = new Map<string, { readonly over: Behind; rows: number | null; lagging: number }>();
-  readonly #failedWrites = new Map<string, FailedWrites>();
-  readonly #leaderless = new Leaderless();
+  readonly #lagByNode = new Map<string, { readonly over: RowLagMeter; rows: number | null; lagging: number }>();
+  readonly #failedWrites = new Map<string, FailedWriteDetector>();
+  readonly #leaderless = new LeaderlessTimer();
   #hasProblem = false;
   #pollIntervalMs: number = pollIntervalMs.healthy;
   #cancelSlowdown: () => void = () => {};
@@ -59,7 +59,7 @@ export class SyncWatch {
   #closed = false;
 
   constructor(
-    readonly database: OvnDatabase,
+    readonly database: ObservedOvnDatabase,
     private readonly options: SyncWatchOptions,
   ) {
     const { sockets, now } = options;
@@ -109,7 +109,7 @@ export class SyncWatch {
     for (const id of this.#failedWrites.keys())
       if (!nodes.some((node) => node.id === id)) this.#failedWrites.delete(id);
     this.#changed('role');
-    for (const source of this.sources) void source.ask();
+    for (const source of this.sources) void source.poll();
   }
 
   view(): DatabaseView {
@@ -129,14 +129,14 @@ export class SyncWatch {
   /** Whether every backup that follows its source has been compared with it at least once. */
   get measured(): boolean {
     return this.view().replicas.every(
-      (replica) => followingOf(replica, this.view())?.state !== 'follows' || replica.sync?.behind !== null,
+      (replica) => getReplicationStatus(replica, this.view())?.state !== 'follows' || replica.sync?.behind !== null,
     );
   }
 
   /** Returns how the replica on one node differs from that on another, or null while the rows of either are unknown. */
   difference(source: string, copy: string): RowDifference | null {
     const [a, b] = [this.#rows(source), this.#rows(copy)];
-    return a === null || b === null ? null : difference(a, b);
+    return a === null || b === null ? null : diffOvsdbRows(a, b);
   }
 
   close(): void {
@@ -147,7 +147,7 @@ export class SyncWatch {
     this.#contents.close();
   }
 
-  #rows(node: string): Rows | null {
+  #rows(node: string): OvsdbRowDigests | null {
     return this.#contents.of(node)?.rows ?? null;
   }
 
@@ -159,7 +159,7 @@ export class SyncWatch {
       this.#adjustPollInterval();
       this.#compareSoon(0);
       // If one server has a new role, others may have one too.
-      for (const source of this.sources) void source.ask();
+      for (const source of this.sources) void source.poll();
     }
     if (change === 'same' && !this.#hasProblem) this.options.onConfirm();
     else this.options.onChange();
@@ -167,12 +167,13 @@ export class SyncWatch {
 
   /** Adapts the poll interval: all servers are polled frequently while there is a problem. */
   #adjustPollInterval(): void {
-    const quorum = quorumOf(this.view());
+    const quorum = getQuorum(this.view());
     const before = this.#leaderless.since;
-    this.#leaderless.see(quorum.leaders.length > 0, this.options.now());
+    this.#leaderless.record(quorum.leaders.length > 0, this.options.now());
     if (before !== this.#leaderless.since) this.#view = null;
     const view = this.view();
-    const follows = (replica: Replica) => ['follows', 'behind', undefined].includes(followingOf(replica, view)?.state);
+    const follows = (replica: Replica) =>
+      ['follows', 'behind', undefined].includes(getReplicationStatus(replica, view)?.state);
     const hasProblem = quorum.state === 'no-leader' || quorum.state === 'split' || !view.replicas.every(follows);
     if (hasProblem === this.#hasProblem) {
       this.#setPollInterval(this.#pollIntervalMs);
@@ -189,7 +190,7 @@ export class SyncWatch {
 
   #setPollInterval(ms: number): void {
     this.#pollIntervalMs = ms;
-    for (const source of this.sources) source.setPace(ms);
+    for (const source of this.sources) source.setPollInterval(ms);
   }
 
   #compareSoon(ms: number): void {
@@ -207,18 +208,18 @@ export class SyncWatch {
    */
   #compare(): void {
     const { replicas } = this.view();
-    const { leader } = quorumOf(this.view());
+    const { leader } = getQuorum(this.view());
     let changed = false;
     let needsRecheck = false;
     for (const { node, sync } of replicas) {
-      const measure = this.#lagByNode.get(node) ?? { over: new Behind(), rows: null, lagging: 0 };
+      const measure = this.#lagByNode.get(node) ?? { over: new RowLagMeter(), rows: null, lagging: 0 };
       this.#lagByNode.set(node, measure);
       const from = sync === undefined ? null : (sync.node ?? leader);
       const [source, copy] = [from === null ? null : this.#rows(from), this.#rows(node)];
       const lag =
         source === null || copy === null || sync === undefined
           ? { rows: null, lagging: 0, young: false }
-          : measure.over.of(source, copy, sync.exclude, this.options.now());
+          : measure.over.measure(source, copy, sync.exclude, this.options.now());
       changed ||= lag.rows !== measure.rows || lag.lagging !== measure.lagging;
       needsRecheck ||= lag.young;
       measure.rows = lag.rows;
@@ -239,9 +240,9 @@ export class SyncWatch {
       const { sockets, now } = this.options;
       const writes =
         this.#failedWrites.get(id) ??
-        new FailedWrites(sockets(id), name, this.database, now, () => this.#changed('role'));
+        new FailedWriteDetector(sockets(id), name, this.database, now, () => this.#changed('role'));
       this.#failedWrites.set(id, writes);
-      writes.look();
+      writes.refresh();
     }
   }
 
@@ -250,7 +251,7 @@ export class SyncWatch {
     const { nodeAt, promotedBy } = this.options;
     const replicas = this.#sources.nodes.map((node) => {
       const measure = this.#lagByNode.get(node.name);
-      const replica = syncReplica({
+      const replica = buildSyncReplica({
         node,
         source: this.#sources.of(node.name) ?? null,
         asking: this.asking(node.name),
@@ -258,7 +259,7 @@ export class SyncWatch {
         nodeAt,
       });
       const failedWrite = this.#failedWrites.get(node.id)?.reason ?? null;
-      const impaired = syncImpairment(replica, {
+      const impaired = diagnoseSyncImpairment(replica, {
         short,
         lagging: measure?.lagging ?? 0,
         failedWrite,
@@ -266,7 +267,7 @@ export class SyncWatch {
       });
       return impaired === null || !replica.answers ? replica : { ...replica, impaired };
     });
-    const outage = syncOutage(replicas, this.options.now());
+    const outage = diagnoseSyncOutage(replicas, this.options.now());
     return {
       id,
       title,
@@ -274,7 +275,7 @@ export class SyncWatch {
       ...ovsdbSync,
       ...(ports === undefined ? {} : { ports }),
       electionTimer: null,
-      linkCommands: { standby: syncStatus(this.database) },
+      linkCommands: { standby: formatSyncStatusCommand(this.database) },
       ...(promotedBy === undefined ? {} : { promotedBy }),
       replicas,
       ...(outage === null ? {} : { outage }),

@@ -2,15 +2,15 @@ import { describe, expect, it } from 'vitest';
 import type { Setting } from '../../../../../shared/model/request.ts';
 import { ovnPacemaker } from '../ovn-pacemaker.ts';
 import {
-  address,
-  lines,
-  names,
-  requestFor,
-  resource,
-  running,
-  runsOn,
+  sampleVirtualIpResource,
+  listPacemakerCommands,
+  pacemakerNodeNames,
+  buildPacemakerRequest,
+  ovnDatabasesResource,
+  runningPacemakerListing,
+  buildViewWithPacemakerNodes,
   subnets,
-  viewOf,
+  buildPacemakerView,
 } from '../../../../../test/fakes/products/pacemaker-plans.ts';
 
 describe('the actions of Pacemaker', () => {
@@ -18,16 +18,16 @@ describe('the actions of Pacemaker', () => {
     id: string,
     node: string | null = null,
     settings: Readonly<Record<string, Setting>> = {},
-    view = viewOf(names),
+    view = buildPacemakerView(pacemakerNodeNames),
   ) => {
     const action = ovnPacemaker.actions.find(({ info }) => info.id === id);
     if (action === undefined) throw new Error(`No action ${id}`);
     const own = Object.fromEntries(action.info.parameters.map(({ key, default: value }) => [key, value]));
     return action.plan({
-      request: requestFor(),
+      request: buildPacemakerRequest(),
       subnets,
       image: 'tag',
-      found: running,
+      found: runningPacemakerListing,
       view,
       node,
       settings: { ...own, ...settings },
@@ -51,20 +51,27 @@ describe('the actions of Pacemaker', () => {
     ['why-here', null, {}, ['node-1: crm_simulate -sL']],
     ['kill-server', 'node-2', { database: 'sb' }, ['node-2: pkill -KILL -F /var/run/ovn/ovnsb_db.pid']],
   ] as const)('%s on %s %o', (id, node, settings, expected) => {
-    expect(lines(plan(id, node, settings))).toEqual(expected);
+    expect(listPacemakerCommands(plan(id, node, settings))).toEqual(expected);
   });
 
   it('run on a node with Pacemaker, except for the start of the cluster', () => {
-    expect(lines(plan('standby', 'node-3', {}, runsOn('node-2', 'node-3')))).toEqual([
-      'node-2: pcs node standby node-3',
+    expect(
+      listPacemakerCommands(plan('standby', 'node-3', {}, buildViewWithPacemakerNodes('node-2', 'node-3'))),
+    ).toEqual(['node-2: pcs node standby node-3']);
+    expect(listPacemakerCommands(plan('start-cluster', 'node-1', {}, buildViewWithPacemakerNodes()))).toEqual([
+      'node-1: pcs cluster start',
     ]);
-    expect(lines(plan('start-cluster', 'node-1', {}, runsOn()))).toEqual(['node-1: pcs cluster start']);
-    expect(() => plan('standby', 'node-3', {}, runsOn())).toThrow('Pacemaker does not run on any connected node.');
+    expect(() => plan('standby', 'node-3', {}, buildViewWithPacemakerNodes())).toThrow(
+      'Pacemaker does not run on any connected node.',
+    );
   });
 
   it('are refused if they cannot work', () => {
     expect(() => plan('move', 'node-1')).toThrow('is already promoted on node-1');
-    const away = viewOf(names, [resource, address], { 'node-2': 'standby', 'node-3': 'OFFLINE' });
+    const away = buildPacemakerView(pacemakerNodeNames, [ovnDatabasesResource, sampleVirtualIpResource], {
+      'node-2': 'standby',
+      'node-3': 'OFFLINE',
+    });
     expect(() => plan('move', 'node-3', {}, away)).toThrow('node-3 is OFFLINE, so nothing can move to it.');
     expect(() => plan('standby', 'node-2', {}, away)).toThrow('node-2 is already in standby.');
   });

@@ -1,25 +1,25 @@
 import { actionField, LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../../../core/steps/step.ts';
 import type { OvnSubnets } from '../../info.ts';
 import type { ActionRequest } from '../../../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../../core/recipes/commands.ts';
 import {
-  backends,
-  configureStep,
+  haproxyBackends,
+  configureHaproxyStep,
   hasBalancer,
-  membersOf,
-  plainCheck,
-  refuseWithoutBalancer,
-  transactCheck,
+  excludeBalancer,
+  connectCheckTitle,
+  assertBalancerRunning,
+  transactCheckTitle,
 } from '../balancer.ts';
-import { masterIp, remotes } from '../commands.ts';
-import { promotedIn, missingPromotion } from '../health.ts';
+import { getMasterIp, formatMasterRemotes } from '../commands.ts';
+import { listPromotedNodes, describeMissingPromotion } from '../health.ts';
 import type { ServerCheck } from '../haproxy-config.ts';
-import { settingsOf } from '../settings.ts';
-import { settled, controlNode } from './members.ts';
+import { getPacemakerSettings } from '../settings.ts';
+import { waitForEffectStep, chooseControlNode } from './members.ts';
 
 const where = { setting: 'address', is: 'haproxy' } as const;
 
@@ -31,19 +31,19 @@ export const balancerActions: readonly RecipeAction[] = [
   {
     info: {
       id: 'plain-check',
-      title: plainCheck,
+      title: connectCheckTitle,
       help: 'The documentation of OVN says that backups do not listen, so a check that only connects would be enough. But backups that were started before any server was promoted do listen: HAProxy considers all of them active, and writes to a backup are refused.',
       group: 'Load balancer',
       on: 'lab',
       parameters: [],
       where,
-      loses: `Writes that reach a backup are refused until "${transactCheck}" runs.`,
+      loses: `Writes that reach a backup are refused until "${transactCheckTitle}" runs.`,
     },
     check: assertHasBalancer,
     plan: (actionRequest) => [
       configure(actionRequest, 'Let HAProxy use every server that accepts connections', 'connect'),
-      settled(
-        controlNode(actionRequest),
+      waitForEffectStep(
+        chooseControlNode(actionRequest),
         'Wait until HAProxy has checked every server',
         (latestView) => describePendingChecks(latestView, listMembers(actionRequest)),
         (latestView) => describeChecks(latestView, listMembers(actionRequest)),
@@ -56,8 +56,8 @@ export const balancerActions: readonly RecipeAction[] = [
   {
     info: {
       id: 'transact-check',
-      title: transactCheck,
-      help: `Reverts "${plainCheck}". HAProxy sends each server a delete that matches nothing: the active one returns 0, a backup refuses.`,
+      title: transactCheckTitle,
+      help: `Reverts "${connectCheckTitle}". HAProxy sends each server a delete that matches nothing: the active one returns 0, a backup refuses.`,
       group: 'Load balancer',
       on: 'lab',
       parameters: [],
@@ -66,11 +66,11 @@ export const balancerActions: readonly RecipeAction[] = [
     check: assertHasBalancer,
     plan: (actionRequest) => [
       configure(actionRequest, 'Let HAProxy send every server a delete that matches nothing', 'transact'),
-      settled(
-        controlNode(actionRequest),
+      waitForEffectStep(
+        chooseControlNode(actionRequest),
         'Wait until HAProxy only sends clients to the promoted server',
-        (latestView) => missingPromotion(latestView) ?? describeFailedCheck(latestView),
-        (latestView) => `${promotedIn(latestView).join()} is promoted, and UP`,
+        (latestView) => describeMissingPromotion(latestView) ?? describeFailedCheck(latestView),
+        (latestView) => `${listPromotedNodes(latestView).join()} is promoted, and UP`,
       ),
       commandsStep('writes', 'Write six times', [sixWrites(actionRequest)]),
     ],
@@ -89,22 +89,22 @@ function assertHasBalancer({ request }: Pick<ActionRequest, 'request'>): void {
 const getSubnets = ({ subnets }: ActionRequest): OvnSubnets => ({ mgmt: '', underlay: '', ...subnets });
 
 const listMembers = (lab: ActionRequest): readonly string[] =>
-  membersOf(lab.found)
+  excludeBalancer(lab.found)
     .nodes.map(({ node }) => node)
     .toSorted();
 
 function configure(actionRequest: ActionRequest, title: string, check: ServerCheck): Step {
-  refuseWithoutBalancer(actionRequest.request, actionRequest.found);
-  return configureStep(
+  assertBalancerRunning(actionRequest.request, actionRequest.found);
+  return configureHaproxyStep(
     title,
     listMembers(actionRequest),
     getSubnets(actionRequest),
-    settingsOf(actionRequest.request),
+    getPacemakerSettings(actionRequest.request),
     { check, reload: true },
   );
 }
 
-const northbound = backends[0]?.name;
+const northbound = haproxyBackends[0]?.name;
 const findBackend = ({ entities }: LabView) =>
   entities?.entities.find(({ kind, name }) => kind === 'backend' && name === northbound);
 
@@ -124,10 +124,10 @@ const getLastCheck = (view: LabView, node: string): string =>
 
 /** Describes which servers are UP according to checks that only connect, with the result of each check. */
 function describeChecks(view: LabView, nodes: readonly string[]): string {
-  const [up, promoted] = [serversUp(view), promotedIn(view)];
+  const [up, promoted] = [serversUp(view), listPromotedNodes(view)];
   const checks = nodes.map((node) => `${node} ${getLastCheck(view, node)}`).join(', ');
   if (up.length <= 1) return `${up.length === 0 ? 'none' : `only ${up.join()}`} is UP: ${checks}`;
-  return `${listed(up)} are UP, and ${promoted.length === 0 ? 'none' : listed(promoted)} is promoted: ${checks}`;
+  return `${formatList(up)} are UP, and ${promoted.length === 0 ? 'none' : formatList(promoted)} is promoted: ${checks}`;
 }
 
 /**
@@ -146,7 +146,7 @@ function describePendingChecks(view: LabView, nodes: readonly string[]): string 
 
 /** Returns null if the promoted server passed its last check, otherwise its state. Other members are ignored. */
 function describeFailedCheck(view: LabView): string | null {
-  const [node = ''] = promotedIn(view);
+  const [node = ''] = listPromotedNodes(view);
   return getLastCheck(view, node) === 'L7OK' ? null : `${node}: ${describeServer(view, node)}`;
 }
 
@@ -155,14 +155,15 @@ function describeFailedCheck(view: LabView): string | null {
  * server. The address is passed as an argument, not as part of the script.
  */
 function sixWrites(actionRequest: ActionRequest): readonly NodeCommand[] {
-  const { nb } = remotes(
-    masterIp(getSubnets(actionRequest), settingsOf(actionRequest.request)),
-    settingsOf(actionRequest.request),
+  const { nb } = formatMasterRemotes(
+    getMasterIp(getSubnets(actionRequest), getPacemakerSettings(actionRequest.request)),
+    getPacemakerSettings(actionRequest.request),
   );
   const loop =
     'for i in 1 2 3 4 5 6; do ovn-nbctl --db="$1" --timeout=5 set NB_Global . external_ids:check=$i && echo "$i written" || echo "$i refused"; done';
-  const executingNode = controlNode(actionRequest);
-  const active = actionRequest.view === null ? executingNode : (promotedIn(actionRequest.view)[0] ?? executingNode);
+  const executingNode = chooseControlNode(actionRequest);
+  const active =
+    actionRequest.view === null ? executingNode : (listPromotedNodes(actionRequest.view)[0] ?? executingNode);
   const cleanupArgs = '--db=unix:/var/run/ovn/ovnnb_db.sock --timeout=5 remove NB_Global . external_ids check'.split(
     ' ',
   );

@@ -1,17 +1,17 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../../core/recipes/commands.ts';
-import { clone, pcs, resource } from '../commands.ts';
-import { promotedIn, missingHealth } from '../health.ts';
-import { settingsOf } from '../settings.ts';
-import { unmetResponse } from '../unresponsive.ts';
-import { memberOf, settled, controlNode } from './members.ts';
+import { ovndbClone, pcs, ovndbResource } from '../commands.ts';
+import { listPromotedNodes, describeMissingPacemakerHealth } from '../health.ts';
+import { getPacemakerSettings } from '../settings.ts';
+import { describeUnresponsivePacemaker } from '../unresponsive.ts';
+import { requireClusterMember, waitForEffectStep, chooseControlNode } from './members.ts';
 
 /**
  * The actions that provoke typical failures of a Pacemaker cluster on purpose: a killed database server, and a
  * misplaced `notify` option, with its repair.
  */
-export const failureActions: readonly RecipeAction[] = [
+export const pacemakerFailureActions: readonly RecipeAction[] = [
   nodeAction({
     info: {
       id: 'kill-server',
@@ -33,10 +33,10 @@ export const failureActions: readonly RecipeAction[] = [
       ],
     },
     plan: (actionRequest) => {
-      const node = memberOf(actionRequest);
-      const executingNode = controlNode(actionRequest);
+      const node = requireClusterMember(actionRequest);
+      const executingNode = chooseControlNode(actionRequest);
       const database = actionRequest.settings['database'] === 'sb' ? 'sb' : 'nb';
-      const { monitor } = settingsOf(actionRequest.request);
+      const { monitor } = getPacemakerSettings(actionRequest.request);
       const members = (actionRequest.view?.members ?? [])
         .filter(({ status }) => status === 'online')
         .map(({ name }) => name);
@@ -46,17 +46,17 @@ export const failureActions: readonly RecipeAction[] = [
           [on(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database}_db.pid`)],
         ]),
         {
-          ...settled(
+          ...waitForEffectStep(
             executingNode,
             `Wait until Pacemaker has noticed and repaired it (it checks at least every ${longestMonitorSeconds} s)`,
             // The step waits for the failure to be listed first, because Pacemaker sees no problem until its next
             // monitor operation.
             (latestView) =>
               latestView.warnings.some((one) => one.code === 'resource/failed' && one.node === node)
-                ? missingHealth(latestView, members)
-                : (unmetResponse(latestView) ?? `Pacemaker lists no failure on ${node} yet`),
+                ? describeMissingPacemakerHealth(latestView, members)
+                : (describeUnresponsivePacemaker(latestView) ?? `Pacemaker lists no failure on ${node} yet`),
             (latestView) =>
-              `${promotedIn(latestView).join()} is promoted; the failure is in the warnings until it is cleaned up`,
+              `${listPromotedNodes(latestView).join()} is promoted; the failure is in the warnings until it is cleaned up`,
           ),
           timeout: 90_000 + longestMonitorSeconds * 1000,
         },
@@ -74,17 +74,17 @@ export const failureActions: readonly RecipeAction[] = [
       loses: 'Writes are refused while the databases restart.',
     },
     plan: (actionRequest) => {
-      const executingNode = controlNode(actionRequest);
+      const executingNode = chooseControlNode(actionRequest);
       return [
         commandsStep('notify', 'Move notify from the clone to the resource', [
           [
-            pcs(executingNode, `resource meta ${clone} notify=`),
-            pcs(executingNode, `resource meta ${resource} notify=true`),
+            pcs(executingNode, `resource meta ${ovndbClone} notify=`),
+            pcs(executingNode, `resource meta ${ovndbResource} notify=true`),
           ],
         ]),
         restartDatabasesStep(executingNode),
         commandsStep('status', 'Show the status that an operator sees', [[on(executingNode, 'crm_mon', '-1')]]),
-        settled(
+        waitForEffectStep(
           executingNode,
           'Wait until the databases differ from what Pacemaker says',
           (latestView) => {
@@ -107,22 +107,22 @@ export const failureActions: readonly RecipeAction[] = [
       loses: 'Writes are refused while the databases restart.',
     },
     plan: (actionRequest) => {
-      const executingNode = controlNode(actionRequest);
+      const executingNode = chooseControlNode(actionRequest);
       const members = (actionRequest.view?.members ?? []).map(({ name }) => name);
       if (members.length === 0) throw new LabError('source/silent', 'The members of the cluster are unknown.');
       return [
         commandsStep('notify', 'Move notify from the resource to the clone', [
           [
-            pcs(executingNode, `resource meta ${resource} notify=`),
-            pcs(executingNode, `resource meta ${clone} notify=true`),
+            pcs(executingNode, `resource meta ${ovndbResource} notify=`),
+            pcs(executingNode, `resource meta ${ovndbClone} notify=true`),
           ],
         ]),
         restartDatabasesStep(executingNode),
-        settled(
+        waitForEffectStep(
           executingNode,
           'Wait until every backup replicates',
-          (latestView) => missingHealth(latestView, members),
-          (latestView) => `${promotedIn(latestView).join()} is promoted`,
+          (latestView) => describeMissingPacemakerHealth(latestView, members),
+          (latestView) => `${listPromotedNodes(latestView).join()} is promoted`,
         ),
       ];
     },
@@ -135,8 +135,8 @@ const restartDatabasesStep = (executingNode: string) =>
     'Restart the databases',
     [
       [
-        pcs(executingNode, `resource disable ${resource} --wait=60`),
-        pcs(executingNode, `resource enable ${resource} --wait=60`),
+        pcs(executingNode, `resource disable ${ovndbResource} --wait=60`),
+        pcs(executingNode, `resource enable ${ovndbResource} --wait=60`),
       ],
     ],
     { timeout: 150_000 },

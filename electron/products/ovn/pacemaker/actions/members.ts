@@ -3,10 +3,10 @@ import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { StepOf } from '../../../../core/steps/step.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { on } from '../../../../core/recipes/commands.ts';
-import { balancer } from '../balancer.ts';
-import { configuredOf } from '../deploy.ts';
-import { peerOf } from '../resize.ts';
-import { unmetResponse } from '../unresponsive.ts';
+import { balancerNode } from '../balancer.ts';
+import { listCorosyncNodes } from '../deploy.ts';
+import { choosePacemakerPeer } from '../resize.ts';
+import { describeUnresponsivePacemaker } from '../unresponsive.ts';
 
 /**
  * How long an action may take to have its effect. A failover takes 5 to 10 s, and stopping a resource up to 20 s (the
@@ -18,8 +18,8 @@ const settleTimeoutMs = 90_000;
  * Returns the node that an action applies to.
  * @throws LabError 'input/invalid' for the balancer, which is not a member
  */
-export function memberOf({ node }: NodeActionRequest): string {
-  if (node === balancer)
+export function requireClusterMember({ node }: NodeActionRequest): string {
+  if (node === balancerNode)
     throw new LabError('input/invalid', `${node} is not a member of the cluster. Pacemaker does not run on it.`, {
       field: 'node',
     });
@@ -30,21 +30,23 @@ export function memberOf({ node }: NodeActionRequest): string {
  * Chooses a node on which commands for the whole Pacemaker cluster can run.
  * @throws LabError 'node/not-running' if there is none, 'source/silent' if that is unknown
  */
-export function controlNode(lab: ActionRequest, excludedNode = ''): string {
-  return peerOf(lab, configuredOf(lab), excludedNode);
+export function chooseControlNode(lab: ActionRequest, excludedNode = ''): string {
+  return choosePacemakerPeer(lab, listCorosyncNodes(lab), excludedNode);
 }
 
 /**
  * Returns the status of a node in Pacemaker, e.g. `online` or `standby`. Returns null if it is not a member, or if that
  * is unknown.
  */
-export const statusOf = (view: LabView | null, node: string): string | null =>
+export const getPacemakerNodeStatus = (view: LabView | null, node: string): string | null =>
   view?.members.find(({ name }) => name === node)?.status ?? null;
 
 /** Describes the status of a node for a waiting step, e.g. `node-2 is pending`. */
-export function nodeWords(view: LabView, node: string): string {
-  const status = statusOf(view, node);
-  return status === null ? (unmetResponse(view) ?? `${node} is not a member of the cluster`) : `${node} is ${status}`;
+export function describePacemakerNode(view: LabView, node: string): string {
+  const status = getPacemakerNodeStatus(view, node);
+  return status === null
+    ? (describeUnresponsivePacemaker(view) ?? `${node} is not a member of the cluster`)
+    : `${node} is ${status}`;
 }
 
 /**
@@ -52,7 +54,7 @@ export function nodeWords(view: LabView, node: string): string {
  * @param unmet returns what is still missing, or null when the wait is over
  * @param tells describes the outcome
  */
-export function settled(
+export function waitForEffectStep(
   executingNode: string,
   title: string,
   unmet: (view: LabView) => string | null,

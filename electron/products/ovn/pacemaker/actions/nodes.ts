@@ -1,19 +1,25 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import { actionRemedy, quoted } from '../../../../../shared/verdict/remedy.ts';
+import { actionRemedy, quoteRemedy } from '../../../../../shared/verdict/remedy.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep } from '../../../../core/recipes/commands.ts';
-import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';
+import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
 import { pcs } from '../commands.ts';
-import { promotedIn, missingPromotion } from '../health.ts';
-import { memberOf, nodeWords, settled, statusOf, controlNode } from './members.ts';
-import { compareSteps } from '../keep-rows.ts';
-import { returnSteps } from '../takeover.ts';
+import { listPromotedNodes, describeMissingPromotion } from '../health.ts';
+import {
+  requireClusterMember,
+  describePacemakerNode,
+  waitForEffectStep,
+  getPacemakerNodeStatus,
+  chooseControlNode,
+} from './members.ts';
+import { pacemakerSwitchoverGuardSteps } from '../switchover-guard.ts';
+import { staleTakeoverGuardSteps } from '../takeover.ts';
 
 /**
  * The actions for the maintenance of a Pacemaker node. A node in standby stays a member and votes. A node whose cluster
  * is stopped leaves the membership.
  */
-export const nodeActions: readonly RecipeAction[] = [
+export const pacemakerNodeActions: readonly RecipeAction[] = [
   nodeAction({
     info: {
       id: 'standby',
@@ -23,32 +29,34 @@ export const nodeActions: readonly RecipeAction[] = [
       parameters: [forceParameter],
     },
     plan: (actionRequest) => {
-      const node = memberOf(actionRequest);
-      const executingNode = controlNode(actionRequest);
+      const node = requireClusterMember(actionRequest);
+      const executingNode = chooseControlNode(actionRequest);
       const { view } = actionRequest;
-      if (statusOf(view, node)?.startsWith('standby') === true)
+      if (getPacemakerNodeStatus(view, node)?.startsWith('standby') === true)
         throw new LabError('input/invalid', `${node} is already in standby.`, {
           field: 'node',
-          fix: `To end its standby: ${quoted(actionRequest.request.name, actionRemedy('unstandby', node))}`,
+          fix: `To end its standby: ${quoteRemedy(actionRequest.request.name, actionRemedy('unstandby', node))}`,
         });
       const others = (view?.members ?? []).filter(({ name, status }) => name !== node && status === 'online');
       return [
-        ...compareSteps(view, { from: node }, consentTo('standby', actionRequest)),
+        ...pacemakerSwitchoverGuardSteps(view, { from: node }, getActionConsent('standby', actionRequest)),
         commandsStep('standby', `Put ${node} in standby`, [[pcs(executingNode, 'node standby', node)]]),
-        settled(
+        waitForEffectStep(
           executingNode,
           'Wait until it has no resources',
           (latestView) => {
-            if (statusOf(latestView, node) !== 'standby') return nodeWords(latestView, node);
+            if (getPacemakerNodeStatus(latestView, node) !== 'standby') return describePacemakerNode(latestView, node);
             const remainingResources = (latestView.entities?.entities ?? []).filter((one) =>
               one.on.some((place) => place.node === node),
             );
             if (remainingResources.length > 0)
               return `still on ${node}: ${remainingResources.map(({ name }) => name).join(', ')}`;
-            return others.length === 0 ? null : missingPromotion(latestView);
+            return others.length === 0 ? null : describeMissingPromotion(latestView);
           },
           (latestView) =>
-            others.length === 0 ? 'there is no other node to promote' : `${promotedIn(latestView).join()} is promoted`,
+            others.length === 0
+              ? 'there is no other node to promote'
+              : `${listPromotedNodes(latestView).join()} is promoted`,
         ),
       ];
     },
@@ -62,19 +70,21 @@ export const nodeActions: readonly RecipeAction[] = [
       parameters: [forceParameter],
     },
     hasNothingToDo: (actionRequest) =>
-      statusOf(actionRequest.view, memberOf(actionRequest))?.startsWith('standby') !== true,
+      getPacemakerNodeStatus(actionRequest.view, requireClusterMember(actionRequest))?.startsWith('standby') !== true,
     plan: (actionRequest) => {
-      const node = memberOf(actionRequest);
-      const executingNode = controlNode(actionRequest);
+      const node = requireClusterMember(actionRequest);
+      const executingNode = chooseControlNode(actionRequest);
       return [
-        ...returnSteps(actionRequest.view, [node], consentTo('unstandby', actionRequest)),
+        ...staleTakeoverGuardSteps(actionRequest.view, [node], getActionConsent('unstandby', actionRequest)),
         commandsStep('unstandby', `End the standby of ${node}`, [[pcs(executingNode, 'node unstandby', node)]]),
-        settled(
+        waitForEffectStep(
           executingNode,
           `Wait until ${node} is online and one node is promoted`,
           (latestView) =>
-            statusOf(latestView, node) === 'online' ? missingPromotion(latestView) : nodeWords(latestView, node),
-          (latestView) => `${promotedIn(latestView).join()} is promoted`,
+            getPacemakerNodeStatus(latestView, node) === 'online'
+              ? describeMissingPromotion(latestView)
+              : describePacemakerNode(latestView, node),
+          (latestView) => `${listPromotedNodes(latestView).join()} is promoted`,
         ),
       ];
     },
@@ -88,21 +98,27 @@ export const nodeActions: readonly RecipeAction[] = [
       parameters: [forceParameter],
     },
     hasNothingToDo: (actionRequest) =>
-      statusOf(actionRequest.view, memberOf(actionRequest))?.startsWith('OFFLINE') === true,
+      getPacemakerNodeStatus(actionRequest.view, requireClusterMember(actionRequest))?.startsWith('OFFLINE') === true,
     plan: (actionRequest) => {
-      const node = memberOf(actionRequest);
-      const executingNode = controlNode(actionRequest, node);
+      const node = requireClusterMember(actionRequest);
+      const executingNode = chooseControlNode(actionRequest, node);
       return [
-        ...compareSteps(actionRequest.view, { from: node }, consentTo('stop-cluster', actionRequest)),
+        ...pacemakerSwitchoverGuardSteps(
+          actionRequest.view,
+          { from: node },
+          getActionConsent('stop-cluster', actionRequest),
+        ),
         commandsStep('stop', `Stop the cluster on ${node}`, [[pcs(executingNode, 'cluster stop', node)]], {
           timeout: 120_000,
         }),
-        settled(
+        waitForEffectStep(
           executingNode,
           `Wait until ${node} has left the membership`,
           (latestView) =>
-            statusOf(latestView, node)?.startsWith('OFFLINE') === true ? null : nodeWords(latestView, node),
-          (latestView) => `${promotedIn(latestView).join() || 'No node'} is promoted`,
+            getPacemakerNodeStatus(latestView, node)?.startsWith('OFFLINE') === true
+              ? null
+              : describePacemakerNode(latestView, node),
+          (latestView) => `${listPromotedNodes(latestView).join() || 'No node'} is promoted`,
         ),
       ];
     },
@@ -116,18 +132,20 @@ export const nodeActions: readonly RecipeAction[] = [
       group: 'Nodes',
       parameters: [forceParameter],
     },
-    hasNothingToDo: (actionRequest) => statusOf(actionRequest.view, memberOf(actionRequest)) === 'online',
+    hasNothingToDo: (actionRequest) =>
+      getPacemakerNodeStatus(actionRequest.view, requireClusterMember(actionRequest)) === 'online',
     plan: (actionRequest) => {
       // The command runs on the node itself, because the cluster may not run anywhere else.
-      const node = memberOf(actionRequest);
+      const node = requireClusterMember(actionRequest);
       return [
-        ...returnSteps(actionRequest.view, [node], consentTo('start-cluster', actionRequest)),
+        ...staleTakeoverGuardSteps(actionRequest.view, [node], getActionConsent('start-cluster', actionRequest)),
         commandsStep('start', `Start the cluster on ${node}`, [[pcs(node, 'cluster start')]]),
-        settled(
+        waitForEffectStep(
           node,
           `Wait until ${node} is online`,
-          (latestView) => (statusOf(latestView, node) === 'online' ? null : nodeWords(latestView, node)),
-          (latestView) => `${promotedIn(latestView).join() || 'No node'} is promoted`,
+          (latestView) =>
+            getPacemakerNodeStatus(latestView, node) === 'online' ? null : describePacemakerNode(latestView, node),
+          (latestView) => `${listPromotedNodes(latestView).join() || 'No node'} is promoted`,
         ),
       ];
     },

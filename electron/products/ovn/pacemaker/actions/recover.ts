@@ -1,23 +1,23 @@
 import { commandsStep, on } from '../../../../core/recipes/commands.ts';
-import { recoverQuorum } from '../../../../core/recipes/recover-quorum.ts';
+import { recoverQuorumAction } from '../../../../core/recipes/recover-quorum.ts';
 import type { OvnSubnets } from '../../info.ts';
-import { fileCopies } from '../../recovery/file-copies.ts';
-import { configureStep } from '../balancer.ts';
-import { forgetMember, pcs } from '../commands.ts';
-import { missingPromotion } from '../health.ts';
-import { settingsOf } from '../settings.ts';
-import { portOf } from '../../workloads/demo-ports.ts';
+import { createOvsdbFileComparer } from '../../recovery/file-comparer.ts';
+import { configureHaproxyStep } from '../balancer.ts';
+import { buildForgetNodeCommand, pcs } from '../commands.ts';
+import { describeMissingPromotion } from '../health.ts';
+import { getPacemakerSettings } from '../settings.ts';
+import { getDemoPortName } from '../../workloads/demo-ports.ts';
 
 /**
  * The action that recovers a Pacemaker lab from a lost quorum on one surviving node. Corosync is told to expect one
  * vote (corosync-quorumtool(8)), and pcs removes the lost nodes from its configuration.
  */
-export const recover = recoverQuorum({
+export const pacemakerRecoverAction = recoverQuorumAction({
   byFiles: ['nb'],
   madeAgain: ['corosync', 'sb'],
-  copies: () => fileCopies((id) => `/var/lib/ovn/ovn${id}_db.db`),
+  copies: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
   steps: ({ node, view, request, subnets }, lost) => {
-    const settings = settingsOf(request);
+    const settings = getPacemakerSettings(request);
     const configured = lost.filter((one) => view?.members.some(({ name }) => name === one) !== false);
     const removal = pcs(node, 'cluster node remove', ...configured, '--force', '--skip-offline');
     return [
@@ -29,11 +29,11 @@ export const recover = recoverQuorum({
       commandsStep(
         'remove',
         'Remove the lost nodes from the cluster',
-        [[...(configured.length === 0 ? [] : [removal]), ...lost.map((one) => forgetMember(node, one))]],
+        [[...(configured.length === 0 ? [] : [removal]), ...lost.map((one) => buildForgetNodeCommand(node, one))]],
         { timeout: 180_000 },
       ),
       ...(settings.balanced
-        ? [configureStep('Remove them from HAProxy', [node], subnets as OvnSubnets, settings, { reload: true })]
+        ? [configureHaproxyStep('Remove them from HAProxy', [node], subnets as OvnSubnets, settings, { reload: true })]
         : []),
       {
         kind: 'wait',
@@ -41,13 +41,15 @@ export const recover = recoverQuorum({
         title: `Wait until Pacemaker has promoted ${node}`,
         node,
         timeout: 120_000,
-        unmet: missingPromotion,
+        unmet: describeMissingPromotion,
         script: [],
       },
       commandsStep('forget', 'Remove the lost chassis', [
         lost.flatMap((one) => [
           on(node, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', one),
-          ...(settings.demo ? [on(node, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', portOf(one))] : []),
+          ...(settings.demo
+            ? [on(node, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(one))]
+            : []),
         ]),
       ]),
     ];

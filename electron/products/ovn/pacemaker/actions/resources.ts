@@ -2,16 +2,16 @@ import { LabError } from '../../../../../shared/errors.ts';
 import type { EntityView } from '../../../../../shared/model/entity.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../../core/recipes/commands.ts';
-import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';
-import { clone, pcs, resource, virtualIp } from '../commands.ts';
-import { promotedIn, missingPromotion } from '../health.ts';
-import { unmetResponse } from '../unresponsive.ts';
-import { memberOf, settled, statusOf, controlNode } from './members.ts';
-import { compareSteps } from '../keep-rows.ts';
-import { returnSteps } from '../takeover.ts';
+import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
+import { ovndbClone, pcs, ovndbResource, virtualIpResource } from '../commands.ts';
+import { listPromotedNodes, describeMissingPromotion } from '../health.ts';
+import { describeUnresponsivePacemaker } from '../unresponsive.ts';
+import { requireClusterMember, waitForEffectStep, getPacemakerNodeStatus, chooseControlNode } from './members.ts';
+import { pacemakerSwitchoverGuardSteps } from '../switchover-guard.ts';
+import { staleTakeoverGuardSteps } from '../takeover.ts';
 
 /** The actions that move Pacemaker's resources, clear their constraints and failures, and explain their placement. */
-export const resourceActions: readonly RecipeAction[] = [
+export const pacemakerResourceActions: readonly RecipeAction[] = [
   nodeAction({
     info: {
       id: 'move',
@@ -31,10 +31,10 @@ export const resourceActions: readonly RecipeAction[] = [
     },
     needs: 'corosync',
     plan: (actionRequest) => {
-      const node = memberOf(actionRequest);
-      const executingNode = controlNode(actionRequest);
+      const node = requireClusterMember(actionRequest);
+      const executingNode = chooseControlNode(actionRequest);
       const { view } = actionRequest;
-      const status = statusOf(view, node);
+      const status = getPacemakerNodeStatus(view, node);
       if (status !== 'online')
         throw new LabError(
           'input/invalid',
@@ -43,8 +43,8 @@ export const resourceActions: readonly RecipeAction[] = [
             field: 'node',
           },
         );
-      if (view !== null && promotedIn(view).includes(node))
-        throw new LabError('input/invalid', `${resource} is already promoted on ${node}.`, {
+      if (view !== null && listPromotedNodes(view).includes(node))
+        throw new LabError('input/invalid', `${ovndbResource} is already promoted on ${node}.`, {
           field: 'node',
           fix: `Choose ${view.members
             .map(({ name }) => name)
@@ -53,22 +53,27 @@ export const resourceActions: readonly RecipeAction[] = [
         });
       const verb = actionRequest.settings['keep'] === true ? 'move-with-constraint' : 'move';
       return [
-        ...compareSteps(view, { to: node }, consentTo('move', actionRequest, verb === 'move' ? {} : { keep: true })),
+        ...pacemakerSwitchoverGuardSteps(
+          view,
+          { to: node },
+          getActionConsent('move', actionRequest, verb === 'move' ? {} : { keep: true }),
+        ),
         commandsStep(
           'move',
           `Move the promoted role to ${node}`,
-          [[pcs(executingNode, `resource ${verb} ${clone}`, node, '--promoted', '--wait=60')]],
+          [[pcs(executingNode, `resource ${verb} ${ovndbClone}`, node, '--promoted', '--wait=60')]],
           { timeout: 90_000 },
         ),
         {
           node,
-          ...settled(
+          ...waitForEffectStep(
             executingNode,
             `Wait until ${node} is promoted and has the address`,
             (latestView) =>
-              promotedIn(latestView).includes(node)
-                ? missingPromotion(latestView)
-                : (unmetResponse(latestView) ?? `promoted on ${promotedIn(latestView).join() || 'no node'}`),
+              listPromotedNodes(latestView).includes(node)
+                ? describeMissingPromotion(latestView)
+                : (describeUnresponsivePacemaker(latestView) ??
+                  `promoted on ${listPromotedNodes(latestView).join() || 'no node'}`),
             () => `${node} is promoted`,
           ),
         },
@@ -85,9 +90,9 @@ export const resourceActions: readonly RecipeAction[] = [
       parameters: [],
     },
     plan: (actionRequest) => {
-      const executingNode = controlNode(actionRequest);
+      const executingNode = chooseControlNode(actionRequest);
       return [
-        commandsStep('clear', 'Clear the constraints of moves', [[pcs(executingNode, `resource clear ${clone}`)]]),
+        commandsStep('clear', 'Clear the constraints of moves', [[pcs(executingNode, `resource clear ${ovndbClone}`)]]),
         commandsStep('list', 'List the constraints', [[pcs(executingNode, 'constraint')]]),
       ];
     },
@@ -102,25 +107,25 @@ export const resourceActions: readonly RecipeAction[] = [
       parameters: [forceParameter],
     },
     plan: (actionRequest) => {
-      const executingNode = controlNode(actionRequest);
+      const executingNode = chooseControlNode(actionRequest);
       const online = (actionRequest.view?.members ?? [])
         .filter(({ status }) => status === 'online')
         .map(({ name }) => name);
       return [
-        ...returnSteps(actionRequest.view, online, consentTo('cleanup', actionRequest)),
+        ...staleTakeoverGuardSteps(actionRequest.view, online, getActionConsent('cleanup', actionRequest)),
         commandsStep('cleanup', 'Clean up all resources', [[pcs(executingNode, 'resource cleanup')]]),
-        settled(
+        waitForEffectStep(
           executingNode,
           'Wait until there are no failures and one node is promoted',
           (latestView) => {
-            const missingResponse = unmetResponse(latestView);
+            const missingResponse = describeUnresponsivePacemaker(latestView);
             if (missingResponse !== null) return missingResponse;
             const failed = latestView.warnings.filter(({ code }) => code === 'resource/failed').length;
             return failed > 0
               ? `${failed} ${failed === 1 ? 'failure is' : 'failures are'} still listed`
-              : missingPromotion(latestView);
+              : describeMissingPromotion(latestView);
           },
-          (latestView) => `${promotedIn(latestView).join()} is promoted`,
+          (latestView) => `${listPromotedNodes(latestView).join()} is promoted`,
         ),
       ];
     },
@@ -135,11 +140,11 @@ export const resourceActions: readonly RecipeAction[] = [
       parameters: [],
     },
     plan: (actionRequest) => {
-      const executingNode = controlNode(actionRequest);
+      const executingNode = chooseControlNode(actionRequest);
       return [
         commandsStep('scores', 'Show the scores', [[on(executingNode, 'crm_simulate', '-sL')]]),
         {
-          ...settled(
+          ...waitForEffectStep(
             executingNode,
             'Explain the result',
             (latestView) =>
@@ -154,7 +159,7 @@ export const resourceActions: readonly RecipeAction[] = [
 ];
 
 function describePlacement(entities: readonly EntityView[]): string {
-  return [resource, virtualIp]
+  return [ovndbResource, virtualIpResource]
     .flatMap((name) => {
       const why = entities.find((one) => one.name === name)?.facts.find(({ id }) => id === 'placement')?.value;
       return why === undefined ? [] : [`${name}: ${why}`];

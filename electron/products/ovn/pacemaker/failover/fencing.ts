@@ -1,10 +1,10 @@
 import type { Element } from '@xmldom/xmldom';
 import type { Quote } from '../../../../../shared/model/quote.ts';
-import { attribute, descendants } from '../observe/xml.ts';
-import type { Ask } from './ask.ts';
+import { xmlAttribute, xmlDescendants } from '../observe/xml.ts';
+import type { ClusterQueryRunner } from './cluster-query.ts';
 
 /** Why a node cannot be fenced. */
-export interface Unfenced {
+export interface FencingFailure {
   readonly target: string;
   /** What the fencer reported about a failing device. Omitted if no device lists the target. */
   readonly quote?: Quote;
@@ -25,12 +25,12 @@ const statusTimeoutOption = '--timeout=8';
  * @returns null if a device works, or with a fencing topology, all devices of one level. Otherwise, why fencing would
  *   fail
  */
-export async function unfenced(
-  runQuery: Ask,
+export async function findFencingFailure(
+  runQuery: ClusterQueryRunner,
   cib: Element,
   target: string,
   remaining: readonly string[],
-): Promise<Unfenced | null> {
+): Promise<FencingFailure | null> {
   const levels = listFencingLevels(cib, target);
   const working = new Set<string>();
   let quote: Quote | undefined;
@@ -56,14 +56,14 @@ export async function unfenced(
 }
 
 const listFenceDevices = (cib: Element): readonly string[] =>
-  descendants(cib, 'primitive')
-    .filter((one) => attribute(one, 'class') === 'stonith' && !unusableAgents.includes(attribute(one, 'type')))
-    .map((one) => attribute(one, 'id'));
+  xmlDescendants(cib, 'primitive')
+    .filter((one) => xmlAttribute(one, 'class') === 'stonith' && !unusableAgents.includes(xmlAttribute(one, 'type')))
+    .map((one) => xmlAttribute(one, 'id'));
 
 /**
  * Lists the devices of each fencing level that names the target. If there are levels, the fencer uses no other device.
  */
 const listFencingLevels = (cib: Element, target: string): readonly (readonly string[])[] =>
-  descendants(cib, 'fencing-level')
-    .filter((level) => attribute(level, 'target') === target)
-    .map((level) => attribute(level, 'devices').split(','));
+  xmlDescendants(cib, 'fencing-level')
+    .filter((level) => xmlAttribute(level, 'target') === target)
+    .map((level) => xmlAttribute(level, 'devices').split(','));

@@ -1,25 +1,28 @@
 import { describe, expect, it } from 'vitest';
 import { canWriteTo } from '../../../../../shared/verdict/can-write.ts';
-import { afterLasting } from '../../../../../test/fakes/products/after-lasting.ts';
-import { forecastFor } from '../../../../../test/fakes/products/pacemaker-simulations.ts';
+import { evaluateAfterDebounce } from '../../../../../test/fakes/products/after-lasting.ts';
+import { forecastRecordedCase } from '../../../../../test/fakes/products/pacemaker-simulations.ts';
 import { activeBackup } from '../../../../../test/fakes/shared/replicas.ts';
-import { withPredictions, type Outlook } from './predictions.ts';
-import { failoverWarnings } from './warnings.ts';
+import { addFailoverPredictions, type FailoverOutlook } from './predictions.ts';
+import { listPacemakerFailoverWarnings } from './warnings.ts';
 
-const outlookOf = async (name: string): Promise<Outlook> => ({ forecast: await forecastFor(name), failure: null });
+const outlookOf = async (name: string): Promise<FailoverOutlook> => ({
+  forecast: await forecastRecordedCase(name),
+  failure: null,
+});
 
 /** All servers are in sync, so that only Pacemaker can be against a failover. */
-const databaseWith = (outlook: Outlook, active = outlook.forecast?.active ?? 'node-2') => {
+const databaseWith = (outlook: FailoverOutlook, active = outlook.forecast?.active ?? 'node-2') => {
   const nodes = ['node-1', 'node-2', 'node-3'];
   const roles = nodes.map((node) => (node === active ? 'active' : 'backup'));
-  return withPredictions(activeBackup(roles, nodes.indexOf(active) + 1, { promotedBy: 'Pacemaker' }), outlook);
+  return addFailoverPredictions(activeBackup(roles, nodes.indexOf(active) + 1, { promotedBy: 'Pacemaker' }), outlook);
 };
 
-const expendable = (outlook: Outlook) =>
+const expendable = (outlook: FailoverOutlook) =>
   ['node-1', 'node-2', 'node-3'].filter((node) => canWriteTo(databaseWith(outlook), [node]).can);
 
-const warningsOf = (outlook: Outlook, ms = 0) =>
-  afterLasting(ms, (lasts) => failoverWarnings(outlook, { database: 'nb', others: [] }, lasts));
+const warningsOf = (outlook: FailoverOutlook, ms = 0) =>
+  evaluateAfterDebounce(ms, (lasts) => listPacemakerFailoverWarnings(outlook, { database: 'nb', others: [] }, lasts));
 
 it('a healthy cluster can lose any node, and does not name a successor among equals', async () => {
   const outlook = await outlookOf('healthy');
@@ -146,7 +149,7 @@ it('quotes what the scheduler says about the cause, and not what it says about e
 describe('without a forecast that explains it', () => {
   it('advises nothing for an unknown cause, and waits whether it lasts', async () => {
     const losses = [{ without: ['node-2'], obstacle: { would: 'promote no server', repairs: null } }];
-    const outlook = { forecast: { ...(await forecastFor('healthy')), losses }, failure: null };
+    const outlook = { forecast: { ...(await forecastRecordedCase('healthy')), losses }, failure: null };
     expect(warningsOf(outlook)).toEqual([]);
     expect(warningsOf(outlook, 5000)).toEqual([
       {
@@ -175,7 +178,7 @@ it('leaves out a repair that another warning advises, whatever the wording of th
   const command = 'pcs property set stonith-enabled=false';
   const fixesBeside = (fix: string, commands: readonly string[]) => {
     const others = [{ warning: { code: 'resource/failed', message: '', fix }, commands }] as const;
-    return failoverWarnings(outlook, { database: 'nb', others }, () => true).map((warning) => warning.fix);
+    return listPacemakerFailoverWarnings(outlook, { database: 'nb', others }, () => true).map((warning) => warning.fix);
   };
   expect(fixesBeside('Turn fencing off.', [command])).toEqual([]);
   expect(fixesBeside(`Do not run ${command}.`, [])).toContain(command);

@@ -1,54 +1,54 @@
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import type { CrmMon } from '../observe/crm-mon.ts';
-import { answerTo, type Ask } from './ask.ts';
-import type { Repair } from './repairs.ts';
-import { Scheduler, type Outcome } from './scheduler.ts';
+import { runRequiredQuery, type ClusterQueryRunner } from './cluster-query.ts';
+import type { ConfigurationRepair } from './repairs.ts';
+import { PacemakerScheduler, type SchedulerOutcome } from './scheduler.ts';
 
 /** Why clients could not write in a simulated state of the cluster. */
-export interface Obstacle {
+export interface FailoverObstacle {
   /** What Pacemaker would do, as a phrase that follows "Pacemaker would", e.g. `promote no server`. */
   readonly would: string;
   /**
    * A minimal set of repairs with which the same simulation succeeds. Empty if nothing has to be changed, because a
    * server only has to start. Null if the cause is not known.
    */
-  readonly repairs: readonly Repair[] | null;
+  readonly repairs: readonly ConfigurationRepair[] | null;
   /** The message in which Pacemaker gives a reason. */
   readonly quote?: Quote;
 }
 
 /** What would happen if the nodes in `without` failed. It has either `active` or `obstacle`. */
-export interface Loss {
+export interface SimulatedLoss {
   readonly without: readonly string[];
   /** The promoted node afterwards. Null if several have the same score. */
   readonly active?: string | null;
-  readonly obstacle?: Obstacle;
+  readonly obstacle?: FailoverObstacle;
 }
 
 /**
  * What Pacemaker would do after node failures, in one state of a cluster. It does not consider that the quorum can be
  * lost.
  */
-export interface Forecast {
+export interface FailoverForecast {
   /** The promoted node in that state. Null if clients could not write. */
   readonly active: string | null;
   /** Why Pacemaker will not restore writes. Null if clients can write, or if Pacemaker is about to restore them. */
-  readonly stuck: Obstacle | null;
+  readonly stuck: FailoverObstacle | null;
   /**
    * The simulated losses: each online node alone, and the active one together with its successors. Empty if none is
    * active.
    */
-  readonly losses: readonly Loss[];
+  readonly losses: readonly SimulatedLoss[];
   /** The online nodes that get no server, or could not take over even if no other was left. */
-  readonly passedOver: readonly { readonly node: string; readonly obstacle: Obstacle }[];
+  readonly passedOver: readonly { readonly node: string; readonly obstacle: FailoverObstacle }[];
   /** Every setting or failure that could be reverted, whether it blocks a failover or not. */
-  readonly repairs: readonly Repair[];
+  readonly repairs: readonly ConfigurationRepair[];
   /** Whether the configuration has rules with dates, so that the forecast can change although the cluster does not. */
   readonly dependsOnTime: boolean;
 }
 
 export interface ForecastOptions {
-  readonly ask: Ask;
+  readonly ask: ClusterQueryRunner;
   /** The node on which queries run if they name none. `mon` is its view of the cluster. */
   readonly node: string;
   readonly mon: CrmMon;
@@ -66,19 +66,19 @@ const maxRepairs = 24;
  * Simulates with `crm_simulate` what Pacemaker would do without each node, and finds out what blocks a failover.
  * @throws LabError if Pacemaker's tools fail
  */
-export async function forecastOf({ ask, node, mon, resource }: ForecastOptions): Promise<Forecast> {
-  const { stdout: cib } = await answerTo(ask, { label: 'cib', words: ['cibadmin', '--query', '--local'] });
+export async function forecastFailovers({ ask, node, mon, resource }: ForecastOptions): Promise<FailoverForecast> {
+  const { stdout: cib } = await runRequiredQuery(ask, { label: 'cib', words: ['cibadmin', '--query', '--local'] });
   const online = mon.nodes.filter((one) => one.online).map(({ name }) => name);
-  const scheduler = new Scheduler({ ask, node, resource, online, cib });
+  const scheduler = new PacemakerScheduler({ ask, node, resource, online, cib });
   const commonFields = { repairs: scheduler.repairs, dependsOnTime: cib.includes('<date_expression') };
   const currentOutcome = scheduler.judge(
     mon.instances.flatMap(({ id, role, nodes }) =>
       nodes.filter((one) => online.includes(one)).map((one) => ({ resource: id, node: one, role })),
     ),
   );
-  const simulateLoss = async (nodes: readonly string[]): Promise<Loss> => {
+  const simulateLoss = async (nodes: readonly string[]): Promise<SimulatedLoss> => {
     const without = nodes.toSorted();
-    const outcome = await scheduler.without(without);
+    const outcome = await scheduler.simulateFailure(without);
     if (outcome.works) return { without, active: outcome.isTie ? null : outcome.active };
     return {
       without,
@@ -99,16 +99,16 @@ export async function forecastOf({ ask, node, mon, resource }: ForecastOptions):
   // Follow the order of succession: lose the active node, then also its successor, and so on.
   const succession = [active];
   while (succession.length < online.length) {
-    const outcome = await scheduler.without(succession.toSorted());
+    const outcome = await scheduler.simulateFailure(succession.toSorted());
     if (succession.length > 1) losses.push(await simulateLoss(succession));
     if (!outcome.works) break;
     succession.push(outcome.active);
   }
   const backups = online.filter((one) => one !== active);
-  const findObstacle = async (backup: string): Promise<Obstacle | undefined> => {
-    const runsThere = ({ serving }: Outcome) => serving.includes(backup);
+  const findObstacle = async (backup: string): Promise<FailoverObstacle | undefined> => {
+    const runsThere = ({ serving }: SchedulerOutcome) => serving.includes(backup);
     const hasServer = mon.instances.some(({ id, nodes }) => id === resource && nodes.includes(backup));
-    if (!hasServer && !runsThere(await scheduler.without([])))
+    if (!hasServer && !runsThere(await scheduler.simulateFailure([])))
       return { would: 'run no server there', ...(await findCause(scheduler, [], runsThere)) };
     return succession.includes(backup)
       ? undefined
@@ -127,13 +127,14 @@ export async function forecastOf({ ask, node, mon, resource }: ForecastOptions):
  * which the outcome is still the expected one.
  */
 async function findCause(
-  scheduler: Scheduler,
+  scheduler: PacemakerScheduler,
   without: readonly string[],
-  isExpected: (outcome: Outcome) => boolean,
-): Promise<Omit<Obstacle, 'would'>> {
-  const { quotes } = await scheduler.without(without);
+  isExpected: (outcome: SchedulerOutcome) => boolean,
+): Promise<Omit<FailoverObstacle, 'would'>> {
+  const { quotes } = await scheduler.simulateFailure(without);
   const quoting = ([quote]: readonly Quote[]) => (quote === undefined ? {} : { quote });
-  const helps = async (repairs: readonly Repair[]) => isExpected(await scheduler.repaired(without, repairs));
+  const helps = async (repairs: readonly ConfigurationRepair[]) =>
+    isExpected(await scheduler.simulateAfterRepairs(without, repairs));
   let needed = scheduler.repairs;
   if (needed.length > maxRepairs || !(await helps(needed))) return { repairs: null, ...quoting(quotes) };
   for (const repair of scheduler.repairs.toReversed()) {
@@ -141,7 +142,7 @@ async function findCause(
     if (await helps(fewer)) needed = fewer;
   }
   // Messages that Pacemaker still prints after the repairs are about something else.
-  const unrelatedQuotes = (await scheduler.repaired(without, needed)).quotes;
+  const unrelatedQuotes = (await scheduler.simulateAfterRepairs(without, needed)).quotes;
   return {
     repairs: needed,
     ...quoting(quotes.filter(({ text }) => !unrelatedQuotes.some((one) => one.text === text))),

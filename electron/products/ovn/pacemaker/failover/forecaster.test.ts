@@ -1,11 +1,11 @@
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { simulated } from '../../../../../test/fakes/products/pacemaker-simulations.ts';
+import { loadRecordedSimulation } from '../../../../../test/fakes/products/pacemaker-simulations.ts';
 import type { ExecOptions } from '../../../../engines/node-access.ts';
 import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
-import { Forecaster } from './forecaster.ts';
+import { FailoverForecaster } from './forecaster.ts';
 
-const { mon, ask } = simulated('healthy');
+const { mon, ask } = loadRecordedSimulation('healthy');
 /** The programs that were run, and the file in the node. */
 let ran: string[];
 let kept: string;
@@ -31,9 +31,9 @@ const lab = {
 const state = (digest: string) => ({ node: 'node-1', mon: { ...mon, digest } });
 const simulations = () => ran.splice(0).filter((program) => program === 'crm_simulate').length;
 
-async function opened(): Promise<Forecaster> {
-  const forecaster = new Forecaster(lab, 'ovndb_servers');
-  forecaster.see(state('first'));
+async function opened(): Promise<FailoverForecaster> {
+  const forecaster = new FailoverForecaster(lab, 'ovndb_servers');
+  forecaster.setState(state('first'));
   expect(forecaster.settled).toBe(false);
   await vi.advanceTimersByTimeAsync(1);
   expect(forecaster.settled).toBe(true);
@@ -49,7 +49,7 @@ afterEach(() => void vi.useRealTimers());
 it('simulates at once, and never again while nothing changes', async () => {
   const forecaster = await opened();
   expect([simulations(), forecaster.forecast?.active]).toEqual([4, 'node-2']);
-  forecaster.see(state('first'));
+  forecaster.setState(state('first'));
   await vi.advanceTimersByTimeAsync(600_000);
   expect(ran).toEqual([]);
 });
@@ -64,11 +64,11 @@ it('waits for the end of a series of changes, but not forever', async () => {
   const forecaster = await opened();
   ran = [];
   for (let change = 0; change < 19; change++) {
-    forecaster.see(state(`change ${change}`));
+    forecaster.setState(state(`change ${change}`));
     await vi.advanceTimersByTimeAsync(500);
   }
   expect([simulations(), forecaster.waiting]).toEqual([0, true]);
-  forecaster.see(state('last'));
+  forecaster.setState(state('last'));
   await vi.advanceTimersByTimeAsync(501);
   expect([simulations(), forecaster.waiting]).toEqual([4, false]);
 });
@@ -76,7 +76,7 @@ it('waits for the end of a series of changes, but not forever', async () => {
 it('drops its forecast if a tool hangs, and tries again', async () => {
   const forecaster = await opened();
   hangs = true;
-  forecaster.see(state('second'));
+  forecaster.setState(state('second'));
   await vi.advanceTimersByTimeAsync(1001);
   expect([forecaster.forecast, forecaster.failure?.text]).toEqual([null, 'cibadmin did not end within 30 s']);
   hangs = false;

@@ -1,17 +1,17 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import type { ObservedLab, Part } from '../../../../core/observers/observed-lab.ts';
+import type { ObservedLab, ObserverPart } from '../../../../core/observers/observed-lab.ts';
 import type { CrmMon } from '../observe/crm-mon.ts';
-import type { Answer, Ask } from './ask.ts';
-import { forecastOf, type Forecast } from './forecast.ts';
-import { keepAnswers, keptAnswers } from './answer-store.ts';
+import type { ClusterQueryResult, ClusterQueryRunner } from './cluster-query.ts';
+import { forecastFailovers, type FailoverForecast } from './forecast.ts';
+import { writeCachedQueryResults, readCachedQueryResults } from './query-cache.ts';
 
 /**
  * The timing of failover simulations. A simulation costs a node 0.1 s of processor time, and a healthy lab of three
  * needs four.
  */
-export const forecastTimes = {
+export const forecastTimingMs = {
   /**
    * How long the cluster must stay unchanged before it is simulated. A failover is a series of changes, and must not be
    * slowed down.
@@ -28,7 +28,7 @@ export const forecastTimes = {
 } as const;
 
 /** The state of a Pacemaker cluster as one node reports it. */
-export interface ClusterState {
+export interface PacemakerClusterState {
   readonly node: string;
   readonly mon: CrmMon;
 }
@@ -37,15 +37,15 @@ export interface ClusterState {
  * Maintains a forecast of what Pacemaker would do after node failures, for the current state of a cluster. It only
  * simulates when the configuration or the state has changed.
  */
-export class Forecaster implements Part {
+export class FailoverForecaster implements ObserverPart {
   /**
    * The latest forecast, which may be for a state that has just ended. Null before the first one, and if the last
    * attempt failed.
    */
-  forecast: Forecast | null = null;
+  forecast: FailoverForecast | null = null;
   /** Why the last attempt failed, or null if it succeeded. */
   failure: Quote | null = null;
-  #currentState: ClusterState | null = null;
+  #currentState: PacemakerClusterState | null = null;
   /** The digest of the state that the last attempt was for. */
   #simulatedDigest: string | null = null;
   #changedAt: number | null = null;
@@ -70,7 +70,7 @@ export class Forecaster implements Part {
    * Sets the state to forecast, and schedules a simulation if it has changed.
    * @param state null if it is not known, or if the resource does not exist
    */
-  see(state: ClusterState | null): void {
+  setState(state: PacemakerClusterState | null): void {
     const before = this.#currentState;
     this.#currentState = state;
     if (state?.mon.digest !== before?.mon.digest) this.#schedule();
@@ -86,8 +86,8 @@ export class Forecaster implements Part {
     if (this.#isSimulating || this.#currentState === null) return;
     const now = this.lab.now();
     this.#changedAt ??= now;
-    const remainingMs = this.#changedAt + forecastTimes.latest - now;
-    this.#after(this.#simulatedDigest === null ? 0 : Math.max(0, Math.min(forecastTimes.quiet, remainingMs)));
+    const remainingMs = this.#changedAt + forecastTimingMs.latest - now;
+    this.#after(this.#simulatedDigest === null ? 0 : Math.max(0, Math.min(forecastTimingMs.quiet, remainingMs)));
   }
 
   #after(ms: number): void {
@@ -105,18 +105,18 @@ export class Forecaster implements Part {
       if (!(error instanceof LabError)) throw error;
       // The failure is only recorded if the state is unchanged. Otherwise the node may be gone, which the next attempt
       // will show.
-      if (this.#currentState?.mon.digest === state.mon.digest && this.lab.nodes.stateOf(state.node) === 'running')
+      if (this.#currentState?.mon.digest === state.mon.digest && this.lab.nodes.getState(state.node) === 'running')
         [this.forecast, this.failure] = [null, { node: state.node, text: error.message }];
-      return this.#ended(state, forecastTimes.retry);
+      return this.#ended(state, forecastTimingMs.retry);
     }
-    this.#ended(state, this.forecast.dependsOnTime ? forecastTimes.dated : null);
+    this.#ended(state, this.forecast.dependsOnTime ? forecastTimingMs.dated : null);
   }
 
   /**
    * Records that an attempt has finished, and schedules the next.
    * @param repeatAfterMs the delay until the same state is simulated again, or null for never
    */
-  #ended({ mon }: ClusterState, repeatAfterMs: number | null): void {
+  #ended({ mon }: PacemakerClusterState, repeatAfterMs: number | null): void {
     this.#isSimulating = false;
     this.#simulatedDigest = mon.digest;
     if (this.waiting) this.#schedule();
@@ -124,24 +124,24 @@ export class Forecaster implements Part {
     if (!this.#closing.signal.aborted) this.lab.changed();
   }
 
-  async #simulate({ node, mon }: ClusterState): Promise<Forecast> {
+  async #simulate({ node, mon }: PacemakerClusterState): Promise<FailoverForecast> {
     const { engine, nodes, sockets } = this.lab;
-    const getNodeId = (name: string) => nodes.named(name)?.id ?? name;
-    const timeoutMs = forecastTimes.tool * sockets(getNodeId(node)).timeoutFactor;
-    const cachedResults = await keptAnswers(sockets(getNodeId(node)), mon.digest, timeoutMs);
+    const getNodeId = (name: string) => nodes.findByName(name)?.id ?? name;
+    const timeoutMs = forecastTimingMs.tool * sockets(getNodeId(node)).timeoutFactor;
+    const cachedResults = await readCachedQueryResults(sockets(getNodeId(node)), mon.digest, timeoutMs);
     const results = new Map(Object.entries(cachedResults).map(([label, result]) => [label, Promise.resolve(result)]));
-    const run: Ask = async ({ words, stdin, node: on = node }): Promise<Answer> => {
+    const run: ClusterQueryRunner = async ({ words, stdin, node: on = node }): Promise<ClusterQueryResult> => {
       const options = { timeout: timeoutMs, signal: this.#closing.signal, ...(stdin === undefined ? {} : { stdin }) };
       const { timedOut, ...result } = await engine.exec(getNodeId(on), words, options);
       if (timedOut) throw new LabError('source/silent', `${words[0]} did not end within ${timeoutMs / 1000} s`);
       return result;
     };
-    const runCachedQuery: Ask = (query) => {
+    const runCachedQuery: ClusterQueryRunner = (query) => {
       const result = results.get(query.label) ?? run(query);
       results.set(query.label, result);
       return result;
     };
-    const forecast = await forecastOf({ ask: runCachedQuery, node, mon, resource: this.resource });
+    const forecast = await forecastFailovers({ ask: runCachedQuery, node, mon, resource: this.resource });
     if (!forecast.dependsOnTime && results.size > Object.keys(cachedResults).length) {
       const resolvedResults = await Promise.all(
         [...results].map(async ([label, result]) => [label, await result] as const),
@@ -149,7 +149,7 @@ export class Forecaster implements Part {
       // The results are only cached if the cluster has not changed meanwhile, because otherwise they may belong to
       // another state.
       if (this.#currentState?.mon.digest === mon.digest)
-        await keepAnswers(engine, getNodeId(node), mon.digest, Object.fromEntries(resolvedResults));
+        await writeCachedQueryResults(engine, getNodeId(node), mon.digest, Object.fromEntries(resolvedResults));
     }
     return forecast;
   }

@@ -1,18 +1,18 @@
 import type { Element } from '@xmldom/xmldom';
-import { shellLine } from '../../../../../shared/text/shell-line.ts';
+import { formatShellLine } from '../../../../../shared/text/shell-line.ts';
 import { actionRemedy, type Remedy } from '../../../../../shared/verdict/remedy.ts';
-import { clone } from '../commands.ts';
-import { readConstraint } from '../observe/cib.ts';
-import { attribute, child, children, descendants, isTrueValue } from '../observe/xml.ts';
+import { ovndbClone } from '../commands.ts';
+import { parseCibConstraint } from '../observe/cib.ts';
+import { xmlAttribute, xmlChild, xmlChildren, xmlDescendants, isTrueValue } from '../observe/xml.ts';
 
 /** One difference between a cluster's configuration (CIB) and that of a new lab, with the command that reverts it. */
-export interface Repair {
+export interface ConfigurationRepair {
   /** The name of the attribute, e.g. `standby` or `maintenance-mode`, or else `constraint` or `failure`. */
   readonly name: string;
   /** The difference, without a full stop, e.g. `node-3 is in standby`. */
   readonly cause: string;
   /** Set if the cause is about one node: its name, and the rest of the sentence, e.g. `is in standby`. */
-  readonly about?: { readonly node: string; readonly says: string };
+  readonly subject?: { readonly node: string; readonly says: string };
   readonly command: string;
   /** An action that does the same as the command. */
   readonly remedy?: Remedy;
@@ -20,12 +20,12 @@ export interface Repair {
   readonly local?: true;
 }
 
-const buildNodeCause = (node: string, says: string): Omit<Repair, 'name' | 'command'> => ({
+const buildNodeCause = (node: string, says: string): Omit<ConfigurationRepair, 'name' | 'command'> => ({
   cause: `${node} ${says}`,
-  about: { node, says },
+  subject: { node, says },
 });
 
-export interface CibRepair extends Repair {
+export interface CibRepair extends ConfigurationRepair {
   /** Changes the CIB document in which the difference was found, as the command would. */
   apply(): void;
 }
@@ -45,8 +45,8 @@ const ignoredNames = [
  * those of pcs 0.11.
  * @param addresses the resources that have to run beside the promoted server
  */
-export function repairsIn(cib: Element, addresses: readonly string[]): readonly CibRepair[] {
-  const configuration = child(cib, 'configuration');
+export function findCibRepairs(cib: Element, addresses: readonly string[]): readonly CibRepair[] {
+  const configuration = xmlChild(cib, 'configuration');
   const repairs = [
     ...findFencingRepairs(configuration),
     ...findPropertyRepairs(configuration),
@@ -67,7 +67,7 @@ export function repairsIn(cib: Element, addresses: readonly string[]): readonly 
 }
 
 /** Appends an XML element with these attributes as the last child of `parent`. */
-export function append(parent: Element, name: string, attributes: Readonly<Record<string, string>>): Element {
+export function appendXmlElement(parent: Element, name: string, attributes: Readonly<Record<string, string>>): Element {
   const element = parent.ownerDocument?.createElement(name);
   if (element === undefined) throw new Error(`<${parent.tagName}> is in no document`);
   for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, value);
@@ -79,64 +79,65 @@ const remove = (element: Element) => () => void element.parentNode?.removeChild(
 
 /** Lists the name-value pairs in the children of `parent` that have the tag `set`. */
 const listPairs = (parent: Element | null, set: string) =>
-  children(parent, set)
-    .flatMap((one) => children(one, 'nvpair'))
-    .map((element) => ({ element, name: attribute(element, 'name'), value: attribute(element, 'value') }));
+  xmlChildren(parent, set)
+    .flatMap((one) => xmlChildren(one, 'nvpair'))
+    .map((element) => ({ element, name: xmlAttribute(element, 'name'), value: xmlAttribute(element, 'value') }));
 
 const isUserSetting = ({ name }: { readonly name: string }) => !ignoredNames.includes(name);
 
 /** Returns the repair that turns fencing off. Fencing is on unless it is explicitly turned off. */
 function findFencingRepairs(configuration: Element | null): readonly CibRepair[] {
-  const options = child(configuration, 'crm_config');
+  const options = xmlChild(configuration, 'crm_config');
   const name = 'stonith-enabled';
   const pair = listPairs(options, 'cluster_property_set').find((one) => one.name === name);
-  const set = child(options, 'cluster_property_set');
+  const set = xmlChild(options, 'cluster_property_set');
   if (set === null || (pair !== undefined && !isTrueValue(pair.value))) return [];
-  const apply = () => (pair?.element ?? append(set, 'nvpair', { id: name, name })).setAttribute('value', 'false');
+  const apply = () =>
+    (pair?.element ?? appendXmlElement(set, 'nvpair', { id: name, name })).setAttribute('value', 'false');
   const cause = 'fencing is on (stonith-enabled), but no fence device works';
   return [{ name, cause, command: 'pcs property set stonith-enabled=false', apply }];
 }
 
 function findPropertyRepairs(configuration: Element | null): readonly CibRepair[] {
-  return listPairs(child(configuration, 'crm_config'), 'cluster_property_set')
+  return listPairs(xmlChild(configuration, 'crm_config'), 'cluster_property_set')
     .filter(isUserSetting)
     .filter(({ name, value }) => name !== 'maintenance-mode' || isTrueValue(value))
     .map(({ element, name, value }) => ({
       name,
       cause: `the cluster has ${name}=${value}`,
-      command: shellLine(['pcs', 'property', 'set', `${name}=${name === 'maintenance-mode' ? 'false' : ''}`]),
+      command: formatShellLine(['pcs', 'property', 'set', `${name}=${name === 'maintenance-mode' ? 'false' : ''}`]),
       apply: remove(element),
     }));
 }
 
 function findResourceOptionRepairs(configuration: Element | null): readonly CibRepair[] {
   const resources = ['clone', 'group', 'primitive'].flatMap((kind) =>
-    descendants(child(configuration, 'resources'), kind),
+    xmlDescendants(xmlChild(configuration, 'resources'), kind),
   );
   const resourceRepairs = resources.flatMap((resource) =>
     listPairs(resource, 'meta_attributes')
       .filter(isUserSetting)
       .map(({ element, name, value }) => {
-        const id = attribute(resource, 'id');
+        const id = xmlAttribute(resource, 'id');
         // These two verbs change the clone and its resource together.
-        const inner = resource.tagName === 'clone' ? attribute(child(resource, 'primitive'), 'id') || id : id;
+        const inner = resource.tagName === 'clone' ? xmlAttribute(xmlChild(resource, 'primitive'), 'id') || id : id;
         const args =
           name === 'target-role'
             ? ['enable', inner]
             : name === 'is-managed'
               ? ['manage', inner]
               : ['meta', id, `${name}=`];
-        const command = shellLine(['pcs', 'resource', ...args]);
+        const command = formatShellLine(['pcs', 'resource', ...args]);
         return { name, cause: `${id} has ${name}=${value}`, command, apply: remove(element) };
       }),
   );
-  const defaults = listPairs(child(configuration, 'rsc_defaults'), 'meta_attributes').map(
+  const defaults = listPairs(xmlChild(configuration, 'rsc_defaults'), 'meta_attributes').map(
     ({ element, name, value }) => ({
       name,
       cause: `the resource defaults have ${name}=${value}`,
-      command: shellLine([
+      command: formatShellLine([
         ...['pcs', 'resource', 'defaults', 'set', 'update'],
-        ...[attribute(element.parentNode as Element, 'id'), 'meta', `${name}=`],
+        ...[xmlAttribute(element.parentNode as Element, 'id'), 'meta', `${name}=`],
       ]),
       apply: remove(element),
     }),
@@ -145,8 +146,8 @@ function findResourceOptionRepairs(configuration: Element | null): readonly CibR
 }
 
 function findNodeAttributeRepairs(configuration: Element | null): readonly CibRepair[] {
-  return children(child(configuration, 'nodes'), 'node').flatMap((one) => {
-    const node = attribute(one, 'uname');
+  return xmlChildren(xmlChild(configuration, 'nodes'), 'node').flatMap((one) => {
+    const node = xmlAttribute(one, 'uname');
     return listPairs(one, 'instance_attributes').flatMap(({ element, name, value }): readonly CibRepair[] => {
       const isMode = name === 'standby' || name === 'maintenance';
       if (isMode && !isTrueValue(value)) return [];
@@ -154,7 +155,11 @@ function findNodeAttributeRepairs(configuration: Element | null): readonly CibRe
         {
           name,
           ...buildNodeCause(node, isMode ? `is in ${name}` : `has the attribute ${name}=${value}`),
-          command: shellLine(['pcs', 'node', ...(isMode ? [`un${name}`, node] : ['attribute', node, `${name}=`])]),
+          command: formatShellLine([
+            'pcs',
+            'node',
+            ...(isMode ? [`un${name}`, node] : ['attribute', node, `${name}=`]),
+          ]),
           ...(name === 'standby' ? { remedy: actionRemedy('unstandby', node) } : {}),
           local: true,
           apply: remove(element),
@@ -166,10 +171,10 @@ function findNodeAttributeRepairs(configuration: Element | null): readonly CibRe
 
 /** Lists the state of each node, with its transient attributes, which last until it leaves the cluster. */
 const listNodeStates = (cib: Element) =>
-  children(child(cib, 'status'), 'node_state').map((state) => ({
+  xmlChildren(xmlChild(cib, 'status'), 'node_state').map((state) => ({
     state,
-    node: attribute(state, 'uname'),
-    pairs: listPairs(child(state, 'transient_attributes'), 'instance_attributes'),
+    node: xmlAttribute(state, 'uname'),
+    pairs: listPairs(xmlChild(state, 'transient_attributes'), 'instance_attributes'),
   }));
 
 function findHealthRepairs(cib: Element): readonly CibRepair[] {
@@ -179,7 +184,7 @@ function findHealthRepairs(cib: Element): readonly CibRepair[] {
       .map(({ element, name, value }) => ({
         name,
         ...buildNodeCause(node, `has the attribute ${name}=${value}`),
-        command: shellLine(['attrd_updater', '--node', node, '--name', name, '--delete']),
+        command: formatShellLine(['attrd_updater', '--node', node, '--name', name, '--delete']),
         local: true,
         apply: remove(element),
       })),
@@ -187,32 +192,35 @@ function findHealthRepairs(cib: Element): readonly CibRepair[] {
 }
 
 function findConstraintRepairs(configuration: Element | null, addresses: readonly string[]): readonly CibRepair[] {
-  const parent = child(configuration, 'constraints');
+  const parent = xmlChild(configuration, 'constraints');
   if (parent === null) return [];
   const constraintElements = ['rsc_location', 'rsc_colocation', 'rsc_order', 'rsc_ticket'].flatMap((kind) =>
-    children(parent, kind),
+    xmlChildren(parent, kind),
   );
   const has = (element: Element, values: Readonly<Record<string, string>>) =>
-    Object.entries(values).every(([name, value]) => attribute(element, name) === value);
+    Object.entries(values).every(([name, value]) => xmlAttribute(element, name) === value);
   const colocationAttributes = (rsc: string) => ({
     rsc,
-    'with-rsc': clone,
+    'with-rsc': ovndbClone,
     'with-rsc-role': 'Promoted',
     score: 'INFINITY',
   });
   const isRecipeConstraint = (element: Element) =>
     addresses.some(
       (then) =>
-        has(element, colocationAttributes(then)) || has(element, { first: clone, 'first-action': 'promote', then }),
+        has(element, colocationAttributes(then)) ||
+        has(element, { first: ovndbClone, 'first-action': 'promote', then }),
     );
   const added = constraintElements
     .filter((element) => !isRecipeConstraint(element))
     .map((element): CibRepair => {
-      const { id, text, resources, leftByMove } = readConstraint(element);
+      const { id, text, resources, leftByMove } = parseCibConstraint(element);
       return {
         name: 'constraint',
         cause: `the constraint ${id} says ${text}`,
-        ...(leftByMove ? clearing(resources[0] ?? '') : { command: shellLine(['pcs', 'constraint', 'delete', id]) }),
+        ...(leftByMove
+          ? buildClearRepair(resources[0] ?? '')
+          : { command: formatShellLine(['pcs', 'constraint', 'delete', id]) }),
         ...(element.tagName === 'rsc_location' ? { local: true } : {}),
         apply: remove(element),
       };
@@ -222,9 +230,12 @@ function findConstraintRepairs(configuration: Element | null, addresses: readonl
     .map((address) => ({
       name: 'constraint',
       cause: `no constraint keeps ${address} with the promoted server`,
-      command: `pcs constraint colocation add ${address} with Promoted ${clone} score=INFINITY --force`,
+      command: `pcs constraint colocation add ${address} with Promoted ${ovndbClone} score=INFINITY --force`,
       apply: () =>
-        void append(parent, 'rsc_colocation', { id: `${address}-with-promoted`, ...colocationAttributes(address) }),
+        void appendXmlElement(parent, 'rsc_colocation', {
+          id: `${address}-with-promoted`,
+          ...colocationAttributes(address),
+        }),
     }));
   return [...added, ...missing];
 }
@@ -233,9 +244,9 @@ function findConstraintRepairs(configuration: Element | null, addresses: readonl
  * Returns the command that removes the constraints left by moves and bans of a resource. The action `clear` is only
  * offered for the databases, since it clears no others.
  */
-export const clearing = (resource: string): Pick<Repair, 'command' | 'remedy'> => ({
+export const buildClearRepair = (resource: string): Pick<ConfigurationRepair, 'command' | 'remedy'> => ({
   command: `pcs resource clear ${resource}`,
-  ...(resource === clone ? { remedy: actionRemedy('clear') } : {}),
+  ...(resource === ovndbClone ? { remedy: actionRemedy('clear') } : {}),
 });
 
 /**
@@ -247,7 +258,7 @@ function findFailureRepairs(cib: Element): readonly CibRepair[] {
     pairs.flatMap(({ element, name, value }): readonly CibRepair[] => {
       const resource = /^fail-count-([^#]+)/.exec(name)?.[1];
       if (resource === undefined) return [];
-      const history = descendants(state, 'lrm_resource').filter((one) => attribute(one, 'id') === resource);
+      const history = xmlDescendants(state, 'lrm_resource').filter((one) => xmlAttribute(one, 'id') === resource);
       return [
         {
           name: 'failure',

@@ -1,15 +1,15 @@
 import { XMLSerializer, type Element } from '@xmldom/xmldom';
 import type { Quote } from '../../../../../shared/model/quote.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
-import { addressesIn, readCib } from '../observe/cib.ts';
-import { attribute, child, children, descendants, readXml } from '../observe/xml.ts';
-import { answerTo, type Ask } from './ask.ts';
-import { unfenced, type Unfenced } from './fencing.ts';
-import { append, repairsIn, type Repair } from './repairs.ts';
-import { readSimulation, simulateWords, type Placement } from './simulation.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import { listAddressResources, parseCib } from '../observe/cib.ts';
+import { xmlAttribute, xmlChild, xmlChildren, xmlDescendants, parsePacemakerXml } from '../observe/xml.ts';
+import { runRequiredQuery, type ClusterQueryRunner } from './cluster-query.ts';
+import { findFencingFailure, type FencingFailure } from './fencing.ts';
+import { appendXmlElement, findCibRepairs, type ConfigurationRepair } from './repairs.ts';
+import { parseCrmSimulation, buildCrmSimulateArgv, type ResourcePlacement } from './simulation.ts';
 
 /** The simulated state of the cluster after Pacemaker has done what it can. */
-export type Outcome = {
+export type SchedulerOutcome = {
   /** The nodes on which a server runs. */
   readonly serving: readonly string[];
   /** Pacemaker's errors and warnings, the most important one first. */
@@ -31,7 +31,7 @@ export type Outcome = {
 );
 
 export interface SchedulerOptions {
-  readonly ask: Ask;
+  readonly ask: ClusterQueryRunner;
   /** The node on which queries run if they name none. */
   readonly node: string;
   /** The resource that manages the databases. */
@@ -49,18 +49,18 @@ const backupScore = '5';
  * Runs Pacemaker's scheduler (`crm_simulate`) on one state of a cluster, to find out what it would do after failures.
  * The simulating methods throw LabError if its tools fail.
  */
-export class Scheduler {
+export class PacemakerScheduler {
   /** The settings and failures that could be reverted in this state. */
-  readonly repairs: readonly Repair[];
+  readonly repairs: readonly ConfigurationRepair[];
   readonly #addresses: readonly string[];
 
   constructor(private readonly options: SchedulerOptions) {
-    this.#addresses = addressesIn(readCib(options.cib), options.resource);
-    this.repairs = repairsIn(this.#parse(), this.#addresses);
+    this.#addresses = listAddressResources(parseCib(options.cib), options.resource);
+    this.repairs = findCibRepairs(this.#parse(), this.#addresses);
   }
 
   /** Simulates the failure of these nodes. */
-  without(nodes: readonly string[]): Promise<Outcome> {
+  simulateFailure(nodes: readonly string[]): Promise<SchedulerOutcome> {
     return this.#simulate(`without ${nodes.join(' ')}`, this.options.cib, nodes);
   }
 
@@ -68,10 +68,10 @@ export class Scheduler {
    * Simulates the failure of these nodes after some of the {@link repairs}, and after the servers that can then start
    * have reported their scores.
    */
-  repaired(nodes: readonly string[], repairs: readonly Repair[]): Promise<Outcome> {
+  simulateAfterRepairs(nodes: readonly string[], repairs: readonly ConfigurationRepair[]): Promise<SchedulerOutcome> {
     const commands = repairs.map(({ command }) => command);
     const cib = this.#parse();
-    for (const repair of repairsIn(cib, this.#addresses)) if (commands.includes(repair.command)) repair.apply();
+    for (const repair of findCibRepairs(cib, this.#addresses)) if (commands.includes(repair.command)) repair.apply();
     this.#addScores(cib);
     const label = `without ${nodes.join(' ')}, after: ${commands.join('; ')}`;
     return this.#simulate(label, new XMLSerializer().serializeToString(cib), nodes);
@@ -81,23 +81,23 @@ export class Scheduler {
    * Judges whether clients can write with this placement of resources. Returns the promoted node if they can, otherwise
    * what is wrong.
    */
-  judge(places: readonly Placement[]): { readonly active: string } | { readonly would: string } {
+  judge(places: readonly ResourcePlacement[]): { readonly active: string } | { readonly would: string } {
     const listNodes = (resource: string, role: string) =>
       places.filter((one) => one.resource === resource && one.role === role).map(({ node }) => node);
     const promoted = listNodes(this.options.resource, 'Promoted').toSorted();
     const [active] = promoted;
     if (active === undefined) return { would: 'promote no server' };
-    if (promoted.length > 1) return { would: `have ${listed(promoted)} promoted at the same time` };
+    if (promoted.length > 1) return { would: `have ${formatList(promoted)} promoted at the same time` };
     const [address] = this.#addresses;
     const holders = this.#addresses.flatMap((one) => listNodes(one, 'Started'));
     if (address === undefined || holders.includes(active)) return { active };
-    return { would: `promote ${active}, but run ${address} on ${listed(holders) || 'no node'}` };
+    return { would: `promote ${active}, but run ${address} on ${formatList(holders) || 'no node'}` };
   }
 
-  async #simulate(label: string, stdin: string, without: readonly string[]): Promise<Outcome> {
+  async #simulate(label: string, stdin: string, without: readonly string[]): Promise<SchedulerOutcome> {
     const { ask, node, resource } = this.options;
-    const result = await answerTo(ask, { label, words: simulateWords(without), stdin });
-    const { before, after, fences, favourites, complaints } = readSimulation(result, without);
+    const result = await runRequiredQuery(ask, { label, words: buildCrmSimulateArgv(without), stdin });
+    const { before, after, fences, favourites, complaints } = parseCrmSimulation(result, without);
     const fencingFailure = await this.#findFencingFailure(fences, without);
     // While Pacemaker waits for a fencing that cannot succeed, the resources stay where they are.
     const places = fencingFailure === null ? after : before;
@@ -120,18 +120,18 @@ export class Scheduler {
     return { ...commonFields, works: true, active, isTie: !wasPromoted && favourites.some((one) => one !== active) };
   }
 
-  async #findFencingFailure(targets: readonly string[], without: readonly string[]): Promise<Unfenced | null> {
+  async #findFencingFailure(targets: readonly string[], without: readonly string[]): Promise<FencingFailure | null> {
     const { ask, online } = this.options;
     const remaining = online.filter((node) => !without.includes(node) && !targets.includes(node));
     for (const target of targets) {
-      const problem = await unfenced(ask, this.#parse(), target, remaining);
+      const problem = await findFencingFailure(ask, this.#parse(), target, remaining);
       if (problem !== null) return problem;
     }
     return null;
   }
 
   #parse(): Element {
-    return readXml(this.options.cib, 'cib');
+    return parsePacemakerXml(this.options.cib, 'cib');
   }
 
   /**
@@ -140,13 +140,15 @@ export class Scheduler {
    */
   #addScores(cib: Element): void {
     const name = `master-${this.options.resource}`;
-    for (const state of children(child(cib, 'status'), 'node_state')) {
-      if (descendants(state, 'nvpair').some((pair) => attribute(pair, 'name') === name)) continue;
-      const id = attribute(state, 'id');
-      const attributes = child(state, 'transient_attributes') ?? append(state, 'transient_attributes', { id });
+    for (const state of xmlChildren(xmlChild(cib, 'status'), 'node_state')) {
+      if (xmlDescendants(state, 'nvpair').some((pair) => xmlAttribute(pair, 'name') === name)) continue;
+      const id = xmlAttribute(state, 'id');
+      const attributes =
+        xmlChild(state, 'transient_attributes') ?? appendXmlElement(state, 'transient_attributes', { id });
       const set =
-        child(attributes, 'instance_attributes') ?? append(attributes, 'instance_attributes', { id: `status-${id}` });
-      append(set, 'nvpair', { id: `status-${id}-${name}`, name, value: backupScore });
+        xmlChild(attributes, 'instance_attributes') ??
+        appendXmlElement(attributes, 'instance_attributes', { id: `status-${id}` });
+      appendXmlElement(set, 'nvpair', { id: `status-${id}-${name}`, name, value: backupScore });
     }
   }
 }

@@ -1,10 +1,17 @@
 import type { Element } from '@xmldom/xmldom';
-import { valueOf } from '../observe/scores.ts';
-import { attribute, child, children, descendants, isTrue, readXml } from '../observe/xml.ts';
-import type { Answer } from './ask.ts';
+import { parseScoreValue } from '../observe/scores.ts';
+import {
+  xmlAttribute,
+  xmlChild,
+  xmlChildren,
+  xmlDescendants,
+  isXmlAttributeTrue,
+  parsePacemakerXml,
+} from '../observe/xml.ts';
+import type { ClusterQueryResult } from './cluster-query.ts';
 
 /** The role of a resource on a node that is online. */
-export interface Placement {
+export interface ResourcePlacement {
   readonly resource: string;
   readonly node: string;
   /** The role as printed, e.g. `Promoted` or `Started`. */
@@ -12,10 +19,10 @@ export interface Placement {
 }
 
 /** The parsed output of `crm_simulate`: what Pacemaker's scheduler would do, if every action succeeds. */
-export interface Simulation {
+export interface CrmSimulation {
   /** The placement before the scheduler's actions, without the nodes that fail. */
-  readonly before: readonly Placement[];
-  readonly after: readonly Placement[];
+  readonly before: readonly ResourcePlacement[];
+  readonly after: readonly ResourcePlacement[];
   /** The nodes that it would fence first. */
   readonly fences: readonly string[];
   /** The nodes with the highest promotion score. Which of several is promoted depends on the order of the instances. */
@@ -30,7 +37,7 @@ export interface Simulation {
  * Returns the arguments of a command that simulates the failure of these nodes in the CIB on stdin. It contacts no
  * daemon. The quorum stays as it is in the CIB.
  */
-export const simulateWords = (without: readonly string[]): readonly string[] => [
+export const buildCrmSimulateArgv = (without: readonly string[]): readonly string[] => [
   ...['crm_simulate', '--xml-pipe', '--simulate', '--show-scores', '-VV', '--output-as=xml'],
   ...without.map((node) => `--node-fail=${node}`),
 ];
@@ -40,20 +47,20 @@ export const simulateWords = (without: readonly string[]): readonly string[] => 
  * look like `(schedule_fencing_and_shutdowns) warning: Node node-2 is unclean but cannot be fenced`.
  * @throws LabError 'source/unreadable'
  */
-export function readSimulation({ stdout, stderr }: Answer, without: readonly string[]): Simulation {
-  const root = readXml(stdout, 'pacemaker-result');
-  const scores = descendants(root, 'promotion_score')
-    .map((one) => ({ node: attribute(one, 'node'), score: valueOf(attribute(one, 'score')) }))
+export function parseCrmSimulation({ stdout, stderr }: ClusterQueryResult, without: readonly string[]): CrmSimulation {
+  const root = parsePacemakerXml(stdout, 'pacemaker-result');
+  const scores = xmlDescendants(root, 'promotion_score')
+    .map((one) => ({ node: xmlAttribute(one, 'node'), score: parseScoreValue(xmlAttribute(one, 'score')) }))
     .filter(({ node }) => node !== '' && !without.includes(node));
   const highest = Math.max(...scores.map(({ score }) => score));
   const lines = (level: string) =>
     [...stderr.matchAll(new RegExp(`^\\(\\w+\\)\\s+${level}: ([^|\\n]+)`, 'gm'))].map(([, text = '']) => text.trim());
   return {
-    before: listPlacements(child(root, 'cluster_status'), without),
-    after: listPlacements(child(root, 'revised_cluster_status'), without),
-    fences: descendants(root, 'fencing_action')
-      .filter((one) => attribute(one, 'op') !== 'on')
-      .map((one) => attribute(one, 'target')),
+    before: listPlacements(xmlChild(root, 'cluster_status'), without),
+    after: listPlacements(xmlChild(root, 'revised_cluster_status'), without),
+    fences: xmlDescendants(root, 'fencing_action')
+      .filter((one) => xmlAttribute(one, 'op') !== 'on')
+      .map((one) => xmlAttribute(one, 'target')),
     favourites: scores.filter(({ score }) => score === highest).map(({ node }) => node),
     complaints: [...new Set([...lines('error'), ...lines('warning')])].filter(
       (text) => !routineMessagePattern.test(text),
@@ -69,13 +76,17 @@ const routineMessagePattern =
  * Lists the resources on online nodes. Failed nodes are filtered out, because an unmanaged resource is still listed on
  * them.
  */
-function listPlacements(status: Element | null, without: readonly string[]): readonly Placement[] {
-  const online = children(child(status, 'nodes'), 'node')
-    .filter((node) => isTrue(node, 'online'))
-    .map((node) => attribute(node, 'name'));
-  return descendants(child(status, 'resources'), 'resource').flatMap((one) =>
-    children(one, 'node')
-      .map((node) => ({ resource: attribute(one, 'id'), node: attribute(node, 'name'), role: attribute(one, 'role') }))
+function listPlacements(status: Element | null, without: readonly string[]): readonly ResourcePlacement[] {
+  const online = xmlChildren(xmlChild(status, 'nodes'), 'node')
+    .filter((node) => isXmlAttributeTrue(node, 'online'))
+    .map((node) => xmlAttribute(node, 'name'));
+  return xmlDescendants(xmlChild(status, 'resources'), 'resource').flatMap((one) =>
+    xmlChildren(one, 'node')
+      .map((node) => ({
+        resource: xmlAttribute(one, 'id'),
+        node: xmlAttribute(node, 'name'),
+        role: xmlAttribute(one, 'role'),
+      }))
       .filter(({ node }) => online.includes(node) && !without.includes(node)),
   );
 }

@@ -1,9 +1,14 @@
 import type { Warning } from '../../../../../shared/model/warning.ts';
-import type { Lasts } from '../../../../core/observers/lasting.ts';
+import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
 import { unknownCause } from '../../../../core/recipes/causes.ts';
-import type { Obstacle } from './forecast.ts';
-import { adviceAgainst, cannotTakeOver, causesOf, sentenceOf } from './obstacle-words.ts';
-import { isOwnProblem, type Outlook } from './predictions.ts';
+import type { FailoverObstacle } from './forecast.ts';
+import {
+  adviseObstacleRemoval,
+  describeBlockedTakeover,
+  formatRepairCauses,
+  describeFailoverObstacle,
+} from './obstacle-messages.ts';
+import { isNodeSpecificObstacle, type FailoverOutlook } from './predictions.ts';
 
 /**
  * How long a problem without a known cause must persist before it is reported. It may be an intermediate state of a
@@ -22,10 +27,10 @@ export interface WarningWithCommands {
  * @param database the id of the database that the warnings about nodes belong to
  * @param others warnings that are shown anyway. A repair that one of them advises is not repeated
  */
-export function failoverWarnings(
-  { forecast, failure }: Outlook,
+export function listPacemakerFailoverWarnings(
+  { forecast, failure }: FailoverOutlook,
   { database, others }: { readonly database: string; readonly others: readonly WarningWithCommands[] },
-  lasts: Lasts,
+  lasts: HasPersisted,
 ): readonly Warning[] {
   if (failure !== null && lasts('no forecast', unknownCauseDebounceMs)) {
     const message = 'Pacemaker could not simulate a failover, so it is not known whether one would work.';
@@ -34,32 +39,32 @@ export function failoverWarnings(
   if (forecast === null) return [];
   const warn = (
     warning: Warning,
-    obstacle: Obstacle,
+    obstacle: FailoverObstacle,
     shown: readonly WarningWithCommands[],
   ): readonly WarningWithCommands[] => {
     const commands = obstacle.repairs?.map(({ command }) => command);
     const isAdvised = commands?.every((command) => shown.some((other) => other.commands.includes(command)));
     if (isAdvised ?? !lasts(warning.message, unknownCauseDebounceMs)) return [];
-    return [{ warning: { ...warning, ...adviceAgainst(obstacle) }, commands: commands ?? [] }];
+    return [{ warning: { ...warning, ...adviseObstacleRemoval(obstacle) }, commands: commands ?? [] }];
   };
   const { stuck, passedOver, losses } = forecast;
   if (stuck !== null) {
-    const why = stuck.repairs === null ? '' : `: ${causesOf(stuck.repairs)}`;
+    const why = stuck.repairs === null ? '' : `: ${formatRepairCauses(stuck.repairs)}`;
     const message = `Unless something is changed, Pacemaker will ${stuck.would}${why}.`;
     return warn({ code: 'failover/stuck', message }, stuck, others).map(({ warning }) => warning);
   }
   const nodeWarnings = passedOver
-    .filter(({ obstacle }) => isOwnProblem(forecast, obstacle))
+    .filter(({ obstacle }) => isNodeSpecificObstacle(forecast, obstacle))
     .flatMap(({ node, obstacle }) =>
       warn(
-        { code: 'replica/blocked', message: `${cannotTakeOver(node, obstacle)}.`, node, database },
+        { code: 'replica/blocked', message: `${describeBlockedTakeover(node, obstacle)}.`, node, database },
         obstacle,
         others,
       ),
     );
   const failovers = losses.flatMap(({ without: [node, second], obstacle }) => {
     if (node === undefined || second !== undefined || obstacle === undefined) return [];
-    const message = `If ${node} fails, ${sentenceOf(obstacle)}.`;
+    const message = `If ${node} fails, ${describeFailoverObstacle(obstacle)}.`;
     return warn({ code: 'failover/blocked', message, node }, obstacle, [...others, ...nodeWarnings]);
   });
   return [...failovers, ...nodeWarnings].map(({ warning }) => warning);

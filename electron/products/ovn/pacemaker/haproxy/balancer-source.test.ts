@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
-import { recorded } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
+import { readPacemakerFixture } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
 import { BalancerSource } from './balancer-source.ts';
 
 beforeEach(() => void vi.useFakeTimers());
@@ -15,7 +15,7 @@ it('a balancer is late for a while before it counts as not responding', async ()
       write: () => {
         if (!answers) return;
         queueMicrotask(() => {
-          emit(recorded('show-stat.csv'));
+          emit(readPacemakerFixture('show-stat.csv'));
           ended('end of file');
         });
       },

@@ -1,9 +1,9 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import { askSocket } from '../../../../engines/nodes/ask-socket.ts';
+import { querySocket } from '../../../../engines/nodes/query-socket.ts';
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
-import { readShowStat, type BackendStat, type ServerStat } from './show-stat.ts';
+import { parseShowStat, type BackendStat, type ServerStat } from './show-stat.ts';
 
 /** The interval between two polls, the shorter interval while a backend has no server, and the timeout of a poll. */
 const timingMs = { usual: 1000, withoutServer: 250, timeout: 2000 };
@@ -55,25 +55,25 @@ export class BalancerSource extends PolledSource {
     return !this.asking && !this.late;
   }
 
-  protected async ask(): Promise<void> {
+  protected async pollOnce(): Promise<void> {
     const { sockets, node, now } = this.options;
     const onAbsent = () => (this.#absent = true);
     try {
       const request = { node, socket: statsSocket, line: 'show stat', timeout: timingMs.timeout, onAbsent };
-      this.#backends = withSince(readShowStat(await askSocket(sockets, request)), this.#backends, now());
+      this.#backends = withSince(parseShowStat(await querySocket(sockets, request)), this.#backends, now());
       this.#absent = false;
-      this.heard();
+      this.recordResponse();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      this.silent();
+      this.recordNoResponse();
     }
   }
 
-  protected asked(): void {
+  protected afterPoll(): void {
     this.options.onChange();
   }
 
-  protected pause(): number {
+  protected getPollIntervalMs(): number {
     const served = this.#backends.every(({ servers }) => servers.some(({ up }) => up));
     return this.answers && served ? timingMs.usual : timingMs.withoutServer;
   }

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { WatchedServer } from './balancer-source.ts';
-import { backendEntities, serverWords } from './entities.ts';
-import { balancerProblemOf, type BalancerFacts } from './facts.ts';
-import { afterLasting } from '../../../../../test/fakes/products/after-lasting.ts';
-import { Lasting } from '../../../../core/observers/lasting.ts';
-import { balancerWarnings } from './warnings.ts';
+import { buildBackendEntities, describeHaproxyServer } from './entities.ts';
+import { describeBalancerProblem, type BalancerFacts } from './facts.ts';
+import { evaluateAfterDebounce } from '../../../../../test/fakes/products/after-lasting.ts';
+import { ProblemDebouncer } from '../../../../core/observers/problem-debouncer.ts';
+import { listBalancerWarnings } from './warnings.ts';
 
 const backends = [{ name: 'nb', database: 'nb', short: 'OVN NB' }];
 const server = (number: number, status: string, check: string, sessions = 0): WatchedServer => ({
@@ -34,13 +34,13 @@ function facts(servers: readonly WatchedServer[], more: Partial<BalancerFacts> =
 }
 
 const warned = (of: BalancerFacts, promoted: readonly string[] | null = ['node-1'], after = 60_000) =>
-  afterLasting(after, (lasts) => balancerWarnings({ balancer: of, backends, promoted }, lasts)).map(
+  evaluateAfterDebounce(after, (lasts) => listBalancerWarnings({ balancer: of, backends, promoted }, lasts)).map(
     ({ code, message }) => `${code}: ${message}`,
   );
 
 describe('the backends of a balancer', () => {
   it('are on each server that is up, and say why the others are not', () => {
-    const [entity] = backendEntities(facts([{ ...up(1), sessions: 3 }, down(2), down(3, 'L4CON')]), backends);
+    const [entity] = buildBackendEntities(facts([{ ...up(1), sessions: 3 }, down(2), down(3, 'L4CON')]), backends);
     expect(entity).toMatchObject({ kind: 'backend', name: 'nb', state: 'UP', on: [{ node: 'node-1', state: 'UP' }] });
     expect(entity?.facts.map(({ label, value }) => `${label}: ${value}`)).toEqual([
       'Database: OVN NB',
@@ -52,16 +52,16 @@ describe('the backends of a balancer', () => {
 
   it('are on no node while the balancer does not respond', () => {
     for (const more of [{ answers: false }, { cut: true }, { state: 'paused', answers: false } as const]) {
-      const [entity] = backendEntities(facts([up(1)], more), backends);
+      const [entity] = buildBackendEntities(facts([up(1)], more), backends);
       expect(entity).toMatchObject({ state: 'unknown', on: [] });
       expect(entity?.facts.map(({ label }) => label)).toEqual(['Database', 'Why']);
     }
-    expect(backendEntities(facts([], { answers: false, lastAnswerAt: null }), backends)[0]?.state).toBe('unknown');
+    expect(buildBackendEntities(facts([], { answers: false, lastAnswerAt: null }), backends)[0]?.state).toBe('unknown');
   });
 
   it('show since when a server has its state', () => {
     const since = new Date(2026, 10, 21, 12, 3, 4).getTime();
-    expect(serverWords({ ...up(1), since, sessions: 1 })).toBe('UP since 12:03:04, L7OK, 1 session');
+    expect(describeHaproxyServer({ ...up(1), since, sessions: 1 })).toBe('UP since 12:03:04, L7OK, 1 session');
   });
 });
 
@@ -78,7 +78,7 @@ describe('the problem of a balancer', () => {
     [{}, null],
   ] as const)('%j: %s', (more, why) => {
     const of = facts([up(1)], more);
-    expect(balancerProblemOf(of)).toBe(why);
+    expect(describeBalancerProblem(of)).toBe(why);
     const away = `balancer/away: balancer ${why}, so clients cannot reach the databases, and standbys do not replicate.`;
     expect(warned(of)).toEqual(why === null ? [] : [away]);
   });
@@ -125,10 +125,12 @@ describe('the warnings about a balancer', () => {
   it('report two servers that accept writes though Pacemaker promoted one, once that lasts', () => {
     expect(warned(facts([up(1), up(2)]), ['node-2'], 5900)).toEqual([]);
     expect(warned(facts([up(1), up(2)]), ['node-2']).join()).toContain('Both accept writes: the database is split.');
-    const lasting = new Lasting();
+    const lasting = new ProblemDebouncer();
     const at = (now: number, ...servers: readonly WatchedServer[]) =>
       lasting
-        .round(now, (lasts) => balancerWarnings({ balancer: facts(servers), backends, promoted: ['node-2'] }, lasts))
+        .round(now, (lasts) =>
+          listBalancerWarnings({ balancer: facts(servers), backends, promoted: ['node-2'] }, lasts),
+        )
         .map(({ message }) => message);
     at(0, up(1), server(2, 'UP', 'INI'));
     expect(at(5000, up(1), up(2))).toEqual([]);

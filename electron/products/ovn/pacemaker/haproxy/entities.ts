@@ -1,14 +1,14 @@
-import type { EntityView, Fact } from '../../../../../shared/model/entity.ts';
+import type { EntityView, EntityFact } from '../../../../../shared/model/entity.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { WatchedServer } from './balancer-source.ts';
-import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts';
+import { describeBalancerProblem, type HaproxyBackend, type BalancerFacts } from './facts.ts';
 
 /**
  * Converts HAProxy's backends into entities of the lab, for display. A backend is shown on each node that gets its
  * traffic, i.e. on all servers that are UP. While the balancer does not respond, it is on no node.
  */
-export function backendEntities(facts: BalancerFacts, backends: readonly Backend[]): readonly EntityView[] {
-  const condition = balancerProblemOf(facts);
+export function buildBackendEntities(facts: BalancerFacts, backends: readonly HaproxyBackend[]): readonly EntityView[] {
+  const condition = describeBalancerProblem(facts);
   const isCurrent = facts.answers && !facts.cut;
   return backends.flatMap(({ name, short }): readonly EntityView[] => {
     const stat = facts.stats.find((one) => one.name === name);
@@ -37,7 +37,7 @@ export function backendEntities(facts: BalancerFacts, backends: readonly Backend
  * Describes the state of a server in HAProxy, e.g. `UP since 12:03:04, L7OK, 5 sessions` or
  * `DOWN since 12:03:04, L7TOUT`.
  */
-export function serverWords({ status, check, since, sessions }: WatchedServer): string {
+export function describeHaproxyServer({ status, check, since, sessions }: WatchedServer): string {
   const parts = [
     `${status}${since === null ? '' : ` since ${formatTimeOfDay(since)}`}`,
     ...(check === null ? [] : [check]),
@@ -49,12 +49,12 @@ export function serverWords({ status, check, since, sessions }: WatchedServer): 
 /** Formats a time of day, e.g. `12:03:04`. */
 const formatTimeOfDay = (at: Millis): string => new Date(at).toTimeString().slice(0, 8);
 
-function serverFact(server: WatchedServer): Fact {
+function serverFact(server: WatchedServer): EntityFact {
   const { name, status, check } = server;
   return {
     id: 'server',
     label: name,
-    value: serverWords(server),
+    value: describeHaproxyServer(server),
     parts: { node: name, status, check: check ?? status },
   };
 }

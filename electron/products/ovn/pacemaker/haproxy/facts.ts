@@ -3,7 +3,7 @@ import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { WatchedBackend } from './balancer-source.ts';
 
 /** A backend of HAProxy's configuration, and the database behind it. */
-export interface Backend {
+export interface HaproxyBackend {
   /** The name in haproxy.cfg, e.g. `nb`. */
   readonly name: string;
   /** The id of the database, e.g. `nb`. */
@@ -34,7 +34,7 @@ export interface BalancerFacts {
  * Describes why the balancer cannot serve clients, as a phrase that follows its name, e.g. `is paused`. Returns null if
  * it can, or if that is not known yet.
  */
-export function balancerProblemOf({ state, cut, answers, asking, absent }: BalancerFacts): string | null {
+export function describeBalancerProblem({ state, cut, answers, asking, absent }: BalancerFacts): string | null {
   if (state === null || state === 'gone') return 'is gone';
   if (state === 'paused') return 'is paused';
   if (state === 'stopped' || state === 'created') return 'does not run';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { WatchedServer } from './balancer-source.ts';
 import type { BalancerFacts } from './facts.ts';
-import { balancerOutage } from './observe-balancer.ts';
+import { diagnoseBalancerOutage } from './observe-balancer.ts';
 
 const backend = { name: 'nb', database: 'nb', short: 'OVN NB' };
 const outage = (up: readonly string[], change: Partial<BalancerFacts> = {}, active: string | null = 'node-1') => {
@@ -25,7 +25,7 @@ const outage = (up: readonly string[], change: Partial<BalancerFacts> = {}, acti
     stats: [{ name: 'nb', status: 'UP', servers }],
     ...change,
   };
-  return balancerOutage(facts, backend, active);
+  return diagnoseBalancerOutage(facts, backend, active);
 };
 
 it('there is no outage if the balancer sends all clients to the active copy', () => {

@@ -1,23 +1,23 @@
 import type { EntitiesView } from '../../../../../shared/model/entity.ts';
 import type { Millis, Observed } from '../../../../../shared/model/observed.ts';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import type { Outage } from '../../../../../shared/model/database.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
-import type { FoundNode } from '../../../../engines/found.ts';
-import { auxiliaryRole } from '../../../../engines/labels.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
+import type { DatabaseOutage } from '../../../../../shared/model/database.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import type { FoundNode } from '../../../../engines/found-resources.ts';
+import { getAuxiliaryRole } from '../../../../engines/labels.ts';
 import type { NodeSources } from '../../../../core/observers/node-sources.ts';
-import type { ObservedLab, OpenWatch, Watch } from '../../../../core/observers/observed-lab.ts';
+import type { ObservedLab, OpenWatch, ProductWatch } from '../../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
-import { observedBy } from '../../../../core/observers/poll-nodes.ts';
+import { toObserved } from '../../../../core/observers/poll-nodes.ts';
 import { BalancerSource } from './balancer-source.ts';
-import { backendEntities } from './entities.ts';
-import type { Backend, BalancerFacts } from './facts.ts';
-import { balancerWarnings } from './warnings.ts';
+import { buildBackendEntities } from './entities.ts';
+import type { HaproxyBackend, BalancerFacts } from './facts.ts';
+import { listBalancerWarnings } from './warnings.ts';
 
 export interface BalancerSources {
   /** The name of the balancer's node, which is also its role (`auxiliaryRole`). */
   readonly node: string;
-  readonly backends: readonly Backend[];
+  readonly backends: readonly HaproxyBackend[];
   /** The Pacemaker resource whose promoted node must be the only server that is up. */
   readonly resource: string;
   /** Creates the observer of the cluster behind the balancer. */
@@ -28,28 +28,29 @@ export interface BalancerSources {
  * Observes a lab behind a load balancer. It wraps the observer of the cluster, and adds HAProxy's backends, its
  * warnings, and the outages that it causes.
  */
-export function watchBalancer(lab: ObservedLab, { node, backends, resource, behind }: BalancerSources): Watch {
-  const isBalancer = ({ labels }: FoundNode) => auxiliaryRole(labels) === node;
+export function watchBalancer(lab: ObservedLab, { node, backends, resource, behind }: BalancerSources): ProductWatch {
+  const isBalancer = ({ labels }: FoundNode) => getAuxiliaryRole(labels) === node;
   const sources = lab.sources((options) => new BalancerSource(options), isBalancer);
   const observeCluster = lab.nest(behind, (one) => !isBalancer(one));
   return {
     current: (lasts) => {
       const cluster = observeCluster();
       const balancer = collectFacts(node, sources);
-      const observed = observedBy('show stat of HAProxy', balancer);
+      const observed = toObserved('show stat of HAProxy', balancer);
       const databases = cluster.databases.map((database) => {
         const backend = backends.find((one) => one.database === database.id);
-        const outage = backend === undefined ? null : balancerOutage(balancer, backend, quorumOf(database).leader);
+        const outage =
+          backend === undefined ? null : diagnoseBalancerOutage(balancer, backend, getQuorum(database).leader);
         return outage === null ? database : { ...database, outage };
       });
       const promoted = promotedNodes(cluster, resource);
       return {
         ...cluster,
         databases,
-        entities: mergeEntities(cluster.entities ?? null, observed, backendEntities(balancer, backends)),
+        entities: mergeEntities(cluster.entities ?? null, observed, buildBackendEntities(balancer, backends)),
         services: new Map([...cluster.services, [node, balancer.answers ? ['haproxy'] : []]]),
         answers: new Map([...cluster.answers, [node, observed]]),
-        warnings: [...balancerWarnings({ balancer, backends, promoted }, lasts), ...cluster.warnings],
+        warnings: [...listBalancerWarnings({ balancer, backends, promoted }, lasts), ...cluster.warnings],
       };
     },
   };
@@ -105,7 +106,11 @@ function mergeEntities(
  * HAProxy sends all of them to that server, or if its state is unknown, which has a warning of its own.
  * @param active the node with the active server; null if there is none
  */
-export function balancerOutage(facts: BalancerFacts, { name, short }: Backend, active: string | null): Outage | null {
+export function diagnoseBalancerOutage(
+  facts: BalancerFacts,
+  { name, short }: HaproxyBackend,
+  active: string | null,
+): DatabaseOutage | null {
   const servers = facts.stats.find((one) => one.name === name)?.servers;
   if (active === null || servers === undefined || !facts.answers || facts.cut) return null;
   const up = servers.filter((server) => server.up).map((server) => server.name);
@@ -113,6 +118,6 @@ export function balancerOutage(facts: BalancerFacts, { name, short }: Backend, a
   const wrong = up.filter((node) => node !== active);
   if (wrong.length === 0) return null;
   const isPartly = wrong.length < up.length;
-  const why = `${facts.node} ${isPartly ? 'also ' : ''}sends clients to ${listed(wrong)}, but only ${active} is active`;
+  const why = `${facts.node} ${isPartly ? 'also ' : ''}sends clients to ${formatList(wrong)}, but only ${active} is active`;
   return { why, ...(isPartly ? { partly: true as const } : {}) };
 }

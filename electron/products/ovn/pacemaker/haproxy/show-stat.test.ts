@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { readShowStat } from './show-stat.ts';
+import { parseShowStat } from './show-stat.ts';
 
 const recorded = readFileSync(new URL('../../../../../test/fixtures/ha/show-stat.csv', import.meta.url), 'utf8');
 
@@ -10,7 +10,7 @@ const cut = (...rows: string[]) =>
 
 describe('show stat', () => {
   it('reads the servers of each backend, with their checks, sessions and last change (HAProxy 2.6.12)', () => {
-    const backends = readShowStat(recorded);
+    const backends = parseShowStat(recorded);
     expect(backends.map(({ name, status }) => [name, status])).toEqual([
       ['nb', 'UP'],
       ['sb', 'UP'],
@@ -23,7 +23,7 @@ describe('show stat', () => {
 
   it('reads columns by their names, so that some may be missing', () => {
     const rows = ['nb,p1,UP,L7OK', 'nb,p2,DOWN,* L7TOUT', 'nb,p3,DOWN,L4CON', 'nb,BACKEND,UP,', 'stats,FRONTEND,OPEN,'];
-    expect(readShowStat(cut(...rows))).toEqual([
+    expect(parseShowStat(cut(...rows))).toEqual([
       {
         name: 'nb',
         status: 'UP',
@@ -44,7 +44,7 @@ describe('show stat', () => {
     ['DRAIN', false],
     ['NOLB', false],
   ])('sends to a server that is %s: %s', (status, up) => {
-    expect(readShowStat(cut(`nb,p1,${status},`, 'nb,BACKEND,UP,'))[0]?.servers[0]).toMatchObject({
+    expect(parseShowStat(cut(`nb,p1,${status},`, 'nb,BACKEND,UP,'))[0]?.servers[0]).toMatchObject({
       status,
       up,
       check: null,
@@ -53,10 +53,10 @@ describe('show stat', () => {
 
   it('reads quoted values', () => {
     const text = '# pxname,svname,last_chk,status\nnb,p1,"closed, at ""step"" 2",DOWN\nnb,BACKEND,,DOWN\n';
-    expect(readShowStat(text)[0]?.servers[0]?.status).toBe('DOWN');
+    expect(parseShowStat(text)[0]?.servers[0]?.status).toBe('DOWN');
   });
 
   it.each(['', 'Unknown command.', '{"a":1}'])('refuses other output (%j)', (text) => {
-    expect(() => readShowStat(text)).toThrow(expect.objectContaining({ code: 'source/unreadable' }));
+    expect(() => parseShowStat(text)).toThrow(expect.objectContaining({ code: 'source/unreadable' }));
   });
 });

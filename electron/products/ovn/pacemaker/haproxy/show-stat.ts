@@ -37,7 +37,7 @@ export interface BackendStat {
  * servers are left out.
  * @throws LabError 'source/unreadable' without that first line
  */
-export function readShowStat(text: string): readonly BackendStat[] {
+export function parseShowStat(text: string): readonly BackendStat[] {
   const [head, ...lines] = text.split('\n').filter((line) => line.trim() !== '');
   if (head?.startsWith('# pxname,svname') !== true)
     throw new LabError('source/unreadable', 'show stat: the line "# pxname,svname,…" is missing.', {

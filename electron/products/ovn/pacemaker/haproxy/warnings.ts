@@ -1,9 +1,9 @@
 import type { Warning } from '../../../../../shared/model/warning.ts';
 import { actionRemedy, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
-import type { Lasts } from '../../../../core/observers/lasting.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
 import { statsSocket, type WatchedServer } from './balancer-source.ts';
-import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts';
+import { describeBalancerProblem, type HaproxyBackend, type BalancerFacts } from './facts.ts';
 
 /**
  * How long each state must persist before it is reported. HAProxy marks a server as DOWN after two failed checks, and
@@ -12,21 +12,24 @@ import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts'
  */
 const debounceMs = { noServer: 500, differs: 4000, several: 6000 };
 
-export interface WarningFacts {
+export interface BalancerWarningFacts {
   readonly balancer: BalancerFacts;
-  readonly backends: readonly Backend[];
+  readonly backends: readonly HaproxyBackend[];
   /** The nodes that are promoted according to Pacemaker, or null if that is unknown. */
   readonly promoted: readonly string[] | null;
 }
 
 /** Returns the warnings about a load balancer, and about differences between its view and Pacemaker's. */
-export function balancerWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
-  const condition = balancerProblemOf(facts.balancer);
+export function listBalancerWarnings(facts: BalancerWarningFacts, lasts: HasPersisted): readonly Warning[] {
+  const condition = describeBalancerProblem(facts.balancer);
   return condition === null ? listBackendWarnings(facts, lasts) : [unavailableWarning(facts.balancer, condition)];
 }
 
 /** Warns about each backend that has no server, several, or another one than Pacemaker has promoted. */
-function listBackendWarnings({ balancer, backends, promoted }: WarningFacts, lasts: Lasts): readonly Warning[] {
+function listBackendWarnings(
+  { balancer, backends, promoted }: BalancerWarningFacts,
+  lasts: HasPersisted,
+): readonly Warning[] {
   const { node, answers, stats } = balancer;
   if (!answers) return [];
   return backends.flatMap(({ name, database, short }): readonly Warning[] => {
@@ -56,12 +59,12 @@ function listBackendWarnings({ balancer, backends, promoted }: WarningFacts, las
     if (up.length > 1) {
       const why = explainSeveralServers({ name, up }, promoted, lasts);
       if (why === null) return [];
-      const message = `${node} considers ${listed(names)} active in ${short}, and sends clients to each in turn. ${why.text}`;
+      const message = `${node} considers ${formatList(names)} active in ${short}, and sends clients to each in turn. ${why.text}`;
       return [{ code: 'balancer/several-servers', message, ...why.advice, node, database }];
     }
     if (promoted === null || promoted.length !== 1 || promoted[0] === names[0]) return [];
     if (!lasts(`${name} differs`, debounceMs.differs)) return [];
-    const message = `${node} sends clients of ${short} to ${listed(names)}, but Pacemaker promoted ${listed(promoted)}.`;
+    const message = `${node} sends clients of ${short} to ${formatList(names)}, but Pacemaker promoted ${formatList(promoted)}.`;
     return [
       { code: 'balancer/differs', message, fix: 'Compare `pcs status` with `show stat` of HAProxy.', node, database },
     ];
@@ -75,7 +78,7 @@ function listBackendWarnings({ balancer, backends, promoted }: WarningFacts, las
 function explainSeveralServers(
   { name: backend, up }: { readonly name: string; readonly up: readonly WatchedServer[] },
   promoted: readonly string[] | null,
-  lasts: Lasts,
+  lasts: HasPersisted,
 ): { readonly text: string; readonly advice: Advice } | null {
   if (up.every(({ check }) => check === 'L4OK')) {
     const text = 'Its check only opens a connection, which standbys also accept. They refuse the writes of clients.';
@@ -91,7 +94,7 @@ function explainSeveralServers(
     writableServers.length > 1 &&
     (persists || writableServers.filter((name) => promoted?.includes(name)).length > 1)
   ) {
-    const text = `${writableServers.length === 2 ? 'Both accept' : `${listed(writableServers)} accept`} writes: the database is split.`;
+    const text = `${writableServers.length === 2 ? 'Both accept' : `${formatList(writableServers)} accept`} writes: the database is split.`;
     return { text, advice: { fix: 'Demote one of them.' } };
   }
   if (!lasts(`${backend} several`, debounceMs.several)) return null;
@@ -104,7 +107,7 @@ function explainSeveralServers(
       ? 'It is unknown which of them Pacemaker promoted'
       : promoted.length === 0
         ? 'Pacemaker promoted none of them'
-        : `Pacemaker promoted ${listed(promoted)}`;
+        : `Pacemaker promoted ${formatList(promoted)}`;
   const delayNote = promoted?.length === 1 ? ': HAProxy has not noticed yet' : '';
   return {
     text: `${promotionText}${delayNote} (${statuses.join(', ')}).`,

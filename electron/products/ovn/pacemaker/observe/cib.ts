@@ -1,8 +1,8 @@
 import type { Element } from '@xmldom/xmldom';
-import { attribute, child, children, descendants, isTrueValue, readXml } from './xml.ts';
+import { xmlAttribute, xmlChild, xmlChildren, xmlDescendants, isTrueValue, parsePacemakerXml } from './xml.ts';
 
 /** A Pacemaker constraint, described in the terms of `pcs constraint`. */
-export interface Constraint {
+export interface PacemakerConstraint {
   readonly id: string;
   /** The resources that it restricts. */
   readonly resources: readonly string[];
@@ -41,50 +41,50 @@ export interface Cib {
   /** The cluster properties, e.g. `no-quorum-policy` with the value `stop`. */
   readonly properties: Readonly<Record<string, string>>;
   readonly resources: readonly ConfiguredResource[];
-  readonly constraints: readonly Constraint[];
+  readonly constraints: readonly PacemakerConstraint[];
 }
 
 /**
  * Parses the output of `cibadmin -Q -o configuration` of Pacemaker 2.1 (xml/pacemaker-3.9.rng), or a whole `<cib>`.
  * @throws LabError 'source/unreadable'
  */
-export function readCib(text: string): Cib {
+export function parseCib(text: string): Cib {
   const whole = /^\s*<cib[ >]/.test(text);
-  const root = readXml(text, whole ? 'cib' : 'configuration');
-  const configuration = whole ? child(root, 'configuration') : root;
-  const resources = child(configuration, 'resources');
+  const root = parsePacemakerXml(text, whole ? 'cib' : 'configuration');
+  const configuration = whole ? xmlChild(root, 'configuration') : root;
+  const resources = xmlChild(configuration, 'resources');
   return {
     properties: Object.fromEntries(
-      children(child(configuration, 'crm_config'), 'cluster_property_set').flatMap((set) => pairs(set)),
+      xmlChildren(xmlChild(configuration, 'crm_config'), 'cluster_property_set').flatMap((set) => pairs(set)),
     ),
-    resources: descendants(resources, 'primitive').map((primitive) => {
+    resources: xmlDescendants(resources, 'primitive').map((primitive) => {
       const clone = primitive.parentNode?.nodeName === 'clone' ? (primitive.parentNode as Element) : null;
       const notifies = (element: Element | null) =>
-        children(element, 'meta_attributes')
+        xmlChildren(element, 'meta_attributes')
           .flatMap(pairs)
           .some(([name, value]) => name === 'notify' && isTrueValue(value));
       return {
-        id: attribute(primitive, 'id'),
-        clone: clone === null ? null : attribute(clone, 'id'),
-        agent: `${attribute(primitive, 'provider')}:${attribute(primitive, 'type')}`,
-        parameters: Object.fromEntries(children(primitive, 'instance_attributes').flatMap(pairs)),
+        id: xmlAttribute(primitive, 'id'),
+        clone: clone === null ? null : xmlAttribute(clone, 'id'),
+        agent: `${xmlAttribute(primitive, 'provider')}:${xmlAttribute(primitive, 'type')}`,
+        parameters: Object.fromEntries(xmlChildren(primitive, 'instance_attributes').flatMap(pairs)),
         notify: notifies(clone) ? 'clone' : notifies(primitive) ? 'primitive' : 'none',
       };
     }),
-    constraints: Array.from(child(configuration, 'constraints')?.childNodes ?? [])
+    constraints: Array.from(xmlChild(configuration, 'constraints')?.childNodes ?? [])
       .filter((node): node is Element => node.nodeName.startsWith('rsc_'))
-      .map(readConstraint),
+      .map(parseCibConstraint),
   };
 }
 
 const pairs = (set: Element): readonly (readonly [string, string])[] =>
-  children(set, 'nvpair').map((pair) => [attribute(pair, 'name'), attribute(pair, 'value')] as const);
+  xmlChildren(set, 'nvpair').map((pair) => [xmlAttribute(pair, 'name'), xmlAttribute(pair, 'value')] as const);
 
 /**
  * Lists the resources that hold the virtual IP address which the clients of `resource` use. There are none behind a
  * load balancer.
  */
-export function addressesIn({ resources }: Cib, resource: string): readonly string[] {
+export function listAddressResources({ resources }: Cib, resource: string): readonly string[] {
   const ip = resources.find(({ id }) => id === resource)?.parameters['master_ip'];
   return resources
     .filter(({ agent, parameters }) => /:IPaddr2?$/.test(agent) && parameters['ip'] === ip)
@@ -92,8 +92,8 @@ export function addressesIn({ resources }: Cib, resource: string): readonly stri
 }
 
 /** Parses an element below `<constraints>`. */
-export function readConstraint(element: Element): Constraint {
-  const getAttribute = (name: string) => attribute(element, name);
+export function parseCibConstraint(element: Element): PacemakerConstraint {
+  const getAttribute = (name: string) => xmlAttribute(element, name);
   const id = getAttribute('id');
   const leftByMove = /^cli-(prefer|ban)-/.test(id);
   const role = (name: string) =>
@@ -116,10 +116,10 @@ export function readConstraint(element: Element): Constraint {
       return { id, resources: [getAttribute('rsc'), getAttribute('with-rsc')], text, leftByMove, ties: 'colocated' };
     }
     case 'rsc_location': {
-      const rule = child(element, 'rule');
-      const score = getAttribute('score') || attribute(rule, 'score') || attribute(rule, 'score-attribute');
+      const rule = xmlChild(element, 'rule');
+      const score = getAttribute('score') || xmlAttribute(rule, 'score') || xmlAttribute(rule, 'score-attribute');
       const where = getAttribute('node') || `the nodes of a rule`;
-      const subject = `${role('role') || (attribute(rule, 'role') && `${attribute(rule, 'role')} `)}${getAttribute('rsc') || getAttribute('rsc-pattern')}`;
+      const subject = `${role('role') || (xmlAttribute(rule, 'role') && `${xmlAttribute(rule, 'role')} `)}${getAttribute('rsc') || getAttribute('rsc-pattern')}`;
       const text = `${subject} ${score.startsWith('-') ? 'avoids' : 'prefers'} ${where} (score ${score})`;
       return {
         id,
@@ -137,13 +137,13 @@ export function readConstraint(element: Element): Constraint {
 /** The score that `INFINITY` stands for (Pacemaker Explained, "Infinity Math"). */
 const infinity = 1_000_000;
 
-function parseLocation(node: string, text: string, rule: Element | null): NonNullable<Constraint['location']> {
+function parseLocation(node: string, text: string, rule: Element | null): NonNullable<PacemakerConstraint['location']> {
   // A score can also be the name of an attribute, which could have any value. It counts as infinite.
   const score = /^[+-]?\d+$/.test(text) ? Number(text) : text === '-INFINITY' ? -infinity : infinity;
   if (node !== '') return { score, on: (one) => one === node };
-  const [only, another] = children(rule, 'expression');
-  if (only === undefined || another !== undefined || attribute(only, 'attribute') !== '#uname') return { score };
-  const [operation, value] = [attribute(only, 'operation'), attribute(only, 'value')];
+  const [only, another] = xmlChildren(rule, 'expression');
+  if (only === undefined || another !== undefined || xmlAttribute(only, 'attribute') !== '#uname') return { score };
+  const [operation, value] = [xmlAttribute(only, 'operation'), xmlAttribute(only, 'value')];
   return ['eq', 'ne'].includes(operation)
     ? { score, on: (one) => (one === value) === (operation === 'eq') }
     : { score };

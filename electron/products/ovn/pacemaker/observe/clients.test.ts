@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { whileForming } from './clients.ts';
+import { markFormingWarnings } from './clients.ts';
 
 const warnings = [
   { code: 'database/no-quorum', message: '' },
@@ -8,7 +8,7 @@ const warnings = [
 ] as const;
 
 const marked = (unfinished: readonly string[], services: readonly string[]) =>
-  whileForming({ warnings, unfinished: new Set(unfinished), services: new Map([['node-1', services]]) }).map(
+  markFormingWarnings({ warnings, unfinished: new Set(unfinished), services: new Map([['node-1', services]]) }).map(
     (one) => one.unfinished === true,
   );
 

@@ -1,32 +1,32 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
-import { addressOn } from '../../../../engines/nodes/addresses.ts';
-import { probeClients, type Probed } from '../../../../core/observers/client-probe.ts';
-import type { ObservedLab, OpenWatch, Watch } from '../../../../core/observers/observed-lab.ts';
-import { ovsdbProbe } from '../../client/probe.ts';
+import { findNodeAddress } from '../../../../engines/nodes/addresses.ts';
+import { probeClients, type ProbedDatabase } from '../../../../core/observers/client-probe.ts';
+import type { ObservedLab, OpenWatch, ProductWatch } from '../../../../core/observers/observed-lab.ts';
+import { createOvsdbProbe } from '../../client/probe.ts';
 import { ovnSources } from '../../info.ts';
-import { masterIp, remotes } from '../commands.ts';
-import { settingsOf } from '../settings.ts';
-import { certificateOf } from '../tls.ts';
+import { getMasterIp, formatMasterRemotes } from '../commands.ts';
+import { getPacemakerSettings } from '../settings.ts';
+import { getPacemakerTlsFiles } from '../tls.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
 
 /**
  * Wraps the observer of a Pacemaker lab to probe the only address that clients know: the virtual one, or that of the
  * load balancer. It wraps all other observers, so that no probe runs during an outage that one of them explains.
  */
-export function watchClients(lab: ObservedLab, behind: OpenWatch): Watch {
+export function watchPacemakerClients(lab: ObservedLab, behind: OpenWatch): ProductWatch {
   const observe = lab.nest(behind);
-  const settings = settingsOf(lab.request);
-  const probes = new Map<string, (database: DatabaseView) => Probed>(
+  const settings = getPacemakerSettings(lab.request);
+  const probes = new Map<string, (database: DatabaseView) => ProbedDatabase>(
     ovnSources.databases.map((database) => {
       const id = database.id === 'sb' ? 'sb' : 'nb';
       const usesTls = settings[`${id}Protocol`] === 'ssl';
       const probe = probeClients(lab, {
-        ...ovsdbProbe(lab, database, { tlsOf: (node) => (usesTls ? certificateOf(node) : null) }),
-        addressOf: ({ node }, writes) => {
-          const mgmt = addressOn(lab.nodes.named(node), 'mgmt')?.replace(/\.\d+$/, '');
+        ...createOvsdbProbe(lab, database, { getTls: (node) => (usesTls ? getPacemakerTlsFiles(node) : null) }),
+        getAddress: ({ node }, writes) => {
+          const mgmt = findNodeAddress(lab.nodes.findByName(node), 'mgmt')?.replace(/\.\d+$/, '');
           return writes && mgmt !== undefined
-            ? remotes(masterIp({ mgmt, underlay: '' }, settings), settings)[id]
+            ? formatMasterRemotes(getMasterIp({ mgmt, underlay: '' }, settings), settings)[id]
             : null;
         },
       });
@@ -41,7 +41,7 @@ export function watchClients(lab: ObservedLab, behind: OpenWatch): Watch {
       return {
         ...observations,
         databases: probeResults.map(({ database }) => database),
-        warnings: [...whileForming(observations), ...probeResults.flatMap(({ warnings }) => warnings)],
+        warnings: [...markFormingWarnings(observations), ...probeResults.flatMap(({ warnings }) => warnings)],
       };
     },
   };
@@ -52,7 +52,7 @@ export function watchClients(lab: ObservedLab, behind: OpenWatch): Watch {
  * new cluster has no quorum, then no promoted server, then no address. The chassis of a node is started last, when all
  * of that works.
  */
-export function whileForming({
+export function markFormingWarnings({
   warnings,
   unfinished = new Set(),
   services,

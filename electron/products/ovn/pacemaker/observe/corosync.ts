@@ -9,7 +9,7 @@ export interface CorosyncMember {
 }
 
 /** Membership and votes, as seen by Corosync on one node. */
-export interface Quorumtool {
+export interface QuorumtoolStatus {
   /** The id of the reporting node. */
   readonly nodeId: string;
   /** The id of the membership, e.g. `1.9`: its representative and a hexadecimal sequence number. */
@@ -31,7 +31,7 @@ export interface Quorumtool {
  * a table. Its exit code only says whether there is a quorum, not whether the tool worked.
  * @throws LabError 'source/unreadable'
  */
-export function readQuorumtool(text: string): Quorumtool {
+export function parseQuorumtool(text: string): QuorumtoolStatus {
   const field = (key: string): string => {
     const value = new RegExp(`^${key}:[ \\t]*(.*?)[ \\t]*$`, 'm').exec(text)?.[1];
     if (value === undefined) throw unreadable('corosync-quorumtool', text);
@@ -58,7 +58,7 @@ export function readQuorumtool(text: string): Quorumtool {
 }
 
 /** A Corosync link between the nodes (a ring in older versions), as seen by one node. */
-export interface Link {
+export interface CorosyncLink {
   readonly id: string;
   /** The node's own address on this link. */
   readonly address: string;
@@ -66,10 +66,10 @@ export interface Link {
   readonly nodes: readonly { readonly id: string; readonly state: string }[];
 }
 
-export interface Cfgtool {
+export interface CfgtoolStatus {
   /** The transport, e.g. `knet`. */
   readonly transport: string;
-  readonly links: readonly Link[];
+  readonly links: readonly CorosyncLink[];
 }
 
 /**
@@ -77,7 +77,7 @@ export interface Cfgtool {
  * nodes, connected or not.
  * @throws LabError 'source/unreadable'
  */
-export function readCfgtool(text: string): Cfgtool {
+export function parseCfgtool(text: string): CfgtoolStatus {
   const transport = /^Local node ID [0-9]+, transport (\S+)$/m.exec(text)?.[1];
   if (transport === undefined) throw unreadable('corosync-cfgtool', text);
   const [, ...paragraphs] = text.split(/^LINK ID /m);
@@ -104,7 +104,7 @@ export interface ConfiguredNode {
  * Parses the nodes in `corosync.conf`(5): the sections `node { … }` of its `nodelist`, each with `nodeid` and `name`,
  * as pcs writes them.
  */
-export function readConfiguredNodes(text: string): readonly ConfiguredNode[] {
+export function parseCorosyncNodes(text: string): readonly ConfiguredNode[] {
   return [...text.matchAll(/^\s*node \{([^}]*)\}/gm)].flatMap(([, section = '']) => {
     const field = (key: string) => new RegExp(`^\\s*${key}:\\s*(\\S+)\\s*$`, 'm').exec(section)?.[1];
     const [id, name] = [field('nodeid'), field('name')];

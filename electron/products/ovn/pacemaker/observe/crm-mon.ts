@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Element } from '@xmldom/xmldom';
-import { attribute, child, children, descendants, isTrue, readXml } from './xml.ts';
+import { xmlAttribute, xmlChild, xmlChildren, xmlDescendants, isXmlAttributeTrue, parsePacemakerXml } from './xml.ts';
 
 /** A node of the cluster, as seen by Pacemaker on one node. */
 export interface ClusterNode {
@@ -16,7 +16,7 @@ export interface ClusterNode {
 }
 
 /** One instance of a resource. */
-export interface Instance {
+export interface ResourceInstance {
   /** The id of the resource, e.g. `ovndb_servers`. */
   readonly id: string;
   /** The clone that it belongs to, e.g. `ovndb_servers-master`. Null if it is not part of a clone. */
@@ -34,7 +34,7 @@ export interface Instance {
 }
 
 /** The earlier failures of one resource on one node. */
-export interface History {
+export interface ResourceFailureHistory {
   readonly node: string;
   readonly resource: string;
   readonly failCount: number;
@@ -48,7 +48,7 @@ export interface History {
 }
 
 /** A failed action, e.g. `demote` of `ovndb_servers` on node-2: `not running`. */
-export interface Failure {
+export interface FailedResourceAction {
   readonly node: string;
   /** The key of the operation, e.g. `ovndb_servers_demote_0`. */
   readonly key: string;
@@ -63,7 +63,8 @@ export interface Failure {
 }
 
 /** Returns the id of the resource whose action failed. */
-export const resourceOf = ({ key, task }: Failure): string => key.slice(0, key.lastIndexOf(`_${task}_`));
+export const getFailedResourceId = ({ key, task }: FailedResourceAction): string =>
+  key.slice(0, key.lastIndexOf(`_${task}_`));
 
 /** The state of the cluster, as `crm_mon` reports it on one node. */
 export interface CrmMon {
@@ -75,9 +76,9 @@ export interface CrmMon {
   readonly quorate: boolean;
   readonly noQuorumPolicy: string;
   readonly nodes: readonly ClusterNode[];
-  readonly instances: readonly Instance[];
-  readonly history: readonly History[];
-  readonly failures: readonly Failure[];
+  readonly instances: readonly ResourceInstance[];
+  readonly history: readonly ResourceFailureHistory[];
+  readonly failures: readonly FailedResourceAction[];
 }
 
 /**
@@ -85,53 +86,55 @@ export interface CrmMon {
  * <pacemaker-result> with <summary>, <nodes>, <resources>, <node_attributes>, <node_history>, <failures>.
  * @throws LabError 'source/unreadable'
  */
-export function readCrmMon(text: string): CrmMon {
-  const root = readXml(text, 'pacemaker-result');
-  const summary = child(root, 'summary');
-  const dc = child(summary, 'current_dc');
+export function parseCrmMon(text: string): CrmMon {
+  const root = parsePacemakerXml(text, 'pacemaker-result');
+  const summary = xmlChild(root, 'summary');
+  const dc = xmlChild(summary, 'current_dc');
   const attributes = new Map(
-    children(child(root, 'node_attributes'), 'node').map((node) => [
-      attribute(node, 'name'),
-      Object.fromEntries(children(node, 'attribute').map((one) => [attribute(one, 'name'), attribute(one, 'value')])),
+    xmlChildren(xmlChild(root, 'node_attributes'), 'node').map((node) => [
+      xmlAttribute(node, 'name'),
+      Object.fromEntries(
+        xmlChildren(node, 'attribute').map((one) => [xmlAttribute(one, 'name'), xmlAttribute(one, 'value')]),
+      ),
     ]),
   );
   return {
     digest: createHash('sha256')
       .update(text.replace(/<last_update [^>]*>|last_updated="[^"]*"/g, ''))
       .digest('hex'),
-    dc: isTrue(dc, 'present') ? attribute(dc, 'name') : null,
-    quorate: isTrue(dc, 'with_quorum'),
-    noQuorumPolicy: attribute(child(summary, 'cluster_options'), 'no-quorum-policy'),
-    nodes: children(child(root, 'nodes'), 'node').map((node) => ({
-      name: attribute(node, 'name'),
-      id: attribute(node, 'id'),
-      online: isTrue(node, 'online'),
-      isDc: isTrue(node, 'is_dc'),
+    dc: isXmlAttributeTrue(dc, 'present') ? xmlAttribute(dc, 'name') : null,
+    quorate: isXmlAttributeTrue(dc, 'with_quorum'),
+    noQuorumPolicy: xmlAttribute(xmlChild(summary, 'cluster_options'), 'no-quorum-policy'),
+    nodes: xmlChildren(xmlChild(root, 'nodes'), 'node').map((node) => ({
+      name: xmlAttribute(node, 'name'),
+      id: xmlAttribute(node, 'id'),
+      online: isXmlAttributeTrue(node, 'online'),
+      isDc: isXmlAttributeTrue(node, 'is_dc'),
       status: formatNodeStatus(node),
-      attributes: attributes.get(attribute(node, 'name')) ?? {},
+      attributes: attributes.get(xmlAttribute(node, 'name')) ?? {},
     })),
-    instances: descendants(child(root, 'resources'), 'resource').map(readInstance),
-    history: children(child(root, 'node_history'), 'node').flatMap((node) =>
-      children(node, 'resource_history').map((one) => {
-        const failCount = parseScore(attribute(one, 'fail-count')) || 0;
-        const threshold = parseScore(attribute(one, 'migration-threshold')) || infinity;
+    instances: xmlDescendants(xmlChild(root, 'resources'), 'resource').map(readInstance),
+    history: xmlChildren(xmlChild(root, 'node_history'), 'node').flatMap((node) =>
+      xmlChildren(node, 'resource_history').map((one) => {
+        const failCount = parseScore(xmlAttribute(one, 'fail-count')) || 0;
+        const threshold = parseScore(xmlAttribute(one, 'migration-threshold')) || infinity;
         return {
-          node: attribute(node, 'name'),
-          resource: attribute(one, 'id'),
+          node: xmlAttribute(node, 'name'),
+          resource: xmlAttribute(one, 'id'),
           failCount,
           blocked: failCount >= threshold,
-          lastFailure: attribute(one, 'last-failure') || null,
+          lastFailure: xmlAttribute(one, 'last-failure') || null,
         };
       }),
     ),
-    failures: children(child(root, 'failures'), 'failure').map((one) => ({
-      node: attribute(one, 'node'),
-      key: attribute(one, 'op_key'),
-      task: attribute(one, 'task'),
-      call: attribute(one, 'call'),
-      result: attribute(one, attribute(one, 'status') === 'complete' ? 'exitstatus' : 'status'),
-      reason: attribute(one, 'exitreason'),
-      at: attribute(one, 'last-rc-change'),
+    failures: xmlChildren(xmlChild(root, 'failures'), 'failure').map((one) => ({
+      node: xmlAttribute(one, 'node'),
+      key: xmlAttribute(one, 'op_key'),
+      task: xmlAttribute(one, 'task'),
+      call: xmlAttribute(one, 'call'),
+      result: xmlAttribute(one, xmlAttribute(one, 'status') === 'complete' ? 'exitstatus' : 'status'),
+      reason: xmlAttribute(one, 'exitreason'),
+      at: xmlAttribute(one, 'last-rc-change'),
     })),
   };
 }
@@ -141,18 +144,18 @@ const infinity = 1_000_000;
 
 const parseScore = (text: string): number => (text === 'INFINITY' ? infinity : Number(text));
 
-function readInstance(element: Element): Instance {
-  const clone = element.parentNode?.nodeName === 'clone' ? attribute(element.parentNode as Element, 'id') : null;
+function readInstance(element: Element): ResourceInstance {
+  const clone = element.parentNode?.nodeName === 'clone' ? xmlAttribute(element.parentNode as Element, 'id') : null;
   return {
-    id: attribute(element, 'id'),
+    id: xmlAttribute(element, 'id'),
     clone,
-    agent: attribute(element, 'resource_agent'),
-    role: attribute(element, 'role'),
-    targetRole: attribute(element, 'target_role'),
-    nodes: children(element, 'node').map((node) => attribute(node, 'name')),
-    failed: isTrue(element, 'failed'),
-    blocked: isTrue(element, 'blocked'),
-    managed: isTrue(element, 'managed'),
+    agent: xmlAttribute(element, 'resource_agent'),
+    role: xmlAttribute(element, 'role'),
+    targetRole: xmlAttribute(element, 'target_role'),
+    nodes: xmlChildren(element, 'node').map((node) => xmlAttribute(node, 'name')),
+    failed: isXmlAttributeTrue(element, 'failed'),
+    blocked: isXmlAttributeTrue(element, 'blocked'),
+    managed: isXmlAttributeTrue(element, 'managed'),
   };
 }
 
@@ -161,15 +164,15 @@ function readInstance(element: Element): Instance {
  * 2.1, `node_text_status`).
  */
 function formatNodeStatus(node: Element): string {
-  const online = isTrue(node, 'online');
-  const pending = isTrue(node, 'pending');
-  if (isTrue(node, 'unclean')) return `UNCLEAN (${online ? 'online' : pending ? 'pending' : 'offline'})`;
+  const online = isXmlAttributeTrue(node, 'online');
+  const pending = isXmlAttributeTrue(node, 'pending');
+  if (isXmlAttributeTrue(node, 'unclean')) return `UNCLEAN (${online ? 'online' : pending ? 'pending' : 'offline'})`;
   if (pending) return 'pending';
-  if (isTrue(node, 'standby_onfail') && online) return 'standby (on-fail)';
-  if (isTrue(node, 'standby')) {
+  if (isXmlAttributeTrue(node, 'standby_onfail') && online) return 'standby (on-fail)';
+  if (isXmlAttributeTrue(node, 'standby')) {
     if (!online) return 'OFFLINE (standby)';
-    return Number(attribute(node, 'resources_running')) > 0 ? 'standby (with active resources)' : 'standby';
+    return Number(xmlAttribute(node, 'resources_running')) > 0 ? 'standby (with active resources)' : 'standby';
   }
-  if (isTrue(node, 'maintenance')) return online ? 'maintenance' : 'OFFLINE (maintenance)';
+  if (isXmlAttributeTrue(node, 'maintenance')) return online ? 'maintenance' : 'OFFLINE (maintenance)';
   return online ? 'online' : 'OFFLINE';
 }

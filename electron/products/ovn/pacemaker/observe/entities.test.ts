@@ -1,27 +1,37 @@
 import { describe, expect, it } from 'vitest';
-import { readCib } from './cib.ts';
-import { readCrmMon } from './crm-mon.ts';
-import { readEntities } from './entities.ts';
-import { readMembers } from './members.ts';
-import { bestReport, reportedRoles } from './node-reports.ts';
-import { readOpinion } from './opinion.ts';
+import { parseCib } from './cib.ts';
+import { parseCrmMon } from './crm-mon.ts';
+import { buildPacemakerEntities } from './entities.ts';
+import { buildPacemakerMembers } from './members.ts';
+import { chooseBestReport, listReportedRoles } from './node-reports.ts';
+import { parseNodeClusterView } from './node-cluster-view.ts';
 import {
-  healthy,
-  isolated,
-  opinionOf,
-  reasons,
-  recorded,
-  reportsOf,
+  readHealthyCrmMon,
+  buildIsolatedOpinion,
+  buildPacemakerOpinion,
+  readRecordedReasons,
+  readPacemakerFixture,
+  buildPacemakerReports,
 } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
 
 describe('while Pacemaker responds on no node', () => {
-  const stored = readOpinion(`=== cib-stored\n${recorded('cib.xml')}=== end 0\n`);
+  const stored = parseNodeClusterView(`=== cib-stored\n${readPacemakerFixture('cib.xml')}=== end 0\n`);
 
   it('shows the resources in the configuration on disk as stopped', () => {
-    const all = reportsOf({ p1: { opinion: stored }, p2: null, p3: { opinion: { ...stored, stored: null } } });
+    const all = buildPacemakerReports({
+      p1: { opinion: stored },
+      p2: null,
+      p3: { opinion: { ...stored, stored: null } },
+    });
     const constraint = expect.stringContaining('promote ovndb_servers-master then') as string;
     expect(
-      readEntities(all, null).map(({ kind, name, state, on, facts }) => [kind, name, state, on.length, facts]),
+      buildPacemakerEntities(all, null).map(({ kind, name, state, on, facts }) => [
+        kind,
+        name,
+        state,
+        on.length,
+        facts,
+      ]),
     ).toEqual([
       [
         ...['resource', 'ovndb_servers', 'Stopped', 0],
@@ -44,10 +54,10 @@ describe('while Pacemaker responds on no node', () => {
 
   it('does not call them stopped if Pacemaker runs', () => {
     const silent = (node: string) => ({
-      opinion: opinionOf(node, { pacemaker: null, silent: ['pacemaker'], stored: stored.stored }),
+      opinion: buildPacemakerOpinion(node, { pacemaker: null, silent: ['pacemaker'], stored: stored.stored }),
     });
-    const reports = reportsOf({ p1: silent('p1'), p2: silent('p2'), p3: null });
-    expect(readEntities(reports, null).map(({ state, pending }) => [state, pending])).toEqual([
+    const reports = buildPacemakerReports({ p1: silent('p1'), p2: silent('p2'), p3: null });
+    expect(buildPacemakerEntities(reports, null).map(({ state, pending }) => [state, pending])).toEqual([
       ['unknown', false],
       ['unknown', false],
     ]);
@@ -56,7 +66,7 @@ describe('while Pacemaker responds on no node', () => {
 
 describe('where resources run', () => {
   it('is read from the report of each node', () => {
-    const entities = readEntities(reportsOf(), reasons());
+    const entities = buildPacemakerEntities(buildPacemakerReports(), readRecordedReasons());
     expect(entities.map(({ kind, name, state, on }) => [kind, name, state, on])).toEqual([
       [
         ...['resource', 'ovndb_servers', 'Promoted'],
@@ -78,14 +88,16 @@ describe('where resources run', () => {
   });
 
   it('comes with the reason', () => {
-    const mon = readCrmMon(recorded('crm-mon-standby.xml'));
-    const reports = [{ node: 'node-2', answers: true, cut: false, opinion: opinionOf('p2', { pacemaker: mon }) }];
+    const mon = parseCrmMon(readPacemakerFixture('crm-mon-standby.xml'));
+    const reports = [
+      { node: 'node-2', answers: true, cut: false, opinion: buildPacemakerOpinion('p2', { pacemaker: mon }) },
+    ];
     const promotion = [
       { resource: 'ovndb_servers', node: 'node-2', score: '10' },
       { resource: 'ovndb_servers', node: 'node-3', score: '5' },
     ];
-    const entities = readEntities(reports, {
-      cib: readCib(recorded('cib-moved.xml')),
+    const entities = buildPacemakerEntities(reports, {
+      cib: parseCib(readPacemakerFixture('cib-moved.xml')),
       scores: { promotion, allocation: [] },
     });
     expect(entities[0]?.facts.find(({ label }) => label === 'Why here')?.value).toBe(
@@ -94,38 +106,49 @@ describe('where resources run', () => {
   });
 
   it('is taken from the side with quorum after a network failure; the other side only reports itself', () => {
-    const reports = reportsOf({ p1: { cut: true, opinion: isolated('p1') } });
-    expect(bestReport(reports)?.node).toBe('p2');
-    expect(reportedRoles(reports).filter(({ role }) => role === 'Promoted')).toMatchObject([{ node: 'p1', by: 'p1' }]);
-    expect(bestReport(reportsOf({ p1: { opinion: isolated('p1') }, p2: null }))?.node).toBe('p3');
-    expect(bestReport(reportsOf({ p1: null, p2: null, p3: null }))).toBeNull();
+    const reports = buildPacemakerReports({ p1: { cut: true, opinion: buildIsolatedOpinion('p1') } });
+    expect(chooseBestReport(reports)?.node).toBe('p2');
+    expect(listReportedRoles(reports).filter(({ role }) => role === 'Promoted')).toMatchObject([
+      { node: 'p1', by: 'p1' },
+    ]);
+    expect(
+      chooseBestReport(buildPacemakerReports({ p1: { opinion: buildIsolatedOpinion('p1') }, p2: null }))?.node,
+    ).toBe('p3');
+    expect(chooseBestReport(buildPacemakerReports({ p1: null, p2: null, p3: null }))).toBeNull();
   });
 
   it('ignores the address that a node had before it stopped responding', () => {
-    const mon = healthy();
+    const mon = readHealthyCrmMon();
     const moved = {
       pacemaker: {
         ...mon,
         instances: mon.instances.map((one) => (one.id === 'VirtualIP' ? { ...one, nodes: ['p2'] } : one)),
       },
     };
-    const reports = reportsOf({
+    const reports = buildPacemakerReports({
       p1: { answers: false },
-      p2: { opinion: opinionOf('p2', { ...moved, addresses: ['10.233.0.100'] }) },
-      p3: { opinion: opinionOf('p3', moved) },
+      p2: { opinion: buildPacemakerOpinion('p2', { ...moved, addresses: ['10.233.0.100'] }) },
+      p3: { opinion: buildPacemakerOpinion('p3', moved) },
     });
-    expect(readEntities(reports, reasons())[1]?.on).toEqual([{ node: 'p2', state: 'Started' }]);
+    expect(buildPacemakerEntities(reports, readRecordedReasons())[1]?.on).toEqual([{ node: 'p2', state: 'Started' }]);
   });
 
   it('shows that an address is on no interface, although Pacemaker started it', () => {
-    const [, address] = readEntities(reportsOf({ p1: { opinion: opinionOf('p1', { addresses: [] }) } }), reasons());
+    const [, address] = buildPacemakerEntities(
+      buildPacemakerReports({ p1: { opinion: buildPacemakerOpinion('p1', { addresses: [] }) } }),
+      readRecordedReasons(),
+    );
     expect(address?.on).toEqual([{ node: 'p1', state: 'Started, not on an interface', absent: true }]);
   });
 });
 
 it('lists members with the status that crm_mon prints', () => {
   const observed = { source: 'test', observedAt: 1, answers: true };
-  const members = readMembers(readCrmMon(recorded('crm-mon-failed.xml')), observed, () => '10.0.0.1');
+  const members = buildPacemakerMembers(
+    parseCrmMon(readPacemakerFixture('crm-mon-failed.xml')),
+    observed,
+    () => '10.0.0.1',
+  );
   expect(members.map(({ name, role, status }) => [name, role, status])).toEqual([
     ['node-1', 'DC', 'online'],
     ['node-2', 'member', 'online'],

@@ -1,16 +1,16 @@
-import type { EntityView, Fact, FactId } from '../../../../../shared/model/entity.ts';
-import { shellLine } from '../../../../../shared/text/shell-line.ts';
+import type { EntityView, EntityFact, FactId } from '../../../../../shared/model/entity.ts';
+import { formatShellLine } from '../../../../../shared/text/shell-line.ts';
 import type { Cib } from './cib.ts';
 import {
-  byResource,
-  reportedRoles,
-  silentNodes,
-  bestReport,
+  groupInstancesByResource,
+  listReportedRoles,
+  listUnresponsivePacemakers,
+  chooseBestReport,
   type ReportedRole,
   type NodeReport,
 } from './node-reports.ts';
-import type { Reasons } from './opinion.ts';
-import { placementReason } from './placement.ts';
+import type { PlacementInputs } from './node-cluster-view.ts';
+import { explainResourcePlacement } from './placement.ts';
 
 /**
  * Converts the nodes' reports into the entities that Quorate shows: Pacemaker's resources and where they run, including
@@ -19,15 +19,15 @@ import { placementReason } from './placement.ts';
  * @param lastCib the previous configuration, which keeps the address from disappearing after each change until
  *   `reasons` has been read again
  */
-export function readEntities(
+export function buildPacemakerEntities(
   reports: readonly NodeReport[],
-  reasons: Reasons | null,
+  reasons: PlacementInputs | null,
   lastCib: Cib | null = null,
 ): readonly EntityView[] {
-  const mon = bestReport(reports)?.opinion?.pacemaker ?? null;
+  const mon = chooseBestReport(reports)?.opinion?.pacemaker ?? null;
   if (mon === null) return storedEntities(reports);
-  const roles = reportedRoles(reports);
-  return [...byResource(mon.instances)].map(([resource, instances]) => {
+  const roles = listReportedRoles(reports);
+  return [...groupInstancesByResource(mon.instances)].map(([resource, instances]) => {
     const [first] = instances;
     const agent = first?.agent ?? '';
     const configured = (reasons?.cib ?? lastCib)?.resources.find(({ id }) => id === resource);
@@ -39,12 +39,12 @@ export function readEntities(
     const why =
       primaryPlacement === undefined || cib === null || scores === null
         ? null
-        : placementReason(resource, primaryPlacement.node, { cib, scores, mon });
+        : explainResourcePlacement(resource, primaryPlacement.node, { cib, scores, mon });
     const failures = mon.failures.filter(({ key }) => key.startsWith(`${resource}_`));
     return {
       kind: agent.endsWith(':IPaddr2') ? 'address' : 'resource',
       name: resource,
-      command: shellLine(['pcs', 'resource', 'config', resource]),
+      command: formatShellLine(['pcs', 'resource', 'config', resource]),
       state: getResourceState(resourceRoles),
       pending: resourceRoles.length === 0,
       on:
@@ -84,7 +84,7 @@ export function readEntities(
  * all, they are stopped. If it runs but does not respond, their state is unknown.
  */
 function storedEntities(reports: readonly NodeReport[]): readonly EntityView[] {
-  const isUnresponsive = silentNodes(reports).length > 0;
+  const isUnresponsive = listUnresponsivePacemakers(reports).length > 0;
   const stored = reports.flatMap(({ answers, opinion }) => (answers && opinion !== null ? (opinion.stored ?? []) : []));
   const weight = ({ resources, constraints }: Cib) => resources.length + constraints.length;
   const [cib] = stored.toSorted((a, b) => weight(b) - weight(a));
@@ -110,7 +110,7 @@ function storedEntities(reports: readonly NodeReport[]): readonly EntityView[] {
 function describeConstraints(
   cib: Cib | null | undefined,
   names: readonly (string | null | undefined)[],
-): readonly Fact[] {
+): readonly EntityFact[] {
   const constraints = (cib?.constraints ?? []).filter(({ resources }) => resources.some((id) => names.includes(id)));
   const tied = constraints.flatMap(({ ties, resources: [first = '', second = ''] }) => {
     const [subject, other] = ties === 'colocated' ? [first, second] : [second, first];
@@ -123,10 +123,10 @@ function describeConstraints(
   }));
 }
 
-const fact = (label: string, value: string | undefined, id?: FactId): readonly Fact[] =>
+const fact = (label: string, value: string | undefined, id?: FactId): readonly EntityFact[] =>
   value === undefined || value === '' ? [] : [{ ...(id === undefined ? {} : { id }), label, value }];
 
-const explanatoryFact = (label: string, value: string | undefined, id?: FactId): readonly Fact[] =>
+const explanatoryFact = (label: string, value: string | undefined, id?: FactId): readonly EntityFact[] =>
   fact(label, value, id).map((one) => ({ ...one, explains: true }));
 
 /**

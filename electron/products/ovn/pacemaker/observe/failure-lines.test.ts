@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { failureLine } from './failure-lines.ts';
+import { findFailureLogLine } from './failure-lines.ts';
 
 const logged = (time: string, level: string, result: string, call: string) =>
   `Dec 26 ${time} node-2 pacemaker-controld  [100] (log_executor_event) \t${level}: Result of ${result} | CIB update 55, graph action unconfirmed; ${call}\n`;
@@ -27,11 +27,11 @@ const failure = {
 const now = Date.parse('2026-12-26T10:20:00Z');
 
 it('finds the line of a failure, also if the same monitor has succeeded since', () => {
-  const line = failureLine(failure, results, now);
+  const line = findFailureLogLine(failure, results, now);
   expect(line?.text).toContain(timedOut);
   expect(line?.log).toEqual({ file: 'pacemaker', at: Date.parse('2026-12-26T10:16:15.419Z') });
 });
 
 it('does not take the line of another call', () => {
-  expect(failureLine({ ...failure, call: '1' }, results, now)).toBeNull();
+  expect(findFailureLogLine({ ...failure, call: '1' }, results, now)).toBeNull();
 });

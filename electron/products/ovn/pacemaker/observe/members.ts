@@ -1,5 +1,5 @@
 import { compareNames } from '../../../../../shared/text/name-order.ts';
-import type { Fact } from '../../../../../shared/model/entity.ts';
+import type { EntityFact } from '../../../../../shared/model/entity.ts';
 import type { MemberView } from '../../../../../shared/model/member-view.ts';
 import type { Observed } from '../../../../../shared/model/observed.ts';
 import type { CrmMon } from './crm-mon.ts';
@@ -9,7 +9,7 @@ import type { CrmMon } from './crm-mon.ts';
  * status.
  * @param getAddress returns the address of a node's Corosync, or `''` if it is unknown
  */
-export function readMembers(
+export function buildPacemakerMembers(
   mon: CrmMon,
   observed: Observed,
   getAddress: (node: string) => string,
@@ -22,7 +22,7 @@ export function readMembers(
       role: node.isDc || mon.dc === node.name ? 'DC' : 'member',
       status: node.status,
       facts: [
-        ...Object.entries(node.attributes).map(([label, value]): Fact => ({ label, value })),
+        ...Object.entries(node.attributes).map(([label, value]): EntityFact => ({ label, value })),
         ...(formatFailCounts(mon, node.name) === ''
           ? []
           : [{ label: 'Fail count', value: formatFailCounts(mon, node.name) }]),

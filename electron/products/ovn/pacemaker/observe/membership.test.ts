@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import { membershipView, type MembershipFacts } from './membership.ts';
-import { healthy, isolated, opinionOf } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
+import { buildCorosyncView, type MembershipFacts } from './membership.ts';
+import {
+  readHealthyCrmMon,
+  buildIsolatedOpinion,
+  buildPacemakerOpinion,
+} from '../../../../../test/fakes/products/pacemaker-opinions.ts';
 
 const facts = (node: string, change: Partial<MembershipFacts> = {}): MembershipFacts => ({
   node,
@@ -10,13 +14,13 @@ const facts = (node: string, change: Partial<MembershipFacts> = {}): MembershipF
   answers: true,
   asking: false,
   lastAnswerAt: 1,
-  opinion: opinionOf(node),
+  opinion: buildPacemakerOpinion(node),
   ...change,
 });
 const three = (changed: Readonly<Record<string, Partial<MembershipFacts>>> = {}) =>
   ['p1', 'p2', 'p3'].map((node) => facts(node, changed[node]));
 const brief = (all: readonly MembershipFacts[]) =>
-  membershipView(all, null).replicas.map(({ node, kind, role, status, answers }) => [
+  buildCorosyncView(all, null).replicas.map(({ node, kind, role, status, answers }) => [
     node,
     kind,
     role,
@@ -39,14 +43,14 @@ const none = {
 
 describe('the membership', () => {
   it('has one vote for each node, and shows the DC as leader', () => {
-    const view = membershipView(three(), null);
+    const view = buildCorosyncView(three(), null);
     expect(brief(three())).toEqual([
       ['p1', 'voter', 'member', 'Quorate', true],
       ['p2', 'leader', 'DC', 'Quorate', true],
       ['p3', 'voter', 'member', 'Quorate', true],
     ]);
     expect(view.needed).toBe(2);
-    expect(quorumOf(view)).toMatchObject({ state: 'quorum', voters: 3, needed: 2, canLose: 1, leader: 'p2' });
+    expect(getQuorum(view)).toMatchObject({ state: 'quorum', voters: 3, needed: 2, canLose: 1, leader: 'p2' });
     expect(view.replicas[0]?.connections).toEqual(['->2', '->3']);
     expect(view.replicas[0]?.servers.map(({ node }) => node)).toEqual(['p1', 'p2', 'p3']);
   });
@@ -54,7 +58,7 @@ describe('the membership', () => {
   it('shows which node has no configuration although others list it', () => {
     const configured = ['p1', 'p2', 'p3'].map((name, index) => ({ id: `${index + 1}`, name }));
     const half = three({ p1: { opinion: { ...none, configured } }, p2: { opinion: none }, p3: { opinion: none } });
-    const { replicas } = membershipView(half, null);
+    const { replicas } = buildCorosyncView(half, null);
     expect(replicas.map(({ servers }) => servers.length)).toEqual([3, 0, 0]);
     expect(replicas.every(({ answers }) => !answers)).toBe(true);
   });
@@ -62,23 +66,23 @@ describe('the membership', () => {
   it('counts a killed and a paused node as missing', () => {
     const all = three({ p3: { state: 'stopped', answers: false }, p1: { state: 'paused', answers: false } });
     expect(brief(all).map(([, kind]) => kind)).toEqual(['frozen', 'leader', 'gone']);
-    expect(quorumOf(membershipView(all, null))).toMatchObject({ state: 'lost', voters: 3, answering: 1 });
+    expect(getQuorum(buildCorosyncView(all, null))).toMatchObject({ state: 'lost', voters: 3, answering: 1 });
   });
 
   it('shows a disconnected node as its own Corosync sees it, but counts only the other side', () => {
-    const view = membershipView(three({ p1: { cut: true, opinion: isolated('p1') } }), null);
+    const view = buildCorosyncView(three({ p1: { cut: true, opinion: buildIsolatedOpinion('p1') } }), null);
     expect(view.replicas[0]).toMatchObject({
       role: 'DC',
       status: 'not quorate: Activity blocked',
       connected: false,
       cut: true,
     });
-    expect(quorumOf(view)).toMatchObject({ state: 'quorum', answering: 2, canLose: 0, leader: 'p2' });
+    expect(getQuorum(view)).toMatchObject({ state: 'quorum', answering: 2, canLose: 0, leader: 'p2' });
   });
 
   it('needs as many votes as Corosync says: one of two with two_node', () => {
     const pair = ['p1', 'p2'].map((node) => {
-      const own = opinionOf(node);
+      const own = buildPacemakerOpinion(node);
       const corosync = own.corosync === null ? null : { ...own.corosync, needed: 1, flags: ['2Node', 'Quorate'] };
       const links =
         own.links === null
@@ -86,13 +90,13 @@ describe('the membership', () => {
           : { ...own.links, links: own.links.links.map((link) => ({ ...link, nodes: link.nodes.slice(0, 2) })) };
       return facts(node, { opinion: { ...own, corosync, links } });
     });
-    expect(quorumOf(membershipView(pair, null))).toMatchObject({ voters: 2, needed: 1, canLose: 1 });
+    expect(getQuorum(buildCorosyncView(pair, null))).toMatchObject({ voters: 2, needed: 1, canLose: 1 });
   });
 
   it('says under which policies databases keep running without a quorum', () => {
     const under = (noQuorumPolicy: string) => {
-      const opinion = opinionOf('p1', { pacemaker: { ...healthy(), noQuorumPolicy } });
-      return membershipView(three({ p1: { opinion } }), null).withoutQuorum;
+      const opinion = buildPacemakerOpinion('p1', { pacemaker: { ...readHealthyCrmMon(), noQuorumPolicy } });
+      return buildCorosyncView(three({ p1: { opinion } }), null).withoutQuorum;
     };
     expect(['stop', 'demote', 'freeze', 'ignore'].map(under)).toEqual([undefined, undefined, 'freezes', 'continues']);
   });
@@ -105,45 +109,47 @@ describe('the membership', () => {
     ]);
     const stopped = three({ p3: { opinion: none } });
     expect(brief(stopped)[2]).toEqual(['p3', 'stopped', null, null, false]);
-    expect(quorumOf(membershipView(stopped, null))).toMatchObject({ voters: 3, answering: 2 });
+    expect(getQuorum(buildCorosyncView(stopped, null))).toMatchObject({ voters: 3, answering: 2 });
   });
 
   it('is unknown, not in an election, while Pacemaker runs but responds on no node', () => {
-    const silent = (node: string) => ({ opinion: opinionOf(node, { pacemaker: null, silent: ['pacemaker'] }) });
-    const none = membershipView(three({ p1: silent('p1'), p2: silent('p2'), p3: silent('p3') }), null);
-    expect(quorumOf(none)).toMatchObject({ state: 'unknown', leader: null, asking: true });
+    const silent = (node: string) => ({
+      opinion: buildPacemakerOpinion(node, { pacemaker: null, silent: ['pacemaker'] }),
+    });
+    const none = buildCorosyncView(three({ p1: silent('p1'), p2: silent('p2'), p3: silent('p3') }), null);
+    expect(getQuorum(none)).toMatchObject({ state: 'unknown', leader: null, asking: true });
     // The last answer of a node that was stopped since then does not count as a pending question.
     const stopped = { ...silent('p1'), state: 'stopped' as const, answers: false };
     const ended = three({ p1: stopped, p2: silent('p2'), p3: silent('p3') });
-    expect(membershipView(ended, null).replicas[0]?.asking).toBeUndefined();
+    expect(buildCorosyncView(ended, null).replicas[0]?.asking).toBeUndefined();
     // One node that responds is enough to know the DC. The others are present according to Corosync.
-    const one = membershipView(three({ p1: silent('p1'), p3: silent('p3') }), null);
-    expect(quorumOf(one)).toMatchObject({ state: 'quorum', answering: 3, leader: 'p2', asking: false });
+    const one = buildCorosyncView(three({ p1: silent('p1'), p3: silent('p3') }), null);
+    expect(getQuorum(one)).toMatchObject({ state: 'quorum', answering: 3, leader: 'p2', asking: false });
   });
 
   it('is not lost while nodes respond late but are present according to a Corosync with quorum', () => {
     const late = { answers: false, lastAnswerAt: 5 };
-    const view = membershipView(three({ p2: late, p3: late }), null);
-    expect(quorumOf(view)).toMatchObject({ state: 'unknown', asking: true });
+    const view = buildCorosyncView(three({ p2: late, p3: late }), null);
+    expect(getQuorum(view)).toMatchObject({ state: 'unknown', asking: true });
     // Its own Corosync says that it is alone.
-    const lost = membershipView(three({ p1: { opinion: isolated('p1') }, p2: late, p3: late }), null);
-    expect(quorumOf(lost)).toMatchObject({ state: 'lost', answering: 1, asking: false });
+    const lost = buildCorosyncView(three({ p1: { opinion: buildIsolatedOpinion('p1') }, p2: late, p3: late }), null);
+    expect(getQuorum(lost)).toMatchObject({ state: 'lost', answering: 1, asking: false });
     // Nodes that have stopped according to the engine are not late.
     const ended = { ...late, state: 'stopped' as const };
-    expect(quorumOf(membershipView(three({ p2: ended, p3: ended }), null)).state).toBe('lost');
+    expect(getQuorum(buildCorosyncView(three({ p2: ended, p3: ended }), null)).state).toBe('lost');
   });
 
   it('is read from corosync.conf while Corosync is stopped on every node', () => {
-    const halted = { ...none, configured: opinionOf('p1').configured };
+    const halted = { ...none, configured: buildPacemakerOpinion('p1').configured };
     const all = ['p1', 'p2', 'p3'].map((node) => facts(node, { opinion: node === 'p3' ? none : halted }));
     expect(brief(all).map(([, kind]) => kind)).toEqual(['stopped', 'stopped', 'stopped']);
-    const view = membershipView(all, null);
+    const view = buildCorosyncView(all, null);
     expect(view.replicas[0]?.servers).toEqual([1, 2, 3].map((k) => ({ id: `${k}`, address: `p${k}`, node: `p${k}` })));
-    expect(quorumOf(view)).toMatchObject({ state: 'unknown', leader: null });
+    expect(getQuorum(view)).toMatchObject({ state: 'unknown', leader: null });
     // A running Corosync counts more than the configuration of a node that was stopped before the others changed
     // theirs.
     const four = [...halted.configured, { id: '4', name: 'p4' }];
     const later = three({ p3: { opinion: { ...none, configured: four } } });
-    expect(membershipView(later, null).replicas[0]?.servers.map(({ id }) => id)).toEqual(['1', '2', '3']);
+    expect(buildCorosyncView(later, null).replicas[0]?.servers.map(({ id }) => id)).toEqual(['1', '2', '3']);
   });
 });

@@ -1,5 +1,5 @@
 import {
-  replicaWith,
+  createReplica,
   type DatabaseView,
   type KnownServer,
   type Replica,
@@ -7,11 +7,11 @@ import {
 } from '../../../../../shared/model/database.ts';
 import type { NodeState } from '../../../../../shared/model/node.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
-import type { Opinion } from './opinion.ts';
+import type { NodeClusterView } from './node-cluster-view.ts';
 import { corosync } from '../../traits.ts';
 
 /** Declares Corosync's membership as a database of the lab, so that screens can show its votes and quorum. */
-export const membership = {
+export const corosyncMembership = {
   id: 'corosync',
   title: 'Corosync membership',
   short: 'Corosync',
@@ -30,7 +30,7 @@ export interface MembershipFacts {
   readonly asking: boolean;
   readonly lastAnswerAt: Millis | null;
   /** The node's own view of the cluster. While it does not respond, this is the last known one. */
-  readonly opinion: Opinion | null;
+  readonly opinion: NodeClusterView | null;
 }
 
 /**
@@ -38,7 +38,7 @@ export interface MembershipFacts {
  * leader. The node shown as leader is Pacemaker's designated controller (DC), if the node itself reports that it is the
  * DC.
  */
-export function membershipView(nodeFacts: readonly MembershipFacts[], leaderlessSince: Millis | null): DatabaseView {
+export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderlessSince: Millis | null): DatabaseView {
   const servers = listKnownServers(nodeFacts);
   // Corosync's own number of needed votes is used, because with `two_node` one of two is enough (votequorum(5)).
   const responding = nodeFacts.filter(({ answers, opinion }) => answers && opinion?.corosync != null);
@@ -62,7 +62,7 @@ export function membershipView(nodeFacts: readonly MembershipFacts[], leaderless
     return isLate ? { ...replica, observedAt: null, asking: true } : replica;
   });
   return {
-    ...membership,
+    ...corosyncMembership,
     electionTimer: null,
     ...(needed === undefined ? {} : { needed }),
     ...withoutQuorum(best?.opinion?.pacemaker?.noQuorumPolicy),
@@ -114,7 +114,7 @@ function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): 
   const dc = opinion?.pacemaker?.dc ?? null;
   const ownServer = corosync === null ? undefined : servers.find(({ id }) => id === corosync.nodeId);
   const leads = corosync === null ? null : dc === node;
-  return replicaWith({
+  return createReplica({
     node,
     kind: getKind(facts, leads === true, isConfigured),
     role: corosync === null ? null : leads === true ? 'DC' : 'member',

@@ -1,5 +1,5 @@
-import type { Instance } from './crm-mon.ts';
-import type { Opinion } from './opinion.ts';
+import type { ResourceInstance } from './crm-mon.ts';
+import type { NodeClusterView } from './node-cluster-view.ts';
 
 /** What one node has reported about the Pacemaker cluster. */
 export interface NodeReport {
@@ -8,7 +8,7 @@ export interface NodeReport {
   readonly answers: boolean;
   /** Whether the engine has disconnected it from the others. */
   readonly cut: boolean;
-  readonly opinion: Opinion | null;
+  readonly opinion: NodeClusterView | null;
 }
 
 /** The role of a resource on a node, and which node reported it. */
@@ -26,7 +26,7 @@ export interface ReportedRole {
  * partition with a quorum, then one that is connected, then the designated controller (DC). Returns null if Pacemaker
  * responds on no node.
  */
-export function bestReport<T extends NodeReport>(reports: readonly T[]): T | null {
+export function chooseBestReport<T extends NodeReport>(reports: readonly T[]): T | null {
   const rank = ({ node, cut, opinion }: T) =>
     (opinion?.pacemaker?.quorate === true ? 0 : 4) + (cut ? 2 : 0) + (opinion?.pacemaker?.dc === node ? 0 : 1);
   const usable = reports.filter(({ answers, opinion }) => answers && opinion?.pacemaker != null);
@@ -37,8 +37,8 @@ export function bestReport<T extends NodeReport>(reports: readonly T[]): T | nul
  * Lists the nodes on which Pacemaker runs but does not respond. If it responds on any node, that is enough to know the
  * cluster, and only the DC is considered.
  */
-export function silentNodes(reports: readonly NodeReport[]): readonly string[] {
-  const best = bestReport(reports);
+export function listUnresponsivePacemakers(reports: readonly NodeReport[]): readonly string[] {
+  const best = chooseBestReport(reports);
   return reports
     .filter(({ node }) => best === null || best.opinion?.pacemaker?.dc === node)
     .filter(({ answers, opinion }) => answers && opinion?.silent.includes('pacemaker') === true)
@@ -49,8 +49,8 @@ export function silentNodes(reports: readonly NodeReport[]): readonly string[] {
  * Lists where each resource runs. Every responding node is the source for its own resources, because after a network
  * failure both sides can have a promoted server. The best report is the source for all other nodes.
  */
-export function reportedRoles(reports: readonly NodeReport[]): readonly ReportedRole[] {
-  const best = bestReport(reports);
+export function listReportedRoles(reports: readonly NodeReport[]): readonly ReportedRole[] {
+  const best = chooseBestReport(reports);
   return reports.flatMap((report) => {
     const by = report.answers && report.opinion?.pacemaker != null ? report : best;
     const instances = by?.opinion?.pacemaker?.instances ?? [];
@@ -61,8 +61,10 @@ export function reportedRoles(reports: readonly NodeReport[]): readonly Reported
 }
 
 /** Groups instances by the id of their resource. */
-export function byResource(instances: readonly Instance[]): ReadonlyMap<string, readonly Instance[]> {
-  const groups = new Map<string, readonly Instance[]>();
+export function groupInstancesByResource(
+  instances: readonly ResourceInstance[],
+): ReadonlyMap<string, readonly ResourceInstance[]> {
+  const groups = new Map<string, readonly ResourceInstance[]>();
   for (const instance of instances) groups.set(instance.id, [...(groups.get(instance.id) ?? []), instance]);
   return groups;
 }

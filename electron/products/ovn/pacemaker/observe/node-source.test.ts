@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
-import { NodeSource } from './node-source.ts';
-import { recorded } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
+import { PacemakerNodeSource } from './node-source.ts';
+import { readPacemakerFixture } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
 
 /** `cluster-state` of a node, with fake timers. Each answer arrives `answerIn` ms after its question. */
 class FakeNode {
@@ -51,9 +51,9 @@ const part = (name: string, text: string) => `=== ${name}\n${text}=== end 0\n`;
 
 let node: FakeNode;
 let members = 0;
-let source: NodeSource;
+let source: PacemakerNodeSource;
 const open = () =>
-  (source = new NodeSource({
+  (source = new PacemakerNodeSource({
     sockets: node.sockets,
     node: 'node-1',
     now: () => Date.now(),
@@ -139,7 +139,7 @@ it('asks a node with an older image every second, and when it is resumed', async
 });
 
 it('asks for the reasons at first and then only on request, and never shows outdated ones', async () => {
-  const mon = recorded('crm-mon.xml');
+  const mon = readPacemakerFixture('crm-mon.xml');
   node.report = part('crm_mon', mon);
   open();
   await vi.advanceTimersByTimeAsync(1000);
@@ -149,7 +149,7 @@ it('asks for the reasons at first and then only on request, and never shows outd
   node.says('changed');
   await vi.advanceTimersByTimeAsync(1000);
   expect([node.asked(), source.reasons]).toEqual([['state'], null]);
-  source.explain(true);
+  source.setRequestsReasons(true);
   await vi.advanceTimersByTimeAsync(1000);
   expect(node.asked()).toEqual(['state', 'why']);
   expect(source.reasons).not.toBeNull();
@@ -157,11 +157,11 @@ it('asks for the reasons at first and then only on request, and never shows outd
 });
 
 it('shows an answer without its reasons if they take long or never arrive', async () => {
-  const mon = recorded('crm-mon.xml');
+  const mon = readPacemakerFixture('crm-mon.xml');
   const role = () => source.opinion?.pacemaker?.instances.map((one) => one.role).includes('Promoted');
   node.report = part('crm_mon', mon);
   open();
-  source.explain(true);
+  source.setRequestsReasons(true);
   await vi.advanceTimersByTimeAsync(1000);
   expect([source.answers, role()]).toEqual([true, true]);
   node.report = part('crm_mon', mon.replace('role="Promoted"', 'role="Unpromoted"'));
@@ -188,7 +188,7 @@ it('shows an answer without its reasons if they take long or never arrive', asyn
 
 it('asks every second if the node or its Pacemaker does not respond, and counts as late up to a limit', async () => {
   const answer = node.report;
-  node.report = part('corosync-quorumtool', recorded('quorumtool.txt')) + '=== crm_mon\n=== end 124\n';
+  node.report = part('corosync-quorumtool', readPacemakerFixture('quorumtool.txt')) + '=== crm_mon\n=== end 124\n';
   open();
   await vi.advanceTimersByTimeAsync(1500);
   expect([source.answers, source.asking, source.late]).toEqual([true, false, true]);
@@ -207,7 +207,7 @@ it('asks every second if the node or its Pacemaker does not respond, and counts 
 });
 
 it('waits for the reasons of the first answer up to their time limit', async () => {
-  node.report = part('crm_mon', recorded('crm-mon.xml'));
+  node.report = part('crm_mon', readPacemakerFixture('crm-mon.xml'));
   node.whyIn = Infinity;
   open();
   await vi.advanceTimersByTimeAsync(1000);
@@ -217,7 +217,7 @@ it('waits for the reasons of the first answer up to their time limit', async () 
 });
 
 it('reports a changed membership, so that the others are asked too', async () => {
-  const mon = recorded('crm-mon.xml');
+  const mon = readPacemakerFixture('crm-mon.xml');
   node.report = part('crm_mon', mon);
   open();
   await vi.advanceTimersByTimeAsync(1000);

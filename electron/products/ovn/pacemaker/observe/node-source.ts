@@ -1,10 +1,15 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import { askSocket } from '../../../../engines/nodes/ask-socket.ts';
+import { querySocket } from '../../../../engines/nodes/query-socket.ts';
 import type { NodeSocket } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
-import { readOpinion, readReasons, type Opinion, type Reasons } from './opinion.ts';
+import {
+  parseNodeClusterView,
+  parsePlacementInputs,
+  type NodeClusterView,
+  type PlacementInputs,
+} from './node-cluster-view.ts';
 
 /**
  * The intervals and timeouts for polling a node. Each poll costs the node 45 ms of processor time, half of it for
@@ -51,9 +56,9 @@ const socket = '/run/cluster-state.sock';
  * each change, the node with the best report is also queried for the reasons, i.e. the configuration and scores that
  * explain where resources run.
  */
-export class NodeSource extends PolledSource {
-  #opinion: Opinion | null = null;
-  #reasons: Reasons | null = null;
+export class PacemakerNodeSource extends PolledSource {
+  #opinion: NodeClusterView | null = null;
+  #reasons: PlacementInputs | null = null;
   /** The last response, without its timestamps. */
   #response = '';
   /** The response that the reasons belong to. */
@@ -84,12 +89,12 @@ export class NodeSource extends PolledSource {
   }
 
   /** The node's view of the cluster in its last response. It is kept while the node does not respond. */
-  get opinion(): Opinion | null {
+  get opinion(): NodeClusterView | null {
     return this.#opinion;
   }
 
   /** The reasons for the current view, or null while they are not known. */
-  get reasons(): Reasons | null {
+  get reasons(): PlacementInputs | null {
     return this.#explainedResponse === this.#response ? this.#reasons : null;
   }
 
@@ -111,13 +116,14 @@ export class NodeSource extends PolledSource {
   }
 
   /** Sets whether the reasons are requested after each change. */
-  explain(isEnabled: boolean): void {
+  setRequestsReasons(isEnabled: boolean): void {
     this.#requestsReasons = isEnabled;
-    if (isEnabled && this.#opinion?.pacemaker != null && this.#explainedResponse !== this.#response) this.news();
+    if (isEnabled && this.#opinion?.pacemaker != null && this.#explainedResponse !== this.#response)
+      this.notifyChange();
   }
 
   /** Notes that something may have changed, and polls as soon as that does not put too much load on the node. */
-  news(): void {
+  notifyChange(): void {
     this.#mayHaveChanged = true;
     this.pollLater();
   }
@@ -127,42 +133,42 @@ export class NodeSource extends PolledSource {
     this.#watch?.close();
   }
 
-  protected async ask(): Promise<void> {
+  protected async pollOnce(): Promise<void> {
     this.#mayHaveChanged = false;
     this.#polledAt = performance.now();
     if (this.#watch === null && !this.#cannotWatch) this.#openWatch();
     try {
       const report = await this.#request('state', timingMs.response);
       const response = withoutTimes(report);
-      const opinion = response === this.#response ? this.#opinion : readOpinion(report);
+      const opinion = response === this.#response ? this.#opinion : parseNodeClusterView(report);
       const explains = this.#requestsReasons || this.#opinion === null;
       if (explains && opinion?.pacemaker != null && this.#explainedResponse !== response) {
         // The response and its reasons are shown together, unless crm_simulate takes long.
         const stop = nodeTimers.after(timingMs.reasons, () => {
           this.#acceptResponse(response, opinion);
-          this.heard();
+          this.recordResponse();
           if (this.open) this.options.onChange();
         });
         await this.#readReasons(response).finally(stop);
       }
       this.#acceptResponse(response, opinion);
-      this.heard();
+      this.recordResponse();
       this.#noteLate(opinion !== null && opinion.silent.length > 0);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.#cannotWatch = false;
-      this.silent();
+      this.recordNoResponse();
       this.#noteLate(true);
     } finally {
       this.#lastPollMs = performance.now() - this.#polledAt;
     }
   }
 
-  protected asked(): void {
+  protected afterPoll(): void {
     this.options.onChange();
   }
 
-  protected pause(): number {
+  protected getPollIntervalMs(): number {
     return Math.max(
       0,
       (this.#mayHaveChanged ? this.#getEarliestPollTime() : this.#getRegularPollTime()) - performance.now(),
@@ -186,7 +192,7 @@ export class NodeSource extends PolledSource {
     this.#lateSince = late ? (this.#lateSince ?? this.#polledAt) : null;
   }
 
-  #acceptResponse(response: string, opinion: Opinion | null): void {
+  #acceptResponse(response: string, opinion: NodeClusterView | null): void {
     if (response === this.#response || opinion === null) return;
     const before = this.#opinion;
     [this.#opinion, this.#response] = [opinion, response];
@@ -201,7 +207,7 @@ export class NodeSource extends PolledSource {
   /** Requests the reasons. They stay unknown if they do not arrive in time. */
   async #readReasons(response: string): Promise<void> {
     try {
-      this.#reasons = readReasons(await this.#request('why', timingMs.why));
+      this.#reasons = parsePlacementInputs(await this.#request('why', timingMs.why));
       this.#explainedResponse = response;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -216,9 +222,9 @@ export class NodeSource extends PolledSource {
       this.#watchedAt = performance.now();
       this.#isWatching = true;
       // The first line, `watching`, counts as a change, because earlier changes were not reported.
-      if (/changed|watching/.test(text)) this.news();
-      else if (this.answers && !this.underWay) {
-        this.heard();
+      if (/changed|watching/.test(text)) this.notifyChange();
+      else if (this.answers && !this.isPollInProgress) {
+        this.recordResponse();
         this.pollLater();
         this.options.onConfirm();
       }
@@ -235,7 +241,7 @@ export class NodeSource extends PolledSource {
   /** Sends a request to `cluster-state`. @throws LabError 'source/silent' */
   #request(line: 'state' | 'why', timeoutMs: number): Promise<string> {
     const { sockets, node } = this.options;
-    return askSocket(sockets, { node, socket, line, timeout: timeoutMs });
+    return querySocket(sockets, { node, socket, line, timeout: timeoutMs });
   }
 }
 
@@ -245,6 +251,6 @@ function withoutTimes(report: string): string {
 }
 
 /** Returns a fingerprint of the membership, as this node sees it. */
-function getMembershipKey({ corosync, links, pacemaker }: Opinion): string {
+function getMembershipKey({ corosync, links, pacemaker }: NodeClusterView): string {
   return JSON.stringify([corosync, links, pacemaker?.dc, pacemaker?.nodes]);
 }

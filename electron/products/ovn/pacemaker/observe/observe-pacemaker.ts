@@ -1,31 +1,31 @@
-import type { DatabaseView, Outage } from '../../../../../shared/model/database.ts';
+import type { DatabaseView, DatabaseOutage } from '../../../../../shared/model/database.ts';
 import type { EntityView } from '../../../../../shared/model/entity.ts';
 import type { MemberView } from '../../../../../shared/model/member-view.ts';
 import type { Observed } from '../../../../../shared/model/observed.ts';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import { holdersOf } from '../../../../../shared/model/holders.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
-import type { FoundNode } from '../../../../engines/found.ts';
-import { detachedAddresses } from '../../../../engines/nodes/addresses.ts';
-import type { Lasts } from '../../../../core/observers/lasting.ts';
-import { Leaderless } from '../../../../core/observers/leaderless.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
+import { listEntityHolders } from '../../../../../shared/model/holders.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import type { FoundNode } from '../../../../engines/found-resources.ts';
+import { listDetachedAddresses } from '../../../../engines/nodes/addresses.ts';
+import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
+import { LeaderlessTimer } from '../../../../core/observers/leaderless.ts';
 import type { NodeSources } from '../../../../core/observers/node-sources.ts';
-import type { ObservedLab, OpenWatch, Watch } from '../../../../core/observers/observed-lab.ts';
+import type { ObservedLab, OpenWatch, ProductWatch } from '../../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
-import { observedBy } from '../../../../core/observers/poll-nodes.ts';
-import { virtualIp } from '../commands.ts';
-import { Forecaster } from '../failover/forecaster.ts';
-import { withPredictions } from '../failover/predictions.ts';
-import { withAbsent } from './absent.ts';
-import { addressesIn, type Cib } from './cib.ts';
-import { readEntities } from './entities.ts';
+import { toObserved } from '../../../../core/observers/poll-nodes.ts';
+import { virtualIpResource } from '../commands.ts';
+import { FailoverForecaster } from '../failover/forecaster.ts';
+import { addFailoverPredictions } from '../failover/predictions.ts';
+import { markOfflineReplicas } from './offline-replicas.ts';
+import { listAddressResources, type Cib } from './cib.ts';
+import { buildPacemakerEntities } from './entities.ts';
 import { FailureLines } from './failure-lines.ts';
-import { membershipView } from './membership.ts';
-import { readMembers } from './members.ts';
-import { bestReport, type NodeReport } from './node-reports.ts';
-import { NodeSource } from './node-source.ts';
-import { ownRoles } from './own-roles.ts';
-import { pacemakerWarnings } from './warnings.ts';
+import { buildCorosyncView } from './membership.ts';
+import { buildPacemakerMembers } from './members.ts';
+import { chooseBestReport, type NodeReport } from './node-reports.ts';
+import { PacemakerNodeSource } from './node-source.ts';
+import { listSelfReportedRoles } from './self-reported-roles.ts';
+import { listPacemakerWarnings } from './warnings.ts';
 
 export interface PacemakerSources {
   /** The Pacemaker resource that manages the databases, e.g. `ovndb_servers`. */
@@ -35,16 +35,16 @@ export interface PacemakerSources {
 }
 
 /** Observes a lab with Pacemaker: Corosync and Pacemaker on each node, and the databases that they manage. */
-export function watchPacemaker(lab: ObservedLab, sources: PacemakerSources): Watch {
+export function watchPacemaker(lab: ObservedLab, sources: PacemakerSources): ProductWatch {
   return new PacemakerWatch(lab, sources);
 }
 
-class PacemakerWatch implements Watch {
-  readonly #sources: NodeSources<NodeSource>;
+class PacemakerWatch implements ProductWatch {
+  readonly #sources: NodeSources<PacemakerNodeSource>;
   readonly #managed: () => Observations;
-  readonly #forecaster: Forecaster;
+  readonly #forecaster: FailoverForecaster;
   readonly #failureLines: FailureLines;
-  readonly #leaderless = new Leaderless();
+  readonly #leaderless = new LeaderlessTimer();
   #lastCib: Cib | null = null;
 
   constructor(
@@ -52,33 +52,34 @@ class PacemakerWatch implements Watch {
     private readonly sources: PacemakerSources,
   ) {
     this.#sources = lab.sources((options) => {
-      const onMembers = () => this.#sources.all.forEach((source) => source.node !== options.node && source.news());
-      return new NodeSource({ ...options, onMembers, onConfirm: lab.confirmed });
+      const onMembers = () =>
+        this.#sources.all.forEach((source) => source.node !== options.node && source.notifyChange());
+      return new PacemakerNodeSource({ ...options, onMembers, onConfirm: lab.confirmed });
     });
     this.#managed = lab.nest(sources.managed);
-    this.#forecaster = lab.add(new Forecaster(lab, sources.resource));
+    this.#forecaster = lab.add(new FailoverForecaster(lab, sources.resource));
     this.#failureLines = lab.add(new FailureLines(lab));
   }
 
   react(): void {
-    const { state, leader } = quorumOf(this.#buildMembership());
+    const { state, leader } = getQuorum(this.#buildMembership());
     // If no node responds, it is unknown whether there is a designated controller (DC).
-    if (state !== 'unknown') this.#leaderless.see(leader !== null, this.lab.now());
-    const best = bestReport(this.#collectReports());
+    if (state !== 'unknown') this.#leaderless.record(leader !== null, this.lab.now());
+    const best = chooseBestReport(this.#collectReports());
     const mon = best?.opinion?.pacemaker;
     const exists = mon?.instances.some(({ id }) => id === this.sources.resource) === true;
     // The forecast waits for the DC instead of using a node that only responds sooner, because the DC has the cached
     // results of earlier simulations.
     const awaitsDc = this.#sources.of(mon?.dc ?? '')?.asking === true && mon?.dc !== best?.node;
-    this.#forecaster.see(best !== null && exists && !awaitsDc ? { node: best.node, mon } : null);
-    if (mon != null) this.#failureLines.see(mon.failures);
+    this.#forecaster.setState(best !== null && exists && !awaitsDc ? { node: best.node, mon } : null);
+    if (mon != null) this.#failureLines.setFailures(mon.failures);
   }
 
-  current(lasts: Lasts): Observations {
+  current(lasts: HasPersisted): Observations {
     const managed = this.#managed();
     const reports = this.#collectReports();
-    const best = bestReport(reports);
-    for (const source of this.#sources.all) source.explain(source.node === best?.node);
+    const best = chooseBestReport(reports);
+    for (const source of this.#sources.all) source.setRequestsReasons(source.node === best?.node);
     const source = best === null ? undefined : this.#sources.of(best.node);
     const observed: Observed = {
       source: best === null ? 'crm_mon' : `crm_mon on ${best.node}`,
@@ -87,17 +88,21 @@ class PacemakerWatch implements Watch {
     };
     const reasons = source?.reasons ?? null;
     this.#lastCib = reasons?.cib ?? this.#lastCib;
-    const entities = readEntities(reports, reasons, this.#lastCib);
+    const entities = buildPacemakerEntities(reports, reasons, this.#lastCib);
     const mon = best?.opinion?.pacemaker ?? null;
     const members: readonly MemberView[] =
-      mon === null ? [] : readMembers(mon, observed, (node) => this.#address(node));
-    const corosync = withAbsent(this.#buildMembership(), reports);
-    const names = this.#lastCib === null ? [virtualIp] : addressesIn(this.#lastCib, this.sources.resource);
+      mon === null ? [] : buildPacemakerMembers(mon, observed, (node) => this.#address(node));
+    const corosync = markOfflineReplicas(this.#buildMembership(), reports);
+    const names =
+      this.#lastCib === null ? [virtualIpResource] : listAddressResources(this.#lastCib, this.sources.resource);
     const addresses = entities.filter(({ name }) => names.includes(name));
     const outlook = mon === null ? { forecast: null, failure: null } : this.#forecaster;
     const databases = managed.databases.map((database): DatabaseView => {
-      const outage = mon === null ? null : addressOutage(database, addresses);
-      return { ...withAbsent(withPredictions(database, outlook), reports), ...(outage === null ? {} : { outage }) };
+      const outage = mon === null ? null : diagnoseAddressOutage(database, addresses);
+      return {
+        ...markOfflineReplicas(addFailoverPredictions(database, outlook), reports),
+        ...(outage === null ? {} : { outage }),
+      };
     });
     return {
       ...managed,
@@ -122,17 +127,17 @@ class PacemakerWatch implements Watch {
           .filter((node) => managed.services.get(node)?.includes('chassis') !== true),
       ),
       warnings: [
-        ...pacemakerWarnings(
+        ...listPacemakerWarnings(
           {
             corosync,
             databases,
             reports,
             reasons,
             outlook,
-            lineOf: this.#failureLines.of,
+            findLogLine: this.#failureLines.of,
             addresses,
             entities,
-            roles: ownRoles(databases),
+            roles: listSelfReportedRoles(databases),
             resource: this.sources.resource,
             running: this.lab.nodes.all
               .filter(({ node }) => this.#sources.of(node)?.answers === true)
@@ -151,7 +156,7 @@ class PacemakerWatch implements Watch {
       return {
         node: node.node,
         answers: node.state === 'running' && source?.answers === true,
-        cut: detachedAddresses(node).length > 0,
+        cut: listDetachedAddresses(node).length > 0,
         opinion: source?.opinion ?? null,
       };
     });
@@ -159,7 +164,7 @@ class PacemakerWatch implements Watch {
 
   #buildMembership(): DatabaseView {
     const reports = this.#collectReports();
-    return membershipView(
+    return buildCorosyncView(
       this.lab.nodes.all.map((node, index) => ({
         node: node.node,
         state: node.state,
@@ -189,7 +194,7 @@ class PacemakerWatch implements Watch {
   #observeNode(node: FoundNode, managed: Observed | undefined): Observed {
     const source = this.#sources.of(node.node);
     const lastResponseAt = Math.max(source?.lastAnswerAt ?? 0, managed?.observedAt ?? 0);
-    return observedBy('cluster-state', {
+    return toObserved('cluster-state', {
       lastAnswerAt: lastResponseAt === 0 ? null : lastResponseAt,
       answers: (node.state === 'running' && source?.answers === true) || managed?.answers === true,
       asking: lastResponseAt === 0 && this.#sources.asking(node.node),
@@ -202,7 +207,7 @@ class PacemakerWatch implements Watch {
  * network counts.
  */
 function isCut(node: FoundNode, link: string | undefined): boolean {
-  const detached = detachedAddresses(node);
+  const detached = listDetachedAddresses(node);
   return link === undefined ? detached.length > 0 : detached.includes(link);
 }
 
@@ -211,13 +216,13 @@ function isCut(node: FoundNode, link: string | undefined): boolean {
  * on the active node. Returns null if it is.
  * @param addresses the resources with that address; empty if they are not known
  */
-export function addressOutage(database: DatabaseView, addresses: readonly EntityView[]): Outage | null {
-  const { leader } = quorumOf(database);
+export function diagnoseAddressOutage(database: DatabaseView, addresses: readonly EntityView[]): DatabaseOutage | null {
+  const { leader } = getQuorum(database);
   if (leader === null) return null;
   for (const entity of addresses) {
-    const holders = holdersOf(entity);
+    const holders = listEntityHolders(entity);
     if (holders.includes(leader)) continue;
-    const where = holders.length === 0 ? 'is on no node' : `is on ${listed(holders)}, but ${leader} is active`;
+    const where = holders.length === 0 ? 'is on no node' : `is on ${formatList(holders)}, but ${leader} is active`;
     return { why: `${entity.name} ${where}` };
   }
   return null;

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { readCib } from './cib.ts';
-import { readCfgtool, readConfiguredNodes, readQuorumtool } from './corosync.ts';
-import { readCrmMon } from './crm-mon.ts';
-import { readOpinion, readParts, textOf } from './opinion.ts';
-import { readScores, valueOf } from './scores.ts';
+import { parseCib } from './cib.ts';
+import { parseCfgtool, parseCorosyncNodes, parseQuorumtool } from './corosync.ts';
+import { parseCrmMon } from './crm-mon.ts';
+import { parseNodeClusterView, splitClusterStateReport, getReportPartText } from './node-cluster-view.ts';
+import { parsePlacementScores, parseScoreValue } from './scores.ts';
 
 const recorded = (name: string) =>
   readFileSync(new URL(`../../../../../test/fixtures/ha/${name}`, import.meta.url), 'utf8');
@@ -13,17 +13,17 @@ describe('corosync.conf', () => {
   it('lists the nodes of the cluster even if nothing runs', () => {
     const text = recorded('corosync.conf');
     const configured = ['1', '2', '3'].map((id) => ({ id, name: `p${id}` }));
-    expect(readConfiguredNodes(text)).toEqual(configured);
+    expect(parseCorosyncNodes(text)).toEqual(configured);
     const report = (code: number, output: string) =>
       `=== corosync-conf\n${output}=== end ${code}\n=== crm_mon\ncrm_mon: Connection to cluster failed\n=== end 102\n`;
-    expect(readOpinion(report(0, text))).toMatchObject({ configured, corosync: null, pacemaker: null });
-    expect(readOpinion(report(1, 'cat: /etc/corosync/corosync.conf: No such file\n')).configured).toEqual([]);
+    expect(parseNodeClusterView(report(0, text))).toMatchObject({ configured, corosync: null, pacemaker: null });
+    expect(parseNodeClusterView(report(1, 'cat: /etc/corosync/corosync.conf: No such file\n')).configured).toEqual([]);
   });
 });
 
 it('distinguishes a daemon that does not run from one that runs but does not respond', () => {
   const daemonsOf = (...parts: readonly string[]) => {
-    const { stopped, silent } = readOpinion(parts.join(''));
+    const { stopped, silent } = parseNodeClusterView(parts.join(''));
     return { stopped, silent };
   };
   const part = (name: string, code: number, text = '') => `=== ${name}\n${text}=== end ${code}\n`;
@@ -41,17 +41,17 @@ it('distinguishes a daemon that does not run from one that runs but does not res
 });
 
 it('lists services that were never started on a node', () => {
-  const unstarted = (text: string) => readOpinion(`=== down\n${text}=== end 0\n`).unstarted;
+  const unstarted = (text: string) => parseNodeClusterView(`=== down\n${text}=== end 0\n`).unstarted;
   expect(unstarted('/etc/service/ovn-controller/down\n/etc/service/ovn-northd/down\n')).toEqual([
     'ovn-controller',
     'ovn-northd',
   ]);
-  expect(readOpinion("=== down\nls: cannot access '/etc/service/*/down'\n=== end 2\n").unstarted).toEqual([]);
+  expect(parseNodeClusterView("=== down\nls: cannot access '/etc/service/*/down'\n=== end 2\n").unstarted).toEqual([]);
 });
 
 describe('crm_mon', () => {
   it('has the DC, the nodes and where each instance runs', () => {
-    const { dc, quorate, noQuorumPolicy, nodes, instances, failures } = readCrmMon(recorded('crm-mon.xml'));
+    const { dc, quorate, noQuorumPolicy, nodes, instances, failures } = parseCrmMon(recorded('crm-mon.xml'));
     expect({ dc, quorate, noQuorumPolicy, failures }).toEqual({
       dc: 'p2',
       quorate: true,
@@ -72,7 +72,7 @@ describe('crm_mon', () => {
   });
 
   it('has failures and fail counts', () => {
-    const { failures, history } = readCrmMon(recorded('crm-mon-failed.xml'));
+    const { failures, history } = parseCrmMon(recorded('crm-mon-failed.xml'));
     expect(failures).toMatchObject([
       { node: 'node-2', task: 'demote', result: 'not running', key: 'ovndb_servers_demote_0', reason: '' },
     ]);
@@ -88,19 +88,19 @@ describe('crm_mon', () => {
   });
 
   it('is read with the same node status as in its text output, and with stopped instances', () => {
-    const { nodes, instances } = readCrmMon(recorded('crm-mon-standby.xml'));
+    const { nodes, instances } = parseCrmMon(recorded('crm-mon-standby.xml'));
     expect(nodes.map(({ status }) => status)).toEqual(['standby', 'online', 'online']);
     expect(instances.filter(({ role }) => role === 'Stopped')).toMatchObject([{ id: 'ovndb_servers', nodes: [] }]);
   });
 
   it('shows a standby node with active resources, and a resource that failed too often', () => {
     const standby = recorded('crm-mon-standby.xml').replace('resources_running="0"', 'resources_running="1"');
-    expect(readCrmMon(standby).nodes[0]?.status).toBe('standby (with active resources)');
+    expect(parseCrmMon(standby).nodes[0]?.status).toBe('standby (with active resources)');
     const failed = (count: string, threshold: string) => {
       const text = recorded('crm-mon-failed.xml')
         .replace('fail-count="2"', `fail-count="${count}"`)
         .replace(/(migration-threshold=)"1000000"( fail-count)/, `$1"${threshold}"$2`);
-      const [first] = readCrmMon(text).history.filter(({ failCount }) => failCount > 0);
+      const [first] = parseCrmMon(text).history.filter(({ failCount }) => failCount > 0);
       return [first?.failCount, first?.blocked];
     };
     expect(failed('2', '1000000')).toEqual([2, false]);
@@ -110,15 +110,15 @@ describe('crm_mon', () => {
   });
 
   it('is rejected if the text is something else', () => {
-    expect(() => readCrmMon('crm_mon: Connection to cluster failed: Connection refused')).toThrow('cannot be read');
-    expect(() => readCrmMon('<cib/>')).toThrow('cannot be read');
-    expect(() => readCrmMon(recorded('crm-mon.xml').slice(0, 3000))).toThrow('cannot be read');
+    expect(() => parseCrmMon('crm_mon: Connection to cluster failed: Connection refused')).toThrow('cannot be read');
+    expect(() => parseCrmMon('<cib/>')).toThrow('cannot be read');
+    expect(() => parseCrmMon(recorded('crm-mon.xml').slice(0, 3000))).toThrow('cannot be read');
   });
 });
 
 describe('Corosync', () => {
   it('reads membership and votes', () => {
-    expect(readQuorumtool(recorded('quorumtool.txt'))).toEqual({
+    expect(parseQuorumtool(recorded('quorumtool.txt'))).toEqual({
       nodeId: '1',
       ringId: '1.9',
       quorate: true,
@@ -136,7 +136,7 @@ describe('Corosync', () => {
   });
 
   it('reads the links', () => {
-    expect(readCfgtool(recorded('cfgtool.txt'))).toEqual({
+    expect(parseCfgtool(recorded('cfgtool.txt'))).toEqual({
       transport: 'knet',
       links: [
         {
@@ -153,14 +153,14 @@ describe('Corosync', () => {
   });
 
   it('is rejected if Corosync is stopped', () => {
-    expect(() => readQuorumtool('Cannot initialize QUORUM service\n')).toThrow('cannot be read');
-    expect(() => readCfgtool('Could not initialize corosync configuration API error 2\n')).toThrow('cannot be read');
+    expect(() => parseQuorumtool('Cannot initialize QUORUM service\n')).toThrow('cannot be read');
+    expect(() => parseCfgtool('Could not initialize corosync configuration API error 2\n')).toThrow('cannot be read');
   });
 });
 
 describe('the configuration', () => {
   it('has constraints as pcs describes them, and where notify is set', () => {
-    const { properties, resources, constraints } = readCib(recorded('cib.xml'));
+    const { properties, resources, constraints } = parseCib(recorded('cib.xml'));
     expect(properties).toMatchObject({ 'stonith-enabled': 'false', 'no-quorum-policy': 'stop', 'cluster-name': 'h3' });
     expect(resources).toMatchObject([
       { id: 'ovndb_servers', clone: 'ovndb_servers-master', agent: 'ovn:ovndb-servers', notify: 'clone' },
@@ -174,10 +174,10 @@ describe('the configuration', () => {
 
   it('is read as Pacemaker reads it: all words for true, and an order without then-action', () => {
     const notify = (value: string) =>
-      readCib(recorded('cib.xml').replace(/(name="notify" value=)"true"/, `$1"${value}"`)).resources[0]?.notify;
+      parseCib(recorded('cib.xml').replace(/(name="notify" value=)"true"/, `$1"${value}"`)).resources[0]?.notify;
     expect(['yes', 'ON', '1', 'y', 'True'].map(notify)).toEqual(Array(5).fill('clone'));
     expect(['no', '0', 'maybe'].map(notify)).toEqual(Array(3).fill('none'));
-    const order = (change: (text: string) => string) => readCib(change(recorded('cib.xml'))).constraints[0]?.text;
+    const order = (change: (text: string) => string) => parseCib(change(recorded('cib.xml'))).constraints[0]?.text;
     expect(order((text) => text.replace(/ then-action="[a-z]+"/, ''))).toBe(
       'promote ovndb_servers-master then promote VirtualIP',
     );
@@ -185,7 +185,7 @@ describe('the configuration', () => {
 
   it('has constraints of earlier moves, and notify where it has no effect', () => {
     const moved = recorded('cib-moved.xml');
-    expect(readCib(moved).constraints.filter(({ leftByMove }) => leftByMove)).toMatchObject([
+    expect(parseCib(moved).constraints.filter(({ leftByMove }) => leftByMove)).toMatchObject([
       { text: 'Promoted ovndb_servers-master prefers node-1 (score INFINITY)', resources: ['ovndb_servers-master'] },
     ]);
     const silent = recorded('cib.xml')
@@ -194,12 +194,12 @@ describe('the configuration', () => {
         '<operations>',
         '<meta_attributes id="m"><nvpair id="n" name="notify" value="true"/></meta_attributes><operations>',
       );
-    expect(readCib(silent).resources[0]?.notify).toBe('primitive');
+    expect(parseCib(silent).resources[0]?.notify).toBe('primitive');
   });
 });
 
 it('reads the scores that decide where resources run', () => {
-  const { promotion, allocation } = readScores(recorded('crm-simulate-moved.xml'));
+  const { promotion, allocation } = parsePlacementScores(recorded('crm-simulate-moved.xml'));
   expect(promotion).toEqual([
     { resource: 'ovndb_servers', node: 'node-1', score: 'INFINITY' },
     { resource: 'ovndb_servers', node: 'node-2', score: '5' },
@@ -210,20 +210,22 @@ it('reads the scores that decide where resources run', () => {
     { resource: 'VirtualIP', node: 'node-2', score: '-INFINITY' },
     { resource: 'VirtualIP', node: 'node-3', score: '-INFINITY' },
   ]);
-  expect(readScores(recorded('crm-simulate-standby.xml')).promotion.map(({ node }) => node)).toEqual([
+  expect(parsePlacementScores(recorded('crm-simulate-standby.xml')).promotion.map(({ node }) => node)).toEqual([
     'node-2',
     'node-3',
   ]);
-  expect(['10', '-INFINITY', 'INFINITY', '-5'].map(valueOf)).toEqual([10, -Infinity, Infinity, -5]);
+  expect(['10', '-INFINITY', 'INFINITY', '-5'].map(parseScoreValue)).toEqual([10, -Infinity, Infinity, -5]);
 });
 
 it('splits a report into its parts, without one that is incomplete', () => {
-  const parts = readParts('=== a\nx\ny\n=== end 0\n=== b_c\n=== end 102\n=== crm_mon\n<pacem');
+  const parts = splitClusterStateReport('=== a\nx\ny\n=== end 0\n=== b_c\n=== end 102\n=== crm_mon\n<pacem');
   expect([...parts]).toEqual([
     ['a', { text: 'x\ny\n', code: 0 }],
     ['b_c', { text: '', code: 102 }],
   ]);
-  expect([textOf(parts, 'a'), textOf(parts, 'b_c'), textOf(parts, 'crm_mon')]).toEqual(['x\ny\n', null, null]);
+  expect([getReportPartText(parts, 'a'), getReportPartText(parts, 'b_c'), getReportPartText(parts, 'crm_mon')]).toEqual(
+    ['x\ny\n', null, null],
+  );
   // The last line of the output has no line break.
-  expect(textOf(readParts('=== a\nx=== end 0\n'), 'a')).toBe('x');
+  expect(getReportPartText(splitClusterStateReport('=== a\nx=== end 0\n'), 'a')).toBe('x');
 });

@@ -1,16 +1,16 @@
 import type { Cib } from './cib.ts';
 import type { CrmMon } from './crm-mon.ts';
-import { valueOf, type Scores } from './scores.ts';
+import { parseScoreValue, type PlacementScores } from './scores.ts';
 
 /**
  * Explains in one sentence why Pacemaker runs a resource on a node, from its scores, constraints and earlier failures.
  * Returns null if there is no score for it.
  * @param hostNode the node on which it runs, or is promoted if it is promotable
  */
-export function placementReason(
+export function explainResourcePlacement(
   resource: string,
   hostNode: string,
-  { cib, scores, mon }: { readonly cib: Cib; readonly scores: Scores; readonly mon: CrmMon },
+  { cib, scores, mon }: { readonly cib: Cib; readonly scores: PlacementScores; readonly mon: CrmMon },
 ): string | null {
   const clone = cib.resources.find(({ id }) => id === resource)?.clone ?? resource;
   const promotion = scores.promotion.filter((one) => one.resource === resource);
@@ -19,7 +19,7 @@ export function placementReason(
   if (hostScore === undefined) return null;
   const others = relevant.filter(({ node }) => node !== hostNode);
   const kind = promotion.length > 0 ? 'promotion score' : 'score';
-  const isBest = others.every(({ score }) => valueOf(score) < valueOf(hostScore.score));
+  const isBest = others.every(({ score }) => parseScoreValue(score) < parseScoreValue(hostScore.score));
   const otherScores = others.map(({ node, score }) => `${node} ${score}`).join(', ');
   const reasons = [
     `${hostNode} has the ${isBest ? 'highest ' : ''}${kind}, ${hostScore.score}${otherScores === '' ? '' : ` (${otherScores})`}`,

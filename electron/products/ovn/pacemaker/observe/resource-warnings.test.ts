@@ -1,22 +1,36 @@
 import { describe, expect, it } from 'vitest';
-import { readCib } from './cib.ts';
-import { readCrmMon, type CrmMon } from './crm-mon.ts';
-import { readEntities } from './entities.ts';
-import { opinionOf, reasons, recorded, reportsOf } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
-import { forecastFor, simulated } from '../../../../../test/fakes/products/pacemaker-simulations.ts';
-import { factsOf, warningsAtOnce, warningsLater } from '../../../../../test/fakes/products/pacemaker-warning-facts.ts';
+import { parseCib } from './cib.ts';
+import { parseCrmMon, type CrmMon } from './crm-mon.ts';
+import { buildPacemakerEntities } from './entities.ts';
+import {
+  buildPacemakerOpinion,
+  readRecordedReasons,
+  readPacemakerFixture,
+  buildPacemakerReports,
+} from '../../../../../test/fakes/products/pacemaker-opinions.ts';
+import {
+  forecastRecordedCase,
+  loadRecordedSimulation,
+} from '../../../../../test/fakes/products/pacemaker-simulations.ts';
+import {
+  buildPacemakerWarningFacts,
+  listImmediatePacemakerWarnings,
+  listDebouncedPacemakerWarnings,
+} from '../../../../../test/fakes/products/pacemaker-warning-facts.ts';
 
 /** Reports of a cluster in which p1 is the only node that responds. */
 const reportsWith = (mon: CrmMon) =>
-  reportsOf({ p1: { opinion: opinionOf('p1', { pacemaker: mon }) }, p2: null, p3: null });
+  buildPacemakerReports({ p1: { opinion: buildPacemakerOpinion('p1', { pacemaker: mon }) }, p2: null, p3: null });
 
 it('warns about notify=true on the resource instead of the clone', () => {
-  const { cib } = reasons();
+  const { cib } = readRecordedReasons();
   const resources = (cib?.resources ?? []).map((one) =>
     one.clone === null ? one : { ...one, notify: 'primitive' as const },
   );
-  const facts = factsOf(reportsOf(), { reasons: { scores: null, cib: cib === null ? null : { ...cib, resources } } });
-  expect(warningsAtOnce(facts)).toEqual([
+  const facts = buildPacemakerWarningFacts(buildPacemakerReports(), {
+    reasons: { scores: null, cib: cib === null ? null : { ...cib, resources } },
+  });
+  expect(listImmediatePacemakerWarnings(facts)).toEqual([
     {
       code: 'resource/silent-notify',
       message:
@@ -28,9 +42,11 @@ it('warns about notify=true on the resource instead of the clone', () => {
 });
 
 it('warns about failures with their count, and about the constraint of an earlier move', () => {
-  const mon = readCrmMon(recorded('crm-mon-failed.xml').replaceAll('node-', 'p'));
-  const cib = readCib(recorded('cib-moved.xml'));
-  const warnings = warningsAtOnce(factsOf(reportsWith(mon), { reasons: { cib, scores: null } }));
+  const mon = parseCrmMon(readPacemakerFixture('crm-mon-failed.xml').replaceAll('node-', 'p'));
+  const cib = parseCib(readPacemakerFixture('cib-moved.xml'));
+  const warnings = listImmediatePacemakerWarnings(
+    buildPacemakerWarningFacts(reportsWith(mon), { reasons: { cib, scores: null } }),
+  );
   expect(warnings.find(({ code }) => code === 'resource/failed')?.message).toBe(
     'ovndb_servers failed on p2: demote returned "not running" (fail count 2).',
   );
@@ -38,14 +54,14 @@ it('warns about failures with their count, and about the constraint of an earlie
 });
 
 it('describes a resource that is blocked after a failure with the same words everywhere', () => {
-  const report = recorded('crm-mon-failed.xml')
+  const report = readPacemakerFixture('crm-mon-failed.xml')
     .replaceAll('node-', 'p')
     .replace('fail-count="2"', 'fail-count="1000000"');
-  const reports = reportsWith(readCrmMon(report));
-  expect(warningsAtOnce(factsOf(reports)).map(({ message }) => message)).toContain(
+  const reports = reportsWith(parseCrmMon(report));
+  expect(listImmediatePacemakerWarnings(buildPacemakerWarningFacts(reports)).map(({ message }) => message)).toContain(
     'ovndb_servers is blocked on p2 after a failure: demote returned "not running".',
   );
-  const [resource] = readEntities(reports, reasons());
+  const [resource] = buildPacemakerEntities(reports, readRecordedReasons());
   expect(resource?.facts).toContainEqual({
     label: 'Fail count',
     value: 'blocked after a failure on p2',
@@ -57,7 +73,7 @@ it('describes a resource that is blocked after a failure with the same words eve
 });
 
 it('does not offer a cleanup for a start that would fail again, and quotes its error', () => {
-  const report = recorded('crm-mon-failed.xml')
+  const report = readPacemakerFixture('crm-mon-failed.xml')
     .replaceAll('node-', 'p')
     .replace('fail-count="2"', 'fail-count="1000000"')
     .replace(/<failure [^>]*>/, (failure) =>
@@ -66,7 +82,7 @@ it('does not offer a cleanup for a start that would fail again, and quotes its e
         .replace('status="complete"', 'status="Timed Out"')
         .replace('exitreason=""', 'exitreason="Resource agent did not complete within 90s"'),
     );
-  expect(warningsAtOnce(factsOf(reportsWith(readCrmMon(report))))).toContainEqual({
+  expect(listImmediatePacemakerWarnings(buildPacemakerWarningFacts(reportsWith(parseCrmMon(report))))).toContainEqual({
     code: 'resource/failed',
     message: 'ovndb_servers is blocked on p2 after a failure: start timed out.',
     fix: 'The cause is not known. When it is repaired, let Pacemaker try again: `pcs resource cleanup ovndb_servers`',
@@ -77,8 +93,11 @@ it('does not offer a cleanup for a start that would fail again, and quotes its e
 });
 
 it('warns about a disabled resource once, with the command that enables it', () => {
-  const text = recorded('crm-mon.xml').replaceAll('role="Unpromoted"', 'role="Stopped" target_role="Stopped"');
-  expect(warningsAtOnce(factsOf(reportsWith(readCrmMon(text))))).toContainEqual({
+  const text = readPacemakerFixture('crm-mon.xml').replaceAll(
+    'role="Unpromoted"',
+    'role="Stopped" target_role="Stopped"',
+  );
+  expect(listImmediatePacemakerWarnings(buildPacemakerWarningFacts(reportsWith(parseCrmMon(text))))).toContainEqual({
     code: 'resource/disabled',
     message: 'ovndb_servers is disabled, so it runs on no node.',
     fix: 'pcs resource enable ovndb_servers',
@@ -87,11 +106,15 @@ it('warns about a disabled resource once, with the command that enables it', () 
 });
 
 describe('a resource that Pacemaker does not manage', () => {
-  const reports = reportsWith(simulated('maintenance').mon);
+  const reports = reportsWith(loadRecordedSimulation('maintenance').mon);
 
   it('has one warning, with the cause from the CIB', async () => {
-    const outlook = { forecast: await forecastFor('maintenance'), failure: null };
-    expect(warningsAtOnce(factsOf(reports, { outlook })).filter(({ fix }) => fix?.startsWith('pcs'))).toMatchObject([
+    const outlook = { forecast: await forecastRecordedCase('maintenance'), failure: null };
+    expect(
+      listImmediatePacemakerWarnings(buildPacemakerWarningFacts(reports, { outlook })).filter(({ fix }) =>
+        fix?.startsWith('pcs'),
+      ),
+    ).toMatchObject([
       {
         code: 'resource/unmanaged',
         message:
@@ -102,8 +125,11 @@ describe('a resource that Pacemaker does not manage', () => {
   });
 
   it('is reported without a cause if none is found in time', () => {
-    const fixOf = (warnings: typeof warningsLater) =>
-      warnings(factsOf(reports)).find(({ code }) => code === 'resource/unmanaged')?.fix;
-    expect([fixOf(warningsAtOnce), fixOf(warningsLater)]).toEqual([undefined, 'The cause is not known.']);
+    const fixOf = (warnings: typeof listDebouncedPacemakerWarnings) =>
+      warnings(buildPacemakerWarningFacts(reports)).find(({ code }) => code === 'resource/unmanaged')?.fix;
+    expect([fixOf(listImmediatePacemakerWarnings), fixOf(listDebouncedPacemakerWarnings)]).toEqual([
+      undefined,
+      'The cause is not known.',
+    ]);
   });
 });

@@ -1,20 +1,23 @@
 import type { Warning } from '../../../../../shared/model/warning.ts';
 import { adviseCommand, actionRemedy, type Remedy } from '../../../../../shared/verdict/remedy.ts';
-import { listed } from '../../../../../shared/text/sentences.ts';
-import type { Lasts } from '../../../../core/observers/lasting.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
 import { unknownCause } from '../../../../core/recipes/causes.ts';
-import { adviceFor, causesOf } from '../failover/obstacle-words.ts';
-import { clearing } from '../failover/repairs.ts';
+import { adviseCibRepairs, formatRepairCauses } from '../failover/obstacle-messages.ts';
+import { buildClearRepair } from '../failover/repairs.ts';
 import type { WarningWithCommands } from '../failover/warnings.ts';
-import { resourceOf } from './crm-mon.ts';
-import { bestReport } from './node-reports.ts';
-import type { WarningFacts } from './warning-facts.ts';
+import { getFailedResourceId } from './crm-mon.ts';
+import { chooseBestReport } from './node-reports.ts';
+import type { PacemakerWarningFacts } from './warning-facts.ts';
 
 /** How long a warning waits for its cause, which comes with the next failover forecast. */
 const causeTimeoutMs = 5000;
 
 /** Returns the warnings about the configuration and the failures of Pacemaker's resources. */
-export function resourceWarnings(facts: WarningFacts, lasts: Lasts): readonly WarningWithCommands[] {
+export function listResourceWarnings(
+  facts: PacemakerWarningFacts,
+  lasts: HasPersisted,
+): readonly WarningWithCommands[] {
   return [
     ...notifyWarnings(facts),
     ...disabledWarnings(facts),
@@ -33,7 +36,7 @@ const withCommand = (warning: Warning, command: string, remedy?: Remedy): Warnin
  * Warns if the clone lacks `notify=true`. `pcs resource create … promotable … meta notify=true` sets it on the
  * primitive: the status looks fine, but nothing is replicated.
  */
-function notifyWarnings({ reasons, resource }: WarningFacts): readonly WarningWithCommands[] {
+function notifyWarnings({ reasons, resource }: PacemakerWarningFacts): readonly WarningWithCommands[] {
   const configured = reasons?.cib?.resources.find(({ id }) => id === resource);
   if (configured === undefined || configured.clone === null || configured.notify === 'clone') return [];
   const where = configured.notify === 'primitive' ? `is set on ${resource}, where it has no effect` : 'is not set';
@@ -43,8 +46,8 @@ function notifyWarnings({ reasons, resource }: WarningFacts): readonly WarningWi
 }
 
 /** Warns about resources that Pacemaker was told to stop. */
-function disabledWarnings({ reports }: WarningFacts): readonly WarningWithCommands[] {
-  const instances = bestReport(reports)?.opinion?.pacemaker?.instances ?? [];
+function disabledWarnings({ reports }: PacemakerWarningFacts): readonly WarningWithCommands[] {
+  const instances = chooseBestReport(reports)?.opinion?.pacemaker?.instances ?? [];
   const names = new Set(instances.filter(({ targetRole }) => targetRole === 'Stopped').map(({ id }) => id));
   return [...names].map((name) => {
     const message = `${name} is disabled, so it runs on no node.`;
@@ -56,35 +59,38 @@ function disabledWarnings({ reports }: WarningFacts): readonly WarningWithComman
  * Warns if Pacemaker does not manage the databases. Maintenance mode is easily forgotten, because nothing looks wrong
  * until something fails.
  */
-function unmanagedWarnings({ reports, resource, outlook }: WarningFacts, lasts: Lasts): readonly WarningWithCommands[] {
-  const instances = bestReport(reports)?.opinion?.pacemaker?.instances ?? [];
+function unmanagedWarnings(
+  { reports, resource, outlook }: PacemakerWarningFacts,
+  lasts: HasPersisted,
+): readonly WarningWithCommands[] {
+  const instances = chooseBestReport(reports)?.opinion?.pacemaker?.instances ?? [];
   const unmanagedInstances = instances.filter(({ id, managed }) => id === resource && !managed);
   const repairs = (outlook.forecast?.repairs ?? []).filter(({ name }) => /^(?:is-managed|maintenance)/.test(name));
   if (unmanagedInstances.length === 0 || (repairs.length === 0 && !lasts('unmanaged', causeTimeoutMs))) return [];
   const nodes = unmanagedInstances.flatMap((one) => one.nodes).toSorted();
-  const where = nodes.length === 0 ? '' : ` on ${listed(nodes)}`;
-  const why = repairs.length === 0 ? '' : `: ${causesOf(repairs)}`;
+  const where = nodes.length === 0 ? '' : ` on ${formatList(nodes)}`;
+  const why = repairs.length === 0 ? '' : `: ${formatRepairCauses(repairs)}`;
   const message = `Pacemaker does not manage ${resource}${where}${why}. If it fails there, it is not repaired.`;
   const commands = repairs.map(({ command }) => command);
-  return [{ warning: { code: 'resource/unmanaged', message, ...adviceFor(repairs) }, commands }];
+  return [{ warning: { code: 'resource/unmanaged', message, ...adviseCibRepairs(repairs) }, commands }];
 }
 
 /**
  * Warns about each failed action. A cleanup does not remove the cause, so it is only advised if the resource works
  * again, or is blocked only by its fail count.
  */
-function failureWarnings({ reports, lineOf }: WarningFacts): readonly WarningWithCommands[] {
-  const mon = bestReport(reports)?.opinion?.pacemaker;
+function failureWarnings({ reports, findLogLine }: PacemakerWarningFacts): readonly WarningWithCommands[] {
+  const mon = chooseBestReport(reports)?.opinion?.pacemaker;
   return (mon?.failures ?? []).map((failure) => {
     const { task, node, result, reason } = failure;
-    const resource = resourceOf(failure);
+    const resource = getFailedResourceId(failure);
     const history = mon?.history.find((one) => one.node === node && one.resource === resource);
     const count = history?.failCount ?? 0;
     const outcome = result === 'Timed Out' ? `${task} timed out` : `${task} returned "${result}"`;
     const command = `pcs resource cleanup ${resource}`;
     const cleanup = adviseCommand(command, actionRemedy('cleanup'));
     const wouldFailAgain = history?.blocked === true && (task === 'start' || task === 'stop');
-    const quote = lineOf(failure) ?? (reason === '' ? null : { node, text: reason });
+    const quote = findLogLine(failure) ?? (reason === '' ? null : { node, text: reason });
     const warning: Warning = {
       code: 'resource/failed',
       message:
@@ -100,11 +106,11 @@ function failureWarnings({ reports, lineOf }: WarningFacts): readonly WarningWit
 }
 
 /** Warns about constraints left by a move or ban, which keep a resource from moving to another node by itself. */
-function leftoverConstraintWarnings({ reasons }: WarningFacts): readonly WarningWithCommands[] {
+function leftoverConstraintWarnings({ reasons }: PacemakerWarningFacts): readonly WarningWithCommands[] {
   return (reasons?.cib?.constraints ?? [])
     .filter((constraint) => constraint.leftByMove)
     .map(({ text, resources }) => {
-      const { command, remedy } = clearing(resources[0] ?? '');
+      const { command, remedy } = buildClearRepair(resources[0] ?? '');
       const message = `A constraint from an earlier move or ban is still in effect: ${text}.`;
       return withCommand({ code: 'resource/moved', message }, command, remedy);
     });

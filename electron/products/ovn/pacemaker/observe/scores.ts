@@ -1,18 +1,18 @@
-import { child, descendants, attribute, readXml } from './xml.ts';
+import { xmlChild, xmlDescendants, xmlAttribute, parsePacemakerXml } from './xml.ts';
 
 /** The scores that decide where Pacemaker places a resource. */
-export interface Scores {
+export interface PlacementScores {
   /**
    * The score of each instance that can be promoted, on the node where it runs, e.g. `10` for `ovndb_servers` on
    * node-1.
    */
-  readonly promotion: readonly Score[];
+  readonly promotion: readonly PlacementScore[];
   /** The score of each resource that is not a clone, on each node. */
-  readonly allocation: readonly Score[];
+  readonly allocation: readonly PlacementScore[];
 }
 
 /** The score of a resource on a node, as printed: a number, `INFINITY` or `-INFINITY`. */
-export interface Score {
+export interface PlacementScore {
   /** The id of the resource, without the number of the instance. */
   readonly resource: string;
   readonly node: string;
@@ -24,26 +24,32 @@ export interface Score {
  * <node_weight>. The final weights of a resource are those of the function `pcmk__primitive_assign`.
  * @throws LabError 'source/unreadable'
  */
-export function readScores(text: string): Scores {
-  const allocations = child(readXml(text, 'pacemaker-result'), 'allocations');
+export function parsePlacementScores(text: string): PlacementScores {
+  const allocations = xmlChild(parsePacemakerXml(text, 'pacemaker-result'), 'allocations');
   return {
-    promotion: descendants(allocations, 'promotion_score')
+    promotion: xmlDescendants(allocations, 'promotion_score')
       .map((one) => ({
-        resource: withoutNumber(attribute(one, 'id')),
-        node: attribute(one, 'node'),
-        score: attribute(one, 'score'),
+        resource: withoutNumber(xmlAttribute(one, 'id')),
+        node: xmlAttribute(one, 'node'),
+        score: xmlAttribute(one, 'score'),
       }))
       .filter(({ node }) => node !== ''),
-    allocation: descendants(allocations, 'node_weight')
-      .filter((one) => attribute(one, 'function') === 'pcmk__primitive_assign' && !attribute(one, 'id').includes(':'))
-      .map((one) => ({ resource: attribute(one, 'id'), node: attribute(one, 'node'), score: attribute(one, 'score') })),
+    allocation: xmlDescendants(allocations, 'node_weight')
+      .filter(
+        (one) => xmlAttribute(one, 'function') === 'pcmk__primitive_assign' && !xmlAttribute(one, 'id').includes(':'),
+      )
+      .map((one) => ({
+        resource: xmlAttribute(one, 'id'),
+        node: xmlAttribute(one, 'node'),
+        score: xmlAttribute(one, 'score'),
+      })),
   };
 }
 
 const withoutNumber = (id: string) => id.replace(/:[0-9]+$/, '');
 
 /** Converts a printed score to a number, to compare it with others. */
-export function valueOf(score: string): number {
+export function parseScoreValue(score: string): number {
   const [, sign, digits] = /^([+-]?)(INFINITY|[0-9]+)$/.exec(score) ?? [];
   const value = digits === 'INFINITY' ? Infinity : Number(digits ?? NaN);
   return sign === '-' ? -value : value;

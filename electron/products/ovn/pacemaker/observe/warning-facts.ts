@@ -1,14 +1,14 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { EntityView } from '../../../../../shared/model/entity.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
-import type { Outlook } from '../failover/predictions.ts';
-import type { Failure } from './crm-mon.ts';
+import type { FailoverOutlook } from '../failover/predictions.ts';
+import type { FailedResourceAction } from './crm-mon.ts';
 import type { NodeReport } from './node-reports.ts';
-import type { Reasons } from './opinion.ts';
-import type { OwnRole } from './own-roles.ts';
+import type { PlacementInputs } from './node-cluster-view.ts';
+import type { SelfReportedRole } from './self-reported-roles.ts';
 
 /** Everything from which the warnings about a Pacemaker cluster are derived. */
-export interface WarningFacts {
+export interface PacemakerWarningFacts {
   /** Corosync's membership, modelled as a database. */
   readonly corosync: DatabaseView;
   /** The databases that Pacemaker manages. */
@@ -16,16 +16,16 @@ export interface WarningFacts {
   /** What each node has reported about the cluster. */
   readonly reports: readonly NodeReport[];
   /** The configuration and scores that explain where resources run, or null while they are unknown. */
-  readonly reasons: Reasons | null;
+  readonly reasons: PlacementInputs | null;
   /** The forecast of what Pacemaker would do after node failures. */
-  readonly outlook: Outlook;
+  readonly outlook: FailoverOutlook;
   /** Returns the line of Pacemaker's log about a failure, or null if it is not known. */
-  readonly lineOf: (failure: Failure) => Quote | null;
+  readonly findLogLine: (failure: FailedResourceAction) => Quote | null;
   /** The resources that hold the virtual IP address which clients use. */
   readonly addresses: readonly EntityView[];
   readonly entities: readonly EntityView[];
   /** The roles that the database servers report themselves. */
-  readonly roles: readonly OwnRole[];
+  readonly roles: readonly SelfReportedRole[];
   /** The Pacemaker resource that manages the databases. */
   readonly resource: string;
   /** The names of the nodes that run and respond. */

@@ -1,21 +1,33 @@
 import { describe, expect, it } from 'vitest';
 import { activeBackup } from '../../../../../test/fakes/shared/replicas.ts';
-import { healthy, isolated, opinionOf, reportsOf } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
-import type { OwnRole } from './own-roles.ts';
-import { factsOf, warningsAtOnce, warningsLater } from '../../../../../test/fakes/products/pacemaker-warning-facts.ts';
-import { afterLasting } from '../../../../../test/fakes/products/after-lasting.ts';
-import { pacemakerWarnings } from './warnings.ts';
+import {
+  readHealthyCrmMon,
+  buildIsolatedOpinion,
+  buildPacemakerOpinion,
+  buildPacemakerReports,
+} from '../../../../../test/fakes/products/pacemaker-opinions.ts';
+import type { SelfReportedRole } from './self-reported-roles.ts';
+import {
+  buildPacemakerWarningFacts,
+  listImmediatePacemakerWarnings,
+  listDebouncedPacemakerWarnings,
+} from '../../../../../test/fakes/products/pacemaker-warning-facts.ts';
+import { evaluateAfterDebounce } from '../../../../../test/fakes/products/after-lasting.ts';
+import { listPacemakerWarnings } from './warnings.ts';
 
 const codesOf = (warnings: readonly { readonly code: string }[]) => warnings.map(({ code }) => code);
 
 it('shows no warning for a healthy cluster', () => {
-  expect(warningsLater(factsOf(reportsOf()))).toEqual([]);
+  expect(listDebouncedPacemakerWarnings(buildPacemakerWarningFacts(buildPacemakerReports()))).toEqual([]);
 });
 
 it('warns if Pacemaker runs but responds nowhere for 5 s', () => {
-  const silent = (node: string) => ({ opinion: opinionOf(node, { pacemaker: null, silent: ['pacemaker'] }) });
-  const reports = reportsOf({ p1: silent('p1'), p2: silent('p2'), p3: null });
-  const after = (ms: number) => afterLasting(ms, (lasts) => pacemakerWarnings(factsOf(reports), lasts));
+  const silent = (node: string) => ({
+    opinion: buildPacemakerOpinion(node, { pacemaker: null, silent: ['pacemaker'] }),
+  });
+  const reports = buildPacemakerReports({ p1: silent('p1'), p2: silent('p2'), p3: null });
+  const after = (ms: number) =>
+    evaluateAfterDebounce(ms, (lasts) => listPacemakerWarnings(buildPacemakerWarningFacts(reports), lasts));
   expect(after(4999)).toEqual([]);
   expect(after(5000)).toEqual([
     {
@@ -26,17 +38,21 @@ it('warns if Pacemaker runs but responds nowhere for 5 s', () => {
     },
   ]);
   // One node is enough to know the cluster.
-  expect(warningsLater(factsOf(reportsOf({ p1: silent('p1') })))).toEqual([]);
+  expect(
+    listDebouncedPacemakerWarnings(buildPacemakerWarningFacts(buildPacemakerReports({ p1: silent('p1') }))),
+  ).toEqual([]);
 });
 
 it('does not take a DC that is slow to respond for an election, and warns if it stays silent', () => {
-  const facts = factsOf(reportsOf({ p2: { opinion: opinionOf('p2', { pacemaker: null, silent: ['pacemaker'] }) } }));
+  const facts = buildPacemakerWarningFacts(
+    buildPacemakerReports({ p2: { opinion: buildPacemakerOpinion('p2', { pacemaker: null, silent: ['pacemaker'] }) } }),
+  );
   expect(facts.corosync.replicas.find(({ node }) => node === 'p2')?.asking).toBe(true);
-  expect(warningsLater(facts)).toMatchObject([{ code: 'cluster/silent', node: 'p2' }]);
+  expect(listDebouncedPacemakerWarnings(facts)).toMatchObject([{ code: 'cluster/silent', node: 'p2' }]);
 });
 
 it('warns about two promoted nodes, and about two nodes with the same address', () => {
-  const mon = healthy();
+  const mon = readHealthyCrmMon();
   const moved = {
     ...mon,
     instances: mon.instances.map((one) => {
@@ -46,11 +62,17 @@ it('warns about two promoted nodes, and about two nodes with the same address', 
     }),
   };
   const other = (node: string, addresses: readonly string[] = []) => ({
-    opinion: opinionOf(node, { pacemaker: moved, addresses }),
+    opinion: buildPacemakerOpinion(node, { pacemaker: moved, addresses }),
   });
   const warned = (...addresses: readonly string[]) =>
-    warningsAtOnce(
-      factsOf(reportsOf({ p1: { cut: true, opinion: isolated('p1') }, p2: other('p2', addresses), p3: other('p3') })),
+    listImmediatePacemakerWarnings(
+      buildPacemakerWarningFacts(
+        buildPacemakerReports({
+          p1: { cut: true, opinion: buildIsolatedOpinion('p1') },
+          p2: other('p2', addresses),
+          p3: other('p3'),
+        }),
+      ),
     );
   const warnings = warned('10.233.0.22', '10.233.0.100');
   expect(warnings.find(({ code }) => code === 'resource/two-promoted')?.message).toContain(
@@ -64,7 +86,7 @@ it('warns about two promoted nodes, and about two nodes with the same address', 
 });
 
 describe('a database server whose role differs from what Pacemaker says', () => {
-  const role = (node: string, state: OwnRole['state'], line: string | null): OwnRole => ({
+  const role = (node: string, state: SelfReportedRole['state'], line: string | null): SelfReportedRole => ({
     database: 'nb',
     short: 'OVN NB',
     node,
@@ -73,15 +95,15 @@ describe('a database server whose role differs from what Pacemaker says', () => 
   });
 
   it('has a warning once this lasts', () => {
-    const idle = factsOf(reportsOf(), {
+    const idle = buildPacemakerWarningFacts(buildPacemakerReports(), {
       roles: [
         role('p1', 'active', null),
         role('p2', 'backup', 'connecting: tcp:192.0.2.254:6641'),
         role('p3', 'backup', 'replicating: tcp:10.233.0.100:6641'),
       ],
     });
-    expect(warningsAtOnce(idle)).toEqual([]);
-    expect(warningsLater(idle)).toEqual([
+    expect(listImmediatePacemakerWarnings(idle)).toEqual([]);
+    expect(listDebouncedPacemakerWarnings(idle)).toEqual([
       {
         code: 'resource/role-differs',
         message:
@@ -93,7 +115,9 @@ describe('a database server whose role differs from what Pacemaker says', () => 
         database: 'nb',
       },
     ]);
-    const active = warningsLater(factsOf(reportsOf(), { roles: [role('p3', 'active', null)] }));
+    const active = listDebouncedPacemakerWarnings(
+      buildPacemakerWarningFacts(buildPacemakerReports(), { roles: [role('p3', 'active', null)] }),
+    );
     expect(active[0]?.message).toBe('OVN NB on p3 is active, but Pacemaker lists ovndb_servers there as Unpromoted.');
   });
 });
@@ -101,10 +125,12 @@ describe('a database server whose role differs from what Pacemaker says', () => 
 it('warns if no node has the address of the databases', () => {
   const databases = [activeBackup(['active', 'backup', 'backup'])];
   const withAddresses = (...addresses: string[]) =>
-    factsOf(reportsOf({ p1: { opinion: opinionOf('p1', { addresses }) } }), { databases });
-  expect(warningsLater(withAddresses('10.233.0.100'))).toEqual([]);
-  expect(warningsAtOnce(withAddresses())).toEqual([]);
-  expect(warningsLater(withAddresses())).toEqual([
+    buildPacemakerWarningFacts(buildPacemakerReports({ p1: { opinion: buildPacemakerOpinion('p1', { addresses }) } }), {
+      databases,
+    });
+  expect(listDebouncedPacemakerWarnings(withAddresses('10.233.0.100'))).toEqual([]);
+  expect(listImmediatePacemakerWarnings(withAddresses())).toEqual([]);
+  expect(listDebouncedPacemakerWarnings(withAddresses())).toEqual([
     {
       code: 'address/nowhere',
       message:
@@ -116,12 +142,18 @@ it('warns if no node has the address of the databases', () => {
 });
 
 it('warns about a lost quorum with the effect of the policy, and about a node outside the cluster', () => {
-  const reports = reportsOf({ p1: { opinion: isolated('p1') }, p2: { answers: false }, p3: { answers: false } });
-  const lost = warningsAtOnce(factsOf(reports)).find(({ code }) => code === 'database/no-quorum');
+  const reports = buildPacemakerReports({
+    p1: { opinion: buildIsolatedOpinion('p1') },
+    p2: { answers: false },
+    p3: { answers: false },
+  });
+  const lost = listImmediatePacemakerWarnings(buildPacemakerWarningFacts(reports)).find(
+    ({ code }) => code === 'database/no-quorum',
+  );
   expect(lost?.message).toBe(
     'The cluster has no quorum: 1 of 3 nodes responds, 2 are needed. Pacemaker continues anyway (no-quorum-policy=ignore).',
   );
-  expect(warningsLater(factsOf(reportsOf(), { running: ['p1', 'p9'] }))).toMatchObject([
-    { code: 'node/not-a-member', node: 'p9' },
-  ]);
+  expect(
+    listDebouncedPacemakerWarnings(buildPacemakerWarningFacts(buildPacemakerReports(), { running: ['p1', 'p9'] })),
+  ).toMatchObject([{ code: 'node/not-a-member', node: 'p9' }]);
 });

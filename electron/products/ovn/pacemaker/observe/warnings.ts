@@ -1,14 +1,18 @@
-import { holdersOf } from '../../../../../shared/model/holders.ts';
+import { listEntityHolders } from '../../../../../shared/model/holders.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
-import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
+import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import { adviseCommand } from '../../../../../shared/verdict/remedy.ts';
-import { listed, plural } from '../../../../../shared/text/sentences.ts';
-import type { Lasts } from '../../../../core/observers/lasting.ts';
-import { disagreement, impairments, remedies } from '../../../../core/observers/quorum-remedies.ts';
-import { failoverWarnings, type WarningWithCommands } from '../failover/warnings.ts';
-import { bestReport, reportedRoles, silentNodes } from './node-reports.ts';
-import { resourceWarnings } from './resource-warnings.ts';
-import type { WarningFacts } from './warning-facts.ts';
+import { formatList, plural } from '../../../../../shared/text/sentences.ts';
+import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
+import {
+  disagreementWarnings,
+  listImpairmentWarnings,
+  describeMissingVoterRepairs,
+} from '../../../../core/observers/quorum-warnings.ts';
+import { listPacemakerFailoverWarnings, type WarningWithCommands } from '../failover/warnings.ts';
+import { chooseBestReport, listReportedRoles, listUnresponsivePacemakers } from './node-reports.ts';
+import { listResourceWarnings } from './resource-warnings.ts';
+import type { PacemakerWarningFacts } from './warning-facts.ts';
 
 /**
  * How long each problem must persist before it is shown. A failover promotes, moves the address and notifies the others
@@ -17,12 +21,12 @@ import type { WarningFacts } from './warning-facts.ts';
 const debounceMs = { differ: 6000, outsider: 5000, silent: 5000, address: 3000 };
 
 /** Returns all warnings about a Pacemaker cluster. */
-export function pacemakerWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
-  const resources = resourceWarnings(facts, lasts);
+export function listPacemakerWarnings(facts: PacemakerWarningFacts, lasts: HasPersisted): readonly Warning[] {
+  const resources = listResourceWarnings(facts, lasts);
   const warnings = [
     ...quorumWarning(facts),
     ...unresponsiveWarnings(facts, lasts),
-    ...disagreement(facts.corosync, lasts),
+    ...disagreementWarnings(facts.corosync, lasts),
     ...splitBrainWarnings(facts),
     // Causes come before their effects.
     ...resources.map(({ warning }) => warning),
@@ -39,21 +43,24 @@ export function pacemakerWarnings(facts: WarningFacts, lasts: Lasts): readonly W
  * which has a warning of its own.
  */
 function forecastWarnings(
-  { reports, outlook, databases }: WarningFacts,
+  { reports, outlook, databases }: PacemakerWarningFacts,
   others: readonly WarningWithCommands[],
-  lasts: Lasts,
+  lasts: HasPersisted,
 ) {
-  const mon = bestReport(reports)?.opinion?.pacemaker;
+  const mon = chooseBestReport(reports)?.opinion?.pacemaker;
   if (mon == null || (!mon.quorate && mon.noQuorumPolicy !== 'ignore')) return [];
-  return failoverWarnings(outlook, { database: databases[0]?.id ?? '', others }, lasts);
+  return listPacemakerFailoverWarnings(outlook, { database: databases[0]?.id ?? '', others }, lasts);
 }
 
 /**
  * Warns about servers whose role differs from what Pacemaker lists, and about backups that replicate nothing. Pacemaker
  * itself notices neither.
  */
-function roleMismatchWarnings({ roles, reports, resource, reasons }: WarningFacts, lasts: Lasts): readonly Warning[] {
-  const reported = reportedRoles(reports).filter((one) => one.resource === resource);
+function roleMismatchWarnings(
+  { roles, reports, resource, reasons }: PacemakerWarningFacts,
+  lasts: HasPersisted,
+): readonly Warning[] {
+  const reported = listReportedRoles(reports).filter((one) => one.resource === resource);
   const clone = reasons?.cib?.resources.find(({ id }) => id === resource)?.clone ?? resource;
   return roles.flatMap(({ database, short, node, state, line }) => {
     const role = reported.find((one) => one.node === node)?.role;
@@ -83,30 +90,33 @@ function roleMismatchWarnings({ roles, reports, resource, reasons }: WarningFact
  * Warns if no node has the virtual IP address, the only one that clients know. A refresh only helps if Pacemaker
  * believes that the address is up; otherwise the forecast has the cause.
  */
-function missingAddressWarnings({ addresses, reports, databases }: WarningFacts, lasts: Lasts): readonly Warning[] {
-  if (bestReport(reports) === null) return [];
+function missingAddressWarnings(
+  { addresses, reports, databases }: PacemakerWarningFacts,
+  lasts: HasPersisted,
+): readonly Warning[] {
+  if (chooseBestReport(reports) === null) return [];
   return addresses
-    .filter((entity) => holdersOf(entity).length === 0)
-    .filter(() => databases.some((database) => quorumOf(database).leaders.length > 0))
+    .filter((entity) => listEntityHolders(entity).length === 0)
+    .filter(() => databases.some((database) => getQuorum(database).leaders.length > 0))
     .filter(({ name }) => lasts(`address ${name}`, debounceMs.address))
     .map(({ name, on }) => ({
       code: 'address/nowhere',
-      message: `No node has the address of ${name}, so clients cannot reach the databases.${on.length === 0 ? '' : ` Pacemaker believes that it is on ${listed(on.map(({ node }) => node))}.`}`,
+      message: `No node has the address of ${name}, so clients cannot reach the databases.${on.length === 0 ? '' : ` Pacemaker believes that it is on ${formatList(on.map(({ node }) => node))}.`}`,
       ...(on.length === 0 ? {} : adviseCommand(`pcs resource refresh ${name}`)),
     }));
 }
 
-function unresponsiveWarnings({ reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
-  const unresponsiveNodes = silentNodes(reports);
+function unresponsiveWarnings({ reports }: PacemakerWarningFacts, lasts: HasPersisted): readonly Warning[] {
+  const unresponsiveNodes = listUnresponsivePacemakers(reports);
   const [node] = unresponsiveNodes;
   if (node === undefined || !lasts('silent', debounceMs.silent)) return [];
-  const message = `Pacemaker runs on ${listed(unresponsiveNodes)} but has not responded for ${debounceMs.silent / 1000} s, so the state of the cluster is unknown.`;
+  const message = `Pacemaker runs on ${formatList(unresponsiveNodes)} but has not responded for ${debounceMs.silent / 1000} s, so the state of the cluster is unknown.`;
   return [{ code: 'cluster/silent', message, fix: `On ${node}: crm_mon -1`, node }];
 }
 
 /** Warns about running nodes that Pacemaker does not list as members. */
-function nonMemberWarnings({ running, reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
-  const members = bestReport(reports)?.opinion?.pacemaker?.nodes.map(({ name }) => name);
+function nonMemberWarnings({ running, reports }: PacemakerWarningFacts, lasts: HasPersisted): readonly Warning[] {
+  const members = chooseBestReport(reports)?.opinion?.pacemaker?.nodes.map(({ name }) => name);
   if (members === undefined) return [];
   return running
     .filter((node) => !members.includes(node) && lasts(`outsider ${node}`, debounceMs.outsider))
@@ -123,13 +133,15 @@ function nonMemberWarnings({ running, reports }: WarningFacts, lasts: Lasts): re
  * Warns once about each node that responds but is offline in Pacemaker. The databases have warnings of their own about
  * other impairments.
  */
-function offlineWarnings({ corosync, databases }: WarningFacts): readonly Warning[] {
-  const warnings = [corosync, ...databases].flatMap(impairments).filter(({ code }) => code === 'replica/offline');
+function offlineWarnings({ corosync, databases }: PacemakerWarningFacts): readonly Warning[] {
+  const warnings = [corosync, ...databases]
+    .flatMap(listImpairmentWarnings)
+    .filter(({ code }) => code === 'replica/offline');
   return warnings.filter(({ message }, index) => warnings.findIndex((one) => one.message === message) === index);
 }
 
-function quorumWarning({ corosync, reports }: WarningFacts): readonly Warning[] {
-  const quorum = quorumOf(corosync);
+function quorumWarning({ corosync, reports }: PacemakerWarningFacts): readonly Warning[] {
+  const quorum = getQuorum(corosync);
   if (quorum.state !== 'lost') return [];
   const policy = reports.find(({ answers }) => answers)?.opinion?.pacemaker?.noQuorumPolicy ?? 'stop';
   const effect = {
@@ -139,7 +151,7 @@ function quorumWarning({ corosync, reports }: WarningFacts): readonly Warning[] 
     demote: 'Pacemaker demotes promoted resources and stops all others',
     suicide: 'Pacemaker fences the nodes',
   }[policy];
-  const fix = remedies(corosync, quorum);
+  const fix = describeMissingVoterRepairs(corosync, quorum);
   const { answering, voters, needed } = quorum;
   return [
     {
@@ -155,17 +167,17 @@ function quorumWarning({ corosync, reports }: WarningFacts): readonly Warning[] 
  * Warns about a split brain: nodes that are promoted at the same time, or have the same address. Each node's report
  * about itself is trusted.
  */
-function splitBrainWarnings({ reports, entities, corosync }: WarningFacts): readonly Warning[] {
+function splitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFacts): readonly Warning[] {
   const promoted = new Map<string, readonly string[]>();
-  for (const { resource, role, node, by } of reportedRoles(reports))
+  for (const { resource, role, node, by } of listReportedRoles(reports))
     if (role === 'Promoted' && node === by) promoted.set(resource, [...(promoted.get(resource) ?? []), node]);
   const isOnline = (node: string) =>
-    bestReport(reports)?.opinion?.pacemaker?.nodes.some(({ name, online }) => name === node && online) === true;
+    chooseBestReport(reports)?.opinion?.pacemaker?.nodes.some(({ name, online }) => name === node && online) === true;
   const holders = entities
     .filter(({ kind }) => kind === 'address')
     .map((address) => ({
       name: address.name,
-      nodes: holdersOf(address).filter((node) => reports.some((one) => one.node === node && one.answers)),
+      nodes: listEntityHolders(address).filter((node) => reports.some((one) => one.node === node && one.answers)),
     }));
   return [
     ...[...promoted]
@@ -173,7 +185,7 @@ function splitBrainWarnings({ reports, entities, corosync }: WarningFacts): read
       .map(([resource, nodes]): Warning => ({
         code: 'resource/two-promoted',
         ...twoPromoted(
-          `${resource} is promoted on ${listed(nodes)} at the same time, and both take writes`,
+          `${resource} is promoted on ${formatList(nodes)} at the same time, and both take writes`,
           nodes.every(isOnline),
         ),
         database: corosync.id,
@@ -182,7 +194,7 @@ function splitBrainWarnings({ reports, entities, corosync }: WarningFacts): read
       .filter(({ nodes }) => nodes.length > 1)
       .map(({ name, nodes }): Warning => ({
         code: 'address/twice',
-        message: `${listed(nodes)} both have the address of ${name}. Clients reach the one on their side of the network.`,
+        message: `${formatList(nodes)} both have the address of ${name}. Clients reach the one on their side of the network.`,
         fix: 'Reconnect them.',
         database: corosync.id,
       })),

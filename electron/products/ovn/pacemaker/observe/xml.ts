@@ -5,7 +5,7 @@ import { LabError } from '../../../../../shared/errors.ts';
  * Parses the XML output of one of Pacemaker's tools, and returns its root element.
  * @throws LabError 'source/unreadable' if the text is not XML, or has a different root
  */
-export function readXml(text: string, root: string): Element {
+export function parsePacemakerXml(text: string, root: string): Element {
   try {
     const element = new DOMParser({ onError: () => {} }).parseFromString(text, 'text/xml').documentElement;
     if (element?.tagName === root) return element;
@@ -16,21 +16,21 @@ export function readXml(text: string, root: string): Element {
 }
 
 /** Returns the child elements with this name, in order. */
-export function children(parent: Element | null, name: string): readonly Element[] {
+export function xmlChildren(parent: Element | null, name: string): readonly Element[] {
   return Array.from(parent?.childNodes ?? []).filter((node): node is Element => node.nodeName === name);
 }
 
 /** Returns the first child element with this name, or null. */
-export function child(parent: Element | null, name: string): Element | null {
-  return children(parent, name)[0] ?? null;
+export function xmlChild(parent: Element | null, name: string): Element | null {
+  return xmlChildren(parent, name)[0] ?? null;
 }
 
 /** Returns all elements with this name at any depth, in order. */
-export const descendants = (parent: Element | null, name: string): readonly Element[] =>
+export const xmlDescendants = (parent: Element | null, name: string): readonly Element[] =>
   Array.from(parent?.getElementsByTagName(name) ?? []);
 
 /** Returns the value of an attribute, or `''` if it is missing. */
-export const attribute = (element: Element | null, name: string): string => element?.getAttribute(name) ?? '';
+export const xmlAttribute = (element: Element | null, name: string): string => element?.getAttribute(name) ?? '';
 
 /**
  * Whether Pacemaker reads this value of the configuration as true. Case does not matter (lib/common/strings.c,
@@ -39,4 +39,5 @@ export const attribute = (element: Element | null, name: string): string => elem
 export const isTrueValue = (value: string): boolean => ['true', 'on', 'yes', 'y', '1'].includes(value.toLowerCase());
 
 /** Whether an attribute is `true`. Pacemaker's tools print no other word for it. */
-export const isTrue = (element: Element | null, name: string): boolean => attribute(element, name) === 'true';
+export const isXmlAttributeTrue = (element: Element | null, name: string): boolean =>
+  xmlAttribute(element, name) === 'true';

@@ -1,16 +1,16 @@
 import type { Trouble } from '../../../../core/recipes/troubles/trouble.ts';
 import {
-  anyNode,
+  survivesAnyNode,
   cutLinks,
   exactTrouble,
   marginTrouble,
-  needs,
-  outage,
+  dependsOnNodes,
+  expectsOutage,
 } from '../../../../core/recipes/troubles/verdict-troubles.ts';
-import { control, debian } from '../../troubles/layout.ts';
+import { appctlScript, debianOvnFolders } from '../../troubles/layout.ts';
 import { nodeLosses } from '../../../../core/recipes/troubles/common.ts';
 
-const server = `${control(debian)} ovsdb-server`;
+const server = `${appctlScript(debianOvnFolders)} ovsdb-server`;
 const settings = { address: 'haproxy' };
 
 /**
@@ -19,18 +19,18 @@ const settings = { address: 'haproxy' };
  * the trouble by chance.
  */
 function replicateDirectly(id: 'nb' | 'sb', port: number): string {
-  const database = `${control(debian, id)} ovsdb-server`;
+  const database = `${appctlScript(debianOvnFolders, id)} ovsdb-server`;
   return `${database}/set-active-ovsdb-server tcp:$leaderAddress:${port}\n${database}/connect-active-ovsdb-server`;
 }
 
 /** Troubles with network faults between the servers, and on the path from clients to the promoted one. */
-export const networkTroubles: readonly Trouble[] = [
+export const pacemakerNetworkTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'promoted-without-remote',
     title: 'The promoted server does not listen for clients',
     stage: [{ on: 'leader', run: `${server}/list-remotes | grep -v ^punix | xargs -n 1 ${server}/remove-remote` }],
     // The outage must last: Pacemaker must not end it by a failover either.
-    margin: { ...outage, stableMs: 30_000 },
+    margin: { ...expectsOutage, stableMs: 30_000 },
     warning: 'client/unreachable',
   }),
   exactTrouble({
@@ -55,14 +55,14 @@ export const networkTroubles: readonly Trouble[] = [
     title: 'Nothing is broken behind HAProxy',
     settings,
     stage: [],
-    margin: anyNode,
+    margin: survivesAnyNode,
   }),
   marginTrouble({
     name: 'haproxy-failover',
     title: 'The promoted node is killed behind HAProxy',
     settings,
     stage: [{ on: 'leader', act: 'kill' }],
-    margin: needs('followers'),
+    margin: dependsOnNodes('followers'),
   }),
   ...nodeLosses.map(([act, state]) =>
     marginTrouble({
@@ -70,7 +70,7 @@ export const networkTroubles: readonly Trouble[] = [
       title: `The load balancer is ${state}`,
       settings,
       stage: [{ on: 'entry', act }],
-      margin: outage,
+      margin: expectsOutage,
       warning: 'balancer/away',
     }),
   ),
@@ -84,7 +84,7 @@ export const networkTroubles: readonly Trouble[] = [
       { on: 'followers', run: `${server}/add-remote ptcp:6641` },
       { on: 'entry', run: "sed -i '/tcp-check/d' /etc/haproxy/haproxy.cfg && sv 2 haproxy" },
     ],
-    margin: outage,
+    margin: expectsOutage,
     warning: 'balancer/several-servers',
   }),
   exactTrouble({

@@ -1,22 +1,27 @@
 import { nodeTroubles } from '../../../../core/recipes/troubles/common.ts';
-import type { Expected, RecipeTroubles, Says, Trouble } from '../../../../core/recipes/troubles/trouble.ts';
+import type {
+  ExpectedVerdict,
+  RecipeTroubles,
+  ExpectedWarning,
+  Trouble,
+} from '../../../../core/recipes/troubles/trouble.ts';
 import { chassisClient } from '../../troubles/client.ts';
-import { control, debian, signal } from '../../troubles/layout.ts';
-import { networkTroubles } from './network.ts';
-import { nodeMargins, resourceMargins } from './margins.ts';
-import { clone, configure, resource, settle } from './scripts.ts';
+import { appctlScript, debianOvnFolders, signalNorthboundScript } from '../../troubles/layout.ts';
+import { pacemakerNetworkTroubles } from './network.ts';
+import { pacemakerQuorumTroubles, pacemakerPromotionTroubles } from './margins.ts';
+import { databaseClone, configureCluster, databaseResource, waitUntilIdleScript } from './scripts.ts';
 
 /** Declares a trouble that an administrator's command on the promoted node causes. */
 const commandTrouble = (
   name: string,
   title: string,
   run: string,
-  diagnosis: Says,
-  expect: Expected | null = null,
+  diagnosis: ExpectedWarning,
+  expect: ExpectedVerdict | null = null,
 ): Trouble => ({
   name,
   title,
-  stage: [configure(run)],
+  stage: [configureCluster(run)],
   says: diagnosis,
   expect,
   // Following the warning's advice reverts the setting.
@@ -34,7 +39,7 @@ const asChallenge = (trouble: Trouble, report: string, hint: string): Trouble =>
 
 const noFailover = 'Writes work, but they would stop for good if the promoted node failed.';
 
-const blocked = (text: string): Says => ({ about: 'follower', code: 'replica/blocked', texts: [text] });
+const blocked = (text: string): ExpectedWarning => ({ about: 'follower', code: 'replica/blocked', texts: [text] });
 
 /** Troubles that prevent a failover. Nothing looks wrong in `pcs status` until a node fails. */
 const failoverTroubles: readonly Trouble[] = [
@@ -88,7 +93,7 @@ const failoverTroubles: readonly Trouble[] = [
     blocked('health'),
     1,
   ),
-  commandTrouble('too-few-clones', 'Only two servers may run', `pcs resource meta ${clone} clone-max=2`, {
+  commandTrouble('too-few-clones', 'Only two servers may run', `pcs resource meta ${databaseClone} clone-max=2`, {
     code: 'replica/blocked',
     texts: ['clone-max='],
   }),
@@ -106,7 +111,7 @@ const failoverTroubles: readonly Trouble[] = [
   commandTrouble(
     'fail-count',
     'The backups have reached their fail count',
-    `for one in $follower $other; do crm_attribute -t status -N "$one" -n 'fail-count-${resource}#start_0' -v INFINITY; done`,
+    `for one in $follower $other; do crm_attribute -t status -N "$one" -n 'fail-count-${databaseResource}#start_0' -v INFINITY; done`,
     { about: 'followers', code: 'replica/blocked' },
     'followers',
   ),
@@ -127,7 +132,7 @@ const outages: readonly Trouble[] = [
   commandTrouble(
     'none-promotable',
     'No server may be promoted',
-    `pcs resource meta ${clone} promoted-max=0`,
+    `pcs resource meta ${databaseClone} promoted-max=0`,
     { code: 'failover/stuck', texts: ['promoted-max=0'] },
     'no-writes',
   ),
@@ -148,7 +153,7 @@ const outages: readonly Trouble[] = [
     stage: [
       {
         on: 'leader',
-        run: `${settle}\nip address del $(ip -4 -o address show | awk '$4 ~ /[.]100[/]/ { print $4, "dev", $2 }')`,
+        run: `${waitUntilIdleScript}\nip address del $(ip -4 -o address show | awk '$4 ~ /[.]100[/]/ { print $4, "dev", $2 }')`,
       },
     ],
     says: { about: 'leader', code: 'address/nowhere', texts: ['pcs resource refresh VirtualIP'] },
@@ -182,21 +187,26 @@ const backupTroubles: readonly Trouble[] = [
   {
     name: 'backup-killed',
     title: 'The server of a backup was killed',
-    stage: [{ on: 'follower', run: signal(debian, 'KILL') }],
+    stage: [{ on: 'follower', run: signalNorthboundScript(debianOvnFolders, 'KILL') }],
     says: { about: 'follower', code: 'resource/failed', quote: 'not running' },
     leavesNoTrace: true,
   },
   {
     name: 'two-active',
     title: 'A backup was made active by hand',
-    stage: [{ on: 'follower', run: `${settle}\n${control(debian)} ovsdb-server/disconnect-active-ovsdb-server` }],
+    stage: [
+      {
+        on: 'follower',
+        run: `${waitUntilIdleScript}\n${appctlScript(debianOvnFolders)} ovsdb-server/disconnect-active-ovsdb-server`,
+      },
+    ],
     // The warning's code is left open, because either Pacemaker's next monitor operation or Quorate finds the fault
     // first.
     says: { about: 'follower', texts: ['pcs resource'] },
   },
 ];
 
-const balancerTrouble = (name: string, title: string, run: string, diagnosis: Says): Trouble => ({
+const balancerTrouble = (name: string, title: string, run: string, diagnosis: ExpectedWarning): Trouble => ({
   name,
   title,
   settings: { address: 'haproxy' },
@@ -223,8 +233,8 @@ const balancerTroubles: readonly Trouble[] = [
  * The troubles (staged faults, each with the diagnosis that Quorate must give) of the Pacemaker recipe, for
  * `quorate recipe test`.
  */
-export const troubles: RecipeTroubles = {
-  client: chassisClient(debian.run, 60),
+export const pacemakerTroubles: RecipeTroubles = {
+  client: chassisClient(debianOvnFolders.run, 60),
   // The address is monitored so rarely that Pacemaker does not repair a fault before it has been inspected.
   settings: { token: 3000, monitorAddress: 600 },
   troubles: [
@@ -233,8 +243,8 @@ export const troubles: RecipeTroubles = {
     ...outages,
     ...backupTroubles,
     ...balancerTroubles,
-    ...nodeMargins,
-    ...resourceMargins,
-    ...networkTroubles,
+    ...pacemakerQuorumTroubles,
+    ...pacemakerPromotionTroubles,
+    ...pacemakerNetworkTroubles,
   ],
 };

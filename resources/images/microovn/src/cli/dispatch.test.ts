@@ -1,40 +1,42 @@
 import { expect, test } from 'vitest';
-import { runProgram } from '../../../../../test/fakes/microovn/run-program.ts';
+import { runMicroovnInProcess } from '../../../../../test/fakes/microovn/run-program.ts';
 
 const failed = (message: string) => ({ code: 1, stdout: '', stderr: `Error: ${message}\n` });
 
 test('prints the help on stdout without arguments', async () => {
-  const alone = await runProgram([]);
+  const alone = await runMicroovnInProcess([]);
   expect(alone).toMatchObject({ code: 0, stderr: '' });
   for (const name of ['init', 'status', 'enable', 'disable', 'waitready', 'cluster', 'certificates', 'config', 'help'])
     expect(alone.stdout).toMatch(new RegExp(`^  ${name} `, 'm'));
-  expect(await runProgram(['help'])).toEqual(alone);
-  expect(await runProgram(['--', 'status'])).toEqual(alone);
+  expect(await runMicroovnInProcess(['help'])).toEqual(alone);
+  expect(await runMicroovnInProcess(['--', 'status'])).toEqual(alone);
 });
 
 test('suggests similar commands for a mistyped one', async () => {
-  expect(await runProgram(['bogus'])).toEqual({
+  expect(await runMicroovnInProcess(['bogus'])).toEqual({
     code: 1,
     stdout: '',
     stderr: `Error: unknown command "bogus" for "microovn"\nRun 'microovn --help' for usage.\n`,
   });
-  expect((await runProgram(['c'])).stderr).toBe(
+  expect((await runMicroovnInProcess(['c'])).stderr).toBe(
     `Error: unknown command "c" for "microovn"\n\nDid you mean this?\n\tcertificates\n\tcluster\n\tconfig\n\nRun 'microovn --help' for usage.\n`,
   );
-  expect((await runProgram(['Statsu'])).stderr).toContain('\n\nDid you mean this?\n\tstatus\n\n');
-  expect((await runProgram(['--state-dir', '/x', 'b"s'])).stderr).toContain('unknown command "b\\"s" for');
+  expect((await runMicroovnInProcess(['Statsu'])).stderr).toContain('\n\nDid you mean this?\n\tstatus\n\n');
+  expect((await runMicroovnInProcess(['--state-dir', '/x', 'b"s'])).stderr).toContain('unknown command "b\\"s" for');
 });
 
 test('handles command groups without a subcommand like MicroOVN', async () => {
-  const cluster = await runProgram(['cluster']);
+  const cluster = await runMicroovnInProcess(['cluster']);
   expect(cluster).toMatchObject({ code: 0, stdout: '' });
   expect(cluster.stderr).toMatch(/^Usage:\n {2}microovn cluster \[flags\]\n {2}microovn cluster \[command\]\n/);
-  expect(await runProgram(['cluster', 'bogus'])).toEqual(failed('unknown command "bogus" for "microovn cluster"'));
+  expect(await runMicroovnInProcess(['cluster', 'bogus'])).toEqual(
+    failed('unknown command "bogus" for "microovn cluster"'),
+  );
   for (const group of ['certificates', 'config']) {
-    const help = await runProgram([group]);
+    const help = await runMicroovnInProcess([group]);
     expect(help).toMatchObject({ code: 0, stderr: '' });
     expect(help.stdout).toContain(`Usage:\n  microovn ${group} [command]\n`);
-    expect(await runProgram([group, 'bogus'])).toEqual(help);
+    expect(await runMicroovnInProcess([group, 'bogus'])).toEqual(help);
   }
 });
 
@@ -66,37 +68,38 @@ test('reports wrong arguments and flags with the messages of cobra', async () =>
       'invalid argument "maybe" for "-v, --verbose" flag: strconv.ParseBool: parsing "maybe": invalid syntax',
     ],
   ];
-  for (const [words, message] of cases) expect([words, await runProgram(words)]).toEqual([words, failed(message)]);
+  for (const [words, message] of cases)
+    expect([words, await runMicroovnInProcess(words)]).toEqual([words, failed(message)]);
 });
 
 test('prints the help of every command, also if arguments are missing', async () => {
-  const help = await runProgram(['cluster', 'add', '--help']);
+  const help = await runMicroovnInProcess(['cluster', 'add', '--help']);
   expect(help).toMatchObject({ code: 0, stderr: '' });
   expect(help.stdout).toContain('  microovn cluster add NAME [flags]\n');
   expect(help.stdout).toContain('--timeout SECONDS   Lifetime of the token in SECONDS; 0 for no limit (default 10800)');
-  expect(await runProgram(['help', 'cluster', 'add'])).toEqual(help);
-  expect(await runProgram(['-h', 'cluster', 'add'])).toEqual(help);
-  const unknown = await runProgram(['help', 'foo', 'bar']);
+  expect(await runMicroovnInProcess(['help', 'cluster', 'add'])).toEqual(help);
+  expect(await runMicroovnInProcess(['-h', 'cluster', 'add'])).toEqual(help);
+  const unknown = await runMicroovnInProcess(['help', 'foo', 'bar']);
   expect(unknown).toMatchObject({ code: 0, stdout: '' });
   expect(unknown.stderr).toMatch(/^Unknown help topic \[`foo` `bar`\]\nUsage:\n/);
 });
 
 test('--version only works on the root command', async () => {
-  expect(await runProgram(['--version'])).toMatchObject({
+  expect(await runMicroovnInProcess(['--version'])).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(
       /^microovn: \S+\novn: ovn-common-1\.2\nopenvswitch: openvswitch-common-1\.2\n$/,
     ) as string,
   });
-  expect(await runProgram(['config', 'list', '--version'])).toMatchObject({
+  expect(await runMicroovnInProcess(['config', 'list', '--version'])).toMatchObject({
     stdout: expect.stringMatching(/^Available/) as string,
   });
-  expect((await runProgram(['-v'])).stdout).toContain('Usage:');
+  expect((await runMicroovnInProcess(['-v'])).stdout).toContain('Usage:');
 });
 
 test('has no sql command', async () => {
   for (const rest of [[], ['SELECT 1'], ['--help'], ['a', 'b']]) {
-    const ran = await runProgram(['cluster', 'sql', ...rest]);
+    const ran = await runMicroovnInProcess(['cluster', 'sql', ...rest]);
     expect(ran).toMatchObject({ code: 1, stdout: '' });
     expect(ran.stderr).toMatch(/^Error: cluster sql is not available: /);
   }
@@ -105,15 +108,15 @@ test('has no sql command', async () => {
 test('reports the failed request of each command without a daemon', async () => {
   const nowhere = 'dial unix /nowhere/control.socket: connect: no such file or directory';
   const get = (path: string) => `Get "http://control.socket/${path}": ${nowhere}`;
-  expect(await runProgram(['status'])).toEqual(failed(`failed listing services: ${get('1.0/services')}`));
-  expect(await runProgram(['cluster', 'list'])).toEqual(failed(get('core/1.0/cluster')));
-  expect(await runProgram(['cluster', 'bootstrap'])).toEqual(
+  expect(await runMicroovnInProcess(['status'])).toEqual(failed(`failed listing services: ${get('1.0/services')}`));
+  expect(await runMicroovnInProcess(['cluster', 'list'])).toEqual(failed(get('core/1.0/cluster')));
+  expect(await runMicroovnInProcess(['cluster', 'bootstrap'])).toEqual(
     failed(`Post "http://control.socket/core/control": ${nowhere}`),
   );
-  expect(await runProgram(['waitready', '--timeout', '1'])).toEqual(
+  expect(await runMicroovnInProcess(['waitready', '--timeout', '1'])).toEqual(
     failed(`MicroCluster still not running after context deadline exceeded: ${get('core/1.0/ready')}`),
   );
-  expect((await runProgram(['--state-dir=/else', 'cluster', 'list'])).stderr).toContain(
+  expect((await runMicroovnInProcess(['--state-dir=/else', 'cluster', 'list'])).stderr).toContain(
     'dial unix /else/control.socket:',
   );
 });

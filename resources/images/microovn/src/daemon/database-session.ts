@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { type Row, Tables } from '../../../../../shared/ovsdb/rows.ts';
+import { type OvsdbRow, OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
 import { JsonRpcSession, type Json } from '../../../../../shared/ovsdb/session.ts';
 import { setColumns, type Snapshot, snapshotOf } from './snapshot.ts';
 import { nodeTimers, textStreamOf } from './streams.ts';
@@ -22,8 +22,8 @@ export interface DatabaseSource {
  * server's Raft state.
  */
 export class DatabaseSession {
-  readonly #server = new Tables();
-  readonly #contents = new Tables(setColumns);
+  readonly #server = new OvsdbTables();
+  readonly #contents = new OvsdbTables(setColumns);
   readonly #session: JsonRpcSession;
   #onChange: () => void = () => {};
   #lastMessageAt = Date.now();
@@ -96,7 +96,7 @@ export class DatabaseSession {
 
   async #follow(): Promise<void> {
     // Buffer early updates: one can arrive in the same chunk as the initial contents, before these are stored.
-    const earlyUpdates = new Map<Tables, Json[]>([
+    const earlyUpdates = new Map<OvsdbTables, Json[]>([
       [this.#server, []],
       [this.#contents, []],
     ]);
@@ -111,7 +111,7 @@ export class DatabaseSession {
         this.#onChange();
       }
     });
-    const load = async (tables: Tables, params: readonly Json[], timeoutMs: number) => {
+    const load = async (tables: OvsdbTables, params: readonly Json[], timeoutMs: number) => {
       tables.apply(await this.#session.call('monitor_cond', params, timeoutMs));
       for (const updates of earlyUpdates.get(tables) ?? []) tables.apply(updates);
       earlyUpdates.delete(tables);
@@ -124,7 +124,7 @@ export class DatabaseSession {
     await load(this.#contents, [DATABASE_NAME, 'contents', allTables], 5000);
   }
 
-  get #row(): Row | undefined {
+  get #row(): OvsdbRow | undefined {
     return [...this.#server.table('Database').values()].find((row) => row['name'] === DATABASE_NAME);
   }
 }

@@ -1,4 +1,4 @@
-import { elements, type Row, type Tables, text } from '../../../../../shared/ovsdb/rows.ts';
+import { readSetColumn, type OvsdbRow, type OvsdbTables, readStringColumn } from '../../../../../shared/ovsdb/rows.ts';
 import type { Json } from '../../../../../shared/ovsdb/session.ts';
 import type { MemberRole, Service } from '../api.ts';
 import type { Assignment } from './roles.ts';
@@ -57,29 +57,29 @@ export const configKey = {
 export const setColumns = { Member: ['services', 'planned', 'extensions'] } as const;
 
 /** Converts the monitored OVSDB tables into the contents of the cluster database. */
-export function snapshotOf(tables: Tables): Snapshot {
-  const rows = (name: string): readonly Row[] => [...tables.table(name).values()];
+export function snapshotOf(tables: OvsdbTables): Snapshot {
+  const rows = (name: string): readonly OvsdbRow[] => [...tables.table(name).values()];
   return {
     members: [...tables.table('Member')].map(readMember).sort((a, b) => a.position - b.position),
     tokens: rows('Token').map((row) => ({
-      name: text(row['name']),
-      secretHash: text(row['secret_hash']),
+      name: readStringColumn(row['name']),
+      secretHash: readStringColumn(row['secret_hash']),
       expires: number(row['expires']),
     })),
-    config: new Map(rows('Config').map((row) => [text(row['key']), text(row['value'])])),
+    config: new Map(rows('Config').map((row) => [readStringColumn(row['key']), readStringColumn(row['value'])])),
     generation: Math.max(0, ...rows('Cluster').map((row) => number(row['generation']))),
   };
 }
 
-function readMember([uuid, row]: readonly [string, Row]): Member {
-  const assignment = text(row['assignment']);
+function readMember([uuid, row]: readonly [string, OvsdbRow]): Member {
+  const assignment = readStringColumn(row['assignment']);
   return {
     uuid,
-    name: text(row['name']),
-    address: text(row['address']),
-    certificate: text(row['certificate']),
+    name: readStringColumn(row['name']),
+    address: readStringColumn(row['address']),
+    certificate: readStringColumn(row['certificate']),
     // OVSDB leaves out default values. The default of an enumeration is its alphabetically first value.
-    role: (text(row['role']) || 'PENDING') as MemberRole,
+    role: (readStringColumn(row['role']) || 'PENDING') as MemberRole,
     assignment: assignment === '' ? null : (assignment as Assignment),
     leaving: row['leaving'] === true,
     services: toStrings(row['services']) as readonly Service[],
@@ -91,12 +91,12 @@ function readMember([uuid, row]: readonly [string, Row]): Member {
     schemaInternal: number(row['schema_internal']),
     schemaExternal: number(row['schema_external']),
     extensions: toStrings(row['extensions']),
-    encapIp: text(row['encap_ip']),
+    encapIp: readStringColumn(row['encap_ip']),
   };
 }
 
 function toStrings(value: Json | undefined): readonly string[] {
-  return elements(value).map(String);
+  return readSetColumn(value).map(String);
 }
 
 function number(value: Json | undefined): number {

@@ -8,7 +8,7 @@ import {
   X509Certificate,
 } from 'node:crypto';
 import { isIPv4 } from 'node:net';
-import { bitString, der, oid, sequence, tag, time, unsigned } from '../../../../../shared/der.ts';
+import { derBitString, der, derOid, derSequence, derTag, derTime, derUnsigned } from '../../../../../shared/der.ts';
 import { elementsOf } from './der-elements.ts';
 
 /** Distinguished name, in the order it is written, e.g. `[['O', 'MicroOVN'], ['CN', 'node-1']]`. */
@@ -47,17 +47,17 @@ export function issueCertificate(request: CertificateRequest): KeyPair {
     request.issuer === undefined ? { signer: privateKey, issuerName: subject } : loadIssuer(request.issuer);
   const from = request.from ?? new Date();
   const algorithm = signatureAlgorithm(signer);
-  const body = sequence(
-    der(tag.explicit(0), unsigned(Buffer.from([2]))),
-    unsigned(randomBytes(16)),
+  const body = derSequence(
+    der(derTag.explicit(0), derUnsigned(Buffer.from([2]))),
+    derUnsigned(randomBytes(16)),
     algorithm.identifier,
     issuerName,
-    sequence(time(from), time(new Date(from.getTime() + request.days * 86_400_000))),
+    derSequence(derTime(from), derTime(new Date(from.getTime() + request.days * 86_400_000))),
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
-    der(tag.explicit(3), sequence(...extensions(request))),
+    der(derTag.explicit(3), derSequence(...extensions(request))),
   );
-  const whole = sequence(body, algorithm.identifier, bitString(sign(algorithm.digest, body, signer)));
+  const whole = derSequence(body, algorithm.identifier, derBitString(sign(algorithm.digest, body, signer)));
   return { certificate: pem(whole), key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString() };
 }
 
@@ -79,48 +79,48 @@ function loadIssuer(pair: KeyPair): Issuer {
 }
 
 function encodeName(name: Name): Uint8Array {
-  return sequence(
+  return derSequence(
     ...name.map(([kind, value]) =>
-      der(tag.set, sequence(oid(attribute[kind]), der(tag.utf8, Buffer.from(value, 'utf8')))),
+      der(derTag.set, derSequence(derOid(attribute[kind]), der(derTag.utf8, Buffer.from(value, 'utf8')))),
     ),
   );
 }
 
 function extensions(request: CertificateRequest): readonly Uint8Array[] {
-  const critical = der(tag.boolean, Buffer.from([0xff]));
+  const critical = der(derTag.boolean, Buffer.from([0xff]));
   const make = (id: string, value: Uint8Array, isCritical: boolean) =>
-    sequence(oid(id), ...(isCritical ? [critical] : []), der(tag.octetString, value));
+    derSequence(derOid(id), ...(isCritical ? [critical] : []), der(derTag.octetString, value));
   const names = request.alternativeNames ?? [];
-  const alternative = names.length === 0 ? [] : [make('2.5.29.17', sequence(...names.map(generalName)), false)];
+  const alternative = names.length === 0 ? [] : [make('2.5.29.17', derSequence(...names.map(generalName)), false)];
   if (request.isCa === true) {
     return [
-      make('2.5.29.19', sequence(der(tag.boolean, Buffer.from([0xff]))), true),
+      make('2.5.29.19', derSequence(der(derTag.boolean, Buffer.from([0xff]))), true),
       // digitalSignature, keyCertSign, cRLSign
-      make('2.5.29.15', bitString(Buffer.from([0x86]), 1), true),
+      make('2.5.29.15', derBitString(Buffer.from([0x86]), 1), true),
       ...alternative,
     ];
   }
   return [
-    make('2.5.29.19', sequence(), true),
-    make('2.5.29.15', bitString(Buffer.from([0x80]), 7), true),
-    make('2.5.29.37', sequence(oid('1.3.6.1.5.5.7.3.1'), oid('1.3.6.1.5.5.7.3.2')), false),
+    make('2.5.29.19', derSequence(), true),
+    make('2.5.29.15', derBitString(Buffer.from([0x80]), 7), true),
+    make('2.5.29.37', derSequence(derOid('1.3.6.1.5.5.7.3.1'), derOid('1.3.6.1.5.5.7.3.2')), false),
     ...alternative,
   ];
 }
 
 function generalName(name: string): Uint8Array {
-  if (isIPv4(name)) return der(tag.implicit(7), Buffer.from(name.split('.').map(Number)));
-  return der(tag.implicit(2), Buffer.from(name, 'ascii'));
+  if (isIPv4(name)) return der(derTag.implicit(7), Buffer.from(name.split('.').map(Number)));
+  return der(derTag.implicit(2), Buffer.from(name, 'ascii'));
 }
 
 function signatureAlgorithm(key: KeyObject): { identifier: Uint8Array; digest: string | null } {
   switch (key.asymmetricKeyType) {
     case 'ec':
-      return { identifier: sequence(oid('1.2.840.10045.4.3.3')), digest: 'sha384' };
+      return { identifier: derSequence(derOid('1.2.840.10045.4.3.3')), digest: 'sha384' };
     case 'rsa':
-      return { identifier: sequence(oid('1.2.840.113549.1.1.12'), der(tag.null)), digest: 'sha384' };
+      return { identifier: derSequence(derOid('1.2.840.113549.1.1.12'), der(derTag.null)), digest: 'sha384' };
     case 'ed25519':
-      return { identifier: sequence(oid('1.3.101.112')), digest: null };
+      return { identifier: derSequence(derOid('1.3.101.112')), digest: null };
     default:
       throw new Error(`unsupported type of private key: ${String(key.asymmetricKeyType)}`);
   }

@@ -2,7 +2,7 @@ import { afterEach, expect, test } from 'vitest';
 import type { ApiHandlers, CaResult } from '../../api.ts';
 import { DaemonError } from '../command-error.ts';
 import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
-import { runProgram } from '../../../../../../test/fakes/microovn/run-program.ts';
+import { runMicroovnInProcess } from '../../../../../../test/fakes/microovn/run-program.ts';
 import { caText, reissueText } from './certificate-text.ts';
 
 const expires = Date.UTC(2036, 5, 22, 13, 37, 19);
@@ -39,7 +39,7 @@ const handlers: Partial<ApiHandlers> = {
 };
 const run = async (words: string, stdin: string[] = []) => {
   daemon = await startFakeDaemon(handlers);
-  return runProgram(words.split(' '), { stateDir: daemon.stateDir, stdin });
+  return runMicroovnInProcess(words.split(' '), { stateDir: daemon.stateDir, stdin });
 };
 afterEach(async () => {
   await daemon?.close();
@@ -138,7 +138,7 @@ On members that failed, run "microovn certificates reissue all" once the problem
 test('set-ca accepts only one source for the CA', async () => {
   const xor = 'Error: you must use --combined xor (--key and --cert)\n';
   const both = 'Error: you must use either both or none of --key and --cert\n';
-  const set = async (rest: string) => (await runProgram(`certificates set-ca${rest}`.split(' '))).stderr;
+  const set = async (rest: string) => (await runMicroovnInProcess(`certificates set-ca${rest}`.split(' '))).stderr;
   expect([await set(''), await set(' --combined --key k'), await set(' --cert c'), await set(' --key k')]).toEqual([
     xor,
     xor,
@@ -160,7 +160,7 @@ test('set-ca takes certificate and key from stdin in any order', async () => {
   });
   expect(seen).toEqual({ certificate: `${cert.join('\n')}\n`, key: `${key.join('\n')}\n` });
   const failed = async (lines: string[]) =>
-    (await runProgram(['certificates', 'set-ca', '--combined'], { stdin: lines })).stderr;
+    (await runMicroovnInProcess(['certificates', 'set-ca', '--combined'], { stdin: lines })).stderr;
   expect([await failed(key), await failed(cert)]).toEqual([
     'Error: failed to parse certificates and keys from stdin: no certificates found\n',
     'Error: failed to parse certificates and keys from stdin: no private key found\n',

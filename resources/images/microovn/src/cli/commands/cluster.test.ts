@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import type { ApiHandlers, ClusterMember } from '../../api.ts';
 import { DaemonError } from '../command-error.ts';
 import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
-import { runProgram } from '../../../../../../test/fakes/microovn/run-program.ts';
+import { runMicroovnInProcess } from '../../../../../../test/fakes/microovn/run-program.ts';
 
 const CERTIFICATE = `-----BEGIN CERTIFICATE-----
 MIIBdjCCAR2gAwIBAgIUb+uJ+TkRv7kDGBAclgL5ZpmCOGwwCgYIKoZIzj0EAwIw
@@ -37,7 +37,7 @@ const members = [
 let daemon: FakeDaemon;
 const against = async (handlers: Partial<ApiHandlers>, ...words: string[]) => {
   daemon = await startFakeDaemon(handlers);
-  return runProgram(words, { stateDir: daemon.stateDir });
+  return runMicroovnInProcess(words, { stateDir: daemon.stateDir });
 };
 afterEach(() => daemon.close());
 
@@ -155,7 +155,9 @@ test('bootstrap and join send name and address to the daemon, and print nothing'
 
 test('fails on a node without an address', async () => {
   daemon = await startFakeDaemon({});
-  expect(await runProgram(['cluster', 'bootstrap'], { stateDir: daemon.stateDir, hostAddress: null })).toEqual({
+  expect(
+    await runMicroovnInProcess(['cluster', 'bootstrap'], { stateDir: daemon.stateDir, hostAddress: null }),
+  ).toEqual({
     code: 1,
     stdout: '',
     stderr: 'Error: no interface of this host has an address to listen on\n',

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { DaemonError } from '../command-error.ts';
 import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
-import { runProgram } from '../../../../../../test/fakes/microovn/run-program.ts';
+import { runMicroovnInProcess } from '../../../../../../test/fakes/microovn/run-program.ts';
 
 let daemon: FakeDaemon | null = null;
 const run = async (...words: string[]) => {
@@ -25,7 +25,7 @@ const run = async (...words: string[]) => {
       return null;
     },
   });
-  const { code, stdout, stderr } = await runProgram(['config', ...words], { stateDir: daemon.stateDir });
+  const { code, stdout, stderr } = await runMicroovnInProcess(['config', ...words], { stateDir: daemon.stateDir });
   return [code, stdout + stderr];
 };
 afterEach(async () => {
@@ -54,7 +54,7 @@ test('refuses an unknown option in each command', async () => {
 });
 
 test('lists the options without a daemon', async () => {
-  expect(await runProgram(['config', 'list'])).toEqual({
+  expect(await runMicroovnInProcess(['config', 'list'])).toEqual({
     code: 0,
     stdout: 'Available options:\novn.central-ips\n',
     stderr: '',

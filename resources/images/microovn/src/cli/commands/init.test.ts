@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import type { DatabaseState } from '../../api.ts';
 import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
-import { runProgram } from '../../../../../../test/fakes/microovn/run-program.ts';
+import { runMicroovnInProcess } from '../../../../../../test/fakes/microovn/run-program.ts';
 
 const daemons: FakeDaemon[] = [];
 const init = async (stdin: string[], database: DatabaseState = 'uninitialised') => {
@@ -11,7 +11,7 @@ const init = async (stdin: string[], database: DatabaseState = 'uninitialised') 
     'POST /core/1.0/tokens': async ({ body }) => ({ token: `TOKEN-${body.name}-${String(body.expireAfterSeconds)}` }),
   });
   daemons.push(daemon);
-  const ran = await runProgram(['init'], { stateDir: daemon.stateDir, stdin });
+  const ran = await runMicroovnInProcess(['init'], { stateDir: daemon.stateDir, stdin });
   const control = daemon.requests.find((request) => request.startsWith('POST /core/control '));
   return { ...ran, control: control === undefined ? null : (JSON.parse(control.slice(19)) as unknown) };
 };

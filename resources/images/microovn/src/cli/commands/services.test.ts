@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { DaemonError } from '../command-error.ts';
 import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
-import { runProgram } from '../../../../../../test/fakes/microovn/run-program.ts';
+import { runMicroovnInProcess } from '../../../../../../test/fakes/microovn/run-program.ts';
 
 let centrals: number;
 let daemon: FakeDaemon;
@@ -26,7 +26,7 @@ beforeEach(async () => {
   });
 });
 afterEach(() => daemon.close());
-const run = (...words: string[]) => runProgram(words, { stateDir: daemon.stateDir });
+const run = (...words: string[]) => runMicroovnInProcess(words, { stateDir: daemon.stateDir });
 
 test('enables a service on the requested member, and prints it', async () => {
   expect(await run('enable', 'switch')).toEqual({ code: 0, stdout: 'Service switch enabled\n', stderr: '' });

@@ -2,7 +2,7 @@ import { afterEach, expect, test } from 'vitest';
 import type { ApiHandlers, Certificates, ServiceCertificate } from '../../api.ts';
 import { DaemonError } from '../command-error.ts';
 import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
-import { runProgram } from '../../../../../../test/fakes/microovn/run-program.ts';
+import { runMicroovnInProcess } from '../../../../../../test/fakes/microovn/run-program.ts';
 
 const file = (path: string) => ({ path: `/pki/${path}`, present: true });
 const service = (name: string, expires: number): ServiceCertificate => ({
@@ -45,7 +45,7 @@ const healthy: Partial<ApiHandlers> = {
 let daemon: FakeDaemon;
 const status = async (handlers: Partial<ApiHandlers>) => {
   daemon = await startFakeDaemon(handlers);
-  return runProgram(['status', 'ignored'], { stateDir: daemon.stateDir });
+  return runMicroovnInProcess(['status', 'ignored'], { stateDir: daemon.stateDir });
 };
 afterEach(() => daemon.close());
 

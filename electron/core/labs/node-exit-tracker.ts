@@ -1,0 +1,55 @@
+import type { NodeExitReason } from '../../../shared/model/node.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+import type { EngineEvent } from '../../engines/found-resources.ts';
+
+/**
+ * An out-of-memory kill only counts as the cause if the node exits within this time. Otherwise the node has survived
+ * without that program.
+ */
+const fatalOomWindowMs = 3000;
+
+/**
+ * Tracks why each node exited, and when it was paused. This is derived from the order of the engine's events: `kill`
+ * and `oom` come before `die`, and `stop` comes after it (a stop also sends a `kill`).
+ */
+export class NodeExitTracker {
+  readonly #killed = new Set<string>();
+  readonly #outOfMemory = new Map<string, Millis>();
+  readonly #exitReasons = new Map<string, NodeExitReason>();
+  readonly #paused = new Map<string, Millis>();
+
+  record({ action, id, exitCode, at }: EngineEvent): void {
+    if (action === 'oom') this.#outOfMemory.set(id, at);
+    else if (action === 'kill') this.#killed.add(id);
+    else if (action === 'die')
+      this.#exitReasons.set(id, this.#findCause(id, at) ?? `exit code ${exitCode ?? 'unknown'}`);
+    else if (action === 'stop') this.#exitReasons.set(id, 'stopped');
+    else if (action === 'start') for (const map of [this.#killed, this.#outOfMemory]) map.delete(id);
+    else if (action === 'pause') this.#paused.set(id, at);
+    else if (action === 'unpause') this.#paused.delete(id);
+    else if (action === 'destroy')
+      for (const map of [this.#killed, this.#outOfMemory, this.#exitReasons, this.#paused]) map.delete(id);
+  }
+
+  #findCause(id: string, at: Millis): NodeExitReason | null {
+    if (at - (this.outOfMemoryAt(id) ?? -Infinity) <= fatalOomWindowMs) return 'out of memory';
+    return this.#killed.has(id) ? 'killed' : null;
+  }
+
+  /** Returns when the kernel last killed a program of this node for lack of memory, since the node's start. */
+  outOfMemoryAt(id: string): Millis | null {
+    return this.#outOfMemory.get(id) ?? null;
+  }
+
+  /**
+   * Returns why a node exited: `killed`, `stopped`, `out of memory` or e.g. `exit code 1`. Null if it happened before
+   * this backend started.
+   */
+  getExitReason(id: string): NodeExitReason | null {
+    return this.#exitReasons.get(id) ?? null;
+  }
+
+  pausedSince(id: string): Millis | null {
+    return this.#paused.get(id) ?? null;
+  }
+}

@@ -1,0 +1,26 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import { label } from '../../engines/labels.ts';
+import { tryParseJson } from '../../lib/state/state-file.ts';
+
+/** Reads the request that a lab was deployed with from its labels. @throws LabError 'source/unreadable' */
+export function readLabRequest(lab: string, found: FoundResources | null): LabRequest {
+  const spec = [...(found?.nodes ?? []), ...(found?.networks ?? [])]
+    .map(({ labels }) => labels[label.spec])
+    .find(Boolean);
+  try {
+    return JSON.parse(spec ?? '') as LabRequest;
+  } catch (cause) {
+    throw new LabError('source/unreadable', `The settings of ${lab} cannot be read from its labels.`, {
+      cause,
+      fix: `Destroy ${lab}. This still works.`,
+    });
+  }
+}
+
+/** Parses the request in the labels of one container or network. Null if it cannot be read. */
+export function parseRequestLabel(labels: Readonly<Record<string, string>>): LabRequest | null {
+  const value = tryParseJson(labels[label.spec] ?? '');
+  return typeof value === 'object' ? (value as LabRequest | null) : null;
+}

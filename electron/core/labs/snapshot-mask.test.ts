@@ -1,0 +1,62 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { listHeadlineRepairs } from '../../../shared/verdict/strip-repairs.ts';
+import { computeVerdict } from '../../../shared/verdict/verdict.ts';
+import { labView } from '../../../test/e2e/lab/views.ts';
+import { SnapshotMask, type SnapshotInProgress } from './snapshot-mask.ts';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+const healthy = labView({ nodes: 3 });
+const paused = labView({ nodes: 3, fate: { 1: 'paused', 2: 'paused', 3: 'paused' } });
+const killed = labView({ nodes: 3, fate: { 2: 'killed' } });
+
+function watched(first: SnapshotInProgress | null) {
+  const state = { taking: first, edges: [] as string[] };
+  const calm = new SnapshotMask({
+    ask: async () => state.taking,
+    onChange: () => undefined,
+    onTaking: (edge) => void state.edges.push(edge),
+    now: Date.now,
+  });
+  const show = async (view: LabView, after = 0) => {
+    calm.follow(view.nodes);
+    await vi.advanceTimersByTimeAsync(after);
+    const marked = calm.mark({ ...view, at: Date.now() }, true);
+    const verdict = computeVerdict(marked, 0);
+    return [verdict.text, verdict.detail, listHeadlineRepairs(marked, verdict, undefined).length];
+  };
+  return { state, calm, show };
+}
+
+const taking = { name: 'one', since: 0, isOwnRun: false };
+const during = ['Can lose any 1 node', 'Taking a snapshot', 0];
+
+test('keeps the headline until the lab is as before', async () => {
+  const { state, show } = watched(taking);
+  const before = await show(healthy);
+  expect([await show(paused), await show(paused, 60_000)]).toEqual([during, during]);
+  state.taking = null;
+  expect([await show(killed, 1000), await show(healthy), state.edges]).toEqual([during, before, ['start', 'end']]);
+});
+
+test('shows a fault that outlasts the snapshot', async () => {
+  const { state, show } = watched(taking);
+  await show(healthy);
+  await show(paused);
+  state.taking = null;
+  expect((await show(killed, 17_000))[0]).toBe('Cannot lose another node');
+});
+
+test('invents no headline for a lab that it has not seen before', async () => {
+  expect(await watched(taking).show(paused)).toEqual(['Taking a snapshot', '', 0]);
+});
+
+test('shows nodes that somebody else has paused, as soon as that is known', async () => {
+  const { calm, show } = watched(null);
+  await show(healthy);
+  calm.follow(paused.nodes);
+  expect(calm.isKnown).toBe(false);
+  expect([(await show(paused))[2], calm.isKnown]).toEqual([1, true]);
+});

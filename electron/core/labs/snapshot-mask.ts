@@ -1,0 +1,116 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+import { computeVerdict } from '../../../shared/verdict/verdict.ts';
+
+/**
+ * `poll`: the interval between checks whether the snapshot has finished, which no engine reports. `recover`: how long
+ * the servers get to respond again afterwards.
+ */
+const timesMs = { poll: 1000, recover: 15_000 } as const;
+
+/** A snapshot in progress, for which a process of this machine has paused the nodes. */
+export interface SnapshotInProgress {
+  readonly name: string;
+  readonly since: Millis;
+  /** True if it is a run of this backend, which the flight recorder already knows. */
+  readonly isOwnRun: boolean;
+}
+
+interface SnapshotMaskDependencies {
+  readonly ask: () => Promise<SnapshotInProgress | null>;
+  readonly onChange: () => void;
+  readonly onTaking: (edge: 'start' | 'end', taking: SnapshotInProgress) => void;
+  readonly now: () => Millis;
+}
+
+/**
+ * Masks the outage that taking a snapshot causes by pausing a lab's nodes. Until the lab has recovered, its views are
+ * marked as `saving`, and get the warnings from before the snapshot.
+ */
+export class SnapshotMask {
+  /** The last complete view before the snapshot. */
+  #before: LabView | null = null;
+  #paused: readonly string[] = [];
+  #snapshot: SnapshotInProgress | null = null;
+  #endedAt: Millis = 0;
+  #isPolling = false;
+  #isClosed = false;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(private readonly dependencies: SnapshotMaskDependencies) {}
+
+  /** False while it is not known why a node is paused. No view is sent then. */
+  get isKnown(): boolean {
+    return !this.#isPolling || this.#snapshot !== null;
+  }
+
+  /** To be called with each list of nodes from the engine. Checks for a snapshot if a node was newly paused. */
+  follow(nodes: readonly { readonly id: string; readonly state: string }[]): void {
+    const before = this.#paused;
+    this.#paused = nodes.filter(({ state }) => state === 'paused').map(({ id }) => id);
+    if (this.#snapshot === null && !this.#isPolling && this.#paused.some((id) => !before.includes(id)))
+      void this.#poll();
+  }
+
+  /**
+   * Returns the view, masked if a snapshot is the cause of its state.
+   * @param isSettled every source has responded or timed out
+   */
+  mark(view: LabView, isSettled: boolean): LabView {
+    const before = this.#before;
+    if (
+      this.#snapshot === null &&
+      (view.at - this.#endedAt > timesMs.recover || (isSettled && hasRecovered(before, view)))
+    ) {
+      this.#endedAt = 0;
+      if (this.isKnown && isSettled) this.#before = view;
+      return view;
+    }
+    const lab = before && { state: before.state, nodes: before.nodes, databases: before.databases };
+    return { ...view, warnings: before?.warnings ?? [], saving: { before: lab } };
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+
+  async #poll(): Promise<void> {
+    const { ask, onChange, onTaking, now } = this.dependencies;
+    const before = this.#snapshot;
+    this.#isPolling = true;
+    try {
+      this.#snapshot = await ask();
+    } catch (error) {
+      // Ignore the error: the nodes' states already show that their engine does not respond.
+      if (!(error instanceof LabError)) throw error;
+      this.#snapshot = null;
+    } finally {
+      this.#isPolling = false;
+    }
+    if (this.#isClosed) return;
+    if (before === null && this.#snapshot !== null) onTaking('start', this.#snapshot);
+    if (before !== null && this.#snapshot === null) {
+      onTaking('end', before);
+      this.#endedAt = now();
+    }
+    const next = this.#snapshot === null ? onChange : () => void this.#poll();
+    if (before !== null || this.#snapshot !== null)
+      this.#timer = setTimeout(next, this.#snapshot === null ? timesMs.recover + 1 : timesMs.poll).unref();
+    onChange();
+  }
+}
+
+/** Whether the lab's verdict is as it was before the snapshot, or healthy if that is unknown. */
+function hasRecovered(before: LabView | null, view: LabView): boolean {
+  const [verdictBefore, verdictNow] = [before, view].map(
+    (one) => one && computeVerdict({ ...one, state: 'complete' }, 0),
+  );
+  if (before === null) return verdictNow?.healthy === true;
+  return (
+    verdictBefore?.text === verdictNow?.text &&
+    verdictBefore?.mark === verdictNow?.mark &&
+    view.warnings.length <= before.warnings.length
+  );
+}

@@ -1,0 +1,43 @@
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
+
+/**
+ * Adds predictions of failed elections to a database whose followers reach the leader but not each other. Each
+ * prediction is a set of nodes, including the leader, after whose loss no remaining follower could gather a majority.
+ * @param areDisconnected whether two followers cannot reach each other
+ */
+export function withDisconnectedFollowers(
+  database: DatabaseView,
+  areDisconnected: (a: Replica, b: Replica) => boolean,
+): DatabaseView {
+  const { leader, voting, needed } = getQuorum(database);
+  const followers = database.replicas.filter(({ node }) => node !== leader && voting.includes(node));
+  const [pair] = followers.flatMap((a) =>
+    followers.filter((b) => areDisconnected(a, b)).map((b) => `${a.node} and ${b.node}`),
+  );
+  if (leader === null || pair === undefined) return database;
+  const fails = `${pair} cannot reach each other, so they could not elect a leader of ${database.short}`;
+  const names = followers.map(({ node }) => node);
+  const predictions = Array.from({ length: Math.max(0, followers.length - needed + 1) }, (_, size) =>
+    listNodeCombinations(names, size),
+  )
+    .flat()
+    .filter((lost) => {
+      const survivors = followers.filter(({ node }) => !lost.includes(node));
+      return survivors.every(
+        (candidate) => survivors.filter((voter) => !areDisconnected(candidate, voter)).length < needed,
+      );
+    })
+    .map((lost) => ({ without: [leader, ...lost], fails }));
+  return predictions.length === 0
+    ? database
+    : { ...database, predictions: [...(database.predictions ?? []), ...predictions] };
+}
+
+/** Lists all combinations of `size` of these nodes. */
+export function listNodeCombinations(nodes: readonly string[], size: number): readonly (readonly string[])[] {
+  if (size === 0) return [[]];
+  return nodes.flatMap((node, index) =>
+    listNodeCombinations(nodes.slice(index + 1), size - 1).map((rest) => [node, ...rest]),
+  );
+}

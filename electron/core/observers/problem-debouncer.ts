@@ -1,0 +1,56 @@
+import type { Millis } from '../../../shared/model/observed.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
+
+/** Records that the problem `key` exists now. @returns whether it has persisted for at least `durationMs` */
+export type HasPersisted = (key: string, durationMs: number) => boolean;
+
+export interface RoundOptions {
+  /**
+   * True if all data that the problems depend on has arrived. Problems in the first such round count as persistent at
+   * once, so that a single inspection of a lab shows them. Only problems that begin later are debounced.
+   */
+  readonly isComplete?: boolean;
+}
+
+/** Debounces warnings: tracks how long each problem has persisted, so that a short interruption causes no warning. */
+export class ProblemDebouncer {
+  #since: ReadonlyMap<string, Millis> = new Map();
+  #wasComplete = false;
+  #waiting = false;
+  #stopTimer: () => void = () => {};
+
+  /** @param onDue called when the next problem has persisted long enough, so that another round is needed */
+  constructor(private readonly onDue?: () => void) {}
+
+  /** True if, in the last round, some problem had not persisted long enough yet. */
+  get waiting(): boolean {
+    return this.#waiting;
+  }
+
+  /**
+   * Runs `check`, which reports all current problems through its argument. A problem that it does not report is
+   * forgotten.
+   */
+  round<T>(now: Millis, check: (hasPersisted: HasPersisted) => T, { isComplete = false }: RoundOptions = {}): T {
+    const skipsDebounce = isComplete && !this.#wasComplete;
+    const current = new Map<string, Millis>();
+    let nextDueMs = Number.POSITIVE_INFINITY;
+    const result = check((key, durationMs) => {
+      const since = skipsDebounce ? Number.NEGATIVE_INFINITY : (this.#since.get(key) ?? now);
+      current.set(key, since);
+      const remainingMs = since + durationMs - now;
+      if (remainingMs > 0) nextDueMs = Math.min(nextDueMs, remainingMs);
+      return remainingMs <= 0;
+    });
+    this.#since = current;
+    this.#wasComplete ||= isComplete;
+    this.#waiting = Number.isFinite(nextDueMs);
+    this.#stopTimer();
+    if (this.#waiting && this.onDue !== undefined) this.#stopTimer = nodeTimers.after(nextDueMs, this.onDue);
+    return result;
+  }
+
+  close(): void {
+    this.#stopTimer();
+  }
+}

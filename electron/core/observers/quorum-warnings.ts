@@ -1,0 +1,69 @@
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
+import type { Quorum } from '../../../shared/model/quorum.ts';
+import { advise, quoteRemedy, type AdviceWithRemedy } from '../../../shared/verdict/remedy.ts';
+import type { HasPersisted } from './problem-debouncer.ts';
+
+/** How long a disagreement must persist, since followers do not all learn about a new leader at the same time. */
+const disagreementDebounceMs = 1000;
+
+/** Returns a warning if nodes have named different leaders for too long. */
+export function disagreementWarnings(database: DatabaseView, hasPersisted: HasPersisted): readonly Warning[] {
+  const sentence = getQuorum(database).disagreement;
+  if (sentence === null || !hasPersisted(`${database.id} disagreement`, disagreementDebounceMs)) return [];
+  return [{ code: 'database/disagreement', message: sentence, database: database.id }];
+}
+
+/** Builds the warning about a server that belongs to another cluster than the rest of the lab. */
+export const foreignWarning = (lab: string, { id, short }: DatabaseView, { node, clusterId }: Replica): Warning => ({
+  code: 'replica/foreign',
+  message: `${short} on ${node} is in another cluster${clusterId === null ? '' : ` (ID ${clusterId})`}. The other nodes never see what clients write to it.`,
+  ...advise(lab, 'Save what you need from it, then replace it', { do: 'replace-member', node, force: true }),
+  node,
+  database: id,
+});
+
+/** Returns a {@link foreignWarning} for each server of another cluster. */
+export const foreignWarnings = (lab: string, database: DatabaseView): readonly Warning[] =>
+  database.replicas.filter(({ foreign }) => foreign === true).map((one) => foreignWarning(lab, database, one));
+
+/** Returns a warning for each server that responds, but is impaired so that it cannot vote. */
+export function listImpairmentWarnings({ id, replicas }: DatabaseView): readonly Warning[] {
+  return replicas.flatMap(({ node, impaired }) => {
+    if (impaired === undefined) return [];
+    const { cause, message, fix, remedies, quote, isCauseUnknown } = impaired;
+    const advice = {
+      ...(fix === undefined ? {} : { fix }),
+      ...(remedies === undefined ? {} : { remedies }),
+      ...(quote === undefined ? {} : { quote }),
+      ...(isCauseUnknown === undefined ? {} : { isCauseUnknown }),
+    };
+    return [{ code: `replica/${cause}`, message: `${message}.`, ...advice, node, database: id }];
+  });
+}
+
+/** Builds the advice for a running node that is not a member. */
+export function joinAdvice(lab: string, node: string): AdviceWithRemedy {
+  const remove = quoteRemedy(lab, { do: 'remove-member', node });
+  return {
+    fix: `To let it join: ${quoteRemedy(lab, { do: 'finish' })}. Otherwise: ${remove}`,
+    remedies: [{ do: 'finish' }],
+  };
+}
+
+/** Says how to bring back the missing voters, e.g. `Start node-2 · Resume node-3`; empty if there are none. */
+export function describeMissingVoterRepairs(database: DatabaseView, quorum: Quorum): string {
+  const missingVoters = quorum.members.filter((node) => !quorum.voting.includes(node));
+  return missingVoters.flatMap((node) => describeVoterRepair(node, database) ?? []).join(' · ');
+}
+
+function describeVoterRepair(node: string, { replicas }: DatabaseView): string | null {
+  const replica = replicas.find((one) => one.node === node);
+  if (replica === undefined) return null;
+  if (replica.kind === 'frozen') return `Resume ${node}`;
+  if (replica.kind === 'gone') return `Start ${node}`;
+  if (!replica.answers) return `Restart ${node}`;
+  const isDisconnected = replica.cut === true || replica.cutFrom !== undefined || replica.peers !== undefined;
+  return isDisconnected ? `Reconnect ${node} to the others` : null;
+}

@@ -1,0 +1,96 @@
+import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { listNodesBeyondCut } from '../../recipes/across-cuts.ts';
+import type { GuardedChange } from '../../recipes/guard/changes.ts';
+import { guardSteps, type GuardStep } from '../../recipes/guard/guard.ts';
+import { requireView } from '../../recipes/lab-objects.ts';
+import { getActionConsent, getRemovalConsent } from '../../recipes/losses.ts';
+import { respondsWithRole } from '../../recipes/manual-promotion.ts';
+import type { ActionRequest } from '../../recipes/lab.ts';
+import type { Step } from '../../steps/step.ts';
+import { getActionEffect, type FileAction, type RecipeFile } from '../format/recipe-file.ts';
+import { FolderReplicaComparer } from './replica-comparer.ts';
+import { canStartLoseWrites } from './on-disk.ts';
+import { isOnlyPrimary, type MemberRemoval } from './refusals.ts';
+
+/** Builds the steps that check an action of a recipe folder for data loss before it runs. */
+export function buildActionGuard(file: RecipeFile, action: FileAction, request: ActionRequest): readonly GuardStep[] {
+  const isUnknown = getActionEffect(file, action) === 'unknown';
+  const changes = requireView(request).databases.flatMap((database) => listChanges(file, action, request, database));
+  const changedSettings = action.settings.filter(
+    ({ key, default: defaultValue }) => (request.settings[key] ?? defaultValue) !== defaultValue,
+  );
+  const settings = Object.fromEntries(
+    changedSettings.map(({ key, default: defaultValue }) => [key, request.settings[key] ?? defaultValue]),
+  );
+  const unknownEffectAdvice = `The recipe does not say what "${action.id}" does to the copies (\`effect\`), so it may promote or replace one. Repair the replication first.`;
+  return guardSteps('guard', {
+    changes,
+    copies: new FolderReplicaComparer(file, request, isUnknown),
+    consent: getActionConsent(action.id, request, settings),
+    ...(isUnknown ? { instead: unknownEffectAdvice } : {}),
+  });
+}
+
+/** Translates an action's declared effect into the changes to one database that the guard has to check. */
+function listChanges(
+  file: RecipeFile,
+  action: FileAction,
+  request: ActionRequest,
+  database: DatabaseView,
+): readonly GuardedChange[] {
+  const { node, view } = request;
+  const effect = getActionEffect(file, action);
+  const erasing = node === null ? [] : [{ does: 'erase', database, node } as const];
+  if (effect === 'replaces node') return erasing;
+  if (effect === 'none' || hasVotes(database)) return [];
+  if (effect === 'promotes any') return [{ does: 'promote', database }];
+  const promoteThisNode =
+    node === null
+      ? []
+      : [{ does: 'promote', database, candidate: node, except: listNodesBeyondCut(view, node) } as const];
+  if (effect === 'promotes node') {
+    const promoted = file.databases.filter(({ promote }) => promote === action.id);
+    return promoted.length === 0 || promoted.some(({ id }) => id === database.id) ? promoteThisNode : [];
+  }
+  const { leaders } = getTally(database);
+  // The failover manager chooses which side of a split brain is erased, so check both.
+  const eraseEitherSide = (leaders.length > 1 ? leaders : []).map(
+    (one) => ({ does: 'erase', database, node: one }) as const,
+  );
+  if (effect === 'ends split') return eraseEitherSide;
+  // The effect is unknown. Without a primary the action is more likely a repair than a promotion, unless it declares
+  // that it loses data.
+  if (leaders.length === 0 && action.loses === null) return [];
+  return [{ does: 'promote', database, afterFaults: true }, ...eraseEitherSide];
+}
+
+/** Builds the steps that check for data loss before an action starts those servers of its node that are down. */
+export function buildStartGuard(file: RecipeFile, action: string, request: ActionRequest): readonly Step[] {
+  const { node } = request;
+  if (node === null || !canStartLoseWrites(file)) return [];
+  const changes = requireView(request)
+    .databases.filter((database) => !hasVotes(database) && !respondsWithRole(database, node))
+    .map((database): GuardedChange => ({ does: 'start', database, node }));
+  const guarded = {
+    changes,
+    copies: new FolderReplicaComparer(file, request),
+    consent: getActionConsent(action, request),
+  };
+  return guardSteps('guard-start', guarded, `Check that ${node} starts with its writes`);
+}
+
+/** Builds the steps that check these databases for data loss before a node is removed or replaced. */
+export function buildRemovalGuard(
+  file: RecipeFile,
+  lab: MemberRemoval,
+  databases: readonly DatabaseView[],
+): readonly Step[] {
+  const { node } = lab;
+  const isNew = !requireView(lab).nodes.some(({ name, unfinished }) => name === node && unfinished !== true);
+  const changes = databases.map((database): GuardedChange =>
+    isOnlyPrimary(database, node) ? { does: 'promote', database } : { does: 'erase', database, node, isNew },
+  );
+  const consent = getRemovalConsent(lab);
+  return guardSteps(`guard:${node}`, { changes, copies: new FolderReplicaComparer(file, lab), consent });
+}

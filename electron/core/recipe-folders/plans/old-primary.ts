@@ -1,0 +1,104 @@
+import { hasVotes } from '../../../../shared/model/database.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { planIsolatedRestart } from '../../recipes/isolated-restart.ts';
+import { commandsStep, on } from '../../recipes/commands.ts';
+import type { GuardStep } from '../../recipes/guard/guard.ts';
+import { requireView } from '../../recipes/lab-objects.ts';
+import { findReplica, respondsWithRole } from '../../recipes/manual-promotion.ts';
+import type { ActionRequest } from '../../recipes/lab.ts';
+import type { Step, StepOf } from '../../steps/step.ts';
+import { getMainDatabase, type RecipeFile } from '../format/recipe-file.ts';
+import { findMainDatabaseView } from './members.ts';
+import { withWritesHeld } from './hold-writes.ts';
+
+/**
+ * Plans an action with `repairs: old primary`, which makes a former primary follow the new one. With manual failover, a
+ * node that is down is started for the action, but stays disconnected from the network until it reports that it is no
+ * longer a primary, so that no client can write to it.
+ * @param planFor returns the action's own steps, and the guard that precedes them
+ */
+export function planOldPrimaryRejoin(
+  file: RecipeFile,
+  request: ActionRequest,
+  planFor: (request: ActionRequest) => { readonly guard: readonly GuardStep[]; readonly steps: readonly Step[] },
+): readonly Step[] {
+  const view = requireView(request);
+  const node = request.node ?? '';
+  const { promote, service } = getMainDatabase(file);
+  const isStopped = service !== null && findReplica(findMainDatabaseView(file, view), node)?.kind === 'stopped';
+  const isolatedStart =
+    promote === null
+      ? null
+      : planIsolatedRestart({ ...request, node }, [findMainDatabaseView(file, view)], { isDown: isStopped });
+  const runningRequest = isolatedStart === null ? request : { ...request, view: predictViewAfterStart(view, node) };
+  const { guard, steps } = planFor(runningRequest);
+  if (isolatedStart === null) return withWritesHeld(file, runningRequest, [...guard, ...steps]);
+  const waitUntil = (id: string, title: string, isMet: (current: LabView) => boolean): StepOf<'wait'> => ({
+    kind: 'wait',
+    id,
+    title,
+    timeout: 60_000,
+    unmet: (current) => {
+      const replica = findReplica(findMainDatabaseView(file, current), node);
+      return isMet(current) ? null : `${node}: ${replica?.status ?? replica?.role ?? 'no response yet'}`;
+    },
+    script: [],
+  });
+  // The role of a node that was never seen running is known only once it has started. If it turns out to follow the
+  // primary, it has no writes of its own, so the guard is skipped.
+  let isFollower = false;
+  const tells = (current: LabView) => {
+    const main = findMainDatabaseView(file, current);
+    const replica = findReplica(main, node);
+    isFollower =
+      main !== undefined && replica?.leads === false && getTally(main).leaders.includes(replica.sync?.node ?? '');
+    return replica?.role ?? '';
+  };
+  const unlessFollower = (step: GuardStep): GuardStep => ({
+    ...step,
+    run: async (operator, task) => (isFollower ? `${node} was not a primary.` : step.run(operator, task)),
+  });
+  return [
+    ...isolatedStart.wake,
+    ...(isStopped
+      ? [
+          commandsStep('service', `Start ${service}`, [[on(node, 'systemctl', 'start', service)]], {
+            undo: [on(node, 'systemctl', 'stop', service)],
+            undoAtOnce: true,
+          }),
+        ]
+      : []),
+    {
+      ...waitUntil('awake', `Wait until the server of ${node} responds`, (current) =>
+        respondsWithRole(findMainDatabaseView(file, current), node),
+      ),
+      tells,
+    },
+    ...withWritesHeld(file, runningRequest, [...guard.map(unlessFollower), ...steps]),
+    waitUntil(
+      'demoted',
+      `Wait until ${node} accepts no writes`,
+      (current) => findReplica(findMainDatabaseView(file, current), node)?.leads === false,
+    ),
+    isolatedStart.reconnect,
+  ];
+}
+
+/**
+ * Predicts the lab's view once the node is running, for planning the steps after its start. Its servers are assumed to
+ * be primaries, since they may be.
+ */
+function predictViewAfterStart(view: LabView, node: string): LabView {
+  const leading = { kind: 'active', answers: true, leads: true, cut: true } as const;
+  return {
+    ...view,
+    nodes: view.nodes.map((one) => (one.name === node ? { ...one, state: 'running', cut: true } : one)),
+    databases: view.databases.map((database) => ({
+      ...database,
+      replicas: database.replicas.map((one) =>
+        one.node === node && !hasVotes(database) ? { ...one, ...leading } : one,
+      ),
+    })),
+  };
+}

@@ -1,0 +1,184 @@
+import { createHash } from 'node:crypto';
+import { LabError } from '../../../../shared/errors.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { usesVirtualMachines } from '../../../../shared/model/request.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { listReplicatingBackups } from '../../../../shared/verdict/activity.ts';
+import { formatLogSize } from '../../../../shared/verdict/role-phrases.ts';
+import { on } from '../../recipes/commands.ts';
+import type { ReplicaComparer, ReplicaDigester, DataLoss, ReplicaPair } from '../../recipes/guard/replica-comparer.ts';
+import { hasOnlyTestRows } from '../../recipes/guard/test-rows.ts';
+import { findReplica } from '../../recipes/manual-promotion.ts';
+import type { LabContext } from '../../recipes/lab.ts';
+import type { Operator } from '../../steps/step.ts';
+import { TestWrite } from '../client/test-write.ts';
+import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
+import { sanitiseScriptText } from '../sanitise-script-text.ts';
+import { parseStatusLine } from '../observe/status-line.ts';
+import { scriptCommand } from '../run-script.ts';
+import { canStartEmpty, explainMissingPersistence } from './on-disk.ts';
+import { findCauseLine } from '../../../../shared/text/cause-line.ts';
+
+/** How long a follower has to catch up with its primary. */
+const catchUpSeconds = 5;
+
+/**
+ * Returns a function that computes the checksum of a replica with the recipe's `canary.digest` script, or undefined if
+ * the recipe has none.
+ */
+export function getCanaryDigest({ canary }: RecipeFile): ReplicaDigester | undefined {
+  const { digest = null, user = null } = canary ?? {};
+  if (digest === null) return undefined;
+  return async (operator, node) => {
+    const printed = await operator.read(scriptCommand(node, digest, user));
+    // Refuse empty output, or a script that fails silently would make all replicas look identical.
+    if (printed === '') throw new LabError('source/unreadable', 'canary.digest has printed nothing.');
+    return createHash('sha256').update(printed).digest('hex');
+  };
+}
+
+/**
+ * Lets the data-loss guard compare the replicas of a recipe folder's databases, using what the recipe's scripts offer:
+ * the `index` of the status line, a digest, or a test write with the canary.
+ */
+export class FolderReplicaComparer implements ReplicaComparer {
+  readonly explainEmptyStart?: NonNullable<ReplicaComparer['explainEmptyStart']>;
+  readonly explainPendingFailover?: NonNullable<ReplicaComparer['explainPendingFailover']>;
+  readonly isDiskUnknown?: true;
+  readonly #catchUpSeconds: number;
+
+  /**
+   * @param trustsConnected whether a connected follower counts as up to date if the recipe offers no way to compare it
+   */
+  constructor(
+    private readonly file: RecipeFile,
+    private readonly lab: LabContext,
+    private readonly trustsConnected = false,
+  ) {
+    this.#catchUpSeconds = catchUpSeconds * (usesVirtualMachines(lab.request) ? 10 : 1);
+    if (canStartEmpty(file))
+      this.explainEmptyStart = (operator, database, node) =>
+        explainMissingPersistence(operator, this.#getDeclaration(database), database, node);
+    else this.isDiskUnknown = true;
+    if (file.databases.some(({ givenUp }) => givenUp !== null)) this.explainPendingFailover = this.#givenUp;
+  }
+
+  async #givenUp(operator: Operator, database: DatabaseView, node: string): Promise<string | null> {
+    const { givenUp: script, user } = this.#getDeclaration(database);
+    if (script === null) return null;
+    const { exitCode, stdout, stderr } = await operator.attempt(scriptCommand(node, script, user));
+    if (exitCode === 0) return sanitiseScriptText(stdout.trim()) || null;
+    return `its manager could not be asked: ${sanitiseScriptText(findCauseLine(stderr)) || `exit code ${exitCode}`}`;
+  }
+
+  findMissingWrites(operator: Operator, pair: ReplicaPair): Promise<string | null> {
+    const isPrimary = findReplica(pair.database, pair.survivor)?.leads === true;
+    return isPrimary ? this.#findMissingOnPrimary(operator, pair) : this.#findMissingOnFollower(operator, pair);
+  }
+
+  async findUnreplicatedData(operator: Operator, database: DatabaseView, node: string): Promise<DataLoss | null> {
+    const { unreplicated: script, user } = this.#getDeclaration(database);
+    // The script needs a running server. Erasing a replica that does not respond needs `force` anyway.
+    if (script === null || findReplica(database, node)?.answers !== true) return null;
+    const { exitCode, stdout, stderr } = await operator.attempt(scriptCommand(node, script, user));
+    const items = stdout.split('\n').flatMap((line) => (line.trim() === '' ? [] : sanitiseScriptText(line, 80)));
+    if (items.length === 0 && exitCode === 0) return null;
+    const shownItems = items.length > 5 ? [...items.slice(0, 4), `${items.length - 4} more`] : items;
+    const what =
+      items.length === 0
+        ? `${node} may have data that is not replicated: ${sanitiseScriptText(findCauseLine(stderr)) || `exit code ${exitCode}`}`
+        : `${node} has the only copy of ${formatList(shownItems)}`;
+    return { what, instead: 'Save it first, or store it so that it is replicated.' };
+  }
+
+  async isEmpty(operator: Operator, database: DatabaseView, node: string): Promise<boolean> {
+    const { empty, user } = this.#getDeclaration(database);
+    return empty !== null && (await operator.attempt(scriptCommand(node, empty, user))).exitCode === 0;
+  }
+
+  async findUnsavedData(operator: Operator, database: DatabaseView, node: string): Promise<DataLoss | null> {
+    const users = [null, this.#getDeclaration(database).user, ...this.file.services.map(({ user }) => user)];
+    const isSaved = await this.#createTestWrite(database)?.changesFile(operator, node, users);
+    if (isSaved !== false) return null;
+    return {
+      what: `${database.short} on ${node} keeps its writes only in memory, so it would start again without any of them`,
+      instead: 'Let it store them on disk first.',
+    };
+  }
+
+  /** Describes the writes of `source` that the surviving follower may lack, or returns null if it has them all. */
+  async #findMissingOnFollower(operator: Operator, pair: ReplicaPair): Promise<string | null> {
+    const { database, source, survivor } = pair;
+    const follows = listReplicatingBackups(database).some(({ node }) => node === survivor);
+    const sourceIndex = await this.#queryIndex(operator, database, source);
+    if (sourceIndex !== null && follows) await this.#awaitIndex(operator, pair, sourceIndex);
+    const survivorIndex = sourceIndex === null ? null : await this.#queryIndex(operator, database, survivor);
+    if (sourceIndex !== null && survivorIndex !== null)
+      return survivorIndex >= sourceIndex ? null : this.#describeGap(pair, Math.max(0, survivorIndex), sourceIndex);
+    const arrives = follows
+      ? await this.#createTestWrite(database)?.isReplicated(operator, source, survivor, this.#catchUpSeconds)
+      : null;
+    if (arrives === false)
+      return `${survivor} has not got a new write of ${source} within ${this.#catchUpSeconds} s, and may lack any number of earlier ones`;
+    if (arrives === true || (follows && this.trustsConnected) || (await this.#haveSameDigest(operator, pair)))
+      return null;
+    return `It is unknown which writes of ${source} are missing on ${survivor}, because the status of ${database.short} has no \`index\``;
+  }
+
+  /**
+   * Describes the writes of `source` that the surviving primary may lack, or returns null if it has them all. Indexes
+   * are comparable only within one term: after a promotion, the same number stands for other writes.
+   */
+  async #findMissingOnPrimary(operator: Operator, pair: ReplicaPair): Promise<string | null> {
+    const { database, source, survivor } = pair;
+    const [sourceReplica, primary] = [findReplica(database, source), findReplica(database, survivor)];
+    const isSameTerm =
+      sourceReplica?.leads === false && sourceReplica.term !== null && sourceReplica.term === primary?.term;
+    if (isSameTerm && (sourceReplica.index ?? Infinity) <= (primary.index ?? -1)) return null;
+    if (await this.#haveSameDigest(operator, pair)) return null;
+    const why =
+      sourceReplica?.leads === true ? `has taken writes of ${database.short}` : `does not replicate from ${survivor}`;
+    return `${source} ${why}, and it is unknown how many of its writes ${survivor} lacks`;
+  }
+
+  #describeGap({ database, source, survivor }: ReplicaPair, survivorIndex: number, sourceIndex: number): string {
+    const amount =
+      this.#getDeclaration(database).indexCounts === 'bytes'
+        ? formatLogSize(sourceIndex - survivorIndex)
+        : String(sourceIndex - survivorIndex);
+    return `${survivor} is ${amount} behind ${source} in ${database.short} (index ${survivorIndex} of ${sourceIndex})`;
+  }
+
+  /**
+   * Queries a node's current index, because the nodes in a view were polled at different times. Returns null if its
+   * status has no index.
+   */
+  async #queryIndex(operator: Operator, database: DatabaseView, node: string): Promise<number | null> {
+    if ((findReplica(database, node)?.index ?? null) === null) return null;
+    const parsed = parseStatusLine((await operator.attempt(on(node, 'node-status', database.id))).stdout);
+    return 'status' in parsed ? (parsed.status.index ?? null) : null;
+  }
+
+  async #awaitIndex(operator: Operator, { database, survivor }: ReplicaPair, index: number): Promise<void> {
+    const hasReachedIndex = `node-status ${database.id} | sed -n '/^\\s*{/,$p' | jq -en 'input.index >= ${index}' >/dev/null`;
+    await operator.attempt(
+      on(survivor, 'timeout', String(this.#catchUpSeconds), 'sh', '-c', `until ${hasReachedIndex}; do sleep 0.2; done`),
+    );
+  }
+
+  async #haveSameDigest(operator: Operator, { database, source, survivor }: ReplicaPair): Promise<boolean> {
+    const digest = database.id === this.file.canary?.database ? getCanaryDigest(this.file) : undefined;
+    return digest !== undefined && (await hasOnlyTestRows(digest, operator, { source, survivor }, null)) === true;
+  }
+
+  #createTestWrite({ id }: DatabaseView): TestWrite | undefined {
+    const { canary } = this.file;
+    return canary?.database === id ? new TestWrite(canary, this.lab) : undefined;
+  }
+
+  #getDeclaration({ id }: DatabaseView): FileDatabase {
+    const database = this.file.databases.find((one) => one.id === id);
+    if (database === undefined) throw new LabError('internal', `The recipe has no database ${id}.`);
+    return database;
+  }
+}

@@ -1,0 +1,15 @@
+import { escapeControlCharacters } from '../../../shared/text/printable.ts';
+
+/**
+ * Sanitises the output of a recipe's script for use inside one of Quorate's messages: one printable line of at most
+ * `maxChars` characters. Backticks are replaced, because the app turns a `quorate` command in backticks into a button.
+ */
+export function sanitiseScriptText(text: string, maxChars = 300): string {
+  const line = escapeControlCharacters(
+    text
+      .slice(0, 4 * maxChars)
+      .replaceAll(/\s+/g, ' ')
+      .trim(),
+  ).replaceAll('`', "'");
+  return line.length > maxChars ? `${line.slice(0, maxChars - 1)}…` : line;
+}

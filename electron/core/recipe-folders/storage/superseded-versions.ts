@@ -1,0 +1,109 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
+import type { RecipeFile, BashScript } from '../format/recipe-file.ts';
+import { readRecipeFolder, resolveRecipeFolder, decodeUtf8Text } from './folder-files.ts';
+import { isBuildFile } from './version.ts';
+
+/**
+ * The hashes of released versions of the shipped recipes whose scripts can lose writes or nodes. Existing labs of these
+ * versions run the current, fixed scripts instead of their own.
+ */
+export const supersededVersionHashes: readonly string[] = [
+  // valkey and patroni of 19e4a0b2
+  'e431e8278900df2e5876c4d91f84f6dc7333c6cb16af346fbedf3ed5980f82db',
+  'd194320ff274c0f51890b85e0c5aa0a56202c099e5d5be46196bc0b58bf42fb2',
+  // etcd, patroni and valkey of ea21df4a
+  '05beed44abbd662a244a443721d97b4aedd148a642a7789c9afc1b4919f20365',
+  '287d488f5f0bb180a7ab03a42b72bb08afd2922154a52d95c8d4422487979315',
+  '239f687cfdf5d1c74ae646848dcc02e55325c8f1dad11f443f1501b9afd93680',
+];
+
+/** The source texts of helper programs, by file name. */
+export type HelperPrograms = ReadonlyMap<string, string>;
+
+/** The folder in which current images have their Perl libraries. */
+const perlLibraryFolder = '/usr/local/lib/';
+
+/**
+ * Reads the helper programs that the current image of a shipped recipe has, and that an older image may lack.
+ * @param resources the folder with the shipped recipes
+ */
+export function readHelperPrograms(recipe: string, resources: string): HelperPrograms {
+  const { files } = readRecipeFolder(resolveRecipeFolder(join(resources, recipe)));
+  const recipePrograms = files
+    .filter(isBuildFile)
+    .map(({ path, content }) => [posix.basename(path), decodeUtf8Text(content) ?? ''] as const);
+  const status = join(resources, '..', 'images', 'node', 'root', perlLibraryFolder, 'status.pl');
+  return new Map([...recipePrograms, ['status.pl', readFileSync(status, 'utf8')]]);
+}
+
+/**
+ * Adapts the current recipe to a lab whose nodes run the image of an earlier version: each script embeds the helper
+ * programs that it needs, and the status scripts update the installed service scripts.
+ * @param old the lab's own version
+ */
+export function adaptRecipeToOldImage(
+  current: RecipeFile,
+  old: Pick<RecipeFile, 'services'>,
+  programs: HelperPrograms,
+): RecipeFile {
+  const services = current.services.map((service) => ({ ...service, run: withPrograms(service.run, programs) }));
+  const databases = current.databases.map((database) => {
+    const [before, latest] = [old.services, services].map((all) => all.find(({ name }) => name === database.service));
+    const update =
+      before && latest && before.run !== latest.run ? [buildServiceUpdate(latest.name, before.run, latest.run)] : [];
+    return { ...database, status: [...update, withPrograms(database.status, programs)].join('\n') };
+  });
+  return { ...current, services, databases, data: current.data && { ...current.data, programs } };
+}
+
+/**
+ * Returns shell code that replaces a service's script in a node with the current one, for its next start, unless the
+ * user has edited the old script.
+ */
+function buildServiceUpdate(name: string, before: BashScript, latest: BashScript): BashScript {
+  const path = `/etc/service/${name}/script`;
+  return [
+    `if [[ -w ${path} && $(<${path}) == ${formatShellLine([before.trimEnd()])} ]]; then cat >${path}.$$ <<'END_OF_SERVICE'`,
+    latest.trimEnd(),
+    'END_OF_SERVICE',
+    `mv ${path}.$$ ${path}; fi`,
+  ].join('\n');
+}
+
+/** Finds the programs that a script mentions, and transitively those that they mention. */
+function findMentionedPrograms(script: BashScript, programs: HelperPrograms): HelperPrograms {
+  const found = new Map<string, string>();
+  const texts = [script];
+  for (const text of texts)
+    for (const word of text.split(/[^\w.-]+/)) {
+      const program = found.has(word) ? undefined : programs.get(word);
+      if (program === undefined) continue;
+      found.set(word, program);
+      texts.push(program);
+    }
+  return found;
+}
+
+/**
+ * Prepends shell code to a script that unpacks the programs it needs, unless an earlier run has done so. It is safe for
+ * scripts of several users to run at once.
+ */
+function withPrograms(script: BashScript, programs: HelperPrograms): BashScript {
+  const writes = [...findMentionedPrograms(script, programs)].map(
+    ([name, text]) =>
+      `cat >"$new/${name}" <<'END_OF_PROGRAM'\n${text.replaceAll(`'${perlLibraryFolder}`, "'").trimEnd()}\nEND_OF_PROGRAM`,
+  );
+  if (writes.length === 0) return script;
+  const hash = createHash('sha256').update(writes.join()).digest('hex').slice(0, 12);
+  return [
+    `programs=\${TMPDIR:-/tmp}/quorate-programs-$UID-${hash}`,
+    'if [ ! -O "$programs" ]; then new=$(mktemp -d); trap \'rm -rf "$new"\' EXIT',
+    ...writes,
+    'chmod -R u+x "$new"; mv -T "$new" "$programs" 2>/dev/null || { rm -r "$new"; [ -O "$programs" ]; }; fi',
+    'export PATH=$programs:$PATH PERL5LIB=$programs',
+    script,
+  ].join('\n');
+}

@@ -1,0 +1,24 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
+import type { Recipe } from './recipe.ts';
+
+/**
+ * Reads a node's files to predict in which databases it will accept writes as soon as it starts. Returns the ids of
+ * those databases, or null if the files cannot be read.
+ */
+export async function readDatabasesActiveOnStart(
+  engine: Pick<NodeAccess, 'copyFrom'>,
+  recipe: Pick<Recipe, 'startsActive'>,
+  containerId: string,
+): Promise<readonly string[] | null> {
+  const readFile = async (path: string) => {
+    const bytes = await engine.copyFrom(containerId, path);
+    return bytes === null ? null : new TextDecoder().decode(bytes);
+  };
+  try {
+    return (await recipe.startsActive?.(readFile)) ?? [];
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    return null;
+  }
+}

@@ -1,0 +1,33 @@
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import type { Step } from '../../steps/step.ts';
+import { procedureStep } from '../commands.ts';
+import type { LossConsent } from '../losses.ts';
+import { acceptLosses } from './accept.ts';
+
+/**
+ * Guards the removal of a node against losing entities that only it stores, e.g. LXD instances. It uses the lab's view
+ * and runs no command, so it can refuse before a run begins.
+ * @param kinds the kinds of entities that exist only on their node
+ * @returns a step that reports what is lost, if anything is
+ * @throws LabError 'input/invalid' if something is lost without consent
+ */
+export function guardNodeLocalEntities(
+  { view, node }: { readonly view: LabView | null; readonly node: string },
+  kinds: readonly string[],
+  consent: LossConsent,
+  instead: string,
+): readonly Step[] {
+  const stored = kinds.flatMap((kind) => {
+    const entities = view?.entities?.entities ?? [];
+    const names = entities
+      .filter((one) => one.kind === kind && one.on.some((at) => at.node === node))
+      .map(({ name }) => name);
+    return names.length === 0
+      ? []
+      : [`${names.length} ${plural(names.length, kind, `${kind}s`)} (${names.join(', ')})`];
+  });
+  const losses = stored.length === 0 ? [] : [{ what: `${node} has the only copy of ${formatList(stored)}`, instead }];
+  const lost = acceptLosses(losses, consent, null);
+  return lost === null ? [] : [procedureStep('stored', `Check what only ${node} has`, () => Promise.resolve(lost))];
+}

@@ -1,0 +1,88 @@
+import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
+import type { Operator } from '../../steps/step.ts';
+
+/**
+ * Two replicas of a database, identified by their nodes. The writes of `source` only survive a change if `survivor` has
+ * them.
+ */
+export interface ReplicaPair {
+  readonly database: DatabaseView;
+  readonly source: string;
+  readonly survivor: string;
+}
+
+/** Data that a change would lose. */
+export interface DataLoss {
+  /** What is lost and how much, in a sentence without its full stop. */
+  readonly what: string;
+  /** A sentence that says how to avoid the loss. */
+  readonly instead: string;
+}
+
+/**
+ * The product-specific queries with which the guard finds out whether a change would lose data. Each method throws
+ * LabError if a command fails.
+ */
+export interface ReplicaComparer {
+  /**
+   * Describes the writes that `source` has and `survivor` lacks, in a sentence without its full stop. A follower gets a
+   * few seconds to receive writes in flight. Returns null only if it is certain that nothing is missing.
+   */
+  findMissingWrites(operator: Operator, pair: ReplicaPair): Promise<string | null>;
+  /**
+   * Which replicas `findMissingWrites` can compare, whatever their roles: those of all responding servers, or also
+   * those of stopped servers on running nodes. If this is unset, a replica that is to be erased is only compared with
+   * the single primary.
+   */
+  readonly compares?: 'servers' | 'running nodes';
+  /**
+   * Whether a replica is known to be empty, or to have only what the primary has sent. If this is missing, the guard
+   * decides from the observed roles and terms.
+   * @param primary undefined if no other node is a primary
+   */
+  hasNoUniqueWrites?(
+    operator: Operator,
+    database: DatabaseView,
+    replica: Replica,
+    primary: Replica | undefined,
+  ): Promise<boolean>;
+  /** Returns the data that only this node stores outside the databases, or null. */
+  findNodeLocalData?(operator: Operator, node: string): Promise<DataLoss | null>;
+  /**
+   * Returns the data on a node that is never replicated, e.g. unlogged tables, or null. A primary loses such data in a
+   * crash or a change of roles. This is also called for an old primary that does not respond.
+   */
+  findUnreplicatedData?(operator: Operator, database: DatabaseView, node: string): Promise<DataLoss | null>;
+  /** Returns the data that a server only has in memory, and so loses in a restart, or null. */
+  findUnsavedData?(operator: Operator, database: DatabaseView, node: string): Promise<DataLoss | null>;
+  /**
+   * Returns why a server would start without its writes, judging by its node's files, even while the node is stopped. A
+   * sentence without its full stop, or null.
+   */
+  readonly explainEmptyStart?: (operator: Operator, database: DatabaseView, node: string) => Promise<string | null>;
+  /** Set if the recipe does not say whether its servers still have their writes after a restart. */
+  readonly isDiskUnknown?: true;
+  /** Whether a server that responds is known to hold no data at all. */
+  isEmpty?(operator: Operator, database: DatabaseView, node: string): Promise<boolean>;
+  /**
+   * Returns why the failover manager (Patroni, Sentinel, Pacemaker) wants to replace a primary that responds, or null
+   * if it does not.
+   */
+  explainPendingFailover?(operator: Operator, database: DatabaseView, node: string): Promise<string | null>;
+  /**
+   * Whether the manager's records on a node name it as the last primary. Used for
+   * {@link ReplicaComparer.findTakeoverLoss} while there is no primary.
+   */
+  wasPromoted?(operator: Operator, node: string): Promise<boolean>;
+  /**
+   * Returns what is lost if the manager promotes `survivor` as soon as it is back, before it has replicated from the
+   * primary `source`.
+   */
+  findTakeoverLoss?(operator: Operator, pair: ReplicaPair): Promise<DataLoss | null>;
+}
+
+/**
+ * Computes a digest of the data on a node, apart from the rows of test clients.
+ * @throws LabError if it cannot be read
+ */
+export type ReplicaDigester = (operator: Operator, node: string) => Promise<string>;

@@ -1,0 +1,64 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { Operator } from '../../steps/step.ts';
+import type { ReplicaComparer, ReplicaDigester, ReplicaPair } from './replica-comparer.ts';
+
+/** Returns the digest of a replica's data, or null if the replica cannot be read. @throws LabError 'cancelled' */
+export async function tryReadDigest(digest: ReplicaDigester, operator: Operator, node: string): Promise<string | null> {
+  try {
+    return await digest(operator, node);
+  } catch (error) {
+    if (!(error instanceof LabError) || error.code === 'cancelled') throw error;
+    return null;
+  }
+}
+
+/**
+ * Whether the only unique data on `source` is rows of Quorate's test clients, which may be discarded. Digests leave
+ * those rows out, so this holds if the source's digest equals the survivor's, or the one from before the fault. Returns
+ * null if the source cannot be read.
+ * @param digestBeforeFault the digest of what the primary had replicated before the fault; null if it is not known
+ */
+export async function hasOnlyTestRows(
+  digest: ReplicaDigester,
+  operator: Operator,
+  { source, survivor }: { readonly source: string; readonly survivor: string | null },
+  digestBeforeFault: string | null,
+): Promise<boolean | null> {
+  const sourceDigest = await tryReadDigest(digest, operator, source);
+  if (sourceDigest === null) return null;
+  return (
+    sourceDigest === digestBeforeFault ||
+    (survivor !== null && sourceDigest === (await tryReadDigest(digest, operator, survivor)))
+  );
+}
+
+/**
+ * Checks an old primary that cannot be made read-only, and whose only unique data so far is test rows. If its digest
+ * differs from the survivor's, other clients are writing, and their next write could reach it after the comparison.
+ * @returns the risk in a sentence without its full stop; null if no other client has written
+ */
+export async function explainConcurrentWriteRisk(
+  digest: ReplicaDigester,
+  operator: Operator,
+  pair: Pick<ReplicaPair, 'source' | 'survivor'>,
+): Promise<string | null> {
+  if ((await hasOnlyTestRows(digest, operator, pair, null)) === true) return null;
+  return `Other clients may be writing, and the recipe cannot keep their next write from ${pair.source} (\`holdWrites\`), so they must be stopped first`;
+}
+
+/**
+ * Wraps a comparer so that the rows of test clients do not count as a loss; see {@link hasOnlyTestRows}.
+ * @param canHoldWrites whether the recipe can make the old primary read-only; see {@link explainConcurrentWriteRisk}
+ */
+export const ignoringTestRows = (
+  comparer: ReplicaComparer,
+  digest: ReplicaDigester,
+  digestBeforeFault: string | null,
+  canHoldWrites: boolean,
+): ReplicaComparer => ({
+  findMissingWrites: async (operator, pair) => {
+    if ((await hasOnlyTestRows(digest, operator, pair, digestBeforeFault)) !== true)
+      return comparer.findMissingWrites(operator, pair);
+    return canHoldWrites ? null : explainConcurrentWriteRisk(digest, operator, pair);
+  },
+});

@@ -1,0 +1,79 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { getReplicationStatus, mayBeActive } from '../../../shared/verdict/activity.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
+
+/** The role names in messages about a product without elections, whose replicas are promoted manually. */
+export interface ManualRoleNames {
+  /** The role that accepts writes, e.g. `primary`. */
+  readonly active: string;
+  /** The plural of that role, to follow "are", e.g. `primaries`. */
+  readonly several: string;
+  /** The role that replicates, e.g. `standby`. */
+  readonly follower: string;
+  /** A sentence that says how to resolve split brain (several active servers). */
+  readonly endSplit: string;
+}
+
+/** Returns the replica of a database on a node, if there is one. */
+export function findReplica(database: DatabaseView | undefined, node: string): Replica | undefined {
+  return database?.replicas.find((replica) => replica.node === node);
+}
+
+/** Whether the server of a node responds, and knows its role. */
+export function respondsWithRole(database: DatabaseView | undefined, node: string): boolean {
+  const replica = findReplica(database, node);
+  return replica?.answers === true && replica.leads !== null;
+}
+
+/**
+ * Returns the one node whose server accepts writes.
+ * @throws LabError 'input/invalid' with field `node` if there is none, or more than one; 'source/silent' if it may be a
+ *   node that does not respond
+ */
+export function requireSingleActive(database: DatabaseView | undefined, roleNames: ManualRoleNames): string {
+  const leaders = database === undefined ? [] : getQuorum(database).leaders;
+  const [node, other] = leaders;
+  const refuse = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
+  if (other !== undefined) throw refuse(`${formatList(leaders)} are ${roleNames.several} now.`, roleNames.endSplit);
+  if (node !== undefined) return node;
+  const unresponsive = database?.replicas.find(mayBeActive);
+  if (unresponsive === undefined)
+    throw refuse(`There is no ${roleNames.active} now.`, `Promote a ${roleNames.follower} first.`);
+  throw new LabError('source/silent', `${unresponsive.node} was the ${roleNames.active}, but does not respond now.`, {
+    fix: `Try again, because a busy machine responds late. If that does not help, promote a ${roleNames.follower}.`,
+  });
+}
+
+/**
+ * Wait condition: returns null once one server is active and these nodes follow it, otherwise what is missing.
+ * @param checkFollower returns why a node does not follow yet, or null
+ */
+export function checkActiveWithFollowers(
+  database: DatabaseView,
+  nodes: readonly string[],
+  roleNames: ManualRoleNames,
+  checkFollower: (node: string) => string | null,
+): string | null {
+  const { state, leader, leaders } = getQuorum(database);
+  if (state === 'split') return `${formatList(leaders)} are ${roleNames.several}`;
+  if (state === 'unknown') return `it is unknown which server is the ${roleNames.active}`;
+  if (leader === null) return `there is no ${roleNames.active}`;
+  for (const node of nodes) {
+    const missing = node === leader ? null : checkFollower(node);
+    if (missing !== null) return `${database.short} on ${node}: ${missing}`;
+  }
+  return null;
+}
+
+/**
+ * Wait condition: returns null once the server of a node follows the active one, otherwise the reason why it does not.
+ */
+export function checkFollowing(database: DatabaseView, node: string): string | null {
+  const replica = findReplica(database, node);
+  if (replica?.answers !== true) return replica?.status ?? 'does not respond yet';
+  const following = getReplicationStatus(replica, database);
+  if (following === null) return replica.role ?? 'has no data';
+  return following.state === 'follows' ? null : following.why;
+}

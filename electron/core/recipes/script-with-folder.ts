@@ -1,0 +1,33 @@
+import type { NodeCommand } from '../steps/step.ts';
+import { on } from './commands.ts';
+
+/** A bash script to run in a node. */
+export interface NodeScript {
+  readonly script: string;
+  /** The command prefix that runs the script as a user other than root. */
+  readonly asUser?: readonly string[];
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
+/**
+ * Builds a command that unpacks an archive into a temporary folder and runs a script with that folder as `$file`. The
+ * folder is removed when the command exits, even if Quorate is killed. The script comes first in the command, since
+ * screens truncate long lines.
+ * @param name the archive's name on screens
+ * @param archive a gzipped tar file
+ */
+export function scriptWithFolderCommand(
+  node: string,
+  { script, asUser = [], environment }: NodeScript,
+  name: string,
+  archive: Buffer,
+): NodeCommand {
+  const wrapper = `own() (\n${script.trim()}\n)
+folder=$(mktemp -d -p /var/tmp quorate-data.XXXXXX); trap 'rm -rf "$folder"' EXIT; export file=$folder/file
+mkdir "$file"; base64 -d | tar -xzm --no-same-owner -C "$file"; own </dev/null`;
+  return {
+    ...on(node, ...asUser, 'bash', '-eu', '-o', 'pipefail', '-c', wrapper),
+    ...(environment && { environment }),
+    input: { name, text: archive.toString('base64') },
+  };
+}

@@ -1,0 +1,154 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+import type { LogLine } from '../../../shared/model/logs.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
+import type { WatchedNode } from '../observers/node-sources.ts';
+import type { ObservedLab, ObserverPart } from '../observers/observed-lab.ts';
+import { parseLogLines, type LogFile } from './log-file.ts';
+import { CrashLoopDetector, parseServiceStates, type ServiceState } from './service-states.ts';
+
+/**
+ * `quick`: the poll interval while a service may be in a crash loop; `usual`: otherwise. `linger`: how long polling
+ * continues after the last request, because a crashing server can seem healthy in between. `command`: the timeout of
+ * one poll.
+ */
+const timesMs = { quick: 600, usual: 2000, linger: 8000, command: 3000 } as const;
+
+/** After this many polls, `inspect` stops waiting to see whether a service that has just started exits again. */
+const maxQuickPolls = 10;
+
+/**
+ * Prints the status of the runit services, then the end of each log after a record separator. A start of etcd logs 12
+ * KiB.
+ */
+const script = `sv status /etc/service/* 2>/dev/null
+while [ $# -gt 0 ]; do printf '\\036'; \${1:+as-user "$1"} tail -c 24576 "$2" 2>/dev/null; shift 2; done; :`;
+
+/** The services and logs of a node at one moment. */
+export interface ServiceReport {
+  readonly at: Millis;
+  readonly services: ReadonlyMap<string, ServiceState & { readonly isCrashing: boolean }>;
+  /** The last lines of all logs, oldest first. */
+  readonly lines: readonly LogLine[];
+}
+
+interface PolledNode {
+  /** Changes when the node's container restarts. */
+  readonly key: string;
+  readonly restarts: CrashLoopDetector;
+  wantedAt: Millis;
+  count: number;
+  report: ServiceReport | null;
+  stop: () => void;
+}
+
+/**
+ * Polls the runit services and logs of nodes that have a problem, so that warnings can name the cause. Nodes are only
+ * polled on request, so a healthy lab costs nothing.
+ */
+export class ServicePoller implements ObserverPart {
+  readonly #nodes = new Map<string, PolledNode>();
+  #running: readonly WatchedNode[] = [];
+
+  constructor(
+    private readonly lab: ObservedLab,
+    private readonly logs: readonly LogFile[],
+  ) {}
+
+  get waiting(): boolean {
+    return [...this.#nodes.values()].some(isInconclusive);
+  }
+
+  follow(nodes: readonly WatchedNode[]): void {
+    this.#running = nodes.filter(({ state }) => state === 'running');
+    for (const [name, { key }] of this.#nodes) if (this.#getStartKey(name) !== key) this.#forget(name);
+  }
+
+  close(): void {
+    this.#running = [];
+    for (const name of this.#nodes.keys()) this.#forget(name);
+  }
+
+  /** Returns the latest report on a node, if it has a problem or had one a moment ago. */
+  getLatest(node: string): ServiceReport | null {
+    return this.#nodes.get(node)?.report ?? null;
+  }
+
+  /**
+   * Returns the latest report on a node that has a problem, and keeps polling the node for as long as this is being
+   * called.
+   */
+  request(node: string): ServiceReport | null {
+    const key = this.#getStartKey(node);
+    const known = this.#nodes.get(node);
+    if (known !== undefined) known.wantedAt = this.lab.now();
+    else if (key !== null) {
+      const polled = {
+        key,
+        restarts: new CrashLoopDetector(),
+        wantedAt: this.lab.now(),
+        count: 0,
+        report: null,
+        stop: () => {},
+      };
+      this.#nodes.set(node, polled);
+      void this.#poll(node, polled);
+    }
+    return this.getLatest(node);
+  }
+
+  /** Identifies one start of a node's container. Null if the node is not running. */
+  #getStartKey(node: string): string | null {
+    const { id, since } = this.#running.find(({ name }) => name === node) ?? {};
+    return id === undefined ? null : `${id} ${since}`;
+  }
+
+  #forget(node: string): void {
+    this.#nodes.get(node)?.stop();
+    this.#nodes.delete(node);
+  }
+
+  async #poll(node: string, polled: PolledNode): Promise<void> {
+    const { lab } = this;
+    const printed = await this.#read(node);
+    if (this.#nodes.get(node) !== polled) return;
+    const at = lab.now();
+    const [states = '', ...logTails] = printed?.split('\x1e') ?? [];
+    const lines = this.logs.flatMap((log, index) =>
+      parseLogLines(logTails[index] ?? '', log, { node, before: null, changedAt: at }),
+    );
+    const services = polled.restarts.record(parseServiceStates(states), at);
+    if (printed !== null) polled.report = { at, services, lines: lines.toSorted((a, b) => a.at - b.at) };
+    polled.count = printed === null ? maxQuickPolls : polled.count + 1;
+    const pollAgain = () => {
+      if (lab.now() - polled.wantedAt <= timesMs.linger) return void this.#poll(node, polled);
+      this.#forget(node);
+      lab.changed();
+    };
+    polled.stop = nodeTimers.after(isInconclusive(polled) ? timesMs.quick : timesMs.usual, pollAgain);
+    lab.changed();
+  }
+
+  /** Runs the script in a node. Returns null if the node does not respond, which its status already shows. */
+  async #read(node: string): Promise<string | null> {
+    const { engine, nodes } = this.lab;
+    const { id = '', timeoutFactor = 1 } = nodes.findByName(node) ?? {};
+    const files = this.logs.flatMap(({ owner = '', path }) => [owner, path]);
+    try {
+      const argv = ['sh', '-c', script, 'sh', ...files];
+      const { stdout, timedOut } = await engine.exec(id, argv, { timeout: timesMs.command * timeoutFactor });
+      return timedOut ? null : stdout;
+    } catch (error) {
+      if (error instanceof LabError) return null;
+      throw error;
+    }
+  }
+}
+
+/**
+ * Whether the next poll can still change a warning: there is no report yet, or a service has only just started and may
+ * exit again.
+ */
+const isInconclusive = ({ report, count }: PolledNode): boolean =>
+  count < maxQuickPolls &&
+  (report === null || [...report.services.values()].some((one) => one.isWanted && one.seconds < 3 && !one.isCrashing));

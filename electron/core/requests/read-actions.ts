@@ -1,0 +1,178 @@
+import { actionField, LabError, toWireError } from '../../../shared/errors.ts';
+import { listLabFileActions, memberActions } from '../../../shared/model/member-actions.ts';
+import type { ActionInfo, RecipeInfo } from '../../../shared/model/recipe.ts';
+import {
+  nodeLimits,
+  getNodeLimits,
+  type LabRequest,
+  type NextAction,
+  type RequestInput,
+  type Setting,
+} from '../../../shared/model/request.ts';
+import { findRole } from '../../../shared/model/role-words.ts';
+import { ErrorCollector } from '../../lib/error-collector.ts';
+import { didYouMean } from '../../lib/did-you-mean.ts';
+import { validateSettings, truncateUserInput } from './read-settings.ts';
+import type { Recipe, RecipeAction } from '../recipes/recipe.ts';
+
+/** An action as the user requested it. Missing settings get their defaults. */
+export interface ActionInput {
+  readonly action: string;
+  readonly node?: string | undefined;
+  readonly settings?: Readonly<Record<string, Setting>> | undefined;
+}
+
+/** A validated action with all its settings. `node` is null for actions on the whole lab. */
+export interface ValidatedAction {
+  readonly info: ActionInfo;
+  readonly node: string | null;
+  readonly settings: Readonly<Record<string, Setting>>;
+}
+
+/** The names of the fields in the caller's input, for error messages. */
+interface Fields {
+  readonly action: string;
+  readonly node: string;
+  readonly settings: string;
+}
+
+const callFields: Fields = { action: actionField, node: 'node', settings: 'settings' };
+
+/**
+ * Validates a requested action against a recipe.
+ * @param nodes the nodes that the lab has, or will have when the action runs
+ * @throws LabError 'input/unknown' | 'input/invalid' with the field `actionField`, `node` or `settings.KEY`, or its
+ *   name in `fields`
+ */
+export function readRequestedAction(
+  recipe: RecipeInfo,
+  nodes: readonly string[],
+  input: ActionInput,
+  fields: Fields = callFields,
+): ValidatedAction {
+  const info = recipe.actions.find(({ id }) => id === input.action);
+  if (info === undefined) throw unknownAction(recipe, input.action, fields.action);
+  const settings = validateSettings(input.settings ?? {}, info.parameters, 'action', fields.settings);
+  if (info.on === 'lab') {
+    if (input.node === undefined) return { info, node: null, settings };
+    throw new LabError('input/invalid', `"${info.id}" applies to the whole lab, not to a node.`, {
+      field: fields.node,
+    });
+  }
+  const fix = `Available nodes: ${nodes.join(', ')}.`;
+  if (input.node === undefined) {
+    // In a lab file the missing node has no position, so the error points to the action.
+    const field = fields === callFields ? fields.node : fields.action;
+    throw new LabError('input/invalid', `"${info.id}" needs a node.`, { field, fix });
+  }
+  if (!nodes.includes(input.node))
+    throw new LabError('input/unknown', `There is no node "${truncateUserInput(input.node)}".`, {
+      field: fields.node,
+      fix,
+    });
+  return { info, node: input.node, settings };
+}
+
+function unknownAction(recipe: RecipeInfo, requested: string, field: string): LabError {
+  const actionIds = recipe.actions.map(({ id }) => id);
+  const suggestion = didYouMean(requested, actionIds);
+  const available = actionIds.length === 0 ? 'It has no actions.' : `Available actions: ${actionIds.join(', ')}.`;
+  return new LabError('input/unknown', `${recipe.title} has no action "${truncateUserInput(requested)}".`, {
+    field,
+    fix: suggestion === null ? available : `Did you mean ${suggestion}? ${available}`,
+  });
+}
+
+/** The parts of a recipe that are needed to validate a request or a walkthrough before there is a lab. */
+export interface RecipeRules extends Pick<Recipe, 'info' | 'version' | 'check' | 'settingsFrom' | 'programs' | 'sql'> {
+  readonly actions?: readonly Pick<RecipeAction, 'info' | 'check'>[];
+}
+
+/**
+ * Validates the follow-up actions of a lab file (`then`), each against the nodes that the lab will have at that point.
+ * Errors are added to `errors`, with fields such as `then.0.do`, `then.0.on` or `then.0.with.value`.
+ */
+export function validateFollowUps(
+  inputs: NonNullable<RequestInput['then']>,
+  recipe: RecipeRules,
+  request: LabRequest,
+  errors: ErrorCollector,
+): readonly NextAction[] {
+  const info = { ...recipe.info, actions: listLabFileActions(recipe.info) };
+  let nodes = listNodeNames(request.nodes);
+  const read = (next: (typeof inputs)[number], index: number): NextAction => {
+    const fieldPath = `then.${index}`;
+    const fields = { action: `${fieldPath}.do`, node: `${fieldPath}.on`, settings: `${fieldPath}.with` };
+    const action = { action: next.do, node: next.on, settings: next.with };
+    // `on` may name a role such as `leader`, except in a removal: the nodes that remain must follow from the file
+    // alone.
+    const namesRole = next.do !== memberActions.remove.id && findRole(next.on ?? '', info.databases) !== undefined;
+    const validTargets = namesRole ? [...nodes, next.on ?? ''] : nodes;
+    const { info: actionInfo, node, settings } = readRequestedAction(info, validTargets, action, fields);
+    const { max } = getNodeLimits(info);
+    if (actionInfo.id === memberActions.add.id && nodes.length >= max) {
+      const message = `The lab already has ${max} nodes at that point, which is the maximum.`;
+      throw new LabError('input/invalid', message, { field: fields.action });
+    }
+    nodes = listNodesAfter(nodes, actionInfo.id, node, fields.action);
+    const check = recipe.actions?.find((one) => one.info.id === actionInfo.id)?.check;
+    try {
+      check?.({ request, settings });
+    } catch (error) {
+      throw withLabFileField(error, fields);
+    }
+    return { do: actionInfo.id, ...(node === null ? {} : { on: node }), with: settings };
+  };
+  return inputs.map((next, index) => errors.of(() => read(next, index), { do: next.do, with: {} }));
+}
+
+const listNodeNames = (count: number): readonly string[] =>
+  Array.from({ length: count }, (_, index) => `node-${index + 1}`);
+
+/**
+ * Returns the names of the lab's nodes after an action.
+ * @throws LabError 'input/invalid' if it would remove the last node
+ */
+function listNodesAfter(
+  nodes: readonly string[],
+  action: string,
+  node: string | null,
+  field: string,
+): readonly string[] {
+  if (action === memberActions.remove.id) {
+    if (nodes.length > 1) return nodes.filter((one) => one !== node);
+    throw new LabError('input/invalid', `${node} is the only node left at that point.`, { field });
+  }
+  if (action !== memberActions.add.id) return nodes;
+  const free = findFreeName(nodes);
+  return listNodeNames(nodeLimits.max).filter((one) => one === free || nodes.includes(one));
+}
+
+const findFreeName = (nodes: readonly string[]) => listNodeNames(nodeLimits.max).find((one) => !nodes.includes(one));
+
+/**
+ * Returns the name of the node that an `add-member` action of a lab file adds. The name depends only on the file, so
+ * that later actions can refer to the node, and repeating the action after a crash does not add a second one.
+ * @param index the index of the action in `then`
+ */
+export function getAddedNodeName({ nodes, then = [] }: Pick<LabRequest, 'nodes' | 'then'>, index: number): string {
+  const before = then
+    .slice(0, index)
+    .reduce((current, next) => listNodesAfter(current, next.do, next.on ?? null, 'then'), listNodeNames(nodes));
+  const node = findFreeName(before);
+  if (node === undefined) throw new LabError('internal', `No node is left for action ${index}.`);
+  return node;
+}
+
+/** Returns the same error with its field renamed to the path in the lab file. */
+function withLabFileField(error: unknown, fields: Fields): unknown {
+  if (!(error instanceof LabError) || error.field === undefined) return error;
+  const [first, ...rest] = error.field.split('.');
+  const name = first === actionField ? 'action' : first === 'node' || first === 'settings' ? first : null;
+  const renamed = name === null ? error.field : fields[name];
+  return new LabError(error.code, error.message, {
+    ...toWireError(error),
+    cause: error,
+    field: [renamed, ...rest].join('.'),
+  });
+}

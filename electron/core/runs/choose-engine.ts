@@ -1,0 +1,105 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
+import type { Engine, Engines } from '../../engines/engine.ts';
+import { findUnsupportedFeature, createUnsupportedError } from '../../engines/unsupported-features.ts';
+import type { EngineAbility, UnsupportedFeature } from '../../engines/specs.ts';
+import { isContainerEngine } from '../../engines/traits.ts';
+import type { Step } from '../steps/step.ts';
+
+/** The facts about a lab that is yet to be deployed which decide whether an engine can run it. */
+export interface PlannedLab {
+  readonly request: LabRequest;
+  /** Whether the deploy joins the nodes into a cluster, in which case they must be able to reach each other. */
+  readonly formsCluster: boolean;
+  /** Returns the steps of the lab's deploy. */
+  plan(): Promise<readonly Step[]>;
+}
+
+/**
+ * Chooses the engine for a new lab: the one that the request names, otherwise the default one. If the default engine
+ * lacks a required feature and another container engine has it, that one is chosen.
+ * @throws LabError 'engine/refused', with the fix, if a problem that `quorate doctor` reports would make this deploy
+ *   fail; 'input/*' | 'engine/*'
+ */
+export async function chooseEngine(engines: Engines, lab: PlannedLab): Promise<Engine> {
+  const { on, vm } = lab.request;
+  const engine = await engines.getByTarget(on);
+  if (vm) await engine.nodes.checkMachines?.();
+  const unsupported = await findCurrentObstacle(engines, engine, lab);
+  if (unsupported === undefined) return engine;
+  const { others, dockerFix } = on === undefined ? await engines.alternatives() : { others: [], dockerFix: null };
+  for (const other of others) if ((await findCurrentObstacle(engines, other, lab)) === undefined) return other;
+  const refusal = createUnsupportedError(unsupported);
+  if (dockerFix === null) throw refusal;
+  const fix =
+    refusal.fix === undefined
+      ? `To use Docker instead: ${dockerFix}`
+      : `${refusal.fix}, or to use Docker instead: ${dockerFix}`;
+  throw new LabError(refusal.code, refusal.message, { fix });
+}
+
+/**
+ * Like `findObstacle`, but repeats the health check first if the engine is Podman or the cached result shows an
+ * obstacle. The cached result can be stale: while the app stays open, the user may apply a fix, or Docker may start and
+ * change the packet filter that Podman depends on.
+ */
+async function findCurrentObstacle(
+  engines: Engines,
+  engine: Engine,
+  lab: PlannedLab,
+): Promise<UnsupportedFeature | undefined> {
+  if (engine.traits.kind !== 'podman' && (await findObstacle(engines, engine, lab)) === undefined) return undefined;
+  await engine.health();
+  return findObstacle(engines, engine, lab);
+}
+
+/**
+ * Returns the unsupported feature, according to the last health check, that would make this deploy fail on the engine,
+ * or undefined if there is none.
+ */
+async function findObstacle(
+  engines: Engines,
+  engine: Engine,
+  lab: PlannedLab,
+): Promise<UnsupportedFeature | undefined> {
+  // Engines that do not run containers get their images from the container engine, so that one must be able to
+  // download.
+  const builder = isContainerEngine(engine.traits) ? engine : await engines.getByTarget();
+  const downloadObstacle = findDownloadObstacle(builder);
+  if (downloadObstacle === undefined && (engine.traits.lacks ?? []).length === 0) return undefined;
+  const steps = await lab.plan();
+  const unsupported = findUnsupportedFeature(engine, listRequiredAbilities(steps, lab.formsCluster));
+  if (unsupported !== undefined || downloadObstacle === undefined) return unsupported;
+  for (const step of steps)
+    if (step.kind === 'image' && !(await builder.images.has(step.tag)) && !(await engine.images.has(step.tag)))
+      return downloadObstacle;
+  return undefined;
+}
+
+/**
+ * Returns the reason why the engine that builds images cannot download, if any. An unreachable engine is not an
+ * obstacle, because a lab whose image already exists can run without it.
+ */
+function findDownloadObstacle(builder: Engine): UnsupportedFeature | undefined {
+  try {
+    return findUnsupportedFeature(builder, ['downloads']);
+  } catch (error) {
+    if (error instanceof LabError && error.code.startsWith('engine/')) return undefined;
+    throw error;
+  }
+}
+
+/** Lists the engine capabilities that these steps require, apart from building images. */
+function listRequiredAbilities(steps: readonly Step[], formsCluster: boolean): readonly EngineAbility[] {
+  const nodes = steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
+  const networks = steps.flatMap((step) => (step.kind === 'networks' ? step.networks : []));
+  const sharedNetworks = networks.filter(
+    ({ name }) => formsCluster && nodes.filter((node) => node.networks.some((one) => one.name === name)).length > 1,
+  );
+  return [
+    'networks',
+    'nodes',
+    ...nodes.flatMap(({ needs }) => needs),
+    ...sharedNetworks.map(({ internal }): EngineAbility => (internal ? 'internal-traffic' : 'traffic')),
+  ];
+}

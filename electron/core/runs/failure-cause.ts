@@ -1,0 +1,50 @@
+import { LabError, toWireError, type ErrorCode } from '../../../shared/errors.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
+import { isInformationalWarning } from '../../../shared/verdict/health.ts';
+import type { StepRecord } from '../steps/execution-record.ts';
+
+const timeoutCodes: readonly ErrorCode[] = ['step/timeout', 'command/timeout'];
+
+/**
+ * Adds the likely cause to the error of a failed step: a warning from the lab's observers that quotes an error or log
+ * line of a node involved. A timeout or a failed command alone often names no cause.
+ * @param observe returns the lab's current warnings, including those about nodes that are not set up yet
+ */
+export async function addFailureCause(
+  error: LabError,
+  steps: readonly StepRecord[],
+  observe: () => Promise<readonly Warning[]>,
+): Promise<LabError> {
+  const isTimeout = timeoutCodes.includes(error.code);
+  // An error with a fix needs no cause added, since the recipe has already recognised it.
+  if ((!isTimeout && error.code !== 'command/failed') || error.fix !== undefined) return error;
+  const failed = steps.find(({ state }) => state === 'failed');
+  // The message may be the only place that names the node: a wait for the whole lab names it in its last observation,
+  // and a command in its arguments.
+  const mentioned = error.message.split(/[^\w-]+/);
+  const isInvolved = (node: string) => (failed !== undefined && concernsNode(failed, node)) || mentioned.includes(node);
+  const warnings = await observe().catch((thrown: unknown) => {
+    // If the lab cannot be observed, report the step's own error.
+    if (thrown instanceof LabError) return [];
+    throw thrown;
+  });
+  const cause = warnings.find(
+    (one) => one.quote !== undefined && !isInformationalWarning(one) && isInvolved(one.node ?? one.quote.node),
+  );
+  if (cause?.quote === undefined || error.message.includes(cause.quote.text)) return error;
+  const causeText = `${cause.message} ${cause.quote.log === undefined ? 'The error' : 'Its log'}: ${cause.quote.text}`;
+  const { detail = '', ...otherFields } = toWireError(error);
+  return isTimeout
+    ? new LabError(error.code, causeText, {
+        ...otherFields,
+        cause: error,
+        detail: `${error.message}\n${detail}`.trimEnd(),
+      })
+    : new LabError(error.code, `${error.message} ${causeText}`, { ...toWireError(error), cause: error });
+}
+
+function concernsNode({ step, commands }: StepRecord, node: string): boolean {
+  if (step.node === node || step.id.split(':').includes(node)) return true;
+  // Ignore the commands of a wait step, since they only run in an exported script.
+  return step.kind !== 'wait' && commands.some(({ on, state }) => on === node && state === 'failed');
+}

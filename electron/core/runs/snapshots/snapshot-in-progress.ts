@@ -1,0 +1,20 @@
+import type { Engines } from '../../../engines/engine.ts';
+import type { SnapshotInProgress } from '../../labs/snapshot-mask.ts';
+import { isOwnerRunning } from '../../../lib/process-liveness.ts';
+import { parseSnapshotRecord } from './record.ts';
+
+/**
+ * Finds the snapshot of a lab that a process on this machine is taking right now, or returns null. A snapshot whose
+ * process was killed does not count: the nodes that it left paused are a real fault.
+ */
+export async function findSnapshotInProgress(
+  engine: Pick<Engines, 'snapshots'>,
+  lab: string,
+): Promise<SnapshotInProgress | null> {
+  for (const { name, underWay, record } of await engine.snapshots.list(lab, { onlyRecords: true })) {
+    const { taker, proof } = (underWay === 'take' ? parseSnapshotRecord(record) : null) ?? {};
+    if (taker !== undefined && isOwnerRunning(taker))
+      return { name, since: taker.at, isOwnRun: taker.pid === process.pid && proof === undefined };
+  }
+  return null;
+}

@@ -1,0 +1,126 @@
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
+import { stopGraceSeconds } from '../engine.ts';
+import type { EngineAbility, UnsupportedFeature, NetworkSpec, NodeSpec } from '../specs.ts';
+import type { ScriptCommandLines } from '../traits.ts';
+import { label } from '../labels.ts';
+import { getSavedImageTag, getSavedVolumeName } from '../snapshot-names.ts';
+import { buildCapabilityArgs, buildNetworkSysctls } from './needs.ts';
+import { buildBridgeOptions } from './network-options.ts';
+
+const formatCommand = (cli: string, args: readonly string[]): string => `${cli} ${formatShellLine(args)}`;
+
+/**
+ * Creates the formatter for the `docker` or `podman` shell commands that are equivalent to Quorate's API calls. They
+ * are shown to users and written into exported scripts.
+ * @param cli the command with its options, e.g. `docker --context far`
+ * @param lacks the engine's unsupported features. Resource limits that it cannot set are left out
+ */
+export function createDockerCommandLines(cli: string, lacks: readonly UnsupportedFeature[] = []): ScriptCommandLines {
+  const line = (...args: readonly string[]) => formatCommand(cli, args);
+  return {
+    actions: {
+      start: [`${cli} start {node}`],
+      stop: [`${cli} stop -t ${stopGraceSeconds} {node}`],
+      restart: [`${cli} restart -t ${stopGraceSeconds} {node}`],
+      kill: [`${cli} kill {node}`],
+      pause: [`${cli} pause {node}`],
+      resume: [`${cli} unpause {node}`],
+      cut: [`${cli} network disconnect {network} {node}`],
+      reconnect: [`${cli} network connect --ip {address} {network} {node}`],
+    },
+    findImage: (tag) => line('image', 'inspect', tag),
+    createNetwork: (network) => networkLine(cli, network),
+    createNode: (node) => createLines(cli, node, lacks),
+    copyFile: (from, to, path) =>
+      `${line('cp', `${from}:${path}`, '-')} | ${line('cp', '-', `${to}:${path.slice(0, path.lastIndexOf('/') + 1)}`)}`,
+    removeNode: (node, keepVolumes) => line('rm', '--force', ...(keepVolumes ? [] : ['--volumes']), node),
+    removeNetwork: (network) => line('network', 'rm', network),
+    removeVolume: (volume) => line('volume', 'rm', volume),
+    copyVolume: (from, to, image) => copyVolumeLine(cli, from, to, image),
+    saveDisk: ({ name, node }, snapshot) => line('commit', '--pause=false', name, getSavedImageTag(snapshot, node)),
+    record: (change, name) => line('volume', change === 'create' ? 'create' : 'rm', name),
+
+    loadImage: `${cli} load`,
+    startAll: (nodes) => line('start', ...nodes),
+    exec: (node, hasInput) => line('exec', ...(hasInput ? ['-i'] : []), node),
+    removeLab: (lab, hasVolumes) => {
+      const labFilter = `--quiet --filter label=${label.lab}=${lab}`;
+      return [
+        `${cli} rm --force --volumes $(${cli} ps --all ${labFilter})`,
+        `${cli} network rm $(${cli} network ls ${labFilter})`,
+        ...(hasVolumes ? [`${cli} volume rm $(${cli} volume ls ${labFilter})`] : []),
+      ];
+    },
+  };
+}
+
+/** Formats e.g. `docker network create --subnet 172.28.31.0/24 --label … ovn-raft-1-mgmt`. */
+function networkLine(cli: string, network: NetworkSpec): string {
+  const options = buildBridgeOptions(network, cli === 'podman' ? 'podman' : 'docker');
+  return formatCommand(cli, [
+    'network',
+    'create',
+    '--subnet',
+    network.subnet,
+    ...(network.internal ? ['--internal'] : []),
+    ...Object.entries(options).flatMap(([key, value]) => ['--opt', `${key}=${value}`]),
+    ...toLabelArgs(network.labels),
+    network.name,
+  ]);
+}
+
+/**
+ * Formats the commands that create a node and its volumes. Docker before 25 accepts only one network at creation, so
+ * each further network needs its own command.
+ */
+function createLines(cli: string, node: NodeSpec, lacks: readonly UnsupportedFeature[]): readonly string[] {
+  const isSupported = (ability: EngineAbility) => !lacks.some(({ abilities }) => abilities.includes(ability));
+  const [first, ...more] = node.networks;
+  const volumes = node.volumes ?? [];
+  const ownerLabels = toLabelArgs({ [label.lab]: node.lab, [label.node]: node.node });
+  const create = formatCommand(cli, [
+    'create',
+    '--init',
+    '--name',
+    node.name,
+    '--hostname',
+    node.hostname ?? node.node,
+    ...Object.entries(node.hosts ?? {}).flatMap(([name, address]) => ['--add-host', `${name}:${address}`]),
+    ...(first === undefined ? [] : ['--network', first.name, '--ip', first.address]),
+    ...buildCapabilityArgs(node.needs, cli),
+    ...Object.entries(buildNetworkSysctls(node, cli)).flatMap(([name, value]) => ['--sysctl', `${name}=${value}`]),
+    ...volumes.flatMap(({ name, path }) => ['--mount', `type=volume,source=${name},target=${path}`]),
+    '--tmpfs',
+    '/run',
+    ...(isSupported('memory-limit') ? ['--memory', `${node.memoryMiB}m`, '--memory-swap', `${node.memoryMiB}m`] : []),
+    '--ulimit',
+    'nofile=4096',
+    ...(isSupported('process-limit') ? ['--pids-limit', String(node.pids)] : []),
+    ...Object.entries(node.environment).flatMap(([key, value]) => ['--env', `${key}=${value}`]),
+    ...toLabelArgs(node.labels),
+    node.snapshot === undefined ? node.image : getSavedImageTag({ lab: node.lab, name: node.snapshot }, node.node),
+  ]);
+  return [
+    ...(node.takesOver === true
+      ? []
+      : volumes.map(({ name }) => formatCommand(cli, ['volume', 'create', ...ownerLabels, name]))),
+    ...(node.snapshot === undefined
+      ? []
+      : volumes.map(({ name }) =>
+          copyVolumeLine(cli, getSavedVolumeName(name, { lab: node.lab, name: node.snapshot ?? '' }), name, node.image),
+        )),
+    create,
+    ...more.map((network) =>
+      formatCommand(cli, ['network', 'connect', '--ip', network.address, network.name, node.name]),
+    ),
+  ];
+}
+
+function copyVolumeLine(cli: string, from: string, to: string, image: string): string {
+  const options = ['--rm', '--network', 'none', '--volume', `${from}:/from:ro`, '--volume', `${to}:/to`];
+  return formatCommand(cli, ['run', ...options, '--entrypoint', 'cp', image, '--archive', '/from/.', '/to/']);
+}
+
+function toLabelArgs(labels: Readonly<Record<string, string>>): readonly string[] {
+  return Object.entries(labels).flatMap(([key, value]) => ['--label', `${key}=${value}`]);
+}

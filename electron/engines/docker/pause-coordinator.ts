@@ -1,0 +1,87 @@
+import { setTimeout } from 'node:timers/promises';
+import { LabError } from '../../../shared/errors.ts';
+import type { DockerApi } from './api.ts';
+
+/**
+ * Durations in milliseconds. `all`: how long a pause waits for execs to start. `unstarted`: after this long, an exec
+ * that was created but not started is assumed to be abandoned by its client. `poll`: the polling interval.
+ */
+const defaultDurationsMs = { all: 30_000, unstarted: 500, poll: 10 };
+
+/**
+ * The options for inspecting a container or an exec. If it is gone, the 404 is accepted and the response has no fields.
+ */
+const inspectOptions = { what: 'pause the node', accept: [404] };
+
+/**
+ * Ensures that a node is never paused while a command is being started in it. Otherwise `runc init` is frozen while
+ * `runc exec` waits for it, and Docker never responds about this container again, not even to a request to resume it
+ * (seen with Docker 20.10 and runc 1.1).
+ */
+export class PauseCoordinator {
+  readonly #starts = new Set<{ readonly id: string; readonly done: Promise<unknown> }>();
+  readonly #pauses = new Map<string, Promise<void>>();
+
+  constructor(
+    private readonly api: Pick<DockerApi, 'withClient'>,
+    private readonly limits = defaultDurationsMs,
+  ) {}
+
+  /** Calls `start` once no pause of the node is in progress. */
+  async start<T>(id: string, start: () => Promise<T>): Promise<T> {
+    while (this.#pauses.has(id)) await Promise.allSettled([this.#pauses.get(id)]);
+    const pendingStart = { id, done: start() };
+    this.#starts.add(pendingStart);
+    return pendingStart.done.finally(() => this.#starts.delete(pendingStart));
+  }
+
+  /**
+   * Calls `pause` once no command is being started in the node, by this or any other program.
+   * @throws LabError 'engine/refused' if that does not happen in time
+   */
+  pause(id: string, pause: () => Promise<void>): Promise<void> {
+    const paused =
+      this.#pauses.get(id) ??
+      this.#waitForPendingExecs(id)
+        .then(pause)
+        .finally(() => this.#pauses.delete(id));
+    this.#pauses.set(id, paused);
+    return paused;
+  }
+
+  async #waitForPendingExecs(id: string): Promise<void> {
+    await Promise.allSettled([...this.#starts].filter((one) => one.id === id).map(({ done }) => done));
+    const deadlineAt = Date.now() + this.limits.all;
+    const started = new Set<string>();
+    // The list of execs is read last, to leave other programs as little time as possible to start one before the pause.
+    for (;;) {
+      const { ExecIDs: execIds } = await this.api.withClient(inspectOptions, (docker) =>
+        docker.getContainer(id).inspect(),
+      );
+      const others = (execIds ?? []).filter((exec) => !started.has(exec));
+      if (others.length === 0) return;
+      await Promise.all(others.map((exec) => this.#waitForExecStart(exec, deadlineAt)));
+      for (const exec of others) started.add(exec);
+    }
+  }
+
+  async #waitForExecStart(exec: string, deadlineAt: number): Promise<void> {
+    const abandonedAt = Date.now() + this.limits.unstarted;
+    while (Date.now() < deadlineAt) {
+      const {
+        Running: isRunning,
+        ExitCode: code,
+        Pid: pid,
+      } = await this.api.withClient(inspectOptions, (docker) => docker.getExec(exec).inspect());
+      // The process id of an exec is 0 until runc has started it.
+      const isStarting = isRunning === true ? pid === 0 : code === null && Date.now() < abandonedAt;
+      if (!isStarting) return;
+      await setTimeout(this.limits.poll);
+    }
+    throw new LabError(
+      'engine/refused',
+      `The node was not paused, because commands were still being started in it after ${this.limits.all / 1000} s.`,
+      { fix: 'Stop the programs that run `docker exec` on this node, then try again.' },
+    );
+  }
+}

@@ -1,0 +1,84 @@
+import type { ContainerInspectInfo } from 'dockerode';
+import type { LabLink } from '../../../../shared/model/link.ts';
+import type { FoundResources, FoundNode } from '../../found-resources.ts';
+import { label } from '../../labels.ts';
+import { parseStoredLinks } from '../../link-program.ts';
+import type { DockerApi } from '../api.ts';
+import type { ListedSidecar } from './containers.ts';
+
+/** The link faults that a sidecar applies to its node, or stores for it while the node is not running. */
+export interface SidecarFaults {
+  readonly sidecar: ListedSidecar;
+  /** The tag of the sidecar's image. */
+  readonly image: string;
+  /** The faults in the sidecar's label, including those that have expired. */
+  readonly links: readonly LabLink[];
+}
+
+/**
+ * The fields that are read from the inspection of a sidecar or its node. The times are `0001-01-01T00:00:00Z` if the
+ * container was never started.
+ */
+export interface ContainerFacts extends Pick<ContainerInspectInfo, 'Created'> {
+  readonly State: Pick<ContainerInspectInfo['State'], 'Status' | 'StartedAt'>;
+  readonly HostConfig: Pick<ContainerInspectInfo['HostConfig'], 'NetworkMode'>;
+}
+
+type NodeFacts = Pick<ContainerFacts, 'State'>;
+
+/** Checks whether a sidecar is one that applies link faults. */
+export const isLinkSidecar = ({ labels }: ListedSidecar): boolean => labels[label.links] !== undefined;
+
+/** Checks whether a container has a network namespace that a sidecar can join. */
+const isUp = ({ State: { Status: status } }: NodeFacts): boolean => status === 'running' || status === 'paused';
+
+/**
+ * Checks whether a sidecar's faults are current. A node gets a new network namespace at each start, so a sidecar that
+ * started before it keeps running in the old one and has no effect. A node that is not running can instead have a
+ * placeholder sidecar, which is never started and only stores its faults.
+ * @param node null while the node has no container, i.e. while it is being recreated
+ */
+export function isSidecarCurrent(sidecar: ContainerFacts, node: NodeFacts | null): boolean {
+  const isAfterStart = (time: string) => node === null || Date.parse(time) >= Date.parse(node.State.StartedAt);
+  if (sidecar.HostConfig.NetworkMode === 'none') return (node === null || !isUp(node)) && isAfterStart(sidecar.Created);
+  return node !== null && isUp(sidecar) && isAfterStart(sidecar.State.StartedAt);
+}
+
+/** Inspects a container, or returns null if it does not exist. @param id its id or name */
+async function inspectContainer(api: DockerApi, id: string): Promise<ContainerInspectInfo | null> {
+  const container = await api.withClient({ what: 'inspect a container', accept: [404] }, (docker) =>
+    docker.getContainer(id).inspect(),
+  );
+  return container.State === undefined ? null : container;
+}
+
+/**
+ * Returns a node's status and start time. The listing has the start time only for running nodes, so others are
+ * inspected. An unreachable node is skipped, because the engine would hang on it and hide all labs.
+ */
+async function getNodeFacts(api: DockerApi, node: FoundNode | undefined): Promise<NodeFacts | null> {
+  if (node === undefined || node.state === 'unreachable') return null;
+  if (node.state !== 'running' || node.since === null) return inspectContainer(api, node.id);
+  return { State: { Status: node.state, StartedAt: new Date(node.since).toISOString() } };
+}
+
+/**
+ * Returns each node's link faults, from its newest current sidecar, which supersedes any older one. Makes no request if
+ * there are no sidecars.
+ */
+export async function readSidecarFaults(
+  api: DockerApi,
+  sidecars: readonly ListedSidecar[],
+  nodes: FoundResources['nodes'],
+): Promise<readonly SidecarFaults[]> {
+  const read = async (sidecar: ListedSidecar) => {
+    const listedNode = nodes.find(({ lab, node }) => lab === sidecar.lab && node === sidecar.node);
+    const [container, node] = await Promise.all([inspectContainer(api, sidecar.id), getNodeFacts(api, listedNode)]);
+    const links = parseStoredLinks(sidecar.labels[label.links]);
+    if (container === null || links === null || !isSidecarCurrent(container, node)) return [];
+    return [{ sidecar, image: container.Config.Image, links, createdAt: Date.parse(container.Created) }];
+  };
+  const current = (await Promise.all(sidecars.filter(isLinkSidecar).map(read))).flat();
+  const oldestFirst = current.toSorted((a, b) => a.createdAt - b.createdAt);
+  return [...new Map(oldestFirst.map((faults) => [`${faults.sidecar.lab} ${faults.sidecar.node}`, faults])).values()];
+}

@@ -1,0 +1,124 @@
+import { access, constants } from 'node:fs/promises';
+import type { EngineAbility, UnsupportedFeature } from '../specs.ts';
+
+/** The configuration of a container engine that determines which features it supports. */
+export interface ContainerEngineSetup {
+  readonly title: 'Docker' | 'Podman';
+  readonly rootless: boolean;
+  /** False for a rootless engine on cgroup v1, whose containers get no cgroups of their own. */
+  readonly hasCgroups: boolean;
+  readonly limitsMemory: boolean;
+  readonly limitsProcesses: boolean;
+  /** Output of `--version` of Podman's OCI runtime, e.g. `runc version 1.4.0`. Empty for Docker. */
+  readonly runtime: string;
+  /** Why this user cannot open /dev/net/tun; null if they can, or if it does not matter. */
+  readonly tun: 'missing' | 'denied' | null;
+}
+
+/**
+ * Lists the features that a Docker or Podman engine with this configuration does not support, each with a reason and a
+ * fix.
+ */
+export function listUnsupportedFeatures(setup: ContainerEngineSetup): readonly UnsupportedFeature[] {
+  return [...checkTun(setup), ...checkCgroups(setup), ...checkRuncVersion(setup), ...checkRootless(setup)];
+}
+
+/** Checks whether this user can open the tun device. Returns the problem, or null if there is none. */
+export const findTunProblem = (path = '/dev/net/tun'): Promise<ContainerEngineSetup['tun']> =>
+  access(path, constants.R_OK | constants.W_OK).then(
+    () => null,
+    ({ code }: NodeJS.ErrnoException) => (code === 'ENOENT' ? 'missing' : 'denied'),
+  );
+
+/**
+ * Detects whether this machine's kernel has no IPv6, in which case a container that requests it would not start. Only
+ * applies to a local engine.
+ */
+export const detectIpv6Problems = (path = '/proc/sys/net/ipv6'): Promise<readonly UnsupportedFeature[]> =>
+  access(path).then(
+    () => [],
+    () => [
+      {
+        abilities: ['ipv6'],
+        message: 'Nodes have no IPv6.',
+        why: 'The kernel of this machine has none, e.g. because it was started with `ipv6.disable=1`. Labs work without it.',
+        fix: '',
+      },
+    ],
+  );
+
+/** A rootless engine connects its networks through pasta or slirp4netns, which need a tap device. */
+function checkTun({ title, tun }: ContainerEngineSetup): readonly UnsupportedFeature[] {
+  if (tun === null) return [];
+  return [
+    {
+      abilities: ['networks', 'tun'],
+      message: `Rootless ${title} cannot run labs on this machine.`,
+      why: `Their networks need /dev/net/tun, which ${tun === 'missing' ? 'does not exist' : 'you may not open'}.`,
+      fix: tun === 'missing' ? 'sudo modprobe tun' : 'sudo chmod 666 /dev/net/tun',
+    },
+  ];
+}
+
+function checkCgroups({
+  title,
+  rootless,
+  hasCgroups,
+  limitsMemory,
+  limitsProcesses,
+}: ContainerEngineSetup): readonly UnsupportedFeature[] {
+  if (!hasCgroups)
+    return [
+      {
+        abilities: ['pause', 'memory-limit', 'process-limit'],
+        message: `${title} cannot pause nodes, take snapshots of running labs, or limit and measure memory.`,
+        why: 'A rootless engine needs cgroup v2 for that. Start this machine with `systemd.unified_cgroup_hierarchy=1`, or use an engine that runs as root.',
+        fix: '',
+      },
+    ];
+  const missing = [
+    ...(limitsMemory ? [] : [{ ability: 'memory-limit' as EngineAbility, noun: 'memory', controller: 'memory' }]),
+    ...(limitsProcesses ? [] : [{ ability: 'process-limit' as EngineAbility, noun: 'processes', controller: 'pids' }]),
+  ];
+  if (missing.length === 0) return [];
+  const controllers = missing.map(({ controller }) => controller).join(' and ');
+  return [
+    {
+      abilities: missing.map(({ ability }) => ability),
+      message: `${title} runs nodes without limits on ${missing.map(({ noun }) => noun).join(' and ')}.`,
+      why: rootless
+        ? `Your user has no cgroup controller for ${controllers}. systemd passes them on with \`Delegate=\` in user@.service.`
+        : `The kernel has no cgroup controller for ${controllers}.`,
+      fix: '',
+    },
+  ];
+}
+
+/**
+ * Reports runc 1.3 and later as incompatible with `net-settings`. Podman can protect the host's kernel settings only by
+ * masking them (`docker/needs.ts`), and these versions read /proc/sys/kernel/cap_last_cap after the masking.
+ */
+function checkRuncVersion({ runtime }: ContainerEngineSetup): readonly UnsupportedFeature[] {
+  const [, major = '0', minor = '0'] = /^runc version (\d+)\.(\d+)/.exec(runtime) ?? [];
+  if (Number(major) < 1 || (Number(major) === 1 && Number(minor) < 3)) return [];
+  return [
+    {
+      abilities: ['net-settings'],
+      message: `Podman with runc ${major}.${minor} cannot start nodes that change their network settings.`,
+      why: 'That runc fails if /proc/sys/kernel is hidden from a node. Install crun, and set `runtime = "crun"` in containers.conf.',
+      fix: '',
+    },
+  ];
+}
+
+function checkRootless({ title, rootless }: ContainerEngineSetup): readonly UnsupportedFeature[] {
+  if (!rootless) return [];
+  return [
+    {
+      abilities: ['containers'],
+      message: `Rootless ${title} cannot run instances inside nodes (instances=true).`,
+      why: 'Instances need loop devices and user ids that only root can give them. Clusters without instances work.',
+      fix: '',
+    },
+  ];
+}

@@ -1,0 +1,113 @@
+import type { LinkState } from '../../shared/model/link.ts';
+import type { NodeState } from '../../shared/model/node.ts';
+import type { Millis } from '../../shared/model/observed.ts';
+
+/** A node as its engine reports it, with its state, labels and network attachments. */
+export interface FoundNode {
+  readonly id: string;
+  readonly name: string;
+  readonly lab: string;
+  readonly node: string;
+  readonly state: NodeState;
+  readonly since: Millis | null;
+  /** When a stopped node was last started. Set if its engine does not know `since`. */
+  readonly lastStartedAt?: Millis | null;
+  readonly exitCode: number | null;
+  readonly createdAt: Millis;
+  readonly memoryMiB: number;
+  readonly labels: Readonly<Record<string, string>>;
+  /** The `EngineTraits.timeoutFactor` of the node's engine, by which observers scale their timeouts. Default 1. */
+  readonly timeoutFactor?: number;
+  /** The engine target that the node runs on. Only set while several engines are in use. */
+  readonly place?: TargetInUse;
+  /** The member of an Incus or LXD cluster that hosts the node, e.g. `m2`. Absent if the engine is a single machine. */
+  readonly host?: string;
+  /** The networks that the node is attached to and its address in each, even while it is stopped. */
+  readonly attached: readonly { readonly network: string; readonly address: string }[];
+  /** The MAC address of the node's interface in each network. Only set for running containers. */
+  readonly macs?: Readonly<Record<string, string>>;
+}
+
+/** The engine target on which a lab runs. */
+export interface TargetInUse {
+  /** `EngineTarget.name`, e.g. `podman`. */
+  readonly name: string;
+  /** `EngineTraits.cli`; null while its engine does not respond. */
+  readonly cli: string | null;
+}
+
+/** A network of a lab as its engine reports it. */
+export interface FoundNetwork {
+  readonly id: string;
+  readonly name: string;
+  readonly lab: string;
+  readonly subnet: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** The link faults (see `EngineLinks`) that are in effect. Absent if there are none. */
+  readonly links?: readonly LinkState[];
+  /** See `FoundNode.place`. */
+  readonly place?: TargetInUse;
+}
+
+/**
+ * The nodes and networks that a listing returned. `missing` holds the reason for each engine that could not be queried,
+ * so that an unreachable engine is not mistaken for an empty one.
+ */
+export interface FoundResources {
+  readonly nodes: readonly FoundNode[];
+  readonly networks: readonly FoundNetwork[];
+  readonly missing: readonly string[];
+}
+
+/** A change to a node or network, as reported by its engine. */
+export interface EngineEvent {
+  readonly at: Millis;
+  readonly kind: 'node' | 'network';
+  /**
+   * One of `create`, `start`, `die`, `kill`, `stop`, `pause`, `unpause`, `destroy`, `oom`, or:
+   * - `connect`, `disconnect` (kind `node`): also emitted each time the node starts and exits.
+   * - `unreachable`, `reachable`: the host of a node was lost or is back.
+   * - `links` (kind `network`): the lab's link faults may have changed; `name` and `id` can be those of a sidecar.
+   * Podman reports no `stop`, and no `create` or `destroy` for networks.
+   */
+  readonly action: string;
+  readonly lab: string;
+  /** Short node name, or full network name. */
+  readonly name: string;
+  readonly id: string;
+  readonly exitCode: number | null;
+}
+
+/** An image that Quorate built. */
+export interface FoundImage {
+  /** E.g. `quorate/ovn:3f2a9c81`. */
+  readonly tag: string;
+  /**
+   * The names of all containers and snapshots based on the image, running or not, including those that Quorate did not
+   * create.
+   */
+  readonly usedBy: readonly string[];
+}
+
+/** Identifies a snapshot. */
+export interface SnapshotId {
+  readonly lab: string;
+  /** Unique in its lab. */
+  readonly name: string;
+}
+
+/** An operation that moves data between a lab and a snapshot. */
+export type SnapshotOperation = 'take' | 'restore';
+
+/** A snapshot as the engine stores it. */
+export interface FoundSnapshot extends SnapshotId {
+  /** The text passed to `snapshots.begin`; null if only parts of the snapshot are left. */
+  readonly record: string | null;
+  /**
+   * The saved nodes, with the disk space that each uses. `unmeasured` means that `bytes` leaves out volumes that were
+   * not measured.
+   */
+  readonly saved: readonly { readonly node: string; readonly bytes: number; readonly unmeasured?: true }[];
+  /** The operation that has started and not finished. */
+  readonly underWay: SnapshotOperation | null;
+}

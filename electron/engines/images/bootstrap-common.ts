@@ -1,0 +1,80 @@
+import type { ChildProcess } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
+import { LabError } from '../../../shared/errors.ts';
+
+/**
+ * The folder in which debootstrap and mmdebstrap build the Debian root file system. It is not /tmp, which is often a
+ * tmpfs mounted `nodev`, where no device files can be created.
+ */
+export const bootstrapFolder = process.env['TMPDIR'] ?? '/var/tmp';
+
+/**
+ * Configuration files for the base image, as in Debian's own slim images: no documentation is installed, and apt starts
+ * no daemons.
+ */
+export const slimConfigFiles: Readonly<Record<string, { readonly text: string; readonly mode: number }>> = {
+  'usr/sbin/policy-rc.d': { text: '#!/bin/sh\nexit 101\n', mode: 0o755 },
+  'etc/dpkg/dpkg.cfg.d/quorate': {
+    text: [
+      'path-exclude /usr/share/doc/*',
+      'path-include /usr/share/doc/*/copyright',
+      'path-exclude /usr/share/man/*',
+      'path-exclude /usr/share/info/*',
+      'path-exclude /usr/share/locale/*',
+      'force-unsafe-io',
+      '',
+    ].join('\n'),
+    mode: 0o644,
+  },
+  'etc/apt/apt.conf.d/quorate': {
+    text: 'Acquire::Languages "none";\nAPT::Install-Recommends "false";\n',
+    mode: 0o644,
+  },
+};
+
+interface WaitOptions {
+  readonly name: string;
+  /** The child's streams that carry log text. */
+  readonly output: readonly Readable[];
+  readonly onLine?: (line: string) => void;
+  readonly signal: AbortSignal;
+  /** Stops the child when the signal aborts. The default sends SIGTERM. */
+  readonly stop?: () => void;
+}
+
+/**
+ * Waits for a bootstrap program to exit, and passes its output lines to `onLine`.
+ * @throws LabError 'image/unavailable' with the last lines if it fails, 'cancelled'
+ */
+export async function waitForBootstrapProcess(child: ChildProcess, options: WaitOptions): Promise<void> {
+  const { name, output, onLine, signal, stop = () => child.kill('SIGTERM') } = options;
+  const lastLines: string[] = [];
+  const recordLine = (line: string) => {
+    lastLines.push(line);
+    if (lastLines.length > 20) lastLines.shift();
+    onLine?.(line);
+  };
+  for (const input of output) createInterface({ input }).on('line', recordLine);
+  signal.addEventListener('abort', stop, { once: true });
+  if (signal.aborted) stop();
+  try {
+    await new Promise<void>((resolve, reject) => {
+      child.once('error', (cause) => reject(new LabError('image/unavailable', `${name} is not installed.`, { cause })));
+      child.once('close', (code, killedBy) => {
+        if (code === 0) resolve();
+        else {
+          const exitReason = killedBy ?? `exit code ${code}`;
+          reject(
+            new LabError('image/unavailable', `${name} failed with ${exitReason}.`, { detail: lastLines.join('\n') }),
+          );
+        }
+      });
+    });
+  } catch (error) {
+    if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+    throw error;
+  } finally {
+    signal.removeEventListener('abort', stop);
+  }
+}

@@ -1,0 +1,152 @@
+import { LabError } from '../../../shared/errors.ts';
+import { FrameReader } from '../commands/frames.ts';
+import { encodeCopyFrame } from './copy-frames.ts';
+import { startCopyProgram, type CopyEndpoint, type CopyProgram } from './copy-program.ts';
+
+/** The destination of a copy in a node. */
+export interface CopyTarget {
+  readonly path: string;
+  /** The name that the copy gets if `path` is a folder; `.` to copy into that folder itself. */
+  readonly name: string;
+  /** Names in the copy that must not already exist in the node when the transfer completes. */
+  readonly fresh?: readonly string[];
+}
+
+/**
+ * How a large file is split for upload through the engine. Docker responds to no other request about a node while it
+ * writes a file into it, so each part has `least` to `most` bytes and is sized to take about `time` milliseconds. All
+ * parts but the `first` have to be copied again inside the node, so that one is larger where the engine shares this
+ * kernel.
+ */
+const partSizing = {
+  time: 1000,
+  least: 32 * 2 ** 20,
+  most: 256 * 2 ** 20,
+  first: (process.platform === 'linux' ? 1024 : 128) * 2 ** 20,
+};
+
+/**
+ * A transfer of files into a node, where `resources/node-programs/receive-files.pl` receives them. The destination is
+ * not changed until {@link end}.
+ */
+export class InboundCopy {
+  #state: 'starting' | 'reading' | 'over' = 'starting';
+  /** Resolves whichever wait for the node is pending. */
+  #wake = () => {};
+  #program!: CopyProgram;
+
+  readonly #cancelling = new AbortController();
+  /** The node's response to the last `W` frame: the owner, mode and folder for uploaded parts. */
+  #uploadLocation: string | null = null;
+
+  private constructor(private readonly place: CopyEndpoint) {}
+
+  /** Starts the receiving program in the node. @throws LabError 'node/not-running' | 'engine/*' */
+  static async start(place: CopyEndpoint, { path, name, fresh = [] }: CopyTarget): Promise<InboundCopy> {
+    const copy = new InboundCopy(place);
+    copy.#program = await startCopyProgram(place, 'receive-files', [path, name, ...fresh], (attached) => {
+      const reader = new FrameReader((type, _id, content) => {
+        if (type === 'X') attached.endInput();
+        if (type === 'W') copy.#uploadLocation = content.toString();
+        copy.#setState(type === 'X' ? 'over' : 'reading');
+      });
+      attached.onData((bytes) => reader.feed(bytes));
+      attached.onEnd(() => copy.#setState('over'));
+    });
+    return copy;
+  }
+
+  /**
+   * Sends frames (`copy-frames.ts`), and resolves when the node can accept more. Calls must not overlap.
+   * @throws LabError
+   */
+  async send(frames: Uint8Array): Promise<void> {
+    await this.#waitForReceiver();
+    await this.#write(frames);
+    await this.#waitForReceiver();
+  }
+
+  /**
+   * Uploads as much as possible of the current file through the engine's own file API, which is faster than frames.
+   * @param read returns the bytes of a range
+   * @returns how many bytes were transferred. The caller must send the rest as frames
+   * @throws LabError
+   */
+  async sendLarge(size: number, read: (start: number, end: number) => Iterable<Uint8Array>): Promise<number> {
+    const [, uid, gid, mode, folder] =
+      (size >= partSizing.least && /^(\d+) (\d+) (\d+) (.+)$/s.exec(await this.#requestUploadLocation())) || [];
+    if (folder === undefined) return 0;
+    const { engine, node } = this.place;
+    let offset = 0;
+    for (let partBytes = partSizing.first; offset < size;) {
+      const [length, startedAt, path] = [Math.min(partBytes, size - offset), Date.now(), `${folder}/part-${offset}`];
+      const file = {
+        path,
+        mode: Number(mode),
+        uid: Number(uid),
+        gid: Number(gid),
+        size: length,
+        content: read(offset, offset + length),
+      };
+      // Errors are ignored here: if the disk is full or the node is gone, sending frames will fail too, with a better
+      // message.
+      const wasUploaded = await engine.copyLargeInto(node.id, file, this.#cancelling.signal).catch(() => false);
+      partBytes = Math.min(
+        partSizing.most,
+        Math.max(partSizing.least, Math.floor((length * partSizing.time) / (Date.now() - startedAt + 1))),
+      );
+      // The node appends one part while the next is uploaded. This round trip waits until it has appended the previous
+      // one.
+      await this.#requestUploadLocation();
+      await this.send(encodeCopyFrame('A', wasUploaded ? length : 0, Buffer.from(path)));
+      if (!wasUploaded) break;
+      offset += length;
+    }
+    return offset;
+  }
+
+  /** Completes the copy, and resolves when the files are at their destination. @throws LabError */
+  async end(): Promise<void> {
+    await this.#waitForReceiver();
+    await this.#write(encodeCopyFrame('E'));
+    await this.#program.ended;
+  }
+
+  /** Cancels the copy; the node removes what it has received. Never fails. */
+  cancel(): Promise<void> {
+    this.#setState('over');
+    return this.#program.stop();
+  }
+
+  /** Waits until the receiving program has started. @throws LabError if it has exited */
+  async #waitForReceiver(): Promise<void> {
+    if (this.#state === 'starting') await new Promise<void>((resolve) => (this.#wake = resolve));
+    if (this.#state !== 'over') return;
+    await this.#program.ended;
+    throw new LabError('command/failed', 'The copy has ended early.');
+  }
+
+  async #requestUploadLocation(): Promise<string> {
+    this.#uploadLocation = null;
+    await this.send(encodeCopyFrame('W'));
+    while (this.#uploadLocation === null) {
+      if (this.#state !== 'over') await new Promise<void>((resolve) => (this.#wake = resolve));
+      await this.#waitForReceiver();
+    }
+    return this.#uploadLocation;
+  }
+
+  #write(bytes: Uint8Array): Promise<void> {
+    return new Promise((sent) => {
+      this.#wake = sent;
+      if (bytes.length === 0 || this.#state === 'over') sent();
+      else this.#program.attached.write(bytes, sent);
+    });
+  }
+
+  #setState(state: 'reading' | 'over'): void {
+    if (this.#state !== 'over') this.#state = state;
+    if (state === 'over') this.#cancelling.abort();
+    this.#wake();
+  }
+}

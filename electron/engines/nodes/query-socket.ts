@@ -1,0 +1,59 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { NodeSockets } from './node-sockets.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
+
+/** The maximum length of a response, e.g. the output of `crm_mon` or `show stat`. */
+const maxResponseChars = 4 * 1024 * 1024;
+
+/** A one-line request to a Unix socket in a node. */
+export interface SocketRequest {
+  readonly node: string;
+  /** Path of the unix socket in that node. */
+  readonly socket: string;
+  /** The request, without its trailing newline. */
+  readonly line: string;
+  /** Milliseconds for the whole response. It is multiplied by the node's timeout factor. */
+  readonly timeout: number;
+  /** Called if nothing listens on the socket yet. The request still waits until its timeout. */
+  readonly onAbsent?: () => void;
+}
+
+/**
+ * Writes one line to a Unix socket in a node, and reads the response.
+ * @returns everything that arrives until the server closes the socket
+ * @throws LabError 'source/silent' if the response is empty or incomplete at the timeout; 'source/unreadable' as soon
+ *   as it exceeds 4 MiB
+ */
+export function querySocket(sockets: NodeSockets, request: SocketRequest): Promise<string> {
+  const { node, socket, line, onAbsent = () => {} } = request;
+  const timeoutMs = request.timeout * sockets.timeoutFactor;
+  return new Promise((resolve, reject) => {
+    const stream = sockets.open(socket);
+    let text = '';
+    const unresponsiveError = (why: string) => new LabError('source/silent', `${node}: ${socket}: ${why}`);
+    const cancelTimer = nodeTimers.after(timeoutMs, () => {
+      reject(unresponsiveError(`no answer within ${timeoutMs / 1000} s`));
+      stream.close();
+    });
+    stream.onAbsent(onAbsent);
+    stream.onText((piece) => {
+      if (text.length + piece.length <= maxResponseChars) text += piece;
+      else {
+        cancelTimer();
+        reject(
+          new LabError(
+            'source/unreadable',
+            `${node}: ${socket}: the response has more than ${maxResponseChars / 1024 / 1024} MiB`,
+          ),
+        );
+        stream.close();
+      }
+    });
+    stream.onClose((reason) => {
+      cancelTimer();
+      if (text === '') reject(unresponsiveError(reason));
+      else resolve(text);
+    });
+    stream.write(`${line}\n`);
+  });
+}

@@ -1,0 +1,36 @@
+import { LabError } from '../../shared/errors.ts';
+import type { EngineHealth } from '../../shared/model/engine.ts';
+import type { EngineAbility, UnsupportedFeature } from './specs.ts';
+import type { EngineTraits } from './traits.ts';
+
+type EngineWithTraits = { readonly traits: Pick<EngineTraits, 'lacks'> };
+
+/**
+ * Finds the reason why an engine does not support one of the required abilities, as of its last health check. Returns
+ * undefined if it supports them all.
+ */
+export const findUnsupportedFeature = (
+  { traits }: EngineWithTraits,
+  required: readonly EngineAbility[],
+): UnsupportedFeature | undefined =>
+  traits.lacks?.find(({ abilities }) => abilities.some((ability) => required.includes(ability)));
+
+/**
+ * Asserts that an engine supports all the required abilities.
+ * @throws LabError 'engine/refused' with the reason and the fix
+ */
+export function assertEngineSupports(engine: EngineWithTraits, required: readonly EngineAbility[]): void {
+  const unsupported = findUnsupportedFeature(engine, required);
+  if (unsupported !== undefined) throw createUnsupportedError(unsupported);
+}
+
+/** Creates the error for a call that needs an unsupported feature. */
+export const createUnsupportedError = ({ message, why, fix }: UnsupportedFeature): LabError =>
+  new LabError('engine/refused', `${message} ${why}`, fix === '' ? {} : { fix: `\`${fix}\`` });
+
+/**
+ * Converts unsupported features into the notes of an engine's health. Notes come only from here, so the limitation that
+ * a note describes is always declared too.
+ */
+export const buildHealthNotes = (lacks: readonly UnsupportedFeature[]): Pick<EngineHealth, 'notes'> =>
+  lacks.length === 0 ? {} : { notes: lacks.map(({ message, why, fix }) => ({ message, why, fix })) };

@@ -1,0 +1,44 @@
+import { readFile } from 'node:fs/promises';
+import type { Accelerator } from '../accelerator.ts';
+import { readProcessUsage } from './machine-process.ts';
+import { kernelMemoryMiB } from './qemu-args.ts';
+import type { MachineNode } from './node.ts';
+import { Refusal } from './api-error.ts';
+import type { StoredNode } from './stored-node.ts';
+
+/** The memory that is left free for other programs. */
+const reserveMiB = 256;
+
+const sum = (list: readonly number[]) => list.reduce((total, one) => total + one, 0);
+
+/**
+ * Asserts that new virtual machines fit into this computer's memory.
+ * @param pendingNodes all nodes of the lab that have not started yet
+ * @param others nodes whose machines may be running, and can still grow to their full size
+ * @throws OwnerApiError 500 with the figures
+ */
+export async function assertMachinesFitInMemory(
+  pendingNodes: readonly StoredNode[],
+  others: readonly MachineNode[],
+  { memoryMiB: qemuOverheadMiB }: Accelerator,
+): Promise<void> {
+  const totalMiB = ({ memoryMiB }: StoredNode) => memoryMiB + kernelMemoryMiB + qemuOverheadMiB;
+  const committedMiB = others.map(({ stored, machine }) => {
+    const usage = machine === null ? null : readProcessUsage(machine.pid);
+    return usage === null ? 0 : Math.max(0, totalMiB(stored) - usage.bytes / (1024 * 1024));
+  });
+  const freeMiB = Math.floor((await readAvailableMiB()) - sum(committedMiB) - reserveMiB);
+  const neededMiB = sum(pendingNodes.map(totalMiB));
+  if (neededMiB <= freeMiB) return;
+  const machines =
+    pendingNodes.length === 1
+      ? 'its virtual machine needs'
+      : `the ${pendingNodes.length} virtual machines of this lab need`;
+  throw new Refusal(500, `not enough memory: ${machines} ${neededMiB} MiB, and ${Math.max(0, freeMiB)} MiB are free`);
+}
+
+/** Reads how much memory programs can get without swapping (proc(5), `MemAvailable`). */
+async function readAvailableMiB(): Promise<number> {
+  const [, kibibytes] = /^MemAvailable:\s+(\d+)/m.exec(await readFile('/proc/meminfo', 'utf8')) ?? [];
+  return Number(kibibytes) / 1024;
+}

@@ -1,0 +1,128 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { toWireError } from '../../../shared/errors.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import { CutHistory } from './cut-history.ts';
+import { describeLostCapturePoint, type CapturePoint } from './capture-points.ts';
+import type { Tap } from './taps/tap.ts';
+
+export interface CapturePollOptions {
+  readonly lab: string;
+  /** Lists the lab's nodes and networks. @throws LabError 'input/unknown' if the lab is gone | 'engine/*' */
+  readonly find: () => Promise<FoundResources>;
+  readonly points: readonly CapturePoint[];
+  /** The interval between two polls. */
+  readonly intervalMs: number;
+}
+
+interface Listeners {
+  readonly onNote: (text: string) => void;
+  readonly onEnd: (reason: 'gone' | 'failed', text: string) => void;
+}
+
+/**
+ * `unexplained`: how many polls to wait for the reason why a tap ended, since a destroy removes sidecars before their
+ * nodes. `last`: how many more polls follow the loss of the last tap, to report the final reason: a node stops before
+ * it is removed, and is removed before its lab.
+ */
+const extraPolls = { unexplained: 8, last: 2 };
+
+/**
+ * Polls the engine during a packet capture, to learn the lab's cut links, its addresses, and which nodes are gone. It
+ * does not start the lab's observers, whose own connections would be captured.
+ */
+export class CaptureLabPoller {
+  readonly cuts = new CutHistory();
+  readonly #closing = new AbortController();
+  readonly #addresses = new Map<string, string>();
+  #found: FoundResources;
+
+  constructor(
+    private readonly options: CapturePollOptions,
+    initial: FoundResources,
+  ) {
+    this.#found = initial;
+    this.#record(initial, Date.now());
+  }
+
+  /** The names of all nodes at the last poll. */
+  get nodes(): readonly string[] {
+    return this.#found.nodes.map(({ node }) => node);
+  }
+
+  /** Returns the node that has this IP or Ethernet address, or had it last. */
+  readonly findNodeByAddress = (address: string): string | undefined => this.#addresses.get(address);
+
+  #record(found: FoundResources, queriedAt: number): void {
+    this.#found = found;
+    this.cuts.recordPoll(found, { from: queriedAt, to: Date.now() });
+    for (const { node, attached, macs = {} } of found.nodes)
+      for (const address of [...attached.map((one) => one.address), ...Object.values(macs)])
+        this.#addresses.set(address, node);
+  }
+
+  /**
+   * Starts polling. It stops the taps of nodes that are gone, and calls `onEnd` when none is left.
+   * @param taps in the order of the points
+   */
+  follow(taps: readonly Tap[], listeners: Listeners): void {
+    this.#follow(taps, listeners).catch((thrown: unknown) => {
+      if (this.#closing.signal.aborted) return;
+      const { code, message } = toWireError(thrown);
+      if (code === 'input/unknown') listeners.onEnd('gone', `${this.options.lab} was destroyed.`);
+      else listeners.onEnd('failed', message);
+    });
+  }
+
+  async #follow(taps: readonly Tap[], { onNote, onEnd }: Listeners): Promise<void> {
+    const { points } = this.options;
+    const losses = new Map<CapturePoint, string>();
+    const unexplained = new Map<Tap, number>();
+    while (losses.size < points.length) {
+      await this.#poll(taps);
+      const knownLosses = new Set(losses.values());
+      for (const [index, point] of points.entries()) {
+        const tap = taps[index];
+        if (tap === undefined || losses.has(point)) continue;
+        const loss = describeLostCapturePoint(point, this.#found) ?? describeLostInterface(tap);
+        if (loss !== null) {
+          losses.set(point, loss);
+          await tap.stop();
+        } else if (tap.hasEnded) unexplained.set(tap, (unexplained.get(tap) ?? 0) + 1);
+        if (loss === null && unexplained.get(tap) === extraPolls.unexplained)
+          return onEnd('failed', `The capture on ${point.node} has ended early. ${tap.errorOutput}`.trim());
+      }
+      if (losses.size < points.length)
+        for (const loss of new Set(losses.values()))
+          if (!knownLosses.has(loss)) onNote(`${loss}. The capture goes on elsewhere.`);
+    }
+    for (let count = 0; count < extraPolls.last; count++) await this.#poll(taps);
+    if (this.#found.nodes.length === 0) return onEnd('gone', `${this.options.lab} was destroyed.`);
+    const finalLosses = [...losses].map(([point, loss]) => describeLostCapturePoint(point, this.#found) ?? loss);
+    onEnd('gone', [...new Set(finalLosses)].map((loss) => `${loss}.`).join(' '));
+  }
+
+  async #poll(taps: readonly Tap[]): Promise<void> {
+    const { signal } = this.#closing;
+    await sleep(this.options.intervalMs, undefined, { signal });
+    const queriedAt = Date.now();
+    const found = await this.options.find().catch((thrown: unknown) => {
+      // A busy engine can fail a poll while its streams continue, so ignore that as long as a tap is running.
+      if (toWireError(thrown).code === 'input/unknown' || taps.every(({ hasEnded }) => hasEnded)) throw thrown;
+      return null;
+    });
+    signal.throwIfAborted();
+    if (found !== null) this.#record(found, queriedAt);
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+}
+
+/**
+ * Detects a node that was disconnected and reconnected between two polls, which gave it a new interface. Returns the
+ * text for that, or null.
+ */
+function describeLostInterface({ hasEnded, errorOutput, point }: Tap): string | null {
+  return hasEnded && errorOutput.includes('The interface disappeared') ? `${point.node} has lost its interface` : null;
+}

@@ -1,0 +1,94 @@
+import { listLabLinks } from '../../../shared/links/reach.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
+import { label } from '../../engines/labels.ts';
+import type { MessageOrigin } from './decode/tcp-flow.ts';
+
+/**
+ * A direction of a link in which all packets are dropped. Without `from`, the receiver is disconnected from the
+ * network.
+ */
+interface Cut {
+  readonly network: string;
+  readonly from?: string;
+  readonly to: string;
+  readonly port?: number | undefined;
+}
+
+/**
+ * When a cut existed: the first and last polls of the lab that saw it, and the polls before and after them that did
+ * not.
+ */
+interface Period {
+  readonly cut: Cut;
+  readonly absentBeforeAt: Millis;
+  readonly firstSeenAt: Millis;
+  lastSeenAt: Millis;
+  absentAfterAt: Millis;
+}
+
+const maxPeriods = 10_000;
+/** How long a cut can be in effect before the engine lists it, and after it stops listing it. */
+const slackMs = 2000;
+
+/**
+ * The cut links and disconnected nodes of a lab during a packet capture, used to mark messages as lost. They are only
+ * known from polls, so each cut begins and ends somewhere between two polls.
+ */
+export class CutHistory {
+  readonly #periods: Period[] = [];
+  #open = new Map<string, Period>();
+  #lastPollAt = -Infinity;
+
+  /**
+   * Records the cuts that a poll of the engine found.
+   * @param poll when the engine was queried, and when it responded
+   */
+  recordPoll(found: FoundResources, poll: { readonly from: Millis; readonly to: Millis }): void {
+    const open = new Map<string, Period>();
+    for (const cut of listCuts(found)) {
+      const key = JSON.stringify(cut);
+      const known = this.#open.get(key);
+      const period = known ?? {
+        cut,
+        absentBeforeAt: this.#lastPollAt,
+        firstSeenAt: poll.to,
+        lastSeenAt: poll.from,
+        absentAfterAt: Infinity,
+      };
+      period.lastSeenAt = poll.from;
+      if (known === undefined && this.#periods.push(period) > maxPeriods) this.#periods.shift();
+      open.set(key, period);
+    }
+    for (const [key, period] of this.#open) if (!open.has(key)) period.absentAfterAt = poll.to;
+    this.#open = open;
+    this.#lastPollAt = poll.from;
+  }
+
+  /** Whether a packet was sent into a cut. Returns `maybe` near the cut's beginning or end. */
+  covers({ micros, network, from, to, ports }: MessageOrigin): 'yes' | 'maybe' | 'no' {
+    const at = micros / 1000;
+    const nearby = this.#periods.filter(
+      ({ cut, absentBeforeAt, absentAfterAt }) =>
+        at >= absentBeforeAt - slackMs &&
+        at <= absentAfterAt + slackMs &&
+        cut.network === network &&
+        cut.to === to &&
+        (cut.from ?? from) === from &&
+        (cut.port === undefined || ports.includes(cut.port)),
+    );
+    if (nearby.length === 0) return 'no';
+    return nearby.some(({ firstSeenAt, lastSeenAt }) => at >= firstSeenAt && at <= lastSeenAt) ? 'yes' : 'maybe';
+  }
+}
+
+function listCuts({ nodes, networks: found }: FoundResources): readonly Cut[] {
+  const networks = found.map((network) => ({ ...network, role: network.labels[label.role] ?? network.name }));
+  const links = listLabLinks({ networks }).filter(({ loss }) => loss === 100);
+  const disconnected = networks.flatMap(({ name, role }) =>
+    nodes
+      .filter(({ state, attached }) => state === 'running' && attached.every(({ network }) => network !== name))
+      .map(({ node }) => ({ network: role, to: node })),
+  );
+  return [...links.map(({ network, from, to, port }) => ({ network, from, to, port })), ...disconnected];
+}

@@ -1,0 +1,23 @@
+import type { LabView } from '../../../shared/model/lab.ts';
+import { computeVerdict } from '../../../shared/verdict/verdict.ts';
+import { listWorkingNodes } from '../../../shared/verdict/working.ts';
+import type { LabRedundancy } from './record.ts';
+
+/** Returns a lab's current fault tolerance: how many nodes it can lose, and how many replicas of each database work. */
+export function measureRedundancy(view: LabView): LabRedundancy {
+  const { margin, expendable } = computeVerdict(view, view.at);
+  const copies = Object.fromEntries(view.databases.map((database) => [database.id, listWorkingNodes(database).length]));
+  return { margin, expendable: expendable.length, copies };
+}
+
+/**
+ * Describes how a lab has less redundancy than before a challenge's trouble, in a sentence that names no node, so as
+ * not to give the trouble away. Null if it has not.
+ */
+export function describeLostRedundancy(view: LabView, before: LabRedundancy): string | null {
+  const current = measureRedundancy(view);
+  if (current.margin < before.margin || current.expendable < before.expendable)
+    return 'It can lose fewer nodes than before.';
+  const hasFewer = Object.entries(before.copies).some(([id, copies]) => (current.copies[id] ?? 0) < copies);
+  return hasFewer ? 'Fewer copies of the data work than before.' : null;
+}

@@ -1,0 +1,103 @@
+import { toWireError } from '../../../shared/errors.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+import { getLaterTime, type LogBatch, type LogLine, type LogNote } from '../../../shared/model/logs.ts';
+import type { Engine } from '../../engines/engine.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import { parseLogLines, type LogFile, type LogMark } from '../../core/recipes/log-file.ts';
+import { listLogsOfRunningNode, copyLogsOfStoppedNode, type NodeLogFile } from './node-files.ts';
+
+/** The lines that were added to a node's logs since the last poll. They are not sorted. */
+export type NewLogLines = Omit<LogBatch, 'first' | 'files'>;
+
+/** How far a file has been read. */
+interface Position {
+  readonly container: string;
+  readonly inode: string | null;
+  /** The byte offset of the first unread line. */
+  readonly offset: number;
+  readonly last: LogMark | null;
+}
+
+/**
+ * Polls the log files of one node, and returns each line once, even if the node is stopped, replaced or restored in
+ * between.
+ */
+export class NodeLogReader {
+  readonly #positions = new Map<string, Position>();
+  /** The state in which a stopped or paused node was last read. Its files do not change, so they are read only once. */
+  #lastStoppedRead: { readonly state: string; readonly notes: readonly LogNote[] } | null = null;
+
+  /** @param maxBytesPerFile the most that one poll reads of each file, from its end */
+  constructor(
+    private readonly engine: Pick<Engine, 'exec' | 'copyEndFrom'>,
+    private readonly logs: readonly LogFile[],
+    private readonly maxBytesPerFile: number,
+  ) {}
+
+  /**
+   * Returns the new lines. It never throws: a file that cannot be read becomes a note, and is tried again at the next
+   * poll.
+   */
+  async poll(node: FoundNode, signal: AbortSignal): Promise<NewLogLines> {
+    const state = node.state === 'running' ? null : `${node.id} ${node.state} ${node.since}`;
+    if (state !== null && state === this.#lastStoppedRead?.state)
+      return { lines: [], notes: this.#lastStoppedRead.notes, completeFrom: null };
+    const lines: (readonly LogLine[])[] = [];
+    const notes: LogNote[] = [];
+    let completeFrom: Millis | null = null;
+    const addFailureNote = (what: string, thrown: unknown) => {
+      const text = `Cannot read ${what} of ${node.node}: ${toWireError(thrown).message}`;
+      notes.push({ node: node.node, text, failed: true });
+    };
+    try {
+      const files = await (state === null
+        ? listLogsOfRunningNode(this.engine, node, this.logs, signal)
+        : copyLogsOfStoppedNode(this.engine, node, this.logs, this.maxBytesPerFile));
+      if (files.length === 0) notes.push({ node: node.node, text: `${node.node} has no log files.`, failed: false });
+      for (const file of files) {
+        const read = await this.#read(node, file).catch((thrown: unknown) => addFailureNote(file.log.path, thrown));
+        lines.push(read?.lines ?? []);
+        if (read?.isCut === true) completeFrom = getLaterTime(completeFrom, read.lines[0]?.at ?? null);
+      }
+    } catch (thrown) {
+      addFailureNote('the logs', thrown);
+    }
+    this.#lastStoppedRead = state === null || notes.some((note) => note.failed) ? null : { state, notes };
+    return { lines: lines.flat(), notes, completeFrom };
+  }
+
+  async #read({ id, node }: FoundNode, { log, inode, size, changedAt, read }: NodeLogFile) {
+    const position = this.#positions.get(log.name);
+    const isSameFile =
+      position?.container === id && (position.inode ?? inode) === (inode ?? position.inode) && position.offset <= size;
+    const resumeOffset = isSameFile ? position.offset : 0;
+    if (isSameFile && resumeOffset === size) return { lines: [], isCut: false };
+    const start = Math.max(resumeOffset, size - this.maxBytesPerFile);
+    const text = await read(start);
+    // Leave an unterminated last line for the next poll, since it is still being written.
+    const end = text.lastIndexOf('\n') + 1;
+    const partialLine = text.includes('\ufffd', end) ? '' : text.slice(end);
+    const completeLines = text.slice(
+      start > resumeOffset ? text.indexOf('\n') + 1 : 0,
+      text.length - partialLine.length,
+    );
+    const parsedLines = parseLogLines(completeLines, log, {
+      node,
+      before: isSameFile ? position.last : null,
+      changedAt,
+    });
+    // A file that was restored or copied with its node begins with lines that were already read, so skip them by their
+    // time.
+    const lastSeenAt = isSameFile ? -Infinity : (position?.last?.at ?? -Infinity);
+    const lines = parsedLines.filter(({ at }) => at > lastSeenAt);
+    const last = lines.at(-1) ?? position?.last ?? null;
+    const offset = size - Buffer.byteLength(partialLine);
+    this.#positions.set(log.name, {
+      container: id,
+      inode: inode ?? (isSameFile ? position.inode : null),
+      offset,
+      last,
+    });
+    return { lines, isCut: start > resumeOffset && lines.length === parsedLines.length };
+  }
+}

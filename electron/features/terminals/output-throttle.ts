@@ -1,0 +1,55 @@
+/**
+ * The token bucket. `atOnce`: the bytes that are shown without delay, however fast they come. `perMs`: the refill rate,
+ * about two screens for each frame.
+ */
+const budgetBytes = { atOnce: 256 * 1024, perMs: 1024 } as const;
+
+/** The duration of one display frame. A flood is over after this time without output. */
+const frameMs = 16;
+
+/**
+ * A rate limiter that detects when a terminal's output comes faster than anybody can read it. The output can then be
+ * held back until most of it would have scrolled out of the scrollback, since drawing it would take more processor time
+ * than the program and the engine need together.
+ */
+export class OutputThrottle {
+  #remainingBytes: number = budgetBytes.atOnce;
+  #refilledAt = performance.now();
+  #timer: NodeJS.Timeout | null = null;
+  #hasNewOutput = false;
+
+  /** @param onFrame called when output that was held back may be shown */
+  constructor(private readonly onFrame: () => void) {}
+
+  /** Whether output should wait for the next frame. */
+  get isThrottling(): boolean {
+    return this.#timer !== null && this.#remainingBytes <= 0;
+  }
+
+  /** Call this when the program has printed something. */
+  recordArrival(): void {
+    if (this.#timer === null) this.#nextFrame();
+    else this.#hasNewOutput = true;
+  }
+
+  recordShown(byteCount: number): void {
+    // A piece can exceed the remaining budget. The debt is capped at one frame, so that the end of a flood does not
+    // delay the next output.
+    this.#remainingBytes = Math.max(-frameMs * budgetBytes.perMs, this.#remainingBytes - byteCount);
+  }
+
+  #nextFrame(): void {
+    const now = performance.now();
+    this.#remainingBytes = Math.min(
+      budgetBytes.atOnce,
+      this.#remainingBytes + (now - this.#refilledAt) * budgetBytes.perMs,
+    );
+    this.#refilledAt = now;
+    this.#hasNewOutput = false;
+    this.#timer = setTimeout(() => {
+      this.#timer = null;
+      if (this.#hasNewOutput) this.#nextFrame();
+      this.onFrame();
+    }, frameMs);
+  }
+}

@@ -1,0 +1,47 @@
+import { randomUUID } from 'node:crypto';
+import { LabError } from '../../../shared/errors.ts';
+import type { Engine } from '../../engines/engine.ts';
+import { buildValuesScript, writeValuesCommand } from './shell-hooks.ts';
+
+/**
+ * Variables that mean something to the shell. They are never shared, because overwriting one would break every later
+ * command.
+ */
+const reservedNames =
+  /^(?:PATH|HOME|IFS|PWD|TERM|LANG|E?UID|PPID|PS\d|PROMPT_COMMAND|(?:BASH|HIST|SHELL|LD_|LC_)\w*|_)$/;
+
+/**
+ * The variables that all shells of a lab share, e.g. a walkthrough's `$token`. They are written to a file in each node,
+ * which the shells read before each command.
+ */
+export class SharedShellVariables {
+  /** The variables, by lab. A name that was shared earlier and has been dropped has null, so that shells unset it. */
+  readonly #values = new Map<string, ReadonlyMap<string, string | null>>();
+  /** The last write, by lab. Writes run in order, so that a node never ends up with older values. */
+  readonly #lastWrite = new Map<string, Promise<unknown>>();
+
+  constructor(private readonly engine: Pick<Engine, 'exec'>) {}
+
+  /** Replaces a lab's variables in memory. Returns whether anything has changed. */
+  set(lab: string, values: ReadonlyMap<string, string>): boolean {
+    const before = this.#values.get(lab) ?? new Map<string, null>();
+    const next = new Map<string, string | null>([...before.keys()].map((name) => [name, null]));
+    for (const [name, value] of values) if (!reservedNames.test(name)) next.set(name, value);
+    this.#values.set(lab, next);
+    return [...next].some(([name, value]) => before.get(name) !== value);
+  }
+
+  /** Writes the lab's current variables into a node, if there are any. @throws LabError if they cannot be written */
+  write(lab: string, nodeId: string): Promise<void> {
+    const write = async () => {
+      const values = this.#values.get(lab);
+      if (values === undefined || values.size === 0) return;
+      const stdin = buildValuesScript(values, randomUUID());
+      const { exitCode, stderr } = await this.engine.exec(nodeId, writeValuesCommand, { timeout: 10_000, stdin });
+      if (exitCode !== 0) throw new LabError('command/failed', stderr.trim() || `Exit code ${exitCode}.`);
+    };
+    const writing = (this.#lastWrite.get(lab) ?? Promise.resolve()).then(write, write);
+    this.#lastWrite.set(lab, writing);
+    return writing;
+  }
+}

@@ -1,0 +1,69 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { deferred } from '../../../lib/deferred.ts';
+import { withFallback } from '../../../lib/with-timeout.ts';
+import {
+  clientTimeoutsMs,
+  type TestConnection,
+  type ServerEndpoint,
+  type TestClient,
+} from '../../../core/recipes/test-client.ts';
+import { ServerSession } from './server-session.ts';
+
+/**
+ * A test client's connection from a node to the database server on that same node. It is opened on demand, and reopened
+ * after a failure.
+ */
+export class LocalServerConnection {
+  readonly remote: ServerEndpoint;
+  #session: ServerSession | null = null;
+  #opening: Promise<ServerSession> | null = null;
+  #isClosed = false;
+
+  constructor(
+    private readonly client: TestClient,
+    readonly node: string,
+  ) {
+    const remote = client.local ?? client.remotes.find((one) => one.node === node);
+    if (remote === undefined) throw new LabError('internal', `${node} has no server for a client.`);
+    this.remote = remote;
+  }
+
+  /**
+   * Returns the open session, connecting first if necessary.
+   * @throws LabError 'source/silent' if the server does not respond
+   */
+  async connect(): Promise<ServerSession> {
+    if (this.#session?.open === true) return this.#session;
+    if (this.#isClosed) throw new LabError('source/silent', 'The client has ended.');
+    return (this.#opening ??= this.#open().finally(() => (this.#opening = null)));
+  }
+
+  /** Runs a request on the connection. @throws LabError of the connection */
+  async query<T>(request: (connection: TestConnection) => Promise<T>): Promise<T> {
+    const session = await this.connect();
+    try {
+      return (await session.query(request)).value;
+    } finally {
+      // Close the connection after a timeout, because later requests would queue behind this one.
+      if (session.isUnresponsive) session.close();
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#session?.close();
+  }
+
+  async #open(): Promise<ServerSession> {
+    this.#session?.close();
+    const openedOrEnded = deferred();
+    const session: ServerSession = new ServerSession(this.client, this.remote, () => {
+      if (session.open || session.ended) openedOrEnded.resolve();
+    });
+    this.#session = session;
+    await withFallback(openedOrEnded.promise, clientTimeoutsMs.greeting, undefined, { ref: false });
+    if (session.open) return session;
+    session.close();
+    throw new LabError('source/silent', `No connection to ${this.remote.address}.`);
+  }
+}

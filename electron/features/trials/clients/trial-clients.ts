@@ -1,0 +1,192 @@
+import type { NodeAccess } from '../../../engines/node-access.ts';
+import type { Engine } from '../../../engines/engine.ts';
+import { buildKnownLinks, getLinkTimeoutFactor } from '../../../core/labs/found-links.ts';
+import { LabSockets } from '../../../engines/nodes/lab-sockets.ts';
+import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
+import type { ClientNode, TestClient } from '../../../core/recipes/test-client.ts';
+import { ConditionWaiter, type Cancellable } from '../condition-waiter.ts';
+import { defaultWriteIntervalMs } from '../write-history.ts';
+import { requireNodeContainer, listReplicaNodes, type TrialLab } from '../trial-lab.ts';
+import { NodeClient } from './node-client.ts';
+import { Writer, type WriterOptions } from './writer.ts';
+
+/** How long to wait for the writes that are in flight when the clients stop. */
+const pendingWritesTimeoutMs = 20_000;
+
+/** What the test clients of a trial need to reach their lab. */
+export interface TrialClientsDependencies {
+  /** The trial's id, from `createSeriesName`. It is part of each row that the clients write. */
+  readonly id: string;
+  readonly lab: string;
+  /** The nodes that get a {@link NodeClient}. */
+  readonly nodes: readonly string[];
+  /** Creates the recipe's test client on a node. */
+  readonly createClient: (node: string) => TestClient;
+  /** Timeout multipliers: one for a slow engine, and one for impaired links. */
+  readonly factors: { readonly engine: number; readonly links: number };
+  /** Stops the commands in the nodes through which the clients connect. */
+  readonly release: () => void;
+}
+
+/**
+ * The test clients of a trial, of two kinds. A {@link Writer} follows the leader, and so measures the duration of a
+ * failover. A {@link NodeClient} is pinned to the server on its node, so each side of a partition has one, which
+ * exposes writes that an isolated server acknowledges and later loses.
+ */
+export class TrialClients {
+  /** Rechecks pending waits on each response to a writer. */
+  readonly changes = new ConditionWaiter(defaultWriteIntervalMs);
+  readonly onNodes: readonly NodeClient[];
+  readonly #writers: Writer[] = [];
+
+  constructor(readonly parts: TrialClientsDependencies) {
+    const series = new Map(parts.nodes.map((node, index) => [node, `${parts.id}.${index + 1}`]));
+    this.onNodes = parts.nodes.map((node) => new NodeClient({ node, series, client: () => parts.createClient(node) }));
+  }
+
+  get writers(): readonly Writer[] {
+    return this.#writers;
+  }
+
+  /** The series name of each client. A series is one client's numbered writes. */
+  get series(): readonly string[] {
+    return this.#allClients.map(({ series }) => series);
+  }
+
+  /**
+   * The name of a series that has no writes. Writing its mark (the row that registers a series) tests whether a server
+   * accepts writes.
+   */
+  get probe(): string {
+    return `${this.parts.id}.look`;
+  }
+
+  /** Whether any client has sent a write that can still be acknowledged. */
+  get hasPendingWrites(): boolean {
+    return this.#allClients.some(({ history }) => history.waiting.length > 0);
+  }
+
+  /**
+   * The milliseconds between two writes of a writer. It grows with slow links, because writes sent faster than one
+   * round trip would queue up.
+   */
+  get pace(): number {
+    return defaultWriteIntervalMs + (this.parts.factors.links - 1) * 3 * defaultWriteIntervalMs;
+  }
+
+  /** Scales a timeout for this lab's engine and links. */
+  scaleTimeout(timeoutMs: number): number {
+    return timeoutMs * this.parts.factors.engine * this.parts.factors.links;
+  }
+
+  /** Adds a writer that has not connected yet. */
+  addWriter(node: string, onServer: WriterOptions['onServer'] = () => undefined): Writer {
+    const { id, createClient } = this.parts;
+    const writer = new Writer({
+      node,
+      series: this.#writers.length === 0 ? id : `${id}.w${this.#writers.length}`,
+      client: createClient(node),
+      pace: this.pace,
+      onChange: () => this.changes.notify(),
+      onServer,
+    });
+    this.#writers.push(writer);
+    return writer;
+  }
+
+  /** Stops sending writes. The connections stay open, so that the rows can be read and removed. */
+  stop(): void {
+    for (const client of this.#allClients) client.stop();
+  }
+
+  /**
+   * Stops the clients, and waits for the results of the pending writes.
+   * @throws LabError 'step/timeout' | 'cancelled'
+   */
+  async finish(task: Cancellable): Promise<void> {
+    this.stop();
+    const describeUnmet = () => 'Some writes have no response yet.';
+    await this.changes.until(
+      task,
+      this.scaleTimeout(pendingWritesTimeoutMs),
+      describeUnmet,
+      () => !this.hasPendingWrites,
+    );
+  }
+
+  close(): void {
+    for (const client of this.#allClients) client.close();
+    this.parts.release();
+  }
+
+  get #allClients(): readonly (Writer | NodeClient)[] {
+    return [...this.#writers, ...this.onNodes];
+  }
+}
+
+/**
+ * The {@link LabSockets} of a trial, addressed by node name so that they keep working after a node's container is
+ * replaced.
+ */
+export class TrialSockets {
+  /** The new container id of each node whose container an upgrade has replaced. */
+  readonly replaced = new Map<string, string>();
+  readonly #byName: LabSockets;
+
+  constructor(
+    engine: NodeAccess,
+    private readonly lab: Pick<TrialLab, 'found'>,
+  ) {
+    this.#byName = new LabSockets({ attach: (node, ...rest) => engine.attach(this.getContainerId(node), ...rest) });
+  }
+
+  /** Returns the engine's id of a node's current container. */
+  getContainerId(node: string): string {
+    return this.replaced.get(node) ?? requireNodeContainer(this.lab, node).id;
+  }
+
+  /** Returns the sockets that connect from inside a node. @throws LabError if the lab has no such node */
+  forNode(node: string): NodeSockets {
+    return this.#byName.getForNode(requireNodeContainer(this.lab, node).node);
+  }
+
+  close(): void {
+    this.#byName.close();
+  }
+}
+
+/** Creates the test clients for a trial in a lab. They connect lazily, on first use. */
+export function createTrialClients(
+  engine: NodeAccess & Pick<Engine, 'traits'>,
+  lab: TrialLab,
+  { id, nodes }: Pick<TrialClientsDependencies, 'id' | 'nodes'>,
+  sockets = new TrialSockets(engine, lab),
+): TrialClients {
+  const { request, subnets, canary, found } = lab;
+  const timeoutFactor = getLinkTimeoutFactor(buildKnownLinks(found), canary.linkWeight);
+  const replicaNodes = [...new Set([...listReplicaNodes(lab), ...nodes])].toSorted();
+  const exec: ClientNode['exec'] = async (node, argv, options) => {
+    const container = requireNodeContainer(lab, node);
+    return engine.exec(sockets.getContainerId(node), argv, {
+      ...options,
+      timeout: options.timeout * (container.timeoutFactor ?? 1),
+    });
+  };
+  return new TrialClients({
+    id,
+    lab: request.name,
+    nodes,
+    createClient: (node) =>
+      canary.client({
+        request,
+        subnets,
+        nodes: replicaNodes,
+        node,
+        sockets: sockets.forNode(node),
+        exec,
+        timeoutFactor,
+      }),
+    factors: { engine: engine.traits.timeoutFactor ?? 1, links: timeoutFactor },
+    release: () => sockets.close(),
+  });
+}

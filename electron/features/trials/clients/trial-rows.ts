@@ -1,0 +1,216 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { isOwnSeries, getSeriesOwner } from '../../../core/recipes/series.ts';
+import type { TestConnection } from '../../../core/recipes/test-client.ts';
+import { catchFailureMessage, type Cancellable } from '../condition-waiter.ts';
+import type { TrialClients } from './trial-clients.ts';
+import type { Writer } from './writer.ts';
+
+/**
+ * `request`: until any server accepts a request. `copied`: until all servers have a row. `gone`: until no server has
+ * any row. `watch`: how long to watch whether the rows of another trial still grow.
+ */
+const timeoutsMs = { request: 20_000, copied: 10_000, gone: 90_000, watch: 500 } as const;
+
+/** A client through which requests can be sent to a server. */
+export interface QueryableServer {
+  readonly node: string;
+  /** Runs a request on the client's connection. @throws LabError of the connection */
+  query<T>(request: (connection: TestConnection) => Promise<T>): Promise<T>;
+}
+
+/** The sequence numbers of the writes whose rows exist, by series. */
+export type RowsBySeries = ReadonlyMap<string, ReadonlySet<number>>;
+
+/** The rows and the node whose client read them, or the reason why they could not be read. */
+export type RowReadResult = { readonly found: RowsBySeries; readonly node: string } | { readonly why: string };
+
+/**
+ * Manages the rows that a trial's test clients write to the lab's database: it prepares them, reads them back and
+ * removes them. Each client writes one series of numbered rows. A series also has a mark, a row that must exist before
+ * a server accepts the series' writes.
+ */
+export class TrialRows {
+  constructor(private readonly clients: TrialClients) {}
+
+  /**
+   * The clients to send requests through: the writers, which find a server that accepts writes, or without writers each
+   * node's client.
+   */
+  get #servers(): readonly QueryableServer[] {
+    const { writers, onNodes } = this.clients;
+    return writers.length > 0 ? writers : onNodes.map(({ server }) => server);
+  }
+
+  /** All series to remove. The trial's id is included because released versions used it as their probe series. */
+  get #series(): readonly string[] {
+    return [...new Set([this.clients.parts.id, this.clients.probe, ...this.clients.series])];
+  }
+
+  /**
+   * Removes the rows that earlier trials have left, and writes the marks.
+   * @throws LabError 'step/timeout' if no server accepts writes, 'lab/busy' while a trial from another computer is
+   *   running
+   */
+  async begin(task: Cancellable): Promise<void> {
+    for (const { node } of this.#servers) this.cleanUpIfKilled(node);
+    const before = await this.#readOtherTrialsRows(task);
+    // Foreign rows that still grow belong to a running trial. Otherwise they are leftovers.
+    if (before.size > 0) {
+      await new Promise((resolve) => setTimeout(resolve, timeoutsMs.watch));
+      const after = await this.#readOtherTrialsRows(task);
+      if ([...after].some(([series, rows]) => rows.size > (before.get(series)?.size ?? 0)))
+        throw this.#createBusyError();
+      await this.#queryAnyServer(task, (connection) => connection.cleanUp([...after.keys()]));
+    }
+    for (const series of this.clients.series) await this.#queryAnyServer(task, (connection) => connection.mark(series));
+  }
+
+  /** Arranges for a node to remove the rows if Quorate is killed, where the recipe supports that. */
+  cleanUpIfKilled(node: string): void {
+    const writer = this.clients.writers.findLast((one) => one.node === node);
+    (writer?.client ?? this.clients.parts.createClient(node)).cleanUpIfKilled?.(this.#series);
+  }
+
+  /**
+   * Checks that no other trial has rows, since two trials can begin at the same time.
+   * @throws LabError 'lab/busy' | 'step/timeout'
+   */
+  async assertNoOtherTrial(task: Cancellable): Promise<void> {
+    if ((await this.#readOtherTrialsRows(task)).size > 0) throw this.#createBusyError();
+  }
+
+  /**
+   * Waits until the server of each node has the last mark, and therefore all earlier writes.
+   * @returns false on timeout
+   */
+  async waitUntilReplicated(task: Cancellable): Promise<boolean> {
+    const { changes, onNodes, series } = this.clients;
+    const assertHasMark = async ({ server }: { readonly server: QueryableServer }) => {
+      if ((await server.query((connection) => connection.list())).has(series.at(-1) ?? '')) return;
+      throw new LabError('source/silent', 'The mark has not arrived.');
+    };
+    const replicated = changes.retry(task, this.clients.scaleTimeout(timeoutsMs.copied), () =>
+      Promise.all(onNodes.map(assertHasMark)),
+    );
+    return (await catchFailureMessage(replicated)) === null;
+  }
+
+  /**
+   * Stops the clients, and reads all rows from a server that accepts writes, since other servers can lag.
+   * @throws LabError 'cancelled'
+   */
+  async read(
+    task: Cancellable,
+    servers = this.#servers,
+    timeoutMs: number = timeoutsMs.request,
+  ): Promise<RowReadResult> {
+    const reading = this.clients.finish(task).then(() => this.#queryAnyServer(task, this.#listAll, servers, timeoutMs));
+    const failure = await catchFailureMessage(reading);
+    if (failure !== null) return { why: failure };
+    const { node, value } = await reading;
+    // A mark is replicated before the writes of its series. If no mark exists, the rows were deleted rather than lost.
+    if (this.clients.series.some((series) => value.has(series))) return { node, found: value };
+    return { why: 'The rows were removed, together with their marks.' };
+  }
+
+  /**
+   * Stops the clients, and removes the rows.
+   * @returns the reason why some may remain, or null
+   * @throws LabError 'cancelled'
+   */
+  async remove(task: Cancellable): Promise<string | null> {
+    const { writers, onNodes } = this.clients;
+    // Wait for pending writes first: one that has already found its mark could be committed after the removal.
+    const failures = [await catchFailureMessage(this.clients.finish(task))];
+    for (const writer of writers) failures.push(await this.#removeThroughWriter(task, writer));
+    const nodes = onNodes.map(({ node }) => node);
+    if (writers.length === 0) failures.push(await this.removeFromNodes(task, nodes, timeoutsMs.gone));
+    return failures.find((failure) => failure !== null) ?? null;
+  }
+
+  /**
+   * Removes the rows through the servers of these nodes, and retries until none of them has any.
+   * @param timeoutMs 0 for a single attempt
+   * @returns the reason why some may remain, or null
+   */
+  async removeFromNodes(task: Cancellable, nodes: readonly string[], timeoutMs: number): Promise<string | null> {
+    const { changes, onNodes, parts } = this.clients;
+    const listOwnSeries = async (connection: TestConnection) =>
+      [...(await connection.list()).keys()].filter((series) => getSeriesOwner(series) === parts.id);
+    const clear = async (connection: TestConnection) => {
+      const ownSeries = await listOwnSeries(connection);
+      if (ownSeries.length === 0) return;
+      await connection.cleanUp([...new Set([...this.#series, ...ownSeries])]);
+      if ((await listOwnSeries(connection)).length > 0)
+        throw new LabError('source/unreadable', 'The server still has them.');
+    };
+    // A clean server can still receive rows from one that is not, so all have to be clean in the same round.
+    const round = async () => {
+      const failures = new Map<string, string>();
+      for (const { node, server } of onNodes.filter((one) => nodes.includes(one.node))) {
+        const failure = await catchFailureMessage(server.query(clear));
+        if (failure !== null) failures.set(node, failure);
+      }
+      const [failure] = failures.values();
+      if (failure !== undefined) throw new LabError('source/silent', `${formatList([...failures.keys()])}: ${failure}`);
+    };
+    return catchFailureMessage(changes.retry(task, this.clients.scaleTimeout(timeoutMs), round));
+  }
+
+  async #removeThroughWriter(task: Cancellable, writer: Writer): Promise<string | null> {
+    // Without a mark there are no rows, so a failure does not matter. Try once anyway: writing a mark can take several
+    // statements, of which only the last may have been refused.
+    const hasRows = writer.marked.size > 0;
+    const cleanUp = (connection: TestConnection) => connection.cleanUp(this.#series);
+    const failure = await catchFailureMessage(
+      this.#queryAnyServer(task, cleanUp, [writer], hasRows ? timeoutsMs.request : 0),
+    );
+    return hasRows ? failure : null;
+  }
+
+  /**
+   * Reads the rows of other trials. It skips series that are not Quorate's, since users can have rows in the same table
+   * or keys with the same prefix.
+   */
+  async #readOtherTrialsRows(task: Cancellable): Promise<RowsBySeries> {
+    const { value } = await this.#queryAnyServer(task, this.#listAll);
+    return new Map(
+      [...value].filter(([series]) => isOwnSeries(series) && getSeriesOwner(series) !== this.clients.parts.id),
+    );
+  }
+
+  /** Lists all rows. It writes the probe's mark first, so it fails on a server that accepts no writes. */
+  readonly #listAll = async (connection: TestConnection) => {
+    await connection.mark(this.clients.probe);
+    return connection.list();
+  };
+
+  /**
+   * Tries the servers in turn, with retries, until one accepts the request.
+   * @throws LabError 'step/timeout' | 'cancelled'
+   */
+  #queryAnyServer<T>(
+    task: Cancellable,
+    request: (connection: TestConnection) => Promise<T>,
+    servers = this.#servers,
+    timeoutMs: number = timeoutsMs.request,
+  ): Promise<{ readonly node: string; readonly value: T }> {
+    return this.clients.changes.retry(task, this.clients.scaleTimeout(timeoutMs), async () => {
+      const failures: string[] = [];
+      for (const server of servers) {
+        const response = server.query(request);
+        const failure = await catchFailureMessage(response);
+        if (failure === null || servers.length === 1) return { node: server.node, value: await response };
+        failures.push(`${server.node}: ${failure.replace(/\.$/, '')}`);
+      }
+      throw new LabError('source/silent', `No server accepts writes (${failures.join('; ')}).`);
+    });
+  }
+
+  #createBusyError(): LabError {
+    return new LabError('lab/busy', `Another drill or experiment is running in ${this.clients.parts.lab}.`, {
+      fix: 'Wait until it has ended.',
+    });
+  }
+}

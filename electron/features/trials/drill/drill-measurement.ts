@@ -1,0 +1,214 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { countAcknowledgedWrites, type DrillView, type DrillOutcome } from '../../../../shared/model/drill.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
+import type { StepTaskContext } from '../../../core/steps/step.ts';
+import type { Cancellable } from '../condition-waiter.ts';
+import { wasInterrupted } from '../checks/pauses.ts';
+import { steadyWritesMs, areWritesWorking } from '../checks/writes-work.ts';
+import type { TrialClients } from '../clients/trial-clients.ts';
+import type { TrialRows } from '../clients/trial-rows.ts';
+import type { Writer } from '../clients/writer.ts';
+import type { DataPathMonitor } from './data-path.ts';
+import { addWriteEvents, formatDrillOutcome, formatDrillProgress } from './drill-notes.ts';
+import { DrillWrites, toWriteTicks } from './drill-writes.ts';
+import { FailoverTracker } from './failover-tracker.ts';
+import type { DrillSubject } from './subject.ts';
+
+/**
+ * `start`: the time for writes to begin working before the fault. `calm`: if no write fails for this long after the
+ * fault, the outcome is `uninterrupted`.
+ */
+const timeoutsMs = { start: 20_000, calm: 5000 } as const;
+
+/**
+ * The clients and monitors with which a drill measures. Each function that starts watching returns one that stops it.
+ */
+export interface DrillInstruments {
+  readonly clients: TrialClients;
+  readonly rows: TrialRows;
+  /** Subscribes to the lab's views, and reports if the lab is destroyed. */
+  readonly watch: (onView: (view: LabView) => void, onGone: (error: LabError) => void) => () => void;
+  /**
+   * Reports when the virtual IP address that clients write to moves to another node. Null if there is no such address.
+   */
+  readonly arrivals: ((onArrival: (name: string, node: string, arrivedAt: Millis | null) => void) => () => void) | null;
+  /** Starts pings between two workloads. Null if the lab has no suitable ones. */
+  readonly path: ((onChange: () => void) => DataPathMonitor) | null;
+}
+
+/**
+ * Measures a drill: what the test clients and the lab's observers see around one fault. `DrillRun` calls the methods in
+ * the order in which they appear here.
+ */
+export class DrillMeasurement {
+  /** The reason why the clients' rows could not be removed, or null. */
+  cleanupFailure: string | null = null;
+  /** When the node was brought back. */
+  repairedAt: Millis | null = null;
+  readonly #writer: Writer;
+  readonly #writes: DrillWrites;
+  readonly #failover: FailoverTracker;
+  readonly #unsubscribers: (() => void)[] = [];
+  #faultAt: Millis | null = null;
+  #outcome: DrillOutcome | null = null;
+  #stoppedAt: Millis | null = null;
+  #path: DataPathMonitor | null = null;
+
+  constructor(
+    private readonly subject: DrillSubject,
+    private readonly instruments: DrillInstruments,
+  ) {
+    this.#failover = new FailoverTracker(subject);
+    this.#writer = instruments.clients.addWriter(subject.from, this.#failover.onServer);
+    this.#writes = new DrillWrites(this.#writer, instruments.clients);
+  }
+
+  /** Whether the injection of the fault has begun. */
+  get hasInjectedFault(): boolean {
+    return this.#faultAt !== null;
+  }
+
+  view(): DrillView {
+    const { lab, recipe, way, database, target, led, from, asked, remedy } = this.subject;
+    const { history, reads } = this.#writer;
+    const { laps } = this.#failover;
+    const faultAt = this.#faultAt;
+    return {
+      lab,
+      recipe,
+      ...(way === undefined ? {} : { way }),
+      fault: asked.fault,
+      target: { asked: asked.target, node: target, led },
+      database: database.title,
+      at: faultAt,
+      outcome: this.#outcome,
+      ...(this.#stoppedAt === null ? {} : { stoppedAt: this.#stoppedAt }),
+      laps: laps === null ? [] : addWriteEvents(laps.all, history, faultAt ?? 0),
+      ...this.#writes.view(faultAt),
+      reads,
+      canary: { from, every: history.pace, ticks: toWriteTicks(history, faultAt ?? history.writes[0]?.sentAt ?? 0) },
+      path: this.#path?.view(faultAt) ?? null,
+      left: this.cleanupFailure && `The canary's rows are still in ${database.title}: ${this.cleanupFailure}`,
+      restored: this.repairedAt !== null,
+      ...(this.repairedAt === null ? {} : { restoredAt: this.repairedAt }),
+      remedy: remedy?.() ?? [],
+    };
+  }
+
+  /** Starts the clients and monitors, and waits until writes work. @throws LabError 'step/timeout' | 'lab/busy' */
+  async establishBaseline(task: StepTaskContext): Promise<void> {
+    const { clients, rows, watch, arrivals, path } = this.instruments;
+    const { changes } = clients;
+    const { history } = this.#writer;
+    const onView = (view: LabView) => {
+      this.#failover.observe(view);
+      if (this.#outcome === null) this.#failover.record();
+      changes.notify();
+    };
+    this.#unsubscribers.push(watch(onView, (error) => changes.end(error)));
+    if (arrivals !== null)
+      this.#unsubscribers.push(
+        arrivals((name, node, arrivedAt) =>
+          this.#failover.laps?.recordAddressArrival(`${name} is on ${node}`, arrivedAt ?? Date.now()),
+        ),
+      );
+    this.#writer.open();
+    this.#path = path?.(() => changes.notify()) ?? null;
+    await rows.begin(task).catch((error: unknown) => {
+      if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
+      throw new LabError(error.code, `The canary could not start: ${error.message}`, { cause: error });
+    });
+    this.#writer.write();
+    for (const client of clients.onNodes) client.start({ reads: false });
+    await this.#waitForWrites(task, () => {
+      task.note(`${history.acknowledged().length} writes acknowledged`);
+      return this.#failover.isObserved && areWritesWorking(history, 0, Date.now());
+    });
+    await rows.assertNoOtherTrial(task);
+  }
+
+  /**
+   * Injects the fault right after an acknowledged write, so that the last good write is close to it.
+   * @throws LabError
+   */
+  async injectFault(task: StepTaskContext, fault: () => Promise<unknown>): Promise<void> {
+    const requestedAt = Date.now();
+    await this.#waitForWrites(task, () => this.#writer.history.acknowledged(requestedAt).length > 0);
+    const faultAt = (this.#faultAt = Date.now());
+    const laps = this.#failover.begin(faultAt, this.#writer.receivesLeaderEvents);
+    const injecting = fault();
+    task.changed();
+    await injecting;
+    laps.add('broken', this.subject.done, Date.now());
+    // Write at once. The next regular write can be 200 ms away, and a fast promotion could be over by then, which would
+    // hide the interruption.
+    this.#writer.writeNow();
+    task.changed();
+  }
+
+  /** Records the start of a manual promotion. Call it before the first of its commands. */
+  promotionStarted(): void {
+    this.#failover.laps?.add('promote', 'The drill starts the promotion', Date.now());
+  }
+
+  /**
+   * Call it after each command of the promotion. It writes immediately, because that command may have made writes work
+   * again.
+   */
+  commandEnded(): void {
+    if (this.#writer.history.acknowledged((this.#faultAt ?? 0) + 1).length === 0) this.#writer.writeNow();
+  }
+
+  /**
+   * Waits until writes work again and the roles are stable, or until no write has failed for a while, and sets the
+   * outcome. A timeout is not an error, but the outcome `limit`.
+   */
+  async measure(task: StepTaskContext): Promise<void> {
+    const faultAt = this.#faultAt ?? 0;
+    const { history } = this.#writer;
+    const { limit } = this.subject.asked;
+    const describeUnsettled = () => this.#failover.describeUnsettled(this.#path?.view(faultAt) ?? null);
+    const hasEnded = await this.instruments.clients.changes.within(task, faultAt + limit * 1000 - Date.now(), () => {
+      const now = Date.now();
+      const [working, instabilityReason] = [areWritesWorking(history, faultAt, now), describeUnsettled()];
+      task.note(formatDrillProgress(now - faultAt, working, instabilityReason));
+      // A write that hangs can still fail, so it rules out the outcome `uninterrupted` for now.
+      const isCalm =
+        now - faultAt >= timeoutsMs.calm && history.waiting.every(({ sentAt }) => now - sentAt < steadyWritesMs);
+      return working && instabilityReason === null && (isCalm || wasInterrupted(history, faultAt));
+    });
+    this.#outcome = hasEnded ? (wasInterrupted(history, faultAt) ? 'recovered' : 'uninterrupted') : 'limit';
+    this.#path?.close();
+    task.note(formatDrillOutcome(this.#outcome, history, faultAt, limit, describeUnsettled()));
+  }
+
+  /**
+   * Stops the clients, and checks whether each acknowledged write still exists. If no server responds, the writes stay
+   * unchecked, which is not an error.
+   */
+  async readBack(task: StepTaskContext): Promise<void> {
+    const read = await this.instruments.rows.read(task);
+    if ('why' in read) return task.note(`Writes not checked: ${read.why}`);
+    this.#writes.check(read.found, this.#faultAt ?? Date.now());
+    const counts = this.#writes.view(this.#faultAt);
+    task.note(`${countAcknowledgedWrites(counts)} acknowledged, ${counts.writes.lost?.length} lost`);
+  }
+
+  /** Records the end time of a drill that is cancelled or fails after the fault, and therefore has no outcome. */
+  stopClock(): void {
+    if (this.#faultAt !== null && this.#outcome === null) this.#stoppedAt ??= Date.now();
+  }
+
+  /** Stops all monitors. */
+  close(): void {
+    for (const stop of this.#unsubscribers.splice(0)) stop();
+    this.#path?.close();
+  }
+
+  #waitForWrites(task: Cancellable, isMet: () => boolean): Promise<void> {
+    const { clients } = this.instruments;
+    const unmet = () => `The canary's writes do not succeed: ${this.#writer.history.why ?? 'no response'}`;
+    return clients.changes.until(task, clients.scaleTimeout(timeoutsMs.start), unmet, isMet);
+  }
+}

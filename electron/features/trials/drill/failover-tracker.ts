@@ -1,0 +1,95 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { PathView } from '../../../../shared/model/drill.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
+import type { WriterOptions } from '../clients/writer.ts';
+import { isDataPathInterrupted } from './data-path.ts';
+import { LapRecorder } from './lap-recorder.ts';
+import { describeInstability } from '../checks/stable.ts';
+import type { DrillSubject } from './subject.ts';
+
+/**
+ * Tracks a lab's failover during a drill: it records the events after the fault, and reports what has not stabilised
+ * yet.
+ */
+export class FailoverTracker {
+  #latestView: LabView | null = null;
+  /** The recorded events. Null before the fault. */
+  laps: LapRecorder | null = null;
+
+  constructor(private readonly subject: DrillSubject) {}
+
+  get isObserved(): boolean {
+    return this.#latestView !== null;
+  }
+
+  observe(view: LabView): void {
+    this.#latestView = view;
+  }
+
+  /**
+   * Starts recording events. Call it right before the fault.
+   * @param isToldOfLeaders whether {@link onServer} is notified of each new leader
+   */
+  begin(at: Millis, isToldOfLeaders: boolean): LapRecorder {
+    if (this.#latestView === null) throw new LabError('internal', 'The lab was not observed before the fault.');
+    const { database, moves } = this.subject;
+    return (this.laps = new LapRecorder(at, database.id, this.#ignoredNode(), this.#latestView, {
+      moves,
+      isToldOfLeaders,
+    }));
+  }
+
+  /** Records the server events that the connections of the canary (the drill's writing client) report. */
+  readonly onServer: WriterOptions['onServer'] = (what, { node, address }, at) => {
+    const { target, asked } = this.subject;
+    if (what === 'closed') {
+      if (node === null || node === target) this.laps?.add('closed', `Connection to ${node ?? address} closed`, at);
+    } else if (what === 'wrote') {
+      // A server that accepts a write is active, even if no observer has seen that yet.
+      if (node !== null && node !== target) this.laps?.recordLeader(node, at, false);
+    } else if (node !== null) this.laps?.recordLeader(node, at, asked.fault === 'process');
+  };
+
+  /** Records the events that the latest view shows. */
+  record(): void {
+    const [laps, view] = [this.laps, this.#latestView];
+    if (laps === null || view === null) return;
+    const node = view.nodes.find(({ name }) => name === this.subject.target);
+    if (node?.state !== 'running' || node.cut) laps.add('broken', this.subject.done, view.at);
+    laps.observe(view);
+  }
+
+  /**
+   * Returns why the failover is not complete: the roles are not stable, or traffic has not left the broken node. Null
+   * once it is complete.
+   */
+  describeUnsettled(path: PathView | null): string | null {
+    return this.#checkStability(this.#ignoredNode()) ?? this.#describePendingMove(path);
+  }
+
+  /** Returns why the roles are not stable, or null. Also records the time since which they have been stable. */
+  #checkStability(ignored: string | null): string | null {
+    const view = this.#latestView;
+    if (view === null) return 'The state of the lab is unknown.';
+    const reason = describeInstability(view, this.subject.database.id, ignored);
+    if (reason !== null) this.laps?.drop('settled');
+    else this.laps?.addAfterFault('settled', 'Cluster stable', view.at);
+    return reason;
+  }
+
+  /** Returns what has yet to move off the broken node, such as a gateway, or that pings still fail. Null if neither. */
+  #describePendingMove(path: PathView | null): string | null {
+    const [{ moves, target }, view] = [this.subject, this.#latestView];
+    if (moves[0] === undefined || view === null) return null;
+    const pendingMove = moves.find(({ findHost }) => findHost(view) === null || findHost(view) === target);
+    if (pendingMove !== undefined) return `The ${pendingMove.kind} ${pendingMove.name} has not moved yet.`;
+    return isDataPathInterrupted(path) ? `Pings through the ${moves[0].kind} fail.` : null;
+  }
+
+  /** Returns the broken node, whose view of the roles does not count. Null if a supervisor restarts its server. */
+  #ignoredNode(): string | null {
+    const { remedy, target } = this.subject;
+    return remedy === null ? null : target;
+  }
+}

@@ -1,0 +1,61 @@
+import { createHash } from 'node:crypto';
+import type { ScheduleStep } from './schedule.ts';
+
+/** The nodes and engine features available to random faults. */
+export interface RandomFaultTargets {
+  /** The running members. */
+  readonly nodes: readonly string[];
+  readonly canPause: boolean;
+}
+
+/**
+ * Generates the schedule of a random experiment: one fault after another, each followed by a failover and a recovery.
+ * The random numbers are hashes of the seed, so the same input gives the same steps on every machine.
+ */
+export function generateRandomSteps(
+  seed: number,
+  faultCount: number,
+  { nodes, canPause }: RandomFaultTargets,
+): readonly ScheduleStep[] {
+  let drawCount = 0;
+  const randomBelow = (count: number) =>
+    createHash('sha256').update(`${seed} ${drawCount++}`).digest().readUInt32BE() % count;
+  const pickRandom = <T>(choices: readonly T[]) => choices[randomBelow(choices.length)] as T;
+  const wait = (minSeconds: number, maxSeconds: number): ScheduleStep => ({
+    kind: 'wait',
+    ms: (minSeconds + randomBelow(maxSeconds - minSeconds + 1)) * 1000,
+    nodes: [],
+  });
+  // Target the leader half of the time, because its faults reveal the most.
+  const target = () => [randomBelow(2) === 0 ? 'leader' : pickRandom(nodes)];
+  const shape = (name: 'isolate' | 'one-way' | 'bridge' | 'ring') => (): ScheduleStep => ({
+    kind: 'partition',
+    shape: name,
+    sizes: [],
+    nodes: name === 'ring' ? [] : target(),
+  });
+  const onNode = (action: 'kill' | 'pause') => (): ScheduleStep => ({ kind: 'node', action, nodes: target() });
+  const badLinks = (): ScheduleStep => ({
+    kind: 'link',
+    fault: { delayMs: pickRandom([20, 50, 200]), loss: pickRandom([0, 5, 20]) },
+    oneWay: false,
+    nodes: [],
+  });
+  const ifEnoughMembers = (members: number, ...draws: (() => ScheduleStep)[]) => (nodes.length >= members ? draws : []);
+  const kinds = [
+    onNode('kill'),
+    ...(canPause ? [onNode('pause')] : []),
+    ...ifEnoughMembers(2, shape('isolate'), shape('isolate'), shape('one-way'), badLinks),
+    ...ifEnoughMembers(3, shape('bridge')),
+    ...ifEnoughMembers(4, shape('ring')),
+  ];
+  const rounds = Array.from({ length: faultCount }, (): readonly ScheduleStep[] => [
+    pickRandom(kinds)(),
+    wait(2, 4),
+    { kind: 'failover', nodes: [] },
+    wait(2, 5),
+    { kind: 'recover', nodes: [] },
+    wait(2, 3),
+  ]);
+  return [wait(2, 2), ...rounds.flat()];
+}

@@ -1,0 +1,148 @@
+import { assertNever } from '../../../../shared/errors.ts';
+import type { LinksChanged } from '../../../../shared/model/link.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { isReturnAction } from '../../../../shared/verdict/second-primary.ts';
+import { editLinks, partitionLab, setLinks, type LinkChangeHooks } from '../../../core/links/change-links.ts';
+import type { EngineCallRecorder, StepTaskContext } from '../../../core/steps/step.ts';
+import type { TrialActions } from '../faults/trial-actions.ts';
+import type { EndingFaults } from '../faults/guard.ts';
+import type { FailoverDriver } from '../faults/failover-driver.ts';
+import type { TrialStage } from '../trial-stage.ts';
+import type { Trial } from '../trial.ts';
+import { listStepLinks, toStepPartition, describeScheduleStep, type ScheduleStep } from './file/schedule.ts';
+import { RoleResolver } from './role-resolver.ts';
+import type { TrialDisks } from '../faults/trial-disks.ts';
+import { formatNodeOrRole } from '../../../../shared/text/link-text.ts';
+
+type LinkStep = Extract<ScheduleStep, { kind: 'link' | 'partition' }>;
+
+interface StepRunnerDependencies {
+  readonly actions: TrialActions;
+  readonly takeover: FailoverDriver;
+  readonly disks: TrialDisks;
+  /** Whether the user accepts that their data may be erased. */
+  readonly force: boolean;
+  /** Waits until faults can be ended without losing the user's data. Called before each step that ends faults. */
+  readonly whenSafe: (ending?: EndingFaults) => Promise<void>;
+  /** Whether the experiment's cached view has expired, so that a wait should refresh it to show the latest writes. */
+  readonly isViewOld: () => boolean;
+}
+
+/**
+ * Executes the steps of an experiment's schedule (wait, node, link and disk faults, actions, failover, recovery), each
+ * as a visible step of the run.
+ */
+export class ScheduleStepRunner {
+  readonly #roles: RoleResolver;
+
+  constructor(
+    private readonly stage: TrialStage,
+    private readonly trial: Trial,
+    private readonly parts: StepRunnerDependencies,
+  ) {
+    this.#roles = new RoleResolver(stage, trial);
+  }
+
+  /** Executes one step. @throws LabError */
+  async run(step: ScheduleStep): Promise<void> {
+    const { stage, trial, parts } = this;
+    const title = describeScheduleStep(step, trial.lab.recipe.info.actions);
+    const withResolvedNodes = async <S extends ScheduleStep>(unresolved: S, task: StepTaskContext): Promise<S> => {
+      const nodes = await this.#roles.resolveStepNodes(unresolved, task);
+      if (nodes.join() !== unresolved.nodes.join()) task.note(formatList(nodes));
+      return { ...unresolved, nodes };
+    };
+    switch (step.kind) {
+      case 'wait':
+        return stage.work('wait', title, (task) => this.#wait(task, step.ms));
+      case 'node':
+        return stage.work(step.action, title, async (task, onCommand) => {
+          const { nodes } = await withResolvedNodes(step, task);
+          if (isReturnAction(step.action)) await parts.whenSafe({ nodes });
+          await trial.faults.actOnNodes(nodes, step.action, onCommand);
+        });
+      case 'link':
+      case 'partition':
+        return stage.work(step.kind, title, async (task, onCommand) =>
+          this.#injectLinkFault(await withResolvedNodes(step, task), onCommand),
+        );
+      case 'action': {
+        const { nodes } = await stage.work('do', title, (task) => withResolvedNodes(step, task));
+        return parts.actions.run({ action: step.action, node: nodes[0], settings: step.settings });
+      }
+      case 'disk': {
+        const { nodes } = await stage.work('disk', `Find ${formatList(step.nodes.map(formatNodeOrRole))}`, (task) =>
+          withResolvedNodes(step, task),
+        );
+        return parts.disks.break(nodes, step.fault, parts.force);
+      }
+      case 'heal':
+        await parts.disks.heal();
+        return stage.work('heal', title, async (_task, onCommand) => {
+          await parts.whenSafe({ nodes: [], links: 'heal' });
+          await trial.faults.heal(onCommand);
+        });
+      case 'failover':
+        return parts.takeover.failover(title);
+      case 'recover':
+        return this.#recover(title);
+      default:
+        return assertNever(step);
+    }
+  }
+
+  /**
+   * Ends all faults and repairs a split brain. As an administrator would, it pauses the clients of an old primary until
+   * that follows the new one.
+   */
+  async #recover(title: string): Promise<void> {
+    const { stage, trial } = this;
+    const { takeover } = this.parts;
+    const { leaders } = trial.record;
+    const oldPrimaryClients = trial.clients.onNodes.filter(
+      ({ node }) => leaders.includes(node) && node !== leaders.at(-1),
+    );
+    for (const client of oldPrimaryClients) client.areWritesPaused = true;
+    await this.parts.disks.heal();
+    await takeover.startServers();
+    await stage.work('recover', title, async (_task, onCommand) => {
+      await this.parts.whenSafe();
+      await trial.faults.end(onCommand);
+    });
+    await this.parts.disks.replaceWiped();
+    await takeover.settle();
+    await takeover.reunite();
+    for (const client of oldPrimaryClients) client.areWritesPaused = false;
+  }
+
+  async #wait(task: StepTaskContext, durationMs: number): Promise<void> {
+    const { changes } = this.trial.clients;
+    const wakeTimer = setTimeout(() => changes.notify(), durationMs);
+    const refreshView = () => {
+      if (this.parts.isViewOld()) task.changed();
+      return false;
+    };
+    await changes.within(task, durationMs, refreshView).finally(() => clearTimeout(wakeTimer));
+  }
+
+  /**
+   * Applies a link fault or a partition, and records it in the timeline.
+   * @param step with its nodes already resolved to names
+   */
+  async #injectLinkFault(step: LinkStep, onCommand: EngineCallRecorder): Promise<void> {
+    const { deps, name, timeline } = this.trial;
+    const before = (await editLinks(deps, name, (currentLinks) => currentLinks)).links;
+    timeline.recordLinkChange(await this.#applyLinkStep(step, onCommand), {
+      title: describeScheduleStep(step, []),
+      before,
+    });
+  }
+
+  #applyLinkStep(step: LinkStep, onCommand: EngineCallRecorder): Promise<LinksChanged> {
+    const { deps, name: lab, record } = this.trial;
+    const options: LinkChangeHooks = { onCommand, check: (links) => this.parts.whenSafe({ nodes: [], links }) };
+    if (step.kind === 'partition')
+      return partitionLab(deps, { lab, partition: toStepPartition(step), network: step.network }, options);
+    return setLinks(deps, { lab, links: listStepLinks(step, record.clients) }, options);
+  }
+}

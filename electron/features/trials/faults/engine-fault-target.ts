@@ -1,0 +1,43 @@
+import { fillNodeCommandTemplates } from '../../../../shared/node-lines.ts';
+import { nodeVerbs } from '../../../../shared/text/node-verbs.ts';
+import { actOnFound } from '../../../engines/node-actions.ts';
+import { editLinks } from '../../../core/links/change-links.ts';
+import { getLabelledAddresses } from '../../../engines/nodes/addresses.ts';
+import type { RunsDeps } from '../../../core/runs/deps.ts';
+import type { BreakableLab } from './trial-faults.ts';
+import type { FaultTimeline } from './fault-timeline.ts';
+
+/**
+ * Returns the adapter through which a trial injects node and link faults with the lab's engine. It records each change
+ * in the timeline. A cancellation never stops a fault halfway.
+ */
+export const createEngineFaultTarget = (deps: RunsDeps, lab: string, timeline: FaultTimeline): BreakableLab => ({
+  putLinks: async (links, onCommand) =>
+    timeline.recordLinkChange(await editLinks(deps, lab, () => links, { onCommand })),
+  node: async (node) => {
+    const container = (await deps.labs.find(lab)).nodes.find((one) => one.node === node);
+    if (container === undefined) return null;
+    const addresses = [...getLabelledAddresses(container)].map(([network, address]) => ({
+      network,
+      address,
+      connected: container.attached.some((one) => one.network === network),
+    }));
+    return {
+      state: container.state,
+      cut: addresses.some(({ connected }) => !connected),
+      act: async (action, onCommand) => {
+        const startedAt = Date.now();
+        const acting = actOnFound(deps, container, action);
+        for (const line of fillNodeCommandTemplates(
+          deps.engine.traits.lines.actions,
+          action,
+          container.name,
+          addresses,
+        ))
+          onCommand(line, acting);
+        await acting;
+        timeline.recordNodeAction(node, action, `${nodeVerbs[action]} ${node}`, startedAt);
+      },
+    };
+  },
+});

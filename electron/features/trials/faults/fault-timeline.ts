@@ -1,0 +1,91 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { FaultSpan } from '../../../../shared/model/experiment.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
+import type { LabLink, LinksChanged } from '../../../../shared/model/link.ts';
+import type { NodeAction } from '../../../../shared/model/node-action.ts';
+
+/** What is done to a node. `bad` and `wipe` are faults of its disk. */
+type Cause = NodeAction | 'bad' | 'wipe';
+
+/** The faults that each action on a node ends. */
+const faultsEndedBy: Readonly<Partial<Record<Cause, readonly NodeAction[]>>> = {
+  start: ['kill', 'stop', 'pause'],
+  restart: ['kill', 'stop'],
+  resume: ['pause'],
+  kill: ['pause'],
+  stop: ['pause'],
+  reconnect: ['cut'],
+};
+
+/** Records when each fault and action of an experiment began and ended, for the chart in its report. */
+export class FaultTimeline {
+  readonly #entries: { readonly span: FaultSpan; readonly cause: Cause | readonly LabLink[] | null }[] = [];
+
+  /** Returns the recorded spans. @param originAt the time to which their times are relative */
+  spans(originAt: Millis): readonly FaultSpan[] {
+    const toRelative = (time: Millis | null) => (time === null ? null : time - originAt);
+    return this.#entries.map(({ span }) => ({
+      ...span,
+      from: span.from - originAt,
+      inPlace: toRelative(span.inPlace),
+      to: toRelative(span.to),
+    }));
+  }
+
+  /**
+   * Records a completed action on a node. It ends the faults that the action undoes, and starts a span if the action is
+   * itself a new fault.
+   * @param from when the action was started
+   */
+  recordNodeAction(node: string, action: Cause, title: string, from: Millis): void {
+    const now = Date.now();
+    const ongoing = this.#entries.filter(
+      ({ span }) => span.kind === 'node' && span.to === null && span.nodes[0] === node,
+    );
+    for (const { span, cause } of ongoing) if (faultsEndedBy[action]?.some((ended) => ended === cause)) span.to = now;
+    if (['start', 'resume', 'reconnect'].includes(action) || ongoing.some(({ cause }) => cause === action)) return;
+    const to = action === 'restart' ? now : null;
+    this.#entries.push({ span: { kind: 'node', title, nodes: [node], from, inPlace: now, to }, cause: action });
+  }
+
+  /** Records the end of a disk fault. */
+  recordDiskFaultEnd(node: string, fault: 'bad' | 'wipe'): void {
+    for (const { span, cause } of this.#entries) if (cause === fault && span.nodes[0] === node) span.to ??= Date.now();
+  }
+
+  /**
+   * Records a change of the link faults. A span stays open as long as one of its links is unchanged, since a later
+   * fault can replace some of them.
+   * @param added the new fault; absent if links were only repaired
+   */
+  recordLinkChange(
+    { links, startedAt, endedAt }: LinksChanged,
+    added?: { title: string; before: readonly LabLink[] },
+  ): void {
+    const isAmong = (candidates: readonly LabLink[]) => (link: LabLink) =>
+      candidates.some((one) => isDeepStrictEqual(one, link));
+    for (const { span, cause } of this.#entries)
+      if (typeof cause === 'object' && cause?.some(isAmong(links)) === false) span.to ??= endedAt;
+    const cause = added === undefined ? [] : links.filter((link) => !isAmong(added.before)(link));
+    if (added === undefined || cause.length === 0) return;
+    const nodes = [...new Set(cause.flatMap(({ from, to }) => [from, to]))].toSorted();
+    const span = { kind: 'links', title: added.title, nodes, from: startedAt, inPlace: endedAt, to: null } as const;
+    this.#entries.push({ span: { ...span }, cause });
+  }
+
+  /** Runs an action of the recipe, and records its span. */
+  async recordAction(title: string, node: string | null, work: () => Promise<void>): Promise<void> {
+    const nodes = node === null ? [] : [node];
+    const span: FaultSpan = { kind: 'action', title, nodes, from: Date.now(), inPlace: null, to: null };
+    this.#entries.push({ span, cause: null });
+    try {
+      await work();
+      span.inPlace = Date.now();
+    } catch (error) {
+      span.title = `${title} (failed)`;
+      throw error;
+    } finally {
+      span.to = Date.now();
+    }
+  }
+}

@@ -1,0 +1,127 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
+import { listUsableNodes } from '../trial-lab.ts';
+import type { Trial } from '../trial.ts';
+import { forceParameter, hasForceParameter } from '../../../core/recipes/losses.ts';
+import type { ActionInput } from '../../../core/requests/read-actions.ts';
+import type { RunPlan } from '../../../core/runs/run-plan.ts';
+import { UserDataChecker } from './user-data-checker.ts';
+import type { TrialStage } from '../trial-stage.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
+import type { Step } from '../../../core/steps/step.ts';
+import { catchFailureMessage } from '../condition-waiter.ts';
+
+/** Plans an action of the recipe for the lab's current state. @throws LabError 'input/*' */
+export type PlanAction = (input: ActionInput) => Promise<Pick<RunPlan, 'title' | 'steps'>>;
+
+/** The nodes whose replicas an action overwrites, and the node whose replica survives. */
+export interface ReplacedReplicas {
+  readonly nodes: readonly string[];
+  readonly survivor: string | null;
+}
+
+/**
+ * Runs a recipe's actions (promote, follow and so on) during a trial. An action may erase the test clients' rows, but
+ * other data only with the user's consent (docs/headline.md). If only test rows are at risk, the action is run with
+ * `force`, since its own guard cannot tell them from the user's data.
+ */
+export class TrialActions {
+  constructor(
+    private readonly stage: TrialStage,
+    private readonly trial: Trial,
+    private readonly plan: PlanAction,
+    private readonly force: boolean,
+  ) {}
+
+  /**
+   * Runs an action, after checking the user's data if the action can overwrite replicas.
+   * @param replaced the affected replicas, if known; otherwise any running node is assumed to be affected
+   * @throws LabError of the action; 'input/invalid' if it would erase the user's data
+   */
+  async run(input: ActionInput, replaced?: ReplacedReplicas): Promise<void> {
+    const { lab } = this.trial;
+    const info = lab.recipe.info.actions.find(({ id }) => id === input.action);
+    const hasOwnGuard = info !== undefined && hasForceParameter(info);
+    if (!hasOwnGuard && lab.canary.byHand?.replaceCopies.includes(input.action) !== true)
+      return this.runUnchecked(input);
+    const releaseSteps =
+      hasOwnGuard && !this.force && info.repairs === 'old primary' ? await this.#blockWrites(input.node) : [];
+    try {
+      await this.#runChecked(input, hasOwnGuard, replaced);
+    } catch (error) {
+      // Unblocking writes fails if the action has left the server stopped. The failed step shows that, and the first
+      // error is the one to report.
+      await catchFailureMessage(this.stage.run(releaseSteps, { whole: true }));
+      throw error;
+    }
+  }
+
+  /**
+   * Makes the old primary of a split brain refuse writes, because a forced action would also erase writes that arrive
+   * after {@link UserDataChecker} has compared the data.
+   * @returns the steps that make it accept writes again
+   */
+  async #blockWrites(node: string | undefined): Promise<readonly Step[]> {
+    const { stage, trial } = this;
+    const commands = node === undefined ? undefined : trial.lab.canary.byHand?.holdWrites?.(node);
+    const view = await stage.inspectLab();
+    const [leaders, usable] = [trial.listLeaders(view), listUsableNodes(view)];
+    if (commands === undefined || leaders.length < 2 || !leaders.some((one) => one === node && usable.includes(one)))
+      return [];
+    await stage.run([commandsStep('hold', `Refuse writes on ${node}`, [commands.hold])], { whole: true });
+    return [commandsStep('release', `Accept writes on ${node} again`, [commands.release])];
+  }
+
+  /**
+   * Runs an action if the user's data is safe. Otherwise refuses, or leaves the decision to the action's own guard.
+   * @param hasOwnGuard whether the action has the setting `force`
+   */
+  async #runChecked(input: ActionInput, hasOwnGuard: boolean, replaced: ReplacedReplicas | undefined): Promise<void> {
+    const { name } = this.trial;
+    const risk = this.force ? null : await this.#describeDataAtRisk(input, replaced);
+    if (risk !== null && !hasOwnGuard) {
+      const { action, node, settings = {} } = input;
+      const command = quoteRemedy(name, { do: 'action', action, settings, ...(node === undefined ? {} : { node }) });
+      throw new LabError('input/invalid', `Data could be lost. ${risk}`, { fix: `To give them up: ${command}` });
+    }
+    const forced = risk === null && hasOwnGuard ? { [forceParameter.key]: true } : {};
+    await this.runUnchecked({ ...input, settings: { ...forced, ...input.settings } });
+  }
+
+  /**
+   * Runs an action without checking data, and never adds `force`. A cancellation waits for its end, so that no server
+   * is left stopped.
+   * @throws LabError of the action
+   */
+  async runUnchecked(input: ActionInput): Promise<void> {
+    const { stage, trial } = this;
+    const { title, steps } = await this.plan(input);
+    const { node = null } = input;
+    if (node !== null && input.action === trial.lab.canary.byHand?.promote)
+      await trial.updateRecord({ leaders: [...trial.record.leaders, node] });
+    await trial.timeline.recordAction(title, node, () => stage.run(steps, { whole: true }));
+    if (steps.some(({ kind }) => kind === 'nodes')) await trial.trackReplacedContainers();
+  }
+
+  async #describeDataAtRisk(input: ActionInput, replaced: ReplacedReplicas | undefined): Promise<string | null> {
+    const { stage, trial } = this;
+    const digest = trial.lab.canary.byHand?.digest;
+    if (digest === undefined) return 'The data of this recipe cannot be compared.';
+    const { nodes, survivor } = replaced ?? (await this.#inferReplacedReplicas(input));
+    return new UserDataChecker(stage, trial, digest).describeRisk(nodes, survivor);
+  }
+
+  async #inferReplacedReplicas({ action, node }: ActionInput): Promise<ReplacedReplicas> {
+    const { stage, trial } = this;
+    const view = await stage.inspectLab();
+    const info = trial.lab.recipe.info.actions.find(({ id }) => id === action);
+    if (info?.repairs === 'old primary' && node !== undefined) {
+      const [survivor = null, secondRival] = trial.listLeaders(view).filter((one) => one !== node);
+      return { nodes: [node], survivor: secondRival === undefined ? survivor : null };
+    }
+    // Include disconnected nodes, which commands still reach, and nodes that the user has brought back meanwhile.
+    const running = listUsableNodes({ nodes: view.nodes.map((one) => ({ ...one, cut: false })) });
+    if (action !== trial.lab.canary.byHand?.promote) return { nodes: running, survivor: null };
+    return { nodes: running.filter((one) => one !== node), survivor: node ?? null };
+  }
+}

@@ -1,0 +1,78 @@
+import { formatDiskFaultTitle, type DiskFault } from '../../../../shared/model/disk.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { buildDiskFaultSteps } from '../../../core/runs/disks/break-disks.ts';
+import { healDisks } from '../../../core/runs/disks/heal-disks.ts';
+import type { RunPlan } from '../../../core/runs/run-plan.ts';
+import type { TrialStage } from '../trial-stage.ts';
+import type { Trial } from '../trial.ts';
+
+/** Plans the replacement of a node, for the lab's current state. @throws LabError 'input/*' */
+export type PlanReplace = (node: string) => Promise<RunPlan>;
+
+/**
+ * Injects and ends the disk faults of a trial. Ending them only needs the trial's stored record, so another process can
+ * do it after a crash.
+ */
+export class TrialDisks {
+  constructor(
+    private readonly stage: TrialStage,
+    private readonly trial: Trial,
+    private readonly planReplace: PlanReplace,
+  ) {}
+
+  /**
+   * Injects a disk fault on the nodes, after running its guards.
+   * @param force whether a wipe may erase the user's data
+   * @throws LabError
+   */
+  async break(nodes: readonly string[], fault: DiskFault, force: boolean): Promise<void> {
+    const { stage, trial } = this;
+    const steps = await buildDiskFaultSteps(trial.deps, trial.name, { nodes, fault, force });
+    const guards = steps.filter(({ kind }) => kind === 'procedure');
+    await stage.run(guards);
+    // Any disk fault can make a server exit, so record the nodes as broken.
+    for (const node of nodes) await trial.faults.prepareNodeFault(node);
+    const { disks = [], wiped = [] } = trial.record;
+    if (fault.is === 'bad') await trial.updateRecord({ disks: [...disks, ...nodes] });
+    if (fault.is === 'wipe') await trial.updateRecord({ wiped: [...wiped, ...nodes] });
+    const startedAt = Date.now();
+    await stage.run(
+      steps.filter((step) => !guards.includes(step)),
+      { whole: true },
+    );
+    for (const node of nodes)
+      trial.timeline.recordNodeAction(
+        node,
+        fault.is === 'power' ? 'kill' : fault.is,
+        formatDiskFaultTitle(fault, node),
+        startedAt,
+      );
+  }
+
+  /** Ends the persistent disk faults (slow, full, errors). @throws LabError */
+  async heal(): Promise<void> {
+    const { stage, trial } = this;
+    const { disks = [] } = trial.record;
+    if (disks.length === 0) return;
+    await stage.work('disks', `Heal the disk of ${formatList([...new Set(disks)])}`, () =>
+      healDisks(trial.deps, trial.name, disks),
+    );
+    for (const node of disks) trial.timeline.recordDiskFaultEnd(node, 'bad');
+    await trial.updateRecord({ disks: [] });
+  }
+
+  /** Replaces the nodes whose data was wiped. @throws LabError */
+  async replaceWiped(): Promise<void> {
+    const { stage, trial } = this;
+    for (const node of new Set(trial.record.wiped)) {
+      let plan: RunPlan | undefined = await this.planReplace(node);
+      for (; plan !== undefined; plan = await plan.becomes?.()) {
+        await stage.run(plan.steps, { whole: true });
+        await plan.nodesMade?.();
+      }
+      await trial.trackReplacedContainers();
+      trial.timeline.recordDiskFaultEnd(node, 'wipe');
+      await trial.updateRecord({ wiped: trial.record.wiped?.filter((one) => one !== node) ?? [] });
+    }
+  }
+}

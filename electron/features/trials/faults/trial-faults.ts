@@ -1,0 +1,113 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { NodeView } from '../../../../shared/model/node.ts';
+import type { LabLink } from '../../../../shared/model/link.ts';
+import type { NodeAction } from '../../../../shared/model/node-action.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
+import type { EngineCallRecorder } from '../../../core/steps/step.ts';
+import type { TrialRecord } from '../open-trials.ts';
+
+/** A node's current state, and a way to kill, pause, disconnect or restore it. */
+export interface BreakableNode extends Pick<NodeView, 'state'> {
+  readonly cut: boolean;
+  act(action: NodeAction, onCommand: EngineCallRecorder): Promise<void>;
+}
+
+/** The operations on a lab that injecting and ending faults needs. */
+export interface BreakableLab {
+  /** Returns a node's current state, or null if it does not exist. */
+  node(name: string): Promise<BreakableNode | null>;
+  /** Replaces all of the lab's link faults. */
+  putLinks(links: readonly LabLink[], onCommand: EngineCallRecorder): Promise<void>;
+}
+
+type RecordedFaults = Pick<TrialRecord, 'broken' | 'links'>;
+
+/** The stored record to which each fault is added before it is injected. */
+export interface FaultRecordStore {
+  readonly record: RecordedFaults;
+  updateRecord(change: Partial<RecordedFaults>): Promise<void>;
+}
+
+const ignoreCommand: EngineCallRecorder = () => undefined;
+
+/**
+ * Injects the node and link faults of a trial, and ends them. Ending depends only on the stored record and the lab's
+ * current state, so it is idempotent, and another process can do it after a crash.
+ */
+export class TrialFaults {
+  readonly #undos: (() => Promise<void>)[] = [];
+
+  constructor(
+    private readonly lab: BreakableLab,
+    private readonly notes: FaultRecordStore,
+  ) {}
+
+  /** Whether {@link end} has any fault to check. */
+  get hasRecordedFaults(): boolean {
+    const { broken, links } = this.notes.record;
+    return broken.length > 0 || links !== null || this.#undos.length > 0;
+  }
+
+  /**
+   * Records that a node is about to be broken.
+   * @returns the node, already looked up, so that the fault can be injected without delay
+   * @throws LabError
+   */
+  async prepareNodeFault(node: string): Promise<BreakableNode> {
+    const { broken } = this.notes.record;
+    if (!broken.includes(node)) await this.notes.updateRecord({ broken: [...broken, node] });
+    const target = await this.lab.node(node);
+    if (target === null) throw new LabError('engine/not-found', `${node} does not exist.`);
+    return target;
+  }
+
+  /**
+   * Applies an action (kill, pause, start and so on) to several nodes concurrently.
+   * @throws LabError of the first that failed, after all have finished
+   */
+  async actOnNodes(nodes: readonly string[], action: NodeAction, onCommand = ignoreCommand): Promise<void> {
+    const targets: BreakableNode[] = [];
+    for (const node of nodes) targets.push(await this.prepareNodeFault(node));
+    await waitForAll(targets.map((node) => node.act(action, onCommand)));
+  }
+
+  /**
+   * Records the link faults that exist before the trial. Call it before the trial's first link fault.
+   * @param existingLinks the user's link faults, which each {@link heal} restores
+   */
+  async prepareLinkFaults(existingLinks: readonly LabLink[]): Promise<void> {
+    if (this.notes.record.links === null) await this.notes.updateRecord({ links: existingLinks });
+  }
+
+  /**
+   * Registers the undo of a fault inside a node, e.g. of a stopped service. It is not stored, so only this process can
+   * run it.
+   */
+  addUndo(undo: () => Promise<void>): void {
+    this.#undos.push(undo);
+  }
+
+  /** Restores the link faults from before the trial, except those that have expired. */
+  async heal(onCommand = ignoreCommand): Promise<void> {
+    const links = this.notes.record.links?.filter(({ until }) => until === undefined || until > Date.now());
+    if (links !== undefined) await this.lab.putLinks(links, onCommand);
+  }
+
+  /** Ends all faults. @throws LabError of the first that failed, after all were tried */
+  async end(onCommand = ignoreCommand): Promise<void> {
+    const healing = this.heal(onCommand);
+    // Heal the links first, because a node that starts has its link faults applied again.
+    await Promise.allSettled([healing]);
+    await waitForAll([healing, ...this.notes.record.broken.map((node) => this.#bringBack(node, onCommand))]);
+    for (let undo = this.#undos.pop(); undo !== undefined; undo = this.#undos.pop()) await undo();
+  }
+
+  async #bringBack(name: string, onCommand: EngineCallRecorder): Promise<void> {
+    const node = await this.lab.node(name);
+    if (node === null) return;
+    if (node.state === 'paused') await node.act('resume', onCommand);
+    // Reconnect before starting, because the node's servers need their addresses when they start.
+    if (node.cut) await node.act('reconnect', onCommand);
+    if (node.state !== 'paused' && node.state !== 'running') await node.act('start', onCommand);
+  }
+}

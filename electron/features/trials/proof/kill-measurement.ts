@@ -1,0 +1,278 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { hasVotes } from '../../../../shared/model/database.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
+import type { ProofOutcome, TrialResult } from '../../../../shared/model/proof.ts';
+import { plural } from '../../../../shared/text/sentences.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import type { RunsDeps } from '../../../core/runs/deps.ts';
+import type { StepTaskContext } from '../../../core/steps/step.ts';
+import { measureDowntimeSeconds } from '../checks/pauses.ts';
+import { getIdleHeadline, judgePrediction, predictWrites, waitForStableHeadline } from '../checks/prediction.ts';
+import { steadyWritesMs, areWritesWorking } from '../checks/writes-work.ts';
+import type { Writer } from '../clients/writer.ts';
+import { subscribeToLabViews, findWrittenDatabase, type TrialLab } from '../trial-lab.ts';
+import { rankWriterNodes } from './choose-nodes.ts';
+import { describePersistentChange } from './differences.ts';
+import {
+  awaitFirstWrite,
+  countLostWritesUntil,
+  openWriter,
+  describeWriteFailure,
+  type ClientsWithRows,
+} from './first-write.ts';
+
+const durationsMs = {
+  /**
+   * How long the headline must stay the same to count as a prediction. Meanwhile the first writes also reach all
+   * replicas.
+   */
+  steady: 2000,
+  /**
+   * The timeout for the first write from a node if the headline says that writes work. `unpromised` applies if it says
+   * that they do not.
+   */
+  promised: 20_000,
+  unpromised: 4000,
+} as const;
+
+/** The maximum number of nodes from which the first write is tried. */
+const maxWriterNodes = 3;
+
+type TaskProgress = Pick<StepTaskContext, 'signal' | 'note'>;
+
+/**
+ * Measures one kill in a proof: a client on another node writes while the node is killed, and the outcome is compared
+ * with what the headline predicted. Call {@link prepare}, {@link injectKill} and {@link watch} in this order.
+ */
+export class KillMeasurement {
+  #writer: Writer | undefined;
+  readonly #unwatch: () => void;
+  #before: LabView;
+  #latestView: LabView;
+  #writtenAt: Millis = 0;
+  #killedAt: Millis | null = null;
+  #persistentChange: string | null = null;
+  #result: TrialResult | null = null;
+
+  /** @param lab the lab, with a view whose headline is stable */
+  constructor(
+    private readonly deps: Pick<RunsDeps, 'labs'>,
+    private readonly lab: TrialLab,
+    readonly node: string,
+    private readonly writing: ClientsWithRows,
+  ) {
+    this.#before = this.#latestView = lab.view;
+    const onView = (view: LabView) => {
+      this.#latestView = view;
+      if (this.isKilled) this.#persistentChange ??= describePersistentChange(this.#before, view);
+    };
+    this.#unwatch = subscribeToLabViews(deps, lab.request.name, onView, () => undefined);
+  }
+
+  /** The result. Null until the measurement has ended, and if it could not be made. */
+  get result(): TrialResult | null {
+    return this.#result;
+  }
+
+  /** The lab just before the kill. */
+  get before(): LabView {
+    return this.#before;
+  }
+
+  /** The client that writes while the node is killed. */
+  get writer(): Writer | undefined {
+    return this.#writer;
+  }
+
+  get isKilled(): boolean {
+    return this.#killedAt !== null;
+  }
+
+  /** A description of a change that restarting the node will not undo, or null if none is known. */
+  get persistentChange(): string | null {
+    return this.#persistentChange;
+  }
+
+  /**
+   * Writes the rows that must survive the kill, and takes the view from which the prediction is made. If no node can
+   * write even before the kill, that may become the result.
+   * @returns whether the node can be killed
+   * @throws LabError 'cancelled'
+   */
+  async prepare(task: TaskProgress): Promise<boolean> {
+    const { writing } = this;
+    const { view, canary, request } = this.lab;
+    const prediction = predictWrites(view, null);
+    const isPromised = prediction.predicted;
+    const timeoutMs = isPromised ? durationsMs.promised : durationsMs.unpromised;
+    const startedAt = Date.now();
+    const failed: { readonly writer: Writer; readonly why: string }[] = [];
+    for (const from of rankWriterNodes(view, canary.database, [this.node]).slice(0, maxWriterNodes)) {
+      task.note(`from ${from}`);
+      const writer = (this.#writer = openWriter(writing, from));
+      let why = await awaitFirstWrite(writing, writer, task, timeoutMs);
+      writer.stop();
+      if (why === null) {
+        this.#writtenAt = Date.now();
+        this.#before = await waitForStableHeadline(this.deps, request.name, {
+          signal: task.signal,
+          steady: durationsMs.steady,
+        });
+        why = await awaitFirstWrite(writing, writer, task, timeoutMs);
+        if (why === null) return true;
+        writer.stop();
+      }
+      failed.push({ writer, why });
+    }
+    // Only a follower's failure refutes a headline that promises writes. A client can depend on the server of its own
+    // node, and a leader need not accept clients from its own address, so other failures prove nothing about clients on
+    // the node that was left out.
+    const replicas = findWrittenDatabase(this.lab, view)?.replicas ?? [];
+    const followers = replicas.filter(({ answers, leads }) => answers && leads !== true).map(({ node }) => node);
+    const witness =
+      failed.find(({ writer }) => followers.includes(writer.node)) ?? (isPromised ? undefined : failed[0]);
+    if (witness === undefined) return false;
+    this.#result = {
+      node: this.node,
+      ...prediction,
+      happened: 'no-first-write',
+      judgement: judgePrediction(prediction, 'no-first-write'),
+      secondsWithoutWrites: secondsSince(startedAt),
+      from: witness.writer.node,
+      why: witness.why,
+    };
+    return false;
+  }
+
+  /** Records the time, and kills the node. @param kill performs the kill */
+  injectKill(kill: () => Promise<void>): Promise<void> {
+    this.#killedAt = Date.now();
+    return kill();
+  }
+
+  /**
+   * Writes until it is clear whether writes work without the node, then reads back the rows from before the kill and
+   * returns the result.
+   * @param recoverySeconds the time in which writes must work again, if the headline predicted that
+   * @throws LabError 'cancelled'
+   */
+  async watch(task: TaskProgress, recoverySeconds: number): Promise<TrialResult> {
+    const { writer, writing } = this;
+    const { clients } = writing;
+    const killedAt = this.#killedAt;
+    if (writer === undefined || killedAt === null) throw new LabError('internal', `${this.node} was not killed.`);
+    const prediction = predictWrites(this.#before, this.node);
+    const { predicted } = prediction;
+    const { hold: holdMs, failover: failoverMs } = getObservationTimes(this.#before);
+    const timeoutMs = clients.scaleTimeout(
+      Math.max(holdMs, predicted ? recoverySeconds * 1000 : Math.min(failoverMs, recoverySeconds * 1000)),
+    );
+    let workedAt = 0;
+    const isRecovered = () => {
+      const now = Date.now();
+      const works = areWritesWorking(writer.history, killedAt, now);
+      if (works) workedAt = now;
+      task.note(`${works ? 'writes work' : 'waiting for writes'}, ${Math.floor((now - killedAt) / 1000)} s`);
+      return works && now - killedAt >= clients.scaleTimeout(holdMs) && this.#describeOtherOutage() === null;
+    };
+    const hasRecovered = await clients.changes.within(task, timeoutMs, isRecovered);
+    const downtimeSeconds = measureDowntimeSeconds(writer.history, killedAt, Date.now());
+    const outage = hasRecovered ? null : this.#describeOtherOutage();
+    const works = Date.now() - workedAt < steadyWritesMs;
+    writer.stop();
+    const firstWriteTimeoutMs = predicted ? durationsMs.promised : durationsMs.unpromised;
+    const failure = works
+      ? await this.#failureOverNetwork(writer, task, firstWriteTimeoutMs)
+      : describeWriteFailure(writer);
+    const read =
+      failure === null ? await countLostWritesUntil(writing, writer, this.#writtenAt, task) : { why: failure };
+    const [happened, why] = classifyOutcome(read, outage);
+    if (happened === 'lost-writes') this.#persistentChange ??= 'acknowledged writes were lost';
+    this.#result = {
+      node: this.node,
+      ...prediction,
+      happened,
+      judgement: judgePrediction(prediction, happened),
+      secondsWithoutWrites: works && failure !== null ? secondsSince(killedAt) : downtimeSeconds,
+      from: writer.node,
+      why,
+    };
+    return this.#result;
+  }
+
+  /** Stops watching the lab. */
+  close(): void {
+    this.#unwatch();
+  }
+
+  /**
+   * If the client's own node has become the leader, its writes do not use the network, so this confirms them with a
+   * client on a follower.
+   * @returns why no follower can write; null if one can, if there is none, or if no confirmation is needed
+   */
+  async #failureOverNetwork({ node }: Writer, task: TaskProgress, timeoutMs: number): Promise<string | null> {
+    const { database } = this.lab.canary;
+    const writtenDatabase = findWrittenDatabase(this.lab, this.#latestView);
+    // If every server accepts writes, a client needs no route to the leader.
+    if (writtenDatabase === undefined || writtenDatabase.traits.forwardsWrites === true) return null;
+    const { leader, voting } = getQuorum(writtenDatabase);
+    if (leader !== node) return null;
+    const followers = rankWriterNodes(this.#latestView, database, [this.node, node]).filter((one) =>
+      voting.includes(one),
+    );
+    let failure: string | null = null;
+    for (const from of followers.slice(0, maxWriterNodes)) {
+      const witness = openWriter(this.writing, from);
+      const why = await awaitFirstWrite(this.writing, witness, task, timeoutMs);
+      witness.stop();
+      if (why === null) return null;
+      failure ??= `Only a client on ${node} itself can write. From ${from}: ${why}`;
+    }
+    return failure;
+  }
+
+  /**
+   * Returns the headline if it is red for an outage that the test client would not notice, or null. An outage of the
+   * written database is ignored, because the client's own result is the better evidence.
+   */
+  #describeOtherOutage(): string | null {
+    const { ground, text, detail } = getIdleHeadline(this.#latestView);
+    const writtenDatabase = findWrittenDatabase(this.lab, this.#latestView);
+    if (ground !== 'danger' || writtenDatabase === undefined || getQuorum(writtenDatabase).state !== 'quorum')
+      return null;
+    return detail === '' ? `${text}.` : `${text}: ${detail}.`;
+  }
+}
+
+const secondsSince = (since: Millis) => Math.round((Date.now() - since) / 100) / 10;
+
+/**
+ * Returns what happened after the kill, and an explanation.
+ * @param read has `why` if no write works, or the rows could not be read
+ */
+function classifyOutcome(
+  read: Awaited<ReturnType<typeof countLostWritesUntil>>,
+  outage: string | null,
+): readonly [ProofOutcome, string | null] {
+  if ('why' in read) return ['no-writes', read.why];
+  const { lost } = read;
+  if (lost > 0)
+    return [
+      'lost-writes',
+      `${lost} acknowledged ${plural(lost, 'write', 'writes')} from before the kill ${plural(lost, 'is', 'are')} gone.`,
+    ];
+  return outage === null ? ['writes', null] : ['other-outage', outage];
+}
+
+/**
+ * Returns two durations after a kill, in milliseconds. `hold`: until then a successful write proves nothing, because a
+ * cluster manager takes seconds to notice a loss and may only then stop the database. `failover`: how long to wait for
+ * writes that were not predicted.
+ */
+function getObservationTimes({ databases }: LabView): { readonly hold: number; readonly failover: number } {
+  if (databases.some(({ promotedBy }) => promotedBy !== undefined)) return { hold: 15_000, failover: 40_000 };
+  if (!databases.some(hasVotes)) return { hold: 4000, failover: 6000 };
+  const timers = databases.map(({ electionTimer }) => (electionTimer === null ? 20_000 : 3 * electionTimer));
+  return { hold: 4000, failover: Math.max(10_000, ...timers) };
+}

@@ -1,0 +1,116 @@
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import { waitForAll } from '../../../../lib/wait-for-all.ts';
+import type { FileTest, RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
+import { buildCheck, type FolderCase, type FolderCaseContext } from '../case.ts';
+import { getLabShape } from '../../scripted/lab-shape.ts';
+import { runScriptOrThrow } from '../../scripted/services.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
+import { quoteHeadline, tryWritesInState, prepareLabWithWrite } from '../writing/faults.ts';
+import { tryKillRounds } from '../writing/kill-rounds.ts';
+import { describeExpectedHeadline, isHeadlineAsExpected } from '../writing/expected.ts';
+import { waitUntilWritesWork } from '../../scripted/client-works.ts';
+
+/** The time, in addition to the recipe's `failover`, in which the headline has to show what a test expects. */
+const headlineGraceMs = 10_000;
+
+/**
+ * Returns a recipe-test case for each entry under `tests` in `recipe.yaml`. Each injects the entry's fault, waits for
+ * the expected headline, verifies it with real kills, and tries the entry's repair.
+ */
+export const declaredTestCases = (recipe: RecipeFile): readonly FolderCase[] =>
+  recipe.tests.map((test, index) => ({
+    id: `verdict/test-${index + 1}`,
+    title: test.title,
+    quick: true,
+    run: (context) => tryTest(context, test, `test ${index + 1}`),
+  }));
+
+async function tryTest(baseContext: FolderCaseContext, test: FileTest, name: string): Promise<void> {
+  const shape = getLabShape(baseContext.recipe, test.nodes, test.set);
+  const hasFault = test.do !== null || test.run !== null;
+  let hasFailed = false;
+  const context: FolderCaseContext = {
+    ...baseContext,
+    report: (check) => {
+      hasFailed ||= check.result === 'failed';
+      baseContext.report(check);
+    },
+  };
+  const reach = async (roundContext: FolderCaseContext, client: CanaryClient) => {
+    await injectTestFault(roundContext, client, test);
+    await awaitExpected(roundContext, client, test);
+    if (hasFault) await tryWritesInState(roundContext, client, 'write');
+  };
+  // `lasts`: a node that is killed and restarted may either lose the fault or keep it.
+  await tryKillRounds(context, { shape, reach, ...(hasFault ? { fault: name, lasts: true } : { fault: '' }) });
+  if (test.repair !== null && !hasFailed) await tryRepair(context, test, test.repair);
+}
+
+function resolveTestNodes({ roles, lab }: CanaryClient, { on }: FileTest): readonly string[] {
+  if (on === 'all') return lab.usable;
+  return on === 'followers' ? roles.followers : [roles.pick(on)];
+}
+
+async function runAction(
+  { recipe }: FolderCaseContext,
+  { lab }: CanaryClient,
+  action: string,
+  nodes: readonly string[],
+  settings: FileTest['with'],
+) {
+  const isOnNode = recipe.actions.some(({ id, on }) => id === action && on === 'node');
+  for (const on of isOnNode ? nodes.map((node) => ({ node })) : [{}])
+    await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action, settings, ...on }));
+}
+
+/** Runs the test's action (`do`) or script (`run`). @returns the nodes that the test's `on` selects */
+async function injectTestFault(
+  context: FolderCaseContext,
+  client: CanaryClient,
+  test: FileTest,
+): Promise<readonly string[]> {
+  const { note } = context;
+  const { lab } = client;
+  const nodes = resolveTestNodes(client, test);
+  const { run: text } = test;
+  if (test.do !== null) {
+    note(`do ${test.do}`);
+    await runAction(context, client, test.do, nodes, test.with);
+  } else if (text !== null) {
+    note(`run on ${formatList(nodes)}`);
+    const runOn = async (node: string) => {
+      await runScriptOrThrow(lab, node, 'The script of the test', { text, user: null, kind: 'step' });
+    };
+    await lab.change(() => waitForAll(nodes.map(runOn)));
+  }
+  return nodes;
+}
+
+async function awaitExpected({ report, note }: FolderCaseContext, client: CanaryClient, test: FileTest): Promise<void> {
+  const { lab } = client;
+  const claimed = describeExpectedHeadline(test.expect);
+  note(`waiting for the verdict: ${claimed}`);
+  const timeoutMs = client.failoverMs + headlineGraceMs * lab.factor;
+  const isShown = await lab.waitUntil(
+    timeoutMs,
+    () => lab.isSteady && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
+  );
+  const check = { what: 'read the verdict', claimed, happened: `"${lab.verdict.text}"` };
+  report({ ...check, result: isShown ? 'passed' : 'failed', details: [`The verdict was ${quoteHeadline(lab)}.`] });
+}
+
+async function tryRepair(context: FolderCaseContext, test: FileTest, repair: string): Promise<void> {
+  const { bench, report, note, recipe } = context;
+  const client = await prepareLabWithWrite(context, getLabShape(recipe, test.nodes, test.set));
+  const nodes = await injectTestFault(context, client, test);
+  const { lab } = client;
+  await lab.waitUntil(
+    client.failoverMs + headlineGraceMs * lab.factor,
+    () => lab.isSteady && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
+  );
+  note(`do ${repair}`);
+  await runAction(context, client, repair, nodes, {});
+  const failure = (await bench.awaitRecovery()) ?? ((await waitUntilWritesWork(client)) ? null : 'no write works');
+  report(buildCheck(`do ${repair}`, 'the lab is healthy, and writes work', failure, client.lastFailure));
+  if (failure === null) await bench.discard();
+}

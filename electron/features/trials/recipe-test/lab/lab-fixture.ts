@@ -1,0 +1,152 @@
+import { LabError } from '../../../../../shared/errors.ts';
+import type { RequestInput } from '../../../../../shared/model/request.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import { explainUnhealthy } from '../../../../../shared/verdict/health.ts';
+import type { RecipeUnderTest } from '../../scripted/recipe-under-test.ts';
+import type { LabShape } from '../../scripted/lab-shape.ts';
+import { waitForRunSteps, destroyTestLab, type RecipeTestBackend } from '../../scripted/backend.ts';
+import { TestedLab } from '../../scripted/tested-lab.ts';
+import { createTrialRecord } from '../../open-trials.ts';
+import { waitForAll } from '../../../../lib/wait-for-all.ts';
+
+export interface LabFixtureOptions {
+  readonly backend: RecipeTestBackend;
+  readonly recipe: RecipeUnderTest;
+  /** The recipe, its version, and the engine target on which its labs run. */
+  readonly request: Pick<RequestInput, 'recipe' | 'recipeVersion' | 'on' | 'vm'>;
+  readonly nextName: () => string;
+  readonly signal: AbortSignal;
+}
+
+/** The state of a lab right after its deploy, to which a recovery is compared. */
+interface Baseline {
+  readonly margin: number;
+  readonly warnings: number;
+  readonly isGreen: boolean;
+}
+
+/**
+ * Owns the one lab that a worker of a recipe test uses. The lab is reused by the next case if it has the same shape
+ * (node count and settings) and is healthy, and is replaced otherwise.
+ */
+export class LabFixture {
+  #name: string | null = null;
+  #lab: TestedLab | null = null;
+  #shapeJson = '';
+  #baseline: Baseline | null = null;
+  /** Reports progress. The running case sets it. */
+  note: (text: string) => void = () => undefined;
+
+  constructor(private readonly options: LabFixtureOptions) {}
+
+  /** The current lab, in whatever state. Null if none is open. */
+  get lab(): TestedLab | null {
+    return this.#lab;
+  }
+
+  /** The time in which a lab has to work again, before it is multiplied by the lab's timeout factor. */
+  get recoveryTimeoutMs(): number {
+    return Math.max(90, 3 * (this.options.recipe.canary?.failover ?? 0)) * 1000;
+  }
+
+  /**
+   * Returns a healthy lab of this shape, reusing the current one if possible.
+   * @throws LabError of its deploy, 'step/timeout' if its headline does not become stable and healthy
+   */
+  async getHealthyLab(shape: LabShape): Promise<TestedLab> {
+    const isSameShape = this.#shapeJson === JSON.stringify(shape);
+    if (isSameShape && this.#lab?.isBroken === false && (await this.awaitRecovery()) === null) return this.#lab;
+    await this.deploy(shape);
+    const lab = await this.open();
+    const problem = await this.awaitRecovery();
+    if (problem !== null) throw new LabError('step/timeout', `The new lab does not work: ${problem}.`);
+    this.#shapeJson = JSON.stringify(shape);
+    this.#baseline = {
+      margin: lab.verdict.margin,
+      warnings: lab.view.warnings.length,
+      isGreen: lab.verdict.mark === 'ok',
+    };
+    return lab;
+  }
+
+  /**
+   * Destroys the current lab and deploys a new one. A lab whose deploy fails is left in place.
+   * @throws LabError of the deploy
+   */
+  async deploy({ nodes, settings }: LabShape): Promise<void> {
+    const { backend, request, nextName, signal } = this.options;
+    await this.discard();
+    if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+    const name = (this.#name = nextName());
+    this.note(`deploying ${name}`);
+    const { runId } = await backend.client.call('lab.deploy', { ...request, name, nodes, settings });
+    await waitForAll([
+      backend.openTrials.write(name, createTrialRecord('recipe-test', null)),
+      waitForRunSteps(backend, runId, signal),
+    ]);
+  }
+
+  /** Starts watching the lab that {@link deploy} created, and returns it. */
+  async open(): Promise<TestedLab> {
+    if (this.#name === null) throw new LabError('internal', 'No lab was deployed.');
+    return (this.#lab ??= await TestedLab.open(this.options.backend, this.#name, this.options.signal));
+  }
+
+  /**
+   * Waits until the lab works as it did after its deploy.
+   * @returns null on success; on timeout, what is still wrong, without a full stop
+   */
+  async awaitRecovery(): Promise<string | null> {
+    const lab = await this.open();
+    if (
+      await lab.waitUntil(
+        this.recoveryTimeoutMs * lab.factor,
+        () => lab.isSteady && this.describeDegradation(lab) === null,
+      )
+    )
+      return null;
+    return this.describeDegradation(lab) ?? `its verdict keeps changing, now "${lab.verdict.text}"`;
+  }
+
+  /** Destroys the lab, if there is one. @throws LabError 'engine/refused' if some of its resources remain */
+  async discard(): Promise<void> {
+    const name = this.#name;
+    this.#lab?.close();
+    if (name === null) return;
+    this.note(`removing ${name}`);
+    const leftovers = await destroyTestLab(this.options.backend, name);
+    this.#clear();
+    if (leftovers.length > 0)
+      throw new LabError('engine/refused', `The engine still has ${formatList(leftovers)}.`, {
+        fix: `\`quorate destroy ${name}\``,
+      });
+  }
+
+  /**
+   * Hands the lab over to the user, so that `quorate finish` completes it like any other lab.
+   * @returns its name; null if there is none
+   */
+  async abandon(): Promise<string | null> {
+    const name = this.#name;
+    this.#clear();
+    if (name !== null) await this.options.backend.openTrials.forget(name);
+    return name;
+  }
+
+  #clear(): void {
+    this.#lab?.close();
+    this.#name = this.#lab = this.#baseline = null;
+    this.#shapeJson = '';
+  }
+
+  /** Describes how a lab is worse than after its deploy, without a full stop. Null if it is not. */
+  describeDegradation({ view, verdict }: TestedLab): string | null {
+    // A setting can cause a warning on purpose, so warnings only count if there are more than after the deploy.
+    const { margin, warnings, isGreen } = this.#baseline ?? { margin: 0, warnings: Infinity, isGreen: false };
+    return (
+      explainUnhealthy(view.warnings.length > warnings ? view : { ...view, warnings: [] }) ??
+      (verdict.margin < margin ? `the verdict is "${verdict.text}", but it could lose any ${margin} before` : null) ??
+      (isGreen && verdict.mark !== 'ok' ? `the verdict "${verdict.text}" is not green` : null)
+    );
+  }
+}

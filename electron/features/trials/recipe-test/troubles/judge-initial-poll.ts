@@ -1,0 +1,62 @@
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import { formatList } from '../../../../../shared/text/sentences.ts';
+import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';
+import { buildCheck, type CaseContext } from '../case.ts';
+import type { CaseCheck } from '../report.ts';
+import { formatShownState, type TroubleInLab } from './judge-state.ts';
+import { hasExpectedWarning, formatWarningLines } from '../../scripted/judge-warnings.ts';
+
+/**
+ * Checks that a fresh `quorate inspect` shows a staged trouble too. Unlike the test's own observers, it has not seen
+ * the trouble begin.
+ */
+export async function judgeInitialPoll(
+  { witness }: CaseContext,
+  { trouble, cast, client }: TroubleInLab,
+): Promise<CaseCheck> {
+  const { lab } = client;
+  const affectedNodes = trouble.says?.about === undefined ? [] : cast.nodes(trouble.says.about);
+  const viewBeforePoll = lab.view;
+  const freshView = await lab.client.call('lab.inspect', { lab: lab.name, usage: false, afresh: true }, lab.signal);
+  witness({ is: 'first look', view: freshView });
+  // The lab may have changed during the poll, so the fresh view only fails if it falls short of both the earlier and
+  // the current view.
+  const failure =
+    describeMissedTrouble(freshView, viewBeforePoll, affectedNodes) &&
+    describeMissedTrouble(freshView, lab.view, affectedNodes);
+  const { text, detail } = computeVerdict(freshView, freshView.at);
+  const details = [
+    ...formatShownState(client),
+    `A first look says "${text}". ${detail}`,
+    ...formatWarningLines(freshView),
+  ];
+  return buildCheck('law 4: take a first look', 'it shows the trouble too', failure, details);
+}
+
+/**
+ * Describes how a fresh view understates a trouble, compared with a view that was watched all along. Null if it does
+ * not.
+ * @param affectedNodes the nodes that a warning should name
+ */
+export function describeMissedTrouble(
+  freshView: LabView,
+  watchedView: LabView,
+  affectedNodes: readonly string[],
+): string | null {
+  const [freshHeadline, watchedHeadline] = [
+    computeVerdict(freshView, freshView.at),
+    computeVerdict(watchedView, watchedView.at),
+  ];
+  const hidesOutage = watchedHeadline.mark === 'danger' && freshHeadline.mark !== 'danger';
+  if (
+    freshHeadline.margin > watchedHeadline.margin ||
+    hidesOutage ||
+    (freshHeadline.mark === 'run' && watchedHeadline.mark !== 'run')
+  )
+    return `it says "${freshHeadline.text}"`;
+  if (freshHeadline.healthy && !watchedHeadline.healthy) return 'it calls the lab healthy';
+  const unnamed = affectedNodes.filter(
+    (node) => hasExpectedWarning(watchedView, {}, [node]) && !hasExpectedWarning(freshView, {}, [node]),
+  );
+  return unnamed.length === 0 ? null : `no warning names ${formatList(unnamed)}`;
+}

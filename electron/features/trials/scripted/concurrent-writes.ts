@@ -1,0 +1,102 @@
+import { setMaxListeners } from 'node:events';
+import { LabError } from '../../../../shared/errors.ts';
+import { WriteHistory } from '../write-history.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
+import type { CanaryClient } from './canary-client.ts';
+
+/**
+ * The interval between two writes during a planned change. It is short because a switchover may only lose the writes of
+ * a fraction of a second.
+ */
+const changeWriteIntervalMs = 200;
+
+/**
+ * Writes from the other nodes while `node` is changed. The change begins after the first acknowledged write.
+ * @returns the numbers of the acknowledged writes
+ * @throws the error of the change, or LabError 'cancelled' | 'engine/*'; 'command/failed' if no write is acknowledged,
+ *   since the test would prove nothing
+ */
+export async function writeDuringChange(
+  client: CanaryClient,
+  node: string,
+  change: () => Promise<void>,
+): Promise<readonly number[]> {
+  const writes = new ConcurrentWrites(client, node);
+  let hasEnded = false;
+  const writing = client.lab.waitUntil(Number.POSITIVE_INFINITY, () => {
+    writes.sendIfDue(changeWriteIntervalMs);
+    return hasEnded;
+  });
+  const whileWriting = async () => {
+    if (await client.lab.waitUntil(client.timeoutMs, () => writes.history.acknowledged().length > 0)) return change();
+    throw new LabError('command/failed', 'No write is acknowledged, so none could be lost.', {
+      detail: client.lastFailure.join('\n'),
+    });
+  };
+  await waitForAll([whileWriting().finally(() => (hasEnded = true)), writing.then(() => {})]).finally(() =>
+    writes.stop(),
+  );
+  return writes.history.acknowledged().map(({ n }) => n);
+}
+
+/**
+ * Returns the nodes to write from. If the view says that clients cannot reach the leader, the leader's node is left
+ * out: a client there does not use the network, so its success would refute nothing.
+ */
+function listWritingNodes({ lab: { members }, roles }: CanaryClient): readonly string[] {
+  const { refusesClients, reachedBy } = roles.database.replicas.find(({ node }) => node === roles.leader) ?? {};
+  const nonLeaders = members.filter((node) => node !== roles.leader);
+  const isLeaderUnreachable =
+    refusesClients !== undefined || nonLeaders.every((node) => reachedBy?.includes(node) === false);
+  return isLeaderUnreachable && nonLeaders.length > 0 ? nonLeaders : members;
+}
+
+/**
+ * Sends the writes of a recipe test from each node in turn. They do not wait for each other, since a write to a lost
+ * server can hang until its timeout.
+ */
+export class ConcurrentWrites {
+  readonly history = new WriteHistory();
+  readonly #pending = new Set<Promise<void>>();
+  readonly #stop = new AbortController();
+  readonly #errors: unknown[] = [];
+
+  /** @param excludedNode a node on which no write runs */
+  constructor(
+    private readonly client: CanaryClient,
+    private readonly excludedNode?: string,
+  ) {
+    // Each pending write listens to this signal, and Node warns about more than ten listeners.
+    setMaxListeners(Infinity, this.#stop.signal);
+  }
+
+  /**
+   * Starts the next write if it is due. Call it repeatedly.
+   * @throws the error of an earlier write that says nothing about the lab, e.g. an engine failure
+   */
+  sendIfDue(baseIntervalMs: number): void {
+    const intervalMs = baseIntervalMs * this.client.slowdown;
+    if (this.#errors.length > 0) throw this.#errors[0];
+    const usable = listWritingNodes(this.client).filter((node) => node !== this.excludedNode);
+    const { history } = this;
+    const node = usable[history.writes.length % usable.length];
+    history.pace = intervalMs;
+    if (node === undefined || Date.now() - (history.writes.at(-1)?.sentAt ?? 0) < intervalMs) return;
+    const n = this.client.next();
+    const recordResult = history.send(n, Date.now());
+    const writing: Promise<void> = this.client
+      .run('write', node, { n }, this.#stop.signal)
+      .then(
+        ({ exitCode, timedOut }) =>
+          recordResult(exitCode === 0 ? 'acknowledged' : timedOut ? 'unknown' : 'refused', Date.now()),
+        (error: unknown) => void this.#errors.push(error),
+      )
+      .finally(() => this.#pending.delete(writing));
+    this.#pending.add(writing);
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    await Promise.all(this.#pending);
+  }
+}

@@ -1,0 +1,90 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Engines } from '../../../engines/engine.ts';
+import { deriveLabSubnets } from '../../../engines/subnets.ts';
+import type { RecipeFile } from '../../../core/recipe-folders/format/recipe-file.ts';
+import { getStepMembers } from '../../../core/recipe-folders/plans/members.ts';
+import { planRecipeLeaveSteps } from '../../../core/recipe-folders/plans/remove.ts';
+import { buildMemberVariables, folderLabNetwork, buildScriptArgv } from '../../../core/recipe-folders/run-script.ts';
+import { executeSteps } from '../../../core/steps/execute.ts';
+import { ExecutionRecord } from '../../../core/steps/execution-record.ts';
+import { withFailedStep, type RecipeTestBackend, type ScriptCall } from './backend.ts';
+
+/**
+ * Creates the backend with which a recipe test runs the recipe's scripts on real engines.
+ * @param file the recipe folder's file; null for a built-in recipe
+ */
+export function createRecipeTestBackend(
+  file: RecipeFile | null,
+  services: Pick<RecipeTestBackend, 'client' | 'openTrials'> & {
+    readonly engine: Pick<Engines, 'list' | 'exec' | 'getForLab'>;
+  },
+): RecipeTestBackend {
+  const { client, engine, openTrials } = services;
+  return {
+    client,
+    engine,
+    openTrials,
+    runScript: (view, node, script, limits) => {
+      const id = view.nodes.find(({ name }) => name === node)?.id;
+      if (id === undefined) return Promise.reject(new LabError('node/not-running', `${node} does not exist.`));
+      const environment = { ...getScriptVariables(file, view, node, script), ...script.values };
+      return engine.exec(id, buildScriptArgv(script.text, script.user, limits.timeout), { ...limits, environment });
+    },
+    leave: async (view, node, signal) => {
+      if (file === null) throw new LabError('internal', 'Only a folder has the steps of leave.');
+      await leave(file, await engine.getForLab(view.name), { view, node }, signal);
+    },
+  };
+}
+
+function getScriptVariables(
+  file: RecipeFile | null,
+  view: LabView,
+  node: string,
+  { kind }: ScriptCall,
+): Record<string, string> {
+  const getAddress = (name: string | null) => view.nodes.find((one) => one.name === name)?.addresses[0]?.address ?? '';
+  const withAddresses = (names: readonly string[]) => buildMemberVariables(names.map((one) => [one, getAddress(one)]));
+  if (file === null) {
+    // The nodes of a recipe folder have `node` and `address` in their environment. Those of a built-in recipe do not.
+    const memberNames = view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
+    return { node, address: getAddress(node), ...withAddresses(memberNames) };
+  }
+  if (kind === 'node') return {};
+  const { all, leader } = getStepMembers(file, view);
+  const values = withAddresses(all);
+  return kind === 'client' ? values : { ...values, leader: leader ?? '', leaderAddress: getAddress(leader) };
+}
+
+/**
+ * Runs the recipe's `leave` steps for a node without removing it. No RPC call runs only this part of a removal, so the
+ * steps are executed here. They are all commands, so they need no images and no waits.
+ */
+async function leave(
+  file: RecipeFile,
+  engine: Awaited<ReturnType<Engines['getForLab']>>,
+  { view, node }: { readonly view: LabView; readonly node: string },
+  signal: AbortSignal,
+): Promise<void> {
+  const found = await engine.list(view.name);
+  const subnets = deriveLabSubnets(found, [folderLabNetwork.role]);
+  if (subnets === null) throw new LabError('engine/not-found', `The network of ${view.name} is missing.`);
+  const steps = planRecipeLeaveSteps(file, {
+    request: view.request,
+    subnets,
+    found,
+    view,
+    image: '',
+    node,
+    force: false,
+  });
+  const record = new ExecutionRecord(steps, engine.traits.lines, view.name);
+  const unused = () => Promise.reject(new LabError('internal', 'The steps of leave need no image and no wait.'));
+  const deps = { engine, images: { ensure: unused }, labs: { waitFor: unused } };
+  try {
+    await executeSteps(record, deps, { signal, found, changed: () => undefined });
+  } catch (error) {
+    throw withFailedStep(error, record.views());
+  }
+}

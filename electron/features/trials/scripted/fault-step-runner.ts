@@ -1,0 +1,107 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
+import { cannotStageExitCode, type FaultStep } from '../../../core/recipes/troubles/trouble.ts';
+import { requireSuccess } from './services.ts';
+import type { RoleAssignment } from './role-assignment.ts';
+import type { SimulatedUser } from './simulated-user.ts';
+import { containsPattern } from '../../../../shared/text/matches.ts';
+import { catchFailureMessage } from '../condition-waiter.ts';
+
+/** The timeout for the script of a fault step. Some wait for a cluster manager. */
+const scriptTimeoutMs = 180_000;
+
+/**
+ * Executes the fault steps with which a trouble is staged or repaired: scripts, node actions, recipe actions, remedies
+ * and link faults. Output that a script step saves becomes a variable of the later ones.
+ */
+export class FaultStepRunner {
+  readonly #savedOutputs: Record<string, string> = {};
+
+  constructor(
+    private readonly user: SimulatedUser,
+    private readonly cast: RoleAssignment,
+    private readonly note: (text: string) => void,
+  ) {}
+
+  /**
+   * Executes fault steps in order. A step with `refused` has to fail with that message.
+   * @returns false if a script reports that it cannot stage its trouble in this lab
+   * @throws LabError of the first step that fails
+   */
+  async run(faultSteps: readonly FaultStep[]): Promise<boolean> {
+    for (const step of faultSteps) {
+      const nodes = this.cast.nodes(step.on);
+      if ('run' in step) {
+        if (!(await this.#runScriptStep(step, nodes))) return false;
+      } else if (step.refused === undefined) await this.#runBuiltInStep(step, nodes);
+      else requireText('The refusal', await catchFailureMessage(this.#runBuiltInStep(step, nodes)), step.refused);
+    }
+    return true;
+  }
+
+  async #runBuiltInStep(step: Exclude<FaultStep, { run: string }>, nodes: readonly string[]): Promise<void> {
+    const { user, cast, note } = this;
+    const { lab } = user;
+    if ('act' in step) {
+      note(`${step.act} ${formatList(nodes)}`);
+      await lab.act(step.act, nodes);
+    } else if ('do' in step) {
+      note(`do ${step.do}`);
+      const isOnNode = user.recipe.actions.some(({ id, on }) => id === step.do && on === 'node');
+      const settings = cast.substituteVariables(step.with ?? {});
+      for (const node of isOnNode ? nodes : [undefined])
+        await user.follow({ do: 'action', action: step.do, settings, ...(node === undefined ? {} : { node }) });
+      if (step.reports !== undefined) requireText(`The report of ${step.do}`, lab.lastNotes.join(' '), step.reports);
+    } else if ('remedy' in step) {
+      note(step.remedy);
+      if (step.remedy !== 'remove-member') await user.follow({ do: step.remedy });
+      else for (const node of nodes) await user.follow({ do: step.remedy, node, ...(step.force && { force: true }) });
+    } else if ('partition' in step) {
+      note(`cutting the links to a ${step.partition}`);
+      await lab.setLinks({ partition: { shape: step.partition } });
+    } else if ('linkTo' in step) {
+      note(`making the links of ${formatList(nodes)} bad`);
+      const peers = cast.nodes(step.linkTo);
+      const isFaultyDirection = (from: string, to: string) => from !== to && nodes.includes(from) && peers.includes(to);
+      const endpoints = [...new Set([...nodes, ...peers])];
+      const links = endpoints.flatMap((from) =>
+        endpoints
+          .filter((to) => isFaultyDirection(from, to) || (step.oneWay !== true && isFaultyDirection(to, from)))
+          .map((to) => ({ ...step.fault, from, to })),
+      );
+      await lab.setLinks({ links });
+    } else {
+      note(`leave for ${formatList(nodes)}`);
+      for (const node of nodes) await lab.leave(node);
+    }
+  }
+
+  async #runScriptStep(
+    { run: text, user = null, save }: Extract<FaultStep, { run: string }>,
+    nodes: readonly string[],
+  ) {
+    const { lab } = this.user;
+    this.note(`run on ${formatList(nodes)}`);
+    const script = { text, user, kind: 'step', values: { ...this.cast.values, ...this.#savedOutputs } } as const;
+    let isPossible = true;
+    const runOn = async (node: string) => {
+      const result = await lab.run(node, script, scriptTimeoutMs);
+      if (result.exitCode === cannotStageExitCode) isPossible = false;
+      else if (save === undefined) requireSuccess(result, node, 'The script of the trouble');
+      else this.#savedOutputs[save] = requireSuccess(result, node, 'The script of the trouble').trim();
+    };
+    if (save !== undefined && nodes.length > 1)
+      throw new LabError('input/invalid', `"${save}" cannot be the output of several nodes.`);
+    await lab.change(() => waitForAll(nodes.map(runOn)));
+    return isPossible;
+  }
+}
+
+function requireText(what: string, text: string | null, pattern: string): void {
+  if (!containsPattern(text ?? '', pattern))
+    throw new LabError(
+      'command/failed',
+      `${what} should have "${pattern}", but is ${text === null ? 'missing' : `"${text}"`}.`,
+    );
+}

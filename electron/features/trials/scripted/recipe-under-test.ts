@@ -1,0 +1,33 @@
+import { hasVotes } from '../../../../shared/model/database.ts';
+import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
+import { nodeLimits, type LabRequest } from '../../../../shared/model/request.ts';
+import type { FileDatabase, RecipeFile } from '../../../core/recipe-folders/format/recipe-file.ts';
+import type { ClientScripts, RecipeTroubles } from '../../../core/recipes/troubles/trouble.ts';
+
+/**
+ * What a recipe test needs to know about a recipe, whether built in or a folder. A folder's `RecipeFile` satisfies it
+ * as it is.
+ */
+export interface RecipeUnderTest extends Pick<RecipeFile, 'name' | 'nodes' | 'settings'> {
+  /** The recipe's databases. Only those of a recipe folder have a `status` script. */
+  readonly databases: readonly (Pick<FileDatabase, 'id' | 'kind' | 'leaderless' | 'words'> &
+    Partial<Pick<FileDatabase, 'status' | 'user'>>)[];
+  readonly canary: ClientScripts | null;
+  /** The settings that all test labs of the recipe use instead of the defaults. */
+  readonly usualSettings?: LabRequest['settings'];
+}
+
+/** Describes a built-in recipe for a recipe test. */
+export const toRecipeUnderTest = (info: RecipeInfo, { client, settings = {} }: RecipeTroubles): RecipeUnderTest => ({
+  name: info.kind,
+  nodes: { default: info.defaultNodes, min: nodeLimits.min, max: info.maxNodes ?? nodeLimits.usual },
+  settings: info.parameters,
+  databases: info.databases.map((database) => ({
+    id: database.id,
+    kind: hasVotes(database) ? 'majority' : 'primary',
+    leaderless: database.traits.leaderless === true,
+    words: database.traits.words,
+  })),
+  canary: client,
+  usualSettings: settings,
+});

@@ -1,0 +1,61 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { NodeSelector } from '../../../core/recipes/troubles/trouble.ts';
+import type { LabRoles } from './roles.ts';
+import type { Setting } from '../../../../shared/model/request.ts';
+
+/**
+ * Maps the roles in a trouble's definition (`leader`, `follower`, `other`, `all` and so on) to nodes. The roles are
+ * those that the nodes had in the healthy lab, so they do not shift while the trouble is staged.
+ */
+export class RoleAssignment {
+  readonly #leader: string | undefined;
+  readonly #followers: readonly string[];
+
+  constructor(
+    private readonly view: LabView,
+    { leader, followers }: Pick<LabRoles, 'leader' | 'followers'>,
+  ) {
+    // In a leaderless database, an arbitrary node stands in for the leader.
+    this.#leader = leader ?? followers.at(-1);
+    this.#followers = followers.filter((node) => node !== this.#leader);
+  }
+
+  /** Returns the nodes with a role. @throws LabError 'input/invalid' if the lab has no such node */
+  nodes(who: NodeSelector): readonly string[] {
+    const nodes = this.#find(who).flatMap((node) => node ?? []);
+    if (nodes.length > 0) return nodes;
+    throw new LabError('input/invalid', `The trouble needs the node "${who}", which its lab does not have.`);
+  }
+
+  /** The variables for a script, e.g. `follower` and `followerAddress`. They are empty if the lab has no such node. */
+  get values(): Readonly<Record<string, string>> {
+    return Object.fromEntries(
+      (['leader', 'follower', 'other'] as const).flatMap((who) => {
+        const [node = ''] = this.#find(who);
+        const address = this.view.nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '';
+        return [
+          [who, node],
+          [`${who}Address`, address],
+        ];
+      }),
+    );
+  }
+
+  /** Replaces setting values such as `$leader` with the node's name or address. */
+  substituteVariables(settings: Readonly<Record<string, Setting>>): Readonly<Record<string, Setting>> {
+    const names = new Map<Setting, string>(Object.entries(this.values).map(([key, value]) => [`$${key}`, value]));
+    return Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, names.get(value) ?? value]));
+  }
+
+  #find(who: NodeSelector): readonly (string | undefined)[] {
+    const listNames = (matches: (node: LabView['nodes'][number]) => boolean) =>
+      this.view.nodes.filter(matches).map(({ name }) => name);
+    if (who === 'leader') return [this.#leader];
+    if (who === 'follower') return [this.#followers[0]];
+    if (who === 'other') return [this.#followers[1]];
+    if (who === 'followers') return this.#followers;
+    if (who === 'all') return listNames(({ auxiliary }) => auxiliary === undefined);
+    return listNames(({ name, entry }) => (who === 'entry' ? entry === true : name === who));
+  }
+}

@@ -1,0 +1,103 @@
+import { assertNever, LabError } from '../../../../shared/errors.ts';
+import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
+import { isNodeRemoval, type Remedy } from '../../../../shared/verdict/remedy.ts';
+import { listRepairs } from '../../../../shared/verdict/repairs.ts';
+import { listHeadlineRepairs } from '../../../../shared/verdict/strip-repairs.ts';
+import { waitForAll } from '../../../lib/wait-for-all.ts';
+import { runScriptOrThrow } from './services.ts';
+import type { TestedLab } from './tested-lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { getIdleHeadline } from '../checks/prediction.ts';
+
+/**
+ * Returns the remedies that the app offers beside the headline, best first. A green lab only has those of its warnings.
+ */
+export function listOfferedRepairs(view: LabView, recipe: RecipeInfo): readonly Remedy[] {
+  const verdict = getIdleHeadline(view);
+  return verdict.mark === 'ok' ? listRepairs(view, recipe.actions) : listHeadlineRepairs(view, verdict, recipe);
+}
+
+/**
+ * Plays the user in a recipe test: it applies the remedies that a lab offers, through the same calls as the app's
+ * buttons.
+ */
+export class SimulatedUser {
+  /** Whether anything was done with `force`. */
+  hasForced = false;
+
+  private constructor(
+    readonly lab: TestedLab,
+    readonly recipe: RecipeInfo,
+    private readonly mayForce: boolean,
+  ) {}
+
+  /**
+   * Creates a user for a lab.
+   * @param mayForce whether the user retries with `force` when the guard refuses because data would be lost
+   */
+  static async create(lab: TestedLab, mayForce = false): Promise<SimulatedUser> {
+    const { card, problem } = await lab.client.call('lab.recipe', { lab: lab.name });
+    if (card === null) throw new LabError('internal', problem ?? `${lab.name} has no recipe.`);
+    return new SimulatedUser(lab, card, mayForce);
+  }
+
+  get offered(): readonly Remedy[] {
+    return listOfferedRepairs(this.lab.view, this.recipe);
+  }
+
+  /** Applies a remedy. @throws LabError of the command */
+  async follow(remedy: Remedy): Promise<void> {
+    this.hasForced ||= isNodeRemoval(remedy) && remedy.force === true;
+    try {
+      await this.#apply(remedy, false);
+    } catch (error) {
+      if (!this.mayForce || !(error instanceof LabError) || error.reason !== 'loses-data') throw error;
+      this.hasForced = true;
+      await this.#apply(remedy, true);
+    }
+  }
+
+  #apply(remedy: Remedy, force: boolean): Promise<unknown> {
+    const testedLab = this.lab;
+    const { client, name: lab } = testedLab;
+    switch (remedy.do) {
+      case 'start':
+      case 'resume':
+      case 'reconnect':
+      case 'restart':
+      case 'kill':
+        return testedLab.change(() =>
+          waitForAll(remedy.nodes.map((node) => client.call('node.act', { lab, node, action: remedy.do, force }))),
+        );
+      case 'action': {
+        const { action, node } = remedy;
+        const settings = { ...remedy.settings, ...(force ? { force } : {}) };
+        const input = { lab, action, settings, ...(node === undefined ? {} : { node }) };
+        return testedLab.perform(() => client.call('lab.action', input));
+      }
+      case 'type': {
+        const script = { text: `set +eu +o pipefail\n${remedy.command}`, user: null, kind: 'node' } as const;
+        return testedLab.change(() =>
+          runScriptOrThrow(testedLab, remedy.node ?? testedLab.members[0] ?? '', remedy.command, script),
+        );
+      }
+      case 'finish':
+        return testedLab.perform(() => client.call('lab.finish', { lab }));
+      case 'add-member':
+        return testedLab.perform(() => client.call('member.add', { lab }));
+      case 'remove-member':
+      case 'replace-member': {
+        const call = remedy.do === 'remove-member' ? 'member.remove' : 'member.replace';
+        return testedLab.perform(() =>
+          client.call(call, { lab, node: remedy.node, force: force || remedy.force === true }),
+        );
+      }
+      case 'heal':
+        return testedLab.change(() => client.call('links.heal', { lab, force }));
+      case 'snapshots':
+        return Promise.reject(new LabError('input/invalid', 'A list of snapshots repairs nothing.'));
+      default:
+        return assertNever(remedy);
+    }
+  }
+}

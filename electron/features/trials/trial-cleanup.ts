@@ -1,0 +1,74 @@
+import { LabError } from '../../../shared/errors.ts';
+import { thisProcess } from '../../lib/process-liveness.ts';
+import type { RunsDeps } from '../../core/runs/deps.ts';
+import type { RunPlanner } from '../../core/runs/plans.ts';
+import type { RunPlan } from '../../core/runs/run-plan.ts';
+import { TrialActions } from './faults/trial-actions.ts';
+import { FailoverDriver } from './faults/failover-driver.ts';
+import { createTrialBusyError, type OpenTrials } from './open-trials.ts';
+import { runTrial, buildTrialRunPlan } from './run-trial.ts';
+import { readTrialLab } from './trial-lab.ts';
+import { describeRollbackFailure, Trial } from './trial.ts';
+import { waitUntilSafeToEndFaults } from './faults/guard.ts';
+import { isProofSnapshot, needsSnapshotRestore } from '../../core/runs/snapshots/proof-snapshots.ts';
+import { removeProofSnapshotStep } from '../../core/runs/snapshots/restore.ts';
+import { recreateMissingNodes } from '../../core/runs/recovery/finish.ts';
+import { planReplace } from '../../core/runs/replace-member.ts';
+import { TrialDisks } from './faults/trial-disks.ts';
+
+/**
+ * Plans what `quorate finish` does after an interrupted trial: it ends the faults and removes the test rows. The
+ * cleanup runs as a trial with an empty schedule, and never erases the user's data. Returns null if there is nothing to
+ * clean up.
+ * @throws LabError 'lab/busy' if the trial is still running
+ */
+export async function planTrialCleanup(
+  deps: RunsDeps,
+  plans: RunPlanner,
+  openTrials: OpenTrials,
+  name: string,
+): Promise<RunPlan | null> {
+  const openTrial = await openTrials.find(name, () => deps.labs.find(name));
+  if (openTrial === null) return null;
+  // A recipe test in this process applies the remedies that its lab suggests, and `finish` can be one of them.
+  if (openTrial.isRunning && openTrial.record.kind === 'recipe-test' && openTrial.record.process?.pid === process.pid)
+    return null;
+  if (openTrial.isRunning) throw createTrialBusyError(name, openTrial);
+  const { record } = openTrial;
+  const snapshots = await deps.engine.snapshots.list(name);
+  // A snapshot must be restored first, and restoring it also ends the trial.
+  if (snapshots.some(needsSnapshotRestore)) return null;
+  const proofSnapshot = snapshots.find(isProofSnapshot);
+  // An upgrade may have been interrupted after it removed a node's old container and before it created the new one.
+  await recreateMissingNodes(deps, name);
+  const lab = await readTrialLab(deps, name);
+  const clients = record.clients.filter((node) => lab.found.nodes.some((one) => one.node === node));
+  const trial = new Trial(deps, lab, { ...record, clients, process: thisProcess() }, openTrials);
+  return buildTrialRunPlan(
+    deps,
+    { kind: 'finish', lab: name, title: `End the ${record.kind} in ${name}` },
+    {
+      isRolledBack: () => trial.isBack,
+      conduct: async (stage) => {
+        const actions = new TrialActions(stage, trial, (request) => plans.actionSteps(name, request), false);
+        const disks = new TrialDisks(stage, trial, (node) => planReplace(deps, plans, name, { node, force: false }));
+        const takeover = new FailoverDriver(stage, trial, actions, disks);
+        await runTrial(stage, trial, {
+          schedule: () => Promise.resolve(),
+          undo: async (attempt) =>
+            (await attempt('A node cannot come back', () => waitUntilSafeToEndFaults(trial))) && takeover.undo(attempt),
+        });
+        if (trial.left.length > 0) {
+          const fix = `Restoring the snapshot ${proofSnapshot?.name} goes back to before the proof, and discards all later changes.`;
+          throw new LabError(
+            'engine/refused',
+            trial.left.map(describeRollbackFailure).join(' '),
+            proofSnapshot && { fix },
+          );
+        }
+        if (proofSnapshot !== undefined)
+          await stage.run([removeProofSnapshotStep(deps.engine, proofSnapshot)], { whole: true });
+      },
+    },
+  );
+}

@@ -1,0 +1,111 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { RunsDeps } from '../../core/runs/deps.ts';
+import { planInspectTimeoutMs } from '../../core/runs/read-lab.ts';
+import type { StepConductor } from '../../core/runs/run-plan.ts';
+import type { Step, StepOf, StepTaskContext } from '../../core/steps/step.ts';
+
+/** A generous timeout for steps that enforce their own, shorter timeouts. */
+const outerTimeoutMs = 900_000;
+
+type Work = StepOf<'work'>;
+
+/** Wraps a function as a step. @param lines the commands that the function will run, for display */
+export const workStep = (id: string, title: string, run: Work['run'], lines: Work['lines'] = []): Step => ({
+  kind: 'work',
+  id,
+  title,
+  timeout: outerTimeoutMs,
+  lines,
+  run,
+});
+
+/**
+ * A trial's access to the run in which it takes place. It adds steps to the run as the trial proceeds, and inspects and
+ * waits for the lab's view.
+ */
+export class TrialStage {
+  readonly #ids = new Set<string>();
+  #isUncancellable = false;
+
+  constructor(
+    readonly deps: RunsDeps,
+    readonly lab: string,
+    private readonly conductor: StepConductor,
+  ) {}
+
+  /**
+   * Adds steps to the run and executes them. Duplicate step ids get a prefix.
+   * @param whole if true, a cancellation waits until the steps have finished
+   * @throws LabError
+   */
+  async run(steps: readonly Step[], { whole = false } = {}): Promise<void> {
+    if (steps.length === 0) return;
+    const uniqueSteps = steps.map((step) => {
+      const id = this.#ids.has(step.id) ? `${this.#ids.size + 1}:${step.id}` : step.id;
+      this.#ids.add(id);
+      return { ...step, id };
+    });
+    await (whole || this.#isUncancellable ? this.conductor.finish(uniqueSteps) : this.conductor.run(uniqueSteps));
+  }
+
+  /** Runs a function as one step. @throws LabError */
+  async work<T>(id: string, title: string, run: (...args: Parameters<Work['run']>) => Promise<T>): Promise<T> {
+    const results: T[] = [];
+    await this.run([workStep(id, title, async (...args) => void results.push(await run(...args)))]);
+    return results[0] as T;
+  }
+
+  /** Runs `work` so that a cancellation stops none of the steps that it adds. */
+  async runUncancellable<T>(work: () => Promise<T>): Promise<T> {
+    const wasUncancellable = this.#isUncancellable;
+    this.#isUncancellable = true;
+    return work().finally(() => (this.#isUncancellable = wasUncancellable));
+  }
+
+  /** Multiplies a timeout by the engine's timeout factor. */
+  scaleTimeout(timeoutMs: number): number {
+    return timeoutMs * (this.deps.engine.traits.timeoutFactor ?? 1);
+  }
+
+  /** Returns a fresh view of the lab, with the current states of its nodes and links. */
+  inspectLab(): Promise<LabView> {
+    return this.deps.labs.inspect(this.lab, { timeout: planInspectTimeoutMs });
+  }
+
+  /**
+   * Waits for the first view for which `unmet` returns null. The wait cannot be cancelled.
+   * @throws LabError 'step/timeout'
+   */
+  async waitForView(timeoutMs: number, unmet: (view: LabView) => string | null): Promise<LabView> {
+    let latestView = await this.inspectLab();
+    const wait = { timeout: this.scaleTimeout(timeoutMs), signal: new AbortController().signal };
+    await this.deps.labs.waitFor(this.lab, (view) => unmet((latestView = view)), wait);
+    return latestView;
+  }
+
+  /**
+   * Waits until `unmet` returns null, and meanwhile shows its text as the step's note.
+   * @returns null on success, or the last text of `unmet` on timeout
+   */
+  async waitFor(
+    task: StepTaskContext,
+    timeoutMs: number,
+    unmet: (view: LabView) => string | null,
+  ): Promise<string | null> {
+    let lastUnmet = 'no node responds';
+    const onUnmet = (text: string) => task.note((lastUnmet = text));
+    try {
+      await this.deps.labs.waitFor(this.lab, unmet, {
+        timeout: this.scaleTimeout(timeoutMs),
+        signal: task.signal,
+        onUnmet,
+      });
+      task.note('');
+      return null;
+    } catch (error) {
+      if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
+      return lastUnmet;
+    }
+  }
+}

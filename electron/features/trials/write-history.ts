@@ -1,0 +1,90 @@
+import type { WriteResult } from '../../../shared/model/experiment.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+
+/** The time between two writes of a client, unless its links or its requests are slow. */
+export const defaultWriteIntervalMs = 200;
+
+/** One write of a test client, numbered `n`. Each write inserts its own row, so that lost writes can be identified. */
+export interface ClientWrite {
+  readonly n: number;
+  readonly sentAt: Millis;
+  /** When the result arrived. Null while the write is pending. */
+  readonly endedAt: Millis | null;
+  /**
+   * The outcome, or null while the write is pending. `refused`: no server has accepted it. `unknown`: there was no
+   * response in time, so a server can still commit it.
+   */
+  readonly result: WriteResult | null;
+  /** The reason why the write was not acknowledged, or null. */
+  readonly why: string | null;
+}
+
+/** A write that a server has acknowledged. */
+export type AcknowledgedWrite = ClientWrite & { readonly endedAt: Millis };
+
+/**
+ * The writes of one test client, in the order in which they were sent. Trials compute downtime and lost writes from
+ * this history.
+ */
+export class WriteHistory {
+  readonly #writes: ClientWrite[] = [];
+  #forgottenCount = 0;
+
+  /** @param pace the client's interval between two writes, in milliseconds */
+  constructor(public pace: number = defaultWriteIntervalMs) {}
+
+  get writes(): readonly ClientWrite[] {
+    return this.#writes;
+  }
+
+  /** The number of writes sent, including those dropped by {@link forgetUpTo}. */
+  get sent(): number {
+    return this.#forgottenCount + this.#writes.length;
+  }
+
+  /** The writes that have no result yet. */
+  get waiting(): readonly ClientWrite[] {
+    return this.#writes.filter(({ result }) => result === null);
+  }
+
+  /** The writes that were refused, or got no response. */
+  get failed(): readonly ClientWrite[] {
+    return this.#writes.filter(({ result }) => result === 'refused' || result === 'unknown');
+  }
+
+  /** The error message of the last failed write, or null if none has failed. */
+  get why(): string | null {
+    return this.failed.at(-1)?.why ?? null;
+  }
+
+  /** The shortest latency among the last three acknowledged writes, in milliseconds. 0 if there are none. */
+  get roundTrip(): number {
+    const recent = this.acknowledged().slice(-3);
+    return recent.length === 0 ? 0 : Math.min(...recent.map(({ sentAt, endedAt }) => endedAt - sentAt));
+  }
+
+  /** Returns the acknowledged writes. @param since leaves out writes that were sent before this time */
+  acknowledged(since: Millis = Number.NEGATIVE_INFINITY): readonly AcknowledgedWrite[] {
+    return this.#writes.filter(
+      (write): write is AcknowledgedWrite => write.result === 'acknowledged' && write.sentAt >= since,
+    );
+  }
+
+  /** Adds a write that is being sent. @returns a function that records its result */
+  send(n: number, sentAt: Millis): (result: WriteResult, endedAt: Millis, why?: string) => void {
+    const index = this.sent;
+    this.#writes.push({ n, sentAt, endedAt: null, result: null, why: null });
+    return (result, endedAt, why) => {
+      if (index >= this.#forgottenCount)
+        this.#writes[index - this.#forgottenCount] = { n, sentAt, endedAt, result, why: why ?? null };
+    };
+  }
+
+  /**
+   * Drops the oldest writes, to bound the memory of a client that runs indefinitely.
+   * @param count the total number of writes to drop, counted from the client's first write
+   */
+  forgetUpTo(count: number): void {
+    this.#forgottenCount += this.#writes.splice(0, Math.max(0, count - this.#forgottenCount)).length;
+  }
+}

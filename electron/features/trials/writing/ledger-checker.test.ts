@@ -1,0 +1,11 @@
+import { expect, it } from 'vitest';
+import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
+import { isWriteAtRisk } from './ledger-checker.ts';
+
+it.each([
+  ['active', ['node-1', 'node-3'], false],
+  ['dead', ['node-1', 'node-3'], true],
+  ['dead', ['node-1', 'node-2', 'node-3'], false],
+] as const)('with a primary that is %s, a write on %j is at risk: %s', (primary, on, expected) => {
+  expect(isWriteAtRisk({ on: new Set(on) }, activeBackup([primary, 'backup', 'backup']).replicas, [])).toBe(expected);
+});

@@ -1,0 +1,207 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
+import type { WritingClient } from '../../../../shared/model/writing.ts';
+import { getSeriesOwner } from '../../../core/recipes/series.ts';
+import type { TestConnection } from '../../../core/recipes/test-client.ts';
+import { catchFailureMessage } from '../condition-waiter.ts';
+import type { TrialClients } from '../clients/trial-clients.ts';
+import type { RowsBySeries } from '../clients/trial-rows.ts';
+import { ReplicaReader } from './replica-reader.ts';
+import type { WriteLedger, TrackedWrite } from './write-ledger.ts';
+import type { SideClient } from './side-client.ts';
+
+/** A write younger than this may still be on its way to the other replicas. */
+const replicationGraceMs = 1000;
+
+/** The maximum number of series that one round removes, since some products need a request for each row. */
+const maxSeriesRemovedPerRound = 2;
+
+/** The state of the lab for one round of checks, with one writing client for each side of a partition. */
+export interface CheckRound {
+  readonly clients: TrialClients;
+  readonly database: DatabaseView;
+  readonly sides: readonly SideClient[];
+  /** The nodes on each side of a partition; empty without one. */
+  readonly groups: readonly (readonly string[])[];
+}
+
+const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || kind === 'frozen';
+const mayAcceptWrites = (one: Replica) => !isDown(one) && (one.leads ?? one.kind === 'unknown');
+const hasRow = (rows: RowsBySeries, { series, n }: TrackedWrite) => rows.get(series)?.has(n) === true;
+const getReaderNode = ({ node, placement }: SideClient) =>
+  placement.serving.includes(node) ? node : (placement.serving[0] ?? node);
+
+/**
+ * Returns the sides whose rows are worth listing. In a consensus database, a side that can write has all writes, and
+ * waiting for the others would only make its list stale.
+ */
+function selectSidesToList({ database, sides }: CheckRound): readonly SideClient[] {
+  const writing = sides.filter(({ last }) => last.writes === 'acknowledged');
+  return hasVotes(database) && writing.length > 0 ? writing : sides;
+}
+
+/**
+ * The background check of Keep writing. It compares the ledger of acknowledged writes with the database, to find writes
+ * that are lost or at risk, and removes the rows that the ledger does not need any more.
+ */
+export class LedgerChecker {
+  /**
+   * The start of the last round that could tell which writes are lost, and of the last that could tell which are at
+   * risk.
+   */
+  readonly checkedAt: { lost: Millis | null; atRisk: Millis | null } = { lost: null, atRisk: null };
+  #readers = new Map<string, ReplicaReader>();
+  #lastLists = new Map<SideClient, RowsBySeries>();
+
+  constructor(private readonly ledger: WriteLedger) {}
+
+  /** Returns whether reads on a client's side are current, stale or failing. */
+  getReadStatus(side: SideClient): Pick<WritingClient, 'reads' | 'staleSince' | 'readError'> {
+    const { why, staleSince = null } = this.#readers.get(getReaderNode(side)) ?? {};
+    if (why === undefined) return { reads: null, staleSince: null, readError: null };
+    if (why !== null) return { reads: 'failed', staleSince: null, readError: why };
+    return { reads: staleSince === null ? 'current' : 'stale', staleSince, readError: null };
+  }
+
+  /** Runs one round: lists the rows, confirms missing ones, polls each replica, and updates the ledger. */
+  async check(round: CheckRound): Promise<void> {
+    const { ledger, checkedAt } = this;
+    const { database } = round;
+    const sides = selectSidesToList(round);
+    const startedAt = Date.now();
+    const [writes, readers] = [[...ledger.watched], this.#readers];
+    this.#lastLists = await this.#list(sides, (connection) => connection.list());
+    const lists = [...this.#lastLists.values()];
+    if (lists.length > 0) for (const write of writes) write.isListed = lists.some((rows) => hasRow(rows, write));
+    const missing = await this.#confirmMissing(
+      sides,
+      lists.length > 0 ? writes.filter(({ isListed }) => !isListed) : [],
+    );
+    const replicas = hasVotes(database) ? [] : database.replicas.filter(({ kind }) => kind !== 'none');
+    const due = writes.filter(({ at, isListed }) => startedAt - at >= replicationGraceMs || isListed === false);
+    // A different map means that {@link disconnect} was called meanwhile, so this round's data is out of date.
+    if (readers !== this.#readers) return;
+    const running = replicas.filter((one) => !isDown(one)).map(({ node }) => node);
+    await this.#pollReplicas(round.clients, [...round.sides.map(getReaderNode), ...running], due);
+    if (readers !== this.#readers) return;
+    const wasRead = ({ node }: Replica) => this.#readers.get(node)?.why === null;
+    const primaries = replicas.filter(mayAcceptWrites);
+    if (primaries.every(wasRead))
+      ledger.recordLost(missing.filter(({ on }) => !primaries.some(({ node }) => on.has(node))));
+    // In a consensus database, a server that accepts no writes can lag, and no other replica is queried. An unlisted
+    // write that was not confirmed as missing therefore leaves the round inconclusive.
+    const isInconclusive = hasVotes(database) && missing.length === 0 && writes.some(({ isListed }) => !isListed);
+    if (lists.length > 0 && !isInconclusive) checkedAt.lost = startedAt;
+    if (replicas.every((one) => wasRead(one) || !one.answers)) {
+      for (const write of due) write.isAtRisk = isWriteAtRisk(write, replicas, round.groups);
+      checkedAt.atRisk = startedAt;
+    }
+    ledger.settle(
+      replicas.map(({ node }) => node),
+      startedAt,
+    );
+  }
+
+  /**
+   * Removes a few obsolete series among those that the last check listed. After a failure, the next round tries again.
+   */
+  async sweep({ parts: { id } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
+    const busy = sides.flatMap(({ busySeries }) => busySeries);
+    const needed = new Set([...busy, ...this.ledger.watched.map(({ series }) => series)]);
+    for (const side of sides.filter(({ last }) => last.writes === 'acknowledged')) {
+      const ownSeries = [...(this.#lastLists.get(side)?.keys() ?? [])].filter(
+        (series) => getSeriesOwner(series) === id,
+      );
+      const obsoleteSeries = ownSeries.filter((series) => !needed.has(series)).slice(0, maxSeriesRemovedPerRound);
+      if (obsoleteSeries.length > 0)
+        await catchFailureMessage(side.writer.query((connection) => connection.cleanUp(obsoleteSeries)));
+      side.writer.client.cleanUpIfKilled?.([...new Set([...ownSeries, ...needed, side.batches.next])]);
+    }
+  }
+
+  /** Removes all rows that the ledger does not need. Call it only while no client writes. */
+  async clear({ parts: { id } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
+    const needed = new Set(this.ledger.watched.map(({ series }) => series));
+    for (const side of sides) {
+      const listed = [...(this.#lastLists.get(side)?.keys() ?? [])];
+      const obsoleteSeries = listed.filter((series) => getSeriesOwner(series) === id && !needed.has(series));
+      if (obsoleteSeries.length > 0)
+        await catchFailureMessage(side.writer.query((connection) => connection.cleanUp(obsoleteSeries)));
+    }
+  }
+
+  /** Closes the connections to the replicas. The next check opens new ones. */
+  disconnect(): void {
+    for (const reader of this.#readers.values()) reader.close();
+    this.#readers = new Map();
+  }
+
+  /**
+   * Returns those of the writes that are also missing on the servers that currently accept writes, which a new mark
+   * proves. Returns none if no server accepts writes.
+   */
+  async #confirmMissing(
+    sides: readonly SideClient[],
+    writes: readonly TrackedWrite[],
+  ): Promise<readonly TrackedWrite[]> {
+    if (writes.length === 0) return [];
+    const marked = await this.#list(sides, async (connection, { batches: { current } }) => {
+      await connection.mark(current);
+      const rows = await connection.list();
+      if (!rows.has(current)) throw new LabError('source/silent', 'The rows are from another server than the mark.');
+      return rows;
+    });
+    const lists = [...marked.values()];
+    for (const write of writes) write.isListed = lists.some((rows) => hasRow(rows, write));
+    return lists.length === 0 ? [] : writes.filter(({ isListed }) => !isListed);
+  }
+
+  /** Runs a listing request on each side, and returns the rows of those sides on which it succeeded. */
+  async #list(
+    sides: readonly SideClient[],
+    request: (connection: TestConnection, side: SideClient) => Promise<RowsBySeries>,
+  ): Promise<Map<SideClient, RowsBySeries>> {
+    const lists = new Map<SideClient, RowsBySeries>();
+    const list = async (side: SideClient) =>
+      lists.set(side, await side.writer.query((connection) => request(connection, side)));
+    await Promise.all(sides.map((side) => catchFailureMessage(list(side))));
+    return lists;
+  }
+
+  async #pollReplicas(clients: TrialClients, nodes: readonly string[], writes: readonly TrackedWrite[]): Promise<void> {
+    for (const [node, reader] of this.#readers) {
+      if (nodes.includes(node)) continue;
+      reader.close();
+      this.#readers.delete(node);
+    }
+    for (const node of nodes) {
+      const client = this.#readers.has(node) ? null : clients.parts.createClient(node);
+      // Skip nodes without a server, of which a side can consist entirely.
+      if (client?.remotes.some((one) => one.node === node) === true || client?.local?.node === node)
+        this.#readers.set(node, new ReplicaReader(client, node));
+    }
+    await Promise.all([...this.#readers.values()].map((reader) => reader.poll(writes, clients.probe)));
+  }
+}
+
+/**
+ * Whether a write would be lost by promoting another replica, or by keeping another primary of a split brain. The
+ * write's `on` has the nodes that are known to have it.
+ * @param replicas empty for a consensus database, where no acknowledged write is at risk
+ */
+export function isWriteAtRisk(
+  { on }: Pick<TrackedWrite, 'on'>,
+  replicas: readonly Replica[],
+  groups: CheckRound['groups'],
+): boolean {
+  const replicasWithout = replicas.filter(({ node }) => !on.has(node));
+  if (replicasWithout.length === 0) return false;
+  if (replicas.length - replicasWithout.length <= 1) return replicas.length > 1;
+  // If no responding primary has the write, the user can promote any replica.
+  const isOnPrimary = replicas.some(({ node, answers, leads }) => answers && leads === true && on.has(node));
+  if (!isOnPrimary && replicasWithout.some(({ answers }) => answers)) return true;
+  const isMissingOnSide = (group: readonly string[]) =>
+    replicasWithout.some(({ node }) => group.includes(node)) && !group.some((node) => on.has(node));
+  return groups.some(isMissingOnSide) || replicasWithout.some(({ answers, leads }) => answers && leads === true);
+}

@@ -1,0 +1,96 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { hasVotes } from '../../../../shared/model/database.ts';
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { thisProcess } from '../../../lib/process-liveness.ts';
+import { wasPrimary } from '../../../core/recipes/guard/promotion.ts';
+import type { RunsDeps } from '../../../core/runs/deps.ts';
+import type { Step } from '../../../core/steps/step.ts';
+import { neverCancelled } from '../condition-waiter.ts';
+import { createTrialClients } from '../clients/trial-clients.ts';
+import { TrialRows } from '../clients/trial-rows.ts';
+import type { OpenTrials } from '../open-trials.ts';
+import { runTrial, type TrialPlan } from '../run-trial.ts';
+import { TrialStage, workStep } from '../trial-stage.ts';
+import { listReplicaNodes, readTrialLab, findWrittenDatabase, type TrialLab } from '../trial-lab.ts';
+import { describeRollbackFailure, Trial } from '../trial.ts';
+
+/** The time for the removal to reach all replicas. */
+const removalTimeoutMs = 5000;
+
+/**
+ * Removes the rows of Keep writing: through one server in a consensus database, and otherwise on every responding
+ * replica.
+ * @throws LabError if some may remain, e.g. on a former primary that does not respond
+ */
+export async function removeWritingRows(
+  { engine }: Pick<RunsDeps, 'engine'>,
+  lab: TrialLab,
+  id: string,
+): Promise<void> {
+  const database = findWrittenDatabase(lab, lab.view);
+  const replicas = database?.replicas.filter(({ node }) => listReplicaNodes(lab).includes(node)) ?? [];
+  const serving = replicas.filter(({ answers }) => answers).map(({ node }) => node);
+  if (database === undefined || serving.length === 0) throw new LabError('source/silent', 'No server responds.');
+  const { leader, voting } = getTally(database);
+  const nodes = hasVotes(database) ? [leader ?? voting[0] ?? serving[0] ?? ''] : serving;
+  const clients = createTrialClients(engine, lab, { id, nodes });
+  const failure = await new TrialRows(clients)
+    .removeFromNodes(neverCancelled, nodes, removalTimeoutMs)
+    .finally(() => clients.close());
+  if (failure !== null) throw new LabError('source/silent', failure);
+  const unreachablePrimaries = replicas.filter(
+    (one) => !hasVotes(database) && !one.answers && wasPrimary(database, one),
+  );
+  const names = formatList(unreachablePrimaries.map(({ node }) => node));
+  if (unreachablePrimaries.length > 0)
+    throw new LabError('source/silent', `${names} ${plural(unreachablePrimaries.length, 'does', 'do')} not respond.`);
+}
+
+/**
+ * Runs a trial of Keep writing in the background, and removes its rows afterwards. It is not a run, which would lock
+ * the lab, since users continue to change the lab meanwhile.
+ * @returns why rows remain, or null
+ * @throws LabError
+ */
+export async function runBackgroundTrial(
+  trial: Trial,
+  plan: Pick<TrialPlan, 'schedule' | 'hasRows'>,
+): Promise<string | null> {
+  const { deps, name, record } = trial;
+  const task = { ...neverCancelled, note: () => undefined, changed: () => undefined };
+  const run = async (steps: readonly Step[]) => {
+    for (const step of steps) if (step.kind === 'work') await step.run(task, () => undefined);
+  };
+  await runTrial(new TrialStage(deps, name, { run, finish: run }), trial, {
+    ...plan,
+    undo: () => Promise.resolve(true),
+    removeRows: async () => removeWritingRows(deps, await readTrialLab(deps, name), record.id),
+  });
+  return trial.left.map(describeRollbackFailure).join(' ') || null;
+}
+
+/** Whether Keep writing ended in a lab, or its process was killed, without removing its rows. */
+export const hasLeftoverRows = async ({ labs }: RunsDeps, openTrials: OpenTrials, lab: string): Promise<boolean> =>
+  (await openTrials.find(lab, () => labs.find(lab)))?.isRunning === false;
+
+/**
+ * Removes the rows that an earlier Keep writing session left, if any.
+ * @returns why rows still remain, or null
+ * @throws LabError if the lab cannot be read
+ */
+export async function removeLeftoverRows(deps: RunsDeps, openTrials: OpenTrials, name: string): Promise<string | null> {
+  const lab = await readTrialLab(deps, name);
+  const openTrial = await openTrials.find(name, () => Promise.resolve(lab.found));
+  if (openTrial?.isRunning !== false) return null;
+  const trial = new Trial(deps, lab, { ...openTrial.record, process: thisProcess() }, openTrials);
+  return runBackgroundTrial(trial, { schedule: () => Promise.resolve() });
+}
+
+/** The step with which `quorate finish` removes the leftover rows of Keep writing. */
+export const leftoverRowsStep = (deps: RunsDeps, openTrials: OpenTrials, lab: string): Step =>
+  workStep('writing', 'Remove the rows of Keep writing', async () => {
+    const failure = await removeLeftoverRows(deps, openTrials, lab);
+    if (failure !== null)
+      throw new LabError('engine/refused', failure, { fix: 'Repair the lab, and finish it again.' });
+  });

@@ -1,0 +1,74 @@
+import type { Millis } from '../../../../shared/model/observed.ts';
+import type { TestClient } from '../../../core/recipes/test-client.ts';
+import { catchFailureMessage } from '../condition-waiter.ts';
+import { LocalServerConnection } from '../clients/local-server-connection.ts';
+import type { TrackedWrite } from './write-ledger.ts';
+
+/** Finds out which of Keep writing's acknowledged writes the replica on one node has, with a few reads on that node. */
+export class ReplicaReader {
+  /** Why the last poll failed. Null if it succeeded; undefined before the first. */
+  why: string | null | undefined;
+  /** When the oldest write that the replica is missing was acknowledged. Null if it has all. */
+  staleSince: Millis | null = null;
+  readonly #server: LocalServerConnection;
+
+  constructor(
+    client: TestClient,
+    readonly node: string,
+  ) {
+    // A script client's `local` route leads to the primary, wherever that is, so drop it unless it is pinned to this
+    // node.
+    const { local, ...clientWithoutLocal } = client;
+    this.#server = new LocalServerConnection(local?.node === node ? client : clientWithoutLocal, node);
+  }
+
+  /**
+   * Updates each write's `on`, the set of nodes that have it.
+   * @param probe a series to read if there is nothing to check, to test that reads work
+   */
+  async poll(writes: readonly TrackedWrite[], probe: string): Promise<void> {
+    this.why = await catchFailureMessage(this.#poll(writes, probe));
+  }
+
+  close(): void {
+    this.#server.close();
+  }
+
+  async #poll(writes: readonly TrackedWrite[], probe: string): Promise<void> {
+    const { node } = this;
+    const streams = new Map<string, TrackedWrite[]>();
+    // Also recheck writes that were missing from the last listing, because a replica that had one may have been
+    // overwritten since.
+    for (const write of writes.filter(({ on, isListed }) => !on.has(node) || isListed === false)) {
+      const key = `${write.stream} ${write.isListed}`;
+      if (streams.get(key)?.push(write) === undefined) streams.set(key, [write]);
+    }
+    if (streams.size === 0) await this.#has(writes.at(-1) ?? { series: probe, n: 0 });
+    for (const stream of streams.values()) {
+      const count = await this.#countReplicated(stream);
+      for (const [index, { on }] of stream.entries()) on[index < count ? 'add' : 'delete'](node);
+    }
+    const oldestMissingAt = writes.find(({ on }) => !on.has(node))?.at;
+    this.staleSince =
+      oldestMissingAt === undefined ? null : Math.min(oldestMissingAt, this.staleSince ?? oldestMissingAt);
+  }
+
+  /**
+   * Returns how many writes of a stream the replica has, by binary search, since it always has a prefix. That is
+   * usually all or none, so both ends are tried first.
+   */
+  async #countReplicated(stream: readonly TrackedWrite[]): Promise<number> {
+    let [low, high] = [0, stream.length];
+    for (let tries = 0; low < high; tries++) {
+      const index = tries === 0 ? high - 1 : tries === 1 ? low : (low + high) >> 1;
+      const write = stream[index];
+      if (write !== undefined && (await this.#has(write))) low = index + 1;
+      else high = index;
+    }
+    return low;
+  }
+
+  #has({ series, n }: Pick<TrackedWrite, 'series' | 'n'>): Promise<boolean> {
+    return this.#server.query((connection) => connection.read(series, n));
+  }
+}

@@ -1,0 +1,124 @@
+import type { Millis } from '../../../../shared/model/observed.ts';
+import type { WritesAtRisk, WriteSpan } from '../../../../shared/model/writing.ts';
+import { compareNames } from '../../../../shared/text/name-order.ts';
+import { WritePauseTracker, WriteSpans } from './spans.ts';
+
+/** A write is tracked for at least this long. */
+const minTrackedMs = 30_000;
+
+/** The maximum number of tracked writes: ten minutes' worth at the default write interval. */
+export const maxTrackedWrites = 3000;
+
+/** The numbers of acknowledged, failed and lost writes of one client, or of all. */
+export interface WriteScore {
+  acknowledged: number;
+  failed: number;
+  lost: number;
+}
+
+export const createWriteScore = (): WriteScore => ({ acknowledged: 0, failed: 0, lost: 0 });
+
+/** An acknowledged write that is still tracked, so its row must not be removed. */
+export interface TrackedWrite {
+  readonly series: string;
+  readonly n: number;
+  /** When the write was acknowledged. */
+  readonly at: Millis;
+  readonly lane: number;
+  /** The counts of the client that sent it. */
+  readonly score: WriteScore;
+  /**
+   * Identifies the client and the server. Writes of one stream replicate in order, so a replica that has one of them
+   * has the earlier ones.
+   */
+  readonly stream: string;
+  /** The nodes whose replicas are known to have the write. */
+  readonly on: Set<string>;
+  /** Whether the last listing of rows contained the write. Null until it was checked. */
+  isListed: boolean | null;
+  isAtRisk: boolean;
+}
+
+/**
+ * The accounts of Keep writing: how many writes were acknowledged, failed, are at risk or were lost. To bound its
+ * memory, it only tracks the writes that can still be lost, and counts the others.
+ */
+export class WriteLedger {
+  readonly total = createWriteScore();
+  readonly pauses = new WritePauseTracker();
+  unchecked = 0;
+  #watched: TrackedWrite[] = [];
+  readonly #sent = new WriteSpans();
+  readonly #lost = new WriteSpans();
+
+  constructor(private readonly capacity: number = maxTrackedWrites) {}
+
+  /** The tracked writes, oldest first. */
+  get watched(): readonly TrackedWrite[] {
+    return this.#watched;
+  }
+
+  get isFull(): boolean {
+    return this.#watched.length >= this.capacity;
+  }
+
+  /** The writes at risk, grouped by the nodes that have them, largest group first. */
+  get risks(): readonly WritesAtRisk[] {
+    const groups = new Map<string, WritesAtRisk>();
+    for (const { on } of this.#watched.filter(({ isAtRisk }) => isAtRisk)) {
+      const nodes = [...on].toSorted(compareNames);
+      groups.set(nodes.join(), { nodes, count: (groups.get(nodes.join())?.count ?? 0) + 1 });
+    }
+    return [...groups.values()].toSorted((a, b) => b.count - a.count);
+  }
+
+  get spans(): readonly WriteSpan[] {
+    const atRisk = new WriteSpans();
+    for (const { isAtRisk, lane, at } of this.#watched) if (isAtRisk) atRisk.add(lane, 'at-risk', at);
+    return [...this.#sent.all, ...atRisk.all, ...this.#lost.all];
+  }
+
+  recordAcknowledged(write: Omit<TrackedWrite, 'isListed' | 'isAtRisk'>): void {
+    for (const score of [this.total, write.score]) score.acknowledged += 1;
+    this.#watched.push({ ...write, isListed: null, isAtRisk: false });
+    this.#sent.add(write.lane, 'acknowledged', write.at);
+  }
+
+  recordFailed(clientScore: WriteScore, lane: number, sentAt: Millis): void {
+    for (const score of [this.total, clientScore]) score.failed += 1;
+    this.#sent.add(lane, 'failed', sentAt);
+  }
+
+  /** Counts writes as lost, and stops tracking them. They stay lost even if a returning replica has them. */
+  recordLost(writes: readonly TrackedWrite[]): void {
+    for (const { score, lane, at } of writes) {
+      for (const one of [this.total, score]) one.lost += 1;
+      this.#lost.add(lane, 'lost', at);
+    }
+    this.#forget(writes);
+  }
+
+  /**
+   * Stops tracking old writes that all these replicas have. When nearly full, also drops other old writes that are not
+   * at risk.
+   */
+  settle(replicaNodes: readonly string[], now: Millis): void {
+    const old = this.#watched.filter(({ at, isListed, isAtRisk }) => now - at >= minTrackedMs && isListed && !isAtRisk);
+    const surplus = this.#watched.length - 0.9 * this.capacity;
+    this.#forget(old.filter(({ on }, index) => index < surplus || replicaNodes.every((node) => on.has(node))));
+  }
+
+  /**
+   * Stops tracking all writes, because their rows are about to be removed or replaced. Those not yet confirmed count as
+   * `unchecked`.
+   */
+  close(): void {
+    this.unchecked += this.#watched.filter(({ isListed }) => isListed !== true).length;
+    this.#watched = [];
+  }
+
+  #forget(writes: readonly TrackedWrite[]): void {
+    const dropped = new Set(writes);
+    if (dropped.size > 0) this.#watched = this.#watched.filter((write) => !dropped.has(write));
+  }
+}

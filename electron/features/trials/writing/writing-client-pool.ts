@@ -1,0 +1,198 @@
+import { buildLinkOverview } from '../../../../shared/links/overview.ts';
+import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
+import type { WritingClient } from '../../../../shared/model/writing.ts';
+import { KnownLinks } from '../../../../shared/verdict/known-links.ts';
+import { getTally } from '../../../../shared/verdict/quorum.ts';
+import { getLinkTimeoutFactor } from '../../../core/labs/found-links.ts';
+import type { TrialClients } from '../clients/trial-clients.ts';
+import { listUsableNodes } from '../trial-lab.ts';
+import { LedgerChecker } from './ledger-checker.ts';
+import { createWriteScore, type WriteLedger } from './write-ledger.ts';
+import { planClientPlacements, type ClientPlacement } from './placement.ts';
+import { SideClient } from './side-client.ts';
+
+/** A count of 0 is only shown if the check behind it is younger than this. */
+const maxCheckAgeMs = 10_000;
+
+/**
+ * Manages the clients of Keep writing as the lab changes: one runs on each side of a partition, always on a node that
+ * is up.
+ */
+export class WritingClientPool {
+  #clients: TrialClients | null = null;
+  #sides: readonly SideClient[] = [];
+  #latest: { readonly view: LabView; readonly database: DatabaseView } | null = null;
+  /** The nodes, replicas and timeouts for which the clients were created. When it changes, they are recreated. */
+  #topologyKey = '';
+  /** The last node that was the only leader. */
+  #lastSoleLeader: string | null = null;
+  #closingSides = Promise.resolve();
+  readonly #checker: LedgerChecker;
+
+  /** @param open creates clients that know the nodes and links of a view. It throws LabError */
+  constructor(
+    private readonly ledger: WriteLedger,
+    private readonly open: (view: LabView) => Promise<TrialClients>,
+    /** See `CanarySpec.linkWeight`. */
+    private readonly linkWeight?: number,
+  ) {
+    this.#checker = new LedgerChecker(ledger);
+  }
+
+  get isSplit(): boolean {
+    return this.#latest !== null && getTally(this.#latest.database).state === 'split';
+  }
+
+  /** Whether a write was sent that can still be acknowledged. */
+  get hasPendingWrites(): boolean {
+    return this.#sides.some(({ writer }) => writer.history.waiting.length > 0);
+  }
+
+  /** The interval between two checks. */
+  get checkIntervalMs(): number {
+    return 5 * (this.#sides[0]?.writer.history.pace ?? 100);
+  }
+
+  /** Which of the ledger's counts are backed by a recent check. */
+  get known(): { readonly lost: boolean; readonly atRisk: boolean } {
+    const isFresh = (at: Millis | null) =>
+      at !== null && Date.now() - at < (this.#clients?.scaleTimeout(maxCheckAgeMs) ?? 0);
+    const { checkedAt } = this.#checker;
+    // In a consensus database, a majority has every acknowledged write, so none can be at risk.
+    const isSafe = this.#latest !== null && hasVotes(this.#latest.database);
+    return { lost: isFresh(checkedAt.lost), atRisk: isSafe || isFresh(checkedAt.atRisk) };
+  }
+
+  /**
+   * Returns the status of each client, for the view.
+   * @param known which counts of 0 may be shown; the others are null
+   */
+  clients(known: WritingClientPool['known']): readonly WritingClient[] {
+    const byLane = this.#sides.toSorted((a, b) => a.placement.lane - b.placement.lane);
+    return byLane.map((side) => {
+      const { node, placement, score, last, writer } = side;
+      const atRisk = this.ledger.watched.filter((write) => write.isAtRisk && write.score === score).length;
+      return {
+        node,
+        side: placement.side,
+        ...score,
+        lost: known.lost || score.lost > 0 ? score.lost : null,
+        atRisk: known.atRisk || atRisk > 0 ? atRisk : null,
+        ...last,
+        pace: writer.history.pace,
+        ...this.#checker.getReadStatus(side),
+      };
+    });
+  }
+
+  /**
+   * Moves the clients to the nodes that a view calls for, and passes their results to the ledger.
+   * @throws LabError of `open`
+   */
+  async follow(view: LabView, database: DatabaseView, shouldWrite: boolean): Promise<void> {
+    this.#latest = { view, database };
+    const { leaders } = getTally(database);
+    if (leaders.length === 1) this.#lastSoleLeader = leaders[0] ?? null;
+    const placements = planClientPlacements(view, database);
+    const replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
+    // If a partition has ended in a split brain, clients avoid the old primary and go to the new one.
+    const oldPrimary = leaders.length > 1 && placements[0]?.side === null ? this.#lastSoleLeader : null;
+    const topologyKey = JSON.stringify([
+      view.nodes.map(({ id }) => id),
+      replicaNodes,
+      getLinkTimeoutFactor(new KnownLinks(view), this.linkWeight),
+      oldPrimary,
+    ]);
+    const isNew = topologyKey !== this.#topologyKey;
+    const clients = isNew || this.#clients === null ? await this.open(view) : this.#clients;
+    const previousSides = this.#sides;
+    const next = placements.map((placement) => {
+      const reusable = isNew ? undefined : previousSides.find((side) => canStay(side, placement));
+      const side = reusable ?? this.#createSide(clients, placement, oldPrimary);
+      return {
+        side,
+        placement,
+        score: previousSides.find((one) => String(one.placement.side) === String(placement.side))?.score,
+      };
+    });
+    for (const side of previousSides) if (!next.some((one) => one.side === side)) this.#closeSide(side);
+    if (isNew) this.#release();
+    for (const { side, placement, score } of next)
+      Object.assign(side, { placement, score: score ?? createWriteScore() });
+    [this.#clients, this.#topologyKey, this.#sides] = [clients, topologyKey, next.map(({ side }) => side)];
+    if (shouldWrite && next.length === 0) this.ledger.pauses.recordFailed(Date.now());
+    this.setWriting(shouldWrite);
+    for (const side of this.#sides) if (!previousSides.includes(side)) void side.open();
+  }
+
+  /** Starts or pauses the clients' writes, and passes their results to the ledger. */
+  setWriting(shouldWrite: boolean): void {
+    for (const side of this.#sides) {
+      side.setWriting(shouldWrite);
+      this.#flushSide(side);
+      if (!shouldWrite) side.last = { ...side.last, writes: null, error: null };
+    }
+  }
+
+  /** Runs one round of checks for lost and at-risk writes. */
+  async check(removesOldRows: boolean): Promise<void> {
+    const [latest, clients, sides] = [this.#latest, this.#clients, this.#sides];
+    if (latest === null || clients === null) return;
+    const groups = buildLinkOverview(latest.view).sides?.groups ?? [];
+    await this.#checker.check({ clients, database: latest.database, sides, groups });
+    if (removesOldRows && sides.every((side) => this.#sides.includes(side)))
+      await this.#checker.sweep(clients, this.#sides);
+  }
+
+  /**
+   * Stops tracking the writes that are safe, and removes their rows, so that a snapshot does not contain them. No write
+   * may be in flight.
+   */
+  async clear(): Promise<void> {
+    this.ledger.settle([], Infinity);
+    if (this.#clients !== null) await this.#checker.clear(this.#clients, this.#sides);
+  }
+
+  /** Closes all clients. Resolves when no write is in flight. */
+  close(): Promise<void> {
+    for (const side of this.#sides) this.#closeSide(side);
+    this.#release();
+    [this.#sides, this.#topologyKey] = [[], ''];
+    return this.#closingSides;
+  }
+
+  #createSide(clients: TrialClients, placement: ClientPlacement, oldPrimary: string | null): SideClient {
+    const [node = ''] = placement.nodes;
+    const client = clients.parts.createClient(node);
+    const remotes = client.remotes.filter((remote) => oldPrimary === null || remote.node !== oldPrimary);
+    return new SideClient(clients, node, placement, { ...client, remotes });
+  }
+
+  #flushSide(side: SideClient, end?: 'runs' | 'away'): void {
+    const leaders = this.#latest === null ? [] : getTally(this.#latest.database).leaders;
+    const [leader = null, secondLeader] = leaders.filter((node) => side.placement.side?.includes(node) ?? true);
+    const isMain = side === this.#sides[0];
+    side.flushResults(this.ledger, { isMain, leader: secondLeader === undefined ? leader : null, ...(end && { end }) });
+  }
+
+  #closeSide(side: SideClient): void {
+    const { view, database } = this.#latest ?? {};
+    const serves = database?.replicas.some(({ node, answers }) => node === side.node && answers) === true;
+    const isUp = view !== undefined && listUsableNodes(view).includes(side.node) && (serves || !side.needsOwnServer);
+    this.#flushSide(side, isUp ? 'runs' : 'away');
+    this.#closingSides = Promise.all([this.#closingSides, side.close()]).then(() => undefined);
+  }
+
+  #release(): void {
+    this.#checker.disconnect();
+    this.#clients?.close();
+    this.#clients = null;
+  }
+}
+
+/** Whether a client may remain on its node: the node is usable, and has a responding server if the client needs one. */
+function canStay({ node, needsOwnServer }: SideClient, { nodes, serving }: ClientPlacement): boolean {
+  return nodes.includes(node) && (!needsOwnServer || serving.length === 0 || serving.includes(node));
+}

@@ -1,0 +1,252 @@
+import { LabError, toWireError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { WritingState, WritingView, WritingWait } from '../../../../shared/model/writing.ts';
+import type { RunsDeps } from '../../../core/runs/deps.ts';
+import { ConditionWaiter, neverCancelled, catchFailureMessage } from '../condition-waiter.ts';
+import { createTrialClients } from '../clients/trial-clients.ts';
+import { createTrialRecord } from '../open-trials.ts';
+import { subscribeToLabViews, readTrialLab, findWrittenDatabase, type TrialLab } from '../trial-lab.ts';
+import { Trial } from '../trial.ts';
+import { WriteLedger } from './write-ledger.ts';
+import { runBackgroundTrial } from './leftover-rows.ts';
+import type { WritingCoordinator } from './writing-coordinator.ts';
+import { WritingClientPool } from './writing-client-pool.ts';
+
+/**
+ * `tick`: the interval between two polls of the lab. `settle`: the timeout for the last writes, and again for their
+ * check.
+ */
+const durationsMs = { tick: 250, settle: 4000 } as const;
+
+/**
+ * The kinds of run for which the trial has to end, each with the reason shown meanwhile. A new trial begins afterwards,
+ * and continues the counts.
+ */
+const runsThatEndTrial: Readonly<Record<string, WritingWait>> = {
+  drill: 'trial',
+  experiment: 'trial',
+  prove: 'trial',
+  'restore-snapshot': 'snapshot',
+  'load-data': 'change',
+  destroy: 'change',
+};
+
+export interface WritingSessionDependencies {
+  readonly deps: RunsDeps;
+  readonly lab: string;
+  readonly turns: WritingCoordinator;
+  /** Whether a run of any process holds the lab's lock. */
+  readonly isChanging: () => Promise<boolean>;
+  /** The maximum number of writes that the ledger tracks. */
+  readonly maxTrackedWrites: number;
+  /** Called several times a second, so that the view can be published. */
+  readonly onTick: () => void;
+}
+
+/**
+ * One session of Keep writing in a lab, from switching it on until it ends. Clients write continuously while the user
+ * breaks the lab, and a background check counts lost writes. The session consists of one or more trials, since it steps
+ * aside for runs such as drills and restores.
+ */
+export class WritingSession {
+  readonly #startedAt = Date.now();
+  readonly #ledger: WriteLedger;
+  readonly #changes = new ConditionWaiter(durationsMs.tick);
+  #writers: WritingClientPool | null = null;
+  #id: string | null = null;
+  #waitsFor: WritingWait | null = null;
+  /**
+   * Whether a run is changing the lab. No rows are removed then, because that could disturb the run's comparison of
+   * replicas.
+   */
+  #isRunInProgress = false;
+  #isStopped = false;
+  #checking: Promise<void> = Promise.resolve();
+  /** The at-risk counts at the end of the last trial, which the view shows once the session has ended. */
+  #lastRisks: Pick<WritingView, 'atRisk' | 'risks'> = { atRisk: null, risks: [] };
+  #end: { readonly at: number; readonly problem: string | null } | null = null;
+
+  constructor(private readonly parts: WritingSessionDependencies) {
+    this.#ledger = new WriteLedger(parts.maxTrackedWrites);
+  }
+
+  /** The session's id, which is part of each of its rows. Null until it has begun to write. */
+  get id(): string | null {
+    return this.#id;
+  }
+
+  view(): WritingView {
+    const { total, pauses, unchecked, spans, risks, watched } = this.#ledger;
+    const isAllChecked = watched.length === 0 && total.acknowledged > unchecked;
+    const known = this.#writers?.known ?? { lost: false, atRisk: false };
+    const atRisk = risks.reduce((sum, { count }) => sum + count, 0);
+    const state = this.#state();
+    // While the session waits, nothing is written, so the last check is still valid.
+    const wasChecked = state === 'waiting' && watched.length > 0 && watched.every(({ isListed }) => isListed);
+    return {
+      state,
+      waitsFor: state === 'waiting' ? this.#waitsFor : null,
+      startedAt: this.#startedAt,
+      endedAt: this.#end?.at ?? null,
+      ...total,
+      lost: total.lost > 0 || known.lost || isAllChecked || wasChecked ? total.lost : null,
+      ...(state === 'ended' ? this.#lastRisks : { atRisk: known.atRisk || atRisk > 0 ? atRisk : null, risks }),
+      unchecked,
+      clients: this.#writers?.clients(known) ?? [],
+      pause: pauses.last,
+      longestPause: pauses.longest,
+      spans,
+      problem: this.#end?.problem ?? null,
+    };
+  }
+
+  /** Runs the session until it is stopped or fails. A failure is not thrown, but reported in the view. */
+  async run(): Promise<void> {
+    const { deps, lab, isChanging } = this.parts;
+    let problem: string | null = null;
+    try {
+      while (!this.#isStopped) {
+        if (!(await isChanging())) problem = await this.#runTrial(await readTrialLab(deps, lab));
+        else {
+          this.#waitsFor ??= 'change';
+          await this.#tick();
+        }
+      }
+    } catch (error) {
+      const { code, message } = toWireError(error);
+      problem = code === 'input/unknown' ? `${lab} was destroyed.` : message;
+    }
+    this.#end = { at: Date.now(), problem };
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#changes.notify();
+  }
+
+  #state(): WritingState {
+    const { acknowledged, failed } = this.#ledger.total;
+    if (this.#end !== null) return 'ended';
+    if (this.#isStopped) return 'stopping';
+    if (this.#waitsFor !== null) return 'waiting';
+    return acknowledged + failed === 0 && this.#ledger.pauses.last === null ? 'starting' : 'writing';
+  }
+
+  /** Runs one trial, until the session stops or a run needs the lab. @returns why rows remain, or null */
+  async #runTrial(lab: TrialLab): Promise<string | null> {
+    const { deps, turns, isChanging, lab: name } = this.parts;
+    const record = createTrialRecord('writing', lab.found);
+    // Reuse the id of an earlier session that left rows, so that they are removed along with this session's.
+    const leftover = await turns.open.find(name, () => Promise.resolve(lab.found));
+    this.#id ??= leftover?.isRunning === false ? leftover.record.id : record.id;
+    const trial = new Trial(deps, lab, { ...record, id: this.#id }, turns.open);
+    let interruptingRun: string | null = null;
+    return runBackgroundTrial(trial, {
+      schedule: async () => {
+        await turns.acknowledge(name);
+        // Check the lock again, because a run that began before the record was stored has not announced itself.
+        if (!(await isChanging())) interruptingRun = await this.#write(trial);
+      },
+      hasRows: () => interruptingRun !== 'destroy' && interruptingRun !== 'restore-snapshot',
+    });
+  }
+
+  /** Writes and checks until the trial has to end. @returns the kind of the run that ends it, or null */
+  async #write(trial: Trial): Promise<string | null> {
+    const { deps, lab, name, record } = trial;
+    const latest: { view: LabView | null } = { view: lab.view };
+    const stopViews = subscribeToLabViews(
+      deps,
+      name,
+      (view) => (latest.view = view),
+      () => (latest.view = null),
+    );
+    const createClients = async (view: LabView) => {
+      const found = await deps.labs.find(name);
+      return createTrialClients(deps.engine, { ...lab, found, view }, { id: record.id, nodes: [] });
+    };
+    const writers = (this.#writers = new WritingClientPool(this.#ledger, createClients, lab.canary.linkWeight));
+    const isOriginalContainer = ({ id }: { readonly id: string }) => record.containers?.includes(id) === true;
+    const checks = { next: 0, failures: [] as unknown[] };
+    [this.#waitsFor, this.#isRunInProgress] = [null, false];
+    try {
+      for (; !this.#isStopped && latest.view?.nodes.some(isOriginalContainer) === true; await this.#tick()) {
+        if (checks.failures.length > 0) throw checks.failures[0];
+        const runKind = await this.#yieldToRuns(writers);
+        if (runKind !== null) return runKind;
+        const { view } = latest;
+        const database = view === null ? undefined : findWrittenDatabase(lab, view);
+        // Pause the clients, without moving them, while a snapshot has paused the nodes or the engine does not respond.
+        if (view === null || database === undefined || view.saving !== undefined) writers.setWriting(false);
+        else await catchFailureMessage(writers.follow(view, database, this.#waitsFor === null));
+        if (Date.now() < checks.next || (this.#waitsFor ?? 'copies') !== 'copies') continue;
+        checks.next = Infinity;
+        this.#checking = writers.check(!this.#isRunInProgress).then(
+          () => void (checks.next = Date.now() + writers.checkIntervalMs),
+          (error: unknown) => void (error instanceof LabError ? (checks.next = 0) : checks.failures.push(error)),
+        );
+      }
+      if (this.#isStopped) await this.#settle(writers);
+      return null;
+    } finally {
+      stopViews();
+      const { atRisk, risks } = this.view();
+      this.#lastRisks = { atRisk, risks };
+      const closed = writers.close();
+      this.#ledger.close();
+      this.#writers = null;
+      if (!this.#isStopped) this.#ledger.pauses.interrupt();
+      await closed;
+    }
+  }
+
+  /**
+   * Pauses the writes if a run that has announced itself needs that, and resumes them after its end.
+   * @returns the run's kind if the trial has to end for it
+   */
+  async #yieldToRuns(writers: WritingClientPool): Promise<string | null> {
+    const { turns, lab, isChanging } = this.parts;
+    const kind = await turns.readAnnouncement(lab);
+    if (kind === null) {
+      this.#isRunInProgress &&= await isChanging();
+      if (!this.#isRunInProgress || this.#waitsFor === 'copies') this.#waitsFor = this.#ledger.isFull ? 'copies' : null;
+      return null;
+    }
+    // In a split brain, pause for any run: a replica that keeps accepting writes can never be compared with the other
+    // primary.
+    this.#waitsFor =
+      runsThatEndTrial[kind] ?? (kind === 'take-snapshot' ? 'snapshot' : writers.isSplit ? 'change' : null);
+    this.#isRunInProgress = true;
+    if (this.#waitsFor !== null) await this.#settle(writers);
+    if (kind in runsThatEndTrial) return kind;
+    if (this.#waitsFor !== null) this.#ledger.pauses.interrupt();
+    if (kind === 'take-snapshot') await this.#awaitBriefly(writers.clear());
+    await turns.acknowledge(lab);
+    return null;
+  }
+
+  /** Stops the writes, and checks the last ones. */
+  async #settle(writers: WritingClientPool): Promise<void> {
+    writers.setWriting(false);
+    this.parts.onTick();
+    await this.#changes.within(neverCancelled, durationsMs.settle, () => !writers.hasPendingWrites);
+    writers.setWriting(false);
+    await this.#awaitBriefly((this.#checking = this.#checking.then(() => writers.check(false))));
+  }
+
+  /** Waits for `work`, but at most for the `settle` time. @throws what `work` throws in that time */
+  async #awaitBriefly(work: Promise<void>): Promise<void> {
+    let hasEnded = false;
+    const end = () => {
+      hasEnded = true;
+      this.#changes.notify();
+    };
+    work.then(end, end);
+    if (await this.#changes.within(neverCancelled, durationsMs.settle, () => hasEnded)) await work;
+  }
+
+  async #tick(): Promise<void> {
+    this.parts.onTick();
+    await this.#changes.within(neverCancelled, durationsMs.tick, () => this.#isStopped);
+  }
+}

@@ -1,0 +1,102 @@
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Observed } from '../../../../shared/model/observed.ts';
+import { plural } from '../../../../shared/text/sentences.ts';
+import type { CheckState } from '../../../../shared/walkthrough/view.ts';
+import { describeMissingItem, describeUnresponsiveSource } from './explanations/missing-words.ts';
+import { toCheckSentence } from './explanations/subjects.ts';
+import { describeUnmetValue } from './explanations/value-words.ts';
+import type { ComparisonOperator, ViewCondition } from './conditions.ts';
+import { equalsIgnoringCase, lookUpViewPath, type ViewValue } from './find-in-view.ts';
+import { getLabFacts } from './view-facts.ts';
+
+/** The result of evaluating a walkthrough check. */
+export interface CheckResult {
+  readonly state: CheckState;
+  /** What was observed instead, or why the state is unknown. Empty if the check is done. */
+  readonly message: string;
+}
+
+const done: CheckResult = { state: 'done', message: '' };
+
+/**
+ * Evaluates a check's condition against a view of the lab. The result is `unknown` if the source of the value does not
+ * respond.
+ */
+export function evaluateViewCondition(condition: ViewCondition, view: LabView): CheckResult {
+  const { path, compare, not } = condition;
+  const unknownReason = view.observed
+    ? findUnresponsiveSource(path[0]?.name ?? '', view)
+    : 'The lab is not being observed.';
+  if (unknownReason !== null) return { state: 'unknown', message: unknownReason };
+  const facts = getLabFacts(view);
+  const lookup = lookUpViewPath(facts, path);
+  if (lookup.kind === 'silent') return { state: 'unknown', message: describeUnresponsiveSource(lookup) };
+  if (lookup.kind === 'missing') return not ? done : { state: 'open', message: describeMissingItem(lookup, facts) };
+  const [firstUnmet, ...otherUnmet] = lookup.values.filter((fieldValue) =>
+    compare === null ? exists(fieldValue) === not : !holds(fieldValue.value, compare.operator, compare.value),
+  );
+  if (firstUnmet === undefined) return done;
+  const othersClause =
+    otherUnmet.length === 0 ? '' : `, and ${otherUnmet.length} more ${plural(otherUnmet.length, 'is', 'are')} not done`;
+  return { state: 'open', message: toCheckSentence(`${describeUnmetValue(firstUnmet, condition)}${othersClause}`) };
+}
+
+/**
+ * Turns the exit code of a check's command into its result. The last line of the output becomes the message, so that
+ * the author can explain a failure.
+ * @param output stdout and stderr, with secrets masked
+ */
+export function evaluateCommandResult(node: string, exitCode: number | null, output: string): CheckResult {
+  if (exitCode === 0) return done;
+  const lastLine = output.trim().split('\n').at(-1)?.trim() ?? '';
+  return { state: 'open', message: lastLine === '' ? `Not yet, according to ${node}.` : lastLine };
+}
+
+const exists = ({ value, list }: ViewValue): boolean =>
+  list === undefined ? value !== null && value !== false : list.kept.length > 0;
+
+/**
+ * Evaluates a comparison. A field without a value only satisfies `= none`, not even `!=`: while there is no leader, it
+ * is not true that another node leads.
+ */
+function holds(value: unknown, operator: ComparisonOperator, expected: string): boolean {
+  if (value === null) return operator === '=' && expected === 'none';
+  switch (operator) {
+    case '=':
+      return equalsIgnoringCase(value, expected);
+    case '!=':
+      return !equalsIgnoringCase(value, expected);
+    case '<':
+      return Number(value) < Number(expected);
+    case '<=':
+      return Number(value) <= Number(expected);
+    case '>':
+      return Number(value) > Number(expected);
+    case '>=':
+      return Number(value) >= Number(expected);
+  }
+}
+
+/**
+ * Returns why a top-level field of the view is unknown because its sources do not respond, or null if it is known. The
+ * nodes only depend on the engine, and the verdict itself says what it does not know.
+ */
+function findUnresponsiveSource(rootField: string, { nodes, logical, entities }: LabView): string | null {
+  if (rootField === 'verdict') return null;
+  if (rootField === 'nodes')
+    return nodes.some(({ state }) => state === 'unreachable') ? 'The engine of this lab does not respond.' : null;
+  const running = nodes.filter(({ state }) => state === 'running');
+  const pendingNode = running.find(({ answers }) => answers.asking === true);
+  if (pendingNode !== undefined) return `${pendingNode.name} has not responded yet.`;
+  // A lab in which no node has ever responded counts as known: nothing listens on a MicroOVN node before there is a
+  // cluster.
+  const isUnformed = nodes.every(({ state, answers }) => state === 'running' && answers.observedAt === null);
+  if (isUnformed) return null;
+  if (!running.some(({ answers }) => answers.answers)) return 'No node responds.';
+  const sources: Readonly<Record<string, readonly (Observed | null)[]>> = {
+    logical: [logical.nb, logical.sb],
+    entities: [entities],
+  };
+  const unresponsive = sources[rootField]?.find((source) => source !== null && !source.answers);
+  return unresponsive ? `${unresponsive.source} does not respond.` : null;
+}

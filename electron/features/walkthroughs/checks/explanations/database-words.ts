@@ -1,0 +1,150 @@
+import { hasVotes } from '../../../../../shared/model/database.ts';
+import type { Replica } from '../../../../../shared/public/index.ts';
+import { formatList, plural } from '../../../../../shared/text/sentences.ts';
+import type { ViewValue } from '../find-in-view.ts';
+import {
+  formatCountOrNone,
+  getOwningDatabase,
+  describeDatabaseName,
+  getRoleNouns,
+  describeFieldOwner,
+  type DatabaseInFacts,
+} from './subjects.ts';
+
+/**
+ * Describes the observed value of a field, for the message of a walkthrough check that is not met yet.
+ * @param still `still ` if the check waits for this value to go away, otherwise empty
+ */
+export type FieldDescriber = (observed: ViewValue, still: string) => string;
+
+const getReplica = ({ owners }: ViewValue) => owners[1] as unknown as Replica;
+
+/**
+ * The describers for the fields below `databases` that need a better sentence than their name and value, by field path.
+ */
+export const databaseFieldDescribers: Readonly<Record<string, FieldDescriber>> = {
+  'databases.electionTimer': (observed) =>
+    `the election timer of ${describeFieldOwner(observed)} is ${observed.value === null ? 'not known yet' : `${String(observed.value)} ms`}`,
+  'databases.quorum.state': (observed, still) => describeQuorumState(getOwningDatabase(observed), still),
+  'databases.quorum.leader': (observed, still) => {
+    const database = getOwningDatabase(observed);
+    const { leader } = database.quorum;
+    return leader === null ? describeQuorumState(database, '') : describeLeader(leader, database, still);
+  },
+  'databases.quorum.voters': (observed) =>
+    `${describeFieldOwner(observed)} has ${formatCountOrNone(observed.value, 'voter')}`,
+  'databases.quorum.needed': (observed) =>
+    `${describeFieldOwner(observed)} needs ${formatCountOrNone(observed.value, 'vote')}`,
+  'databases.quorum.answering': (observed) => describeResponding(getOwningDatabase(observed)),
+  'databases.quorum.canLose': (observed) =>
+    `${describeFieldOwner(observed)} ${observed.value === 0 ? 'cannot lose a node' : `can lose ${formatCountOrNone(observed.value, 'node')}`}`,
+  'databases.quorum.term': describeTerm,
+  'databases.replicas.term': describeTerm,
+  'databases.replicas.kind': (observed, still) => describeReplicaKind(observed, still),
+  'databases.replicas.leads': (observed, still) => {
+    const [{ node }, database] = [getReplica(observed), getOwningDatabase(observed)];
+    if (observed.value === true) return describeLeader(node, database, still);
+    return hasVotes(database)
+      ? `${node} does not lead ${describeDatabaseName(database)}`
+      : describeReplicaKind(observed, '');
+  },
+  'databases.replicas.leader': (observed, still) => {
+    if (getReplica(observed).leads === true) return describeReplicaKind(observed, '');
+    const verb = hasVotes(getOwningDatabase(observed)) ? 'follows' : 'replicates from';
+    return `${describeFieldOwner(observed)} ${observed.value === null ? `${verb} no node` : `${still}${verb} ${String(observed.value)}`}`;
+  },
+  'databases.replicas.sync.node': standbyDescriber((observed, still) =>
+    observed.value === null
+      ? 'replicates from no node of this lab'
+      : `${still}replicates from ${String(observed.value)}`,
+  ),
+  'databases.replicas.sync.connected': standbyDescriber((observed, still) => {
+    const { node, from = '' } = getReplica(observed).sync ?? {};
+    if (observed.value === null) return 'has not shown its connection yet';
+    return `is ${observed.value === true ? still : 'not '}connected to ${node ?? from}`;
+  }),
+  'databases.replicas.sync.behind': standbyDescriber(lagDescriber('row')),
+  'databases.replicas.sync.lag.bytes': standbyDescriber(lagDescriber('byte')),
+};
+
+function describeTerm(observed: ViewValue): string {
+  const { words } = getOwningDatabase(observed).traits;
+  if (observed.value === null) return `${describeFieldOwner(observed)} has no ${words.term}`;
+  return `${describeFieldOwner(observed)} is ${words.inTerm} ${String(observed.value)}`;
+}
+
+/**
+ * Builds the describer of a standby's field. A server that is not a standby is described by its role instead.
+ * @param describePredicate returns what follows the name of the server
+ */
+function standbyDescriber(describePredicate: FieldDescriber): FieldDescriber {
+  return (observed, still) =>
+    getReplica(observed).sync === undefined
+      ? describeReplicaKind(observed, '')
+      : `${describeFieldOwner(observed)} ${describePredicate(observed, still)}`;
+}
+
+function lagDescriber(unit: string): FieldDescriber {
+  return ({ value }) =>
+    value === null ? 'has no known lag' : value === 0 ? 'is not behind' : `is ${formatCountOrNone(value, unit)} behind`;
+}
+
+function describeLeader(node: string, database: DatabaseInFacts, still: string): string {
+  const name = describeDatabaseName(database);
+  if (hasVotes(database)) return `${node} ${still}leads ${name}`;
+  const { leader, leaders } = database.traits.words;
+  if (leaders !== undefined) return `${node} is ${still}the ${leader}`;
+  return `${node} ${still}has the ${getRoleNouns(database).first} of ${name}`;
+}
+
+function describeResponding(database: DatabaseInFacts): string {
+  const { votes, voters, members, answering } = database.quorum;
+  const total = votes ? formatCountOrNone(voters, 'voter') : formatCountOrNone(members.length, 'server');
+  return `${answering} of ${total} of ${describeDatabaseName(database)} ${plural(answering, 'responds', 'respond')}`;
+}
+
+function describeQuorumState(database: DatabaseInFacts, still: string): string {
+  const { state, votes, leader, leaders, answering, voters, needed } = database.quorum;
+  const name = describeDatabaseName(database);
+  const { first, firsts } = getRoleNouns(database);
+  const count = `${answering} of ${formatCountOrNone(voters, 'voter')} ${plural(answering, 'responds', 'respond')}`;
+  switch (state) {
+    case 'quorum':
+      return votes ? `${name} ${still}has quorum: ${count}` : describeLeader(leader ?? '', database, still);
+    case 'lost':
+      return `${name} ${still}has no quorum: ${count}, ${needed} ${plural(needed, 'is', 'are')} needed`;
+    case 'no-leader':
+      return `${name} ${still}has no ${first}`;
+    case 'split':
+      return `${name} ${still}has ${leaders.length} ${firsts}: ${formatList(leaders)}`;
+    case 'unknown':
+      return `the state of ${name} is not known`;
+  }
+}
+
+function describeReplicaKind(observed: ViewValue, still: string): string {
+  const [{ node, kind }, database] = [getReplica(observed), getOwningDatabase(observed)];
+  const server = describeFieldOwner(observed);
+  switch (kind) {
+    case 'leader':
+    case 'active':
+      return describeLeader(node, database, still);
+    case 'standby':
+      return `${server} is ${still}a ${getRoleNouns(database).other}`;
+    case 'voter':
+    case 'candidate':
+    case 'spare':
+      return `${server} is ${still}a ${kind}`;
+    case 'joining':
+    case 'stopped':
+      return `${server} is ${still}${kind}`;
+    case 'frozen':
+      return `${node} is ${still}paused`;
+    case 'gone':
+      return `${node} is ${still}down`;
+    case 'unknown':
+      return `${server} does not respond`;
+    case 'none':
+      return `${node} has no copy of ${describeDatabaseName(database)}`;
+  }
+}

@@ -1,0 +1,55 @@
+import type { LabFacts } from '../../../../../shared/public/index.ts';
+import { formatList, plural } from '../../../../../shared/text/sentences.ts';
+import { listItemNames, type MissingViewItem, type UnresponsiveViewSource } from '../find-in-view.ts';
+import { describeFilters } from './filter-words.ts';
+import { isNearMiss } from './near-miss.ts';
+import {
+  getOwningDatabase,
+  describeDatabaseName,
+  getItemDisplayName,
+  getListNouns,
+  toCheckSentence,
+  describeFieldOwner,
+} from './subjects.ts';
+
+/**
+ * Returns the message for a walkthrough check whose item does not exist. If an item with a similar name exists, it asks
+ * whether that is a typo.
+ */
+export function describeMissingItem(missing: MissingViewItem, view: LabFacts): string {
+  const { field, name, all, where } = missing;
+  if (all.some((item) => listItemNames(item).includes(name)))
+    return toCheckSentence(
+      `${name} is not among the ${getListNouns(field)[1]} that ${describeFilters(field, where, 2)}`,
+    );
+  // Do not suggest typos for warnings, because users do not choose their codes.
+  const similarName =
+    field === 'warnings' ? undefined : all.map(getItemDisplayName).find((other) => isNearMiss(name, other));
+  return `${toCheckSentence(describeAbsence(missing, view))}${similarName === undefined ? '' : ` Is ${similarName} a typo?`}`;
+}
+
+function describeAbsence(missing: MissingViewItem, { nodes }: LabFacts): string {
+  const { field, name, all, where } = missing;
+  const [singular, pluralNoun] = getListNouns(field);
+  if (name === '*')
+    return `there are no ${pluralNoun}${where.length === 0 ? '' : ` that ${describeFilters(field, where, 2)}`}`;
+  if (field === 'members') {
+    if (all.length === 0) return 'there is no cluster yet';
+    const total = nodes.filter(({ aside }) => aside === undefined).length;
+    return `${name} is not a member; ${all.length} of ${total} nodes ${plural(all.length, 'is', 'are')}`;
+  }
+  if (field === 'databases.replicas')
+    return `${name} has no copy of ${describeDatabaseName(getOwningDatabase(missing))}`;
+  if (field === 'entities') return `${name} does not exist`;
+  if (field === 'entities.on')
+    return `${describeFieldOwner(missing)} is ${all.length === 0 ? 'on no node' : `only on ${formatList(all.map(getItemDisplayName))}`}`;
+  if (field === 'verdict.expendable') return `the lab cannot lose ${name}`;
+  if (field === 'warnings') return 'the lab does not show this warning';
+  return missing.owners.length === 0
+    ? `there is no ${singular} ${name}`
+    : `${describeFieldOwner(missing)} has no ${singular} ${name}`;
+}
+
+/** Returns the message for a check whose value is unknown, naming the source that does not respond. */
+export const describeUnresponsiveSource = (source: UnresponsiveViewSource): string =>
+  toCheckSentence(`${describeFieldOwner(source)} ${source.asking ? 'has not responded yet' : 'does not respond'}`);

@@ -1,0 +1,101 @@
+import type { LabFacts } from '../../../../../shared/public/index.ts';
+import { hasVotes } from '../../../../../shared/model/database.ts';
+import { listItemNames, type ViewItem, type ViewLocation } from '../find-in-view.ts';
+
+/** A database as the conditions of walkthrough checks see it. */
+export type DatabaseInFacts = LabFacts['databases'][number];
+
+/** Returns the database that a location in the view belongs to. Only for fields below `databases`. */
+export const getOwningDatabase = ({ owners }: ViewLocation): DatabaseInFacts => owners[0] as unknown as DatabaseInFacts;
+
+/**
+ * Returns the name of a database for use in a sentence: `OVN NB`, `PostgreSQL`, or `the database` if its short name
+ * only makes sense on a card.
+ */
+export function describeDatabaseName({ title, short }: DatabaseInFacts): string {
+  // oxlint-disable-next-line quorate/own-words -- only chooses an article, also for the titles in recipes of users
+  return title.endsWith(' database') ? 'the database' : title.endsWith(' cluster') ? `the ${title}` : short;
+}
+
+/**
+ * Returns the product's terms for the replica that accepts writes (`first`, plural `firsts`) and for the others
+ * (`other`).
+ */
+export function getRoleNouns(database: DatabaseInFacts) {
+  const { leader, leaders, follower } = database.traits.words;
+  const other = hasVotes(database) ? 'stand-by' : follower;
+  if (leaders !== undefined) return { first: leader, firsts: leaders, other };
+  const first = `${database.promotedBy === undefined ? leader : 'promoted'} server`;
+  return { first, firsts: `${first}s`, other };
+}
+
+/** Returns the name of a list item as the user knows it. */
+export const getItemDisplayName = (item: ViewItem | undefined): string =>
+  item === undefined
+    ? 'the lab'
+    : String(item['name'] ?? item['node'] ?? item['label'] ?? listItemNames(item)[0] ?? '');
+
+/** The singular and plural nouns for the items of each list, by field path. */
+export const listNouns: Readonly<Record<string, readonly [one: string, many: string]>> = {
+  nodes: ['node', 'nodes'],
+  'nodes.services': ['service', 'services'],
+  tunnels: ['tunnel', 'tunnels'],
+  links: ['bad link', 'bad links'],
+  members: ['member', 'members'],
+  'members.facts': ['detail', 'details'],
+  databases: ['database', 'databases'],
+  'databases.replicas': ['server', 'servers'],
+  'logical.switches': ['logical switch', 'logical switches'],
+  'logical.routers': ['logical router', 'logical routers'],
+  'logical.ports': ['logical port', 'logical ports'],
+  'logical.chassis': ['chassis', 'chassis'],
+  entities: ['object', 'objects'],
+  'entities.on': ['node', 'nodes'],
+  'entities.facts': ['detail', 'details'],
+  warnings: ['warning', 'warnings'],
+  'verdict.expendable': ['expendable node', 'expendable nodes'],
+  'nodes.addresses': ['address', 'addresses'],
+  networks: ['network', 'networks'],
+  'logical.gateways': ['gateway', 'gateways'],
+};
+
+/** Returns the singular and plural nouns for the items of a list. A list without its own nouns is called by its key. */
+export function getListNouns(list: string): readonly [one: string, many: string] {
+  const key = list.split('.').at(-1) ?? '';
+  return listNouns[list] ?? [`entry in "${key}"`, `entries in "${key}"`];
+}
+
+/**
+ * Describes the item that owns a field, as the subject of a sentence in a check's message, e.g. `the logical port vm1`.
+ */
+export function describeFieldOwner(location: ViewLocation): string {
+  const { field, owners } = location;
+  const [first, second] = owners;
+  const [rootField, list] = field.split('.');
+  if (first === undefined) return 'the lab';
+  if (rootField === 'databases') {
+    const name = describeDatabaseName(getOwningDatabase(location));
+    if (second === undefined || list !== 'replicas') return name;
+    return name.startsWith('the ')
+      ? `the server on ${getItemDisplayName(second)}`
+      : `${name} on ${getItemDisplayName(second)}`;
+  }
+  if (rootField === 'tunnels' || rootField === 'links')
+    return `the ${rootField.slice(0, -1)} from ${String(first['from'])} to ${String(first['to'])}`;
+  if (rootField === 'logical') return `the ${getListNouns(`logical.${list}`)[0]} ${getItemDisplayName(first)}`;
+  if (rootField === 'networks') return `the network ${String(first['role'])}`;
+  if (rootField === 'connections') return `the connection to ${String(first['title'])}`;
+  if (rootField === 'entities') return `the ${String(first['kind'])} ${getItemDisplayName(first)}`;
+  return rootField === 'warnings' ? `the warning ${String(first['code'])}` : getItemDisplayName(first);
+}
+
+/**
+ * Turns a phrase into a sentence with a full stop. It only capitalises common first words, so that names such as
+ * `node-1` stay in lower case.
+ */
+export const toCheckSentence = (words: string): string =>
+  `${words.replace(/^(?:the|there|no|none)(?= )/, (word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`)}.`;
+
+/** Formats a count with its noun, e.g. `1 port` or `no ports`. */
+export const formatCountOrNone = (number: unknown, one: string, many = `${one}s`): string =>
+  `${number === 0 ? 'no' : String(number)} ${number === 1 ? one : many}`;

@@ -1,0 +1,122 @@
+import { plural } from '../../../../../shared/text/sentences.ts';
+import type { ViewCondition } from '../conditions.ts';
+import type { ViewValue } from '../find-in-view.ts';
+import { databaseFieldDescribers, type FieldDescriber } from './database-words.ts';
+import { describeFilters, describeBooleanField } from './filter-words.ts';
+import { isNearMiss } from './near-miss.ts';
+import { formatCountOrNone, getItemDisplayName, getListNouns, describeFieldOwner } from './subjects.ts';
+
+/**
+ * Describes the observed value that keeps a walkthrough check from being met, without a full stop. It does not repeat
+ * the expected value, which the check's own text states.
+ */
+export function describeUnmetValue(
+  observed: ViewValue,
+  { compare, not }: Pick<ViewCondition, 'compare' | 'not'>,
+): string {
+  const { field, value, list } = observed;
+  const waitsForChange = not || compare?.operator === '!=' || (value === true && compare?.value === 'false');
+  const still = waitsForChange ? 'still ' : '';
+  if (list !== undefined) return describeList(observed, list);
+  if (observed.isItem === true) return describeExistingItem(observed, still);
+  const description = (fieldDescribers[field] ?? describePlainField)(observed, still);
+  const expected = compare?.operator === '=' ? compare.value : '';
+  const isTypo = typeof value === 'string' && isNearMiss(expected, value);
+  return isTypo ? `${description}, which is not quite ${expected}` : description;
+}
+
+const describeState: FieldDescriber = (observed, still) =>
+  observed.value === null
+    ? describePlainField(observed, still)
+    : `${describeFieldOwner(observed)} is ${still}${String(observed.value)}`;
+
+const describePorts: FieldDescriber = (observed) =>
+  `${describeFieldOwner(observed)} has ${formatCountOrNone(observed.value, 'port')}`;
+
+const describeFact: FieldDescriber = (observed, still) => {
+  // Lower-case the first letter of a label such as `Failure domain`, but not of one such as `IPv4`.
+  const label = getItemDisplayName(observed.owners[1]).replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
+  return `the ${label} of ${describeFieldOwner(observed)} is ${still}${String(observed.value)}`;
+};
+
+const fieldDescribers: Readonly<Record<string, FieldDescriber>> = {
+  ...databaseFieldDescribers,
+  state: describeState,
+  'verdict.text': ({ value }, still) => `the headline is ${still}"${String(value)}"`,
+  'verdict.mark': ({ value }, still) => `the mark of the headline is ${still}${String(value)}`,
+  'verdict.margin': ({ value }) =>
+    `the lab ${value === 0 ? 'has a node that it cannot lose' : `can lose any ${formatCountOrNone(value, 'node')}`}`,
+  'request.nodes': ({ value }) => `the lab was deployed with ${formatCountOrNone(value, 'node')}`,
+  'request.memoryMiB': ({ value }) => `the lab was deployed with ${String(value)} MiB for each node`,
+  'nodes.state': (observed, still) =>
+    observed.value === 'created' ? `${describeFieldOwner(observed)} was never started` : describeState(observed, still),
+  'nodes.ended': (observed) =>
+    `${describeFieldOwner(observed)} ${observed.value === null ? 'has not ended' : `was ${String(observed.value)}`}`,
+  'tunnels.state': describeState,
+  'members.status': describeState,
+  'members.facts.value': describeFact,
+  'logical.switches.ports': describePorts,
+  'logical.routers.ports': describePorts,
+  'logical.ports.parent': (observed, still) =>
+    `${describeFieldOwner(observed)} ${still}belongs to ${String(observed.value)}`,
+  'logical.ports.node': (observed, still) =>
+    `${describeFieldOwner(observed)} is ${observed.value === null ? 'not bound to a node' : `${still}bound to ${String(observed.value)}`}`,
+  'entities.state': describeState,
+  'entities.on.state': (observed, still) =>
+    `${describeState(observed, still)} on ${getItemDisplayName(observed.owners[1])}`,
+  'entities.facts.value': describeFact,
+};
+
+/** The keys that read as nouns, with their labels. Other keys are quoted as they are. */
+const labels: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(
+    'name node address role status message type network port loss hostname index leader'
+      .split(' ')
+      .map((key) => [key, key]),
+  ),
+  exitCode: 'exit code',
+  encapType: 'tunnel type',
+  encapIp: 'tunnel address',
+};
+
+/**
+ * Describes a field that has no describer of its own: a setting, a boolean, or a field whose name speaks for itself.
+ */
+function describePlainField(observed: ViewValue, still: string): string {
+  const { field, value } = observed;
+  const setting = /^(?:config|request\.settings)\.(.+)$/s.exec(field)?.[1];
+  if (setting !== undefined) return `${setting} is ${value === null ? 'not set' : `${still}${String(value)}`}`;
+  const flag = describeBooleanField(field, value, 1, still);
+  if (flag !== null) return `${describeFieldOwner(observed)} ${flag}`;
+  const key = observed.owners.length === 0 ? field : field.replace(/^(?:databases\.replicas|logical\.\w+|\w+)\./, '');
+  const shown = value === null || value === '' ? null : `${still}${String(value)}`;
+  const label = labels[key];
+  if (label !== undefined) return `the ${label} of ${describeFieldOwner(observed)} is ${shown ?? 'not known yet'}`;
+  return `"${key}" of ${describeFieldOwner(observed)} ${shown === null ? 'has no value' : `is ${shown}`}`;
+}
+
+/** Describes the length of a list, e.g. `1 of 3 members votes`. */
+function describeList(observed: ViewValue, { all, kept, where }: NonNullable<ViewValue['list']>): string {
+  const [one, many] = getListNouns(observed.field);
+  const owner = observed.owners.length === 0 ? null : describeFieldOwner(observed);
+  if (where.length === 0 || all.length === 0) {
+    const number = formatCountOrNone(all.length, one, many);
+    if (observed.field === 'entities.on') return `${owner} is on ${number}`;
+    return owner === null ? `there ${plural(all.length, 'is', 'are')} ${number}` : `${owner} has ${number}`;
+  }
+  const whole = `${formatCountOrNone(all.length, one, many)}${owner === null ? '' : ` of ${owner}`}`;
+  return `${kept.length} of ${whole} ${describeFilters(observed.field, where, kept.length)}`;
+}
+
+/** Describes an item that exists although it should not. */
+function describeExistingItem(observed: ViewValue, still: string): string {
+  const { field, owners } = observed;
+  const item = owners.at(-1);
+  if (item?.['isText'] === true) return `${getItemDisplayName(item)} is ${still}among the ${getListNouns(field)[1]}`;
+  if (field === 'members') return `${describeFieldOwner(observed)} is ${still}a member`;
+  if (field === 'warnings') return String(owners[0]?.['message']).replace(/\.$/, '');
+  if (field === 'entities.on') return `${describeFieldOwner(observed)} is ${still}on ${getItemDisplayName(owners[1])}`;
+  if (field.endsWith('.facts'))
+    return `${describeFieldOwner(observed)} ${still}has the detail ${getItemDisplayName(owners[1])}`;
+  return `${describeFieldOwner(observed)} ${still}exists`;
+}

@@ -1,0 +1,35 @@
+import type { WalkthroughCheck, WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
+import { parseCheckCondition } from './conditions.ts';
+import { groupIntoTasks } from '../tasks.ts';
+
+/**
+ * Returns the checks that can verify a restored snapshot of a step: those of the preceding step that still hold after a
+ * restart of all nodes. Steps that only have text or questions are skipped.
+ * @returns `all` such checks, and the `final` ones, which belong to the step's last task, so that no later command can
+ *   have undone them
+ */
+export function listRestartSafeChecks(
+  steps: readonly WalkthroughStep[],
+  step: number,
+): Readonly<Record<'all' | 'final', readonly WalkthroughCheck[]>> {
+  const earlierSteps = steps.slice(0, step).map(({ blocks }) => groupIntoTasks(blocks));
+  const tasks = earlierSteps.findLast(({ length }) => length > 0) ?? [];
+  const safeChecks = tasks.map(({ checks }) => checks.filter(survivesRestart));
+  return { all: safeChecks.flat(), final: safeChecks.at(-1) ?? [] };
+}
+
+/**
+ * Whether a check can be expected to hold after a restart of all nodes. Those about leaders, terms and roles cannot,
+ * because there is a new election. Neither can those that expect a lost quorum or a warning: the servers may then not
+ * respond at all, and a fault can show differently.
+ */
+function survivesRestart(check: WalkthroughCheck): boolean {
+  const condition = parseCheckCondition(check.condition);
+  if (typeof condition === 'string' || condition.kind === 'command') return true;
+  const { path, compare, not } = condition;
+  const names = path.flatMap(({ name, where }) => [name, ...where.map(({ key }) => key)]);
+  if (names[0] === 'warnings') return not;
+  if (names[0] !== 'databases') return true;
+  if (names.slice(-2).join('.') === 'quorum.state') return compare?.operator === '=' && compare.value === 'quorum';
+  return !names.some((name) => ['leader', 'term', 'role'].includes(name));
+}

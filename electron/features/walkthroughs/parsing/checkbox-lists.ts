@@ -1,0 +1,210 @@
+import type { List, ListItem, PhrasingContent } from 'mdast';
+import type {
+  WalkthroughBlock,
+  WalkthroughCheck,
+  QuestionChoice,
+  WalkthroughInline,
+} from '../../../../shared/walkthrough/walkthrough.ts';
+import { parseCheckCondition } from '../checks/conditions.ts';
+import { looksLikeCondition, validateConditionPath } from './check-fields.ts';
+import { parseInlineContent, inlineToPlainText } from './inline.ts';
+import type { ParseContext } from './parse-context.ts';
+import { detectAlwaysTrue, detectNeverTrue, detectUnlikelyCondition } from './field-values.ts';
+import { reportUnknownNodeOrRole } from './node-names.ts';
+import type { ReportProblem } from './problems.ts';
+import { scanShell } from './commands/shell-text.ts';
+import { isSql, findSqlClient } from './commands/sql.ts';
+import { findUntypableText } from './commands/typable.ts';
+
+/** Whether a Markdown list has checkboxes (`- [ ]`), and so consists of checks or of the choices of a question. */
+export const hasCheckboxes = ({ children }: List): boolean =>
+  children.some(({ checked }) => typeof checked === 'boolean');
+
+/**
+ * Converts a Markdown list with checkboxes to walkthrough blocks. A group of items with an `[x]` among them is a
+ * multiple-choice question; all other items are checks.
+ */
+export function parseCheckboxList({ children }: List, context: ParseContext): readonly WalkthroughBlock[] {
+  for (const item of children) {
+    const at = item.position?.start;
+    context.boxes.add(at?.line ?? 0);
+    if (typeof item.checked !== 'boolean') context.problems.add(at, 'This item has no `[ ]`, unlike the others.');
+  }
+  const items = children.filter(({ checked }) => typeof checked === 'boolean');
+  return splitIntoGroups(items).map((group): WalkthroughBlock => {
+    if (group.some(endsInCondition) || !group.some(({ checked }) => checked === true))
+      return { type: 'checks', checks: group.flatMap((item) => readCheck(item, context)) };
+    if (group.length === 1)
+      context.problems.warn(group[0]?.position?.start, 'This is read as a question with only one answer.');
+    return { type: 'question', id: context.nextId('question'), choices: group.map((one) => readChoice(one, context)) };
+  });
+}
+
+/**
+ * Splits the items into the lists that the author meant. Markdown merges lists that are only separated by an empty
+ * line, e.g. checks and a question after them.
+ */
+function splitIntoGroups(items: readonly ListItem[]): readonly (readonly ListItem[])[] {
+  if (!items.some(({ checked }) => checked === true)) return [items];
+  return splitIntoRuns(items, (one, next) => endsInCondition(one) === endsInCondition(next)).flatMap((run) => {
+    const lists = splitIntoRuns(
+      run,
+      (one, next) => (next.position?.start.line ?? 0) - (one.position?.end.line ?? 0) < 2,
+    );
+    const areQuestions = lists.every((list) => list.length > 1 && list.some(({ checked }) => checked === true));
+    return areQuestions ? lists : [run];
+  });
+}
+
+/** Splits items into runs of neighbours that belong together. */
+function splitIntoRuns<T>(
+  items: readonly T[],
+  belongTogether: (one: T, next: T) => boolean,
+): readonly (readonly T[])[] {
+  const runs: T[][] = [];
+  for (const item of items) {
+    const run = runs.at(-1);
+    const last = run?.at(-1);
+    if (last !== undefined && belongTogether(last, item)) run?.push(item);
+    else runs.push([item]);
+  }
+  return runs;
+}
+
+/** Returns the inline content of an item, without a full stop or an HTML comment after the code at its end. */
+function getPhrases({ children: [first] }: ListItem): readonly PhrasingContent[] {
+  if (first?.type !== 'paragraph') return [];
+  const isFiller = (node: PhrasingContent) =>
+    (node.type === 'text' && /^[\s.]*$/.test(node.value)) || (node.type === 'html' && node.value.startsWith('<!--'));
+  const end = first.children.findLastIndex((node) => !isFiller(node));
+  return first.children[end]?.type === 'inlineCode' ? first.children.slice(0, end + 1) : first.children;
+}
+
+/**
+ * Whether an item looks like a check: text, followed by a condition in code. A choice can also be a condition, or name
+ * one in its explanation after a colon, so those forms do not count.
+ */
+function endsInCondition(item: ListItem): boolean {
+  const phrases = getPhrases(item);
+  const last = phrases.at(-1);
+  const hasReason = phrases.slice(0, -1).some((node) => node.type === 'text' && /:\s+\S/.test(node.value));
+  return phrases.length > 1 && !hasReason && last?.type === 'inlineCode' && looksLikeCondition(last.value);
+}
+
+/** Warns of a list item that looks like a check but has no checkbox. */
+export function warnOfMissingCheckbox(item: ListItem, context: ParseContext): void {
+  if (!endsInCondition(item)) return;
+  const message = 'This item ends in a condition, but it is not checked.';
+  context.problems.warn(item.position?.start, message, 'To make it a check, begin it with `- [ ] `.');
+}
+
+function requireSingleParagraph(item: ListItem, context: ParseContext): void {
+  if (item.children.length === 1 && item.children[0]?.type === 'paragraph') return;
+  const fix = 'Move what is indented below it out of the list.';
+  context.problems.add(item.position?.start, 'This item must be one paragraph.', fix);
+}
+
+/**
+ * Converts one choice of a question. The text after its first colon is the explanation that is shown once it is chosen.
+ */
+function readChoice(item: ListItem, context: ParseContext): QuestionChoice {
+  requireSingleParagraph(item, context);
+  const [first] = item.children;
+  const content = parseInlineContent(first?.type === 'paragraph' ? first.children : [], context);
+  const right = item.checked === true;
+  const last = getPhrases(item).at(-1);
+  if (last?.type === 'inlineCode' && content.length > 1 && looksLikeCondition(last.value))
+    context.problems.warn(
+      item.position?.start,
+      'This is read as an answer to a question, so its condition is not checked.',
+      'If it is a check, put a sentence between it and the answers.',
+    );
+  const at = content.findIndex((part) => part.type === 'text' && /:\s/.test(part.text));
+  const part = content[at];
+  if (part?.type !== 'text') return { content, why: null, right };
+  const colon = part.text.search(/:\s/);
+  const text = (words: string): readonly WalkthroughInline[] => (words === '' ? [] : [{ type: 'text', text: words }]);
+  const why = capitalised([...text(part.text.slice(colon + 1).trimStart()), ...content.slice(at + 1)]);
+  return { content: [...content.slice(0, at), ...text(part.text.slice(0, colon))], why, right };
+}
+
+function capitalised([first, ...rest]: readonly WalkthroughInline[]): readonly WalkthroughInline[] {
+  if (first?.type !== 'text') return first === undefined ? [] : [first, ...rest];
+  return [{ type: 'text', text: first.text.charAt(0).toUpperCase() + first.text.slice(1) }, ...rest];
+}
+
+function readCheck(item: ListItem, context: ParseContext): readonly WalkthroughCheck[] {
+  const { problems } = context;
+  requireSingleParagraph(item, context);
+  const phrases = getPhrases(item);
+  const itemPosition = item.position?.start;
+  const last = phrases.at(-1);
+  if (last?.type !== 'inlineCode') {
+    const fix = 'End it with one, e.g. `members.node-2`. For a question, mark the right answer with `[x]`.';
+    if (listCodeSpans(parseInlineContent(phrases, context)).some(looksLikeCondition))
+      problems.add(itemPosition, 'The condition of a check must be at its end, and plain code.');
+    else problems.add(itemPosition, 'This check has no condition.', fix);
+    return [];
+  }
+  if (item.checked === true)
+    problems.add(
+      itemPosition,
+      'This check is ticked already.',
+      'Write `[ ]`. An `[x]` marks the right answer to a question.',
+    );
+  const descriptionNodes = phrases.slice(0, -1);
+  const separator = descriptionNodes.at(-1);
+  const earlierCode = descriptionNodes.findLast((node) => node.type === 'inlineCode');
+  if (earlierCode !== undefined && looksLikeCondition(earlierCode.value)) {
+    const isJoined = separator?.type === 'text' && /^[\s,&+|]*(?:and|or)?\s*$/i.test(separator.value);
+    const fix = 'Write a check for each of them.';
+    problems[isJoined ? 'add' : 'warn'](earlierCode.position?.start, 'Only the last condition of a check counts.', fix);
+  }
+  const content = parseInlineContent(descriptionNodes, context);
+  if (inlineToPlainText(content).trim() === '')
+    problems.add(itemPosition, 'This check does not say what is to be reached.');
+  const at = last.position?.start;
+  checkCondition(
+    last.value,
+    context,
+    (...why) => problems.add(at, ...why),
+    (...why) => problems.warn(at, ...why),
+  );
+  return [
+    { id: context.nextId('check'), content: trimEnd(content), condition: last.value, line: itemPosition?.line ?? 1 },
+  ];
+}
+
+const listCodeSpans = (content: readonly WalkthroughInline[]): readonly string[] =>
+  content.flatMap((part) =>
+    'content' in part ? listCodeSpans(part.content) : part.type === 'code' ? [part.text] : [],
+  );
+
+/** Removes the trailing space that preceded the condition. */
+function trimEnd(content: readonly WalkthroughInline[]): readonly WalkthroughInline[] {
+  const last = content.at(-1);
+  return last?.type === 'text' ? [...content.slice(0, -1), { type: 'text', text: last.text.trimEnd() }] : content;
+}
+
+/** Validates the condition of a check, and reports errors through `add` and doubts through `warn`. */
+function checkCondition(text: string, context: ParseContext, add: ReportProblem, warn: ReportProblem): void {
+  const condition = parseCheckCondition(text);
+  if (typeof condition === 'string') return add(condition);
+  if (condition.kind === 'command') {
+    reportUnknownNodeOrRole(condition.node, context, add);
+    for (const { why } of findUntypableText(condition.command)) add(...why);
+    const { bare, missing } = scanShell(condition.command);
+    if (bare.trim() === '') warn('This command is a comment, so the check is always done.');
+    else if (missing !== null) add(`This command lacks ${missing}.`);
+    else if (isSql(condition.command, '', context))
+      add(
+        'This is SQL, but a shell would run it.',
+        `Pass it to ${findSqlClient(context)?.program ?? 'the client of a database'}.`,
+      );
+    return;
+  }
+  const why = validateConditionPath(condition, context) ?? detectNeverTrue(condition, context);
+  if (why !== null) return add(...why);
+  const doubt = detectAlwaysTrue(condition, context) ?? detectUnlikelyCondition(condition, context);
+  if (doubt !== null) warn(...doubt);
+}

@@ -1,0 +1,102 @@
+import { didYouMean } from '../../../lib/did-you-mean.ts';
+import type { ReportProblem } from './problems.ts';
+
+/** The parsed info string of a Markdown code fence, i.e. the words after its opening backticks. */
+export interface FenceInfo {
+  /** The language in lower case; empty if there is none. */
+  readonly language: string;
+  /** The node as the author wrote it, or `quorate` for a command of Quorate. Null if the fence names neither. */
+  readonly on: string | null;
+  /** The variable in which the command's output is saved. */
+  readonly save: string | null;
+  /** Whether the command is expected to fail. */
+  readonly fails: boolean;
+  readonly volatile: boolean;
+}
+
+/** Whether a fence's language is that of shell commands. An empty language is not, because it can be anything. */
+export const isShellLanguage = (language: string): boolean =>
+  /^(?:(?:ba|z|k|da)?sh|shell(?:-?script)?|cli)$/.test(language) || isTranscriptLanguage(language);
+
+/** Whether a fence's language is that of a terminal transcript, with prompts and output. */
+export const isTranscriptLanguage = (language: string): boolean =>
+  /^(?:console|terminal|(?:ba)?sh(?:ell)?[-_]?session)$/.test(language);
+
+/** Matches the valueless attributes of site generators such as Docusaurus and MkDocs, which are ignored. */
+const foreignAttribute =
+  /^(?:(?:show|no)?-?line-?(?:numbers|nums|nos)|numberLines|(?:no-?)?(?:copy|wrap|highlight)|frame|collapse|expandable|lines|hljs|\S*[./]\S*|\[.*\])$/i;
+
+/**
+ * Matches a node or an option with stray punctuation, e.g. `[fails]` or `node-1/node-2`, so that it is reported instead
+ * of being ignored as an attribute or file name.
+ */
+const punctuatedOption = /^\W*(?:(?:node-\d+|fails|volatile)\W*\d*)+$/;
+
+const looksLikeNode = (word: string) =>
+  /^(?:no?d?e?[-_]?\d+|\$\w+)$/i.test(word) || didYouMean(word, ['quorate']) !== null;
+
+/**
+ * Parses the info string of a code fence in a walkthrough: an optional language, a node, and options. Attributes of
+ * other programs, such as `title="x"` or `{1,3}`, are skipped. Errors are reported through `add`, and warnings through
+ * `warn`.
+ */
+export function parseFenceInfo(info: string, add: ReportProblem, warn: ReportProblem): FenceInfo {
+  const words = splitInfoString(info);
+  const first = words[0] ?? '';
+  // `n3` and `quote` resemble a node and `quorate`, but are languages.
+  const hasLanguage = (!looksLikeNode(first) || /^(?:n\d+|quote)$/.test(first)) && !/^(?:node|on|save)=/.test(first);
+  const language = hasLanguage ? (/^\.?([\w+#-]*)/.exec(first)?.[1] ?? '').toLowerCase() : '';
+  const result = { language, on: null as string | null, save: null as string | null, fails: false, volatile: false };
+  const unknown: string[] = [];
+  const unsupportedOptions: string[] = [];
+  for (const word of words.slice(hasLanguage ? 1 : 0)) {
+    const [, key = word, value] = /^([\w-]+)=["']?(.*?)["']?$/s.exec(word) ?? [];
+    const node = value === undefined ? word : /^(?:node|on|host)$/.test(key) ? value : '';
+    if (word === 'fails' || word === 'volatile') result[word] = true;
+    else if (key === 'save' && /^[A-Za-z_]\w*$/.test(value ?? '')) {
+      if (result.save !== null) warn('Only the last `save` of a command counts.');
+      result.save = value ?? null;
+    } else if (looksLikeNode(node) || (value !== undefined && node !== '')) {
+      if (result.on !== null) add('A command runs on one node.', `Write another fence for ${node}.`);
+      result.on ??= node;
+    } else if (value === undefined ? !foreignAttribute.test(word) || punctuatedOption.test(word) : isNearOption(key))
+      unknown.push(word);
+    else if (/^(?:user|as|timeout|cwd|dir|env|wait|retry|expect)$/.test(key)) unsupportedOptions.push(word);
+  }
+  // Take any other word in the position of the node as a node, e.g. `leader` or `all`, because it is most likely meant
+  // as one.
+  if (result.on === null && isShellLanguage(language) && /^[\w-]+$/.test(unknown[0] ?? ''))
+    result.on = unknown.shift() ?? null;
+  if (result.on !== null || isShellLanguage(language))
+    for (const word of unknown)
+      add(`"${word}" is not an option of a command.`, 'Available: `save=NAME`, `fails` and `volatile`.');
+  if (result.on !== null)
+    for (const word of unsupportedOptions) warn(`"${word}" has no effect.`, 'Write it into the command.');
+  return result;
+}
+
+/** Whether an attribute's key looks like a misspelt option. */
+const isNearOption = (key: string) => /^(?:sav|fail|volat|var$|out(?:put)?$)/i.test(key) || /^[save]{4}$/.test(key);
+
+/**
+ * Splits an info string into words. Within braces, e.g. `{.bash #id node=node-1}`, only a language, a node and options
+ * are kept.
+ */
+function splitInfoString(info: string): readonly string[] {
+  const split = (text: string) => text.match(/(?:"[^"]*"|'[^']*'|\[[^\]]*\]|[^\s,])+/g) ?? [];
+  const isRelevant = (word: string) => /^(?:(?:node|on|save)=|(?:node-\d+|quorate|fails|volatile)$)/.test(word);
+  const normalised = info
+    .replace(/^\{(?:code-block|code|sourcecode)\}\s*/, '')
+    .replace(/^([\w-]+):(?=node-\d+\b|quorate\b)/, '$1 ')
+    .replaceAll(
+      /\{+([^{}]*)\}+/g,
+      (_all, inner: string, at: number) =>
+        ` ${split(inner)
+          .filter((word, index) => (at === 0 && index === 0) || isRelevant(word))
+          .join(' ')} `,
+    );
+  // Ignore the title of a MyST directive, e.g. `{note} Before you begin`, which is prose.
+  return /^\{[a-z-]+\}/.test(info) && !isShellLanguage(split(normalised)[0] ?? '')
+    ? split(normalised).slice(0, 1)
+    : split(normalised);
+}

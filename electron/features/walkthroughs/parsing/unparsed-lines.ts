@@ -1,0 +1,60 @@
+import { looksLikeCondition } from './check-fields.ts';
+import { stripHiddenHtml } from './html.ts';
+import type { ParseContext } from './parse-context.ts';
+
+/**
+ * Matches a checkbox in the forms that people type: `[]`, `[ x ]`, `\[ \]`, `( )`, `☐`, or an HTML checkbox. It does
+ * not match the start of a link.
+ */
+const checkboxPattern =
+  /(?:^|[\s>|*+.)#_•–—-])(?:\\?[[［【][\s_*✓✔xX?.-]{0,4}\\?[\]］】](?![(:[])|\([\sxX]\)|[☐☑☒□◻⬜✅]|<input\b[^>]*checkbox)/u;
+/** Matches such a checkbox at the beginning of a line or list item. */
+const leadingCheckboxPattern =
+  /^[\s>]*(?:[-*+•–—]|\d+[.)])?\s*(?:\\?[[［【][\s_*✓✔xX]{0,4}\\?[\]］】](?![(:[])|\([\sxX]\)|[☐☑☒□])/u;
+/**
+ * Matches the opening fence of a command that Markdown does not recognise, e.g. because it follows text, is indented,
+ * or is made of other characters.
+ */
+const commandFencePattern =
+  /(?:(?<!` ?)```+|~~~+|^\s*(?:``|['´’‘"]{3,}))\s*(?:[\w-]+\s+)?(?:node-?\d+|quorate|\$\w+)(?=\s|$)(?![^`]*[^`]``(?!`))/i;
+
+/**
+ * Reports every line of a walkthrough that looks like a check, a command's fence or a step heading, but was not parsed
+ * as one. It scans the raw text instead of the syntax tree, so it finds such lines wherever they are.
+ */
+export function reportUnparsedLines({ markdown, boxes, problems }: ParseContext): void {
+  const { lines, nodes } = markdown;
+  const kinds = new Map<number, 'hidden' | 'fenced'>();
+  for (const node of nodes) {
+    const { start = { line: 1, column: 1 }, end = start } = node.position ?? {};
+    const isFenced = node.type === 'code' && /^[`~]{3}/.test(lines[start.line - 1]?.slice(start.column - 1) ?? '');
+    const isComment = node.type === 'html' && stripHiddenHtml(node.value).trim() === '' && start.column === 1;
+    const isExample = isFenced && /^(?:md|markdown)$/i.test(node.lang ?? '');
+    if (!isFenced && !isComment && node.type !== 'yaml') continue;
+    for (let line = start.line; line <= end.line; line += 1)
+      kinds.set(line, isFenced && !isExample ? 'fenced' : 'hidden');
+  }
+  for (const [index, rawLine] of lines.entries()) {
+    const at = { line: index + 1, column: 1 };
+    const kind = kinds.get(at.line);
+    if (kind === 'hidden' || boxes.has(at.line)) continue;
+    const line = stripHiddenHtml(rawLine);
+    const hasCondition = [...line.matchAll(/`([^`]+)`/g)].some(([, code = '']) => looksLikeCondition(code));
+    const hasBox = checkboxPattern.test(line.replaceAll(/`[^`]*`/g, ''));
+    const fix = 'A check is an item of a list, which begins with `- [ ] `.';
+    if (kind === 'fenced') {
+      if (hasBox && hasCondition) problems.warn(at, 'This check is inside a fence, so it is only shown.');
+    } else if (commandFencePattern.test(line))
+      problems.add(
+        at,
+        'This is not read as the start of a command.',
+        'A fence is a line of its own that begins with three backticks, and is not indented outside of a list.',
+      );
+    else if (leadingCheckboxPattern.test(line) && (hasCondition || /`\s*$/.test(line)))
+      problems.add(at, 'This is not read as a check.', fix);
+    else if (hasBox && hasCondition) problems.add(at, 'This box is not at the start of a list item.', fix);
+    else if (leadingCheckboxPattern.test(line))
+      problems.warn(at, 'This box is only shown.', 'Checks and answers begin with `- [ ] ` or `- [x] `.');
+    else if (/^##\p{L}/u.test(line)) problems.warn(at, 'This is not read as a step.', 'Put a space after `##`.');
+  }
+}

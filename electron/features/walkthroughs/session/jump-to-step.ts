@@ -1,0 +1,84 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { BackendClient } from '../../../../shared/rpc/client.ts';
+import { listReplacementLabs, type CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
+import { playTask } from './play-task.ts';
+import { replaceLab } from './replace-lab.ts';
+import type { ReportSessionProgress } from './session-work.ts';
+import type { WalkthroughSession } from './session.ts';
+import { formatCommandProgress, assertTaskCompleted } from './solve-step.ts';
+import { groupIntoTasks } from '../tasks.ts';
+
+type ChangeClient = Pick<BackendClient, 'call' | 'subscribe'>;
+
+/**
+ * Jumps to a step of a walkthrough: brings the lab into the state in which that step begins, and shows it. It restores
+ * the latest snapshot up to that step, verifies the restored lab, and replays the steps in between. Without any
+ * snapshot, the lab is deployed again.
+ */
+export async function jumpToStep(
+  session: WalkthroughSession,
+  target: number,
+  client: ChangeClient,
+  signal: AbortSignal,
+): Promise<void> {
+  const { steps } = session.walkthrough;
+  if (steps[target] === undefined)
+    throw new LabError('input/invalid', `There is no step ${target + 1}.`, { field: 'step' });
+  await session.work('jump', async (reportProgress) => {
+    const { snapshots } = session;
+    await snapshots.refresh();
+    const snapshotStep = steps.findLastIndex((_, index) => index <= target && snapshots.has(index));
+    // A step that deploys a new lab does not depend on earlier steps, so the replay can start there.
+    const deployStep = steps.findLastIndex((step, index) => index < target && listReplacementLabs(step).length > 0);
+    const firstReplayedStep = Math.max(0, snapshotStep, deployStep);
+    session.commands.forgetFrom(firstReplayedStep);
+    session.nodes.forgetFrom(firstReplayedStep);
+    if (deployStep > snapshotStep) reportProgress(`Step ${deployStep + 1}`);
+    else if (snapshotStep === -1) await deployAgain(session, client, signal, reportProgress);
+    else {
+      await snapshots.restore(snapshotStep, signal, (runId) =>
+        reportProgress(`Restoring the start of step ${snapshotStep + 1}`, runId),
+      );
+      reportProgress(`Checking the start of step ${snapshotStep + 1}`);
+      await snapshots.verify(snapshotStep, signal);
+    }
+    for (let index = firstReplayedStep; index < target; index += 1)
+      await playStep(index, session, client, signal, (line, runId) =>
+        reportProgress(`Step ${index + 1}: ${line}`, runId),
+      );
+    if (snapshotStep !== target && snapshots.canSave(target)) {
+      reportProgress(`Saving the start of step ${target + 1}`);
+      await snapshots.take(target, signal);
+    }
+    session.show(target);
+  });
+}
+
+async function playStep(
+  index: number,
+  session: WalkthroughSession,
+  client: ChangeClient,
+  signal: AbortSignal,
+  reportProgress: ReportSessionProgress,
+): Promise<void> {
+  const run = (command: CommandBlock) => {
+    reportProgress(formatCommandProgress(session, command));
+    return session.commands.run(command, signal, { onRun: reportProgress });
+  };
+  await session.nodes.resolve(index, signal);
+  for (const task of groupIntoTasks(session.walkthrough.steps[index]?.blocks ?? [])) {
+    const { failed, faults } = await playTask(task, { client, signal, shell: session.shell, run });
+    assertTaskCompleted(task, failed, faults);
+  }
+}
+
+async function deployAgain(
+  { lab, walkthrough, snapshots, shell }: WalkthroughSession,
+  client: ChangeClient,
+  signal: AbortSignal,
+  reportProgress: ReportSessionProgress,
+): Promise<void> {
+  await replaceLab(client, lab, walkthrough.needs, signal, reportProgress);
+  shell.replaceSaved(new Map());
+  await snapshots.take(0, signal);
+}

@@ -1,0 +1,78 @@
+import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
+
+/**
+ * Collects the errors of checks that do not depend on each other, so that a form can mark all invalid values at once:
+ * ```ts
+ * const errors = new ErrorCollector();
+ * const request = { nodes: errors.of(() => readNodes(input), 0), memory: errors.of(() => readMemory(input), 0) };
+ * errors.end();
+ * ```
+ */
+export class ErrorCollector {
+  #error: LabError | null = null;
+
+  /**
+   * Runs a check, and returns its value. If it fails, collects the error and returns `fallback`, which is never used
+   * because {@link end} throws.
+   */
+  of<T>(check: () => T, fallback: T): T {
+    try {
+      return check();
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      this.add(error);
+      return fallback;
+    }
+  }
+
+  add(error: LabError): void {
+    this.#error = this.#error === null ? error : joinErrors(this.#error, error);
+  }
+
+  /** The errors collected so far. */
+  get all(): readonly WireError[] {
+    return this.#error === null ? [] : flattenErrors(this.#error);
+  }
+
+  /** Throws if any check has failed. @throws LabError the first error, with the other ones in `others` */
+  end(): void {
+    if (this.#error !== null) throw this.#error;
+  }
+}
+
+/** Returns an error and those in its `others` as a flat list. */
+export function flattenErrors(error: LabError): readonly [WireError, ...WireError[]] {
+  const { others = [], ...first } = toWireError(error);
+  return [first, ...others];
+}
+
+/**
+ * Returns the first error, with those of the second added to its `others`. Only the first error of each field is
+ * retained, except for errors with a position in a text.
+ */
+export function joinErrors(first: LabError, second: LabError): LabError {
+  const [wire, ...others] = flattenErrors(first);
+  const getLocationKey = ({ field, at, message }: WireError) =>
+    at === undefined ? field : `${field} ${at.line}:${at.column} ${message}`;
+  const known = new Set([wire, ...others].map(getLocationKey));
+  const added = flattenErrors(second).filter((error) => !known.has(getLocationKey(error)));
+  if (added.length === 0) return first;
+  return new LabError(first.code, first.message, { ...wire, cause: first, others: [...others, ...added] });
+}
+
+/**
+ * Runs a validation that needs an engine. If it fails, also runs one that does not, so that invalid values are reported
+ * even when the engine is unreachable.
+ * @throws LabError 'input/*' with all invalid values, or the error of the engine
+ */
+export async function validateWithFallback<T>(withEngine: () => Promise<T>, withoutEngine: () => unknown): Promise<T> {
+  try {
+    return await withEngine();
+  } catch (error) {
+    const errors = new ErrorCollector();
+    if (error instanceof LabError && error.code.startsWith('input/')) errors.add(error);
+    errors.of(withoutEngine, undefined);
+    errors.end();
+    throw error;
+  }
+}

@@ -1,0 +1,119 @@
+import { isMap, isSeq } from 'yaml';
+import { nodeLimits, type RequestInput } from '../../../shared/model/request.ts';
+import { createValidationError, type ValidationError } from './validation-errors.ts';
+import type { YamlText } from './yaml-text.ts';
+
+/** A file that is not a lab file, but that people try to deploy with Quorate, such as a Compose file. */
+export interface ForeignFile {
+  /** The error that says what the file is, and which lab is similar. */
+  readonly mistake: ValidationError;
+  /** The most similar lab; null for files that are only a part of a lab. */
+  readonly nearest: RequestInput | null;
+}
+
+/**
+ * Recognises files that were passed as a lab file but belong to something else (containerlab, Compose, preseeds, a
+ * `recipe.yaml`), so that the error can say what to do instead. Null if it is none of them.
+ */
+export function recogniseForeignFile(text: string, yaml: YamlText): ForeignFile | null {
+  const count = (path: readonly string[]) => {
+    const part = yaml.find(path);
+    return isMap(part) || isSeq(part) ? part.items.length : 0;
+  };
+  const has = (key: string) => yaml.find([key]) !== undefined;
+  const describeAtKey = (key: string, what: string, nodes: number, recipe = guessRecipe(text), note = '') =>
+    describeForeignFile(
+      yaml.getPosition(yaml.map?.items.find((pair) => String(pair.key) === key)?.key),
+      what,
+      { recipe, nodes },
+      note,
+    );
+
+  if (yaml.map === null) return recogniseForeignText(text);
+  if (has('format') && (has('databases') || has('bootstrap'))) return describeRecipeFile(yaml);
+  if (has('topology')) return describeAtKey('topology', 'a containerlab topology', count(['topology', 'nodes']));
+  if (has('services')) return describeAtKey('services', 'a Compose file', count(['services']));
+  if (has('systems') && ['initiator', 'lookup_subnet', 'session_passphrase', 'initiator_address'].some(has))
+    return describeAtKey(
+      'systems',
+      'a MicroCloud preseed',
+      count(['systems']),
+      'lxd',
+      'For its networks, deploy `microovn`.',
+    );
+  return isPreseed(yaml) ? describePreseed(yaml) : null;
+}
+
+/** Whether a YAML file has the keys of a preseed for `lxd init` or `incus admin init`. */
+export const isPreseed = (yaml: YamlText): boolean =>
+  ['cluster', 'storage_pools', 'profiles', 'networks', 'config', 'projects'].some((key) => yaml.map?.has(key)) &&
+  !['services', 'topology', 'systems', 'recipe'].some((key) => yaml.map?.has(key));
+
+/**
+ * This error is only for a preseed that is passed as a lab file: `quorate validate` and the import read preseeds
+ * themselves.
+ */
+function describePreseed(yaml: YamlText): ForeignFile {
+  const fix =
+    'Pass it to a recipe: `quorate deploy lxd --set-file bootstrapPreseed=FILE`, or `joinPreseed=FILE` for the other nodes.';
+  return {
+    mistake: createValidationError(yaml.getPosition(yaml.map), '', 'This is a preseed, not a lab file.', fix),
+    nearest: null,
+  };
+}
+
+function describeRecipeFile(yaml: YamlText): ForeignFile {
+  const fix = 'Use its folder instead. There it must be called `recipe.yaml`, and have a `Dockerfile` beside it.';
+  return {
+    mistake: createValidationError(yaml.getPosition(yaml.map), '', 'This is a part of a recipe, not a lab file.', fix),
+    nearest: null,
+  };
+}
+
+function recogniseForeignText(text: string): ForeignFile | null {
+  const findPosition = (pattern: RegExp) => ({
+    line: text.slice(0, pattern.exec(text)?.index).split('\n').length,
+    column: 1,
+  });
+  const commands = /^(?:sudo )?(?:pcs|crm) (?:resource|property|constraint|cluster|configure)\b/m;
+  if (commands.test(text))
+    return describeForeignFile(findPosition(commands), 'a list of commands for Pacemaker', {
+      recipe: 'ovn-pacemaker',
+      nodes: 3,
+    });
+  const status = /^Server ID: /m;
+  if (!status.test(text) || !/^Role: /m.test(text)) return null;
+  const servers = text.split('\n').filter((line) => /^ +[0-9a-f]{4} \(/.test(line)).length;
+  return describeForeignFile(findPosition(status), 'the output of `cluster/status`', {
+    recipe: 'ovn-raft',
+    nodes: servers,
+  });
+}
+
+function describeForeignFile(
+  at: ValidationError['at'] & object,
+  what: string,
+  nearest: { recipe: string; nodes: number },
+  note = '',
+): ForeignFile {
+  const nodes = Math.min(nodeLimits.usual, Math.max(nodeLimits.min, nearest.nodes));
+  const fix = `The most similar lab is \`quorate deploy ${nearest.recipe} --nodes ${nodes}\`.${note === '' ? '' : ` ${note}`}`;
+  return {
+    mistake: createValidationError(at, '', `This is ${what}, which Quorate does not read.`, fix),
+    nearest: { ...nearest, nodes },
+  };
+}
+
+/**
+ * Returns the recipe for the software that a file mentions. The default is MicroOVN, which has networks, switches and
+ * workloads.
+ */
+function guessRecipe(text: string): string {
+  const recipeByPattern: readonly (readonly [RegExp, string])[] = [
+    [/pacemaker|corosync|\bpcs\b/i, 'ovn-pacemaker'],
+    [/\bincus/i, 'incus'],
+    [/\blxd\b/i, 'lxd'],
+    [/\bpostgres/i, 'postgres'],
+  ];
+  return recipeByPattern.find(([word]) => word.test(text))?.[1] ?? 'microovn';
+}

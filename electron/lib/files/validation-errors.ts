@@ -1,0 +1,80 @@
+import { basename } from 'node:path';
+import { LabError, type TextPosition, type WireError } from '../../../shared/errors.ts';
+import type { ValidationProblem } from '../../../shared/walkthrough/walkthrough.ts';
+
+/**
+ * The maximum number of validation errors reported for one file. Nobody reads more, and they often have the same cause.
+ */
+const maxReportedErrors = 50;
+
+/**
+ * A validation error in a user's file. It has no position (`at`) if the cause is not in the file itself, e.g. a name
+ * that another lab has.
+ */
+export interface ValidationError extends WireError {
+  /** The file, if it is not the one that was checked, e.g. a preseed that was passed with it. */
+  readonly file?: string;
+}
+
+/**
+ * Creates the validation error for a value in a file.
+ * @param field its key, e.g. `settings.tls`; empty for the whole file
+ */
+export function createValidationError(at: TextPosition, field: string, message: string, fix?: string): ValidationError {
+  return { code: 'input/invalid', message, field, at, ...(fix === undefined ? {} : { fix }) };
+}
+
+/** Converts validation errors to the problems shown to users, each with a line and column, in the order of the file. */
+export function toSortedProblems(
+  errors: readonly ValidationError[],
+  kind: 'mistake' | 'warning' = 'mistake',
+): readonly ValidationProblem[] {
+  const problems = sortByPosition(errors).map(({ at, message, fix }) => ({
+    ...(at ?? { line: 1, column: 1 }),
+    message,
+    ...(fix === undefined ? {} : { fix }),
+  }));
+  return truncateProblems(problems, kind);
+}
+
+/** Limits a list of problems to 50. If there are more, the last one says how many are left out. */
+export function truncateProblems(
+  problems: readonly ValidationProblem[],
+  kind: 'mistake' | 'warning',
+): readonly ValidationProblem[] {
+  const last = problems[maxReportedErrors - 1];
+  if (last === undefined || problems.length === maxReportedErrors) return problems;
+  const message = `From here on, ${problems.length - maxReportedErrors + 1} more ${kind}s are not shown.`;
+  return [...problems.slice(0, maxReportedErrors - 1), { line: last.line, column: last.column, message }];
+}
+
+/**
+ * Combines validation errors into one `LabError`. Their messages begin with `FILE:LINE:COLUMN`, and their fields with
+ * `line 4: ` if they are in the lab file.
+ * @param path the lab file, if there is one
+ */
+export function combineValidationErrors(errors: readonly ValidationError[], path: string | null): LabError {
+  const [first, ...others] = sortByPosition(errors)
+    .slice(0, maxReportedErrors)
+    .map(({ file, ...one }): WireError => {
+      if (one.at === undefined) return one;
+      const { line, column } = one.at;
+      const isInLabFile = file === undefined && path !== null;
+      const name = basename(file ?? path ?? one.field ?? '');
+      const field = [...(isInLabFile ? [`line ${line}`] : []), ...(one.field ? [one.field] : [])].join(': ');
+      return { ...one, message: `${name}:${line}:${column}: ${one.message}`, field };
+    });
+  if (first === undefined) throw new LabError('internal', 'The file was refused without a reason.');
+  return new LabError(first.code, first.message, { ...first, ...(others.length === 0 ? {} : { others }) });
+}
+
+/** Sorts errors file by file, from top to bottom. */
+function sortByPosition(errors: readonly ValidationError[]): readonly ValidationError[] {
+  const getPosition = ({ at }: ValidationError) => at ?? { line: 0, column: 0 };
+  const files = [...new Set(errors.map(({ file }) => file))];
+  const compare = (a: ValidationError, b: ValidationError) =>
+    files.indexOf(a.file) - files.indexOf(b.file) ||
+    getPosition(a).line - getPosition(b).line ||
+    getPosition(a).column - getPosition(b).column;
+  return errors.toSorted(compare);
+}

@@ -1,0 +1,35 @@
+import { hostname, uptime } from 'node:os';
+import { readProcessStat } from './process-stat.ts';
+
+/**
+ * Whether a process of this machine is running. A zombie, which has exited but was not yet reaped by its parent, is
+ * not.
+ */
+export function isPidAlive(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EPERM';
+  }
+  return readProcessStat(pid)?.state !== 'Z';
+}
+
+/** Identifies the process that began a piece of work, in a stored record that outlives it. */
+export interface OwnerProcess {
+  readonly host: string;
+  readonly pid: number;
+  /** When the process began that work, in milliseconds since 1970. */
+  readonly at: number;
+}
+
+/** Identifies this process as the owner of work that begins at this moment. */
+export const thisProcess = (): OwnerProcess => ({ host: hostname(), pid: process.pid, at: Date.now() });
+
+/**
+ * Whether the owner of a record is still running on this machine. Its PID can have been reused, so work that began
+ * before the machine started, or before this process if the PID is its own, does not count.
+ */
+export function isOwnerRunning({ host, pid, at }: OwnerProcess): boolean {
+  const uptimeSeconds = pid === process.pid ? process.uptime() : uptime();
+  return host === hostname() && at > Date.now() - uptimeSeconds * 1000 && isPidAlive(pid);
+}

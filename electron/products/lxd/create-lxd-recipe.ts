@@ -1,0 +1,59 @@
+import { observeWith } from '../../core/observers/life-cycle.ts';
+import { watchLxd } from './observe/observe-lxd.ts';
+import { incusSources, lxdSources } from './observe/sources.ts';
+import { defineRecipe } from '../../core/recipes/define-recipe.ts';
+import type { Recipe } from '../../core/recipes/recipe.ts';
+import { on } from '../../core/recipes/commands.ts';
+import { planLxdDeployment } from './deploy.ts';
+import type { LxdDialect } from './dialect.ts';
+import { buildPreseedDocuments } from './documents.ts';
+import { lxdActions } from './actions/index.ts';
+import { buildLxdRecipeInfo } from './info.ts';
+import { lxdNetworks } from './nodes.ts';
+import { planLxdMemberAddition, planLxdMemberRemoval } from './resize.ts';
+import { checkLxdSettings, deriveSettingsFromPreseed } from './settings.ts';
+import { createLxdTestClient } from './test-client.ts';
+import { getLxdLogFile } from './logs.ts';
+import { apiPort } from './commands.ts';
+import { buildLxdTroubles } from './troubles/troubles.ts';
+import { describeLxdVersions } from './actions/upgrade.ts';
+import { guardLocalData } from './local-data.ts';
+
+/** Creates the recipe for LXD or Incus. Both use the same plans; `dialect` supplies the names and paths that differ. */
+export function createLxdRecipe(dialect: LxdDialect): Recipe {
+  return defineRecipe({
+    info: buildLxdRecipeInfo(dialect),
+    programs: /^(?:lx[cd]|incus)$/,
+    image: dialect.kind,
+    logs: [getLxdLogFile(dialect.kind)],
+    ports: () => [{ transport: 'TCP', port: apiPort, name: 'API, dqlite' }],
+    upgrade: { image: `${dialect.kind}-next`, trace: { file: dialect.localDatabase, text: dialect.nextPatch } },
+    versions: describeLxdVersions(dialect),
+    disk: {
+      parts: [{ folders: [dialect.folder], user: null }],
+      whyNotReal: 'dqlite writes its log with asynchronous I/O, which Quorate can neither delay nor take back',
+      beforeWipe: (lab, consent) => guardLocalData(dialect, lab, 'unknown', consent),
+    },
+    check: (request) => checkLxdSettings(dialect, request),
+    settingsFrom: (text) => deriveSettingsFromPreseed(dialect, text),
+    networks: lxdNetworks,
+    deploy: (lab) => planLxdDeployment(dialect, lab),
+    addMember: (lab) => planLxdMemberAddition(dialect, lab),
+    removeMember: (lab) => planLxdMemberRemoval(dialect, lab),
+    actions: lxdActions(dialect),
+    canary: {
+      database: 'dqlite',
+      client: (from) => createLxdTestClient(from, dialect.socket),
+      // Latency weighs more than usual, because a follower sends each statement of a transaction to the leader and
+      // waits for its result.
+      linkWeight: 5,
+      // runit restarts the daemon after the kill.
+      killServer: (node) => on(node, 'sv', 'kill', dialect.service),
+    },
+    troubles: buildLxdTroubles(dialect),
+    documents: (lab) => buildPreseedDocuments(dialect, lab),
+    observe: observeWith((lab) => watchLxd(lab, dialect.kind === 'lxd' ? lxdSources : incusSources)),
+    respondsUnformed: true,
+    formsCluster: ({ settings }) => settings['form'] !== false,
+  });
+}

@@ -1,0 +1,81 @@
+import type { NodeCommand, Operator, Step } from '../../core/steps/step.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { on } from '../../core/recipes/commands.ts';
+import type { DataLoss } from '../../core/recipes/guard/replica-comparer.ts';
+import { guardSteps, fallbackComparer } from '../../core/recipes/guard/guard.ts';
+import { guardNodeLocalEntities } from '../../core/recipes/guard/node-local-entities.ts';
+import { getRemovalConsent, tryRead } from '../../core/recipes/losses.ts';
+import type { LabContext } from '../../core/recipes/lab.ts';
+import type { LxdDialect } from './dialect.ts';
+import { resetWouldEraseMessage } from './explain.ts';
+import type { RemovalRequest } from '../../core/recipes/lab.ts';
+
+/** The kinds of entities whose data is not replicated, and so exists only on one member. */
+export const memberLocalKinds = ['instance', 'custom volume'] as const;
+
+/** Returns a shell command that prints the directory of each instance and custom volume of a node. */
+const listLocalDataScript = ({ folder }: LxdDialect) =>
+  `ls -d ${folder}/containers/* ${folder}/virtual-machines/* ${folder}/storage-pools/*/custom/* 2>/dev/null`;
+
+/**
+ * Builds a command that fails if the node has instances or volumes and so must not be reset. A join creates none: a
+ * node that has some was a member before, or was used on its own.
+ */
+export const failIfNodeHasLocalData = (dialect: LxdDialect, node: string): NodeCommand =>
+  on(
+    node,
+    'sh',
+    '-c',
+    `if ${listLocalDataScript(dialect)} | grep .; then echo '${resetWouldEraseMessage}'; exit 1; fi`,
+  );
+
+/**
+ * Returns the guard steps that protect a node's instances and custom volumes before the node is removed or wiped. A
+ * member that is not running is removed with the product's own `--force`, which silently drops its instances.
+ * @param inventory 'known' if the cluster's database lists what the node has; with 'unknown', the node's files are
+ *   inspected
+ * @throws LabError 'input/invalid' if something would or may be lost and `force` is not set
+ */
+export function guardLocalData(
+  dialect: LxdDialect,
+  lab: LabContext & RemovalRequest,
+  inventory: 'known' | 'unknown',
+  consent = getRemovalConsent(lab),
+): readonly Step[] {
+  const { node, found } = lab;
+  if (inventory === 'known')
+    return guardNodeLocalEntities(lab, memberLocalKinds, consent, 'Move them to another member, or delete them.');
+  const isRunning = found.nodes.some((one) => one.node === node && one.state === 'running');
+  const findLoss = async (operator: Operator): Promise<DataLoss | null> => {
+    const names = await tryRead((isRunning ? listOnRunningNode : listOnStoppedNode)(operator, dialect, node));
+    if (names === undefined)
+      return {
+        what: `The files of ${node} cannot be read, so it is unknown whether it has instances`,
+        instead: `Bring ${node} back first.`,
+      };
+    if (names.length === 0) return null;
+    return { what: `${node} has the only copy of ${formatList(names)}`, instead: 'Copy what you need first.' };
+  };
+  return guardSteps('stored', {
+    changes: [{ does: 'remove', node }],
+    copies: { ...fallbackComparer, findNodeLocalData: findLoss },
+    consent,
+  });
+}
+
+async function listOnRunningNode(operator: Operator, dialect: LxdDialect, node: string): Promise<readonly string[]> {
+  const { stdout } = await operator.attempt(on(node, 'sh', '-c', listLocalDataScript(dialect)));
+  return stdout.split('\n').flatMap((path) => /[^/]+$/.exec(path) ?? []);
+}
+
+/**
+ * Lists the instances and volumes of a node that is not running, by reading its files through the engine. This is
+ * slower than running a command, because an engine may transfer whole pools to list them.
+ */
+async function listOnStoppedNode(operator: Operator, { folder }: LxdDialect, node: string): Promise<readonly string[]> {
+  const listDirectory = async (path: string) => (await operator.names(node, `${folder}/${path}`)) ?? [];
+  const names = [...(await listDirectory('containers')), ...(await listDirectory('virtual-machines'))];
+  for (const pool of await listDirectory('storage-pools'))
+    names.push(...(await listDirectory(`storage-pools/${pool}/custom`)));
+  return names;
+}

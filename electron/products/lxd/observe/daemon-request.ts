@@ -1,0 +1,88 @@
+import { request } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { LabError } from '../../../../shared/errors.ts';
+import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
+
+/** A request to the REST API of an LXD or Incus daemon. */
+export interface DaemonRequest {
+  readonly path: string;
+  /** The body, sent as JSON with POST. A request without a body or a method is a GET. */
+  readonly body?: unknown;
+  readonly method?: 'DELETE';
+  /** The time in milliseconds within which the complete response must arrive. */
+  readonly timeoutMs: number;
+}
+
+/**
+ * Sends a request to a daemon over its unix socket.
+ * @returns the `metadata` of the response (doc/rest-api.md of LXD 5.0: `{"type": "sync", "metadata": …}`)
+ * @throws LabError 'source/silent' if nothing listens, or if the response is not complete in time; 'source/unreadable'
+ *   with the daemon's own message if it returns an error, or if the response has an unknown format
+ */
+export function requestDaemon(sockets: NodeSockets, socket: string, daemonRequest: DaemonRequest): Promise<unknown> {
+  return requestOverConnection(() => sockets.stream(socket), {
+    ...daemonRequest,
+    timeoutMs: daemonRequest.timeoutMs * sockets.timeoutFactor,
+  });
+}
+
+/** Like {@link requestDaemon}, but over any connection, which is closed afterwards. */
+export async function requestOverConnection(
+  createConnection: () => Duplex,
+  daemonRequest: DaemonRequest,
+): Promise<unknown> {
+  const { path, body, timeoutMs } = daemonRequest;
+  const responseBody = await new Promise<string>((resolve, reject) => {
+    const httpRequest = request(
+      {
+        path,
+        method: daemonRequest.method ?? (body === undefined ? 'GET' : 'POST'),
+        headers: { host: 'unix', connection: 'close', 'content-type': 'application/json' },
+        createConnection,
+      },
+      (response) => {
+        text(response).then(resolve, fail);
+      },
+    );
+    const timer = setTimeout(() => {
+      fail(
+        new LabError('source/silent', `${path}: no response within ${timeoutMs / 1000} s.`, { reason: 'no-response' }),
+      );
+      httpRequest.destroy();
+    }, timeoutMs);
+    timer.unref();
+    const fail = (error: unknown) => {
+      clearTimeout(timer);
+      reject(error instanceof LabError ? error : new LabError('source/silent', `${path}: ${String(error)}`));
+    };
+    httpRequest.on('error', fail);
+    httpRequest.on('close', () => clearTimeout(timer));
+    httpRequest.end(body === undefined ? undefined : JSON.stringify(body));
+  });
+  return parseDaemonResponse(responseBody);
+}
+
+/**
+ * Parses the body of a response and returns its `metadata`.
+ * @throws LabError 'source/unreadable'; for an error response, with the HTTP status as its detail
+ */
+export function parseDaemonResponse(responseBody: string): unknown {
+  let value: unknown = null;
+  try {
+    value = JSON.parse(responseBody);
+  } catch {
+    // Invalid JSON is reported below as an unknown format.
+  }
+  if (typeof value !== 'object' || value === null || !('type' in value))
+    throw new LabError('source/unreadable', 'The response of the daemon has an unknown format.', {
+      detail: responseBody,
+    });
+  if (value.type === 'error')
+    throw new LabError(
+      'source/unreadable',
+      'error' in value ? String(value.error) : '',
+      'error_code' in value ? { detail: String(value.error_code) } : {},
+    );
+  return 'metadata' in value ? value.metadata : null;
+}

@@ -1,0 +1,142 @@
+import { formatList, plural } from '../../../../shared/text/sentences.ts';
+import { haveSameLogPrefix, findEntryTerm, listVotersAtIndex, type RaftLog } from './raft-log.ts';
+import { replayRaftLog } from './replay.ts';
+import { readSqliteTables, type SqliteRow, type SqliteTables } from './tables.ts';
+
+/** One node's replica of the dqlite database, as read from its disk. */
+export interface DqliteReplica {
+  readonly node: string;
+  readonly log: RaftLog;
+}
+
+/** The replicas that are compared before a quorum recovery. */
+export interface DqliteReplicaSet {
+  /** The replica that the recovery keeps. */
+  readonly survivor: DqliteReplica;
+  readonly others: readonly DqliteReplica[];
+  /** The nodes that may have a replica, but whose files cannot be read. */
+  readonly unreadable: readonly string[];
+  /** Returns the lab node with this Raft address, or null if there is none. */
+  readonly findNode: (address: string) => string | null;
+}
+
+/** What a quorum recovery on the survivor would lose. */
+export interface DqliteComparison {
+  /** The nodes that have acknowledged writes that the survivor lacks. */
+  readonly ahead: readonly string[];
+  /** A description of the missing writes, e.g. `2 rows of profiles (a, b)`, or null if there are none. */
+  readonly missingWrites: string | null;
+  /**
+   * The unreadable voters, if the voters that were not read are a majority and so could have acknowledged writes on
+   * their own.
+   */
+  readonly uncertain: readonly string[];
+  /** The contents of the database after the last acknowledged write. */
+  readonly tables: SqliteTables;
+}
+
+/**
+ * Finds the acknowledged writes that the survivor of a quorum recovery lacks. The Raft logs show which entries were
+ * acknowledged. The tables are then rebuilt and compared, because missing entries may only be heartbeats, which a
+ * cluster writes every few seconds and which are no loss.
+ * @throws RangeError if a replica has an unknown format
+ */
+export function compareDqliteReplicas(replicaSet: DqliteReplicaSet): DqliteComparison {
+  const { survivor, others, unreadable, findNode } = replicaSet;
+  const getLastTerm = ({ log }: DqliteReplica) => findEntryTerm(log, log.last) ?? 0;
+  // The reference is the most up-to-date log by Raft's rule: the highest last term, then the highest index.
+  const [{ log } = survivor] = [survivor, ...others].toSorted(
+    (a, b) => getLastTerm(b) - getLastTerm(a) || b.log.last - a.log.last,
+  );
+  const index = findLastAcknowledgedIndex(log, replicaSet);
+  const tables = readSqliteTables(replayRaftLog(log, index));
+  let commonIndex = Math.min(index, survivor.log.last);
+  while (commonIndex > 0 && !haveSameLogPrefix(survivor.log, log, commonIndex)) commonIndex--;
+  const missingWrites =
+    commonIndex === index
+      ? null
+      : describeDifference(tables, readSqliteTables(replayRaftLog(survivor.log, commonIndex)));
+  const voters = listVotersAtIndex(log, log.last);
+  const isRead = (address: string) => [survivor, ...others].some(({ node }) => node === findNode(address));
+  const unread = voters.filter((address) => !isRead(address));
+  return {
+    ahead:
+      missingWrites === null
+        ? []
+        : others.filter((one) => haveSameLogPrefix(one.log, log, index)).map(({ node }) => node),
+    missingWrites,
+    uncertain:
+      unread.length * 2 > voters.length ? unreadable.filter((node) => unread.map(findNode).includes(node)) : [],
+    tables,
+  };
+}
+
+/**
+ * Returns the index of the last entry of `log` that may have been acknowledged, i.e. that a majority of the voters has.
+ * A voter whose replica was not read is assumed to have had the entry.
+ */
+function findLastAcknowledgedIndex(log: RaftLog, { survivor, others, findNode }: DqliteReplicaSet): number {
+  const snapshotIndex = log.snapshot?.index ?? 0;
+  for (let index = log.last; index > snapshotIndex; index--) {
+    const voters = listVotersAtIndex(log, index);
+    const holders = voters.filter((address) => {
+      const replica = [survivor, ...others].find(({ node }) => node === findNode(address));
+      return replica === undefined || haveSameLogPrefix(replica.log, log, index);
+    });
+    if (holders.length * 2 > voters.length) return index;
+  }
+  return snapshotIndex;
+}
+
+/** The tables and the column that the daemons rewrite by themselves. Differences in them are no loss. */
+const bookkeeping = { tables: ['warnings', 'operations', 'sqlite_sequence'], column: 'heartbeat' };
+
+/**
+ * Describes the rows that were added, changed or deleted between two states of the database, or returns null if there
+ * are none.
+ */
+function describeDifference(newer: SqliteTables, older: SqliteTables): string | null {
+  const serialise = (row: SqliteRow | undefined) =>
+    JSON.stringify(row, (key, value: unknown) => (key === bookkeeping.column ? undefined : value));
+  const parts = [...new Set([...newer.keys(), ...older.keys()])]
+    .filter((table) => !bookkeeping.tables.includes(table))
+    .toSorted()
+    .flatMap((table) => {
+      const [newRows, oldRows] = [newer.get(table), older.get(table)];
+      const rows = [...new Set([...(newRows?.keys() ?? []), ...(oldRows?.keys() ?? [])])]
+        .filter((id) => serialise(newRows?.get(id)) !== serialise(oldRows?.get(id)))
+        .map((id) => newRows?.get(id) ?? oldRows?.get(id) ?? {});
+      const names = rows.flatMap((row) => row['name'] ?? row['key'] ?? []);
+      return rows.length === 0
+        ? []
+        : [`${rows.length} ${plural(rows.length, 'row', 'rows')} of ${table}${formatSampleNames(names)}`];
+    });
+  return parts.length === 0 ? null : formatList(parts);
+}
+
+/**
+ * Describes the instances and custom volumes of a member, or returns null if it has none.
+ * @param isMember selects the member's row in the table `nodes`
+ */
+export function describeMemberLocalData(tables: SqliteTables, isMember: (row: SqliteRow) => boolean): string | null {
+  const [id] = [...(tables.get('nodes') ?? [])].find(([, row]) => isMember(row)) ?? [];
+  const listMemberRows = (table: string) =>
+    [...(tables.get(table)?.values() ?? [])].filter((row) => row['node_id'] === String(id));
+  const kinds = {
+    instance: listMemberRows('instances'),
+    volume: listMemberRows('storage_volumes').filter(({ type }) => type === '2'),
+  };
+  const parts = Object.entries(kinds)
+    .filter(([, rows]) => rows.length > 0)
+    .map(
+      ([kind, rows]) =>
+        `${rows.length} ${plural(rows.length, kind, `${kind}s`)}${formatSampleNames(rows.flatMap(({ name }) => name ?? []))}`,
+    );
+  return parts.length === 0 ? null : formatList(parts);
+}
+
+/** Formats up to five distinct names in parentheses. */
+function formatSampleNames(allNames: readonly string[]): string {
+  const names = [...new Set(allNames)];
+  return names.length === 0 ? '' : ` (${[...names.slice(0, 5), ...(names.length > 5 ? ['…'] : [])].join(', ')})`;
+}

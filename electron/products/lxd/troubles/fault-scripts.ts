@@ -1,0 +1,63 @@
+import type { LxdDialect } from '../dialect.ts';
+
+/**
+ * Returns the shell scripts with which troubles break and repair the LXD or Incus member on which they run. They
+ * reproduce faults that happen to real operators.
+ */
+export function buildLxdFaultScripts({ client, admin, service, folder, localDatabase }: LxdDialect) {
+  const globalFolder = `${folder}/database/global`;
+  const start = `sv -w 30 start ${service}`;
+  // Starts a daemon that may exit at once. `start` would fail unless it happened to see the daemon running.
+  const tryToStart = `sv up ${service}`;
+  const crash = `sv kill ${service}`;
+  // Falls back to SIGKILL, because a daemon without a majority ignores SIGTERM.
+  const stop = `{ sv -w 15 stop ${service} || sv -w 1 force-stop ${service} || sv -w 10 stop ${service}; }`;
+  const moveTo = (destination: string) =>
+    `${stop} && mv ${globalFolder} ${destination}/ && ln -s ${destination}/global ${globalFolder}`;
+  const fill = '{ cat /dev/zero >/dev/shm/fill; truncate -s -2M /dev/shm/fill; }';
+  const newKeyPair = (name: string) =>
+    `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:secp384r1 -nodes -days 30 -subj /CN=other -keyout ${folder}/${name}.key -out ${folder}/${name}.crt`;
+  const fingerprint = `$(openssl x509 -in ${folder}/server.crt -outform der | sha256sum | cut -c1-64)`;
+  const ready = `${admin.join(' ')} waitready --timeout=45`;
+  return {
+    stop,
+    start,
+    crash,
+    ready,
+    /**
+     * Moves the database to `/dev/shm`, which has 64 MiB in a node, and fills that. The daemon then starts without an
+     * open segment.
+     */
+    fullDisk: `${moveTo('/dev/shm')} && ${fill} && ${start}`,
+    /** Like `fullDisk`, but fills the disk only after the daemon has allocated its open segments. */
+    fillingDisk: `${moveTo('/dev/shm')} && ${start} && ${ready} && timeout 30 sh -c 'until [ -e ${globalFolder}/open-3 ]; do sleep 0.3; done' && ${fill}`,
+    freeDisk: 'rm /dev/shm/fill',
+    /** This script and the next three mount file systems or undo that, so they need a lab with `instances=true`. */
+    noInodes: `mount -t tmpfs -o nr_inodes=64 small /mnt && ${moveTo('/mnt')} && ! touch $(seq -f /mnt/fill-%g 64) && ${tryToStart}`,
+    freeInodes: 'rm /mnt/fill-*',
+    readOnly: `${stop} && mount -o bind,ro ${globalFolder}/ ${globalFolder}/ && ${tryToStart}`,
+    writable: `umount ${globalFolder}/`,
+    /**
+     * Removes the member's own certificate from the trust store. The command may then fail to notify the others, which
+     * is ignored.
+     */
+    untrusted: `{ timeout 20 ${client} config trust remove ${fingerprint} || :; }`,
+    // Errors are ignored: once a member is distrusted, a removal is stored but cannot be announced to the others.
+    allUntrusted: `for one in $(${client} config trust list -f json | jq -r '.[].fingerprint'); do timeout 20 ${client} config trust remove $one || :; done`,
+    otherServerCertificate: `${newKeyPair('server')} && ${crash}`,
+    expiredServerCertificate: `cd ${folder} && openssl x509 -in server.crt -signkey server.key -days 0 -out expired.crt && mv expired.crt server.crt && ${crash}`,
+    otherClusterCertificate: `${newKeyPair('cluster')} && ${crash}`,
+    otherAddress: 'ip address del $QUORATE_MGMT/24 dev eth0 && ip address add ${QUORATE_MGMT%.*}.99/24 dev eth0',
+    otherAddressSetting: `sqlite3 -cmd '.timeout 5000' ${localDatabase} "UPDATE config SET value = '\${QUORATE_MGMT%.*}.99:8443' WHERE key = 'cluster.https_address'" && ${crash}`,
+    clientPortBlocked: `${client} config set core.https_address :9443 && iptables -A INPUT -p tcp --dport 9443 -j REJECT`,
+    clusterPortBlocked: 'iptables -A INPUT -i eth0 -p tcp --dport 8443 -j DROP',
+    /**
+     * Lowers the schema version of the members that match the SQL condition, so that a daemon which starts waits for
+     * their upgrade. It retries because `sql`, unlike the API, does not wait for another transaction.
+     */
+    outdated: (memberCondition: string) =>
+      `for try in 1 2 3 4 5; do timeout 20 ${admin.join(' ')} sql global "UPDATE nodes SET schema = schema - 1 WHERE ${memberCondition}" && exit; sleep 1; done; exit 1`,
+    openPorts: 'iptables -F INPUT',
+    damaged: `${stop} && for file in ${globalFolder}/0*; do truncate -s 100 $file; done && ${tryToStart}`,
+  } as const;
+}

@@ -1,0 +1,33 @@
+import type { ReplicaComparer } from '../../../core/recipes/guard/replica-comparer.ts';
+import { tryReadNodeFile } from '../../../core/recipes/losses.ts';
+import { isHeldReadOnly, nonexistentSocket } from '../observe/sync/held.ts';
+import { ovsdbReplicaComparer } from '../ovsdb-replica-comparer.ts';
+import { databaseFile, ovnCentralOptionsFile } from './commands.ts';
+
+/**
+ * Compares the replicas of the active-backup recipe, so that guards can warn before data is lost. It compares running
+ * servers row by row, and inspects the files of servers that are down.
+ */
+export const activeBackupReplicaComparer: ReplicaComparer = {
+  ...ovsdbReplicaComparer,
+  compares: 'servers',
+  hasNoUniqueWrites: async (operator, database, replica, primary) => {
+    const { node, answers, leads } = replica;
+    // A backup only has rows that it received from the active server. The exception is a former active server that is
+    // held, i.e. kept from replicating until its rows have been compared.
+    if (answers && leads !== null) return primary !== undefined && !leads && !isHeldReadOnly(replica);
+    const options = await tryReadNodeFile(operator, node, ovnCentralOptionsFile);
+    const wasBackup =
+      leads !== true &&
+      options?.includes(`--db-${database.id}-sync-from-addr=`) === true &&
+      !options.includes(nonexistentSocket);
+    return (
+      (primary !== undefined && wasBackup) || (await tryReadNodeFile(operator, node, databaseFile(database))) === null
+    );
+  },
+  // Without its file, a server starts with an empty database, and its backups copy that within a second.
+  explainEmptyStart: async (operator, database, node) => {
+    const text = await tryReadNodeFile(operator, node, databaseFile(database));
+    return text === null || text === '' ? `The file of ${database.short} on ${node} is gone` : null;
+  },
+};

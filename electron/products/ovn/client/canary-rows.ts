@@ -1,0 +1,106 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { readMapColumn } from '../../../../shared/ovsdb/rows.ts';
+import type { Json } from '../../../../shared/ovsdb/session.ts';
+
+/**
+ * The table of OVN_Northbound (ovn-nb(5)) in which the canary, Quorate's test client, writes its rows. They are found
+ * by their `external_ids`. `DNS` is a root table, so its rows stay even if nothing refers to them. northd only passes
+ * on rows that a logical switch refers to, so nothing reaches the Southbound database or a chassis. Also, none of the
+ * product's lists shows this table.
+ */
+const table = 'DNS';
+const key = 'quorate-canary';
+
+const buildExternalIds = (series: string, n: string): Json => [
+  'map',
+  [
+    [key, series],
+    ['n', n],
+  ],
+];
+const mark = 'mark';
+const whereIdsInclude = (...entries: readonly (readonly [string, string])[]): Json => [
+  ['external_ids', 'includes', ['map', entries]],
+];
+
+/**
+ * Builds the operation that inserts the marker row of a series. Writes of the series only succeed while that row
+ * exists.
+ */
+export const insertSeriesMarker = (series: string): Json => ({
+  op: 'insert',
+  table,
+  row: { external_ids: buildExternalIds(series, mark) },
+});
+
+/**
+ * Builds the operations of write number `n` of a series. The server refuses them with `timed out` if the series' marker
+ * row does not exist.
+ */
+export const insertCanaryRow = (series: string, n: number): readonly Json[] => [
+  {
+    op: 'wait',
+    table,
+    timeout: 0,
+    where: whereIdsInclude([key, series], ['n', mark]),
+    columns: ['external_ids'],
+    until: '!=',
+    rows: [],
+  },
+  { op: 'insert', table, row: { external_ids: buildExternalIds(series, String(n)) } },
+];
+
+/** Builds the operation that selects the row of one write. */
+export const selectCanaryRow = (series: string, n: number): Json => ({
+  op: 'select',
+  table,
+  where: whereIdsInclude([key, series], ['n', String(n)]),
+  columns: ['_uuid'],
+});
+
+export const selectCanaryTable = (): Json => ({ op: 'select', table, where: [], columns: ['external_ids'] });
+
+/** Builds the operation that deletes all rows of a series, including its marker. */
+export const deleteSeriesRows = (series: string): Json => ({
+  op: 'delete',
+  table,
+  where: whereIdsInclude([key, series]),
+});
+
+/** Returns the rows in the result of a `select`. */
+export function getSelectedRows(result: Json | undefined): readonly { readonly external_ids?: Json }[] {
+  return (result as { rows?: readonly { external_ids?: Json }[] } | undefined)?.rows ?? [];
+}
+
+/** Returns the series and number of each canary row. @param result the result of {@link selectCanaryTable} */
+export const parseCanaryRecords = (result: Json | undefined) =>
+  getSelectedRows(result).flatMap((row) => {
+    const entries = readMapColumn(row.external_ids);
+    const series = entries.get(key);
+    return series === undefined ? [] : [[series, entries.get('n')] as const];
+  });
+
+/** Whether a row of any table is one of the canary's. */
+export const isCanaryRow = (inTable: string, row: { readonly external_ids?: unknown }): boolean =>
+  inTable === table && readMapColumn(row.external_ids as Json | undefined).has(key);
+
+/**
+ * Returns the results of a transaction's operations (RFC 7047 section 4.1.3).
+ * @throws LabError 'source/unreadable' with the server's message if it refused an operation
+ */
+export function parseTransactResults(response: Json): readonly Json[] {
+  const results = Array.isArray(response) ? (response as readonly Json[]) : [];
+  for (const result of results) {
+    const { error, details } = (result ?? {}) as { error?: Json; details?: Json };
+    if (typeof error !== 'string') continue;
+    throw new LabError('source/unreadable', typeof details === 'string' ? `${error}: ${details}` : error, {
+      detail: error,
+    });
+  }
+  return results;
+}
+
+/** Whether a write failed because the server does not have the series' marker row. */
+export function isSeriesMarkerMissing(error: unknown): boolean {
+  return error instanceof LabError && error.detail === 'timed out';
+}

@@ -1,0 +1,96 @@
+import type { ChassisView } from '../../../../../shared/model/logical-view.ts';
+import type { ChassisPlace, GatewayChassis } from '../../../../../shared/network/network.ts';
+import {
+  readBooleanColumn,
+  readUuidColumn,
+  readMapColumn,
+  readStringColumn,
+  type OvsdbTables,
+} from '../../../../../shared/ovsdb/rows.ts';
+
+/** What the observer knows about the nodes from sources other than OVN's databases. */
+export interface ChassisNodeFacts {
+  /** Returns the lab's node that has the chassis' name or underlay address. */
+  readonly nodeOf: (chassis: ChassisView) => string | null;
+  readonly runs: (node: string) => boolean;
+  /** Returns the state of the BFD sessions to a node (see `GatewayChassis.bfd`). */
+  readonly bfdOf: (node: string) => GatewayChassis['bfd'];
+}
+
+/** A row of `Port_Binding`: the chassis to which a port is bound, and whether it is up. */
+export interface PortBindingState {
+  readonly place: ChassisPlace | null;
+  readonly up: boolean | null;
+}
+
+/** An index of the Southbound that maps chassis to the lab's nodes, and logical ports to the chassis that bind them. */
+export class SouthboundIndex {
+  readonly chassis: readonly ChassisView[];
+  readonly #byName: ReadonlyMap<string, ChassisPlace>;
+  readonly #bindings: ReadonlyMap<string, PortBindingState>;
+  readonly #mappings: readonly { readonly network: string; readonly node: string }[];
+
+  constructor(
+    southbound: OvsdbTables,
+    private readonly nodes: ChassisNodeFacts,
+  ) {
+    const views = readChassis(southbound);
+    const byId = new Map(
+      [...views].map(([id, view]) => {
+        const node = nodes.nodeOf(view);
+        return [id, { chassis: view.name, node, runs: node !== null && nodes.runs(node) }];
+      }),
+    );
+    this.chassis = [...views.values()];
+    this.#byName = new Map([...byId.values()].map((place) => [place.chassis, place]));
+    this.#mappings = [...southbound.table('Chassis')].flatMap(([id, row]) => {
+      const node = byId.get(id)?.node ?? null;
+      const pairs = readMapColumn(row['other_config']).get('ovn-bridge-mappings')?.split(',') ?? [];
+      return node === null ? [] : pairs.map((pair) => ({ network: pair.replace(/:.*/, ''), node }));
+    });
+    this.#bindings = new Map(
+      [...southbound.table('Port_Binding').values()].map((row) => [
+        readStringColumn(row['logical_port']),
+        { place: byId.get(readUuidColumn(row['chassis'])[0] ?? '') ?? null, up: readBooleanColumn(row['up']) },
+      ]),
+    );
+  }
+
+  /**
+   * Returns the location of a chassis by its name. It has no node if the Northbound names a chassis that does not
+   * exist.
+   */
+  locateChassis(chassis: string): ChassisPlace {
+    return this.#byName.get(chassis) ?? { chassis, node: null, runs: false };
+  }
+
+  gateway(chassis: string, priority: number): GatewayChassis {
+    const place = this.locateChassis(chassis);
+    return { ...place, priority, bfd: place.node === null ? null : this.nodes.bfdOf(place.node) };
+  }
+
+  /** Lists the nodes that have a bridge mapping for this physical network. */
+  listMappedNodes(network: string): readonly string[] {
+    return this.#mappings.filter((one) => one.network === network).map(({ node }) => node);
+  }
+
+  binding(port: string): PortBindingState | undefined {
+    return this.#bindings.get(port);
+  }
+}
+
+function readChassis(southbound: OvsdbTables): ReadonlyMap<string, ChassisView> {
+  const encaps = southbound.table('Encap');
+  return new Map(
+    [...southbound.table('Chassis')].map(([id, row]) => {
+      const encap = encaps.get(readUuidColumn(row['encaps'])[0] ?? '');
+      const view: ChassisView = {
+        name: readStringColumn(row['name']),
+        hostname: readStringColumn(row['hostname']),
+        encapType: readStringColumn(encap?.['type']),
+        encapIp: readStringColumn(encap?.['ip']),
+      };
+      return [id, view];
+    }),
+  );
+}

@@ -1,0 +1,88 @@
+import type { Millis } from '../../../../../shared/model/observed.ts';
+import type { OvsdbRowDigest, OvsdbRowDigests } from './rows.ts';
+
+/**
+ * How long a row must differ before it counts, because two servers do not send their changes to the observer at the
+ * same time.
+ */
+const replicationGraceMs = 300;
+/** The time after which a row that still differs means that the backup does not keep up. */
+const catchUpTimeoutMs = 3000;
+
+/**
+ * How an OVSDB replica differs from its source: rows that it lacks, rows with other contents, and rows that only it
+ * has.
+ */
+export interface RowDifference {
+  readonly missing: readonly OvsdbRowDigest[];
+  readonly changed: readonly OvsdbRowDigest[];
+  readonly surplus: readonly OvsdbRowDigest[];
+}
+
+/**
+ * Compares the rows of a replica with those of its source.
+ * @param exclude tables that are not replicated, e.g. `OVN_Northbound:Address_Set`
+ */
+export function diffOvsdbRows(
+  source: OvsdbRowDigests,
+  replicaRows: OvsdbRowDigests,
+  exclude: readonly string[] = [],
+): RowDifference {
+  const excluded = tableNames(exclude);
+  const select = (rows: OvsdbRowDigests, matches: (uuid: string, row: OvsdbRowDigest) => boolean) =>
+    [...rows].filter(([uuid, row]) => !excluded.has(row.table) && matches(uuid, row)).map(([, row]) => row);
+  return {
+    missing: select(source, (uuid) => !replicaRows.has(uuid)),
+    changed: select(source, (uuid, row) => replicaRows.has(uuid) && replicaRows.get(uuid)?.digest !== row.digest),
+    surplus: select(replicaRows, (uuid) => !source.has(uuid)),
+  };
+}
+
+/**
+ * Measures the replication lag of one backup in rows. A row counts once it has been missing or different for
+ * {@link replicationGraceMs}.
+ */
+export class RowLagMeter {
+  #since = new Map<string, Millis>();
+
+  /**
+   * Compares the rows and updates how long each has differed.
+   * @param exclude tables that are not replicated
+   * @returns `rows`: how many rows the backup is behind. `lagging`: how many of them have differed for
+   *   {@link catchUpTimeoutMs}. `young`: whether some have differed for less than that, so that this should be called
+   *   again soon
+   */
+  measure(
+    source: OvsdbRowDigests,
+    replicaRows: OvsdbRowDigests,
+    exclude: readonly string[],
+    now: Millis,
+  ): { readonly rows: number; readonly lagging: number; readonly young: boolean } {
+    const excluded = tableNames(exclude);
+    const since = new Map<string, Millis>();
+    const note = (key: string) => since.set(key, this.#since.get(key) ?? now);
+    for (const [uuid, row] of source)
+      if (!excluded.has(row.table) && replicaRows.get(uuid)?.digest !== row.digest) note(`${uuid} ${row.digest}`);
+    for (const [uuid, row] of replicaRows) if (!excluded.has(row.table) && !source.has(uuid)) note(uuid);
+    this.#since = since;
+    const countOlderThan = (ageMs: number) => [...since.values()].filter((at) => now - at >= ageMs).length;
+    const lagging = countOlderThan(catchUpTimeoutMs);
+    return { rows: countOlderThan(replicationGraceMs), lagging, young: lagging < since.size };
+  }
+}
+
+/**
+ * Describes rows for a message, e.g. `2 rows: Logical_Switch sw-a, Port_Group pg`. Rows with a name come first.
+ * @param maxListed how many rows are named
+ */
+export function describeOvsdbRows(rows: readonly OvsdbRowDigest[], maxListed = 3): string {
+  const named = rows.toSorted((a, b) => Number(b.name !== '') - Number(a.name !== '')).slice(0, maxListed);
+  const labels = named.map(({ table, name }) => (name === '' ? table : `${table} ${name}`));
+  const more = rows.length - named.length;
+  return `${rows.length} ${rows.length === 1 ? 'row' : 'rows'}: ${labels.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}
+
+/** Strips the database from qualified table names, e.g. `Address_Set` from `OVN_Northbound:Address_Set`. */
+function tableNames(exclude: readonly string[]): ReadonlySet<string | undefined> {
+  return new Set(exclude.map((table) => table.split(':').at(-1)));
+}

@@ -1,0 +1,186 @@
+import * as v from 'valibot';
+import { LabError } from '../../../shared/errors.ts';
+import { isCutFrom } from '../../../shared/model/database.ts';
+import { listReplicatingBackups } from '../../../shared/verdict/activity.ts';
+import { getTally } from '../../../shared/verdict/quorum.ts';
+import type { ReplicaComparer } from '../../core/recipes/guard/replica-comparer.ts';
+import { findReplica } from '../../core/recipes/manual-promotion.ts';
+import type { Operator } from '../../core/steps/step.ts';
+import { isCanaryRow } from './client/canary-rows.ts';
+import { diffOvsdbRows, describeOvsdbRows } from './observe/sync/row-lag.ts';
+import type { OvsdbRowDigest, OvsdbRowDigests } from './observe/sync/rows.ts';
+import { on } from '../../core/recipes/commands.ts';
+import { watchRow } from './watch-row.ts';
+
+/**
+ * Identifies one of OVN's databases in an active-backup recipe: `id` is `nb` or `sb`, and `short` is its name in
+ * messages.
+ */
+export interface OvsdbDatabaseRef {
+  readonly id: string;
+  readonly short: string;
+}
+
+/**
+ * Finds the writes that one replica of an active-backup OVSDB has and another lacks, so that guards can warn before
+ * data is lost. It compares row by row, because OVSDB has no log positions.
+ */
+export const ovsdbReplicaComparer: ReplicaComparer = {
+  findMissingWrites: (operator, { database, source, survivor }) => {
+    const survivorReplica = findReplica(database, survivor);
+    const active = getTally(database).leaders.filter((node) => node === source || !isCutFrom(survivorReplica, node));
+    const isSource = survivorReplica?.leads === false && active.join() === source;
+    if (!isSource) return describeDivergentWrites(operator, database, source, survivor);
+    return describeUnreplicatedWrites(operator, database, source, survivor, {
+      timeout: listReplicatingBackups(database).includes(survivorReplica) ? backupCatchUp.limit : 0,
+    });
+  },
+};
+
+/**
+ * How long to wait for rows that are still being replicated to a backup. `heldMs` applies after its source has closed
+ * all client connections.
+ */
+export const backupCatchUp = { limit: 5000, held: 500 } as const;
+
+/**
+ * Returns the arguments of a command that prints all rows in the format of a database file. `ovsdb-server` can start
+ * from that output, and `ovsdb-client restore` reads it.
+ */
+export const buildOvsdbBackupArgv = (
+  { id }: OvsdbDatabaseRef,
+  socket = `/var/run/ovn/ovn${id}_db.sock`,
+): readonly string[] => ['ovsdb-client', '--timeout=20', 'backup', `unix:${socket}`];
+
+const transaction = v.record(v.string(), v.unknown());
+const table = v.record(v.string(), v.record(v.string(), v.unknown()));
+
+/**
+ * Parses the output of `ovsdb-client backup` into rows by UUID. The output has a header and a line of JSON for the
+ * schema, then a header and a line of JSON for all rows, without ephemeral columns (ovsdb(5), OVS 3.1 and 3.5).
+ * @throws LabError 'source/unreadable'
+ */
+export function parseOvsdbBackup(text: string): OvsdbRowDigests {
+  const [, data] = text.split('\n').filter((line) => line.startsWith('{'));
+  const rows = new Map<string, OvsdbRowDigest>();
+  try {
+    for (const [name, content] of Object.entries(v.parse(transaction, JSON.parse(data ?? '')))) {
+      if (name.startsWith('_')) continue;
+      for (const [uuid, row] of Object.entries(v.parse(table, content))) {
+        const columns = Object.entries(row).filter(([column]) => !column.startsWith('_'));
+        const rowName = [row['name'], row['logical_port']].find((one) => typeof one === 'string');
+        const digest = JSON.stringify(columns.toSorted(([a], [b]) => (a < b ? -1 : 1)));
+        rows.set(uuid, { table: name, name: rowName ?? '', digest });
+      }
+    }
+  } catch (cause) {
+    throw new LabError('source/unreadable', 'The output of `ovsdb-client backup` cannot be read.', { cause });
+  }
+  return rows;
+}
+
+/** Reads all rows of a database from the server on a node. @throws LabError 'command/*' | 'source/unreadable' */
+export async function readOvsdbRows(
+  operator: Operator,
+  node: string,
+  database: OvsdbDatabaseRef,
+  socket?: string,
+): Promise<OvsdbRowDigests> {
+  return parseOvsdbBackup(await operator.read(on(node, ...buildOvsdbBackupArgv(database, socket))));
+}
+
+/**
+ * Describes the writes of an active server that its backup lacks, as a sentence without a full stop, or returns null if
+ * there are none. Rows that clients change during the comparison do not count, because they are still being replicated.
+ * @param timeoutMs how long to wait for the backup to receive the missing rows
+ * @param socket the socket of the active server, if that is not the default one
+ * @throws LabError 'command/*' | 'source/unreadable'
+ */
+export async function describeUnreplicatedWrites(
+  operator: Operator,
+  database: OvsdbDatabaseRef,
+  active: string,
+  backup: string,
+  { timeout = 0, socket }: { readonly timeout?: number; readonly socket?: string } = {},
+): Promise<string | null> {
+  const before = await readOvsdbRows(operator, active, database, socket);
+  const backupRows = await readOvsdbRows(operator, backup, database);
+  if (Object.values(diffOvsdbRows(before, backupRows)).flat().length === 0) return null;
+  const after = await readOvsdbRows(operator, active, database, socket);
+  const differs = (rows: OvsdbRowDigests, uuid: string) => rows.get(uuid)?.digest !== after.get(uuid)?.digest;
+  let pendingRows = [...new Map([...backupRows, ...after])].filter(
+    ([uuid]) => !differs(before, uuid) && differs(backupRows, uuid),
+  );
+  const deadline = Date.now() + timeout;
+  // Wait for the pending rows one by one. The backup is reread each time, because its first reading can contain a row
+  // that was created and deleted between the two readings of the active server.
+  for (let [first] = pendingRows; first !== undefined; [first] = pendingRows) {
+    const [uuid, { table }] = first;
+    const remainingMs = deadline - Date.now();
+    const waitForChange = remainingMs > 0 ? await watchRow(operator, backup, database, { table, uuid }) : null;
+    const currentBackupRows = await readOvsdbRows(operator, backup, database);
+    pendingRows = pendingRows.filter(([one]) => differs(currentBackupRows, one));
+    if (waitForChange === null) break;
+    if (differs(currentBackupRows, uuid)) await waitForChange(remainingMs);
+  }
+  const rows = pendingRows.map(([, row]) => row);
+  return rows.length === 0
+    ? null
+    : `${database.short} on ${backup} lacks writes of ${active} to ${describeOvsdbRows(rows)}`;
+}
+
+/**
+ * Describes the writes that `node` has and `other` lacks, for two replicas of which neither replicates from the other.
+ * Returns null if there are none. OVSDB has no log positions, so changed and deleted rows only count if the file on
+ * `node` was written later, or if the order is unknown.
+ * @throws LabError 'command/*' | 'source/unreadable'
+ */
+export async function describeDivergentWrites(
+  operator: Operator,
+  database: OvsdbDatabaseRef,
+  node: string,
+  other: string,
+): Promise<string | null> {
+  const { missing, changed, surplus } = diffOvsdbRows(
+    excludeTestRows(await readOvsdbRows(operator, node, database)),
+    excludeTestRows(await readOvsdbRows(operator, other, database)),
+  );
+  const ambiguousRows = [...changed, ...surplus];
+  const [nodeWrittenAt, otherWrittenAt] =
+    ambiguousRows.length === 0
+      ? [0, 0]
+      : [await readLastWriteTime(operator, database, node), await readLastWriteTime(operator, database, other)];
+  const isNewer = nodeWrittenAt === null || otherWrittenAt === null || nodeWrittenAt > otherWrittenAt;
+  const rows = [...missing, ...(isNewer ? ambiguousRows : [])];
+  return rows.length === 0
+    ? null
+    : `${database.short} on ${other} lacks writes of ${node} to ${describeOvsdbRows(rows)}`;
+}
+
+/**
+ * Removes the rows that the test clients of drills and experiments wrote, because losing those costs the user nothing.
+ */
+export const excludeTestRows = (rows: OvsdbRowDigests): OvsdbRowDigests =>
+  new Map(
+    [...rows].filter(
+      ([, { table, digest }]) => !isCanaryRow(table, Object.fromEntries(JSON.parse(digest) as [string, unknown][])),
+    ),
+  );
+
+/**
+ * Matches the lines of a database file that record a user's write: a change to any table but `DNS`, or a `DNS` row that
+ * is neither deleted nor a test client's.
+ */
+const userRecordPattern = String.raw`"(?!DNS")[A-Z]\w*":\{|^(?!.*"quorate-canary").*-[0-9a-f]{12}":\{`;
+
+/**
+ * Returns when the last transaction was written to the node's database file, in milliseconds since the epoch.
+ * Transactions of test clients are ignored, because a replica on which one keeps writing would always seem newer.
+ * Returns null if there is none, or if a compaction has rewritten the file since (ovsdb(5): its record has such a
+ * comment).
+ */
+async function readLastWriteTime(operator: Operator, { id }: OvsdbDatabaseRef, node: string): Promise<number | null> {
+  const script = `grep -P "$1" "$0" | tail -n 1 | grep -v '"_comment":"compact' | grep -oP '"_date":\\K\\d+' || true`;
+  const printed = await operator.run(on(node, 'sh', '-c', script, `/var/lib/ovn/ovn${id}_db.db`, userRecordPattern));
+  return printed === '' ? null : Number(printed);
+}

@@ -1,0 +1,43 @@
+import type { Advice } from '../../../../../shared/verdict/remedy.ts';
+import { unknownCause } from '../../../../core/recipes/causes.ts';
+import type { FailoverObstacle } from './forecast.ts';
+import type { ConfigurationRepair } from './repairs.ts';
+
+/**
+ * Joins the causes that these repairs remove, e.g. `node-3 is in standby, and the cluster has maintenance-mode=true`.
+ */
+export const formatRepairCauses = (repairs: readonly ConfigurationRepair[]): string =>
+  repairs.map(({ cause }) => cause).join(', and ');
+
+/**
+ * Returns advice with one command that makes all repairs, because each of them is needed. Without any, the advice says
+ * that the cause is unknown.
+ */
+export function adviseCibRepairs(repairs: readonly ConfigurationRepair[] | null): Advice {
+  const [first, second] = repairs ?? [];
+  if (repairs === null || first === undefined) return unknownCause();
+  const command = repairs.map((one) => one.command).join(' && ');
+  return { fix: command, remedies: [(second === undefined ? first.remedy : undefined) ?? { do: 'type', command }] };
+}
+
+/** Returns the advice that removes an obstacle to a Pacemaker failover, with Pacemaker's own message about it. */
+export const adviseObstacleRemoval = ({ repairs, quote }: FailoverObstacle): Advice => ({
+  ...adviseCibRepairs(repairs),
+  ...(quote === undefined ? {} : { quote }),
+});
+
+/** Describes what Pacemaker would do and why, e.g. `Pacemaker would promote no server: node-3 is in standby`. */
+export function describeFailoverObstacle({ would, repairs }: FailoverObstacle): string {
+  return `Pacemaker would ${would}${repairs === null || repairs.length === 0 ? '' : `: ${formatRepairCauses(repairs)}`}`;
+}
+
+/** Describes why a backup could not be promoted, e.g. `node-3 cannot take over: it is in standby`. */
+export function describeBlockedTakeover(node: string, obstacle: FailoverObstacle): string {
+  const { repairs } = obstacle;
+  if (repairs?.length === 0) return `${node} cannot take over yet: it has no promotion score`;
+  if (repairs === null) return `${node} cannot take over: ${describeFailoverObstacle(obstacle)}`;
+  const worded = repairs.map((one, index) =>
+    index === 0 && one.subject?.node === node ? { ...one, cause: `it ${one.subject.says}` } : one,
+  );
+  return `${node} cannot take over: ${formatRepairCauses(worded)}`;
+}

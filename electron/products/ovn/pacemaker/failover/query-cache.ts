@@ -1,0 +1,60 @@
+import * as v from 'valibot';
+import { LabError } from '../../../../../shared/errors.ts';
+import type { NodeAccess } from '../../../../engines/node-access.ts';
+import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
+import { readNodeFile } from '../../../../engines/nodes/read-file.ts';
+import type { ClusterQueryResult } from './cluster-query.ts';
+
+/**
+ * The file in a node's memory that caches the results of failover simulations. Each `quorate inspect` is a new process,
+ * which would otherwise repeat all of them.
+ */
+const cachePath = '/run/quorate-simulations.json';
+
+const schema = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({
+    state: v.string(),
+    answers: v.record(v.string(), v.object({ exitCode: v.number(), stdout: v.string(), stderr: v.string() })),
+  }),
+);
+
+/** The results of commands, by the labels of their queries. */
+export type ClusterQueryResults = Readonly<Record<string, ClusterQueryResult>>;
+
+/**
+ * Reads the results that a node has cached for this state of the cluster. Returns none if it has none, or they cannot
+ * be read.
+ */
+export async function readCachedQueryResults(
+  sockets: NodeSockets,
+  state: string,
+  timeoutMs: number,
+): Promise<ClusterQueryResults> {
+  try {
+    const cached = v.safeParse(schema, (await readNodeFile(sockets, `file:${cachePath}`, timeoutMs))?.toString());
+    return cached.success && cached.output.state === state ? cached.output.answers : {};
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    return {};
+  }
+}
+
+/**
+ * Replaces the cached results in a node. A failure, e.g. because `/run` is full, is ignored: the next reader runs the
+ * queries again.
+ */
+export async function writeCachedQueryResults(
+  engine: NodeAccess,
+  id: string,
+  state: string,
+  results: ClusterQueryResults,
+): Promise<void> {
+  try {
+    const stdin = JSON.stringify({ state, answers: results });
+    await engine.exec(id, ['dd', `of=${cachePath}`, 'bs=64k', 'status=none'], { stdin, timeout: 10_000 });
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+  }
+}

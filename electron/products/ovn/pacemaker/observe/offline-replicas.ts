@@ -1,0 +1,43 @@
+import type { DatabaseView, Impairment } from '../../../../../shared/model/database.ts';
+import { adviseCommand, actionRemedy } from '../../../../../shared/verdict/remedy.ts';
+import { unknownCause } from '../../../../core/recipes/causes.ts';
+import { chooseBestReport, type NodeReport } from './node-reports.ts';
+
+/**
+ * Marks as impaired the replicas on nodes that respond, but that Pacemaker does not count as online. Such a node keeps
+ * its vote as long as Corosync has it as a member (votequorum(5)). Stopped or disconnected nodes are left alone,
+ * because the engine's state explains them better.
+ */
+export function markOfflineReplicas(database: DatabaseView, reports: readonly NodeReport[]): DatabaseView {
+  const best = chooseBestReport(reports)?.opinion;
+  const replicas = database.replicas.map((replica) => {
+    const report = reports.find(({ node }) => node === replica.node);
+    const status = best?.pacemaker?.nodes.find(({ name }) => name === replica.node)?.status ?? 'online';
+    if (report?.answers !== true || report.cut || !/^(?:OFFLINE|UNCLEAN|pending)/.test(status)) return replica;
+    const votes = best?.corosync?.members.some(({ name }) => name === replica.node) === true;
+    const isExempt = database.protocol === 'corosync' ? votes : replica.leads === true;
+    return isExempt ? replica : { ...replica, impaired: explainOffline(report, status, votes) };
+  });
+  return { ...database, replicas };
+}
+
+function explainOffline({ node, opinion }: NodeReport, status: string, votes: boolean): Impairment {
+  const cause = 'offline';
+  if (opinion !== null && opinion.stopped.length > 0) {
+    const situation =
+      votes && !opinion.stopped.includes('corosync') ? 'still votes, but Pacemaker' : 'responds, but the cluster';
+    const advice = adviseCommand(`pcs cluster start ${node}`, actionRemedy('start-cluster', node));
+    return { cause, message: `${node} ${situation} is stopped there`, ...advice };
+  }
+  if (status === 'pending') return { cause, message: `${node} is still joining the cluster` };
+  const message = `${node} responds, but its status in Pacemaker is ${status}`;
+  if (votes) return { cause, message, ...unknownCause() };
+  if (opinion?.corosync == null)
+    return {
+      cause,
+      message,
+      fix: `Its Corosync does not respond. Restart ${node}.`,
+      remedies: [{ do: 'restart', nodes: [node] }],
+    };
+  return { cause, message, fix: `Its Corosync does not reach the others. See its links: \`corosync-cfgtool -s\`` };
+}

@@ -1,0 +1,31 @@
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+
+/**
+ * The role that a database server reports itself, to compare it with the one that Pacemaker lists: `active`, or
+ * `backup` and what it replicates.
+ */
+export interface SelfReportedRole {
+  readonly database: string;
+  readonly short: string;
+  readonly node: string;
+  readonly state: 'active' | 'backup';
+  /** The line of `sync-status` about its source. Null for an active server. */
+  readonly line: string | null;
+}
+
+/** Lists the self-reported role of each active-backup server that responds. */
+export function listSelfReportedRoles(databases: readonly DatabaseView[]): readonly SelfReportedRole[] {
+  return databases
+    .filter(({ protocol }) => protocol === 'ovsdb-sync')
+    .flatMap(({ id, short, replicas }) =>
+      replicas
+        .filter(({ answers, role }) => answers && (role === 'active' || role === 'backup'))
+        .map(({ node, role, status }) => ({
+          database: id,
+          short,
+          node,
+          state: role === 'active' ? ('active' as const) : ('backup' as const),
+          line: role === 'active' ? null : status,
+        })),
+    );
+}

@@ -1,0 +1,122 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { hasVotes } from '../../../../shared/model/database.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { getQuorum } from '../../../../shared/verdict/quorum.ts';
+import type { Operator, Step, NodeCommand } from '../../../core/steps/step.ts';
+import { commandsStep, procedureStep, on } from '../../../core/recipes/commands.ts';
+import type { GuardedChange } from '../../../core/recipes/guard/changes.ts';
+import type { ReplicaComparer } from '../../../core/recipes/guard/replica-comparer.ts';
+import { runGuard, guardSteps } from '../../../core/recipes/guard/guard.ts';
+import type { LossConsent } from '../../../core/recipes/losses.ts';
+import { backupCatchUp, describeUnreplicatedWrites, ovsdbReplicaComparer } from '../ovsdb-replica-comparer.ts';
+
+/** Returns the path of the socket that is the only access to the active server while its clients are shut out. */
+const heldSocket = (id: string): string => `/var/run/ovn/ovn${id}_held.sock`;
+
+const serverFunction = (id: string) =>
+  `server() { ovn-appctl -T 5 -t /var/run/ovn/ovn${id}_db.ctl "ovsdb-server/$@"; }`;
+
+/**
+ * Plans the guard steps of an action that makes Pacemaker promote another node. Pacemaker only checks that a server
+ * runs, and the former active server then replicates from the new one. So promoting a backup that lacks rows, even only
+ * the last writes, would erase them everywhere. The steps compare the rows, shut clients out of the active server, and
+ * compare again.
+ * @param move either `from` a node that gives up its roles to any other, or `to` one node
+ */
+export function pacemakerSwitchoverGuardSteps(
+  view: LabView | null,
+  move: { readonly from: string } | { readonly to: string },
+  consent: LossConsent,
+): readonly Step[] {
+  const movedDatabases = (view?.databases ?? []).flatMap((database) => {
+    const { leader: active } = getQuorum(database);
+    return hasVotes(database) || active === null || ('from' in move && move.from !== active)
+      ? []
+      : [{ database, active }];
+  });
+  if (movedDatabases.length === 0) return [];
+  const changes = movedDatabases.map(({ database }): GuardedChange => ({
+    does: 'promote',
+    database,
+    ...('to' in move ? { candidate: move.to } : {}),
+  }));
+  const instead = 'Repair its replication, or put that node in standby so that it is not promoted.';
+  const title = 'Check that the next active server has every write';
+  const guarded = { changes, copies: ovsdbReplicaComparer, consent, instead };
+  const actives = formatList([...new Set(movedDatabases.map(({ active }) => active))]);
+  const hold = movedDatabases.map(({ active, database }) => holdWrites(active, database.id));
+  const release = movedDatabases.map(({ active, database }) => releaseWrites(active, database.id));
+  const compareHeld = async (operator: Operator, retriesLeft = maxRetries): Promise<string> => {
+    try {
+      return (await runGuard(operator, { ...guarded, copies: comparerDuringHold })) ?? 'No write is at risk.';
+    } catch (error) {
+      if (retriesLeft === 0 || !(error instanceof LabError) || error.code !== 'input/invalid') throw error;
+    }
+    for (const command of release) await operator.run(command);
+    await runGuard(operator, { ...guarded, copies: comparerAfterRelease });
+    for (const command of hold) await operator.run(command);
+    return compareHeld(operator, retriesLeft - 1);
+  };
+  return [
+    ...guardSteps('compare', guarded, title),
+    commandsStep('hold', `Keep clients away from ${actives}`, [hold], {
+      note: 'Pacemaker takes the address from the backups while the server still acknowledges writes.',
+      undo: release,
+      undoAtOnce: true,
+    }),
+    procedureStep('compare-again', 'Check that it has the last writes', (operator) => compareHeld(operator)),
+  ];
+}
+
+/**
+ * How often the hold is released and repeated if a backup lacks writes. The hold also closes the connections of the
+ * backups, and can do so just before the last write is sent to them.
+ */
+const maxRetries = 3;
+
+/**
+ * Compares after the hold was released. It waits longer, because a backup that has lost its connection takes up to 8 s
+ * to retry (`RECONNECT_DEFAULT_MAX_BACKOFF`).
+ */
+const comparerAfterRelease: ReplicaComparer = {
+  findMissingWrites: (operator, { database, source, survivor }) =>
+    describeUnreplicatedWrites(operator, database, source, survivor, { timeout: 8000 + backupCatchUp.limit }),
+};
+
+const comparerDuringHold: ReplicaComparer = {
+  findMissingWrites: (operator, { database, source, survivor }) =>
+    describeUnreplicatedWrites(operator, database, source, survivor, {
+      timeout: backupCatchUp.held,
+      socket: heldSocket(database.id),
+    }),
+};
+
+/**
+ * Builds a command that stops writes by closing all listeners and connections of an active server. Making it a backup
+ * would stop writes too, but Pacemaker's monitor would take that for a failure. The node reopens the listeners by
+ * itself, even if Quorate is killed: once the server is a backup, or after two minutes. The local socket (`punix:`) is
+ * closed first, so that the backups still get what was written to it.
+ */
+function holdWrites(node: string, id: string): NodeCommand {
+  const socket = heldSocket(id);
+  const script = `${serverFunction(id)}
+remotes=$(server list-remotes | grep -vxF punix:${socket} | sort -r) && [ -n "$remotes" ] && server add-remote punix:${socket} || exit
+# The server opens the socket after it has responded. Without the socket, the hold would end at once.
+until [ -S ${socket} ]; do [ $SECONDS -lt 10 ] || { echo '${socket} does not appear.' >&2; exit 1; }; sleep 0.02; done
+reopen() {
+  while [ -S ${socket} ] && [ $SECONDS -lt 120 ] && ! server sync-status | grep -q '^state: backup'; do sleep 0.2; done
+  for remote in $remotes; do server add-remote "$remote"; done
+  server remove-remote punix:${socket}
+}
+export remotes && export -f server reopen && setsid -f bash -c reopen </dev/null >/dev/null 2>&1
+for remote in $remotes; do server remove-remote "$remote" || exit; done`;
+  return { ...on(node, 'bash'), stdin: [script] };
+}
+
+/** Builds a command that ends {@link holdWrites} early, and waits until the node has reopened its listeners. */
+function releaseWrites(node: string, id: string): NodeCommand {
+  const socket = heldSocket(id);
+  const script = `${serverFunction(id)}; rm -f ${socket}; while server list-remotes | grep -qxF punix:${socket}; do sleep 0.1; done`;
+  return on(node, 'timeout', '10', 'sh', '-c', script);
+}

@@ -1,0 +1,43 @@
+import { indexPortsByName } from '../../../../shared/network/graph.ts';
+import type { LogicalNetwork } from '../../../../shared/network/network.ts';
+import type { TraceHop } from '../../../../shared/network/trace.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import { isInSubnet, parseEndpoint } from '../../../lib/ip.ts';
+import type { TraceProbe } from './probe.ts';
+import type { PacketCapturePoint } from './send-packet.ts';
+
+/**
+ * Lists where to wait for a real test packet: at every workload that has its destination address, or an address that a
+ * NAT rule or load balancer may translate it to. These are found independently of the trace, so that a wrong trace is
+ * noticed. An address outside OVN is awaited on any node that has it.
+ */
+export function listCapturePoints(
+  network: LogicalNetwork,
+  probe: TraceProbe,
+  hops: readonly TraceHop[],
+  running: readonly FoundNode[],
+): readonly PacketCapturePoint[] {
+  const { destination, from, to, protocol } = probe;
+  const isDestination = (address: string) => isInSubnet(address, destination);
+  const translated = [
+    ...network.routers
+      .flatMap(({ nat }) => nat.filter(({ type, externalIp }) => type !== 'snat' && isDestination(externalIp)))
+      .map(({ logicalIp }) => logicalIp),
+    ...network.loadBalancers
+      .flatMap(({ vips }) => vips.filter(({ vip }) => isDestination(parseEndpoint(vip).address)))
+      .flatMap(({ backends }) => backends.map((backend) => parseEndpoint(backend).address)),
+  ];
+  const isRepliedByRouter =
+    protocol === 'icmp' &&
+    (to?.kind === 'router' || (hops.at(-1)?.kind === 'router' && hops.at(-1)?.state === 'passed'));
+  const workloads = [...indexPortsByName(network).values()].flatMap((one) => (one.kind === 'switch' ? [one.port] : []));
+  const receivers = workloads.filter(
+    ({ name, ips }) =>
+      (isRepliedByRouter && name === from.port.name) ||
+      ips.some((ip) => [destination, ...translated].some((one) => isInSubnet(one, ip))),
+  );
+  if (receivers.length === 0) return running.map((node) => ({ node, spot: { address: destination } }));
+  return receivers.flatMap(({ name, boundTo }) =>
+    running.filter(({ node }) => node === boundTo?.node).map((node) => ({ node, spot: { port: name } })),
+  );
+}

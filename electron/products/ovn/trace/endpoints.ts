@@ -1,0 +1,136 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { OwnedPort } from '../../../../shared/network/graph.ts';
+import {
+  getRowTitle,
+  stripPrefixLength,
+  type LogicalNetwork,
+  type LogicalRouter,
+  type LogicalSwitch,
+  type SwitchPort,
+} from '../../../../shared/network/network.ts';
+import type { TraceInput } from '../../../../shared/network/trace.ts';
+import { formatList } from '../../../../shared/text/sentences.ts';
+import { isInSubnet, parseEndpoint, iterateHostAddresses, isIpAddress, isIpv6 } from '../../../lib/ip.ts';
+
+/** All logical ports of switches and routers, by their names in OVN. */
+export type PortsByName = ReadonlyMap<string, OwnedPort>;
+
+/** The switch port from which a traced packet is sent, with its switch. */
+export interface SendingPort {
+  readonly owner: LogicalSwitch;
+  readonly port: SwitchPort;
+}
+
+/** Lists the IP addresses of a port, without prefix lengths. */
+export const listPortIps = (one: OwnedPort): readonly string[] =>
+  one.kind === 'switch' ? one.port.ips : one.port.networks.map(stripPrefixLength);
+
+/** Lists the router ports that a switch is connected to. */
+export const listConnectedRouterPorts = (ports: PortsByName, logicalSwitch: LogicalSwitch) =>
+  logicalSwitch.ports.flatMap(({ peer }) => ports.get(peer ?? '') ?? []).filter((one) => one.kind === 'router');
+
+/** Lists the addresses that a router translates: those of its NAT rules and load balancers. */
+export function listVirtualAddresses(
+  network: LogicalNetwork,
+  { nat, loadBalancers }: LogicalRouter,
+): readonly string[] {
+  const balancers = network.loadBalancers.filter(({ id }) => loadBalancers.includes(id));
+  const vips = balancers.flatMap((one) => one.vips.map(({ vip }) => parseEndpoint(vip).address));
+  return [...nat.map(({ externalIp }) => externalIp), ...vips];
+}
+
+/**
+ * Finds the port with this name in OVN, or with this alias.
+ * @throws LabError 'input/invalid' if several have the alias
+ */
+export function findTracePort(ports: PortsByName, field: 'from' | 'to', name: string): OwnedPort | undefined {
+  const aliased = [...ports.values()].filter((one) => one.kind === 'switch' && one.port.alias === name);
+  return ports.get(name) ?? requireUnique(aliased, field, `the name ${name}`);
+}
+
+/**
+ * Resolves the port at which a packet starts, from a name or an address. An address that no port has is outside OVN,
+ * behind the localnet port of the switch to which it or the destination belongs.
+ * @throws LabError 'input/*'
+ */
+export function resolveSender(
+  network: LogicalNetwork,
+  ports: PortsByName,
+  { from, to }: Pick<TraceInput, 'from' | 'to'>,
+): SendingPort {
+  const byAddress = () => [...ports.values()].filter((one) => listPortIps(one).some((ip) => isInSubnet(ip, from)));
+  const sender =
+    findTracePort(ports, 'from', from) ??
+    requireUnique(byAddress(), 'from', from) ??
+    requireUnique(listIngressPorts(network, ports, from, to), 'from', `a way from ${from}`);
+  if (sender === undefined) throw unknownPortError('from', from);
+  if (sender.kind === 'router' || sender.port.peer !== null)
+    throw invalidTraceInput(
+      'from',
+      `${sender.port.name} connects a router or switch. A trace starts at the port of a workload.`,
+    );
+  return sender;
+}
+
+/** Lists the localnet ports through which a packet from an outside address could enter. */
+function listIngressPorts(network: LogicalNetwork, ports: PortsByName, from: string, to: string): readonly OwnedPort[] {
+  if (!isIpAddress(from)) return [];
+  const uplinks = [...ports.values()].flatMap((one) =>
+    one.kind === 'switch' && one.port.type === 'localnet' ? [one] : [],
+  );
+  const isOnSwitch = ({ subnets }: LogicalSwitch, address: string) => subnets.some((one) => isInSubnet(one, address));
+  // An address in the subnet of a switch can only enter through that switch's own localnet port. A free address of an
+  // inner switch is more often a typo than a host outside.
+  if (network.switches.some((one) => isOnSwitch(one, from)))
+    return uplinks.filter(({ owner }) => isOnSwitch(owner, from));
+  const serves = (logicalSwitch: LogicalSwitch) =>
+    listConnectedRouterPorts(ports, logicalSwitch).some(({ owner }) =>
+      listVirtualAddresses(network, owner).some((one) => isInSubnet(one, to)),
+    );
+  const onDestinationSubnet = uplinks.filter(({ owner }) => isOnSwitch(owner, to));
+  return onDestinationSubnet.length > 0
+    ? onDestinationSubnet
+    : uplinks.filter(({ owner }) => uplinks.length === 1 || serves(owner));
+}
+
+/**
+ * Finds an address for a port that has none: the first unused one in an IPv4 subnet of its switch. Returns null if
+ * there is none.
+ */
+export function findFreeAddress(
+  network: LogicalNetwork,
+  ports: PortsByName,
+  logicalSwitch: LogicalSwitch,
+  except: string,
+): string | null {
+  const routers = listConnectedRouterPorts(ports, logicalSwitch);
+  const taken = new Set([
+    except,
+    ...logicalSwitch.ports.flatMap(({ ips }) => ips),
+    ...routers.flatMap((one) => [...listPortIps(one), ...listVirtualAddresses(network, one.owner)]),
+  ]);
+  for (const subnet of logicalSwitch.subnets.filter((one) => !isIpv6(one)))
+    for (const host of iterateHostAddresses(subnet)) if (!taken.has(host)) return host;
+  return null;
+}
+
+function requireUnique(candidates: readonly OwnedPort[], field: string, what: string): OwnedPort | undefined {
+  if (candidates.length <= 1) return candidates[0];
+  const names = candidates.slice(0, 5).map(({ port, owner }) => `${port.name} on ${getRowTitle(owner)}`);
+  throw invalidTraceInput(
+    field,
+    `${candidates.length} ports have ${what}.`,
+    `Give the name of one, e.g. ${formatList(names, 'or')}.`,
+  );
+}
+
+/** Creates a validation error for a field of the trace request. */
+export const invalidTraceInput = (field: string, message: string, fix?: string): LabError =>
+  new LabError('input/invalid', message, { field, ...(fix === undefined ? {} : { fix }) });
+
+/** Creates the error for a name or address that no port has. */
+export const unknownPortError = (field: string, name: string): LabError =>
+  new LabError('input/unknown', `No port has the name or address ${name}.`, {
+    field,
+    fix: '`ovn-nbctl show` lists the ports.',
+  });

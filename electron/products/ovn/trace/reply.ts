@@ -1,0 +1,184 @@
+import { indexPortsByName, type OwnedPort } from '../../../../shared/network/graph.ts';
+import { getRowTitle, type LogicalNetwork } from '../../../../shared/network/network.ts';
+import type { TraceHop } from '../../../../shared/network/trace.ts';
+import { isInSubnet, parseEndpoint } from '../../../lib/ip.ts';
+import type { PortsByName } from './endpoints.ts';
+import { getMulticastMac, resolveNextHop, type PacketHeaders, type TraceProbe } from './probe.ts';
+import { findSnatAddress, type MissingTranslation } from './simulate.ts';
+import type { Passage } from './trace-output.ts';
+
+/*
+ * The return path of a traced packet. ovn-trace has no connection tracker: it has to be told that a packet belongs to a
+ * connection, and does not undo NAT. So this module derives what the tracker would know from the forward path.
+ */
+
+/**
+ * The forward path of a packet that was delivered. A passage is the packet's way through one switch or router in
+ * ovn-trace's output.
+ */
+export interface ForwardPath {
+  readonly probe: TraceProbe;
+  readonly passages: readonly Passage[];
+  readonly hops: readonly TraceHop[];
+}
+
+/**
+ * Builds the packet with which the receiver replies. Returns null if there is no reply to the sender alone, e.g. for a
+ * broadcast.
+ */
+export function buildReplyProbe(network: LogicalNetwork, { probe, passages, hops }: ForwardPath): TraceProbe | null {
+  const ports = indexPortsByName(network);
+  const last = hops.at(-1);
+  // A router's own reply starts where it enters the switch before that router.
+  const from = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.outPort ?? '');
+  const router = last?.kind === 'router' ? ports.get(last.inPort ?? '') : undefined;
+  if (from?.kind !== 'switch' || from.port === probe.from.port) return null;
+  if (
+    getMulticastMac(probe.from.owner, probe.destination) !== null ||
+    (from.port.peer !== null && router === undefined)
+  )
+    return null;
+  const arrived = passages.reduce<PacketHeaders>((packet, passage) => applyTranslations(packet, passage, from), probe);
+  const returnPort = ports.get(
+    ports.get(hops.findLast(({ kind }) => kind === 'switch')?.inPort ?? '')?.port.peer ?? '',
+  );
+  return buildReplyFrom(
+    network,
+    from,
+    { probe, arrived },
+    router === undefined ? null : (returnPort?.port.mac ?? null),
+  );
+}
+
+/**
+ * Builds the reply that a workload would send if nothing translates the packet. Returns null if the packet is not for a
+ * workload.
+ */
+export const predictReplyProbe = (network: LogicalNetwork, probe: TraceProbe): TraceProbe | null =>
+  probe.to?.kind === 'switch' ? buildReplyFrom(network, probe.to, { probe, arrived: probe }, null) : null;
+
+/**
+ * Builds the reply from a port to a packet as it arrived there.
+ * @param nextMac the MAC address to which a router sends its own reply; null for a workload
+ */
+function buildReplyFrom(
+  network: LogicalNetwork,
+  from: TraceProbe['from'],
+  { probe, arrived }: { readonly probe: TraceProbe; readonly arrived: PacketHeaders },
+  nextMac: string | null,
+): TraceProbe {
+  const ports = indexPortsByName(network);
+  const reply = {
+    protocol: probe.protocol,
+    sourceMac:
+      ports.get(from.port.peer ?? '')?.port.mac ?? from.port.mac ?? ('mac' in probe.next ? probe.next.mac : ''),
+    source: arrived.destination,
+    sourcePort: arrived.port ?? 0,
+    destination: arrived.source,
+    port: probe.protocol === 'icmp' ? null : arrived.sourcePort,
+    isAnswer: true,
+  } as const;
+  const isNeighbour = from.owner === probe.from.owner && reply.destination === probe.source;
+  const mac = isNeighbour ? probe.sourceMac : nextMac;
+  const next = mac === null ? resolveNextHop(network, ports, from, reply) : { mac };
+  return { ...reply, from, to: { kind: 'switch', ...probe.from }, next };
+}
+
+/**
+ * Returns a packet as it leaves a switch or router, after NAT and load balancing.
+ * @param receiver shows which backend ovn-trace has picked
+ */
+function applyTranslations(packet: PacketHeaders, { flows }: Passage, receiver: OwnedPort): PacketHeaders {
+  const captureAll = (action: RegExp) => flows.flatMap(({ actions }) => action.exec(actions)?.[1] ?? []);
+  const backends =
+    captureAll(/^ct_lb\w*\(backends=([^;)]+)/m)
+      .at(-1)
+      ?.split(',')
+      .map(parseEndpoint) ?? [];
+  const ips = receiver.kind === 'switch' ? receiver.port.ips : [];
+  const backend = backends.find(({ address }) => ips.some((ip) => isInSubnet(ip, address))) ?? backends[0];
+  const dnat = captureAll(/^(?:ct_dnat\w*\(|ip[46]\.dst = )([\da-f.:]+)[,);]/m).at(-1);
+  return {
+    ...packet,
+    source: findSnatAddress(flows) ?? captureAll(/^ip[46]\.src = ([\da-f.:]+);/m).at(-1) ?? packet.source,
+    destination: backend?.address ?? dnat ?? packet.destination,
+    port: backend?.port ?? packet.port,
+  };
+}
+
+/**
+ * Creates the translation with which `simulatePacket` undoes source NAT for the reply: each router that has changed the
+ * source on the forward path restores that address as the reply's destination.
+ */
+export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardPath) {
+  const ports = indexPortsByName(network);
+  const pendingNats: { readonly router: string; readonly inner: string; readonly outer: string }[] = [];
+  for (const { inPort, flows } of forwardPath.passages) {
+    const [outer, inner] = [findSnatAddress(flows), pendingNats.at(-1)?.outer ?? forwardPath.probe.source];
+    if (outer !== undefined) pendingNats.push({ router: ports.get(inPort)?.owner.id ?? '', inner, outer });
+  }
+  return (packet: PacketHeaders, passages: readonly Passage[]): MissingTranslation | null => {
+    const nat = pendingNats.pop();
+    const at = passages.findIndex(({ inPort }) => ports.get(inPort)?.owner.id === nat?.router);
+    const mac = ports.get(passages[at]?.inPort ?? '')?.port.mac;
+    if (nat === undefined || mac === undefined || mac === null) return null;
+    return {
+      at,
+      flows: [{ stage: 'lr_in_unsnat', priority: 0, match: '', actions: `ct_dnat(${nat.inner});` }],
+      packet: { ...packet, destination: nat.inner },
+      mac,
+      note: 'ovn-trace does not undo NAT. Quorate goes on with the address that the sender has',
+    };
+  };
+}
+
+/**
+ * Returns a function that explains why the flows alone do not decide the fate of the reply in a passage, or returns
+ * null if they do.
+ */
+export function createReplyUncertaintyCheck(
+  network: LogicalNetwork,
+  forwardPath: ForwardPath,
+  replyPassages: readonly Passage[],
+) {
+  const ports = indexPortsByName(network);
+  const matched = new Set(forwardPath.hops.flatMap((hop) => hop.matched));
+  const untracked = network.acls.filter(({ id, action }) => action === 'allow-stateless' && matched.has(id));
+  const translating = listTranslators(ports, forwardPath.passages);
+  return (passage: Passage): string | null => {
+    const ingress = ports.get(passage.inPort);
+    if (ingress?.kind !== 'switch') return null;
+    const isTracked = passage.flows.some(({ match }) => / ct\.rpl|^ct\.rpl/.test(match));
+    if (isTracked && untracked.some(({ id }) => ingress.owner.acls.includes(id)))
+      return 'An ACL has let the packet pass without connection tracking, so its answer may count as new or invalid here';
+    const before = replyPassages.slice(0, replyPassages.indexOf(passage)).map(({ inPort }) => ports.get(inPort)?.owner);
+    const router = translating.find((one) => one.kind === 'router' && before.includes(one.owner));
+    return router !== undefined && !isTracked && ingress.owner.acls.length > 0
+      ? `Its ACLs see the source that ${getRowTitle(router.owner)} gives back to the answer, which ovn-trace does not know`
+      : null;
+  };
+}
+
+/** Lists the switches and routers that have changed the destination with the help of the connection tracker. */
+const listTranslators = (ports: PortsByName, passages: readonly Passage[]): readonly OwnedPort[] =>
+  passages
+    .filter(({ flows }) => flows.some(({ actions }) => /^ct_(dnat\w*\([\da-f]|lb\w*\(backends)/m.test(actions)))
+    .flatMap(({ inPort }) => ports.get(inPort) ?? []);
+
+/**
+ * Marks a reply as dropped unless it passes every switch and router that has translated the packet's destination,
+ * because the sender expects the reply from the address that it sent to.
+ */
+export function checkReplyPassesNat(
+  network: LogicalNetwork,
+  forwardPath: ForwardPath,
+  hops: readonly TraceHop[],
+): readonly TraceHop[] {
+  const missed = listTranslators(indexPortsByName(network), forwardPath.passages).find(
+    ({ owner }) => !hops.some(({ id }) => id === owner.id),
+  );
+  const last = hops.at(-1);
+  if (missed === undefined || last?.state !== 'passed') return hops;
+  const text = `The answer has not passed ${getRowTitle(missed.owner)}, so it does not come from ${forwardPath.probe.destination}`;
+  return hops.with(-1, { ...last, state: 'dropped', text });
+}

@@ -1,0 +1,67 @@
+import { getRowTitle, type LogicalNetwork, type SwitchPort } from '../../../../shared/network/network.ts';
+import type { TraceHop, SentPacket } from '../../../../shared/network/trace.ts';
+import { isInSubnet, parseEndpoint } from '../../../lib/ip.ts';
+import type { PacketHeaders } from './probe.ts';
+import type { PacketArrival } from './send-packet.ts';
+
+/** Builds the result for a real packet that was not sent, with the reason. */
+export const describeUnsentPacket = (why: string): SentPacket => ({
+  arrived: null,
+  agrees: null,
+  text: `Nothing was sent: ${why}.`,
+});
+
+/** Describes what became of a real test packet, and whether that agrees with the hops that the trace predicted. */
+export function describeSentPacket(
+  network: LogicalNetwork,
+  hops: readonly TraceHop[],
+  { destination, protocol }: Pick<PacketHeaders, 'destination' | 'protocol'>,
+  arrival: PacketArrival,
+): SentPacket {
+  const [first, last] = [hops[0], hops.at(-1)];
+  if (arrival === 'no-sender')
+    return describeUnsentPacket(`the node of ${first?.name} has neither an internal port nor a veth pair for it`);
+  if (arrival === 'no-post')
+    return describeUnsentPacket(`no running node has an interface where a packet for ${destination} could arrive`);
+  const arrived = arrival !== 'lost';
+  const delivered = hops.every(({ state }) => state === 'passed');
+  const agrees = arrived === delivered;
+  const isUndecided = hops.some(({ state }) => state === 'unknown');
+  // If a ping comes back to its sender, it was replied to. Any other packet that reaches its sender was sent there by
+  // NAT or a load balancer.
+  const pinger = protocol === 'icmp' && !(delivered && last?.kind === 'port') ? first?.id : undefined;
+  const spot = arrival !== 'lost' && 'port' in arrival.at.spot ? arrival.at.spot.port : null;
+  const port = network.switches.flatMap(({ ports }) => ports).find(({ name }) => name === spot);
+  const outcome =
+    arrival === 'lost' ? 'A real packet did not arrive' : `A real packet ${describeArrival(arrival, port, pinger)}`;
+  if (isUndecided) return { arrived, agrees: null, text: `${outcome}.` };
+  const matched = new Set(hops.flatMap((hop) => hop.matched));
+  const backendAddresses = network.loadBalancers
+    .flatMap(({ id, vips }) => (matched.has(id) ? vips : []))
+    .flatMap(({ backends }) => (backends.length > 1 ? backends.map((one) => parseEndpoint(one).address) : []));
+  if (delivered && port !== undefined && port.id !== (last?.kind === 'port' ? last.id : pinger)) {
+    const { ips } = port;
+    return backendAddresses.some((one) => ips.some((ip) => isInSubnet(one, ip)))
+      ? { arrived, agrees: true, text: `${outcome}, another backend of the load balancer.` }
+      : { arrived, agrees: false, text: `${outcome}, although the trace delivers it to ${last?.name}.` };
+  }
+  if (agrees) return { arrived, agrees, text: `${outcome}, as the trace says.` };
+  const hint =
+    backendAddresses.length > 0
+      ? 'The load balancer may have picked another backend.'
+      : 'The trace follows the Southbound. Check that ovn-controller runs on each node on the way, and that the interfaces are up and have the MAC addresses of their ports.';
+  const replyHint = !arrived && last?.kind === 'router' ? "An ACL may have dropped the router's answer. " : '';
+  const text = `${outcome}, although the trace ${arrived ? 'drops' : 'delivers'} it. ${replyHint}${hint}`;
+  return { arrived, agrees, text };
+}
+
+function describeArrival(
+  { at: { node, spot } }: Extract<PacketArrival, object>,
+  port: SwitchPort | undefined,
+  pinger: string | undefined,
+): string {
+  if ('address' in spot) return `arrived at ${spot.address} on ${node.node}`;
+  return port !== undefined && port.id === pinger
+    ? 'was answered'
+    : `arrived at ${port === undefined ? spot.port : getRowTitle(port)} on ${node.node}`;
+}

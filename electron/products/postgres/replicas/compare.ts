@@ -1,0 +1,42 @@
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { LabError } from '../../../../shared/errors.ts';
+import type { Operator } from '../../../core/steps/step.ts';
+import { respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
+import type { WalState } from './history.ts';
+import { describeUnreplicatedCommits } from './unreplicated-commits.ts';
+import { queryWalState, readWalStateFromFiles, type LiveWalState } from './read-wal-state.ts';
+
+/**
+ * Reads the WAL state of a node's replica from its server if that responds, and otherwise from its files. Returns null
+ * if the files are damaged.
+ */
+export function readWalState(operator: Operator, database: DatabaseView, node: string): Promise<WalState | null> {
+  return respondsWithRole(database, node) ? queryWalState(operator, node) : readStoppedWalState(operator, node);
+}
+
+/** Reads the WAL state of a stopped server from its files. Returns null if they are damaged. */
+export const readStoppedWalState = (operator: Operator, node: string): Promise<WalState | null> =>
+  readWalStateFromFiles(operator, node).catch(ifUnreadable(null));
+
+/**
+ * Describes the commits of `node` that would be lost if only `survivor` were kept, as a sentence without its full stop.
+ * Returns null if there are none. A replica that cannot be read is reported as a possible loss, never taken as empty.
+ */
+export async function describeCommitLoss(
+  operator: Operator,
+  node: string,
+  replicaState: WalState | null,
+  survivor: LiveWalState,
+): Promise<string | null> {
+  const unreadableMessage = `The data of ${node} cannot be read, so it may have transactions that ${survivor.node} lacks`;
+  return replicaState === null
+    ? unreadableMessage
+    : describeUnreplicatedCommits(operator, replicaState, survivor).catch(ifUnreadable(unreadableMessage));
+}
+
+const ifUnreadable =
+  <T>(fallback: T) =>
+  (error: unknown): T => {
+    if (error instanceof LabError && ['command/failed', 'source/unreadable'].includes(error.code)) return fallback;
+    throw error;
+  };

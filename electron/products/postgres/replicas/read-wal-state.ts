@@ -1,0 +1,92 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { Operator } from '../../../core/steps/step.ts';
+import { parseWalPosition } from '../observe/wal-position.ts';
+import { asPostgres, postgresDataFolder, postgresBinFolder, psqlQueryCommand, walFolder } from '../commands.ts';
+import { parseTimelineHistory, parseWalSegments, type WalState, type WalSegment, type WalTimeline } from './history.ts';
+
+/** The WAL state of a replica whose server responds, so that its end is known. */
+export interface LiveWalState extends WalState {
+  readonly end: bigint;
+}
+
+/**
+ * The SQL expression for the end of a server's WAL. A standby counts what it has received, because a promotion applies
+ * that. After a restart, it has replayed more than it has received.
+ */
+const walEndExpression = `CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) ELSE pg_current_wal_flush_lsn() END`;
+
+/** The query for the newest segment of each timeline. */
+const newestSegments = `SELECT string_agg(name, ',') FROM (SELECT max(name) AS name FROM pg_ls_waldir() WHERE length(name) = 24 GROUP BY left(name, 8)) AS newest`;
+
+const walStateQuery = `SELECT system_identifier, pg_is_in_recovery(), ${walEndExpression}, (${newestSegments}), bytes_per_wal_segment FROM pg_control_system(), pg_control_init()`;
+
+/** Queries the running server of a node for its WAL state. @throws LabError 'command/*' | 'source/unreadable' */
+export async function queryWalState(operator: Operator, node: string): Promise<LiveWalState> {
+  const row = await operator.run(psqlQueryCommand(node, walStateQuery));
+  const [system = '', recovery, endText = '', newest = '', bytes = ''] = row.split('|');
+  const end = parseWalPosition(endText);
+  if (end === null || !/^\d+$/.test(bytes)) throw createUnreadableError(node, row);
+  const segmentBytes = BigInt(bytes);
+  const history = await readCurrentHistory(operator, node, parseWalSegments(newest.split(','), segmentBytes));
+  return { node, system, isPrimary: recovery === 'f', history, end, segmentBytes };
+}
+
+/**
+ * Reads the WAL state from the files of a node whose server is stopped or hangs.
+ * @throws LabError 'command/*' | 'source/unreadable'
+ */
+export async function readWalStateFromFiles(operator: Operator, node: string): Promise<WalState> {
+  const fieldsPattern = 'system identifier|cluster state|checkpoint location|per WAL segment';
+  const text = await operator.run(
+    asPostgres(
+      node,
+      'sh',
+      '-c',
+      `${postgresBinFolder}/pg_controldata ${postgresDataFolder} | grep -E '${fieldsPattern}'`,
+    ),
+  );
+  const value = (name: string) => new RegExp(`${name}: +(.*)`).exec(text)?.[1] ?? '';
+  const [state, bytes] = [value('cluster state'), value('per WAL segment')];
+  if (!/^\d+$/.test(bytes)) throw createUnreadableError(node, text);
+  const segmentBytes = BigInt(bytes);
+  return {
+    node,
+    system: value('system identifier'),
+    isPrimary: state !== 'in archive recovery' && state !== 'shut down in recovery',
+    history: await readCurrentHistory(operator, node, await listWalSegments(operator, { node, segmentBytes })),
+    // The end is only known after a clean shutdown, whose checkpoint is the last record that a primary writes.
+    end: state === 'shut down' ? parseWalPosition(value('checkpoint location')) : null,
+    segmentBytes,
+  };
+}
+
+/** Lists the WAL segments that a node still has. @throws LabError 'command/*' */
+export async function listWalSegments(
+  operator: Operator,
+  { node, segmentBytes }: Pick<WalState, 'node' | 'segmentBytes'>,
+): Promise<readonly WalSegment[]> {
+  return parseWalSegments((await operator.run(asPostgres(node, 'ls', '-C', walFolder))).split(/\s+/), segmentBytes);
+}
+
+/**
+ * Reads the history of a node's current timeline, which is taken from its WAL segments. Other sources are unreliable:
+ * the control file lags after a promotion, and a standby also fetches history files that it cannot follow.
+ */
+async function readCurrentHistory(
+  operator: Operator,
+  node: string,
+  segments: readonly WalSegment[],
+): Promise<readonly WalTimeline[]> {
+  for (const current of [...new Set(segments.map(({ timeline }) => timeline))].toSorted((a, b) => b - a)) {
+    if (current === 1) return parseTimelineHistory('', current);
+    const file = `${walFolder}/${current.toString(16).toUpperCase().padStart(8, '0')}.history`;
+    // Skip a timeline without a history file: pg_rewind 17 keeps a segment of the timeline that it has discarded, but
+    // not its history.
+    const text = await operator.run(asPostgres(node, 'sh', '-c', `test ! -e ${file} || cat ${file}`));
+    if (text !== '') return parseTimelineHistory(text, current);
+  }
+  throw new LabError('source/unreadable', `${node} has no write-ahead log.`);
+}
+
+const createUnreadableError = (node: string, detail: string) =>
+  new LabError('source/unreadable', `It is unknown how far the data of ${node} goes.`, { detail });

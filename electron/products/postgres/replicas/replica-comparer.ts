@@ -1,0 +1,56 @@
+import { on } from '../../../core/recipes/commands.ts';
+import type { ReplicaComparer } from '../../../core/recipes/guard/replica-comparer.ts';
+import { tryReadNodeFile } from '../../../core/recipes/losses.ts';
+import { findReplica } from '../../../core/recipes/manual-promotion.ts';
+import type { Operator } from '../../../core/steps/step.ts';
+import { postgresDataFolder } from '../commands.ts';
+import { formatWalPosition } from '../observe/wal-position.ts';
+import { findUnloggedLoss } from '../unlogged.ts';
+import { describeCommitLoss, readWalState } from './compare.ts';
+import type { WalState } from './history.ts';
+import { queryWalState, type LiveWalState } from './read-wal-state.ts';
+
+/**
+ * Tells the data-loss guard what one PostgreSQL replica has that another lacks, by comparing the positions and
+ * timelines of their write-ahead logs (WAL).
+ */
+export const postgresReplicaComparer = {
+  findMissingWrites: async (operator, { database, source, survivor }) => {
+    const sourceState = await readWalState(operator, database, source);
+    const isReceiving =
+      findReplica(database, source)?.leads === true && findReplica(database, survivor)?.sync?.connected === true;
+    return describeCommitLoss(
+      operator,
+      source,
+      sourceState,
+      await awaitWalCatchUp(operator, survivor, isReceiving ? sourceState : null),
+    );
+  },
+  compares: 'running nodes',
+  hasNoUniqueWrites: async (operator, _database, { node, kind }, primary) => {
+    const readDataFile = (name: string) => tryReadNodeFile(operator, node, `${postgresDataFolder}/${name}`);
+    if ((await readDataFile('PG_VERSION')) === null) return true;
+    // A standby only has what a primary has sent it, and on timeline 1 there has only ever been one primary.
+    const isDown = kind === 'gone' || kind === 'frozen';
+    return isDown && primary?.term === 1 && typeof (await readDataFile('standby.signal')) === 'string';
+  },
+  findUnreplicatedData: findUnloggedLoss,
+} satisfies ReplicaComparer;
+
+/**
+ * Waits up to 10 s until the standby on `node` has received the WAL up to the end of `primary`, and returns the
+ * standby's WAL state. With null for `primary`, it does not wait.
+ */
+export async function awaitWalCatchUp(
+  operator: Operator,
+  node: string,
+  primary: WalState | null,
+): Promise<LiveWalState> {
+  const standbyState = await queryWalState(operator, node);
+  if (primary?.end == null || standbyState.end >= primary.end) return standbyState;
+  const hasReceivedCommand = `psql -XAtc "SELECT pg_last_wal_receive_lsn() >= '${formatWalPosition(primary.end)}'"`;
+  await operator.attempt(
+    on(node, 'timeout', '10', 'sh', '-c', `until [ "$(${hasReceivedCommand})" = t ]; do sleep 0.1; done`),
+  );
+  return queryWalState(operator, node);
+}

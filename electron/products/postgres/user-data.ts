@@ -1,0 +1,101 @@
+import { tryRead } from '../../core/recipes/losses.ts';
+import type { Operator } from '../../core/steps/step.ts';
+import { asPostgres, postgresBinFolder, walFolder } from './commands.ts';
+import { findFork } from './replicas/find-fork.ts';
+import { getCurrentTimeline, type WalState } from './replicas/history.ts';
+import { endOfWalError } from './replicas/unreplicated-commits.ts';
+import type { LiveWalState } from './replicas/read-wal-state.ts';
+import { queryEachDatabase } from './each-database.ts';
+import { formatWalPosition } from './observe/wal-position.ts';
+import { canaryTable } from './test-client.ts';
+
+/**
+ * A script that dumps the roles and all databases, and prints a hash of the dump. Database names are passed in the
+ * environment, because on the command line `pg_dump` would take one with `=` for a connection string. The lines
+ * `\restrict` and `\unrestrict` are left out, because since PostgreSQL 17.6 they contain a random key.
+ */
+const digestScript = [
+  'set -o pipefail',
+  `{ pg_dumpall --globals-only && psql -XAt0c 'SELECT datname FROM pg_database WHERE datallowconn ORDER BY 1' |`,
+  `xargs -0 -I{} env PGDATABASE={} pg_dump --create --lock-wait-timeout=5s --exclude-table='*.${canaryTable}'; } |`,
+  String.raw`grep -av '^\\\(un\)\?restrict ' | sha256sum`,
+].join('\n');
+
+/**
+ * Returns a digest of all data in the server on a node, except the table of the test client.
+ * @throws LabError 'command/*'
+ */
+export const computeDataDigest = (operator: Operator, node: string): Promise<string> =>
+  operator.run(asPostgres(node, 'bash', '-c', digestScript));
+
+/**
+ * Lists the user's tables as `DATABASE/FILE`, the form in which `pg_waldump` names them. User objects have OIDs from
+ * 16384.
+ */
+const userTablesQuery = `SELECT d.oid || '/' || pg_relation_filenode(c.oid) FROM pg_class c, pg_database d
+  WHERE datname = current_database() AND c.oid >= 16384 AND relkind = 'r' AND relname <> '${canaryTable}'`;
+
+const changedTablesScript = String.raw`${postgresBinFolder}/pg_waldump --path=${walFolder} --rmgr=Heap --rmgr=Heap2 "$@" |
+sed -nE 's,.*desc: [A-Z_]*(INSERT|UPDATE|DELETE).* rel [0-9]+/([0-9/]+).*,\2,p' | sort -u`;
+
+/**
+ * Whether the running server `replica` may have changed a user table since its history diverged from that of `other`.
+ * It searches the WAL, because equal digests prove nothing: both servers may have added 10 to the same balance. Returns
+ * true if in doubt.
+ */
+export async function mayHaveWrittenSinceFork(
+  operator: Operator,
+  replica: WalState | null,
+  other: LiveWalState,
+): Promise<boolean> {
+  const fork = replica === null ? null : await findFork(operator, replica, other);
+  if (replica?.end == null || fork === null) return true;
+  const tables = await queryEachDatabase(operator, replica.node, userTablesQuery);
+  if (tables.exitCode !== 0) return true;
+  const userTables = new Set(tables.stdout.match(/\S+/g));
+  for (const [index, { number, begin }] of replica.history.entries()) {
+    const [from, to] = [index === fork.index ? fork.position : begin, replica.history[index + 1]?.begin ?? replica.end];
+    if (userTables.size === 0 || index < fork.index || to <= from) continue;
+    const range = [`--timeline=${number}`, `--start=${formatWalPosition(from)}`, `--end=${formatWalPosition(to)}`];
+    const { exitCode, stdout, stderr } = await operator.attempt(
+      asPostgres(replica.node, 'bash', '-o', 'pipefail', '-c', changedTablesScript, 'bash', ...range),
+    );
+    if ((exitCode !== 0 && !endOfWalError.test(stderr)) || stdout.split('\n').some((table) => userTables.has(table)))
+      return true;
+  }
+  return false;
+}
+
+/**
+ * Matches the WAL records of ANALYZE: changes to `pg_statistic`, to its TOAST table, and to the sizes in `pg_class`.
+ */
+const analyzeRecord = /desc: INPLACE| rel \d+\/\d+\/(?:2619|2840) /;
+
+/**
+ * Whether every transaction between two readings of a server's state was an ANALYZE, which autovacuum can run at any
+ * time.
+ */
+export async function hasOnlyAnalyzed(
+  operator: Operator,
+  before: WalState | null,
+  after: WalState | null,
+): Promise<boolean> {
+  if (before?.end == null || after?.end == null) return false;
+  const range = [
+    `--timeline=${getCurrentTimeline(after)}`,
+    `--start=${formatWalPosition(before.end)}`,
+    `--end=${formatWalPosition(after.end)}`,
+  ];
+  const resourceManagers = ['Heap', 'Heap2', 'Sequence', 'Transaction'].map((kind) => `--rmgr=${kind}`);
+  const records = await tryRead(
+    operator.read(
+      asPostgres(after.node, `${postgresBinFolder}/pg_waldump`, `--path=${walFolder}`, ...range, ...resourceManagers),
+    ),
+  );
+  const analyzeTransactions = new Set<string>();
+  for (const [line, id = ''] of records?.matchAll(/^rmgr: .*?tx: +([1-9]\d*),.*/gm) ?? []) {
+    if (analyzeRecord.test(line)) analyzeTransactions.add(id);
+    else if (!analyzeTransactions.has(id) || !/desc: (?:COMMIT |ABORT |INVALIDATION|PRUNE)/.test(line)) return false;
+  }
+  return analyzeTransactions.size > 0;
+}

@@ -1,0 +1,248 @@
+import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
+import type { NodeAction } from '../../../shared/model/node-action.ts';
+import { listFailoverReadyNodes } from '../../../shared/verdict/activity.ts';
+import { listWriteRequirements } from '../../../shared/verdict/can-write.ts';
+import { losesLeader, listRemainingVoters } from '../../../shared/verdict/link-requirements.ts';
+import { listObstacles, type ObstacleCause, type WriteObstacle } from '../../../shared/verdict/write-requirements.ts';
+import { getQuorumAfterJoin, getQuorumAfterLeave } from '../../../shared/verdict/resizing.ts';
+import { getRolePhrases } from '../../../shared/verdict/role-phrases.ts';
+import { getQuorum } from '../../../shared/verdict/quorum.ts';
+import { nodeLimits } from '../../../shared/model/request.ts';
+import { formatList } from '../../../shared/text/sentences.ts';
+import { labWords } from '../words.ts';
+import type { DisruptiveAction } from './disruptive-action.ts';
+
+const words = labWords.break;
+
+/** Lists the actions that are possible in the node's state, in display order. */
+export function listNodeActions(node: NodeView): readonly NodeAction[] {
+  switch (node.state) {
+    case 'running':
+      return [
+        ...(node.cut ? (['reconnect'] as const) : []),
+        'stop',
+        'restart',
+        'kill',
+        'pause',
+        ...(node.cut ? [] : (['cut'] as const)),
+      ];
+    case 'paused':
+      return ['resume', 'stop', 'kill', ...(node.cut ? (['reconnect'] as const) : [])];
+    case 'created':
+    case 'stopped':
+      return ['start', ...(node.cut ? (['reconnect'] as const) : [])];
+    case 'gone':
+    case 'unreachable':
+      return [];
+  }
+}
+
+/** The actions that break a node, in display order. */
+export const nodeFaultActions = ['kill', 'stop', 'pause', 'cut'] as const;
+
+/** Whether an action disrupts a node, and so needs a confirmation. The other actions repair it. */
+export function isDisruptiveAction(action: NodeAction): action is Exclude<DisruptiveAction, 'process'> {
+  return action === 'restart' || nodeFaultActions.some((one) => one === action);
+}
+
+/** Lists each database with its leader, or with the node that has its active replica. */
+export function listDatabaseLeaders(
+  view: LabView,
+): readonly (Pick<DatabaseView, 'short' | 'traits'> & { readonly node: string | null })[] {
+  return view.databases.map((one) => ({ short: one.short, traits: one.traits, node: getQuorum(one).leader }));
+}
+
+/** Describes what a node leads, e.g. `leads OVN NB` or `primary`. Returns null if it leads nothing. */
+export function describeLeadership(view: LabView, name: string): string | null {
+  const ledDatabases = listDatabaseLeaders(view).filter(({ node }) => node === name);
+  const named = ledDatabases.find((one) => !hasVotes(one) && one.traits.words.leaders !== undefined);
+  return ledDatabases.length === 0
+    ? null
+    : (named?.traits.words.leader ?? words.leading(ledDatabases.map(({ short }) => short)));
+}
+
+/**
+ * Predicts what happens if these nodes stop responding, by the rules of `canWrite`, for the Break menu and the
+ * confirmations. Returns sentences without a full stop: first the outcomes, each naming all databases that share it,
+ * e.g. `OVN NB and OVN SB keep quorum (2 of 3)`, then any reasons that the outcomes do not convey. Empty if nothing
+ * changes.
+ * @param isDrill whether the fault is part of a drill, which promotes a replica where the user would otherwise have to
+ */
+export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDrill = false): readonly string[] {
+  if (view.nodes.some(({ name, entry }) => entry === true && nodes.includes(name))) return [words.noClient];
+  const needs = listWriteRequirements(view);
+  const obstacles = listObstacles(needs, nodes);
+  const outcomes = view.databases.flatMap((database) => {
+    const databaseObstacles = obstacles.filter((one) => one.database === database.id);
+    const outcome = hasVotes(database)
+      ? predictQuorumOutcome(database, nodes, databaseObstacles)
+      : predictReplicationOutcome(database, nodes, databaseObstacles, isDrill);
+    return outcome === null ? [] : [{ short: database.short, outcome }];
+  });
+  const distinctOutcomes = [...new Set(outcomes.map(({ outcome }) => outcome(1)))];
+  const sentences = distinctOutcomes.map((singular) => {
+    const alike = outcomes.filter(({ outcome }) => outcome(1) === singular);
+    return `${formatList(alike.map(({ short }) => short))} ${alike[0]?.outcome(alike.length) ?? singular}`;
+  });
+  const existingReasons = listObstacles(needs, []).map(({ why }) => why);
+  const reasons = obstacles
+    .filter(
+      ({ cause, why }) =>
+        (causesNeedingSentence.includes(cause) || cause === 'outage') && !existingReasons.includes(why),
+    )
+    .map(({ cause, why }) => (cause === 'part' ? words.noEffect(why) : why));
+  return [...sentences, ...new Set(reasons)];
+}
+
+/** Builds a sentence's predicate. Its verb agrees with the number of databases in the subject. */
+type Outcome = (databases: number) => string;
+
+/** The causes that need their own sentence, because the counts of votes and replicas do not show them. */
+const causesNeedingSentence: readonly ObstacleCause[] = [
+  'predicted',
+  'bad-successor',
+  'no-promotion',
+  'unconfirmed',
+  'part',
+];
+
+/**
+ * Predicts the outcome for a database with a quorum. Returns null if none of the nodes votes in it, or its state is
+ * unknown.
+ */
+function predictQuorumOutcome(
+  database: DatabaseView,
+  nodes: readonly string[],
+  obstacles: readonly WriteObstacle[],
+): Outcome | null {
+  const quorum = getQuorum(database);
+  const { state, voters, needed, voting } = quorum;
+  const remainingVoters = listRemainingVoters(database, quorum, nodes).length;
+  if (!voting.some((node) => nodes.includes(node)) || state === 'unknown') return null;
+  if (remainingVoters < needed && obstacles.some(({ cause }) => cause === 'no-quorum'))
+    return (databases) => words.loses(databases, remainingVoters, voters, needed);
+  if (obstacles.some(({ cause, maybe }) => cause === 'no-quorum' && maybe === true))
+    return (databases) => words.stops(databases, true);
+  if (remainingVoters < needed)
+    return (databases) => words.losesOnlyQuorum(databases, remainingVoters, voters, database.traits.manager);
+  return (databases) => words.keeps(databases, remainingVoters, voters, losesLeader(quorum, nodes));
+}
+
+/**
+ * Predicts the outcome for a database with a primary and standbys. Returns null if it is not working at present, or if
+ * the loss of the nodes does not affect it.
+ */
+function predictReplicationOutcome(
+  database: DatabaseView,
+  nodes: readonly string[],
+  obstacles: readonly WriteObstacle[],
+  isDrill: boolean,
+): Outcome | null {
+  const { state, voting, leader } = getQuorum(database);
+  if (state !== 'quorum') return null;
+  const blockingObstacles = obstacles.filter(
+    ({ cause }) =>
+      (cause !== 'part' && causesNeedingSentence.includes(cause)) ||
+      (cause === 'outage' && database.outage === undefined),
+  );
+  const leads = leader !== null && nodes.includes(leader);
+  const backups = listFailoverReadyNodes(database).filter((node) => !nodes.includes(node)).length;
+  if (blockingObstacles.length > 0 && (!leads || backups > 0))
+    return (databases) =>
+      words.stops(
+        databases,
+        blockingObstacles.every(({ maybe }) => maybe === true),
+      );
+  if (!voting.some((node) => nodes.includes(node))) return null;
+  const copy = getRolePhrases(database);
+  if (!leads) return (databases) => words.keepsActive(databases, backups, copy);
+  const promoter = database.promotedBy ?? (isDrill ? words.theDrill : null);
+  return (databases) => words.losesActive(databases, promoter, backups, copy);
+}
+
+/**
+ * Returns a sentence on why writes already fail, before any further fault. Null if they work, or while that is
+ * uncertain.
+ */
+export function describeExistingOutage(view: LabView): string | null {
+  const obstacle = listObstacles(listWriteRequirements(view), []).find(
+    ({ cause }) => cause !== 'unknown' && cause !== 'electing',
+  );
+  if (obstacle === undefined) return null;
+  // With these causes writes are still accepted, so the sentence must not say that they fail.
+  return obstacle.cause === 'split' || obstacle.cause === 'part' ? `${obstacle.why}.` : words.already(obstacle.why);
+}
+
+/** Describes which databases a node leads and what happens without it, for the confirmation of a fault. */
+export function describeNodeLoss(view: LabView, node: string, isDrill = false): string {
+  const sentences = forecastNodeLoss(view, [node], isDrill).map((sentence) => `${sentence}.`);
+  const existingOutage = describeExistingOutage(view);
+  if (sentences.length === 0) return existingOutage ?? `${words.noVote}.`;
+  const ledDatabases = listDatabaseLeaders(view).filter((leader) => leader.node === node);
+  const leads = ledDatabases.filter(hasVotes).map(({ short }) => short);
+  const active = ledDatabases.find((one) => !hasVotes(one));
+  return [
+    ...(existingOutage === null ? [] : [existingOutage]),
+    ...(leads.length === 0 ? [] : [words.leads(node, leads)]),
+    ...(active === undefined ? [] : [words.isActive(node, getRolePhrases(active))]),
+    ...sentences,
+  ].join(' ');
+}
+
+/**
+ * Describes the effect of adding a node on the databases, e.g. `OVN NB and OVN SB grow from 3 voters to 4 and can then
+ * lose 1.`
+ */
+export function describeNodeAddition(view: LabView): string {
+  const { databases, members, recipeTitle } = view;
+  // If only some members get a vote or a replica, the product or the recipe decides which, so no numbers can be
+  // predicted.
+  const hasRoles = databases.some(({ traits }) => traits.assignsVotes === true);
+  if (hasRoles) return `${words.adds} ${words.mayVote(recipeTitle)}`;
+  const replicatedDatabases = databases.filter((one) => !hasVotes(one));
+  const hasHosts = members.length > 0 && replicatedDatabases.length === databases.length;
+  const isLarge = view.nodes.length >= nodeLimits.usual && replicatedDatabases.length === 0;
+  if (hasHosts || isLarge) return `${words.adds} ${words.noCopy}`;
+  const voting = databases.filter(hasVotes);
+  const votes = voting[0] === undefined ? null : getQuorum(voting[0]);
+  const shorts = (some: readonly DatabaseView[]) => some.map(({ short }) => short);
+  return [
+    words.adds,
+    ...(votes === null || votes.voters === 0
+      ? []
+      : [words.grows(shorts(voting), votes.voters, getQuorumAfterJoin(votes).canLose)]),
+    ...(replicatedDatabases[0] === undefined
+      ? []
+      : [words.copies(shorts(replicatedDatabases), getRolePhrases(replicatedDatabases[0]).backup)]),
+  ].join(' ');
+}
+
+/**
+ * Describes the effect of removing a member on the quorums, e.g. `OVN NB and OVN SB shrink from 3 voters to 2 and can
+ * then lose 0.` Unresponsive voters count as lost.
+ */
+export function describeMemberRemoval(view: LabView, node: string): string {
+  const affected = view.databases.flatMap((database) => {
+    const quorum = getQuorum(database);
+    const { state, members, voters, votes } = quorum;
+    // An unknown state matters only if a replica is unresponsive: before the cluster has formed, every node responds
+    // and none votes.
+    const isUnresponsive = state === 'unknown' && database.replicas.some(({ answers }) => !answers);
+    if (!votes || (!members.includes(node) && !isUnresponsive)) return [];
+    const after = getQuorumAfterLeave(quorum, node);
+    return [
+      { short: database.short, alike: [voters, after.voters, after.hasQuorum, after.canLose].join(' '), voters, after },
+    ];
+  });
+  if (affected.length === 0) return words.notCounted;
+  return [...new Map(affected.map((one) => [one.alike, one])).values()]
+    .map(({ alike, voters, after }) => {
+      const names = affected.filter((one) => one.alike === alike).map((one) => one.short);
+      if (voters === 0) return words.noAnswer(names);
+      if (after.voters === 0) return words.onlyVoter(node, names);
+      return after.hasQuorum ? words.shrinks(names, voters, after.voters, after.canLose) : words.endsQuorum(names);
+    })
+    .join(' ');
+}

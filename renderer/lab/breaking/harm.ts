@@ -1,5 +1,0 @@
-/**
- * The actions that make the cluster lose a node, and so need a confirmation. `process` kills only the node's database
- * server.
- */
-export type Harm = 'kill' | 'stop' | 'restart' | 'pause' | 'cut' | 'process';

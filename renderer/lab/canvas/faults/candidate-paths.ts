@@ -1,0 +1,131 @@
+import type { BoxSize } from '../form.ts';
+import type { WorldPoint } from '../layout.ts';
+
+/** The free space in which the lines of faulty links can run on the canvas. All distances are in world units. */
+export interface RoutingSpace {
+  /** The size of a node as currently drawn. */
+  readonly box: BoxSize;
+  /** World units per CSS pixel. */
+  readonly scale: number;
+  /** The free height above a row. */
+  readonly above: number;
+  /** The y coordinate of the lowest row's centre, and (`arcs`) the height of the tunnels below it. */
+  readonly lastRow: number;
+  readonly arcs: number;
+}
+
+/** A path from the edge of one node to the edge of another. Each segment is horizontal or vertical. */
+export type OrthogonalPath = readonly WorldPoint[];
+
+/** The distance between two horizontal lines, which leaves room for their labels. */
+const lanePitchPx = 22;
+
+/**
+ * The points at which a line can leave a node, as fractions of its width from its centre. They avoid the centre, where
+ * the line to the network starts, and 0.33, where tunnels start.
+ */
+const insets = [0.24, 0.14, 0.06, 0.42];
+
+/** Lists the candidate paths for a line between two nodes. Some may cross other nodes, so the caller scores them. */
+export function listCandidatePaths(from: WorldPoint, to: WorldPoint, room: RoutingSpace): readonly OrthogonalPath[] {
+  if (from.y > to.y) return listCandidatePaths(to, from, room).map((path) => path.toReversed());
+  const { box } = room;
+  const towards = to.x < from.x ? -1 : 1;
+  const ends = insets.map((inset) => ({
+    start: from.x + towards * inset * box.width,
+    end: to.x - towards * inset * box.width,
+  }));
+  return [
+    ...(Math.abs(to.x - from.x) < box.width ? listStackedPaths(from, to, room) : []),
+    ...ends.flatMap(({ start, end }) => [
+      ...listBracketPaths({ x: start, y: from.y }, { x: end, y: to.y }, room),
+      ...listStepPaths({ x: start, y: from.y }, { x: end, y: to.y }, to.x - towards * (box.width / 2), room),
+    ]),
+    ...listCornerPaths(from, to, room),
+  ];
+}
+
+/**
+ * Lists the U-shaped paths that run above both nodes or below both. `from` and `to` are where the line leaves each
+ * node, at the height of its centre.
+ */
+function listBracketPaths(
+  from: WorldPoint,
+  to: WorldPoint,
+  { box, scale, above, lastRow, arcs }: RoutingSpace,
+): readonly OrthogonalPath[] {
+  const half = box.height / 2;
+  const bracket = (side: 1 | -1, y: number): OrthogonalPath => [
+    { x: from.x, y: from.y + side * half },
+    { x: from.x, y },
+    { x: to.x, y },
+    { x: to.x, y: to.y + side * half },
+  ];
+  const first = to.y + half + (to.y >= lastRow ? arcs : 0) + 14 * scale;
+  return [
+    ...(above >= 26 * scale ? [bracket(-1, from.y - half - above / 2 - scale)] : []),
+    // Between rows of tiles there is room for a line, but not for a label.
+    ...(to.y < lastRow ? [bracket(1, to.y + half + 7 * scale)] : []),
+    ...[0, 1, 2, 3].map((lane) => bracket(1, first + lane * lanePitchPx * scale)),
+  ];
+}
+
+/**
+ * Lists the paths that go down from the upper node and enter the lower one from above.
+ * @param edge the x coordinate of the lower node's side that faces the upper one
+ */
+function listStepPaths(
+  from: WorldPoint,
+  to: WorldPoint,
+  edge: number,
+  { box, scale }: RoutingSpace,
+): readonly OrthogonalPath[] {
+  const start = { x: from.x, y: from.y + box.height / 2 };
+  const end = { x: to.x, y: to.y - box.height / 2 };
+  const gap = end.y - start.y;
+  if (gap <= 0) return [];
+  const clearance = Math.min(gap / 2, 14 * scale);
+  const [upper, lower] = [start.y + clearance, end.y - clearance];
+  const between = edge + Math.sign(edge - to.x) * 6 * scale;
+  return [
+    ...[upper, lower].map((y) => [start, { x: start.x, y }, { x: end.x, y }, end]),
+    // This path runs beside the lower node's column, to pass the rows in between.
+    [start, { x: start.x, y: upper }, { x: between, y: upper }, { x: between, y: lower }, { x: end.x, y: lower }, end],
+  ];
+}
+
+/** Lists the paths for a node directly above the other: straight down, or around at the right. */
+function listStackedPaths(from: WorldPoint, to: WorldPoint, { box, scale }: RoutingSpace): readonly OrthogonalPath[] {
+  const middle = (from.x + to.x) / 2;
+  const free = (box.width - Math.abs(to.x - from.x)) / 2;
+  const straight = [-0.5, 0.5].map((part) => [
+    { x: middle + part * free, y: from.y + box.height / 2 },
+    { x: middle + part * free, y: to.y - box.height / 2 },
+  ]);
+  const beside = [8, 20].map((distance) => {
+    const x = Math.max(from.x, to.x) + box.width / 2 + distance * scale;
+    return [
+      { x: from.x + box.width / 2, y: from.y },
+      { x, y: from.y },
+      { x, y: to.y },
+      { x: to.x + box.width / 2, y: to.y },
+    ];
+  });
+  return [...straight, ...beside];
+}
+
+/**
+ * Lists the L-shaped paths for nodes that are offset in both directions, as in a tree: out of the top or bottom of one,
+ * and into the side of the other.
+ */
+function listCornerPaths(from: WorldPoint, to: WorldPoint, { box, scale }: RoutingSpace): readonly OrthogonalPath[] {
+  if (Math.abs(to.x - from.x) < box.width) return [];
+  const corner = (leaves: WorldPoint, enters: WorldPoint): readonly OrthogonalPath[] => {
+    const [right, down] = [Math.sign(enters.x - leaves.x), Math.sign(enters.y - leaves.y)];
+    const start = { x: leaves.x + right * 0.22 * box.width, y: leaves.y + (down * box.height) / 2 };
+    const y = enters.y + down * 0.3 * box.height;
+    const end = { x: enters.x - (right * box.width) / 2, y };
+    return (y - start.y) * down < 12 * scale ? [] : [[start, { x: start.x, y }, end]];
+  };
+  return [...corner(from, to), ...corner(to, from).map((path) => path.toReversed())];
+}

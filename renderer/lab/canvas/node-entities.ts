@@ -1,0 +1,52 @@
+import type { EntitiesView } from '../../../shared/model/entity.ts';
+import { labWords } from '../words.ts';
+import { formatEntityCounts } from './entities.ts';
+import { hasEntityFailed } from './failed.ts';
+
+const words = labWords.entities;
+
+/**
+ * A summary of the product's objects (such as instances) that are specific to one node. A tile has room only for their
+ * number.
+ */
+export interface NodeEntitySummary {
+  readonly count: number;
+  /** Whether any object is defined but not yet created. */
+  readonly pending: boolean;
+  /** Whether any object has failed. */
+  readonly failed: boolean;
+  /** Whether these are the last known values, because their source is unresponsive. */
+  readonly old: boolean;
+  /** The full description, e.g. `2 instances, 1 storage volume; c1 Error`. */
+  readonly label: string;
+}
+
+/**
+ * Summarises a node's objects for its card, leaving out healthy objects that every node has. Returns null if none
+ * remain, or if the objects are replicated.
+ * @param nodes the number of nodes in the lab
+ */
+export function summariseNodeEntities(
+  entitiesView: EntitiesView | null,
+  node: string,
+  nodes: number,
+): NodeEntitySummary | null {
+  const onNode = (entitiesView?.entities ?? []).filter(({ on }) => on.some((one) => one.node === node));
+  const specific = onNode.filter(
+    (one) => one.on.length < nodes || nodes === 1 || one.pending || hasEntityFailed(one, node),
+  );
+  if (specific.length === 0 || entitiesView === null || entitiesView.replicated === true) return null;
+  const abnormal = specific.filter((one) => one.pending || hasEntityFailed(one, node));
+  const problems = abnormal.map((one) => {
+    const state = one.on.find((at) => at.node === node)?.state ?? one.state ?? '';
+    return `${one.kind} ${one.name} ${state}`.trim();
+  });
+  const parts = [formatEntityCounts(specific), ...problems];
+  return {
+    count: specific.length,
+    pending: specific.some(({ pending }) => pending),
+    failed: specific.some((one) => hasEntityFailed(one, node)),
+    old: !entitiesView.answers,
+    label: words.holds(parts.join('; '), entitiesView.answers ? null : entitiesView.observedAt),
+  };
+}

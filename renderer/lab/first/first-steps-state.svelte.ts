@@ -1,0 +1,82 @@
+import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
+import type { LabState } from '../lab-state.svelte.ts';
+import { isClusterUnformed } from '../../lib/members.ts';
+import { dismissFirstLab, isFirstLab } from './first-lab.ts';
+import { chooseNodeToBreak, findBrokenNodeRepair, chooseFirstShellNode, wasAnyNodeBroken } from './suggestions.ts';
+
+interface FirstStepsDependencies {
+  readonly tasks: NodeTasks;
+  typeInto(node: string, command: string): void;
+  /** Shows a shell on a node without focusing it. */
+  showShell(node: string): void;
+}
+
+/**
+ * The state of the three steps that the user's first lab suggests: inspect the cluster, break a node, and repair it.
+ */
+export class FirstStepsState {
+  #isFirst = $state(false);
+  #hasLooked = $state(false);
+  #hasShell = false;
+  readonly #hasBroken = $derived.by(() => wasAnyNodeBroken(this.lab.events));
+
+  constructor(
+    private readonly lab: LabState,
+    private readonly parts: FirstStepsDependencies,
+    private readonly storage: Storage,
+  ) {
+    this.#isFirst = isFirstLab(storage, lab.name);
+  }
+
+  get isShown(): boolean {
+    const { live, end } = this.lab;
+    return this.#isFirst && end === null && live !== null && live.databases.length > 0 && !isClusterUnformed(live);
+  }
+
+  /** Opens a shell when the steps are first shown. Call it in an `$effect`. */
+  readonly openShell = (): void => {
+    if (!this.isShown || this.#hasShell) return;
+    this.#hasShell = true;
+    const node = this.lab.live === null ? null : chooseFirstShellNode(this.lab.live);
+    if (node !== null) this.parts.showShell(node);
+  };
+
+  dismiss(): void {
+    this.#isFirst = false;
+    dismissFirstLab(this.storage);
+  }
+
+  /** A command that shows the state of the cluster. */
+  get command(): string {
+    return this.lab.recipe?.console[0] ?? '';
+  }
+
+  /** Types `command` into a shell, and leaves it to the user to press Enter. */
+  typeCommand(): void {
+    const node = this.lab.live === null ? null : chooseFirstShellNode(this.lab.live);
+    if (node === null) return;
+    this.parts.typeInto(node, this.command);
+    this.#hasLooked = true;
+  }
+
+  /** The node that the second step suggests breaking. Null while a node is already broken. */
+  get target(): string | null {
+    const { live } = this.lab;
+    return live === null || findBrokenNodeRepair(live) !== null ? null : chooseNodeToBreak(live);
+  }
+
+  /** Kills the suggested node, after a confirmation that says what will happen. */
+  break(): void {
+    if (this.target !== null) void this.parts.tasks.act(this.target, 'kill');
+  }
+
+  /** The broken node and the action that repairs it, or null if no node is broken. */
+  get repair(): ReturnType<typeof findBrokenNodeRepair> {
+    return this.lab.live === null ? null : findBrokenNodeRepair(this.lab.live);
+  }
+
+  /** Which of the steps are done. */
+  get done(): { readonly look: boolean; readonly break: boolean; readonly repair: boolean } {
+    return { look: this.#hasLooked, break: this.#hasBroken, repair: this.#hasBroken && this.repair === null };
+  }
+}

@@ -1,0 +1,85 @@
+import { untrack } from 'svelte';
+import type { NetworkDiagram } from './diagram.ts';
+import type { ElkWorker } from './elk.ts';
+import { buildDiagramLayout, planDiagramLayout, type LaidOutDiagram, type DiagramLayoutPlan } from './layout.ts';
+
+/** A diagram to be laid out. */
+interface LayoutRequest {
+  readonly diagram: NetworkDiagram;
+  readonly plan: DiagramLayoutPlan;
+  /** The serialised plan. Diagrams with the same key have the same layout. */
+  readonly key: string;
+  /** The serialised `plan.graph`, which is the part that ELK lays out. */
+  readonly graphKey: string;
+}
+
+/**
+ * Keeps the layout of the Network view's diagram up to date as the diagram changes. ELK, the layout engine, is only
+ * called if a connected box or a line was added, removed or resized.
+ */
+export class DiagramLayoutState {
+  readonly #request: LayoutRequest | null;
+  /** ELK's last result, with the newest diagram for which it is valid. */
+  #result = $state.raw<{ readonly of: LayoutRequest; readonly graph: DiagramLayoutPlan['graph'] } | null>(null);
+  #failure = $state.raw<string | null>(null);
+  #next: LayoutRequest | null = null;
+  #isRunning = false;
+  readonly #key = $derived(this.#result?.of.key);
+  readonly #layout = $derived(
+    this.#key === undefined
+      ? null
+      : untrack(() => this.#result && buildDiagramLayout(this.#result.of.plan, this.#result.graph)),
+  );
+  /** The diagram with its layout. The previous picture stays until the next one is ready. Null before the first one. */
+  readonly picture: LaidOutDiagram | null = $derived(
+    this.#layout && this.#result && { diagram: this.#result.of.diagram, layout: this.#layout },
+  );
+
+  constructor(
+    private readonly elk: Pick<ElkWorker, 'layout'>,
+    getDiagram: () => NetworkDiagram | null,
+  ) {
+    this.#request = $derived.by(() => {
+      const diagram = getDiagram();
+      if (diagram === null) return null;
+      const plan = planDiagramLayout(diagram);
+      const graphKey = JSON.stringify(plan.graph);
+      return { diagram, plan, graphKey, key: graphKey + JSON.stringify([plan.alone, plan.turned]) };
+    });
+  }
+
+  /** Why the current diagram could not be laid out, or null. */
+  get failure(): string | null {
+    return this.#failure;
+  }
+
+  retry(): void {
+    this.#failure = null;
+  }
+
+  /** Starts a layout whenever the diagram changes. Call it in an `$effect`. */
+  readonly follow = (): (() => void) => {
+    this.#next = this.#failure === null ? this.#request : null;
+    if (this.#request === null) this.#result = null;
+    if (!this.#isRunning) untrack(() => void this.#arrange());
+    return () => (this.#next = null);
+  };
+
+  /** Lays out the pending diagram. Of the diagrams that arrive while ELK is working, only the last is laid out next. */
+  async #arrange(): Promise<void> {
+    this.#isRunning = true;
+    try {
+      for (let request = this.#next; request !== null && request !== this.#result?.of; request = this.#next) {
+        const reusableGraph = request.graphKey === this.#result?.of.graphKey ? this.#result.graph : null;
+        const isEmpty = request.plan.graph.children?.length === 0;
+        const graph = reusableGraph ?? (isEmpty ? request.plan.graph : await this.elk.layout(request.plan.graph));
+        if (this.#next !== null) this.#result = { of: request, graph };
+      }
+    } catch (error) {
+      this.#failure = error instanceof Error ? error.message : String(error);
+      this.#result = null;
+    } finally {
+      this.#isRunning = false;
+    }
+  }
+}

@@ -1,0 +1,60 @@
+import { getRowTitle, type NamedRow, type SwitchPort } from '../../../../shared/network/network.ts';
+import { compareNames } from '../../../../shared/text/name-order.ts';
+import type { IndexedNetwork } from '../objects.ts';
+
+/** The ports of one switch or router that can be the source or destination of a packet trace. */
+export interface TraceEndpointGroup {
+  readonly id: string;
+  readonly title: string;
+  readonly ports: readonly (NamedRow & { readonly isUp: boolean })[];
+}
+
+/**
+ * Lists the choices for a trace's source and destination. The source is a switch port with addresses, which can be a
+ * port to the outside. The destination is a switch port or router port with an IP address.
+ */
+export function listTraceEndpoints(
+  network: IndexedNetwork | null,
+): Readonly<Record<'from' | 'to', readonly TraceEndpointGroup[]>> {
+  const listSwitchGroups = (fits: (port: SwitchPort) => boolean) =>
+    (network?.switches ?? []).map((one) => ({
+      id: one.id,
+      title: getRowTitle(one),
+      ports: one.ports
+        .filter((port) => port.peer === null && fits(port))
+        .map((port) => ({ ...port, isUp: port.state === 'up' })),
+    }));
+  const routers = (network?.routers ?? []).map((one) => ({
+    id: one.id,
+    title: getRowTitle(one),
+    ports: one.ports
+      .filter(({ networks }) => networks.length > 0)
+      .map(({ id, name }) => ({ id, name, alias: network?.peers.get(id)?.owner.alias ?? name, isUp: false })),
+  }));
+  const sortGroups = (groups: readonly TraceEndpointGroup[]) =>
+    groups
+      .filter(({ ports }) => ports.length > 0)
+      .map((group) => ({
+        ...group,
+        ports: group.ports.toSorted((a, b) => compareNames(getRowTitle(a), getRowTitle(b))),
+      }))
+      .toSorted((a, b) => compareNames(a.title, b.title));
+  return {
+    from: sortGroups(listSwitchGroups(({ addresses }) => addresses.length > 0)),
+    to: [...sortGroups(listSwitchGroups(({ ips }) => ips.length > 0)), ...sortGroups(routers)],
+  };
+}
+
+/**
+ * Resolves the port to use: the chosen one if it still exists, otherwise the first that is up, otherwise the first.
+ * Defaults skip the port named `except`. Returns an empty string if there is no port.
+ */
+export function resolveTraceEndpoint(
+  groups: readonly TraceEndpointGroup[],
+  chosen: string | null,
+  except = '',
+): string {
+  const ports = groups.flatMap((group) => group.ports);
+  const others = ports.filter(({ name }) => name !== except);
+  return (ports.find(({ name }) => name === chosen) ?? others.find(({ isUp }) => isUp) ?? others[0])?.name ?? '';
+}

@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest';
+import { splitCodeSpans } from './code-spans.ts';
+
+test('text in backticks is code', () => {
+  expect(splitCodeSpans('Start it with `sudo x`.')).toEqual([
+    { text: 'Start it with ', code: false },
+    { text: 'sudo x', code: true },
+    { text: '.', code: false },
+  ]);
+});
+
+test('a single backtick stays as it is', () => {
+  expect(splitCodeSpans('a ` b')).toEqual([{ text: 'a ` b', code: false }]);
+});

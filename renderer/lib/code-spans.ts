@@ -1,0 +1,9 @@
+/**
+ * Splits a sentence into plain text and the code spans between backticks. If the number of backticks is odd, the whole
+ * sentence is plain text.
+ */
+export function splitCodeSpans(text: string): readonly { readonly text: string; readonly code: boolean }[] {
+  const parts = text.split('`');
+  if (parts.length % 2 === 0) return [{ text, code: false }];
+  return parts.map((part, index) => ({ text: part, code: index % 2 === 1 })).filter((part) => part.text !== '');
+}

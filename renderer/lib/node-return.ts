@@ -1,0 +1,79 @@
+import { hasVotes } from '../../shared/model/database.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { Remedy } from '../../shared/verdict/remedy.ts';
+import { findRemedySecondPrimaryRisk, type SecondPrimaryRisk } from '../../shared/verdict/second-primary.ts';
+import { fetchCurrentLabView } from './first-view.ts';
+import type { ConfirmationQuestion } from './questions.svelte.ts';
+import { formatRemedyTitle } from './remedy-title.ts';
+import type { Shell } from './shell.svelte.ts';
+import { words } from './words.ts';
+
+type NodeRemedy = Extract<Remedy, { nodes: unknown }>;
+
+/**
+ * The outcome of the split-brain check before nodes are brought back. `go`: proceed, and `asked` says whether the user
+ * had to confirm. `instead`: the user chose the safe alternative.
+ */
+export type NodeReturnDecision =
+  | { readonly to: 'go'; readonly asked: boolean }
+  | { readonly to: 'cancel' }
+  | { readonly to: 'instead'; readonly remedy: Remedy };
+
+/**
+ * Asks for confirmation before nodes are started, resumed, reconnected or restarted, if that would create a second
+ * primary (split brain). Every such button goes through this function.
+ * @param buttonTitle the title of the risky button, if it is not that of the remedy
+ */
+export async function confirmNodeReturn(
+  shell: Shell,
+  lab: string,
+  remedy: NodeRemedy,
+  buttonTitle?: string,
+): Promise<NodeReturnDecision> {
+  const recipe = shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? '');
+  if (remedy.do === 'kill' || recipe?.databases.every(hasVotes) === true) return { to: 'go', asked: false };
+  const view = await getCurrentView(shell, lab);
+  if (view === undefined) return { to: 'cancel' };
+  const actions = shell.stores.recipe(view.request.recipe)?.actions ?? [];
+  const splitBrain = findRemedySecondPrimaryRisk(view, remedy, actions);
+  // The remedy can carry its own caution: if several primaries are down, bringing back one alone is only a risk if it
+  // is the older one.
+  const caution = splitBrain?.caution ?? remedy.caution;
+  if (caution === undefined) return { to: 'go', asked: false };
+  const safeRemedy = splitBrain?.safe ?? null;
+  const question = buildQuestion(
+    buttonTitle ?? formatRemedyTitle(remedy, actions),
+    caution,
+    safeRemedy && formatRemedyTitle(safeRemedy, actions),
+  );
+  const answer = await shell.questions.choose(question);
+  if (answer === 'instead' && safeRemedy !== null) return { to: 'instead', remedy: safeRemedy };
+  return answer === 'yes' ? { to: 'go', asked: true } : { to: 'cancel' };
+}
+
+function buildQuestion(
+  title: string,
+  caution: SecondPrimaryRisk['caution'],
+  instead: string | null,
+): ConfirmationQuestion {
+  const actionText = title.replace('…', '');
+  return {
+    title: `${actionText}?`,
+    lead: caution,
+    keep: words.common.cancel,
+    go: words.ask.anyway(actionText),
+    risky: { instead },
+  };
+}
+
+/**
+ * Returns the view that the lab's screen shows, or else inspects the lab. Returns undefined after an error, which is
+ * shown to the user.
+ */
+async function getCurrentView(shell: Shell, lab: string): Promise<LabView | undefined> {
+  const { route } = shell.router;
+  const shownView = route.page === 'lab' && route.lab === lab ? await fetchCurrentLabView(shell.client, lab) : null;
+  const hasPendingQueries = shownView?.databases.some(({ replicas }) => replicas.some(({ asking }) => asking === true));
+  if (shownView !== null && hasPendingQueries !== true) return shownView;
+  return shell.attempt(shell.client.call('lab.inspect', { lab, usage: false, warnings: false }));
+}

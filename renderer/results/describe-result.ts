@@ -1,0 +1,82 @@
+import type { ResultWithFigures, ResultFigures, ResultEntry, ResultKind } from '../../shared/model/result.ts';
+import { captureText } from './capture/text.ts';
+import { challengeText } from './challenge/text.ts';
+import { drillText } from './drill/text.ts';
+import { experimentText } from './experiment/text.ts';
+import { incidentText } from './incident/text.ts';
+import type { ResultOutcome, ResultFigure, ResultKindFormatter } from './kind.ts';
+import { proofText } from './proof/text.ts';
+import { resultWords as words } from './words.ts';
+import { writingText } from './writing/text.ts';
+
+const texts: { readonly [K in ResultKind]: ResultKindFormatter<ResultFigures<K>> } = {
+  drill: drillText,
+  proof: proofText,
+  experiment: experimentText,
+  writing: writingText,
+  incident: incidentText,
+  capture: captureText,
+  challenge: challengeText,
+};
+
+/** The texts that the Results page shows for a stored result: its mark and title, its subject and its figures. */
+export interface ResultDescription extends ResultOutcome {
+  /** What was tested, e.g. `Split brain`. May be empty. */
+  readonly subject: string;
+  readonly lead?: string | undefined;
+  readonly figures: readonly ResultFigure[];
+  /**
+   * Results with the same `key` are runs of the same test, and `traits` can tell them apart. Null if not comparable.
+   */
+  readonly test: { readonly key: string; readonly traits: readonly string[] } | null;
+}
+
+function describeFigures<K extends ResultKind>({ kind, figures, stop }: ResultWithFigures<K>): ResultDescription {
+  const text: ResultKindFormatter<ResultFigures<K>> = texts[kind];
+  const test = text.test?.(figures) ?? null;
+  return {
+    ...text.answer(figures, stop !== undefined),
+    subject: text.subject(figures),
+    lead: text.lead?.(figures, stop !== undefined),
+    figures: text.figures(figures),
+    test,
+  };
+}
+
+/**
+ * Describes a stored result for display. Its title is its outcome or, if it has no figures, how its run ended. A run
+ * that ended early never gets a check mark.
+ */
+export function describeResult(result: ResultEntry): ResultDescription {
+  if (result.figures === null) {
+    const { how, title } = result.stop;
+    const mark = how === 'cancelled' ? 'stopped' : 'warn';
+    const subject = result.kind === 'proof' ? '' : title;
+    return { mark, title: words.stop.title(words.kinds[result.kind][0], how), subject, figures: [], test: null };
+  }
+  const description = describeFigures(result);
+  if (result.stop === undefined) return description;
+  const title = `${description.title}, ${words.stop.short[result.stop.how]}`;
+  return { ...description, title, mark: description.mark === 'danger' ? 'danger' : 'warn' };
+}
+
+/** Lists the most recent runs of the same test before a result. @param allResults newest first */
+export function listEarlierRuns(
+  result: ResultEntry,
+  allResults: readonly ResultEntry[],
+  maxCount: number,
+): readonly ResultEntry[] {
+  const key = describeResult(result).test?.key;
+  if (key === undefined) return [];
+  return allResults
+    .filter((one) => one.kind === result.kind && one.at < result.at && describeResult(one).test?.key === key)
+    .slice(0, maxCount);
+}
+
+/** Lists what distinguishes each of these results: its lab and its traits, except those that all of them share. */
+export function listDistinguishingTraits(results: readonly ResultEntry[]): readonly (readonly string[])[] {
+  const traitLists = results.map((result) => [
+    ...new Set([result.lab, ...(describeResult(result).test?.traits ?? [])]),
+  ]);
+  return traitLists.map((traits) => traits.filter((trait) => !traitLists.every((other) => other.includes(trait))));
+}

@@ -1,0 +1,46 @@
+import { renderExperimentReport } from '../../shared/experiment/report-html.ts';
+import type { StoredDrill } from '../../shared/model/drill.ts';
+import type { ResultEntry } from '../../shared/model/result.ts';
+import { savePcap } from '../lib/save-pcap.ts';
+import { saveText } from '../lib/save-text.ts';
+import type { Shell } from '../lib/shell.svelte.ts';
+import type { MenuItem } from '../parts/kinds.ts';
+import { formatDrillsCsv } from './drill/result-table.ts';
+import type { FullResultReport } from './full-report.ts';
+import { resultWords } from './words.ts';
+
+const words = resultWords.save;
+
+/**
+ * Builds the Save menu of a result, with one item per file format.
+ * @param drills the drills of all labs, which become the rows of the CSV file
+ */
+export function buildSaveMenuItems(
+  shell: Shell,
+  result: ResultEntry,
+  report: FullResultReport,
+  drills: readonly StoredDrill[],
+): readonly MenuItem[] {
+  const { experiment } = report;
+  const name = experiment === undefined ? result.id : `${experiment.lab}-${experiment.name}-${experiment.id}`;
+  const json = () => `${JSON.stringify(experiment ?? { ...result, ...report })}\n`;
+  const csv = () => saveText('drills.csv', formatDrillsCsv(drills), 'text/csv');
+  const pcap = () =>
+    void shell.attempt(savePcap(name, (from) => shell.client.call('result.file', { id: result.id, from })));
+  return [
+    ...(result.kind === 'capture' ? [{ id: 'pcap', title: words.pcap, run: pcap }] : []),
+    ...(result.kind === 'drill' && result.figures !== null
+      ? [{ id: 'csv', title: words.csv, note: words.allDrills, run: csv }]
+      : []),
+    { id: 'json', title: words.json, run: () => saveText(`${name}.json`, json(), 'application/json') },
+    ...(experiment === undefined
+      ? []
+      : [
+          {
+            id: 'html',
+            title: words.html,
+            run: () => saveText(`${name}.html`, renderExperimentReport(experiment), 'text/html'),
+          },
+        ]),
+  ];
+}

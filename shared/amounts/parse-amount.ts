@@ -1,0 +1,162 @@
+import { LabError, suggestValue } from '../errors.ts';
+import { formatList } from '../text/sentences.ts';
+import { sanitiseInput } from '../text/printable.ts';
+import { findMeasure, type Measure } from './units.ts';
+
+/** The unit and range that an option, a setting, a field or a key accepts. */
+export interface AmountSpec {
+  /**
+   * The unit of the result, of the limits, and of a number without a unit: e.g. `ms`, `MiB`, `kbit` or `%`. Any other
+   * value means a plain count.
+   */
+  readonly unit: string;
+  readonly min: number;
+  readonly max: number;
+  /** Set if the result need not be an integer. */
+  readonly fractions?: true;
+  /** Set if only 0 can be written without a unit. */
+  readonly needsUnit?: true;
+}
+
+/** Why a text is not an acceptable amount. */
+export interface AmountError {
+  /** Follows the name of the value, e.g. `must be at most 600 s, not 11m`. */
+  readonly why: string;
+  /**
+   * Advice on how to write it. It never suggests a different amount than the one written, except the nearest limit for
+   * a plain count.
+   */
+  readonly fix?: string;
+  /** The suggested value, if `fix` names only one. */
+  readonly suggestion?: string;
+}
+
+const decimal = String.raw`(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?`;
+const plainNumber = new RegExp(`^(?:[-+]?${decimal}|0x[\\da-f]+|0o[0-7]+|0b[01]+)$`, 'i');
+const partPattern = new RegExp(`(${decimal})\\s*([^\\s\\d.,]+)\\s*`, 'giy');
+
+/** Longer texts are rejected, which bounds the time that the patterns take. */
+const maxTextLength = 64;
+
+/** Parses a number as YAML 1.2 does, e.g. `+5`, `.5`, `1e3` or `0x10`. NaN for any other text. */
+export const parseYamlNumber = (text: string): number =>
+  text.length <= maxTextLength && plainNumber.test(text) ? Number(text) : NaN;
+
+/** Whether a point could separate thousands, as in `1.000`, which would otherwise be read as 1. */
+export const hasThousandsSeparator = (text: string): boolean => /^[-+]?[1-9]\d{0,2}\.000$/.test(text);
+
+/**
+ * Parses a number with or without a unit, e.g. `90`, `1m30s`, `1G` or `10 Mbit/s`, into the unit of `spec`. It never
+ * rounds.
+ */
+export function parseAmount(
+  given: string | number | boolean,
+  spec: AmountSpec,
+): { readonly value: number } | AmountError {
+  const { unit, min, max } = spec;
+  const text = toHalfWidth(String(given)).trim();
+  const actual = `not ${sanitiseInput(text)}`;
+  const bare = parseYamlNumber(text);
+  const value = Number.isNaN(bare) ? parseWithUnits(text, unit) : bare;
+  if (!Number.isFinite(value)) return describeUnreadable(text, spec);
+  if (spec.needsUnit && value === bare && bare !== 0) return describeMissingUnit(text, spec);
+  // Reject `1.000` as ambiguous, unless 1000 would be out of range: scripts print seconds with three decimals.
+  if (!spec.fractions && hasThousandsSeparator(text) && (unit === '' || value * 1000 <= max))
+    return { why: `must be ${describeInteger(unit)}, ${actual}`, fix: `Use ${value * 1000} or ${value}` };
+  if (value < min || value > max) {
+    const [side, limit] = value < min ? ['least', min] : ['most', max];
+    const why = `must be at ${side} ${formatAmount(limit, unit)}, ${actual}`;
+    return findMeasure(unit) === null ? { why, ...suggestValue(limit) } : { why };
+  }
+  if (spec.fractions || Number.isInteger(value)) return { value: value === 0 ? 0 : value };
+  return { why: `must be ${describeInteger(unit)}, ${actual}${value === bare ? '' : ` (${value} ${unit})`}` };
+}
+
+/**
+ * Like {@link parseAmount}, but throws. For one value of a call.
+ * @param name the value's name in the message. Default: the field
+ * @throws LabError 'input/invalid' with this field
+ */
+export function requireAmount(given: string | number | boolean, spec: AmountSpec, field: string, name = field): number {
+  const result = parseAmount(given, spec);
+  if ('value' in result) return result.value;
+  const { why, ...advice } = result;
+  throw new LabError('input/invalid', `\`${name}\` ${why}.`, { field, ...advice });
+}
+
+/**
+ * Parses the value of a command line option.
+ * @param option without `--`
+ * @throws LabError 'input/invalid' with it as the field
+ */
+export const parseOptionAmount = (option: string, text: string, spec: AmountSpec): number =>
+  requireAmount(text, spec, option, `--${option}`);
+
+/**
+ * Formats an amount in the largest unit that divides it, e.g. `24 h` for 86400 s. {@link parseAmount} reads it as the
+ * same amount.
+ */
+export function formatAmount(value: number, unit: string): string {
+  const measure = findMeasure(unit);
+  if (measure === null || Math.abs(value) < 1000) return `${value} ${unit}`.trim();
+  const isBinary = (one: string) => one.endsWith('iB');
+  const larger = measure.units
+    .filter((one) => one !== 'd' && isBinary(one) === isBinary(unit))
+    .map((one) => ({ one, count: value / parseWithUnits(`1${one}`, unit) }))
+    .findLast(({ count }) => Number.isInteger(count) && Math.abs(count) < Math.abs(value));
+  return larger === undefined ? `${value} ${unit}` : `${larger.count} ${larger.one}`;
+}
+
+/** Converts the full-width digits and letters of Asian keyboards to ASCII. Other signs stay: `10²` is not 102. */
+const toHalfWidth = (text: string) => text.replaceAll(/[\uff01-\uff5e]/g, (wide) => wide.normalize('NFKC'));
+
+const describeInteger = (unit: string) => (unit === '' ? 'a whole number' : `a whole number of ${unit}`);
+
+/**
+ * Parses an amount with units, e.g. `1m30s`. NaN unless every part has a unit that fits, and each unit is smaller than
+ * the one before.
+ */
+function parseWithUnits(text: string, unit: string): number {
+  if (text.length > maxTextLength) return NaN;
+  const unsigned = text.replace(/^[-+]/, '');
+  const parts = [...unsigned.matchAll(partPattern)];
+  const measure = findMeasure(unit);
+  const factorOf = (one: string) =>
+    measure === null ? (one === unit ? 1 : NaN) : (measure.getFactor(one, unit) ?? NaN);
+  const coversWholeText = parts.length > 0 && parts.map(([all]) => all).join('') === unsigned;
+  if (!coversWholeText || (parts.length > 1 && measure?.hasSums !== true)) return NaN;
+  let [sum, previousFactor] = [0, Infinity];
+  for (const [, number, one = ''] of parts) {
+    const factor = factorOf(one);
+    if (!(factor < previousFactor)) return NaN;
+    sum += Number(number) * factor;
+    previousFactor = factor;
+  }
+  // Remove floating-point noise: 1.1 s would be 1100.0000000000002 ms.
+  return (text.startsWith('-') ? -1 : 1) * Number((sum / factorOf(unit)).toPrecision(15));
+}
+
+function describeUnreadable(text: string, spec: AmountSpec): AmountError {
+  const measure = findMeasure(spec.unit);
+  const what = measure?.what ?? (spec.fractions ? 'a number' : describeInteger(spec.unit));
+  const why = `must be ${what}, not ${text === '' ? 'empty' : `"${sanitiseInput(text)}"`}`;
+  // Suggest a point for a decimal comma, but not before three digits, where it can also separate thousands.
+  const withPoint = text.replace(/(?<=^\d+),(?=\d{1,2}(?![\d,]))/, '.');
+  if (withPoint !== text && 'value' in parseAmount(withPoint, spec)) return { why, ...suggestValue(withPoint) };
+  return { why, fix: measure === null ? 'Write it in digits.' : howToWrite(measure, spec) };
+}
+
+function howToWrite({ units }: Measure, { unit, needsUnit }: AmountSpec): string {
+  if (units.length === 1) return `Write a number, with or without ${unit}.`;
+  return `Write a number with its unit: ${formatList(units, 'or')}.${needsUnit ? '' : ` A number alone is in ${unit}.`}`;
+}
+
+/** Builds the error for a missing unit, which offers the same number with each unit that would be valid. */
+function describeMissingUnit(text: string, spec: AmountSpec): AmountError {
+  const valid = (findMeasure(spec.unit)?.units ?? [])
+    .filter((unit) => unit !== 'us')
+    .map((unit) => `${text}${unit}`)
+    .filter((one) => 'value' in parseAmount(one, spec));
+  const why = `must be a number with its unit, not "${sanitiseInput(text)}"`;
+  return valid.length === 0 ? { why } : { why, fix: `Write ${formatList(valid, 'or')}.` };
+}

@@ -1,0 +1,84 @@
+import type { ExperimentView } from '../model/experiment.ts';
+import { formatList, plural } from '../text/sentences.ts';
+
+/** Formats a duration with its unit, e.g. `22 ms` or `16.7 s`. */
+export const formatExperimentDuration = (ms: number): string =>
+  ms < 999.5 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
+
+/** Formats a time since the start of an experiment, e.g. `3.84 s`. */
+export const formatExperimentTime = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
+
+/** States an experiment's result in one sentence. Null while there is none. */
+export function describeExperimentVerdict({ verdict, writes, why }: ExperimentView): string | null {
+  const { acknowledged, lost } = writes;
+  if (verdict === null) return null;
+  if (verdict === 'unknown') return `Unknown whether writes were lost: ${why ?? ''}`;
+  const ofTotal = `of ${acknowledged} acknowledged ${plural(acknowledged, 'write', 'writes')}`;
+  return verdict === 'kept'
+    ? `None ${ofTotal} was lost`
+    : `${lost} ${ofTotal} ${plural(lost ?? 0, 'was', 'were')} lost`;
+}
+
+/** Lists the experiment's other findings (lost writes, outages, stale reads), a sentence for each. */
+export function listExperimentFindings(view: ExperimentView): readonly string[] {
+  const { writes, gaps, clients, readFrom } = view;
+  if (view.verdict === null) return [];
+  const gapsMs = gaps.map(({ from, to }) => to - from);
+  const totalGapMs = gapsMs.reduce((sum, length) => sum + length, 0);
+  const exist = (count: number) => plural(count, 'exists', 'exist');
+  return [
+    ...(view.complete ? [] : ['The schedule did not run to its end.']),
+    ...view.lost.map(({ node, count, from, to }) =>
+      count === 1
+        ? `Lost: 1 write from ${node}, acknowledged at ${formatExperimentTime(from)}.`
+        : `Lost: ${count} writes from ${node}, acknowledged between ${formatExperimentTime(from)} and ${formatExperimentTime(to)}.`,
+    ),
+    gaps.length === 0
+      ? 'Writes never stopped for more than a second.'
+      : `No lasting write for ${formatExperimentDuration(totalGapMs)}${gaps.length > 1 ? ` in all, and for ${formatExperimentDuration(Math.max(...gapsMs))} at most` : ''}.`,
+    ...clients.flatMap(({ node, reads, staleReads, maxAge }) =>
+      maxAge === null
+        ? []
+        : [`Stale reads on ${node}: ${staleReads} of ${reads}, up to ${formatExperimentDuration(maxAge)} old.`],
+    ),
+    ...(writes.unknown > 0 && writes.unknownPresent !== null
+      ? [
+          `Writes without an answer: ${writes.unknown}, of which ${writes.unknownPresent} ${exist(writes.unknownPresent)}.`,
+        ]
+      : []),
+    ...(writes.refusedPresent
+      ? [`Of the refused writes, ${writes.refusedPresent} ${exist(writes.refusedPresent)}.`]
+      : []),
+    ...(readFrom.length > 0 ? [`At the end, the rows were read on ${formatList(readFrom)}.`] : []),
+  ];
+}
+
+/** Builds the table of the clients. Its first row has the headings. */
+export function clientTable({ clients }: ExperimentView): readonly (readonly string[])[] {
+  const time = (ms: number | null | undefined) => (typeof ms === 'number' ? formatExperimentDuration(ms) : '-');
+  return [
+    ['Client', 'Acknowledged', 'Refused', 'Unknown', 'Lost', 'Median', 'Slowest', 'Reads', 'Stale', 'Oldest'],
+    ...clients.map((client) => [
+      client.node,
+      ...[client.acknowledged, client.refused, client.unknown, client.lost ?? '-'].map(String),
+      time(client.latency?.median),
+      time(client.latency?.max),
+      ...[client.reads, client.staleReads ?? '-'].map(String),
+      time(client.maxAge),
+    ]),
+  ];
+}
+
+/** Builds the table of the faults. Its first row has the headings. */
+export function faultTable({ faults }: ExperimentView): readonly (readonly string[])[] {
+  const moment = (ms: number | null) => (ms === null ? '-' : formatExperimentTime(ms));
+  return [
+    ['Fault or action', 'Begun', 'In place', 'Ended'],
+    ...faults.map(({ kind, title, from, inPlace, to }) => [
+      title,
+      moment(from),
+      moment(kind === 'action' ? null : inPlace),
+      moment(to),
+    ]),
+  ];
+}

@@ -1,0 +1,160 @@
+import { listLabLinks } from '../links/reach.ts';
+import type { StoredIncident } from '../model/incident.ts';
+import type { LabView } from '../model/lab.ts';
+import type { Millis } from '../model/observed.ts';
+import type { Warning } from '../model/warning.ts';
+import { getVerdictSeverity, computeVerdict } from '../verdict/verdict.ts';
+import { changeSettleMs } from './onset.ts';
+import { analyseFaults, isAftermath, type IncidentFault } from './faults.ts';
+import { findWorstWriteEffect, getWriteEffect } from './write-effect.ts';
+import { isChangedByOtherProcess } from '../verdict/other-process.ts';
+
+/** A lab must be healthy for this long before its next fault starts a new incident. */
+export const incidentGapMs = 2000;
+
+/** Servers can report the after-effects of a fault this long after the lab seemed healthy. */
+const aftermathMs = 15_000;
+
+/** An incident records at most this many faults, and as many headlines, even if the lab flaps. */
+const maxEntries = 12;
+
+type RecordedFaults = StoredIncident['faults'];
+
+const isChanging = (view: LabView): boolean => view.runId !== null || isChangedByOtherProcess(view);
+
+/**
+ * Turns the successive views of a lab into incidents. An incident is a period with faults: it records which faults
+ * occurred, and how long each headline was shown.
+ */
+export class IncidentTracker {
+  #incident: StoredIncident | null = null;
+  /** The headline that is being timed. Null while the lab is not observed, or has no fault. */
+  #shown: { readonly text: string; readonly since: Millis } | null = null;
+  /** The keys of the faults in the last view that had any. */
+  #keys: readonly string[] = [];
+  /** The faults of the last view outside a run, without after-effects, and since when they have been the same. */
+  #last: { readonly faults: readonly IncidentFault[]; readonly since: Millis } = { faults: [], since: -Infinity };
+  /** The faulty links of that view, and when their number last decreased. */
+  #links: { readonly all: ReadonlySet<string>; readonly fewerAt: Millis } = { all: new Set(), fewerAt: -Infinity };
+  #wasUnobserved = false;
+
+  /** The current incident, or else the last one. */
+  get incident(): StoredIncident | null {
+    return this.#incident;
+  }
+
+  /**
+   * Updates the current incident from a view.
+   * @returns the previous incident, if this view shows that a new one has replaced it before it was repaired
+   */
+  observe(view: LabView, now: Millis): StoredIncident | null {
+    // A snapshot is no fault, and a lab has no headline until its initial poll has finished.
+    if (view.saving !== undefined || view.unsettled === true) return null;
+    const verdict = computeVerdict(view, now);
+    const [isOngoing, isRunActive] = [this.#incident?.isRepaired === false, isChanging(view)];
+    // A run starts no incident, since a trial's faults are in its own result. But a run can be a repair, so an open
+    // incident continues until the run has ended.
+    if (isRunActive && (!isOngoing || this.#wasUnobserved)) return null;
+    this.#accumulateHeadlineTime(now);
+    const { faults, effects } = analyseFaults(view, []);
+    const isLabOff = verdict.mark === 'stopped' || view.state === 'incomplete';
+    const isSameIncident = !this.#wasUnobserved || faults.some(({ key }) => this.#keys.includes(key));
+    // Forget the incident if its faults are gone after a gap in observation, or it is over and the lab is off.
+    if (!isSameIncident || (isLabOff && !isOngoing)) this.#incident = null;
+    this.#wasUnobserved = false;
+    // Links are healed node by node, and the cuts that remain meanwhile are no new fault.
+    const isTransitional = isRunActive || (this.#isHealing(view, now) && this.#incident !== null);
+    const startsNewIncident = !isTransitional && this.#trackFaults(faults, now);
+    if (isLabOff && this.#incident === null) return null;
+    if (faults.length === 0 && !isRunActive) {
+      if (this.#incident !== null) this.#incident = { ...this.#incident, isRepaired: true };
+      return null;
+    }
+    const last = this.#incident;
+    const reopenWindowMs = faults.every(isAftermath) ? aftermathMs : incidentGapMs;
+    const continuesLast =
+      last !== null && !startsNewIncident && (!last.isRepaired || now - last.until < reopenWindowMs);
+    const before: StoredIncident = continuesLast
+      ? last
+      : { lab: view.name, at: now, until: now, isRepaired: false, faults: [], headlines: [] };
+    const { text } = verdict;
+    const isNew = verdict.mark !== 'run' && !before.headlines.some((one) => one.text === text);
+    const headlines = [...before.headlines, ...(isNew ? [{ text, ground: getVerdictSeverity(verdict), ms: 0 }] : [])];
+    this.#incident = {
+      ...before,
+      faults: (isTransitional ? before.faults : withFaults(before.faults, faults, effects, now)).slice(0, maxEntries),
+      headlines: headlines.slice(0, maxEntries),
+      writes: findWorstWriteEffect([before.writes, getWriteEffect(view)]),
+      until: now,
+      isRepaired: false,
+    };
+    this.#shown = { text, since: now };
+    if (faults.length > 0) this.#keys = faults.map(({ key }) => key);
+    return startsNewIncident && last?.isRepaired === false ? { ...last, isReplaced: true } : null;
+  }
+
+  /** Records that the lab is no longer observed. */
+  stopObserving(now: Millis): void {
+    this.#accumulateHeadlineTime(now);
+    this.#wasUnobserved = true;
+  }
+
+  /** Whether some link faults have just ended, others remain, and none is new. */
+  #isHealing(view: LabView, now: Millis): boolean {
+    const { all: before, fewerAt } = this.#links;
+    const all = new Set(listLabLinks(view).map((link) => JSON.stringify(link)));
+    const isSubset = all.size > 0 && [...all].every((link) => before.has(link));
+    this.#links = { all, fewerAt: !isSubset ? -Infinity : all.size < before.size ? now : fewerAt };
+    return now - this.#links.fewerAt < changeSettleMs;
+  }
+
+  /**
+   * Remembers the current faults.
+   * @returns whether they start a new incident: a node or link is broken, and none of the earlier faults remains
+   */
+  #trackFaults(allFaults: readonly IncidentFault[], now: Millis): boolean {
+    const [last, faults] = [this.#last, allFaults.filter((fault) => !isAftermath(fault))];
+    const fingerprint = (list: readonly IncidentFault[]) => list.map(({ happened }) => happened).join();
+    if (fingerprint(faults) === fingerprint(last.faults)) return false;
+    this.#last = { faults, since: now };
+    const isKnown = ({ happened, nodes }: IncidentFault) =>
+      last.faults.some((one) => one.happened === happened || one.nodes.some((node) => nodes.includes(node)));
+    const isBroken = faults.some(({ kind }) => kind !== 'warning');
+    return isBroken && now - last.since >= changeSettleMs && !faults.some(isKnown);
+  }
+
+  /** Adds the time since the last view to the headline that was shown. */
+  #accumulateHeadlineTime(now: Millis): void {
+    const [incident, shown] = [this.#incident, this.#shown];
+    this.#shown = null;
+    if (incident === null || shown === null) return;
+    const headlines = incident.headlines.map((one) =>
+      one.text === shown.text ? { ...one, ms: one.ms + now - shown.since } : one,
+    );
+    this.#incident = { ...incident, headlines, until: now };
+  }
+}
+
+/** Merges the current faults into those that an incident has recorded. */
+function withFaults(
+  before: RecordedFaults,
+  faults: readonly IncidentFault[],
+  effects: readonly Warning[],
+  now: Millis,
+): RecordedFaults {
+  const hasCause = before.some(({ kind }) => kind !== 'warning');
+  const isBroken = faults.some(({ kind }) => kind !== 'warning');
+  // Drop a recent entry that was only transitional: links change one after the other, and a server can notice a fault
+  // before the engine reports it.
+  const wasTransitional = ({ kind, happened, at }: RecordedFaults[number]) =>
+    kind !== 'node' && isBroken && now - at < changeSettleMs && !faults.some((fault) => fault.happened === happened);
+  const recorded = before.filter((one) => !wasTransitional(one));
+  for (const { kind, happened, at, causes } of faults.filter((fault) => !hasCause || !isAftermath(fault))) {
+    const quote = [...causes, ...effects].find((one) => one.quote !== undefined)?.quote?.text ?? null;
+    const index = recorded.findIndex((one) => one.happened === happened);
+    const known = recorded[index];
+    if (known === undefined) recorded.push({ kind, happened, at: at ?? now, quote });
+    else recorded[index] = { ...known, quote: known.quote ?? quote };
+  }
+  return recorded;
+}

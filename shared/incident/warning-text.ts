@@ -1,0 +1,58 @@
+import type { DatabaseView } from '../model/database.ts';
+import type { Warning } from '../model/warning.ts';
+import type { WarningCode } from '../model/warning-codes.ts';
+
+/** Short descriptions of the warnings about a node, to follow its name. */
+const nodeStates: Readonly<Record<WarningCode, string>> = {
+  'client/refused': 'refuses clients',
+  'client/unreachable': 'cannot be reached by clients',
+  'node/not-a-member': 'is not a member',
+  'node/removed': 'was removed from the cluster',
+  'replica/behind': 'is behind',
+  'replica/blocked': 'cannot vote or take over',
+  'replica/cannot-write': 'cannot write',
+  'replica/crashing': 'has a server that keeps crashing',
+  'replica/damaged': 'has a damaged database',
+  'replica/foreign': 'is in another cluster',
+  'replica/kicked': 'was removed from the cluster',
+  'replica/low-on-disk': 'is out of disk space',
+  'replica/not-in-sync': 'does not replicate',
+  'replica/offline': 'counts as offline',
+  'replica/paused': 'does not apply writes',
+  'replica/stopped': 'has a server that does not respond',
+  'replica/unreachable': 'does not reach the leader',
+};
+
+/** Short descriptions of the warnings about a database, to follow its name. */
+const databaseStates: Readonly<Record<WarningCode, string>> = {
+  'database/commits-wait': 'holds up commits',
+  'database/disagreement': 'has no agreed leader',
+  'database/even-voters': 'has an even number of voters',
+  'database/no-active': 'takes no writes',
+  'database/no-quorum': 'has no quorum',
+  'database/split': 'is split',
+};
+
+/** Short descriptions of the warnings about the whole lab. */
+const labStates: Readonly<Record<WarningCode, string>> = {
+  'change/running': 'The lab is being changed',
+  'drill/interrupted': 'A drill was interrupted',
+  'experiment/interrupted': 'An experiment was interrupted',
+  'experiment/running': 'An experiment is running',
+  'lab/at-risk': 'Writes depend on single nodes',
+  'proof/interrupted': 'A proof was interrupted',
+  'proof/running': 'A proof is running',
+};
+
+/**
+ * Summarises a warning in a few words, e.g. `node-3 cannot write`. Null for a product-specific warning, which only its
+ * message explains.
+ */
+export function summariseWarning({ node, code, database }: Warning, databases: readonly DatabaseView[]): string | null {
+  const subject = node ?? databases.find(({ id }) => id === database)?.short ?? 'The lab';
+  const state = (node === undefined ? databaseStates : nodeStates)[code];
+  return state === undefined ? (labStates[code] ?? null) : `${subject} ${state}`;
+}
+
+/** Returns the first sentence of a warning's message, without a full stop. */
+export const getFirstSentence = ({ message }: Warning): string => message.replace(/\.(\s.*)?$/s, '');

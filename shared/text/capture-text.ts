@@ -1,0 +1,56 @@
+import { captureLimits, type CaptureEnd, type CaptureRequest, type CaptureView } from '../model/capture.ts';
+import { formatDiskSize } from './disk-size.ts';
+import { formatList, plural } from './sentences.ts';
+
+/** Formats a size in decimal units, e.g. `286 B`, `4.1 kB`, `100 MB`. */
+export function formatByteSize(bytes: number): string {
+  if (bytes < 1000) return `${bytes} B`;
+  return bytes < 999_500 ? `${(bytes / 1000).toFixed(bytes < 9950 ? 1 : 0)} kB` : formatDiskSize(bytes);
+}
+
+/** Formats a number of packets, e.g. `1,204 packets`. */
+export const formatPacketCount = (count: number): string =>
+  `${count.toLocaleString('en-US')} ${plural(count, 'packet', 'packets')}`;
+
+/** Describes where a capture listens, e.g. `between node-1 and node-2, network mgmt`. */
+export function describeCaptureScope({ nodes, link, network }: CaptureRequest): string {
+  const where = `${link === true ? 'between' : 'on'} ${nodes.length === 0 ? 'all nodes' : formatList(nodes)}`;
+  return network === undefined ? where : `${where}, network ${network}`;
+}
+
+/** Returns a sentence about the packets that a capture has dropped. Null if there are none. */
+export function describeDroppedPackets({ dropped }: CaptureEnd): string | null {
+  if (dropped === 0) return null;
+  if (dropped === null) return 'It is not known whether packets are missing.';
+  return `${formatPacketCount(dropped)} ${plural(dropped, 'is', 'are')} missing: they came faster than they were read.`;
+}
+
+/** Describes where a capture listens, and its filter, e.g. `on node-1: not arp`. */
+export const describeCaptureRequest = (request: CaptureRequest): string =>
+  [describeCaptureScope(request), request.filter ?? []].flat().join(': ');
+
+/** Says why a capture has ended by itself, and what is missing, in whole sentences. Can be empty. */
+export function formatCaptureNotes({ notes, end }: CaptureView): string {
+  const cause = end === null || end.reason === 'stopped' ? [] : [end.text];
+  return [...cause, (end && describeDroppedPackets(end)) ?? '', ...notes].join(' ').trim();
+}
+
+/** Returns the arguments of the `quorate capture` command for a request. */
+export function buildCaptureArgv(lab: string, request: CaptureRequest): readonly string[] {
+  const { nodes, link, network, filter = '', seconds = captureLimits.seconds.usual } = request;
+  return [
+    'quorate',
+    'capture',
+    lab,
+    nodes.length === 0 ? 'all' : nodes.join(','),
+    ...(link === true ? ['--link'] : []),
+    ...(network === undefined ? [] : ['--network', network]),
+    ...(seconds === captureLimits.seconds.usual ? [] : ['--for', `${seconds}s`]),
+    ...(filter.startsWith('-') ? ['--'] : []),
+    ...(filter === '' ? [] : [filter]),
+  ];
+}
+
+/** Parses the nodes of a capture from a command line argument: `all`, or names with commas. */
+export const parseCaptureNodes = (argument: string): string[] =>
+  argument === 'all' ? [] : [...new Set(argument.split(','))];

@@ -1,0 +1,121 @@
+import type {
+  ProofOutcome,
+  ProofJudgement,
+  OpenProof,
+  ProofPreview,
+  ProofView,
+  StoredProof,
+  TrialResult,
+} from '../model/proof.ts';
+import { formatList, plural } from './sentences.ts';
+
+/**
+ * Returns the paragraphs that explain what a proof does to a lab. The app and the command line show them before they
+ * ask for confirmation.
+ */
+export function describeProofPlan({ nodes, database, held }: ProofPreview): readonly string[] {
+  const targets = nodes.length > 4 ? `${nodes.length} nodes` : formatList(nodes);
+  return [
+    `Quorate takes a snapshot and kills ${targets}${nodes.length > 1 ? ', one at a time,' : ''} while a client writes to ${database}. It starts ${plural(nodes.length, 'the', 'each')} node again, and restores the snapshot if that does not bring the lab back. A restore discards what you write meanwhile.`,
+    'A snapshot holds disks, not processes. Daemons that you stopped or paused run again, settings and files that are only in memory are lost, and another node may lead.',
+    ...(held.length === 0 ? [] : [`In this lab, ${formatList(held)}.`]),
+  ];
+}
+
+const outcomeTexts: Readonly<Record<ProofOutcome, string>> = {
+  writes: 'writes go on',
+  'no-writes': 'writes stop',
+  'lost-writes': 'writes are lost',
+  'other-outage': 'another part fails',
+  'no-first-write': 'no write before the kill',
+};
+
+const judgementTexts: Readonly<Record<ProofJudgement, string>> = {
+  right: 'as predicted',
+  'too-much': 'promised too much',
+  'too-careful': 'too careful',
+};
+
+/** Formats one trial (the kill of one node) as the cells of a row in a proof's table. */
+export function formatTrialCells({ predicted, maybe, happened, judgement, secondsWithoutWrites }: TrialResult) {
+  const failedBeforeKill = happened === 'no-first-write';
+  const predictionBeforeKill = predicted ? 'clients can write' : 'no writes now';
+  const hasNoEnd = failedBeforeKill || happened === 'no-writes';
+  return {
+    predicted: failedBeforeKill
+      ? predictionBeforeKill
+      : maybe === true
+        ? 'writes may stop'
+        : outcomeTexts[predicted ? 'writes' : 'no-writes'],
+    happened: outcomeTexts[happened],
+    seconds: `${hasNoEnd ? '> ' : ''}${secondsWithoutWrites.toFixed(1)} s`,
+    judgement: judgementTexts[judgement],
+  };
+}
+
+/**
+ * Returns further details of a trial, a sentence each.
+ * @param initialHeadline the headline with which the proof began
+ */
+export function listTrialNotes(trial: TrialResult, initialHeadline: string): readonly string[] {
+  const { headline, reason, happened, why, from } = trial;
+  const isError = happened === 'no-writes' || happened === 'no-first-write';
+  return [
+    ...(headline === initialHeadline ? [] : [`The lab had changed. Its headline was "${headline}".`]),
+    ...(reason === null ? [] : [`Predicted because: ${reason}.`]),
+    ...(why === null ? [] : [isError ? `The client on ${from} got: ${why}` : why]),
+  ];
+}
+
+/** States a proof's result in a sentence. Null until there is one. */
+export function summariseProof({
+  judgement,
+  trials,
+}: {
+  readonly judgement: ProofJudgement | null;
+  readonly trials: Readonly<StoredProof['trials']>;
+}): string | null {
+  if (judgement === null) return null;
+  const worstTrials = trials.filter((trial) => trial.judgement === judgement);
+  const nodes = formatList(
+    worstTrials.map(({ node }) => node),
+    'or',
+  );
+  const failsNow = worstTrials.some(({ happened }) => happened === 'no-first-write');
+  if (judgement === 'too-much')
+    return `The headline promised too much: ${failsNow ? 'clients cannot write even before a kill' : `the lab cannot lose ${nodes}`}.`;
+  if (judgement === 'too-careful') return `The headline is too careful: the lab can lose ${nodes}.`;
+  if (worstTrials.every(({ happened }) => happened === 'no-first-write'))
+    return 'Clients cannot write, and the headline does not say that they can. No node was killed.';
+  const tried = worstTrials.length === 2 ? 'both nodes' : `all ${worstTrials.length} nodes`;
+  return `The headline was right for ${worstTrials.length === 1 ? nodes : `${tried} that were tried`}.`;
+}
+
+/** Describes how the lab was restored after a proof, a sentence each. The remaining changes are not included. */
+export function describeProofRestore({
+  restarted,
+  restores,
+}: Pick<ProofView, 'restarted' | 'restores'>): readonly string[] {
+  if (restores.length > 0) return [...restores, 'That restarted all nodes, so what was only in their memory is gone.'];
+  if (restarted.length === 0) return ['No node was restarted.'];
+  const [was, their] = restarted.length === 1 ? ['was', 'its'] : ['were', 'their'];
+  return [
+    `${formatList(restarted)} ${was} started again, so what was only in ${their} memory is gone. No restore was needed.`,
+  ];
+}
+
+/** Returns the text of the warning and the refusal for a lab whose proof has not ended. */
+export function describeOpenProof(
+  lab: string,
+  { snapshot, state, restores }: OpenProof,
+): { readonly message: string; readonly fix: string } {
+  if (state === 'running')
+    return {
+      message: `Another Quorate process is proving ${lab}.`,
+      fix: 'Wait until it has ended, or cancel it there.',
+    };
+  return {
+    message: `A proof of ${lab} was interrupted${state === 'elsewhere' ? ', or is running on another computer' : ''}.`,
+    fix: `\`quorate finish ${lab}\` restores the lab${restores ? ', and discards all changes since the proof began' : ''}. To keep it as it is now, remove the snapshot ${snapshot}.`,
+  };
+}

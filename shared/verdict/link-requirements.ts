@@ -1,0 +1,160 @@
+import { listFailoverReadyNodes } from './activity.ts';
+import { getRolePhrases } from './role-phrases.ts';
+import { findLargestSurvivingGroup, type VoterGroup } from './voter-groups.ts';
+import { hasVotes, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
+import type { Tally } from '../model/quorum.ts';
+import type { WriteRequirement, WriteObstacle } from './write-requirements.ts';
+import { formatList, plural } from '../text/sentences.ts';
+
+/**
+ * Lists the working voters, including those that only a cut link keeps from the leader: they can still vote for the
+ * next one.
+ */
+function listWorkingVoters({ replicas }: DatabaseView, { members, voting, leader }: Tally): readonly Replica[] {
+  const works = ({ node, answers, votes, cut, impaired }: Replica) =>
+    members.includes(node) && answers && votes === true && cut !== true && impaired === undefined;
+  const isKeptOut = (one: Replica) => (leader === null ? one.cutFrom !== undefined : isCutFrom(one, leader));
+  return replicas.filter((one) => voting.includes(one.node) || (works(one) && isKeptOut(one)));
+}
+
+/** Returns the group of voters that `centre` could lead, because it reaches them directly. */
+function buildVoterGroup(centre: Replica, voters: readonly Replica[], excluded: readonly string[] = []): VoterGroup {
+  const nodes = voters.map(({ node }) => node).filter((node) => !isCutFrom(centre, node) && !excluded.includes(node));
+  return { centre: centre.node, nodes };
+}
+
+/** Whether link faults affect who can be the next leader. False if the majority is already lost. */
+const dependsOnLinks = ({ replicas, traits }: DatabaseView, { state }: Tally): boolean =>
+  (state === 'quorum' || state === 'no-leader') &&
+  traits.needsAllLinks !== true &&
+  replicas.some(({ cutFrom, farFrom }) => cutFrom !== undefined || farFrom !== undefined);
+
+/**
+ * Returns the quorum requirements of a database whose links have faults: a leader has to reach a majority directly, so
+ * counting voters is not enough. Null if the links do not matter.
+ */
+export function listLinkedQuorumRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] | null {
+  if (!dependsOnLinks(database, tally)) return null;
+  const { leader, voting, needed, voters } = tally;
+  const workingVoters = listWorkingVoters(database, tally);
+  const votes = { cause: 'no-quorum', among: workingVoters.map(({ node }) => node), count: needed } as const;
+  // A voter that the leader does not reach misses its writes, so the voters that have them will not elect it.
+  const electable = workingVoters.filter(({ node }) => voting.includes(node));
+  return [
+    {
+      ...votes,
+      why: `${database.short} needs ${needed} of ${voters} voters that reach their leader`,
+      groups: workingVoters.map((one) => buildVoterGroup(one, workingVoters)),
+    },
+    {
+      ...votes,
+      why: `With these links, the voters of ${database.short} may not be able to elect a leader`,
+      maybe: true,
+      groups: electable.map((one) => buildVoterGroup(one, workingVoters, one.node === leader ? [] : one.farFrom)),
+    },
+  ];
+}
+
+/** Returns the largest set of voters that can still work together after the `lost` nodes fail. */
+export function listRemainingVoters(database: DatabaseView, tally: Tally, lost: readonly string[]): readonly string[] {
+  if (!dependsOnLinks(database, tally)) return tally.voting.filter((node) => !lost.includes(node));
+  const workingVoters = listWorkingVoters(database, tally);
+  const groups = workingVoters.map((one) => buildVoterGroup(one, workingVoters));
+  return findLargestSurvivingGroup(groups, lost);
+}
+
+/**
+ * Whether the leader is among the `lost` nodes, or has no majority without them. With cut links, another voter can
+ * still have one.
+ */
+export const losesLeader = ({ leader, votes, voting, needed }: Tally, lost: readonly string[]): boolean =>
+  leader !== null &&
+  (lost.includes(leader) || (votes && voting.filter((node) => !lost.includes(node)).length < needed));
+
+/**
+ * For products whose members need links to all others (`needsAllLinks`): whether a member that cut links keep out of
+ * the group could take the place of a lost one. The product decides that.
+ */
+export function mayRegroup({ traits, replicas }: DatabaseView, { state, members, voting }: Tally): boolean {
+  if (traits.needsAllLinks !== true || state === 'lost') return false;
+  const excludedMembers = replicas.filter(
+    ({ node, answers }) => answers && members.includes(node) && !voting.includes(node),
+  );
+  return excludedMembers.some((one) => one.cutFrom !== undefined && voting.some((node) => !isCutFrom(one, node)));
+}
+
+/** Describes which clients still reach a server, e.g. `No other node reaches the primary, node-1`. */
+export function describeClientReach(database: DatabaseView, { node, reachedBy = [] }: Replica): string {
+  const role = hasVotes(database) ? `the ${database.traits.words.leader}` : getRolePhrases(database).theActive;
+  return `${describeReachingNodes(reachedBy)} ${role}, ${node}`;
+}
+
+const describeReachingNodes = (nodes: readonly string[]) =>
+  nodes.length === 0
+    ? 'No other node reaches'
+    : `Only ${formatList(nodes)} ${plural(nodes.length, 'reaches', 'reach')}`;
+
+/**
+ * Returns the requirements for clients to reach a database despite link faults. Clients run on the lab's nodes, so a
+ * surviving node has to reach the server that accepts writes, both now and after a failover.
+ */
+export function listReachabilityRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
+  const { replicas, traits, short } = database;
+  const { leader, voting, votes } = tally;
+  if (replicas.every(({ reachedBy }) => reachedBy === undefined)) return [];
+  if (traits.forwardsWrites === true || traits.leaderless === true) {
+    const among = replicas.filter((one) => voting.includes(one.node) && one.reachedBy?.length !== 0);
+    const why = `No other node reaches a server of ${short}`;
+    return among.length === voting.length
+      ? []
+      : [{ cause: 'outage', why, among: among.map(({ node }) => node), count: 1 }];
+  }
+  const leaderReplica = replicas.find(({ node }) => node === leader);
+  if (leaderReplica === undefined) return [];
+  const candidates = votes ? voting : database.promotedBy === undefined ? [] : listFailoverReadyNodes(database);
+  const connectedReplicas = replicas.filter(({ answers, cut }) => answers && cut !== true);
+  // Whether some running node could not reach this server as a client. Voters are elected by nodes that can talk to
+  // them, so for them only a cut of just the client port counts. A failover manager uses ports of its own, so it can
+  // promote a server that clients cannot reach.
+  const isUnreachableForSome = (one: Replica) =>
+    connectedReplicas.some(
+      ({ node }) => node !== one.node && one.reachedBy?.includes(node) === false && !(votes && isCutFrom(one, node)),
+    );
+  const unreachableCandidates = replicas.filter(
+    (one) => one !== leaderReplica && candidates.includes(one.node) && isUnreachableForSome(one),
+  );
+  const badSuccessor = ({ node, reachedBy = [] }: Replica): WriteObstacle => ({
+    cause: 'bad-successor',
+    why: `${describeReachingNodes(reachedBy)} ${node}, which could take over ${short}`,
+    maybe: true,
+  });
+  return [
+    // While the leader runs, a node whose client reaches it must survive.
+    ...(leaderReplica.reachedBy === undefined || (leaderReplica.reachedBy.length === 0 && database.outage !== undefined)
+      ? []
+      : [
+          {
+            cause: 'outage',
+            why: describeClientReach(database, leaderReplica),
+            among: leaderReplica.reachedBy,
+            count: 1,
+            unless: leaderReplica.node,
+          } as const,
+        ]),
+    // Once the leader is lost, the same goes for each candidate that could succeed it.
+    ...unreachableCandidates.map((one) => ({
+      ...badSuccessor(one),
+      among: one.reachedBy ?? [],
+      count: 1,
+      when: [leaderReplica.node],
+      unless: one.node,
+    })),
+    // A leader that already lacks some voters can also lose its majority, and be replaced while it is still running.
+    ...unreachableCandidates.slice(0, votes && voting.length < tally.voters ? 1 : 0).map((one): WriteRequirement => ({
+      ...badSuccessor(one),
+      among: voting.filter((node) => node !== leaderReplica.node),
+      count: Math.max(1, tally.needed - 1),
+      unless: leaderReplica.node,
+    })),
+  ];
+}

@@ -1,0 +1,135 @@
+import { findActivityProblem } from './activity-text.ts';
+import { describeLinkFault } from './health.ts';
+import type { VerdictInput, Verdict } from './verdict-types.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { ObstacleCause, WriteObstacle } from './write-requirements.ts';
+import { formatList, plural } from '../text/sentences.ts';
+import { hasNoReplicas, describeImpairedServers, findQuorumWaitReason, type StripCell } from './strip-cell.ts';
+
+/** The part of a verdict that users read. */
+export type HeadlineWording = Pick<Verdict, 'text' | 'detail' | 'mark' | 'ground'>;
+
+type HeadlineLines = Pick<Verdict, 'text' | 'detail'>;
+
+/**
+ * Builds the headline of a lab whose clients cannot write now, from the most serious obstacle.
+ * @param unformed databases that a run is still forming. Their obstacles are expected, and ignored
+ */
+export function buildOutageHeadline(
+  lab: VerdictInput,
+  cells: readonly StripCell[],
+  obstacles: readonly WriteObstacle[],
+  unformed: readonly DatabaseView[],
+): HeadlineWording {
+  const relevant = obstacles.filter(({ database }) =>
+    // Until the first database has formed, clients have nothing to connect to.
+    database === undefined
+      ? lab.state !== 'forming' || unformed.length < cells.length
+      : !unformed.some(({ id }) => id === database),
+  );
+  const withCause = (...causes: readonly ObstacleCause[]) => relevant.filter(({ cause }) => causes.includes(cause));
+  const cellsWithCause = (...causes: readonly ObstacleCause[]) =>
+    cells.filter(({ id }) => withCause(...causes).some(({ database }) => database === id));
+
+  // The outages, most serious first.
+  const outage =
+    describeNoQuorum(lab, cellsWithCause('no-quorum')) ??
+    withReasons('Clients cannot reach the databases', withCause('entry')) ??
+    findActivityProblem(cellsWithCause('split', 'no-active')) ??
+    withReasons(describeNoWrites(lab, cellsWithCause(...failingWriteCauses)), withCause(...failingWriteCauses));
+  if (outage !== null) return { ...outage, mark: 'danger', ground: 'danger' };
+  if (unformed.length > 0) {
+    const detail = `${formatNames(unformed)} ${plural(unformed.length, 'has', 'have')} not formed yet`;
+    return { text: 'Starting…', detail, mark: 'run', ground: 'none' };
+  }
+  if (cells.length === 0 || withCause('unknown').length > 0)
+    return { ...describeUnknown(lab, cellsWithCause('unknown')), ground: 'none' };
+  const electing = cellsWithCause('electing');
+  if (electing.length > 0) {
+    const term = electing.length === 1 ? (electing[0]?.quorum.term ?? null) : null;
+    const detail = `${formatNames(electing)}${term === null ? '' : `, term ${term}`}`;
+    return { text: 'Electing a leader', detail, mark: 'warn', ground: 'none' };
+  }
+  const missingParts = lab.databases.flatMap(({ parts = [] }) => parts).filter(({ nodes }) => nodes.length === 0);
+  if (lab.state === 'forming' && missingParts.every(({ initial }) => initial === true))
+    return {
+      text: 'Starting…',
+      detail: `Waiting for ${formatList(missingParts.map(({ name }) => name))}`,
+      mark: 'run',
+      ground: 'none',
+    };
+  return { text: 'Changes do not take effect', detail: joinReasons(relevant), mark: 'danger', ground: 'danger' };
+}
+
+/** The causes that make writes fail although the database has its leader. */
+const failingWriteCauses: readonly ObstacleCause[] = [
+  'outage',
+  'unconfirmed',
+  'predicted',
+  'bad-successor',
+  'no-successor',
+];
+
+const formatNames = (databases: readonly { readonly short: string }[]) =>
+  formatList(databases.map(({ short }) => short));
+const joinReasons = (obstacles: readonly WriteObstacle[]) =>
+  [...new Set(obstacles.map(({ why }) => why))].join('; ').replaceAll('.; ', '; ');
+const withReasons = (text: string, obstacles: readonly WriteObstacle[]): HeadlineLines | null =>
+  obstacles.length === 0 ? null : { text, detail: joinReasons(obstacles) };
+const listCellDatabases = (lab: VerdictInput, cells: readonly StripCell[]) =>
+  lab.databases.filter(({ id }) => cells.some((cell) => cell.id === id));
+
+/** Returns the headline for databases that have lost their quorum, or null if there are none. */
+function describeNoQuorum(lab: VerdictInput, lost: readonly StripCell[]): HeadlineLines | null {
+  const [first] = lost;
+  if (first === undefined) return null;
+  const waits = listCellDatabases(lab, lost).map(findQuorumWaitReason);
+  const [reason] = waits;
+  if (typeof reason === 'string' && !waits.includes(null))
+    return { text: `Waiting for ${reason}`, detail: 'Until then, no requests are served' };
+  const { answering, voters, needed } = first.quorum;
+  const isCut = listCellDatabases(lab, lost).some(({ replicas }) =>
+    replicas.some(({ cutFrom }) => cutFrom !== undefined),
+  );
+  const counted =
+    first.traits.leaderless === true
+      ? `${plural(answering, 'is', 'are')} in a group`
+      : plural(answering, 'responds', 'respond');
+  return {
+    text: `${formatNames(lost)} ${plural(lost.length, 'has', 'have')} no quorum`,
+    detail:
+      (isCut ? describeLinkFault(lab, 'link/cut') : '') ||
+      describeImpairedServers([first]) ||
+      `${answering} of ${voters} ${counted}, ${needed} ${plural(needed, 'is', 'are')} needed`,
+  };
+}
+
+function describeNoWrites(lab: VerdictInput, cells: readonly StripCell[]): string {
+  const isPartly = listCellDatabases(lab, cells).every(({ outage }) => outage?.partly === true);
+  return `${isPartly ? 'Some clients' : 'Clients'} cannot write to ${formatNames(cells)}`;
+}
+
+/** Returns the headline for a lab whose state is unknown, with the reason. */
+function describeUnknown(lab: VerdictInput, unknown: readonly StripCell[]): Omit<HeadlineWording, 'ground'> {
+  if (lab.databases.length > 0 && lab.databases.every(hasNoReplicas))
+    return { text: 'Not formed yet', detail: 'No node is a member', mark: 'todo' };
+  const running = lab.nodes.some((node) => node.state === 'running' || node.state === 'paused');
+  if (!running && lab.nodes.length > 0) {
+    const mayRun = lab.nodes.some(({ state }) => state === 'unreachable');
+    return { text: 'Unknown', detail: mayRun ? 'The engine does not respond' : 'No node is running', mark: 'stopped' };
+  }
+  if (unknown.length === 0) return { text: 'Unknown', detail: 'Not observed yet', mark: 'todo' };
+  const unresponsive = unknown.filter(({ quorum }) => quorum.state === 'unknown' || quorum.asking);
+  if (unresponsive.length === 0) {
+    const parts = lab.databases.flatMap((database) => database.parts ?? []).filter(({ asking }) => asking === true);
+    return { text: 'Checking…', detail: `Waiting for ${formatList(parts.map(({ name }) => name))}`, mark: 'run' };
+  }
+  const names = formatNames(unresponsive);
+  if (unresponsive.some(({ quorum }) => quorum.asking))
+    return { text: 'Checking…', detail: `Waiting for ${names}`, mark: 'run' };
+  if (unresponsive.some(({ quorum }) => quorum.answering > 0))
+    return { text: 'Unknown', detail: `Some servers of ${names} do not report their state`, mark: 'todo' };
+  if (listCellDatabases(lab, unresponsive).some(({ replicas }) => replicas.some(({ refusesStatus }) => refusesStatus)))
+    return { text: 'Unknown', detail: `The servers of ${names} refuse to report their state`, mark: 'todo' };
+  return { text: 'No response', detail: names, mark: 'todo' };
+}

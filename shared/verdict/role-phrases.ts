@@ -1,0 +1,59 @@
+import type { ReplicationLag, Replication, ReplicaSync } from '../model/database.ts';
+import { formatDiskSize } from '../text/disk-size.ts';
+import { formatList, plural } from '../text/sentences.ts';
+
+/**
+ * Phrases for the roles in a database without votes, in the product's own terms: active servers and backups, or in
+ * PostgreSQL a primary and standbys.
+ */
+export interface RolePhrases {
+  /** `1 active`, `2 primaries` */
+  active(number: number): string;
+  /** `2 backups`, `1 standby` */
+  backups(number: number): string;
+  /** `node-1 is active`, `node-1 and node-2 are primaries` */
+  areActive(nodes: readonly string[]): string;
+  /** `none active`, `no primary` */
+  readonly none: string;
+  /** What a database without an active server is missing: `active copy`, `primary` */
+  readonly missing: string;
+  /** `the active server`, `the primary` */
+  readonly theActive: string;
+  /** `backup`, `standby` */
+  readonly backup: string;
+}
+
+/** Builds the phrases from the product's role names. */
+export function getRolePhrases({ traits }: Pick<Replication, 'traits'>): RolePhrases {
+  const { leader, leaders, follower } = traits.words;
+  const isNoun = leaders !== undefined;
+  return {
+    active: (number) => `${number} ${plural(number, leader, leaders ?? leader)}`,
+    backups: (number) => `${number} ${plural(number, follower, `${follower}s`)}`,
+    areActive: (nodes) =>
+      `${formatList(nodes)} ${plural(nodes.length, `is ${isNoun ? 'the ' : ''}${leader}`, `are ${leaders ?? leader}`)}`,
+    none: isNoun ? `no ${leader}` : `none ${leader}`,
+    missing: isNoun ? leader : `${leader} copy`,
+    theActive: isNoun ? `the ${leader}` : `the ${leader} server`,
+    backup: follower,
+  };
+}
+
+/** Formats how far a backup is behind, e.g. `2 rows`, `16 kB, 0.3 s`. Null while unknown. */
+export function formatReplicationLag({ behind, lag }: ReplicaSync): string | null {
+  if (lag !== undefined) return lag === null ? null : formatLag(lag);
+  return behind === null ? null : `${behind} ${plural(behind, 'row', 'rows')}`;
+}
+
+/** Formats an amount of replication log, e.g. `200 bytes`, `16 kB`. */
+export const formatLogSize = (bytes: number): string =>
+  bytes < 1000
+    ? `${bytes} ${plural(bytes, 'byte', 'bytes')}`
+    : bytes < 1e6
+      ? `${Math.round(bytes / 1000)} kB`
+      : formatDiskSize(bytes);
+
+function formatLag({ bytes, seconds }: ReplicationLag): string {
+  const size = formatLogSize(bytes);
+  return seconds === null || bytes === 0 ? size : `${size}, ${seconds.toFixed(seconds < 10 ? 1 : 0)} s`;
+}

@@ -1,0 +1,24 @@
+import { formatList, plural } from '../text/sentences.ts';
+import type { VerdictInput } from './verdict-types.ts';
+
+type Node = VerdictInput['nodes'][number];
+
+function describeUnavailableState({ state, cut, outside }: Node): string | null {
+  if (outside === true) return null;
+  if (state === 'running') return cut === true ? 'disconnected' : null;
+  return state === 'paused' ? 'paused' : state === 'stopped' ? 'not running' : null;
+}
+
+/**
+ * Groups the members that are stopped, paused or disconnected by their state. Each group has a sentence without a full
+ * stop in `words`, e.g. `node-1 and node-2 are paused`.
+ */
+export function describeUnavailableNodes(
+  labNodes: readonly Node[],
+): readonly { readonly nodes: readonly string[]; readonly words: string }[] {
+  return [...new Set(labNodes.flatMap((node) => describeUnavailableState(node) ?? []))].map((state) => {
+    const nodes = labNodes.filter((node) => describeUnavailableState(node) === state).map(({ name }) => name);
+    const shownNames = nodes.length <= 4 ? nodes : [...nodes.slice(0, 3), `${nodes.length - 3} others`];
+    return { nodes, words: `${formatList(shownNames)} ${plural(nodes.length, 'is', 'are')} ${state}` };
+  });
+}

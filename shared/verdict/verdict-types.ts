@@ -1,0 +1,65 @@
+import type { DatabaseView } from '../model/database.ts';
+import type { LabState, SnapshotPause } from '../model/lab.ts';
+import type { NodeState } from '../model/node.ts';
+import type { Warning } from '../model/warning.ts';
+import type { SeverityColour, StripCell } from './strip-cell.ts';
+
+/**
+ * The status icon in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot.
+ * `stopped`: a square.
+ */
+export type StatusMark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
+
+/** The headline of a lab: how many nodes can it lose now? */
+export interface Verdict {
+  /** E.g. `Can lose any 1 node`. */
+  readonly text: string;
+  /**
+   * The text as a clause for the middle of a sentence, e.g. `can lose any 1 node`. Only set if it is about which nodes
+   * can be lost.
+   */
+  readonly clause?: string;
+  /** The second line. Can be empty. */
+  readonly detail: string;
+  readonly mark: StatusMark;
+  readonly ground: SeverityColour;
+  readonly cells: readonly StripCell[];
+  /** The running members whose loss, one at a time, would not stop writes. */
+  readonly expendable: readonly string[];
+  /** How many members can fail at once, whichever they are. */
+  readonly margin: number;
+  /**
+   * Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to
+   * lose a node.
+   */
+  readonly healthy: boolean;
+}
+
+/** The parts of a LabView or LabSummary that the verdict needs. */
+export interface VerdictInput {
+  readonly state: LabState;
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly state: NodeState;
+    readonly cut?: boolean;
+    readonly auxiliary?: string;
+    /** See `NodeView.entry`. */
+    readonly entry?: true;
+    /** See `NodeView.outside`. */
+    readonly outside?: true;
+    /** See `NodeView.host`. */
+    readonly host?: string;
+    /** See `NodeView.answers`. Missing in a LabSummary. */
+    readonly answers?: { readonly answers: boolean; readonly asking?: true };
+  }[];
+  readonly databases: readonly DatabaseView[];
+  readonly warnings?: readonly Warning[];
+  /** See `LabView.unsettled`. */
+  readonly unsettled?: true;
+  /** See `LabView.concealed`. */
+  readonly concealed?: true;
+  /** See `LabView.saving`. */
+  readonly saving?: SnapshotPause;
+  /** See `LabView.failedRepairs`. */
+  readonly failedRepairs?: readonly string[];
+}

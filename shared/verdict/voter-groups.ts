@@ -1,0 +1,64 @@
+/**
+ * A potential leader (`centre`) and the voters that it reaches directly. With cut links, a quorum must lie within one
+ * such group.
+ */
+export interface VoterGroup {
+  readonly centre: string;
+  /** The group's voters, including the centre. */
+  readonly nodes: readonly string[];
+}
+
+/**
+ * Returns the surviving nodes of the group that is largest after the `lost` nodes fail. A group whose centre is lost
+ * does not count.
+ */
+export function findLargestSurvivingGroup(groups: readonly VoterGroup[], lost: readonly string[]): readonly string[] {
+  return groups
+    .filter(({ centre }) => !lost.includes(centre))
+    .map(({ nodes }) => nodes.filter((node) => !lost.includes(node)))
+    .reduce<readonly string[]>((best, nodes) => (nodes.length > best.length ? nodes : best), []);
+}
+
+/** The search's budget, in group members visited, which takes a few milliseconds. Nine voters never exhaust it. */
+const searchBudget = 500_000;
+
+/**
+ * Returns the smallest number of node failures after which no group has both its centre and `count` nodes left. The
+ * search is exponential, so with dozens of voters and many cut links it may give up. The result is then too small,
+ * never too large.
+ */
+export function countFailuresToBreakQuorum(groups: readonly VoterGroup[], count: number): number {
+  const totalMembers = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
+  const lost = new Set<string>();
+  let spent = 0;
+
+  /**
+   * Whether at most `failuresLeft` further failures can break every group.
+   * @param spared nodes whose loss an earlier branch has already tried
+   */
+  const canBreak = (failuresLeft: number, spared: readonly string[]): boolean => {
+    const alive = groups
+      .filter(({ centre }) => !lost.has(centre))
+      .map(({ centre, nodes }) => ({ centre, nodes: nodes.filter((node) => !lost.has(node)) }))
+      .filter(({ nodes }) => nodes.length >= count);
+    // These groups have too many nodes to spare, so only the loss of their centre can break them.
+    const tooLarge = alive.filter(({ nodes }) => nodes.length - failuresLeft >= count);
+    if (tooLarge.length > failuresLeft || tooLarge.some(({ centre }) => spared.includes(centre))) return false;
+    const next = tooLarge[0] ?? alive[0];
+    if (next === undefined || spent > searchBudget) return true;
+    const others = tooLarge.length > 0 ? [] : next.nodes.filter((node) => node !== next.centre);
+    const choices = [next.centre, ...others].filter((node) => !spared.includes(node));
+    return choices.some((node, index) => {
+      spent += totalMembers;
+      lost.add(node);
+      const breaks = canBreak(failuresLeft - 1, [...spared, ...choices.slice(0, index)]);
+      lost.delete(node);
+      return breaks;
+    });
+  };
+
+  // Iterative deepening.
+  let fewest = 0;
+  while (!canBreak(fewest, [])) fewest++;
+  return fewest;
+}

@@ -1,0 +1,94 @@
+import { countFailuresToBreakQuorum, findLargestSurvivingGroup, type VoterGroup } from './voter-groups.ts';
+
+/**
+ * The kinds of obstacle that keep clients from writing.
+ * - `no-quorum`: too few votes. `electing`: enough votes, but no leader yet.
+ * - `no-active`, `split`: no replica accepts writes, or several do.
+ * - `outage`: see `DatabaseView.outage`. `unconfirmed`: too few backups confirm commits.
+ * - `by-hand`: somebody has to promote a replica. `no-successor`: no replica can be promoted. `no-promotion`: the
+ *   failover manager has no quorum.
+ * - `bad-successor`: the replica that takes over lacks writes, or refuses clients.
+ * - `predicted`: the manager predicts that the failover fails. `part`: see `NeededPart`. `entry`: see `NodeView.entry`.
+ * - `unknown`: not observed yet.
+ */
+export type ObstacleCause =
+  | 'no-quorum'
+  | 'electing'
+  | 'no-active'
+  | 'split'
+  | 'outage'
+  | 'unconfirmed'
+  | 'by-hand'
+  | 'no-successor'
+  | 'no-promotion'
+  | 'bad-successor'
+  | 'predicted'
+  | 'part'
+  | 'entry'
+  | 'unknown';
+
+/** Why clients cannot write. */
+export interface WriteObstacle {
+  readonly cause: ObstacleCause;
+  /** One sentence without a full stop. */
+  readonly why: string;
+  /** Id of the database that it is about. */
+  readonly database?: string;
+  /** Set if the outcome depends on which replica is elected or promoted, so writes may still work. */
+  readonly maybe?: true;
+}
+
+/**
+ * One condition for writes: at least `count` of the nodes in `among` must survive. The inherited fields describe the
+ * obstacle that arises otherwise. Every rule has this form, so the margin can be computed without searching all sets of
+ * nodes.
+ */
+export interface WriteRequirement extends WriteObstacle {
+  readonly among: readonly string[];
+  /** At least 1. */
+  readonly count: number;
+  /** The requirement only applies if all of these nodes are lost. */
+  readonly when?: readonly string[];
+  /** The requirement does not apply if this node is lost. It is never one of `among` or `when`. */
+  readonly unless?: string;
+  /**
+   * With cut links, `count` nodes must survive within one of these groups, including its centre. Such a requirement has
+   * no `when`.
+   */
+  readonly groups?: readonly VoterGroup[];
+}
+
+/** Spread this into a requirement that no set of nodes can meet. */
+export const unsatisfiable = { among: [], count: 1 } as const;
+
+/** Lists the obstacles to writing if the `lost` nodes fail, in the order of the requirements. */
+export function listObstacles(
+  requirements: readonly WriteRequirement[],
+  lost: readonly string[],
+): readonly WriteObstacle[] {
+  const isLost = (node: string) => lost.includes(node);
+  return requirements.flatMap(({ among, count, when = [], unless, groups, ...obstacle }) => {
+    const applies = when.every(isLost) && (unless === undefined || !isLost(unless));
+    const survivors =
+      groups === undefined ? among.filter((node) => !isLost(node)) : findLargestSurvivingGroup(groups, lost);
+    return applies && survivors.length < count ? [obstacle] : [];
+  });
+}
+
+/**
+ * Returns the margin: the largest k such that any k nodes can fail without violating a requirement. It is 0 if one is
+ * violated already, and infinite if none can be.
+ * @param neverLost nodes that are assumed not to fail
+ */
+export function computeMargin(requirements: readonly WriteRequirement[], neverLost: readonly string[] = []): number {
+  // To violate a requirement, all of its `when` nodes must fail, and enough of `among` to leave fewer than `count`.
+  const fewestLost = requirements.map(({ among, count, when = [], groups }) => {
+    if (groups !== undefined) return countFailuresToBreakQuorum(groups, count);
+    const survivors = among.filter((node) => !when.includes(node));
+    const isSafe =
+      when.some((node) => neverLost.includes(node)) ||
+      survivors.filter((node) => neverLost.includes(node)).length >= count;
+    return isSafe ? Infinity : new Set(when).size + Math.max(0, survivors.length - count + 1);
+  });
+  return Math.max(0, Math.min(...fewestLost) - 1);
+}
