@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { linkOfArguments, routeOfLink } from './deep-link.ts';
+import { findDeepLinkArgument, parseDeepLink } from './deep-link.ts';
 
 test('a link to a recipe becomes the route that asks for confirmation', () => {
-  expect(routeOfLink('quorate://deploy/microovn')).toBe('#/link?recipe=microovn');
-  expect(routeOfLink('quorate://deploy/ovn-raft?nodes=5&name=class-1')).toBe(
+  expect(parseDeepLink('quorate://deploy/microovn')).toBe('#/link?recipe=microovn');
+  expect(parseDeepLink('quorate://deploy/ovn-raft?nodes=5&name=class-1')).toBe(
     '#/link?recipe=ovn-raft&name=class-1&nodes=5',
   );
 });
@@ -22,10 +22,12 @@ test.each([
   'quorate:',
   'nonsense',
 ])('the link %s is ignored', (link) => {
-  expect(routeOfLink(link)).toBeNull();
+  expect(parseDeepLink(link)).toBeNull();
 });
 
 test('linkOfArguments finds the link that Linux and Windows pass as an argument', () => {
-  expect(linkOfArguments(['/opt/quorate', '--flag', 'quorate://deploy/microovn'])).toBe('quorate://deploy/microovn');
-  expect(linkOfArguments(['/opt/quorate'])).toBeUndefined();
+  expect(findDeepLinkArgument(['/opt/quorate', '--flag', 'quorate://deploy/microovn'])).toBe(
+    'quorate://deploy/microovn',
+  );
+  expect(findDeepLinkArgument(['/opt/quorate'])).toBeUndefined();
 });

@@ -11,7 +11,7 @@ const deployLink = v.strictObject({
  * Turns `quorate://deploy/RECIPE?nodes=5&name=N` into the route `#/link?recipe=…`, where the page asks for
  * confirmation. Returns null for any other link, since links can come from untrusted sources.
  */
-export function routeOfLink(link: string): string | null {
+export function parseDeepLink(link: string): string | null {
   if (link.length > 512 || !URL.canParse(link)) return null;
   const url = new URL(link);
   if (url.protocol !== 'quorate:' || url.host !== 'deploy') return null;
@@ -20,6 +20,6 @@ export function routeOfLink(link: string): string | null {
 }
 
 /** Finds the first `quorate://` link in the arguments of a process, which is how Linux and Windows pass one. */
-export function linkOfArguments(argv: readonly string[]): string | undefined {
+export function findDeepLinkArgument(argv: readonly string[]): string | undefined {
   return argv.find((argument) => argument.startsWith('quorate://'));
 }

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { replaceFile } from '../lib/files/drafts.ts';
 
 /** A packaged desktop app for which the `quorate` command has to be installed separately. */
-export type Package =
+export type DesktopPackage =
   /** `resources` is the path of the app bundle's Resources folder. */
   | { readonly kind: 'mac'; readonly resources: string }
   | { readonly kind: 'AppImage'; readonly file: string; readonly home: string };
@@ -14,7 +14,7 @@ export type Package =
  * Returns the package that this app runs from, or null if its installer already adds `quorate` to the PATH (deb, rpm
  * and Windows).
  */
-export function packageWithoutCommand(home: string): Package | null {
+export function findPackageWithoutCommand(home: string): DesktopPackage | null {
   if (process.platform === 'darwin') return { kind: 'mac', resources: process.resourcesPath };
   const file = process.env['APPIMAGE'];
   return file === undefined ? null : { kind: 'AppImage', file, home };
@@ -26,7 +26,7 @@ export function packageWithoutCommand(home: string): Package | null {
  * @returns the path of the command
  * @throws Error if there is another program of this name, or the folder is not writable
  */
-export async function installCommand(app: Package): Promise<string> {
+export async function installCommand(app: DesktopPackage): Promise<string> {
   const path = app.kind === 'mac' ? '/usr/local/bin/quorate' : join(app.home, '.local', 'bin', 'quorate');
   if (!(await canOverwrite(path)))
     throw new Error(`${path} belongs to another installation. Remove it, then try again.`);

@@ -3,10 +3,10 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { appOrigin, appScheme, serveAppFile } from './app-scheme.ts';
 import { BackendProcess } from './backend-process.ts';
-import { linkOfArguments, routeOfLink } from './deep-link.ts';
-import { installCommand, packageWithoutCommand, type Package } from './install-command.ts';
+import { findDeepLinkArgument, parseDeepLink } from './deep-link.ts';
+import { installCommand, findPackageWithoutCommand, type DesktopPackage } from './install-command.ts';
 import { installMenu } from './menu.ts';
-import { confine, denyPermissions, openWindow } from './window.ts';
+import { restrictNavigation, denyPermissions, openWindow } from './window.ts';
 
 /**
  * The entry point of the desktop app. The order matters: the URL scheme has to be registered before the app is ready,
@@ -30,10 +30,10 @@ function showWindow(route: string): void {
 }
 
 function openLink(link: string | undefined): void {
-  showWindow((link === undefined ? null : routeOfLink(link)) ?? '');
+  showWindow((link === undefined ? null : parseDeepLink(link)) ?? '');
 }
 
-async function addCommand(appPackage: Package): Promise<void> {
+async function addCommand(appPackage: DesktopPackage): Promise<void> {
   try {
     const detail = `It is ${await installCommand(appPackage)}.`;
     await dialog.showMessageBox({ message: 'You can use the command quorate in new terminals.', detail });
@@ -51,12 +51,12 @@ function start(): void {
     const frame = event.senderFrame;
     if (frame !== null && frame.parent === null && frame.origin === appOrigin) backend.connect(event.sender);
   });
-  const appPackage = packageWithoutCommand(homedir());
+  const appPackage = findPackageWithoutCommand(homedir());
   installMenu(process.platform, () => app.showAboutPanel(), appPackage && (() => void addCommand(appPackage)));
   // This handler is registered only here because macOS can send `activate` before the app is ready, when no window can
   // be opened.
   app.on('activate', () => showWindow(''));
-  openLink(earlyLink ?? linkOfArguments(process.argv));
+  openLink(earlyLink ?? findDeepLinkArgument(process.argv));
 }
 
 protocol.registerSchemesAsPrivileged([
@@ -71,8 +71,8 @@ else {
     applicationVersion: app.getVersion(),
     copyright: 'Apache-2.0',
   });
-  app.on('web-contents-created', (_event, contents) => confine(contents));
-  app.on('second-instance', (_event, argv) => openLink(linkOfArguments(argv)));
+  app.on('web-contents-created', (_event, contents) => restrictNavigation(contents));
+  app.on('second-instance', (_event, argv) => openLink(findDeepLinkArgument(argv)));
   app.on('open-url', (event, link) => {
     event.preventDefault();
     if (app.isReady()) openLink(link);

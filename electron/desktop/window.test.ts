@@ -17,7 +17,7 @@ vi.mock('electron', () => ({
   shell: { openExternal: (url: string) => (electron.opened.push(url), Promise.resolve()) },
 }));
 
-const { confine, denyPermissions, openWindow } = await import('./window.ts');
+const { restrictNavigation, denyPermissions, openWindow } = await import('./window.ts');
 
 beforeEach(() => {
   for (const list of Object.values(electron)) list.length = 0;
@@ -55,11 +55,11 @@ test('the window is visible at once, in the colour of the page', () => {
 function confined() {
   const listeners = new Map<string, (event: { url: string; preventDefault(): void }) => void>();
   let onOpen: (details: { url: string }) => unknown = () => null;
-  confine({
+  restrictNavigation({
     on: (name: string, listener: (event: { url: string; preventDefault(): void }) => void) =>
       listeners.set(name, listener),
     setWindowOpenHandler: (handler: (details: { url: string }) => unknown) => (onOpen = handler),
-  } as unknown as Parameters<typeof confine>[0]);
+  } as unknown as Parameters<typeof restrictNavigation>[0]);
   return {
     prevented: (name: string, url: string) => {
       let prevented = false;

@@ -36,7 +36,7 @@ export function openWindow(preload: string, route: string): BrowserWindow {
  * Keeps a window on Quorate's own page: denies navigation, frames, new windows and webviews. Web links open in the
  * default browser.
  */
-export function confine(contents: WebContents): void {
+export function restrictNavigation(contents: WebContents): void {
   const blockForeignUrl = (event: { preventDefault(): void; readonly url: string }) => {
     if (!event.url.startsWith(`${appOrigin}/`)) event.preventDefault();
   };

@@ -22,7 +22,7 @@ const isForeign = ({ headers }: IncomingMessage): boolean => !loopbackHostPatter
  * Checks an HTTP request for a static file. Returns why it is refused, or null if it is allowed. No token is needed,
  * since the files contain nothing secret.
  */
-export function refuseRequest(request: IncomingMessage): { status: number; reason: string } | null {
+export function checkFileRequest(request: IncomingMessage): { status: number; reason: string } | null {
   if (isForeign(request)) return { status: 421, reason: 'foreign host' };
   if (request.method !== 'GET') return { status: 405, reason: 'method' };
   return null;
@@ -33,7 +33,10 @@ export function refuseRequest(request: IncomingMessage): { status: number; reaso
  * come from the same origin. Browsers always send the Origin header, and pages cannot change it, so pages of other
  * servers on this machine cannot even try tokens.
  */
-export function refuseUpgrade(request: IncomingMessage, token: string): { status: number; reason: string } | null {
+export function checkUpgradeRequest(
+  request: IncomingMessage,
+  token: string,
+): { status: number; reason: string } | null {
   if (isForeign(request)) return { status: 421, reason: 'foreign host' };
   if (request.headers.origin === undefined) return { status: 403, reason: 'no origin' };
   if (request.headers.origin !== `http://${request.headers.host}`) return { status: 403, reason: 'foreign origin' };

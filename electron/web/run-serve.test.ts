@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { tunnelCommand } from './run-serve.ts';
+import { suggestTunnelCommand } from './run-serve.ts';
 
 const ssh = { SSH_CONNECTION: '10.0.0.9 50812 10.0.0.5 22' };
 
@@ -11,5 +11,5 @@ it.each([
   ['darwin', {}, null],
   ['darwin', ssh, 'ssh -L 4173:127.0.0.1:4173 me@10.0.0.5'],
 ] as const)('on %s with %o the command is %s', (platform, env, command) => {
-  expect(tunnelCommand(4173, { platform, env, user: 'me', hostname: 'server' })).toBe(command);
+  expect(suggestTunnelCommand(4173, { platform, env, user: 'me', hostname: 'server' })).toBe(command);
 });

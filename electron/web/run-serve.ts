@@ -6,7 +6,7 @@ import { LabError } from '../../shared/errors.ts';
 import { packageRoot } from '../lib/package-root.ts';
 import { createWorkbench, getAppWorkbenchOptions } from '../backend/workbench.ts';
 import { getCurrentUser } from '../engines/owner.ts';
-import { openBrowserDoor } from './browser-door.ts';
+import { startWebServer } from './web-server.ts';
 
 interface LoginSession {
   readonly platform: NodeJS.Platform;
@@ -34,7 +34,7 @@ export async function runServe(port: string, print: (line: string) => void, sign
   try {
     const server = await startServer(number, workbench.handlers);
     print(server.url);
-    const tunnel = tunnelCommand(server.port, thisSession());
+    const tunnel = suggestTunnelCommand(server.port, thisSession());
     if (tunnel !== null) process.stderr.write(`To open it on another computer, run this there first:\n  ${tunnel}\n`);
     if (!signal.aborted) await once(signal, 'abort');
     await server.close();
@@ -43,14 +43,14 @@ export async function runServe(port: string, print: (line: string) => void, sign
   }
 }
 
-async function startServer(port: number, handlers: Parameters<typeof openBrowserDoor>[0]['handlers']) {
+async function startServer(port: number, handlers: Parameters<typeof startWebServer>[0]['handlers']) {
   // The logger is created lazily, since most servers never log.
   let logger: Logger | undefined;
   const logAt = (level: 'warn' | 'error') => (fields: object, message: string) =>
     (logger ??= pino({ base: null }, destination({ dest: 2, sync: true })))[level](fields, message);
   const log = { warn: logAt('warn'), error: logAt('error') };
   try {
-    return await openBrowserDoor({ handlers, folder: join(packageRoot, 'dist', 'renderer'), port, log });
+    return await startWebServer({ handlers, folder: join(packageRoot, 'dist', 'renderer'), port, log });
   } catch (error) {
     const isTaken = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
     if (!isTaken) throw error;
@@ -66,7 +66,10 @@ async function startServer(port: number, handlers: Parameters<typeof openBrowser
  * Returns the ssh command that makes a port of this machine reachable from the user's own computer, e.g.
  * `ssh -L 4173:127.0.0.1:4173 me@10.0.0.5`. Returns null if there is a display on which a browser can be opened.
  */
-export function tunnelCommand(port: number, { platform, env, user, hostname: name }: LoginSession): string | null {
+export function suggestTunnelCommand(
+  port: number,
+  { platform, env, user, hostname: name }: LoginSession,
+): string | null {
   // `client address, client port, server address, server port`, see ssh(1).
   const server = env['SSH_CONNECTION']?.split(' ')[2];
   const hasDisplay = platform === 'linux' ? Boolean(env['DISPLAY'] ?? env['WAYLAND_DISPLAY']) : server === undefined;

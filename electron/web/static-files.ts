@@ -22,7 +22,7 @@ export interface StaticFile {
  * @param folder absolute path
  * @param target as in the request line, e.g. `/assets/index.js?v=1`
  */
-export async function readStatic(folder: string, target: string): Promise<StaticFile | null> {
+export async function readStaticFile(folder: string, target: string): Promise<StaticFile | null> {
   const path = decodePath(target);
   if (path === null) return null;
   const type = contentTypes[extname(path === '/' ? 'index.html' : path)];

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { WebSocket } from 'ws';
-import { openBrowserDoor } from '../../electron/web/browser-door.ts';
+import { startWebServer } from '../../electron/web/web-server.ts';
 import { createWorkbench } from '../../electron/backend/workbench.ts';
 
 /**
@@ -17,7 +17,7 @@ Reflect.set(WebSocket.prototype, 'send', function (this: WebSocket, ...words: un
 });
 
 const workbench = createWorkbench();
-const door = await openBrowserDoor({
+const door = await startWebServer({
   handlers: workbench.handlers,
   folder: join(import.meta.dirname, 'renderer'),
   port: 0,

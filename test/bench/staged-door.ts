@@ -1,6 +1,6 @@
 import { pino } from 'pino';
 import { createStubHandlers } from '../fakes/rpc/handlers.ts';
-import { openBrowserDoor } from '../../electron/web/browser-door.ts';
+import { startWebServer } from '../../electron/web/web-server.ts';
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView } from '../../shared/model/lab.ts';
@@ -58,7 +58,7 @@ export async function openStagedDoor(folder: string, view: LabView, events: read
       },
     },
   });
-  const door = await openBrowserDoor({ handlers, folder, port: 0, log: pino({ level: 'silent' }) });
+  const door = await startWebServer({ handlers, folder, port: 0, log: pino({ level: 'silent' }) });
   return {
     url: `${door.url}&/lab/${encodeURIComponent(view.name)}`,
     push: (next) => {

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { destination, pino } from 'pino';
 import { packageRoot } from '../../electron/lib/package-root.ts';
-import { openBrowserDoor } from '../../electron/web/browser-door.ts';
+import { startWebServer } from '../../electron/web/web-server.ts';
 import { createWorkbench } from '../../electron/backend/workbench.ts';
 import { toy } from '../toy/toy.ts';
 
@@ -12,7 +12,7 @@ const workbench = createWorkbench({
   resources: join(packageRoot, 'test', 'toy'),
 });
 const folder = join(packageRoot, 'dist', 'renderer');
-const door = await openBrowserDoor({ handlers: workbench.handlers, folder, port: 0, log: pino(destination(2)) });
+const door = await startWebServer({ handlers: workbench.handlers, folder, port: 0, log: pino(destination(2)) });
 console.info(door.url);
 await once(process, 'SIGTERM');
 await door.close();

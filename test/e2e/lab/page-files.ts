@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { readStatic } from '../../../electron/web/static-files.ts';
+import { readStaticFile } from '../../../electron/web/static-files.ts';
 
 const origins = new Map<string, Promise<string>>();
 
@@ -18,7 +18,7 @@ export function servePage(folder: string): Promise<string> {
 
 async function listen(folder: string): Promise<string> {
   const server = createServer((request, response) => {
-    void readStatic(folder, request.url ?? '/').then((file) =>
+    void readStaticFile(folder, request.url ?? '/').then((file) =>
       file === null ? response.writeHead(404).end() : response.setHeader('content-type', file.type).end(file.body),
     );
   });

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { pino } from 'pino';
 import type { RpcHandlers, Topic } from '../../../electron/lib/rpc/handlers.ts';
-import { openBrowserDoor, type BrowserDoor } from '../../../electron/web/browser-door.ts';
+import { startWebServer, type WebServer } from '../../../electron/web/web-server.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
@@ -145,7 +145,7 @@ export function run(state: RunView['state'], states: readonly StepState[], facts
 let usualPort = 0;
 
 /** Starts the real web server with this data. */
-export async function setScene(scene: Scene): Promise<BrowserDoor> {
+export async function setScene(scene: Scene): Promise<WebServer> {
   const door = await serve(scene, usualPort).catch((error: NodeJS.ErrnoException) =>
     error.code === 'EADDRINUSE' ? serve(scene, 0) : Promise.reject(error),
   );
@@ -153,7 +153,7 @@ export async function setScene(scene: Scene): Promise<BrowserDoor> {
   return door;
 }
 
-function serve(scene: Scene, port: number): Promise<BrowserDoor> {
+function serve(scene: Scene, port: number): Promise<WebServer> {
   const never = () => new Promise<never>(() => undefined);
   const always =
     <N extends TopicName>(value: TopicValue<N> | undefined): Topic<N> =>
@@ -190,7 +190,7 @@ function serve(scene: Scene, port: number): Promise<BrowserDoor> {
     has: () => true,
     getOwnPropertyDescriptor: () => ({ configurable: true, enumerable: true }),
   }) as RpcHandlers['calls'];
-  return openBrowserDoor({
+  return startWebServer({
     port,
     log: pino({ level: 'silent' }),
     folder: process.env['QUORATE_PAGE'] ?? fileURLToPath(new URL('../../../dist/renderer', import.meta.url)),

@@ -1,4 +1,4 @@
-import type { BrowserDoor } from '../../../electron/web/browser-door.ts';
+import type { WebServer } from '../../../electron/web/web-server.ts';
 import { test as base } from '../layout/test.ts';
 import { setScene, type Scene } from './stage.ts';
 
@@ -6,11 +6,11 @@ import { setScene, type Scene } from './stage.ts';
 type Show = (scene: Scene, hash?: string) => Promise<void>;
 
 /** The `test` of screens that use the real web server, but no engine. */
-export const test = base.extend<{ doors: BrowserDoor[]; show: Show }>({
+export const test = base.extend<{ doors: WebServer[]; show: Show }>({
   // An automatic fixture ends last, so the page is still connected when its layout is checked.
   doors: [
     async ({}, use) => {
-      const doors: BrowserDoor[] = [];
+      const doors: WebServer[] = [];
       await use(doors);
       for (const door of doors) await door.close();
     },

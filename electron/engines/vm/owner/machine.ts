@@ -8,7 +8,7 @@ import { killMachine, findMachinePid } from './machine-process.ts';
 import { machineFiles } from './qemu-args.ts';
 import { connectToQemuSocket, Qmp } from './qmp.ts';
 import { Refusal } from './api-error.ts';
-import { Port } from './switch.ts';
+import { MachinePort } from './switch.ts';
 
 /** The device through which a machine reports its memory (qemu.org, "Memory statistics with virtio-balloon"). */
 const balloon = '/machine/peripheral/balloon';
@@ -38,7 +38,7 @@ export class QemuMachine {
     readonly pid: number,
     readonly qmp: Qmp,
     readonly agent: MachineAgent,
-    readonly ports: readonly Port[],
+    readonly ports: readonly MachinePort[],
     private readonly id: string,
   ) {
     void qmp.ended.then(() => agent.close());
@@ -85,7 +85,7 @@ export class QemuMachine {
     const sockets = Array.from({ length: cards }, (_, index) =>
       connectToQemuSocket(pathTo(machineFiles.network(index)), isRunning),
     );
-    const ports = (await Promise.all(sockets)).map((socket) => new Port(node, socket));
+    const ports = (await Promise.all(sockets)).map((socket) => new MachinePort(node, socket));
     return new QemuMachine(pid, qmp, new MachineAgent(pathTo(machineFiles.agent), key), ports, id);
   }
 

@@ -107,7 +107,12 @@ export class MachineNetworks {
   }
 
   /** Returns a network by name or id. @throws OwnerApiError 404 */
-  require(name: string): { readonly id: string; readonly name: string; readonly prefix: string; readonly switch: EthernetSwitch } {
+  require(name: string): {
+    readonly id: string;
+    readonly name: string;
+    readonly prefix: string;
+    readonly switch: EthernetSwitch;
+  } {
     const network = this.#find(name);
     if (network === undefined) throw new Refusal(404, `network ${name} not found`);
     const { id, name: fullName, subnet } = network.stored;

@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream';
 import type { Socket } from 'node:net';
 import { expect, test, vi } from 'vitest';
-import { Port, EthernetSwitch } from './switch.ts';
+import { MachinePort, EthernetSwitch } from './switch.ts';
 
 /** The connection to a network card: frames that arrive there, and a way to send one. */
 class Card extends Duplex {
@@ -27,7 +27,7 @@ function cards(count: number) {
   const own = new EthernetSwitch();
   return Array.from({ length: count }, (_, index) => {
     const card = new Card();
-    const port = new Port(names[index] ?? '', card as unknown as Socket);
+    const port = new MachinePort(names[index] ?? '', card as unknown as Socket);
     port.plugInto(own);
     return { card, port, switch: own };
   });

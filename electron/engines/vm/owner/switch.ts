@@ -10,7 +10,7 @@ const macBytes = 6;
 const lengthPrefixBytes = 4;
 
 /** The connection between a network interface of a virtual machine and a switch. */
-export class Port {
+export class MachinePort {
   #switch: EthernetSwitch | null = null;
 
   /**
@@ -53,10 +53,10 @@ export class Port {
  * A learning Ethernet switch in software, which connects the virtual machines of one network and applies link faults.
  */
 export class EthernetSwitch {
-  readonly #ports = new Set<Port>();
+  readonly #ports = new Set<MachinePort>();
   readonly #taps = new Set<{ readonly node: string; readonly onFrame: (frame: Buffer) => void }>();
   /** The MAC address table: the port on which each address was last seen. */
-  readonly #macTable = new Map<string, Port>();
+  readonly #macTable = new Map<string, MachinePort>();
   #links = new LinkFaultFilter([]);
 
   /** Reports the frames from and to a node as they enter the switch. Returns a function that stops this. */
@@ -66,11 +66,11 @@ export class EthernetSwitch {
     return () => this.#taps.delete(tap);
   }
 
-  add(port: Port): void {
+  add(port: MachinePort): void {
     this.#ports.add(port);
   }
 
-  remove(port: Port): void {
+  remove(port: MachinePort): void {
     this.#ports.delete(port);
     for (const [address, learnedPort] of this.#macTable) if (learnedPort === port) this.#macTable.delete(address);
   }
@@ -83,7 +83,7 @@ export class EthernetSwitch {
    * Forwards a frame to its destination's port, or floods it if that is unknown.
    * @param frame the frame with its length prefix
    */
-  forward(from: Port, frame: Buffer): void {
+  forward(from: MachinePort, frame: Buffer): void {
     const address = (at: number) => frame.toString('latin1', lengthPrefixBytes + at, lengthPrefixBytes + at + macBytes);
     this.#macTable.set(address(macBytes), from);
     const destination = this.#macTable.get(address(0));
@@ -93,7 +93,7 @@ export class EthernetSwitch {
       if (to !== from) this.#send(from, to, frame);
   }
 
-  #send(from: Port, to: Port, frame: Buffer): void {
+  #send(from: MachinePort, to: MachinePort, frame: Buffer): void {
     this.#links.pass(from.node, to.node, frame.subarray(lengthPrefixBytes), () => to.send(frame));
   }
 }

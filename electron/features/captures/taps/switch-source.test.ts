@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { expect, it, vi } from 'vitest';
 import { udpFrame } from '../../../../test/fakes/captures/frames.ts';
-import { Port, EthernetSwitch } from '../../../engines/vm/owner/switch.ts';
+import { MachinePort, EthernetSwitch } from '../../../engines/vm/owner/switch.ts';
 import { captureSwitchFrames } from '../../../engines/vm/owner/wiretap.ts';
 import { createSwitchTapSource } from './switch-source.ts';
 import { Tap } from './tap.ts';
@@ -10,9 +10,12 @@ import { Tap } from './tap.ts';
 /** A switch with three machines that knows where they are, and a tap on node-1. */
 function tapped() {
   const network = new EthernetSwitch();
-  const ports = [1, 2, 3].map((number) => new Port(`node-${number}`, new PassThrough() as unknown as Socket));
+  const ports = [1, 2, 3].map((number) => new MachinePort(`node-${number}`, new PassThrough() as unknown as Socket));
   const send = (from: number, to: number, text: string) =>
-    network.forward(ports[from - 1] as Port, Buffer.concat([Buffer.alloc(4), udpFrame([from, 1], [to, 1], text)]));
+    network.forward(
+      ports[from - 1] as MachinePort,
+      Buffer.concat([Buffer.alloc(4), udpFrame([from, 1], [to, 1], text)]),
+    );
   for (const from of [1, 2, 3]) send(from, 9, '');
   const stream = new PassThrough();
   captureSwitchFrames(network, 'node-1', stream);

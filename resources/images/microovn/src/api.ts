@@ -55,7 +55,7 @@ export const DATABASE_TEXT = {
 } as const satisfies Partial<Record<DatabaseState, string>>;
 
 /** Services of a member. The command also knows `bgp`, but refuses it, because the image does not include BIRD. */
-export type Service = 'central' | 'chassis' | 'switch';
+export type MicroOvnService = 'central' | 'chassis' | 'switch';
 
 /** Names under which certificates are issued, in the order `certificates reissue all` and the lists use. */
 export const CERTIFICATE_NAMES = ['ovnnb', 'ovnsb', 'ovn-northd', 'ovn-controller', 'client'] as const;
@@ -70,7 +70,7 @@ export type MemberRole = 'PENDING' | 'voter' | 'stand-by' | 'spare';
 export type MemberStatus = 'ONLINE' | 'UNREACHABLE' | 'UPGRADING' | 'NEEDS UPGRADE' | 'NOT TRUSTED' | 'NOT FOUND';
 
 /** Response to `GET /core/1.0/ready`. */
-export interface Ready {
+export interface ReadyResponse {
   readonly database: DatabaseState;
   /** Name and address (`ip:6686`) of this member; `null` while `uninitialised`. */
   readonly name: string | null;
@@ -83,7 +83,7 @@ export interface ControlOptions {
    * The services to start on this node. Default: all on the first member. Later ones get `central` only while
    * fewer than three members have it.
    */
-  readonly services?: readonly Service[];
+  readonly services?: readonly MicroOvnService[];
   /** `ovn-encap-ip` of this member. The daemon has a default. */
   readonly encapsulationAddress?: string;
 }
@@ -135,7 +135,7 @@ export interface MemberServices {
   /** `ip:port`, IPv6 in brackets. */
   readonly address: string;
   /** In any order. The command sorts them. */
-  readonly services: readonly Service[];
+  readonly services: readonly MicroOvnService[];
 }
 
 /** Response to enabling or disabling a service. The command prints warnings based on it. */
@@ -162,7 +162,7 @@ export interface ServiceCertificate {
 }
 
 /** Response to `GET /1.0/certificates`: the certificates of this member. */
-export interface Certificates {
+export interface MemberCertificates {
   readonly ca: {
     readonly cert: PkiFile;
     /** Whether the daemon renews the CA automatically. It never renews the user's own CA. */
@@ -209,7 +209,7 @@ export type OvnDatabase = 'nb' | 'sb';
  * is not given is left out of the URL. In endpoints about a member, 404 means that there is no such member.
  * By default, an endpoint needs the database, and responds with 503 and {@link DATABASE_TEXT} without it.
  */
-export interface Api {
+export interface MicroOvnApi {
   /**
    * Forms a new cluster on this node, or joins one. Responds when the services are running. Must be called
    * without a database; if there is one: 503 `Unable to initialize cluster: Database is online`. The daemon
@@ -217,13 +217,18 @@ export interface Api {
    * token (e.g. `illegal base64 data at input byte N`). If a service does not start: 500 `Failed to run
    * post-bootstrap actions: <cause>`, and the node is reset.
    */
-  'POST /core/control': { params: None; query: None; body: ControlRequest; response: null };
+  'POST /core/control': { params: NoParameters; query: NoParameters; body: ControlRequest; response: null };
 
   /** Responds with 200 as soon as the daemon accepts requests, even before a bootstrap. */
-  'GET /core/1.0/ready': { params: None; query: None; body: null; response: Ready };
+  'GET /core/1.0/ready': { params: NoParameters; query: NoParameters; body: null; response: ReadyResponse };
 
   /** All members in the order of the database, with their current status. Without quorum: 500 after at most 30 s. */
-  'GET /core/1.0/cluster': { params: None; query: None; body: null; response: readonly ClusterMember[] };
+  'GET /core/1.0/cluster': {
+    params: NoParameters;
+    query: NoParameters;
+    body: null;
+    response: readonly ClusterMember[];
+  };
 
   /**
    * Removes a member, which can be this one. With `force=true` it does so even if the member is unresponsive, in which
@@ -238,21 +243,21 @@ export interface Api {
    * `Failed to create "core_token_records" entry: UNIQUE constraint failed: core_token_records.name`.
    */
   'POST /core/1.0/tokens': {
-    params: None;
-    query: None;
+    params: NoParameters;
+    query: NoParameters;
     body: { readonly name: string; readonly expireAfterSeconds: number };
     response: { readonly token: string };
   };
 
   /** Services of every member, in the order of the database. */
-  'GET /1.0/services': { params: None; query: None; body: null; response: readonly MemberServices[] };
+  'GET /1.0/services': { params: NoParameters; query: NoParameters; body: null; response: readonly MemberServices[] };
 
   /**
    * Enables a service on the member `target` (default: this one). 409 `this service is already enabled`, 404
    * `Failed to get cluster member for request target name "zzz": CoreClusterMember not found`.
    */
   'PUT /1.0/service/:name': {
-    params: { name: Service };
+    params: { name: MicroOvnService };
     query: { target?: string };
     body: null;
     response: ServiceChange;
@@ -263,14 +268,14 @@ export interface Api {
    * `cannot disable last central node without explicit confirmation` unless `allowDisableLastCentral=true`.
    */
   'DELETE /1.0/service/:name': {
-    params: { name: Service };
+    params: { name: MicroOvnService };
     query: { target?: string; allowDisableLastCentral?: 'true' };
     body: null;
     response: ServiceChange;
   };
 
   /** Certificates of this member. 500 `open <path of cacert.pem>: no such file or directory` without a CA file. */
-  'GET /1.0/certificates': { params: None; query: None; body: null; response: Certificates };
+  'GET /1.0/certificates': { params: NoParameters; query: NoParameters; body: null; response: MemberCertificates };
 
   /**
    * Reissues one certificate of this member, or all. 400 `can't issue certificate for service 'ovnnb', service
@@ -278,27 +283,32 @@ export interface Api {
    */
   'PUT /1.0/certificates/:name': {
     params: { name: CertificateName | 'all' };
-    query: None;
+    query: NoParameters;
     body: null;
     response: ReissueResult;
   };
 
   /** Replaces the CA of the whole cluster by a new one (`null`) or by the user's own. */
-  'PUT /1.0/ca': { params: None; query: None; body: CertificateAuthority | null; response: CaResult };
+  'PUT /1.0/ca': { params: NoParameters; query: NoParameters; body: CertificateAuthority | null; response: CaResult };
 
   /** Value of a key, or `null` if it is not set. 400 `config key 'foo' is not a recognized config option`. */
-  'GET /1.0/config': { params: None; query: { key: string }; body: null; response: { readonly value: string | null } };
+  'GET /1.0/config': {
+    params: NoParameters;
+    query: { key: string };
+    body: null;
+    response: { readonly value: string | null };
+  };
 
   /** Sets a key. 400 as above, or `configuration for key 'ovn.central-ips' not valid: <why>`. */
   'PUT /1.0/config': {
-    params: None;
-    query: None;
+    params: NoParameters;
+    query: NoParameters;
     body: { readonly key: string; readonly value: string };
     response: null;
   };
 
   /** Removes a key. Succeeds if it is not set. 400 as for `GET`. */
-  'DELETE /1.0/config': { params: None; query: { key: string }; body: null; response: null };
+  'DELETE /1.0/config': { params: NoParameters; query: { key: string }; body: null; response: null };
 
   /**
    * Schema version of the running database. 500 `failed to get OVN Northbound active schema version` (or
@@ -306,7 +316,7 @@ export interface Api {
    */
   'GET /1.0/ovsdb/schema/:database/active': {
     params: { database: OvnDatabase };
-    query: None;
+    query: NoParameters;
     body: null;
     response: { readonly version: string };
   };
@@ -314,24 +324,24 @@ export interface Api {
   /** Schema versions that the members expect, by name. A member that does not respond is included with its problem. */
   'GET /1.0/ovsdb/schema/:database/expected/all': {
     params: { database: OvnDatabase };
-    query: None;
+    query: NoParameters;
     body: null;
     response: readonly ExpectedSchema[];
   };
 }
 
 /** No parameters. */
-export type None = Readonly<Record<never, never>>;
+export type NoParameters = Readonly<Record<never, never>>;
 
-/** An endpoint by its name in {@link Api}. */
-export type Endpoint = keyof Api;
+/** An endpoint by its name in {@link MicroOvnApi}. */
+export type Endpoint = keyof MicroOvnApi;
 
 /** The input of an endpoint. */
 export interface ApiInput<E extends Endpoint> {
-  readonly params: Api[E]['params'];
-  readonly query: Api[E]['query'];
-  readonly body: Api[E]['body'];
+  readonly params: MicroOvnApi[E]['params'];
+  readonly query: MicroOvnApi[E]['query'];
+  readonly body: MicroOvnApi[E]['body'];
 }
 
 /** One handler for each endpoint. The daemon implements them (a missing one does not compile), and tests have fakes. */
-export type ApiHandlers = { readonly [E in Endpoint]: (input: ApiInput<E>) => Promise<Api[E]['response']> };
+export type ApiHandlers = { readonly [E in Endpoint]: (input: ApiInput<E>) => Promise<MicroOvnApi[E]['response']> };

@@ -3,7 +3,7 @@
  * separated by dots, each of 1-63 letters, digits and hyphens. Callers add which name it is:
  * `Token name "a_b" is not a valid FQDN: <problem>`.
  */
-export function memberNameProblem(name: string): string | null {
+export function findMemberNameProblem(name: string): string | null {
   if (name.length < 1 || name.length > 255) return 'Name must be 1-255 characters long';
   for (const label of name.split('.')) {
     if (label.length < 1 || label.length > 63) return 'Name must be 1-63 characters long';

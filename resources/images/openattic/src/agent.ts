@@ -6,7 +6,15 @@ import { readInventory, withDatabase, type Session } from './catalogue.ts';
 import { databaseLogin } from './database-ini.ts';
 import { isSetUp } from './disks.ts';
 import { ownMirrors } from './mirrors.ts';
-import { create, kinds, ownerOf, ownerOfNew, readWanted, remove, type Kind } from './objects.ts';
+import {
+  create,
+  kinds,
+  getObjectHost,
+  getNewObjectHost,
+  parseCreateObjectRequest,
+  remove,
+  type Kind,
+} from './objects.ts';
 import { Refusal } from './refusal.ts';
 import { relay, relayedBy } from './relay.ts';
 import { hostName } from './this-host.ts';
@@ -57,10 +65,11 @@ async function change(
   { kind, name, body, token }: Change,
 ): Promise<AgentResponse> {
   const { method = '' } = request;
-  const creation = method === 'POST' && name === undefined ? readWanted(kind, parseBody(body)) : null;
+  const creation = method === 'POST' && name === undefined ? parseCreateObjectRequest(kind, parseBody(body)) : null;
   if (creation === null && (method !== 'DELETE' || name === undefined))
     throw new Refusal(405, 'Use GET, POST or DELETE.');
-  const owner = creation === null ? await ownerOf(session, kind, name ?? '') : await ownerOfNew(session, creation);
+  const owner =
+    creation === null ? await getObjectHost(session, kind, name ?? '') : await getNewObjectHost(session, creation);
   const own = hostName();
   if (owner !== own) {
     const via = request.headers[relayedBy];

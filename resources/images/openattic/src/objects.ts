@@ -7,7 +7,7 @@ export type Kind = 'pools' | 'volumes';
 export const kinds: readonly Kind[] = ['pools', 'volumes'];
 
 /** A request to create an object. `host` is the owner of a pool, `pool` that of a volume. */
-export interface Wanted {
+export interface CreateObjectRequest {
   readonly name: string;
   readonly megs: number;
   readonly host?: string;
@@ -15,7 +15,7 @@ export interface Wanted {
 }
 
 /** Validates the body of a request to create a pool or volume. @throws Refusal with the reason */
-export function readWanted(kind: Kind, body: unknown): Wanted {
+export function parseCreateObjectRequest(kind: Kind, body: unknown): CreateObjectRequest {
   const { name, megs, host, pool } = (typeof body === 'object' && body !== null ? body : {}) as Record<string, unknown>;
   if (typeof name !== 'string' || !/^[a-z0-9][a-z0-9_-]{0,39}$/i.test(name))
     throw new Refusal(400, '"name" must have letters, digits, "-" and "_", and at most 40 of them.');
@@ -28,7 +28,7 @@ export function readWanted(kind: Kind, body: unknown): Wanted {
 }
 
 /** The host that carries out a request for a new object. @throws Refusal if there is none */
-export async function ownerOfNew(session: Session, wanted: Wanted): Promise<string> {
+export async function getNewObjectHost(session: Session, wanted: CreateObjectRequest): Promise<string> {
   const { host, pool } = wanted;
   const { rows } =
     pool === undefined
@@ -40,7 +40,7 @@ export async function ownerOfNew(session: Session, wanted: Wanted): Promise<stri
 }
 
 /** The host of an existing object. @throws Refusal if there is none */
-export async function ownerOf(session: Session, kind: Kind, name: string): Promise<string> {
+export async function getObjectHost(session: Session, kind: Kind, name: string): Promise<string> {
   const query =
     kind === 'pools'
       ? 'SELECT host FROM pool WHERE name = $1'
@@ -52,7 +52,11 @@ export async function ownerOf(session: Session, kind: Kind, name: string): Promi
 }
 
 /** Creates an object of this host: first its row, then the file, and neither if one fails. @throws Refusal */
-export function create(session: Session, kind: Kind, { name, megs, host, pool = '' }: Wanted): Promise<void> {
+export function create(
+  session: Session,
+  kind: Kind,
+  { name, megs, host, pool = '' }: CreateObjectRequest,
+): Promise<void> {
   return inTransaction(session, async () => {
     if (kind === 'pools') {
       await insert(session, 'INSERT INTO pool (name, host, megs, type) VALUES ($1, $2, $3, $4)', [

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { readDatabaseIni, withPassword } from './database-ini.ts';
 import { explainConnection } from './explain.ts';
-import { readWanted } from './objects.ts';
-import { checkedName } from './this-host.ts';
+import { parseCreateObjectRequest } from './objects.ts';
+import { validateHostName } from './this-host.ts';
 
 const ini =
   '[default]\nname     = openattic\nuser     = openattic\npassword =\nhost     = openattic01.yourdomain.com\nport     =\n';
@@ -42,13 +42,17 @@ describe('a failed connection names the step that is missing', () => {
 });
 
 it('a host needs a full name, as in openATTIC', () => {
-  expect(checkedName('openattic01.yourdomain.com')).toBe('openattic01.yourdomain.com');
+  expect(validateHostName('openattic01.yourdomain.com')).toBe('openattic01.yourdomain.com');
   for (const name of ['openattic01', '12345.example.com', 'a-name-with-too-many-letters.example.com'])
-    expect(() => checkedName(name)).toThrow();
+    expect(() => validateHostName(name)).toThrow();
 });
 
 it('new objects need a name without special characters, a size and an owner', () => {
-  expect(readWanted('volumes', { name: 'data', megs: 10, pool: 'p' })).toEqual({ name: 'data', megs: 10, pool: 'p' });
+  expect(parseCreateObjectRequest('volumes', { name: 'data', megs: 10, pool: 'p' })).toEqual({
+    name: 'data',
+    megs: 10,
+    pool: 'p',
+  });
   for (const body of [
     null,
     { name: '../etc/passwd', megs: 10, pool: 'p' },
@@ -57,5 +61,5 @@ it('new objects need a name without special characters, a size and an owner', ()
     { name: 'data', megs: '10', pool: 'p' },
     { name: 'data', megs: 10 },
   ])
-    expect(() => readWanted('volumes', body)).toThrow(/"(name|megs|pool)"/);
+    expect(() => parseCreateObjectRequest('volumes', body)).toThrow(/"(name|megs|pool)"/);
 });

@@ -4,7 +4,7 @@ import { Refusal } from './refusal.ts';
 /** The header that names the host which passed a request on. Such a request is never passed on again. */
 export const relayedBy = 'x-openattic-proxy-host';
 
-export interface Relayed {
+export interface RelayedRequest {
   readonly method: string;
   readonly path: string;
   readonly body: string;
@@ -17,7 +17,7 @@ export interface Relayed {
 }
 
 /** Forwards a request to the openATTIC host that owns the object. @throws Refusal if that host does not respond */
-export function relay(request: Relayed): Promise<{ readonly status: number; readonly body: unknown }> {
+export function relay(request: RelayedRequest): Promise<{ readonly status: number; readonly body: unknown }> {
   const { method, path, body, token, owner, address, own } = request;
   return new Promise((resolve, reject) => {
     const headers = { authorization: `Token ${token}`, [relayedBy]: own, 'content-length': Buffer.byteLength(body) };

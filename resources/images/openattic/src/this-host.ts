@@ -16,7 +16,7 @@ export function hostName(): string {
   } catch {
     throw new Refusal(400, 'This host does not know its own full name: `hostname --fqdn` fails.', namesHint);
   }
-  return checkedName(name);
+  return validateHostName(name);
 }
 
 /**
@@ -24,7 +24,7 @@ export function hostName(): string {
  * not only digits.
  * @throws Refusal
  */
-export function checkedName(name: string): string {
+export function validateHostName(name: string): string {
   const [short = '', domain] = name.split('.');
   if (domain === undefined) throw new Refusal(400, `The host name "${name}" has no domain.`, namesHint);
   if (/^\d+$/.test(short) || short.length > 15)

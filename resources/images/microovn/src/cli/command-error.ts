@@ -20,6 +20,6 @@ export class DaemonError extends CommandError {
  * Returns a CommandError with a prefix before its message, e.g. `failed listing services: `. Other errors are returned
  * unchanged.
  */
-export function prefixed(thrown: unknown, prefix: string): unknown {
+export function prefixCommandError(thrown: unknown, prefix: string): unknown {
   return thrown instanceof CommandError ? new CommandError(`${prefix}${thrown.message}`, { cause: thrown }) : thrown;
 }

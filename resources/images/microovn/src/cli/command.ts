@@ -1,9 +1,9 @@
-import type { Daemon } from './daemon.ts';
+import type { DaemonClient } from './daemon.ts';
 import { goQuote } from './go-text.ts';
 import type { Flag, FlagValues } from './flags.ts';
 
 /** The input, output and environment of a `microovn` command. Tests pass their own. */
-export interface Surroundings {
+export interface CommandEnvironment {
   out(text: string): void;
   err(text: string): void;
   /** Reads the next line of stdin without its line ending; `null` at the end of the input. */
@@ -20,17 +20,17 @@ export interface Surroundings {
 }
 
 /** Everything that a running command can use. */
-export interface Invocation extends Surroundings {
+export interface MicroOvnInvocation extends CommandEnvironment {
   readonly args: readonly string[];
   readonly flags: FlagValues;
-  readonly daemon: Daemon;
+  readonly daemon: DaemonClient;
 }
 
 /** Checks the arguments of a command. Returns the problem, e.g. `accepts 1 arg(s), received 0`, or `null`. */
 export type ArgumentRule = (args: readonly string[], path: string) => string | null;
 
 /** A command of `microovn`, modelled on Go's cobra, with its subcommands in the order of the help. */
-export interface Command {
+export interface MicroOvnCommand {
   readonly name: string;
   /** Names of the arguments, for the help, e.g. `NAME`. */
   readonly usage?: string;
@@ -39,7 +39,7 @@ export interface Command {
   /** First paragraph of the help. Default: `short`. */
   readonly long?: string;
   readonly flags?: readonly Flag[];
-  readonly commands?: readonly Command[];
+  readonly commands?: readonly MicroOvnCommand[];
   /** Default: any arguments. For the root command, an unknown argument is an unknown command. */
   readonly args?: ArgumentRule;
   /** Passes on all arguments without parsing them, including `--help`. */
@@ -48,22 +48,22 @@ export interface Command {
    * Runs the command. A CommandError is printed, with exit code 1. Default: prints the help on stdout.
    * `'help'` and `'usage'` print the help on stdout and the usage on stderr, both with exit code 0.
    */
-  readonly run?: ((invocation: Invocation) => Promise<void>) | 'help' | 'usage';
+  readonly run?: ((invocation: MicroOvnInvocation) => Promise<void>) | 'help' | 'usage';
   /** Called instead of `run` for `--version`. */
-  readonly version?: (environment: Surroundings) => Promise<void>;
+  readonly version?: (environment: CommandEnvironment) => Promise<void>;
 }
 
 /** Creates a rule that accepts exactly `count` arguments. */
-export function exactly(count: number): ArgumentRule {
+export function exactArgs(count: number): ArgumentRule {
   return (args) => (args.length === count ? null : `accepts ${String(count)} arg(s), received ${String(args.length)}`);
 }
 
 /** Creates a rule that accepts exactly one argument, which must be one of `values`. */
-export function oneOf(values: readonly string[]): ArgumentRule {
+export function oneArgOf(values: readonly string[]): ArgumentRule {
   return (args, path) => {
     const [value = ''] = args;
     return (
-      exactly(1)(args, path) ??
+      exactArgs(1)(args, path) ??
       (values.includes(value) ? null : `invalid argument ${goQuote(value)} for ${goQuote(path)}`)
     );
   };

@@ -1,5 +1,12 @@
 import type { IncomingMessage } from 'node:http';
-import { CONTROL_SOCKET, DEFAULT_STATE_DIR, type Api, type ApiError, type ApiInput, type Endpoint } from '../api.ts';
+import {
+  CONTROL_SOCKET,
+  DEFAULT_STATE_DIR,
+  type MicroOvnApi,
+  type ApiError,
+  type ApiInput,
+  type Endpoint,
+} from '../api.ts';
 import { CommandError, DaemonError } from './command-error.ts';
 import { goQuote } from './go-text.ts';
 
@@ -13,12 +20,12 @@ export type CallInput<E extends Endpoint> = Partial<ApiInput<E>> & {
  * Returns the path of the control socket, in the directory given by `--state-dir`, by the variable `STATE_DIR`, or by
  * default.
  */
-export function socketPath(flag: string, environment: Readonly<Record<string, string | undefined>>): string {
+export function getControlSocketPath(flag: string, environment: Readonly<Record<string, string | undefined>>): string {
   return `${flag || environment['STATE_DIR'] || DEFAULT_STATE_DIR}/${CONTROL_SOCKET}`;
 }
 
 /** The `microovn` command's client of this node's daemon, which it reaches over the control socket. */
-export class Daemon {
+export class DaemonClient {
   constructor(
     private readonly socket: string,
     private readonly trace?: (line: string) => void,
@@ -30,13 +37,13 @@ export class Daemon {
    * @throws CommandError with Go's message if it does not respond, e.g. `Get "http://control.socket/1.0/services": dial
    * unix /var/…/control.socket: connect: no such file or directory`
    */
-  async call<E extends Endpoint>(endpoint: E, input: CallInput<E> = {}): Promise<Api[E]['response']> {
+  async call<E extends Endpoint>(endpoint: E, input: CallInput<E> = {}): Promise<MicroOvnApi[E]['response']> {
     const [method = '', template = ''] = endpoint.split(' ');
     const path = withQuery(withParameters(template, input.params ?? {}), input.query ?? {});
     const startedAt = performance.now();
     const response = await this.request(method, path, input.body ?? null, input.timeout ?? 60);
     this.trace?.(`${method} ${path}: ${String(response.status)} in ${(performance.now() - startedAt).toFixed(0)} ms`);
-    if (response.status === 200) return JSON.parse(response.body) as Api[E]['response'];
+    if (response.status === 200) return JSON.parse(response.body) as MicroOvnApi[E]['response'];
     throw new DaemonError(response.status, parseErrorText(response.status, response.body));
   }
 

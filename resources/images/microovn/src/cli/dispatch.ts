@@ -1,17 +1,21 @@
-import type { Command, Surroundings } from './command.ts';
+import type { MicroOvnCommand, CommandEnvironment } from './command.ts';
 import { CommandError } from './command-error.ts';
-import { Daemon, socketPath } from './daemon.ts';
-import { parseFlags, plainWords } from './flags.ts';
+import { DaemonClient, getControlSocketPath } from './daemon.ts';
+import { parseFlags, findPositionalIndexes } from './flags.ts';
 import { goQuote } from './go-text.ts';
-import { GLOBAL_FLAGS, helpText, spelled, usageText, type CommandPath } from './help.ts';
-import { didYouMean } from './suggest.ts';
+import { GLOBAL_FLAGS, formatCobraHelp, formatCommandPath, formatCobraUsage, type CommandPath } from './help.ts';
+import { formatCobraSuggestions } from './suggest.ts';
 
 /**
  * Runs a command line like Go's cobra: finds the command, parses flags, checks arguments, and runs it.
  * @param argv - the command line without the program's name
  * @returns the exit code: 0, or 1 for a failure, which is printed to stderr as `Error: <message>`
  */
-export async function dispatch(root: Command, argv: readonly string[], environment: Surroundings): Promise<number> {
+export async function dispatch(
+  root: MicroOvnCommand,
+  argv: readonly string[],
+  environment: CommandEnvironment,
+): Promise<number> {
   const { path, rest } = findCommand([root], argv);
   const command = path.at(-1) ?? root;
   try {
@@ -32,7 +36,7 @@ export async function dispatch(root: Command, argv: readonly string[], environme
 /** Descends through the subcommands named in the arguments. Returns the command's path and the remaining arguments. */
 function findCommand(path: CommandPath, argv: readonly string[]): { path: CommandPath; rest: readonly string[] } {
   const command = path.at(-1) ?? path[0];
-  for (const index of plainWords(argv, listFlags(command))) {
+  for (const index of findPositionalIndexes(argv, listFlags(command))) {
     const next = command.commands?.find((candidate) => candidate.name === argv[index]);
     return next === undefined
       ? { path, rest: argv }
@@ -44,17 +48,17 @@ function findCommand(path: CommandPath, argv: readonly string[]): { path: Comman
   return { path, rest: argv };
 }
 
-function listFlags(command: Command) {
+function listFlags(command: MicroOvnCommand) {
   return [...(command.flags ?? []), ...GLOBAL_FLAGS];
 }
 
 function findFirstPositional(argv: readonly string[], path: CommandPath): string | undefined {
-  for (const index of plainWords(argv, listFlags(path.at(-1) ?? path[0]))) return argv[index];
+  for (const index of findPositionalIndexes(argv, listFlags(path.at(-1) ?? path[0]))) return argv[index];
   return undefined;
 }
 
-function reportUnknown(word: string, root: Command, environment: Surroundings): number {
-  const suggestions = didYouMean(
+function reportUnknown(word: string, root: MicroOvnCommand, environment: CommandEnvironment): number {
+  const suggestions = formatCobraSuggestions(
     word,
     (root.commands ?? []).map(({ name }) => name),
   );
@@ -63,25 +67,25 @@ function reportUnknown(word: string, root: Command, environment: Surroundings): 
   return 1;
 }
 
-function printHelpTopic(root: Command, argv: readonly string[], environment: Surroundings): number {
+function printHelpTopic(root: MicroOvnCommand, argv: readonly string[], environment: CommandEnvironment): number {
   const { positional } = parseFlags(argv, GLOBAL_FLAGS);
   const { path, rest } = findCommand([root], positional);
   if (path.length === 1 && rest.length > 0) {
-    environment.err(`Unknown help topic [${rest.map((word) => `\`${word}\``).join(' ')}]\n${usageText([root])}`);
-  } else environment.out(helpText(path));
+    environment.err(`Unknown help topic [${rest.map((word) => `\`${word}\``).join(' ')}]\n${formatCobraUsage([root])}`);
+  } else environment.out(formatCobraHelp(path));
   return 0;
 }
 
-async function execute(path: CommandPath, argv: readonly string[], environment: Surroundings): Promise<void> {
+async function execute(path: CommandPath, argv: readonly string[], environment: CommandEnvironment): Promise<void> {
   const command = path.at(-1) ?? path[0];
   const { positional, flags } = parseFlags(command.raw ? [] : argv, listFlags(command));
-  if (flags.bool('help') || command.run === undefined) return environment.out(helpText(path));
-  const problem = command.args?.(positional, spelled(path)) ?? null;
+  if (flags.bool('help') || command.run === undefined) return environment.out(formatCobraHelp(path));
+  const problem = command.args?.(positional, formatCommandPath(path)) ?? null;
   if (problem !== null) throw new CommandError(problem);
   if (command.version !== undefined && flags.bool('version')) return command.version(environment);
-  if (command.run === 'help') return environment.out(helpText(path));
-  if (command.run === 'usage') return environment.err(usageText(path));
+  if (command.run === 'help') return environment.out(formatCobraHelp(path));
+  if (command.run === 'usage') return environment.err(formatCobraUsage(path));
   const trace = flags.bool('debug') ? (line: string) => environment.err(`${line}\n`) : undefined;
-  const daemon = new Daemon(socketPath(flags.text('state-dir'), environment.environment), trace);
+  const daemon = new DaemonClient(getControlSocketPath(flags.text('state-dir'), environment.environment), trace);
   await command.run({ ...environment, args: positional, flags, daemon });
 }

@@ -14,7 +14,7 @@ export interface Flag {
 }
 
 /** The result of parsing: the arguments that are not flags, in order, and the flags. */
-export interface ParsedWords {
+export interface ParsedFlags {
   readonly positional: readonly string[];
   readonly flags: FlagValues;
 }
@@ -55,7 +55,7 @@ const FALSE = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
  * `-n value`, `-nvalue`, `-abc` for several bools, and `--` before arguments that are not flags.
  * @throws CommandError with pflag's message, e.g. `unknown flag: --x`, `flag needs an argument: --cert`
  */
-export function parseFlags(argv: readonly string[], declared: readonly Flag[]): ParsedWords {
+export function parseFlags(argv: readonly string[], declared: readonly Flag[]): ParsedFlags {
   const positional: string[] = [];
   const given = new Map<string, string[]>();
   const remaining = [...argv];
@@ -133,7 +133,7 @@ function findValueProblem(flag: Flag, value: string): string | null {
  * Yields the indexes of the positional arguments before any `--`, which are used to find the command. Like cobra, this
  * does not report unknown flags; {@link parseFlags} does so later.
  */
-export function* plainWords(argv: readonly string[], declared: readonly Flag[]): Generator<number> {
+export function* findPositionalIndexes(argv: readonly string[], declared: readonly Flag[]): Generator<number> {
   const isBool = (matches: (flag: Flag) => boolean) => declared.some((flag) => matches(flag) && flag.kind === 'bool');
   for (let index = 0; index < argv.length; index++) {
     const argument = argv[index] ?? '';

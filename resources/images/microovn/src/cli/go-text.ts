@@ -35,18 +35,18 @@ export function goQuoteRune(character: string): string {
 }
 
 /** Formats a time (milliseconds since 1970) like Go, e.g. `2036-06-22 13:37:19 +0000 UTC`; `null` is Go's zero time. */
-export function goTime(time: number | null): string {
-  return `${rfc3339(time).slice(0, 19).replace('T', ' ')} +0000 UTC`;
+export function formatGoTime(time: number | null): string {
+  return `${formatRfc3339(time).slice(0, 19).replace('T', ' ')} +0000 UTC`;
 }
 
 /** Formats a time like Go in JSON and YAML: RFC 3339 in UTC, without trailing zeros. `null` is Go's zero time. */
-export function rfc3339(time: number | null): string {
+export function formatRfc3339(time: number | null): string {
   if (time === null) return '0001-01-01T00:00:00Z';
   return new Date(time).toISOString().replace(/\.?0*Z$/, 'Z');
 }
 
 /** Formats the prefix of Go's log package, in local time: `2026/11/20 14:13:45 `. */
-export function goLogPrefix(time: Date): string {
+export function formatGoLogPrefix(time: Date): string {
   const padTwo = (value: number) => String(value).padStart(2, '0');
   const date = `${String(time.getFullYear())}/${padTwo(time.getMonth() + 1)}/${padTwo(time.getDate())}`;
   return `${date} ${padTwo(time.getHours())}:${padTwo(time.getMinutes())}:${padTwo(time.getSeconds())} `;

@@ -1,4 +1,4 @@
-import type { Command } from './command.ts';
+import type { MicroOvnCommand } from './command.ts';
 import type { Flag } from './flags.ts';
 
 /** Flags that every command accepts. `--version` only works on the root command. `-v` means verbose, not version. */
@@ -11,30 +11,32 @@ export const GLOBAL_FLAGS: readonly Flag[] = [
 ];
 
 /** A command with its parent commands, e.g. `microovn`, `cluster`, `add`. */
-export type CommandPath = readonly [Command, ...Command[]];
+export type CommandPath = readonly [MicroOvnCommand, ...MicroOvnCommand[]];
 
 /** Returns the full name of a command, e.g. `microovn cluster add`. */
-export function spelled(path: CommandPath): string {
+export function formatCommandPath(path: CommandPath): string {
   return path.map((command) => command.name).join(' ');
 }
 
 /** Formats the output of `--help`, in the layout of Go's cobra. */
-export function helpText(path: CommandPath): string {
+export function formatCobraHelp(path: CommandPath): string {
   const command = path.at(-1) ?? path[0];
-  return `${command.long ?? command.short}\n\n${usageText(path)}`;
+  return `${command.long ?? command.short}\n\n${formatCobraUsage(path)}`;
 }
 
 /** Formats the part of the help from `Usage:` on. */
-export function usageText(path: CommandPath): string {
+export function formatCobraUsage(path: CommandPath): string {
   const command = path.at(-1) ?? path[0];
   const lines = ['Usage:'];
   if (command.run !== undefined) {
-    lines.push(`  ${[spelled(path), command.usage, '[flags]'].filter((word) => word !== undefined).join(' ')}`);
+    lines.push(
+      `  ${[formatCommandPath(path), command.usage, '[flags]'].filter((word) => word !== undefined).join(' ')}`,
+    );
   }
   const commands = command.commands ?? [];
   if (commands.length > 0) {
     const width = Math.max(11, ...commands.map(({ name }) => name.length));
-    lines.push(`  ${spelled(path)} [command]`, '', 'Available Commands:');
+    lines.push(`  ${formatCommandPath(path)} [command]`, '', 'Available Commands:');
     lines.push(...commands.map(({ name, short }) => `  ${name.padEnd(width)} ${short}`));
   }
   const commandFlags = command.flags ?? [];
@@ -44,7 +46,7 @@ export function usageText(path: CommandPath): string {
     lines.push('', 'Global Flags:', ...flagLines(GLOBAL_FLAGS));
   }
   if (commands.length > 0) {
-    lines.push('', `Use "${spelled(path)} [command] --help" for more information about a command.`);
+    lines.push('', `Use "${formatCommandPath(path)} [command] --help" for more information about a command.`);
   }
   return `${lines.join('\n')}\n`;
 }

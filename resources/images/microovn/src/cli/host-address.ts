@@ -11,7 +11,7 @@ export interface HostInterface {
  * Finds MicroOVN's default listen address: the first global unicast address of the first interface that has one, in the
  * kernel's order. Returns `null` if there is none.
  */
-export function firstGlobalAddress(interfaces: readonly HostInterface[]): string | null {
+export function findFirstGlobalAddress(interfaces: readonly HostInterface[]): string | null {
   const ordered = [...interfaces].sort((left, right) => left.index - right.index);
   return ordered.flatMap(({ addresses }) => addresses).find(isGlobalUnicast) ?? null;
 }
@@ -29,16 +29,16 @@ function isGlobalUnicast(address: string): boolean {
 }
 
 /** Validates an IP address that a user typed, and returns the problem or `null`. */
-export function addressProblem(address: string): string | null {
+export function findIpAddressProblem(address: string): string | null {
   return isIPv4(address) || isIPv6(address) ? null : `${JSON.stringify(address)} is not an IP address`;
 }
 
 /** Appends the daemon's port to an address, with IPv6 in brackets: `172.30.0.11:6686`. */
-export function withDaemonPort(address: string): string {
+export function appendDaemonPort(address: string): string {
   return `${isIPv6(address) ? `[${address}]` : address}:${String(DAEMON_PORT)}`;
 }
 
 /** Returns the address of `ip:port`, without brackets. */
-export function withoutPort(address: string): string {
+export function stripPort(address: string): string {
   return address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 }

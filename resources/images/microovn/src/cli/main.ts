@@ -1,12 +1,12 @@
 import { dispatch } from './dispatch.ts';
 import { program } from './program.ts';
-import { processSurroundings } from './surroundings.ts';
+import { createProcessEnvironment } from './process-environment.ts';
 
 // The entry point of the `microovn` command. A closed pipe is not an error, e.g. in `microovn cluster list | head -1`.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error;
 });
-const environment = processSurroundings();
+const environment = createProcessEnvironment();
 void dispatch(program, process.argv.slice(2), environment).then((code) => {
   process.exitCode = code;
   environment.close();

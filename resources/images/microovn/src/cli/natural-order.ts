@@ -2,7 +2,7 @@
  * Compares names in natural order, for `Array.sort`: numbers by their value and the rest by code point, so `n2` comes
  * before `n10`. Of equal numbers, the one with more leading zeros comes later.
  */
-export function naturalOrder(left: string, right: string): number {
+export function compareNatural(left: string, right: string): number {
   const lefts = left.match(/\d+|\D+/g) ?? [];
   const rights = right.match(/\d+|\D+/g) ?? [];
   for (let index = 0; index < Math.min(lefts.length, rights.length); index++) {

@@ -1,15 +1,15 @@
-import type { Command } from './command.ts';
+import type { MicroOvnCommand } from './command.ts';
 import { VERSION } from '../version.ts';
-import { certificates } from './commands/certificates.ts';
-import { cluster } from './commands/cluster.ts';
-import { config } from './commands/config.ts';
-import { init } from './commands/init.ts';
-import { disable, enable } from './commands/services.ts';
-import { status } from './commands/status.ts';
-import { waitready } from './commands/waitready.ts';
+import { certificatesCommand } from './commands/certificates.ts';
+import { clusterCommand } from './commands/cluster.ts';
+import { configCommand } from './commands/config.ts';
+import { microOvnInitCommand } from './commands/init.ts';
+import { disableCommand, enableCommand } from './commands/services.ts';
+import { microOvnStatusCommand } from './commands/status.ts';
+import { waitreadyCommand } from './commands/waitready.ts';
 
 /** The root command of Quorate's imitation of `microovn`, with its subcommands in the order of the help. */
-export const program: Command = {
+export const program: MicroOvnCommand = {
   name: 'microovn',
   short: 'OVN as a cluster',
   long: `OVN as a cluster: members, databases and certificates managed together.
@@ -17,15 +17,15 @@ export const program: Command = {
 This is Quorate's own microovn for its labs. It behaves like MicroOVN but is not
 Canonical's program. Start with "microovn cluster bootstrap" on the first node.`,
   commands: [
-    certificates,
-    cluster,
-    config,
-    disable,
-    enable,
+    certificatesCommand,
+    clusterCommand,
+    configCommand,
+    disableCommand,
+    enableCommand,
     { name: 'help', usage: '[command]', short: 'Print help about a command', run: 'help' },
-    init,
-    status,
-    waitready,
+    microOvnInitCommand,
+    microOvnStatusCommand,
+    waitreadyCommand,
   ],
   run: 'help',
   version: async ({ out, packageVersion }) => {

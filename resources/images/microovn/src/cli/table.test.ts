@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { compact, csv, framed } from './table.ts';
+import { formatCompactTable, formatCsvTable, formatFramedTable } from './table.ts';
 
 const table = {
   header: ['NAME', 'ADDRESS', 'ROLE'],
@@ -10,7 +10,7 @@ const table = {
 };
 
 test('framed centres the headers and draws a line after every row', () => {
-  expect(framed(table)).toBe(
+  expect(formatFramedTable(table)).toBe(
     `+--------+------------------+-------+
 |  NAME  |     ADDRESS      | ROLE  |
 +--------+------------------+-------+
@@ -23,7 +23,7 @@ test('framed centres the headers and draws a line after every row', () => {
 });
 
 test('compact has two spaces before, between and after the columns', () => {
-  expect(compact(table)).toBe(
+  expect(formatCompactTable(table)).toBe(
     '   NAME       ADDRESS       ROLE   \n' +
       '  node-1  172.30.0.11:6686  voter  \n' +
       '  node-2  [fd00::12]:6686   spare  \n',
@@ -31,14 +31,14 @@ test('compact has two spaces before, between and after the columns', () => {
 });
 
 test('a column is at least as wide as its header', () => {
-  expect(framed({ header: ['STATUS'], rows: [['OK']] })).toBe(
+  expect(formatFramedTable({ header: ['STATUS'], rows: [['OK']] })).toBe(
     '+--------+\n| STATUS |\n+--------+\n| OK     |\n+--------+\n',
   );
 });
 
 test('csv has no header, and quotes only if necessary', () => {
   expect(
-    csv({
+    formatCsvTable({
       header: ['a', 'b', 'c'],
       rows: [
         ['x', 'a,b', 'say "hi"'],

@@ -1,5 +1,5 @@
 /** A header and rows with the same number of cells. */
-export interface Table {
+export interface TextTable {
   readonly header: readonly string[];
   readonly rows: readonly (readonly string[])[];
 }
@@ -8,7 +8,7 @@ export interface Table {
  * Formats a table with a frame of `+`, `-` and `|`, a centred header (an extra space goes to the right),
  * left-aligned cells, and a line after every row.
  */
-export function framed(table: Table): string {
+export function formatFramedTable(table: TextTable): string {
   const widths = columnWidths(table);
   const rule = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+\n`;
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |\n`;
@@ -17,7 +17,7 @@ export function framed(table: Table): string {
 }
 
 /** Formats a table without lines, with two spaces before, between and after the columns. */
-export function compact(table: Table): string {
+export function formatCompactTable(table: TextTable): string {
   const widths = columnWidths(table);
   const line = (cells: readonly string[]) => `  ${cells.join('  ')}  \n`;
   return (
@@ -27,13 +27,13 @@ export function compact(table: Table): string {
 }
 
 /** Formats the rows as CSV (RFC 4180) without header, with `\n` as in Go. */
-export function csv(table: Table): string {
+export function formatCsvTable(table: TextTable): string {
   const field = (text: string) =>
     /[",\r\n]|^[ \t]/.test(text) || text === '\\.' ? `"${text.replaceAll('"', '""')}"` : text;
   return table.rows.map((row) => `${row.map(field).join(',')}\n`).join('');
 }
 
-function columnWidths(table: Table): number[] {
+function columnWidths(table: TextTable): number[] {
   return table.header.map((title, column) =>
     Math.max(width(title), ...table.rows.map((row) => width(row[column] ?? ''))),
   );

@@ -1,12 +1,12 @@
 import type { X509Certificate } from 'node:crypto';
-import type { Service } from '../api.ts';
-import { memberNameProblem } from '../names.ts';
+import type { MicroOvnService } from '../api.ts';
+import { findMemberNameProblem } from '../names.ts';
 import { TransactionError } from './transaction.ts';
 import type { LocalMember } from './local-member.ts';
-import { centralAddresses, insertMember, placement, takeToken } from './operations.ts';
-import type { JoinAnswer, JoinRequest } from './peer-api.ts';
-import { Refusal } from './refusal.ts';
-import { authorityOf } from './snapshot.ts';
+import { listCentralAddresses, insertMember, chooseDefaultServices, consumeJoinToken } from './operations.ts';
+import type { JoinResponse, JoinRequest } from './peer-api.ts';
+import { DaemonApiError } from './refusal.ts';
+import { getClusterAuthority } from './cluster-contents.ts';
 import { secretHash } from './token.ts';
 import { dnsNames } from './x509.ts';
 
@@ -21,42 +21,43 @@ export async function acceptJoin(
   member: LocalMember,
   request: JoinRequest,
   certificate: X509Certificate,
-): Promise<JoinAnswer> {
+): Promise<JoinResponse> {
   const hash = secretHash(request.secret);
-  const problem = memberNameProblem(request.name);
-  if (problem !== null) throw new Refusal(400, `Cluster member name "${request.name}" is not a valid FQDN: ${problem}`);
-  let services: readonly Service[] = [];
+  const problem = findMemberNameProblem(request.name);
+  if (problem !== null)
+    throw new DaemonApiError(400, `Cluster member name "${request.name}" is not a valid FQDN: ${problem}`);
+  let services: readonly MicroOvnService[] = [];
   try {
     await member.database.change((snapshot) => {
       const token = snapshot.tokens.find((other) => other.secretHash === hash);
-      if (token === undefined) throw new Refusal(404, 'CoreTokenRecord not found');
-      if (token.expires !== 0 && token.expires < Date.now()) throw new Refusal(403, 'Token expired');
+      if (token === undefined) throw new DaemonApiError(404, 'CoreTokenRecord not found');
+      if (token.expires !== 0 && token.expires < Date.now()) throw new DaemonApiError(403, 'Token expired');
       if (request.name !== token.name || !dnsNames(certificate).includes(token.name))
-        throw new Refusal(403, 'Joining server certificate SAN does not contain join token name');
+        throw new DaemonApiError(403, 'Joining server certificate SAN does not contain join token name');
       if (snapshot.members.some((other) => other.name === request.name))
-        throw new Refusal(409, 'This "core_cluster_members" entry already exists');
+        throw new DaemonApiError(409, 'This "core_cluster_members" entry already exists');
       if (snapshot.members.some((other) => other.address === request.address))
-        throw new Refusal(409, `Remote with address "${request.address}" exists`);
-      services = request.services ?? placement(snapshot);
+        throw new DaemonApiError(409, `Remote with address "${request.address}" exists`);
+      services = request.services ?? chooseDefaultServices(snapshot);
       const { name, address, encapIp } = request;
       const row = { name, address, encapIp, certificate: certificate.toString(), planned: services };
-      return [...takeToken(token.name, hash), insertMember(row, snapshot)];
+      return [...consumeJoinToken(token.name, hash), insertMember(row, snapshot)];
     });
   } catch (error) {
     if (error instanceof TransactionError && error.kind === 'unique')
-      throw new Refusal(409, 'This "core_cluster_members" entry already exists');
+      throw new DaemonApiError(409, 'This "core_cluster_members" entry already exists');
     throw error;
   }
-  const snapshot = await member.database.when(
+  const snapshot = await member.database.waitFor(
     (current) => (current.members.some(({ name }) => name === request.name) ? current : null),
     10_000,
     'context deadline exceeded',
   );
   return {
     cluster: member.identity.cluster,
-    authority: authorityOf(snapshot),
+    authority: getClusterAuthority(snapshot),
     members: snapshot.members,
     services,
-    centrals: centralAddresses(snapshot),
+    centrals: listCentralAddresses(snapshot),
   };
 }

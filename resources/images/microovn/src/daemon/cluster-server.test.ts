@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { raftAddress, serversOf } from './cluster-server.ts';
+import { toRaftAddress, parseRaftServers } from './cluster-server.ts';
 
 test('reads the servers of cluster/status', () => {
   const status = [
@@ -9,9 +9,9 @@ test('reads the servers of cluster/status', () => {
     '    cfc8 (cfc8 at ssl:[fd00::2]:6645) (self) next_index=12 match_index=11',
     '',
   ].join('\n');
-  expect(serversOf(status)).toEqual([
+  expect(parseRaftServers(status)).toEqual([
     { id: '5847', address: 'ssl:172.28.31.11:6645', isSelf: false },
     { id: 'cfc8', address: 'ssl:[fd00::2]:6645', isSelf: true },
   ]);
-  expect(raftAddress('[fd00::2]:6686')).toBe('ssl:[fd00::2]:6645');
+  expect(toRaftAddress('[fd00::2]:6686')).toBe('ssl:[fd00::2]:6645');
 });

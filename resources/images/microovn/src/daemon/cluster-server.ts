@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { run } from './command.ts';
+import { runSystemProgram } from './command.ts';
 import { DATABASE_NAME } from './database-session.ts';
-import { writeWhole } from './flat-yaml.ts';
-import { bareAddress, bracketed } from './ovn-env.ts';
-import type { Paths } from './paths.ts';
-import { wordsOf } from './refusal.ts';
-import { leaveRaft, serverState, untilServer } from './server-state.ts';
+import { writeFileIfChanged } from './flat-yaml.ts';
+import { bareAddress, bracketIpv6 } from './ovn-env.ts';
+import type { MicroOvnPaths } from './paths.ts';
+import { describeThrownValue } from './refusal.ts';
+import { leaveRaft, serverState, waitForServerState } from './server-state.ts';
 import { unixctl } from './streams.ts';
 import * as supervisor from './supervisor.ts';
 import { log } from './log.ts';
@@ -35,7 +35,7 @@ interface RaftServer {
  * must not be called concurrently.
  */
 export class ClusterServer {
-  constructor(private readonly paths: Paths) {}
+  constructor(private readonly paths: MicroOvnPaths) {}
 
   get mode(): ServerMode {
     if (!existsSync(this.paths.databaseMode)) return 'none';
@@ -45,9 +45,9 @@ export class ClusterServer {
   /** Creates a new database with this node as its only voter, and waits until the server is ready. */
   async create(address: string): Promise<void> {
     this.#clear();
-    await run('ovsdb-tool', ['create-cluster', this.paths.databaseFile, SCHEMA, raftAddress(address)]);
+    await runSystemProgram('ovsdb-tool', ['create-cluster', this.paths.databaseFile, SCHEMA, toRaftAddress(address)]);
     await this.#serve(this.paths.databaseFile);
-    await this.connected(60_000);
+    await this.waitUntilConnected(60_000);
   }
 
   /**
@@ -56,18 +56,24 @@ export class ClusterServer {
    */
   async join(address: string, others: readonly string[]): Promise<void> {
     await this.stop();
-    const remotes = others.map(raftAddress);
+    const remotes = others.map(toRaftAddress);
     const { databaseFile } = this.paths;
-    await run('ovsdb-tool', ['join-cluster', databaseFile, DATABASE_NAME, raftAddress(address), ...remotes]);
+    await runSystemProgram('ovsdb-tool', [
+      'join-cluster',
+      databaseFile,
+      DATABASE_NAME,
+      toRaftAddress(address),
+      ...remotes,
+    ]);
     await this.#serve(databaseFile);
-    await this.connected(20_000);
+    await this.waitUntilConnected(20_000);
     // A member that has lost its replica is still listed with its old server, which would count towards the quorum.
-    await this.#kickAll(({ address: at, isSelf }) => at === raftAddress(address) && !isSelf);
+    await this.#kickAll(({ address: at, isSelf }) => at === toRaftAddress(address) && !isSelf);
   }
 
   /** Runs the server as a non-voting relay of the voters, unless it already does. `voters` are daemon addresses. */
   async relay(voters: readonly string[]): Promise<void> {
-    const remotes = voters.map((voter) => `ssl:${bracketed(bareAddress(voter))}:${CLIENT_PORT}`);
+    const remotes = voters.map((voter) => `ssl:${bracketIpv6(bareAddress(voter))}:${CLIENT_PORT}`);
     const databaseSpec = `relay:${DATABASE_NAME}:${remotes.join(',')}`;
     if (this.mode === 'relay' && this.#readDatabaseSpec() === databaseSpec) return;
     await this.stop();
@@ -81,7 +87,7 @@ export class ClusterServer {
         const { databaseControl: control, databaseSocket: socket } = this.paths;
         await leaveRaft({ control, socket }, DATABASE_NAME, 5000);
       } catch (error) {
-        log(`database: left without confirmation from the other servers: ${wordsOf(error)}`);
+        log(`database: left without confirmation from the other servers: ${describeThrownValue(error)}`);
       }
     }
     await this.stop();
@@ -95,7 +101,7 @@ export class ClusterServer {
 
   /** Removes the servers of another member from the Raft cluster; needs a majority. */
   kick(address: string): Promise<void> {
-    return this.kickServer(raftAddress(address));
+    return this.kickServer(toRaftAddress(address));
   }
 
   /**
@@ -113,8 +119,8 @@ export class ClusterServer {
   }
 
   /** Waits until the server is connected to a majority. */
-  connected(timeoutMs: number): Promise<void> {
-    return untilServer(this.paths.databaseSocket, DATABASE_NAME, 'connected', timeoutMs);
+  waitUntilConnected(timeoutMs: number): Promise<void> {
+    return waitForServerState(this.paths.databaseSocket, DATABASE_NAME, 'connected', timeoutMs);
   }
 
   /** Checks whether the server is connected to a majority. */
@@ -138,11 +144,11 @@ export class ClusterServer {
   }
 
   async #listServers(): Promise<readonly RaftServer[]> {
-    return serversOf(await unixctl(this.paths.databaseControl, 'cluster/status', [DATABASE_NAME]));
+    return parseRaftServers(await unixctl(this.paths.databaseControl, 'cluster/status', [DATABASE_NAME]));
   }
 
   async #serve(database: string): Promise<void> {
-    writeWhole(this.paths.databaseMode, `DATABASE='${database}'\n`);
+    writeFileIfChanged(this.paths.databaseMode, `DATABASE='${database}'\n`);
     await supervisor.start('cluster');
   }
 
@@ -160,14 +166,14 @@ export class ClusterServer {
 }
 
 /** Returns a member's Raft address. @param address the daemon's address, `ip:6686` */
-export function raftAddress(address: string): string {
-  return `ssl:${bracketed(bareAddress(address))}:${RAFT_PORT}`;
+export function toRaftAddress(address: string): string {
+  return `ssl:${bracketIpv6(bareAddress(address))}:${RAFT_PORT}`;
 }
 
 /**
  * Parses the section `Servers:` of `cluster/status`, whose lines read `a8c0 (a8c0 at ssl:172.28.31.11:6645) (self)`.
  */
-export function serversOf(status: string): readonly RaftServer[] {
+export function parseRaftServers(status: string): readonly RaftServer[] {
   const lines = status.matchAll(/^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)( \(self\))?/gm);
   return [...lines].map(([, id = '', address = '', self]) => ({ id, address, isSelf: self !== undefined }));
 }

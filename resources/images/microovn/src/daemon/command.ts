@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
  * @param timeoutMs the time after which the program is killed
  * @throws Error with the program's message if its exit code is not 0
  */
-export function run(program: string, args: readonly string[], timeoutMs = 10_000): Promise<string> {
+export function runSystemProgram(program: string, args: readonly string[], timeoutMs = 10_000): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(
       `/usr/bin/${program}`,

@@ -8,24 +8,24 @@ import {
   type ControlRequest,
   type ExpectedSchema,
   type MemberStatus,
-  type Ready,
+  type ReadyResponse,
   type ReissueResult,
   type ServiceChange,
 } from '../api.ts';
-import { memberNameProblem } from '../names.ts';
+import { findMemberNameProblem } from '../names.ts';
 import { TransactionError } from './transaction.ts';
 import type { NodeMember } from './node-member.ts';
-import { centralAddresses, deleteConfig, insertConfig, purgeTokens, replaceAuthority } from './operations.ts';
+import { listCentralAddresses, deleteConfig, insertConfig, purgeTokens, replaceAuthority } from './operations.ts';
 import { expectedSchema } from './ovn-services.ts';
-import { centralAddressesProblem } from './ovn-env.ts';
-import type { Reissued } from './peer-api.ts';
+import { findCentralAddressesProblem } from './ovn-env.ts';
+import type { PeerReissueResponse } from './peer-api.ts';
 import { reissueAll } from './peer-server.ts';
 import { newAuthority } from './pki.ts';
-import { Refusal, wordsOf } from './refusal.ts';
+import { DaemonApiError, describeThrownValue } from './refusal.ts';
 import { removeMember } from './removal.ts';
-import { configKey, type Member, type Snapshot } from './snapshot.ts';
+import { configKey, type ClusterMemberRow, type ClusterContents } from './cluster-contents.ts';
 import { encodeToken, newSecret, secretHash } from './token.ts';
-import { caDefect, fingerprint } from './x509.ts';
+import { findCaProblem, fingerprint } from './x509.ts';
 import { log } from './log.ts';
 
 const STATUS_TIMEOUT_MS = 3000;
@@ -35,13 +35,13 @@ const PEER_TIMEOUT_MS = 30_000;
 interface ControlledDaemon {
   member(): NodeMember;
   formed(): NodeMember;
-  ready(): Ready;
+  ready(): ReadyResponse;
   form(request: ControlRequest): Promise<void>;
   removed(): void;
 }
 
 /** Creates the handlers for the daemon's control socket, which serve the `microovn` command on this node. */
-export function controlHandlers(daemon: ControlledDaemon): ApiHandlers {
+export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
   const member = () => daemon.member();
   return {
     'POST /core/control': async ({ body }) => {
@@ -86,8 +86,8 @@ export function controlHandlers(daemon: ControlledDaemon): ApiHandlers {
     'PUT /1.0/config': async ({ body }) => {
       const localMember = member();
       const key = checkKey(body.key);
-      const problem = centralAddressesProblem(body.value, (text) => isIP(text) !== 0);
-      if (problem !== null) throw new Refusal(400, `configuration for key '${key}' not valid: ${problem}`);
+      const problem = findCentralAddressesProblem(body.value, (text) => isIP(text) !== 0);
+      if (problem !== null) throw new DaemonApiError(400, `configuration for key '${key}' not valid: ${problem}`);
       await localMember.database.change(() => [deleteConfig(key), insertConfig(key, body.value)]);
       return null;
     },
@@ -99,7 +99,7 @@ export function controlHandlers(daemon: ControlledDaemon): ApiHandlers {
     },
     'GET /1.0/ovsdb/schema/:database/active': async ({ params }) => {
       const localMember = member();
-      const centrals = centralAddresses(await localMember.database.ready());
+      const centrals = listCentralAddresses(await localMember.database.ready());
       return { version: await localMember.services.activeSchema(params.database, centrals) };
     },
     'GET /1.0/ovsdb/schema/:database/expected/all': async ({ params }) => {
@@ -111,11 +111,11 @@ export function controlHandlers(daemon: ControlledDaemon): ApiHandlers {
 }
 
 async function listMembers(localMember: NodeMember): Promise<readonly ClusterMember[]> {
-  let snapshot: Snapshot;
+  let snapshot: ClusterContents;
   try {
     snapshot = await localMember.database.ready();
   } catch (error) {
-    throw new Refusal(500, `Failed to get cluster members: ${wordsOf(error)}`);
+    throw new DaemonApiError(500, `Failed to get cluster members: ${describeThrownValue(error)}`);
   }
   return Promise.all(
     snapshot.members.map(async (other) => ({
@@ -132,8 +132,8 @@ async function listMembers(localMember: NodeMember): Promise<readonly ClusterMem
   );
 }
 
-async function getMemberStatus(localMember: NodeMember, other: Member): Promise<MemberStatus> {
-  return (await localMember.answers(other, STATUS_TIMEOUT_MS)) ? 'ONLINE' : 'UNREACHABLE';
+async function getMemberStatus(localMember: NodeMember, other: ClusterMemberRow): Promise<MemberStatus> {
+  return (await localMember.isResponsive(other, STATUS_TIMEOUT_MS)) ? 'ONLINE' : 'UNREACHABLE';
 }
 
 async function issueToken(
@@ -141,8 +141,8 @@ async function issueToken(
   body: { name: string; expireAfterSeconds: number },
 ): Promise<string> {
   const { name, expireAfterSeconds: seconds } = body;
-  const problem = memberNameProblem(name);
-  if (problem !== null) throw new Refusal(400, `Token name "${name}" is not a valid FQDN: ${problem}`);
+  const problem = findMemberNameProblem(name);
+  if (problem !== null) throw new DaemonApiError(400, `Token name "${name}" is not a valid FQDN: ${problem}`);
   const secret = newSecret();
   const now = Date.now();
   const row = { name, secret_hash: secretHash(secret), expires: seconds === 0 ? 0 : Math.ceil(now + seconds * 1000) };
@@ -150,7 +150,7 @@ async function issueToken(
     await localMember.database.transact([purgeTokens(now), { op: 'insert', table: 'Token', row }]);
   } catch (error) {
     if (!(error instanceof TransactionError) || error.kind !== 'unique') throw error;
-    throw new Refusal(
+    throw new DaemonApiError(
       409,
       'Failed to create "core_token_records" entry: UNIQUE constraint failed: core_token_records.name',
     );
@@ -175,11 +175,11 @@ async function changeServiceOnTarget(
   if (target === undefined || target === localMember.identity.name) return local(localMember);
   const other = members.find(({ name }) => name === target);
   if (other === undefined)
-    throw new Refusal(
+    throw new DaemonApiError(
       404,
       `Failed to get cluster member for request target name "${target}": CoreClusterMember not found`,
     );
-  const call = { method, path, connectLimit: STATUS_TIMEOUT_MS, limit: PEER_TIMEOUT_MS };
+  const call = { method, path, connectTimeoutMs: STATUS_TIMEOUT_MS, responseTimeoutMs: PEER_TIMEOUT_MS };
   return (await localMember.callMember(other.address, call)) as ServiceChange;
 }
 
@@ -189,7 +189,7 @@ async function reissue(
 ): Promise<ReissueResult> {
   const enabled = await localMember.certificateNames();
   if (requested !== 'all' && !enabled.includes(requested))
-    throw new Refusal(
+    throw new DaemonApiError(
       400,
       `can't issue certificate for service '${requested}', service is not enabled on this member, enabled services: ` +
         enabled.join(', '),
@@ -201,7 +201,7 @@ async function reissue(
       await localMember.reissue([name]);
       reissued.push(name);
     } catch (error) {
-      log(`certificates: ${name}: ${wordsOf(error)}`);
+      log(`certificates: ${name}: ${describeThrownValue(error)}`);
       failed.push(name);
     }
   }
@@ -214,7 +214,7 @@ async function setAuthority(
   given: { certificate: string; key: string } | null,
 ): Promise<CaResult> {
   const snapshot = await localMember.database.ready();
-  const defect = given === null ? null : caDefect(given);
+  const defect = given === null ? null : findCaProblem(given);
   const isSame = given !== null && defect === null && isSameCertificate(given.certificate, snapshot);
   if (defect !== null || isSame) {
     log(`certificates: the CA was not replaced: ${defect ?? 'it is the one in use'}`);
@@ -230,7 +230,7 @@ async function setAuthority(
           { host: other.name, services: (await reissueOnMember(localMember, other, authority.certificate)).services },
         ];
       } catch (error) {
-        errors.push(`${other.name}: ${wordsOf(error)}`);
+        errors.push(`${other.name}: ${describeThrownValue(error)}`);
         return [];
       }
     }),
@@ -238,40 +238,49 @@ async function setAuthority(
   return { issued: true, hosts: hosts.flat(), errors };
 }
 
-async function reissueOnMember(localMember: NodeMember, other: Member, certificate: string): Promise<Reissued> {
+async function reissueOnMember(
+  localMember: NodeMember,
+  other: ClusterMemberRow,
+  certificate: string,
+): Promise<PeerReissueResponse> {
   if (other.name === localMember.identity.name) return reissueAll(localMember, certificate);
   const call = { method: 'PUT', path: '/core/internal/certificates', body: { certificate } } as const;
   return (await localMember.callMember(other.address, {
     ...call,
-    connectLimit: STATUS_TIMEOUT_MS,
-    limit: 15_000,
-  })) as Reissued;
+    connectTimeoutMs: STATUS_TIMEOUT_MS,
+    responseTimeoutMs: 15_000,
+  })) as PeerReissueResponse;
 }
 
-function isSameCertificate(certificate: string, snapshot: Snapshot): boolean {
+function isSameCertificate(certificate: string, snapshot: ClusterContents): boolean {
   return fingerprint(certificate) === fingerprint(snapshot.config.get(configKey.caCertificate) ?? certificate);
 }
 
 function checkKey(key: string): string {
   if (!CONFIG_KEYS.some((known) => known === key))
-    throw new Refusal(400, `config key '${key}' is not a recognized config option`);
+    throw new DaemonApiError(400, `config key '${key}' is not a recognized config option`);
   return key;
 }
 
 async function getExpectedSchema(
   localMember: NodeMember,
-  other: Member,
+  other: ClusterMemberRow,
   database: 'nb' | 'sb',
 ): Promise<ExpectedSchema> {
   if (other.name === localMember.identity.name)
     return { member: other.name, version: expectedSchema(database), problem: null };
   try {
     const path = `/1.0/ovsdb/schema/${database}/expected`;
-    const call = { method: 'GET', path, connectLimit: STATUS_TIMEOUT_MS, limit: STATUS_TIMEOUT_MS } as const;
+    const call = {
+      method: 'GET',
+      path,
+      connectTimeoutMs: STATUS_TIMEOUT_MS,
+      responseTimeoutMs: STATUS_TIMEOUT_MS,
+    } as const;
     const { version } = (await localMember.callMember(other.address, call)) as { version: string };
     return { member: other.name, version, problem: null };
   } catch (error) {
-    const isMissingApi = error instanceof Refusal && error.status === 404;
+    const isMissingApi = error instanceof DaemonApiError && error.status === 404;
     return { member: other.name, version: null, problem: isMissingApi ? 'missing-api' : 'unreachable' };
   }
 }

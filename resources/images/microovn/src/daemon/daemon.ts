@@ -1,13 +1,13 @@
 import { chmodSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
-import { type ControlRequest, DATABASE_TEXT, type Ready } from '../api.ts';
-import { controlHandlers } from './control-server.ts';
-import { bootstrap, FormationError, join, rollBackUnfinished } from './formation.ts';
+import { type ControlRequest, DATABASE_TEXT, type ReadyResponse } from '../api.ts';
+import { createControlHandlers } from './control-server.ts';
+import { bootstrapMicroOvnCluster, FormationError, joinMicroOvnCluster, rollBackUnfinished } from './formation.ts';
 import { loadIdentity } from './identity.ts';
 import { keepLogsSmall } from './log-files.ts';
 import { NodeMember } from './node-member.ts';
-import type { Paths } from './paths.ts';
-import { forgotten, Refusal, wordsOf } from './refusal.ts';
+import type { MicroOvnPaths } from './paths.ts';
+import { createForciblyRemovedError, DaemonApiError, describeThrownValue } from './refusal.ts';
 import { renew, renewDaily } from './renewal.ts';
 import { makeFolders, resetNode } from './reset.ts';
 import { restListener, type RestHandler } from './rest.ts';
@@ -28,7 +28,7 @@ export class Daemon {
 
   /** @param electionTimer the Raft election timer of new NB and SB databases, in milliseconds */
   constructor(
-    private readonly paths: Paths,
+    private readonly paths: MicroOvnPaths,
     private readonly electionTimer: number,
   ) {}
 
@@ -41,7 +41,7 @@ export class Daemon {
       const member = new NodeMember(this.paths, identity, this.#settings());
       this.#member = member;
       await member.listen();
-      void member.announce().catch((error: unknown) => log(`announce: ${wordsOf(error)}`));
+      void member.announce().catch((error: unknown) => log(`announce: ${describeThrownValue(error)}`));
       renew(member);
       renewDaily(member);
     }
@@ -54,7 +54,7 @@ export class Daemon {
    */
   member(): NodeMember {
     const member = this.formed();
-    if (member.isForgotten) throw forgotten(member.identity.name);
+    if (member.isForgotten) throw createForciblyRemovedError(member.identity.name);
     return member;
   }
 
@@ -63,11 +63,11 @@ export class Daemon {
    * @throws DaemonApiError 503 if this node is not a member
    */
   formed(): NodeMember {
-    if (this.#member === null) throw new Refusal(503, DATABASE_TEXT.uninitialised);
+    if (this.#member === null) throw new DaemonApiError(503, DATABASE_TEXT.uninitialised);
     return this.#member;
   }
 
-  ready(): Ready {
+  ready(): ReadyResponse {
     const member = this.#member;
     if (member === null) return { database: 'uninitialised', name: null, address: null };
     const hasJustStarted = Date.now() - this.#startedAt < 10_000;
@@ -80,19 +80,20 @@ export class Daemon {
    * after its response.
    */
   async form(request: ControlRequest): Promise<void> {
-    if (this.#member !== null || this.#busy) throw new Refusal(503, 'Unable to initialize cluster: Database is online');
+    if (this.#member !== null || this.#busy)
+      throw new DaemonApiError(503, 'Unable to initialize cluster: Database is online');
     this.#busy = true;
     try {
       const settings = this.#settings();
       const member =
         request.action === 'bootstrap'
-          ? await bootstrap(this.paths, request, settings)
-          : await join(this.paths, request, settings);
+          ? await bootstrapMicroOvnCluster(this.paths, request, settings)
+          : await joinMicroOvnCluster(this.paths, request, settings);
       this.#member = member;
       renewDaily(member);
     } catch (error) {
       if (error instanceof FormationError) await resetNode(this.paths, false);
-      throw error instanceof FormationError ? new Refusal(500, error.message) : error;
+      throw error instanceof FormationError ? new DaemonApiError(500, error.message) : error;
     } finally {
       this.#busy = false;
     }
@@ -108,7 +109,7 @@ export class Daemon {
       resetNode(this.paths, true)
         .then(() => process.exit(0))
         .catch((error: unknown) => {
-          log(`reset: ${wordsOf(error)}`);
+          log(`reset: ${describeThrownValue(error)}`);
           process.exit(1);
         });
     });
@@ -126,7 +127,7 @@ export class Daemon {
 
   async #serve(): Promise<void> {
     rmSync(this.paths.control, { force: true });
-    const routes = controlHandlers(this) as unknown as Readonly<Record<string, RestHandler>>;
+    const routes = createControlHandlers(this) as unknown as Readonly<Record<string, RestHandler>>;
     const handleRest = restListener(routes);
     const server = createServer((request, response) => {
       if (request.url === TYPED_COMMAND) void runTypedCommand(request, response);

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import { type OvsdbRow, OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
 import { JsonRpcSession, type Json } from '../../../../../shared/ovsdb/session.ts';
-import { setColumns, type Snapshot, snapshotOf } from './snapshot.ts';
-import { nodeTimers, textStreamOf } from './streams.ts';
+import { setColumns, type ClusterContents, readClusterContents } from './cluster-contents.ts';
+import { nodeTimers, toTextStream } from './streams.ts';
 import type { Operation } from './transaction.ts';
 import { until } from './until.ts';
 
@@ -32,7 +32,7 @@ export class DatabaseSession {
     readonly source: DatabaseSource,
     socket: Socket,
   ) {
-    const stream = textStreamOf(socket, () => (this.#lastMessageAt = Date.now()));
+    const stream = toTextStream(socket, () => (this.#lastMessageAt = Date.now()));
     this.#session = new JsonRpcSession(source.name, stream, nodeTimers);
   }
 
@@ -58,7 +58,7 @@ export class DatabaseSession {
   }
 
   /** Milliseconds since the last message from the server. */
-  get silence(): number {
+  get idleMs(): number {
     return Date.now() - this.#lastMessageAt;
   }
 
@@ -72,8 +72,8 @@ export class DatabaseSession {
     return this.source.isLocal && this.#row?.['leader'] === true;
   }
 
-  snapshot(): Snapshot {
-    return snapshotOf(this.#contents);
+  snapshot(): ClusterContents {
+    return readClusterContents(this.#contents);
   }
 
   /** Runs a transaction. @throws LabError 'source/silent' at the timeout, or if the session closes */

@@ -9,7 +9,7 @@ import { fingerprint } from './x509.ts';
  * Lists the servers of MicroOVN's cluster database in order of preference: the member's own, then the last known
  * voters, then the others.
  */
-export function databaseSources({ identity, paths, server, trusted }: LocalMember): readonly DatabaseSource[] {
+export function listDatabaseSources({ identity, paths, server, trusted }: LocalMember): readonly DatabaseSource[] {
   const cluster = { fingerprint: fingerprint(identity.cluster.certificate), client: identity.cluster };
   const rank = (role: string) => ['voter', 'PENDING', 'spare', 'stand-by'].indexOf(role);
   const remote = trusted

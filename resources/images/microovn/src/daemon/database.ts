@@ -1,9 +1,9 @@
 import type { Json } from '../../../../../shared/ovsdb/session.ts';
 import { DatabaseSession, type DatabaseSource } from './database-session.ts';
-import { Refusal, wordsOf } from './refusal.ts';
-import type { Snapshot } from './snapshot.ts';
+import { DaemonApiError, describeThrownValue } from './refusal.ts';
+import type { ClusterContents } from './cluster-contents.ts';
 import { nodeTimers } from './streams.ts';
-import { checkResults, compareAndCount, TransactionError, type Operation } from './transaction.ts';
+import { checkResults, checkAndBumpGeneration, TransactionError, type Operation } from './transaction.ts';
 import { Queue } from './until.ts';
 import { log } from './log.ts';
 
@@ -21,7 +21,7 @@ const IDLE_TIMEOUT_MS = 15_000;
  */
 export class ClusterDatabase {
   #session: DatabaseSession | null = null;
-  #snapshot: Snapshot | null = null;
+  #snapshot: ClusterContents | null = null;
   /** The highest generation of the contents seen so far. */
   #generation = 0;
   #stopped = false;
@@ -37,14 +37,14 @@ export class ClusterDatabase {
   /** @param sources returns the servers to try, in order of preference. Called for each search */
   constructor(private readonly sources: () => readonly DatabaseSource[]) {
     this.#watch = setInterval(() => {
-      if (this.#session !== null && this.#session.silence > IDLE_TIMEOUT_MS) this.#session.close();
+      if (this.#session !== null && this.#session.idleMs > IDLE_TIMEOUT_MS) this.#session.close();
     }, 5000);
     this.#watch.unref();
     void this.#search();
   }
 
   /** The contents. `null` while no server is connected to a majority. */
-  get snapshot(): Snapshot | null {
+  get snapshot(): ClusterContents | null {
     return this.#session === null ? null : this.#snapshot;
   }
 
@@ -86,8 +86,8 @@ export class ClusterDatabase {
    * Waits until the contents are available.
    * @throws DaemonApiError 500 `context deadline exceeded` at the timeout
    */
-  ready(timeoutMs = CALL_TIMEOUT_MS): Promise<Snapshot> {
-    return this.when((snapshot) => snapshot, timeoutMs, 'context deadline exceeded');
+  ready(timeoutMs = CALL_TIMEOUT_MS): Promise<ClusterContents> {
+    return this.waitFor((snapshot) => snapshot, timeoutMs, 'context deadline exceeded');
   }
 
   /**
@@ -95,7 +95,7 @@ export class ClusterDatabase {
    * @param select returns `null` until they do
    * @throws DaemonApiError 500 with `timeoutMessage` at the timeout
    */
-  when<T>(select: (snapshot: Snapshot) => T | null, timeoutMs: number, timeoutMessage: string): Promise<T> {
+  waitFor<T>(select: (snapshot: ClusterContents) => T | null, timeoutMs: number, timeoutMessage: string): Promise<T> {
     return new Promise((resolve, reject) => {
       const check = (): boolean => {
         const value = this.snapshot === null ? null : select(this.snapshot);
@@ -108,7 +108,7 @@ export class ClusterDatabase {
       const unsubscribe = this.onChange(check);
       const timer = setTimeout(() => {
         unsubscribe();
-        reject(new Refusal(500, timeoutMessage));
+        reject(new DaemonApiError(500, timeoutMessage));
       }, timeoutMs);
       check();
     });
@@ -123,7 +123,7 @@ export class ClusterDatabase {
   async transact(operations: readonly Operation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
     await this.ready(timeoutMs);
     const session = this.#session;
-    if (session === null) throw new Refusal(500, 'context deadline exceeded');
+    if (session === null) throw new DaemonApiError(500, 'context deadline exceeded');
     let results: Json;
     this.#pendingTransactions++;
     try {
@@ -131,7 +131,7 @@ export class ClusterDatabase {
     } catch {
       // This server did not respond, so close the session and let the search find another.
       session.close();
-      throw new Refusal(500, 'context deadline exceeded');
+      throw new DaemonApiError(500, 'context deadline exceeded');
     } finally {
       this.#pendingTransactions--;
       if (this.#pendingTransactions === 0 && this.#isReselectPending) {
@@ -147,20 +147,20 @@ export class ClusterDatabase {
    * change is planned again.
    * @param plan returns the operations for the current contents, or throws to refuse the change
    */
-  change(plan: (snapshot: Snapshot) => readonly Operation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
+  change(plan: (snapshot: ClusterContents) => readonly Operation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
     return this.#changes.run(async () => {
       const deadlineAt = Date.now() + timeoutMs;
       let snapshot = await this.ready(timeoutMs);
       for (;;) {
         const operations = plan(snapshot);
         try {
-          await this.transact([...compareAndCount(snapshot.generation), ...operations], timeoutMs);
+          await this.transact([...checkAndBumpGeneration(snapshot.generation), ...operations], timeoutMs);
           return;
         } catch (error) {
           if (!(error instanceof TransactionError) || error.kind !== 'wait' || Date.now() > deadlineAt) throw error;
         }
         const seenGeneration = snapshot.generation;
-        snapshot = await this.when(
+        snapshot = await this.waitFor(
           (current) => (current.generation > seenGeneration ? current : null),
           Math.max(1, deadlineAt - Date.now()),
           'context deadline exceeded',
@@ -199,7 +199,7 @@ export class ClusterDatabase {
       session = await DatabaseSession.open(source, this.#generation);
     } catch (error) {
       if (!this.#stopped && process.env['MICROOVN_DEBUG'] !== undefined)
-        log(`database: ${source.name}: ${wordsOf(error)}`);
+        log(`database: ${source.name}: ${describeThrownValue(error)}`);
       return false;
     }
     if (this.#stopped) {

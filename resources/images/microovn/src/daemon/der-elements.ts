@@ -1,5 +1,5 @@
 /** An element of ASN.1 DER (ITU-T X.690), the encoding of X.509 certificates. */
-export interface Element {
+export interface DerElement {
   readonly tag: number;
   readonly contents: Buffer;
   /** The element with its tag and length. */
@@ -10,8 +10,8 @@ export interface Element {
  * Parses a sequence of DER elements.
  * @throws RangeError if an element is longer than the contents
  */
-export function elementsOf(contents: Buffer): readonly Element[] {
-  const elements: Element[] = [];
+export function parseDerElements(contents: Buffer): readonly DerElement[] {
+  const elements: DerElement[] = [];
   for (let offset = 0; offset < contents.length;) {
     const firstLengthByte = contents.readUInt8(offset + 1);
     const lengthBytes = firstLengthByte < 0x80 ? 0 : firstLengthByte - 0x80;

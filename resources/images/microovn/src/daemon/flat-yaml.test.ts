@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readFlatYaml, writeFlatYaml, writeWhole } from './flat-yaml.ts';
+import { readFlatYaml, writeFlatYaml, writeFileIfChanged } from './flat-yaml.ts';
 import { loadTruststore, saveTruststore } from './identity.ts';
-import { pathsUnder } from './paths.ts';
+import { buildMicroOvnPaths } from './paths.ts';
 
 let folder = '';
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'yaml-'))));
@@ -22,15 +22,15 @@ test('reads back values with several lines and quotes, from a file that only roo
 
 test('replaces a file only if it has another text', () => {
   const path = join(folder, 'a');
-  expect(writeWhole(path, 'one')).toBe(true);
+  expect(writeFileIfChanged(path, 'one')).toBe(true);
   const { ino } = statSync(path);
-  expect([writeWhole(path, 'one'), statSync(path).ino]).toEqual([false, ino]);
+  expect([writeFileIfChanged(path, 'one'), statSync(path).ino]).toEqual([false, ino]);
   writeFileSync(path, 'damaged');
-  expect([writeWhole(path, 'one'), readFileSync(path, 'utf8')]).toEqual([true, 'one']);
+  expect([writeFileIfChanged(path, 'one'), readFileSync(path, 'utf8')]).toEqual([true, 'one']);
 });
 
 test('the truststore has one file for each current member', () => {
-  const paths = pathsUnder(join(folder, 'state'));
+  const paths = buildMicroOvnPaths(join(folder, 'state'));
   const member = (name: string, role: string) => ({ name, role, address: `${name}:6686`, certificate: 'c' });
   saveTruststore(paths, [member('node-1', 'voter'), member('node-2', 'spare')]);
   saveTruststore(paths, [member('node-1', 'voter'), member('node-3', 'PENDING')]);

@@ -6,9 +6,9 @@ import { dirname } from 'node:path';
  * @param mode permissions, 0600 for files with secrets
  * @returns false if the file had this text already, and was left alone
  */
-export function writeWhole(path: string, text: string, mode = 0o600): boolean {
+export function writeFileIfChanged(path: string, text: string, mode = 0o600): boolean {
   if (existsSync(path) && readFileSync(path, 'utf8') === text) return false;
-  replaceInOrder([[path, text]], mode);
+  replaceFilesInOrder([[path, text]], mode);
   return true;
 }
 
@@ -16,7 +16,7 @@ export function writeWhole(path: string, text: string, mode = 0o600): boolean {
  * Like {@link writeFileIfChanged}, but unconditional and for files that belong together. Writes them all first, then
  * renames them in this order, as quickly as possible.
  */
-export function replaceInOrder(files: readonly (readonly [path: string, text: string])[], mode = 0o600): void {
+export function replaceFilesInOrder(files: readonly (readonly [path: string, text: string])[], mode = 0o600): void {
   for (const [path, text] of files) {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     writeFileSync(temporaryPath(path), text, { mode, flush: true });
@@ -30,7 +30,7 @@ const temporaryPath = (path: string) => `${path}.new`;
 /** Writes `key: "value"` lines, which are valid YAML. */
 export function writeFlatYaml(path: string, values: Readonly<Record<string, string>>): void {
   const lines = Object.entries(values).map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`);
-  writeWhole(path, lines.join(''));
+  writeFileIfChanged(path, lines.join(''));
 }
 
 /** Reads a file written by {@link writeFlatYaml}, ignoring other lines. Returns `null` if it does not exist. */

@@ -1,10 +1,10 @@
 import { networkInterfaces } from 'node:os';
 import { readFileSync, rmSync } from 'node:fs';
-import type { ControlRequest, Service } from '../api.ts';
-import { memberNameProblem } from '../names.ts';
-import { readFlatYaml, writeFlatYaml, writeWhole } from './flat-yaml.ts';
+import type { ControlRequest, MicroOvnService } from '../api.ts';
+import { findMemberNameProblem } from '../names.ts';
+import { readFlatYaml, writeFlatYaml, writeFileIfChanged } from './flat-yaml.ts';
 import {
-  type Identity,
+  type MemberIdentity,
   loadIdentity,
   newClusterCertificate,
   newServerCertificate,
@@ -13,23 +13,23 @@ import {
 } from './identity.ts';
 import type { MemberSettings } from './local-member.ts';
 import { NodeMember } from './node-member.ts';
-import { foundCluster, set, updateMember } from './operations.ts';
+import { buildInitialContents, set, updateMember } from './operations.ts';
 import { bareAddress } from './ovn-env.ts';
-import type { Paths } from './paths.ts';
+import type { MicroOvnPaths } from './paths.ts';
 import { callPeer } from './peer-client.ts';
-import { EXTENSIONS, type JoinAnswer, type JoinRequest } from './peer-api.ts';
+import { EXTENSIONS, type JoinResponse, type JoinRequest } from './peer-api.ts';
 import { newAuthority } from './pki.ts';
-import { Refusal, wordsOf } from './refusal.ts';
+import { DaemonApiError, describeThrownValue } from './refusal.ts';
 import { resetNode } from './reset.ts';
 import { decodeToken, type JoinToken } from './token.ts';
-import { caDefect, type KeyPair } from './x509.ts';
+import { findCaProblem, type KeyPair } from './x509.ts';
 import { log } from './log.ts';
 
 type Bootstrap = Extract<ControlRequest, { action: 'bootstrap' }>;
 type Join = Extract<ControlRequest, { action: 'join' }>;
 
 /** Services of a new cluster's first member. */
-const ALL_SERVICES: readonly Service[] = ['central', 'chassis', 'switch'];
+const ALL_SERVICES: readonly MicroOvnService[] = ['central', 'chassis', 'switch'];
 const CONNECT_TIMEOUT_MS = 5000;
 /** The timeout for each phase of a bootstrap or join. A busy machine can take much longer than an idle one. */
 const FORMATION_TIMEOUT_MS = 60_000;
@@ -43,12 +43,16 @@ export class FormationError extends Error {
  * Forms a new MicroOVN cluster with this node as its first member.
  * @throws DaemonApiError for bad input, before anything was changed; FormationError if the node has to be reset
  */
-export async function bootstrap(paths: Paths, request: Bootstrap, settings: MemberSettings): Promise<NodeMember> {
+export async function bootstrapMicroOvnCluster(
+  paths: MicroOvnPaths,
+  request: Bootstrap,
+  settings: MemberSettings,
+): Promise<NodeMember> {
   checkNameAndAddress(request);
-  const defect = request.ca === undefined ? null : caDefect(request.ca);
-  if (defect !== null) throw new Refusal(400, `Invalid CA certificate: ${defect}`);
+  const defect = request.ca === undefined ? null : findCaProblem(request.ca);
+  if (defect !== null) throw new DaemonApiError(400, `Invalid CA certificate: ${defect}`);
   const { name, address } = request;
-  const identity: Identity = {
+  const identity: MemberIdentity = {
     name,
     address,
     encapIp: request.encapsulationAddress ?? defaultEncapsulation(address),
@@ -72,14 +76,14 @@ export async function bootstrap(paths: Paths, request: Bootstrap, settings: Memb
         database.reselect();
         const certificate = identity.server.certificate;
         const first = { name, address, certificate, encapIp: identity.encapIp, planned: services };
-        await database.transact(foundCluster(first, authority, request.ca === undefined), FORMATION_TIMEOUT_MS);
+        await database.transact(buildInitialContents(first, authority, request.ca === undefined), FORMATION_TIMEOUT_MS);
       })(),
     ]);
     await finish(current, services);
     return current;
   } catch (error) {
     member?.close();
-    throw new FormationError(`Failed to run post-bootstrap actions: ${wordsOf(error)}`, { cause: error });
+    throw new FormationError(`Failed to run post-bootstrap actions: ${describeThrownValue(error)}`, { cause: error });
   }
 }
 
@@ -88,7 +92,11 @@ export async function bootstrap(paths: Paths, request: Bootstrap, settings: Memb
  * @throws DaemonApiError if no member accepted this node, before anything was changed; FormationError if the node has
  *   to be reset
  */
-export async function join(paths: Paths, request: Join, settings: MemberSettings): Promise<NodeMember> {
+export async function joinMicroOvnCluster(
+  paths: MicroOvnPaths,
+  request: Join,
+  settings: MemberSettings,
+): Promise<NodeMember> {
   checkNameAndAddress(request);
   log(`join: as ${request.name} at ${request.address}`);
   const token = decodeToken(request.token);
@@ -96,8 +104,8 @@ export async function join(paths: Paths, request: Join, settings: MemberSettings
   const encapIp = request.encapsulationAddress ?? defaultEncapsulation(address);
   const server = newServerCertificate(name, address);
   // These files are needed after a crash, to remove this member from the cluster again.
-  writeWhole(paths.serverCertificate, server.certificate);
-  writeWhole(paths.serverKey, server.key);
+  writeFileIfChanged(paths.serverCertificate, server.certificate);
+  writeFileIfChanged(paths.serverKey, server.key);
   const { join_addresses: addresses } = token;
   writeFlatYaml(paths.unfinished, {
     action: 'join',
@@ -105,7 +113,7 @@ export async function join(paths: Paths, request: Join, settings: MemberSettings
     fingerprint: token.fingerprint,
     addresses: addresses.join(),
   });
-  let response: JoinAnswer;
+  let response: JoinResponse;
   try {
     const { secret } = token;
     const services = request.services ?? null;
@@ -124,7 +132,7 @@ export async function join(paths: Paths, request: Join, settings: MemberSettings
   log(`join: accepted with ${response.services.join(', ')}`);
   let member: NodeMember | null = null;
   try {
-    const identity: Identity = { name, address, encapIp, server, cluster: response.cluster };
+    const identity: MemberIdentity = { name, address, encapIp, server, cluster: response.cluster };
     // Save the truststore before the identity: a daemon that crashes in between needs to know the other members to undo
     // the join.
     saveTruststore(paths, response.members);
@@ -144,7 +152,7 @@ export async function join(paths: Paths, request: Join, settings: MemberSettings
   } catch (error) {
     await member?.leave();
     member?.close();
-    throw new FormationError(`Failed to run post-join actions: ${wordsOf(error)}`, { cause: error });
+    throw new FormationError(`Failed to run post-join actions: ${describeThrownValue(error)}`, { cause: error });
   }
 }
 
@@ -153,7 +161,7 @@ async function awaitAll(work: readonly Promise<unknown>[]): Promise<void> {
   for (const result of await Promise.allSettled(work)) if (result.status === 'rejected') throw result.reason;
 }
 
-async function finish(member: NodeMember, services: readonly Service[]): Promise<void> {
+async function finish(member: NodeMember, services: readonly MicroOvnService[]): Promise<void> {
   const { name } = member.identity;
   const plan = () => [updateMember(name, { services: set(services), planned: set([]) })];
   await member.database.change(plan, FORMATION_TIMEOUT_MS);
@@ -164,29 +172,33 @@ async function finish(member: NodeMember, services: readonly Service[]): Promise
 /**
  * Sends the join request to one member after another until one responds. If that one refuses, the others are not tried.
  */
-async function requestAdmission(token: JoinToken, client: KeyPair, body: JoinRequest): Promise<JoinAnswer> {
+async function requestAdmission(token: JoinToken, client: KeyPair, body: JoinRequest): Promise<JoinResponse> {
   const addresses = token.join_addresses;
   let lastError = '';
   for (const address of addresses) {
     try {
-      const call = { method: 'POST', path: '/core/internal/cluster', connectLimit: CONNECT_TIMEOUT_MS } as const;
+      const call = { method: 'POST', path: '/core/internal/cluster', connectTimeoutMs: CONNECT_TIMEOUT_MS } as const;
       const pinned = { fingerprint: token.fingerprint, client };
-      return (await callPeer(address, pinned, { ...call, body, limit: FORMATION_TIMEOUT_MS })) as JoinAnswer;
+      return (await callPeer(address, pinned, {
+        ...call,
+        body,
+        responseTimeoutMs: FORMATION_TIMEOUT_MS,
+      })) as JoinResponse;
     } catch (error) {
-      lastError = wordsOf(error);
-      if (error instanceof Refusal && error.status < 500) break;
+      lastError = describeThrownValue(error);
+      if (error instanceof DaemonApiError && error.status < 500) break;
     }
   }
-  throw new Refusal(500, `${addresses.length} join attempts were unsuccessful. Last error: ${lastError}`);
+  throw new DaemonApiError(500, `${addresses.length} join attempts were unsuccessful. Last error: ${lastError}`);
 }
 
 function checkNameAndAddress({ name, address }: ControlRequest): void {
-  const problem = memberNameProblem(name);
-  if (problem !== null) throw new Refusal(400, `Cluster member name "${name}" is not a valid FQDN: ${problem}`);
+  const problem = findMemberNameProblem(name);
+  if (problem !== null) throw new DaemonApiError(400, `Cluster member name "${name}" is not a valid FQDN: ${problem}`);
   const bare = bareAddress(address);
   const interfaceAddresses = Object.values(networkInterfaces()).flat();
   if (!interfaceAddresses.some((entry) => entry?.address === bare))
-    throw new Refusal(400, `Address "${address}" is not one of this system's`);
+    throw new DaemonApiError(400, `Address "${address}" is not one of this system's`);
 }
 
 /**
@@ -202,14 +214,14 @@ function defaultEncapsulation(address: string): string {
  * Resets the node if the daemon crashed during a bootstrap or join, so that it can be tried again. Leaves the
  * cluster if the other members respond.
  */
-export async function rollBackUnfinished(paths: Paths, settings: MemberSettings): Promise<void> {
+export async function rollBackUnfinished(paths: MicroOvnPaths, settings: MemberSettings): Promise<void> {
   const unfinished = readFlatYaml(paths.unfinished);
   if (unfinished === null) return;
   log(`start: rolls back an unfinished ${unfinished['action'] ?? 'change'}`);
   const identity = loadIdentity(paths);
   if (unfinished['action'] === 'join' && identity !== null) {
     const member = new NodeMember(paths, identity, settings);
-    await member.database.ready(5000).catch((error: unknown) => log(`start: ${wordsOf(error)}`));
+    await member.database.ready(5000).catch((error: unknown) => log(`start: ${describeThrownValue(error)}`));
     await member.leave();
     member.close();
   } else if (unfinished['action'] === 'join') await withdrawJoin(paths, unfinished);
@@ -217,18 +229,18 @@ export async function rollBackUnfinished(paths: Paths, settings: MemberSettings)
 }
 
 /** Tells an existing member to remove this node, after a join that was interrupted before its identity was saved. */
-async function withdrawJoin(paths: Paths, unfinished: Readonly<Record<string, string>>): Promise<void> {
+async function withdrawJoin(paths: MicroOvnPaths, unfinished: Readonly<Record<string, string>>): Promise<void> {
   const { name = '', fingerprint = '', addresses = '' } = unfinished;
   const path = `/core/internal/cluster/${encodeURIComponent(name)}`;
   for (const address of addresses.split(',')) {
     try {
       const certificate = readFileSync(paths.serverCertificate, 'utf8');
       const client = { certificate, key: readFileSync(paths.serverKey, 'utf8') };
-      const call = { method: 'DELETE', path, connectLimit: 2000, limit: 10_000 } as const;
+      const call = { method: 'DELETE', path, connectTimeoutMs: 2000, responseTimeoutMs: 10_000 } as const;
       await callPeer(address, { fingerprint, client }, call);
       return;
     } catch (error) {
-      log(`start: ${wordsOf(error)}`);
+      log(`start: ${describeThrownValue(error)}`);
     }
   }
 }

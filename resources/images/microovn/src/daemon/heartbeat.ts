@@ -1,10 +1,10 @@
-import { raftAddress } from './cluster-server.ts';
+import { toRaftAddress } from './cluster-server.ts';
 import type { Operation } from './transaction.ts';
 import type { LocalMember } from './local-member.ts';
 import { deleteMember, purgeTokens, updateMember } from './operations.ts';
-import { wordsOf } from './refusal.ts';
-import { type Assignment, assignRoles, type Candidate } from './roles.ts';
-import type { Member, Snapshot } from './snapshot.ts';
+import { describeThrownValue } from './refusal.ts';
+import { type AssignedMemberRole, assignRoles, type RoleCandidate } from './roles.ts';
+import type { ClusterMemberRow, ClusterContents } from './cluster-contents.ts';
 import { log } from './log.ts';
 
 const INTERVAL_MS = 10_000;
@@ -67,7 +67,7 @@ export class Heartbeat {
       try {
         await this.#round(isTick);
       } catch (error) {
-        log(`heartbeat: ${wordsOf(error)}`);
+        log(`heartbeat: ${describeThrownValue(error)}`);
       }
     }
     this.#running = false;
@@ -80,7 +80,7 @@ export class Heartbeat {
     const responded = new Set<string>();
     await Promise.all(
       initialSnapshot.members.map(async (other) => {
-        if (await this.member.answers(other, PROBE_TIMEOUT_MS)) responded.add(other.name);
+        if (await this.member.isResponsive(other, PROBE_TIMEOUT_MS)) responded.add(other.name);
       }),
     );
     for (const { name } of initialSnapshot.members) {
@@ -102,16 +102,16 @@ export class Heartbeat {
     this.#retry.unref();
   }
 
-  #isOnline(member: Member, responded: ReadonlySet<string>): boolean {
+  #isOnline(member: ClusterMemberRow, responded: ReadonlySet<string>): boolean {
     if (responded.has(member.name)) return true;
     return member.role !== 'PENDING' && (this.#missed.get(member.name) ?? 0) < MAX_MISSED_ROUNDS;
   }
 
   /** Assigns the roles as if leaving members were already gone. */
-  #roles(snapshot: Snapshot, responded: ReadonlySet<string>): ReadonlyMap<string, Assignment> {
+  #roles(snapshot: ClusterContents, responded: ReadonlySet<string>): ReadonlyMap<string, AssignedMemberRole> {
     const staying = snapshot.members.filter(({ name, leaving }) => !leaving || !responded.has(name));
     const isMemberLeaving = staying.length < snapshot.members.length;
-    const candidates = staying.map((member): Candidate => ({
+    const candidates = staying.map((member): RoleCandidate => ({
       name: member.name,
       role: member.role === 'PENDING' ? (member.assignment ?? 'PENDING') : member.role,
       online: isMemberLeaving ? responded.has(member.name) : this.#isOnline(member, responded),
@@ -120,7 +120,7 @@ export class Heartbeat {
   }
 
   /** Returns the database operations that record the result of a round. */
-  #planUpdates(snapshot: Snapshot, responded: ReadonlySet<string>, self: string): readonly Operation[] {
+  #planUpdates(snapshot: ClusterContents, responded: ReadonlySet<string>, self: string): readonly Operation[] {
     const now = Date.now();
     const roles = this.#roles(snapshot, responded);
     const updates = snapshot.members.flatMap((member) => {
@@ -146,7 +146,7 @@ export class Heartbeat {
    * Removes the Raft servers of members that are gone or replaced, and makes voters rejoin whose server was removed by
    * hand.
    */
-  async #removeServers(snapshot: Snapshot, responded: ReadonlySet<string>, isTick: boolean): Promise<void> {
+  async #removeServers(snapshot: ClusterContents, responded: ReadonlySet<string>, isTick: boolean): Promise<void> {
     const { server, database } = this.member;
     const roles = this.#roles(snapshot, responded);
     for (const other of snapshot.members) {
@@ -158,7 +158,7 @@ export class Heartbeat {
     if (!isTick) return;
     const servers = await server.servers();
     const voters = snapshot.members.filter((other) => other.assignment === 'voter' || other.role === 'voter');
-    const voterAddresses = new Set(voters.map((other) => raftAddress(other.address)));
+    const voterAddresses = new Set(voters.map((other) => toRaftAddress(other.address)));
     const strays = servers.filter((address) => !voterAddresses.has(address));
     for (const address of strays) {
       if (!this.#strays.has(address)) continue;
@@ -168,7 +168,7 @@ export class Heartbeat {
     this.#strays = new Set(strays);
     const votersWithoutServer = voters.filter(
       ({ name, role, address }) =>
-        role === 'voter' && roles.get(name) === 'voter' && !servers.includes(raftAddress(address)),
+        role === 'voter' && roles.get(name) === 'voter' && !servers.includes(toRaftAddress(address)),
     );
     if (votersWithoutServer.length > 0)
       await database.change(() => votersWithoutServer.map((other) => updateMember(other.name, { role: 'spare' })));

@@ -1,14 +1,14 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { readFlatYaml, writeFlatYaml, writeWhole } from './flat-yaml.ts';
+import { readFlatYaml, writeFlatYaml, writeFileIfChanged } from './flat-yaml.ts';
 import { bareAddress } from './ovn-env.ts';
-import type { Paths } from './paths.ts';
+import type { MicroOvnPaths } from './paths.ts';
 import { issueCertificate, type KeyPair } from './x509.ts';
 
 const VALIDITY_DAYS = 3650;
 
 /** The identity of this node as a member, stored in the state directory. */
-export interface Identity {
+export interface MemberIdentity {
   readonly name: string;
   /** `ip:port` of its daemon. */
   readonly address: string;
@@ -20,7 +20,7 @@ export interface Identity {
 }
 
 /** Information about another member that is also available without the database. */
-export interface Trusted {
+export interface TrustedMember {
   readonly name: string;
   readonly address: string;
   readonly role: string;
@@ -51,16 +51,16 @@ export function newClusterCertificate(name: string): KeyPair {
   });
 }
 
-export function saveIdentity(paths: Paths, identity: Identity): void {
-  writeWhole(paths.serverCertificate, identity.server.certificate);
-  writeWhole(paths.serverKey, identity.server.key);
-  writeWhole(paths.clusterCertificate, identity.cluster.certificate);
-  writeWhole(paths.clusterKey, identity.cluster.key);
+export function saveIdentity(paths: MicroOvnPaths, identity: MemberIdentity): void {
+  writeFileIfChanged(paths.serverCertificate, identity.server.certificate);
+  writeFileIfChanged(paths.serverKey, identity.server.key);
+  writeFileIfChanged(paths.clusterCertificate, identity.cluster.certificate);
+  writeFileIfChanged(paths.clusterKey, identity.cluster.key);
   writeFlatYaml(paths.daemon, { name: identity.name, address: identity.address, encap_ip: identity.encapIp });
 }
 
 /** Loads this node's identity from the state directory, or returns `null` if the node is not a member. */
-export function loadIdentity(paths: Paths): Identity | null {
+export function loadIdentity(paths: MicroOvnPaths): MemberIdentity | null {
   const values = readFlatYaml(paths.daemon);
   if (values === null) return null;
   const { name, address, encap_ip: encapIp } = values;
@@ -79,7 +79,7 @@ export function loadIdentity(paths: Paths): Identity | null {
 }
 
 /** Updates `truststore/` to match `members`. Only writes files that have changed. */
-export function saveTruststore(paths: Paths, members: readonly Trusted[]): void {
+export function saveTruststore(paths: MicroOvnPaths, members: readonly TrustedMember[]): void {
   mkdirSync(paths.truststore, { recursive: true, mode: 0o700 });
   const obsoleteFiles = new Set(trustFiles(paths));
   for (const { name, address, role, certificate } of members) {
@@ -89,10 +89,10 @@ export function saveTruststore(paths: Paths, members: readonly Trusted[]): void 
   for (const file of obsoleteFiles) rmSync(join(paths.truststore, file));
 }
 
-const trustFiles = (paths: Paths): readonly string[] =>
+const trustFiles = (paths: MicroOvnPaths): readonly string[] =>
   readdirSync(paths.truststore).filter((file) => file.endsWith('.yaml'));
 
-export function loadTruststore(paths: Paths): readonly Trusted[] {
+export function loadTruststore(paths: MicroOvnPaths): readonly TrustedMember[] {
   if (!existsSync(paths.truststore)) return [];
   return trustFiles(paths).flatMap((file) => {
     const { name, address, role, certificate } = readFlatYaml(join(paths.truststore, file)) ?? {};

@@ -1,10 +1,10 @@
-import type { Service, ServiceChange } from '../api.ts';
+import type { MicroOvnService, ServiceChange } from '../api.ts';
 import type { ClusterServer } from './cluster-server.ts';
 import type { ClusterDatabase } from './database.ts';
-import type { Identity, Trusted } from './identity.ts';
-import type { Paths } from './paths.ts';
+import type { MemberIdentity, TrustedMember } from './identity.ts';
+import type { MicroOvnPaths } from './paths.ts';
 import type { PeerRequest } from './peer-client.ts';
-import type { Member, Snapshot } from './snapshot.ts';
+import type { ClusterMemberRow, ClusterContents } from './cluster-contents.ts';
 
 /** Settings of a member from its bootstrap or join, and from the node's environment. */
 export interface MemberSettings {
@@ -15,18 +15,18 @@ export interface MemberSettings {
 
 /** The interface through which the MicroOVN daemon's background tasks and peer server use this node's `NodeMember`. */
 export interface LocalMember {
-  readonly paths: Paths;
-  readonly identity: Identity;
+  readonly paths: MicroOvnPaths;
+  readonly identity: MemberIdentity;
   readonly settings: MemberSettings;
   readonly server: ClusterServer;
   readonly database: ClusterDatabase;
-  readonly trusted: readonly Trusted[];
+  readonly trusted: readonly TrustedMember[];
   readonly isForgotten: boolean;
-  self(snapshot: Snapshot): Member;
+  self(snapshot: ClusterContents): ClusterMemberRow;
   callMember(address: string, call: PeerRequest): Promise<unknown>;
-  answers(member: Member, timeoutMs: number): Promise<boolean>;
-  enable(service: Service): Promise<ServiceChange>;
-  disable(service: Service, allowLastCentral: boolean): Promise<ServiceChange>;
+  isResponsive(member: ClusterMemberRow, timeoutMs: number): Promise<boolean>;
+  enable(service: MicroOvnService): Promise<ServiceChange>;
+  disable(service: MicroOvnService, allowLastCentral: boolean): Promise<ServiceChange>;
   adoptAuthority(): Promise<void>;
   leave(): Promise<void>;
 }

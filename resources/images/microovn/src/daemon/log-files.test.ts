@@ -2,7 +2,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, statSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { cutLogs } from './log-files.ts';
+import { rotateLargeLogs } from './log-files.ts';
 
 let folder: string;
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'logs-'))));
@@ -14,7 +14,7 @@ test('empties a log that is too long while it is open, and keeps one copy', () =
   const writer = openSync(at('a.log'), 'a');
   for (const line of ['first', 'second', 'third']) {
     writeSync(writer, `${line} ${'x'.repeat(100)}\n`);
-    cutLogs(folder, 50);
+    rotateLargeLogs(folder, 50);
     writeSync(writer, `after ${line}\n`);
   }
   closeSync(writer);
@@ -25,7 +25,7 @@ test('empties a log that is too long while it is open, and keeps one copy', () =
 test('ignores short logs, other files and a missing folder', () => {
   writeFileSync(at('a.log'), 'short\n');
   writeFileSync(at('b.txt'), 'x'.repeat(100));
-  cutLogs(folder, 50);
-  cutLogs(at('none'), 50);
+  rotateLargeLogs(folder, 50);
+  rotateLargeLogs(at('none'), 50);
   expect([statSync(at('a.log')).size, statSync(at('b.txt')).size]).toEqual([6, 100]);
 });

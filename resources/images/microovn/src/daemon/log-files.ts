@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { log } from './log.ts';
-import { wordsOf } from './refusal.ts';
+import { describeThrownValue } from './refusal.ts';
 
 /** Maximum size of a log file in bytes. Older lines are in `NAME.log.1`, which has about the same size. */
 const MAX_LOG_BYTES = 2 * 1024 * 1024;
@@ -11,9 +11,9 @@ const CHECK_INTERVAL_MS = 60_000;
 export function keepLogsSmall(folder: string): void {
   const rotate = () => {
     try {
-      cutLogs(folder, MAX_LOG_BYTES);
+      rotateLargeLogs(folder, MAX_LOG_BYTES);
     } catch (error) {
-      log(`logs: ${wordsOf(error)}`);
+      log(`logs: ${describeThrownValue(error)}`);
     }
   };
   rotate();
@@ -25,7 +25,7 @@ export function keepLogsSmall(folder: string): void {
  * daemons, because they open their logs for appending (OVS: `vlog_set_log_file__` in lib/vlog.c). A line that is
  * written between the two steps is lost.
  */
-export function cutLogs(folder: string, maxBytes: number): void {
+export function rotateLargeLogs(folder: string, maxBytes: number): void {
   if (!existsSync(folder)) return;
   for (const name of readdirSync(folder).filter((file) => file.endsWith('.log'))) {
     const file = join(folder, name);

@@ -1,7 +1,7 @@
 import { DEFAULT_STATE_DIR } from '../api.ts';
 import { Daemon } from './daemon.ts';
-import { pathsUnder } from './paths.ts';
-import { wordsOf } from './refusal.ts';
+import { buildMicroOvnPaths } from './paths.ts';
+import { describeThrownValue } from './refusal.ts';
 import { log } from './log.ts';
 
 /** The daemon `microovnd`. Environment: STATE_DIR, MICROOVN_ELECTION_TIMER (milliseconds). */
@@ -13,11 +13,11 @@ const electionTimer =
   Number.isInteger(configuredMs) && configuredMs >= 100 && configuredMs <= 600_000
     ? configuredMs
     : DEFAULT_ELECTION_TIMER_MS;
-const daemon = new Daemon(pathsUnder(process.env['STATE_DIR'] ?? DEFAULT_STATE_DIR), electionTimer);
+const daemon = new Daemon(buildMicroOvnPaths(process.env['STATE_DIR'] ?? DEFAULT_STATE_DIR), electionTimer);
 
 log('security=true category=SYS event=sys_startup');
 daemon.start().catch((error: unknown) => {
-  log(`start: ${wordsOf(error)}`);
+  log(`start: ${describeThrownValue(error)}`);
   process.exit(1);
 });
 for (const signal of ['SIGTERM', 'SIGINT'] as const) {

@@ -1,23 +1,23 @@
 import { createServer, type Server } from 'node:https';
-import type { CertificateName, Service, ServiceChange } from '../api.ts';
+import type { CertificateName, MicroOvnService, ServiceChange } from '../api.ts';
 import { ClusterServer } from './cluster-server.ts';
 import { ClusterDatabase } from './database.ts';
-import { databaseSources } from './database-sources.ts';
+import { listDatabaseSources } from './database-sources.ts';
 import { Heartbeat } from './heartbeat.ts';
-import { type Identity, loadTruststore, saveTruststore, type Trusted } from './identity.ts';
+import { type MemberIdentity, loadTruststore, saveTruststore, type TrustedMember } from './identity.ts';
 import type { LocalMember, MemberSettings } from './local-member.ts';
-import { announcedAddresses, centralAddresses, deleteMember, set, updateMember } from './operations.ts';
+import { listAnnouncedAddresses, listCentralAddresses, deleteMember, set, updateMember } from './operations.ts';
 import { bareAddress } from './ovn-env.ts';
 import { OvnServices } from './ovn-services.ts';
-import type { Paths } from './paths.ts';
+import type { MicroOvnPaths } from './paths.ts';
 import { callPeer, type PeerRequest } from './peer-client.ts';
-import { peerRoutes } from './peer-server.ts';
-import { certificatesFor, Pki } from './pki.ts';
-import { forgotten, Refusal, wordsOf } from './refusal.ts';
+import { buildPeerRoutes } from './peer-server.ts';
+import { listRequiredCertificates, Pki } from './pki.ts';
+import { createForciblyRemovedError, DaemonApiError, describeThrownValue } from './refusal.ts';
 import { restListener } from './rest.ts';
 import { RoleKeeper } from './role-keeper.ts';
-import { authorityOf, type Member, type Snapshot } from './snapshot.ts';
-import type { Pinned } from './streams.ts';
+import { getClusterAuthority, type ClusterMemberRow, type ClusterContents } from './cluster-contents.ts';
+import type { PinnedCertificates } from './streams.ts';
 import { Queue } from './until.ts';
 import { fingerprint } from './x509.ts';
 import { log } from './log.ts';
@@ -33,7 +33,7 @@ export class NodeMember implements LocalMember {
   readonly services: OvnServices;
   readonly pki: Pki;
   readonly database: ClusterDatabase;
-  readonly #pinned: Pinned;
+  readonly #pinned: PinnedCertificates;
   readonly #heartbeat: Heartbeat;
   readonly #roles: RoleKeeper;
   /** Serialises changes to this node's services, certificates and environment. */
@@ -41,11 +41,11 @@ export class NodeMember implements LocalMember {
   #listener: Server | null = null;
   #following = false;
   #leaving = false;
-  #trusted: readonly Trusted[];
+  #trusted: readonly TrustedMember[];
 
   constructor(
-    readonly paths: Paths,
-    readonly identity: Identity,
+    readonly paths: MicroOvnPaths,
+    readonly identity: MemberIdentity,
     readonly settings: MemberSettings,
   ) {
     const { name, address, encapIp } = identity;
@@ -57,9 +57,9 @@ export class NodeMember implements LocalMember {
       paths,
       { name, address, encapIp, electionTimer: settings.electionTimer },
       this.pki,
-      () => this.database.snapshot && announcedAddresses(this.database.snapshot),
+      () => this.database.snapshot && listAnnouncedAddresses(this.database.snapshot),
     );
-    this.database = new ClusterDatabase(() => databaseSources(this));
+    this.database = new ClusterDatabase(() => listDatabaseSources(this));
     this.#heartbeat = new Heartbeat(this);
     this.#roles = new RoleKeeper(this);
     this.database.onChange(() => this.#onDatabaseChange());
@@ -77,7 +77,7 @@ export class NodeMember implements LocalMember {
       // is still unknown.
       rejectUnauthorized: false,
     };
-    const server = createServer(options, restListener(peerRoutes(this)));
+    const server = createServer(options, restListener(buildPeerRoutes(this)));
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => reject(new Error(`listen ${address}: ${error.message}`)));
       server.listen(Number(address.slice(address.lastIndexOf(':') + 1)), bareAddress(address), resolve);
@@ -94,9 +94,9 @@ export class NodeMember implements LocalMember {
     await this.database.change(plan, limit);
   }
 
-  self(snapshot: Snapshot): Member {
+  self(snapshot: ClusterContents): ClusterMemberRow {
     const member = snapshot.members.find(({ name }) => name === this.identity.name);
-    if (member === undefined) throw forgotten(this.identity.name);
+    if (member === undefined) throw createForciblyRemovedError(this.identity.name);
     return member;
   }
 
@@ -107,11 +107,11 @@ export class NodeMember implements LocalMember {
   }
 
   /** All members that this one trusts. Also works without the database. */
-  get trusted(): readonly Trusted[] {
+  get trusted(): readonly TrustedMember[] {
     return this.#trusted;
   }
 
-  trust(members: readonly Trusted[]): void {
+  trust(members: readonly TrustedMember[]): void {
     this.#trusted = members.map(({ name, address, role, certificate }) => ({ name, address, role, certificate }));
     saveTruststore(this.paths, members);
   }
@@ -121,18 +121,18 @@ export class NodeMember implements LocalMember {
   }
 
   /** Checks whether the daemon of a member responds, even with an error. */
-  async answers(member: Member, limit: number): Promise<boolean> {
+  async isResponsive(member: ClusterMemberRow, limit: number): Promise<boolean> {
     if (member.name === this.identity.name) return true;
     try {
       await this.callMember(member.address, {
         method: 'GET',
         path: '/core/1.0/ready',
-        connectLimit: limit,
-        limit,
+        connectTimeoutMs: limit,
+        responseTimeoutMs: limit,
       });
       return true;
     } catch (error) {
-      return error instanceof Refusal;
+      return error instanceof DaemonApiError;
     }
   }
 
@@ -142,12 +142,12 @@ export class NodeMember implements LocalMember {
   }
 
   /** Starts a service on this member. */
-  enable(service: Service): Promise<ServiceChange> {
+  enable(service: MicroOvnService): Promise<ServiceChange> {
     return this.exclusively(async () => {
       const snapshot = await this.database.ready();
       const { services, name } = this.self(snapshot);
-      if (services.includes(service)) throw new Refusal(409, 'this service is already enabled');
-      await this.services.start([service], centralAddresses(snapshot), authorityOf(snapshot));
+      if (services.includes(service)) throw new DaemonApiError(409, 'this service is already enabled');
+      await this.services.start([service], listCentralAddresses(snapshot), getClusterAuthority(snapshot));
       return this.#record(name, (current) => [...current, service]);
     });
   }
@@ -156,20 +156,23 @@ export class NodeMember implements LocalMember {
    * Stops a service on this member. Stopping the last `central` deletes the OVN databases, so it needs a
    * confirmation.
    */
-  disable(service: Service, allowLastCentral: boolean): Promise<ServiceChange> {
+  disable(service: MicroOvnService, allowLastCentral: boolean): Promise<ServiceChange> {
     return this.exclusively(async () => {
       const snapshot = await this.database.ready();
       const { services, name } = this.self(snapshot);
-      if (!services.includes(service)) throw new Refusal(409, 'this service is not enabled');
+      if (!services.includes(service)) throw new DaemonApiError(409, 'this service is not enabled');
       const others = snapshot.members.some((member) => member.name !== name && member.services.includes('central'));
       if (service === 'central' && !others && !allowLastCentral)
-        throw new Refusal(409, 'cannot disable last central node without explicit confirmation');
+        throw new DaemonApiError(409, 'cannot disable last central node without explicit confirmation');
       await this.services.stop(service, others);
       return this.#record(name, (current) => current.filter((other) => other !== service));
     });
   }
 
-  async #record(name: string, next: (current: readonly Service[]) => readonly Service[]): Promise<ServiceChange> {
+  async #record(
+    name: string,
+    next: (current: readonly MicroOvnService[]) => readonly MicroOvnService[],
+  ): Promise<ServiceChange> {
     await this.database.change((snapshot) => [
       updateMember(name, { services: set(next(this.self(snapshot).services)) }),
     ]);
@@ -183,27 +186,27 @@ export class NodeMember implements LocalMember {
 
   /** Reissues certificates of this member with the CA of the cluster. */
   async reissue(names: readonly CertificateName[]): Promise<void> {
-    const authority = authorityOf(await this.database.ready());
+    const authority = getClusterAuthority(await this.database.ready());
     await this.exclusively(async () => this.pki.issue(names, authority));
   }
 
   /** Reissues the certificates that are not from the current CA. */
   async adoptAuthority(): Promise<void> {
     const snapshot = await this.database.ready();
-    const names = certificatesFor(this.self(snapshot).services);
-    await this.exclusively(async () => this.pki.adopt(names, authorityOf(snapshot)));
+    const names = listRequiredCertificates(this.self(snapshot).services);
+    await this.exclusively(async () => this.pki.adopt(names, getClusterAuthority(snapshot)));
   }
 
   /** Names of the certificates this member has. */
   async certificateNames(): Promise<readonly CertificateName[]> {
-    return certificatesFor(this.self(await this.database.ready()).services);
+    return listRequiredCertificates(this.self(await this.database.ready()).services);
   }
 
   /** Renews certificates that expire within `days`, and the CA unless it is the user's own. */
   async renew(days = RENEW_DAYS): Promise<void> {
     const snapshot = await this.database.ready();
     const names = await this.certificateNames();
-    const stale = this.pki.stale(names, authorityOf(snapshot).certificate, days);
+    const stale = this.pki.stale(names, getClusterAuthority(snapshot).certificate, days);
     if (stale.length > 0) await this.reissue(stale);
   }
 
@@ -218,7 +221,7 @@ export class NodeMember implements LocalMember {
       try {
         await work();
       } catch (error) {
-        log(`leave: ${what}: ${wordsOf(error)}`);
+        log(`leave: ${what}: ${describeThrownValue(error)}`);
       }
     };
     const snapshot = this.database.snapshot;
@@ -258,14 +261,15 @@ export class NodeMember implements LocalMember {
       const ownRecord = current.members.find((member) => member.name === this.identity.name);
       // Do not change services during a bootstrap or join.
       if (ownRecord === undefined || ownRecord.planned.length > 0) return;
-      const authority = authorityOf(current);
-      if (!this.pki.trusts(authority.certificate)) this.pki.adopt(certificatesFor(ownRecord.services), authority);
+      const authority = getClusterAuthority(current);
+      if (!this.pki.trusts(authority.certificate))
+        this.pki.adopt(listRequiredCertificates(ownRecord.services), authority);
       await this.#updateEnvironment(current);
-    }).catch((error: unknown) => log(`environment: ${wordsOf(error)}`));
+    }).catch((error: unknown) => log(`environment: ${describeThrownValue(error)}`));
   }
 
-  async #updateEnvironment(snapshot: Snapshot): Promise<boolean> {
-    const centrals = announcedAddresses(snapshot);
+  async #updateEnvironment(snapshot: ClusterContents): Promise<boolean> {
+    const centrals = listAnnouncedAddresses(snapshot);
     if (!this.services.writeEnvironment(centrals)) return false;
     await this.services.follow(this.self(snapshot).services, centrals);
     return true;

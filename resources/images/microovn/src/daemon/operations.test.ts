@@ -1,9 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { announcedAddresses, centralAddresses, foundCluster, insertMember, placement } from './operations.ts';
-import { configKey, type Member, type Snapshot } from './snapshot.ts';
+import {
+  listAnnouncedAddresses,
+  listCentralAddresses,
+  buildInitialContents,
+  insertMember,
+  chooseDefaultServices,
+} from './operations.ts';
+import { configKey, type ClusterMemberRow, type ClusterContents } from './cluster-contents.ts';
 
-function member(name: string, position: number, part: Partial<Member>): Member {
+function member(name: string, position: number, part: Partial<ClusterMemberRow>): ClusterMemberRow {
   return {
     uuid: name,
     name,
@@ -26,26 +32,29 @@ function member(name: string, position: number, part: Partial<Member>): Member {
   };
 }
 
-function snapshot(members: readonly Member[], config: readonly (readonly [string, string])[] = []): Snapshot {
+function snapshot(
+  members: readonly ClusterMemberRow[],
+  config: readonly (readonly [string, string])[] = [],
+): ClusterContents {
   return { members, tokens: [], config: new Map(config), generation: 1 };
 }
 
 const central = { services: ['central'] } as const;
 
 test('the first three members get central, including those that are still joining', () => {
-  expect(placement(snapshot([member('a', 1, central), member('b', 2, central)]))).toContain('central');
+  expect(chooseDefaultServices(snapshot([member('a', 1, central), member('b', 2, central)]))).toContain('central');
   const promised = member('c', 3, { planned: ['central', 'switch'] });
-  expect(placement(snapshot([member('a', 1, central), member('b', 2, central), promised]))).toEqual([
+  expect(chooseDefaultServices(snapshot([member('a', 1, central), member('b', 2, central), promised]))).toEqual([
     'chassis',
     'switch',
   ]);
-  expect(placement(snapshot([], [[configKey.centralIps, '10.9.9.9']]))).toEqual(['chassis', 'switch']);
+  expect(chooseDefaultServices(snapshot([], [[configKey.centralIps, '10.9.9.9']]))).toEqual(['chassis', 'switch']);
 });
 
 test('central addresses are those of the running members, oldest first, unless a list is set', () => {
   const members = [member('a', 1, central), member('b', 2, { planned: ['central'] }), member('c', 3, central)];
-  expect(centralAddresses(snapshot(members))).toEqual(['10.0.0.1', '10.0.0.3']);
-  expect(centralAddresses(snapshot(members, [[configKey.centralIps, '10.9.9.9,fd00::1']]))).toEqual([
+  expect(listCentralAddresses(snapshot(members))).toEqual(['10.0.0.1', '10.0.0.3']);
+  expect(listCentralAddresses(snapshot(members, [[configKey.centralIps, '10.9.9.9,fd00::1']]))).toEqual([
     '10.9.9.9',
     'fd00::1',
   ]);
@@ -57,7 +66,7 @@ test('clients also get the address of a member that is still joining with centra
     member('b', 2, { planned: ['central'] }),
     member('c', 3, { planned: ['switch'] }),
   ];
-  expect(announcedAddresses(snapshot(members))).toEqual(['10.0.0.1', '10.0.0.2']);
+  expect(listAnnouncedAddresses(snapshot(members))).toEqual(['10.0.0.1', '10.0.0.2']);
 });
 
 test('does not reuse positions of removed members', () => {
@@ -71,7 +80,7 @@ test('the schema has every column that the first transaction writes', () => {
     tables: Record<string, { columns: Record<string, unknown>; indexes?: readonly (readonly string[])[] }>;
   };
   const first = { name: 'a', address: 'x:1', certificate: 'c', encapIp: 'x', planned: ['central'] } as const;
-  for (const { table, row } of foundCluster(first, { certificate: 'c', key: 'k' }, true)) {
+  for (const { table, row } of buildInitialContents(first, { certificate: 'c', key: 'k' }, true)) {
     const known = Object.keys(schema.tables[String(table)]?.columns ?? {});
     expect(known).toEqual(expect.arrayContaining(Object.keys(row as Record<string, unknown>)));
   }

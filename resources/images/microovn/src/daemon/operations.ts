@@ -1,8 +1,8 @@
-import type { Service } from '../api.ts';
+import type { MicroOvnService } from '../api.ts';
 import { bareAddress } from './ovn-env.ts';
 import type { Operation } from './transaction.ts';
 import { EXTENSIONS, SCHEMA_VERSIONS } from './peer-api.ts';
-import { configKey, type Member, type Snapshot } from './snapshot.ts';
+import { configKey, type ClusterMemberRow, type ClusterContents } from './cluster-contents.ts';
 import type { KeyPair } from './x509.ts';
 
 /**
@@ -17,11 +17,11 @@ export interface NewMember {
   readonly address: string;
   readonly certificate: string;
   readonly encapIp: string;
-  readonly planned: readonly Service[];
+  readonly planned: readonly MicroOvnService[];
 }
 
 /** Builds the operation that adds a member in the role `PENDING`. @param snapshot `null` in a new database */
-export function insertMember(member: NewMember, snapshot: Snapshot | null): Operation {
+export function insertMember(member: NewMember, snapshot: ClusterContents | null): Operation {
   const { name, address, certificate, encapIp, planned } = member;
   const row = {
     name,
@@ -48,7 +48,7 @@ export function deleteMember(name: string): Operation {
 }
 
 /** Builds the operations that create the initial contents of a new database. */
-export function foundCluster(first: NewMember, authority: KeyPair, autoRenew: boolean): readonly Operation[] {
+export function buildInitialContents(first: NewMember, authority: KeyPair, autoRenew: boolean): readonly Operation[] {
   return [
     { op: 'insert', table: 'Cluster', row: { generation: 1 } },
     insertMember(first, null),
@@ -88,7 +88,7 @@ export function purgeTokens(now: number): Operation {
 }
 
 /** Uses up a token. Fails with kind `wait` if another node has used it in the meantime. */
-export function takeToken(name: string, secretHash: string): readonly Operation[] {
+export function consumeJoinToken(name: string, secretHash: string): readonly Operation[] {
   const where = [['secret_hash', '==', secretHash]];
   return [
     { op: 'wait', table: 'Token', where, columns: ['name'], until: '==', rows: [{ name }], timeout: 0 },
@@ -105,7 +105,7 @@ export function set(values: readonly string[]): Operation[string] {
  * Chooses the default services of a joining member. It gets `central` if fewer than three members have it or are about
  * to, and `ovn.central-ips` is not set.
  */
-export function placement(snapshot: Snapshot): readonly Service[] {
+export function chooseDefaultServices(snapshot: ClusterContents): readonly MicroOvnService[] {
   const placed = snapshot.members.filter(({ services, planned }) => [...services, ...planned].includes('central'));
   const isOpen = placed.length < PLACED_CENTRALS && !snapshot.config.has(configKey.centralIps);
   return isOpen ? ['central', 'chassis', 'switch'] : ['chassis', 'switch'];
@@ -115,11 +115,11 @@ export function placement(snapshot: Snapshot): readonly Service[] {
  * Addresses (without port) of the OVN database servers: those in `ovn.central-ips`, or the members with
  * `central`, oldest first.
  */
-export function centralAddresses(snapshot: Snapshot): readonly string[] {
+export function listCentralAddresses(snapshot: ClusterContents): readonly string[] {
   const configured = snapshot.config.get(configKey.centralIps);
   if (configured !== undefined) return configured.split(',');
   return snapshot.members
-    .filter((member: Member) => member.services.includes('central'))
+    .filter((member: ClusterMemberRow) => member.services.includes('central'))
     .map((member) => bareAddress(member.address));
 }
 
@@ -127,7 +127,7 @@ export function centralAddresses(snapshot: Snapshot): readonly string[] {
  * Lists the database addresses for OVN's clients. Members that are still joining are included, so that clients need not
  * restart when the join completes.
  */
-export function announcedAddresses(snapshot: Snapshot): readonly string[] {
+export function listAnnouncedAddresses(snapshot: ClusterContents): readonly string[] {
   const members = snapshot.members.map((member) => ({ ...member, services: [...member.services, ...member.planned] }));
-  return centralAddresses({ ...snapshot, members });
+  return listCentralAddresses({ ...snapshot, members });
 }

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { expect, test } from 'vitest';
-import { bareAddress, centralAddressesProblem, ovnEnvironmentFile } from './ovn-env.ts';
+import { bareAddress, findCentralAddressesProblem, ovnEnvironmentFile } from './ovn-env.ts';
 
 function value(text: string, name: string): string | undefined {
   return new RegExp(`^${name}="(.*)"$`, 'm').exec(text)?.[1];
@@ -39,5 +39,5 @@ test.each([
   ['10.0.0.1, 10.0.0.2', "cannot parse IP address ' 10.0.0.2'"],
   ['[fd00::1]', "cannot parse IP address '[fd00::1]'"],
 ])('ovn.central-ips %j', (text, problem) => {
-  expect(centralAddressesProblem(text, (candidate) => isIP(candidate) !== 0)).toBe(problem);
+  expect(findCentralAddressesProblem(text, (candidate) => isIP(candidate) !== 0)).toBe(problem);
 });

@@ -13,11 +13,11 @@ export const SB_PORT = 6642;
 
 /** `ssl:IP:PORT[,…]` with every member that has `central`. Empty if there is none. */
 export function connectString(centrals: readonly string[], port: number): string {
-  return centrals.map((address) => `ssl:${bracketed(address)}:${port}`).join(',');
+  return centrals.map((address) => `ssl:${bracketIpv6(address)}:${port}`).join(',');
 }
 
 /** Puts an IPv6 address in brackets, as needed before a port. */
-export function bracketed(address: string): string {
+export function bracketIpv6(address: string): string {
   return isIPv6(address) ? `[${address}]` : address;
 }
 
@@ -48,7 +48,7 @@ export function ovnEnvironmentFile({ centrals, local }: OvnEnvironment): string 
  * Checks a value of `ovn.central-ips`. Returns MicroOVN's error message, or `null`.
  * @param isAddress whether a text is an IPv4 or IPv6 address without port
  */
-export function centralAddressesProblem(value: string, isAddress: (text: string) => boolean): string | null {
+export function findCentralAddressesProblem(value: string, isAddress: (text: string) => boolean): string | null {
   if (value === '') return 'no IPs provided';
   const wrong = value.split(',').find((text) => !isAddress(text));
   return wrong === undefined ? null : `cannot parse IP address '${wrong}'`;

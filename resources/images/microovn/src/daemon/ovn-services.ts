@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import type { OvnDatabase, Service } from '../api.ts';
-import { run } from './command.ts';
-import { writeWhole } from './flat-yaml.ts';
-import { bareAddress, bracketed, connectString, NB_PORT, ovnEnvironmentFile, SB_PORT } from './ovn-env.ts';
-import type { Paths } from './paths.ts';
-import { certificatesFor, type Pki } from './pki.ts';
-import { wordsOf } from './refusal.ts';
-import { leaveRaft, untilServer } from './server-state.ts';
+import type { OvnDatabase, MicroOvnService } from '../api.ts';
+import { runSystemProgram } from './command.ts';
+import { writeFileIfChanged } from './flat-yaml.ts';
+import { bareAddress, bracketIpv6, connectString, NB_PORT, ovnEnvironmentFile, SB_PORT } from './ovn-env.ts';
+import type { MicroOvnPaths } from './paths.ts';
+import { listRequiredCertificates, type Pki } from './pki.ts';
+import { describeThrownValue } from './refusal.ts';
+import { leaveRaft, waitForServerState } from './server-state.ts';
 import { callSocket, unixctl } from './streams.ts';
 import * as supervisor from './supervisor.ts';
 import { checkResults } from './transaction.ts';
@@ -22,7 +22,7 @@ const databases = {
 const bothDatabases: readonly OvnDatabase[] = ['nb', 'sb'];
 
 /** Settings of this member for OVN and OVS. */
-export interface LocalMember {
+export interface OvnMemberSettings {
   readonly name: string;
   /** `ip:port` of its daemon. */
   readonly address: string;
@@ -43,8 +43,8 @@ export class OvnServices {
   readonly #local: string;
 
   constructor(
-    private readonly paths: Paths,
-    private readonly member: LocalMember,
+    private readonly paths: MicroOvnPaths,
+    private readonly member: OvnMemberSettings,
     private readonly pki: Pki,
     /** Returns the database addresses for clients, or null until the cluster database has responded. */
     private readonly announced: () => readonly string[] | null,
@@ -56,12 +56,12 @@ export class OvnServices {
    * Starts services, in parallel if possible, and returns when they are ready.
    * @param centrals addresses without port of the members that already run `central`
    */
-  async start(services: readonly Service[], centrals: readonly string[], authority: KeyPair): Promise<void> {
+  async start(services: readonly MicroOvnService[], centrals: readonly string[], authority: KeyPair): Promise<void> {
     const central = services.includes('central');
     const [hasSwitch, hasChassis] = [services.includes('switch'), services.includes('chassis')];
     // Open vSwitch needs no keys, and starts while they are made.
     if (hasSwitch) await supervisor.start('switch-database', 'switch');
-    this.pki.issue(certificatesFor(services), authority);
+    this.pki.issue(listRequiredCertificates(services), authority);
     const remotes = () => [...new Set([...(this.announced() ?? centrals), ...(central ? [this.#local] : [])])];
     this.writeEnvironment(remotes());
     const setUpSwitch = async () => {
@@ -81,7 +81,7 @@ export class OvnServices {
   }
 
   /** @param others whether other members still run `central`, so that this one can leave their Raft clusters */
-  async stop(service: Service, others: boolean): Promise<void> {
+  async stop(service: MicroOvnService, others: boolean): Promise<void> {
     switch (service) {
       case 'central':
         await this.#stopCentral(others);
@@ -99,19 +99,19 @@ export class OvnServices {
 
   /** Writes `ovn.env`. Returns whether it has changed. */
   writeEnvironment(centrals: readonly string[]): boolean {
-    return writeWhole(this.paths.environment, ovnEnvironmentFile({ centrals, local: this.#local }), 0o644);
+    return writeFileIfChanged(this.paths.environment, ovnEnvironmentFile({ centrals, local: this.#local }), 0o644);
   }
 
   /**
    * Reconfigures the running services after the members with `central` have changed. Logs failures; the next
    * change tries again.
    */
-  async follow(services: readonly Service[], centrals: readonly string[]): Promise<void> {
+  async follow(services: readonly MicroOvnService[], centrals: readonly string[]): Promise<void> {
     const step = async (what: string, work: () => Promise<unknown>) => {
       try {
         await work();
       } catch (error) {
-        log(`environment: ${what}: ${wordsOf(error)}`);
+        log(`environment: ${what}: ${describeThrownValue(error)}`);
       }
     };
     if (services.includes('switch')) await step('ovn-remote', () => this.setRemote(centrals));
@@ -145,12 +145,12 @@ export class OvnServices {
   async activeSchema(database: OvnDatabase, centrals: readonly string[]): Promise<string> {
     const { name, client } = databases[database];
     for (const central of centrals) {
-      const server = `ssl:${bracketed(central)}:${client}`;
+      const server = `ssl:${bracketIpv6(central)}:${client}`;
       try {
         const args = ['--timeout=5', ...this.pki.options('client'), 'get-schema-version', server, name];
-        return (await run('ovsdb-client', args)).trim();
+        return (await runSystemProgram('ovsdb-client', args)).trim();
       } catch (error) {
-        log(`schema of ${name}: ${wordsOf(error)}`);
+        log(`schema of ${name}: ${describeThrownValue(error)}`);
       }
     }
     const title = database === 'nb' ? 'Northbound' : 'Southbound';
@@ -176,7 +176,7 @@ export class OvnServices {
     const args = ['set', 'Open_vSwitch', '.', ...settings, ...(withBridge ? bridge.split(' ') : [])];
     // The server may have created the socket without listening on it yet.
     const options = ['--timeout=10', '--retry', '--no-wait', `--db=unix:${this.paths.switchSocket}`];
-    await run('ovs-vsctl', [...options, '--', ...args]);
+    await runSystemProgram('ovs-vsctl', [...options, '--', ...args]);
   }
 
   async #startDatabases(centrals: readonly string[]): Promise<void> {
@@ -187,7 +187,7 @@ export class OvnServices {
     await Promise.all(
       bothDatabases.map(async (database) => {
         const { name } = databases[database];
-        await untilServer(this.#socket(database), name, 'connected', CONNECT_TIMEOUT_MS);
+        await waitForServerState(this.#socket(database), name, 'connected', CONNECT_TIMEOUT_MS);
         log(`services: ${name} is connected`);
       }),
     );
@@ -197,15 +197,15 @@ export class OvnServices {
     const file = this.#file(database);
     if (existsSync(file)) return;
     const { name, raftPort } = databases[database];
-    const raft = (address: string) => `ssl:${bracketed(address)}:${raftPort}`;
+    const raft = (address: string) => `ssl:${bracketIpv6(address)}:${raftPort}`;
     if (others.length > 0) {
-      await run('ovsdb-tool', ['join-cluster', file, name, raft(this.#local), ...others.map(raft)]);
+      await runSystemProgram('ovsdb-tool', ['join-cluster', file, name, raft(this.#local), ...others.map(raft)]);
       return;
     }
     // From bin/install.sh. It says where the servers listen for clients.
     const contents = `/usr/local/lib/microovn/ovn-${database}.db`;
     const timer = `--election-timer=${this.member.electionTimer}`;
-    await run('ovsdb-tool', [timer, 'create-cluster', file, contents, raft(this.#local)]);
+    await runSystemProgram('ovsdb-tool', [timer, 'create-cluster', file, contents, raft(this.#local)]);
   }
 
   async #stopCentral(others: boolean): Promise<void> {
@@ -218,7 +218,7 @@ export class OvnServices {
             const control = join(this.paths.ovnRun, `ovn${database}_db.ctl`);
             await leaveRaft({ control, socket: this.#socket(database) }, name, 30_000);
           } catch (error) {
-            log(`${name}: left without confirmation from the other servers: ${wordsOf(error)}`);
+            log(`${name}: left without confirmation from the other servers: ${describeThrownValue(error)}`);
           }
         }),
       );
@@ -238,7 +238,7 @@ export class OvnServices {
       await this.#sendControlCommand(daemon, pidFile, join(pidFile, '..'), ['exit', ...args]);
       await until(`${daemon} to end`, 5000, async () => (existsSync(pidFile) ? null : true));
     } catch (error) {
-      log(`${unit}: did not exit cleanly: ${wordsOf(error)}`);
+      log(`${unit}: did not exit cleanly: ${describeThrownValue(error)}`);
     }
     await supervisor.stop(unit);
   }

@@ -2,13 +2,13 @@ import { dirname, join } from 'node:path';
 import { CONTROL_SOCKET } from '../api.ts';
 
 /** All paths of a node. The names are those of MicroOVN's snap. */
-export type Paths = ReturnType<typeof pathsUnder>;
+export type MicroOvnPaths = ReturnType<typeof buildMicroOvnPaths>;
 
 /**
  * Builds the paths that the MicroOVN daemon uses.
  * @param state the state directory, whose parent is the common directory
  */
-export function pathsUnder(state: string) {
+export function buildMicroOvnPaths(state: string) {
   const common = dirname(state);
   const data = join(common, 'data');
   const run = join(common, 'run');

@@ -1,6 +1,6 @@
-import type { CertificateName, Service } from '../api.ts';
+import type { CertificateName, MicroOvnService } from '../api.ts';
 import type { KeyPair } from './x509.ts';
-import type { Trusted } from './identity.ts';
+import type { TrustedMember } from './identity.ts';
 
 /** The REST interface between members, on port 6686. All requests except the join need a member's certificate. */
 
@@ -10,23 +10,23 @@ export interface JoinRequest {
   readonly address: string;
   readonly secret: string;
   /** The services of the new member. `null` for the default ones. */
-  readonly services: readonly Service[] | null;
+  readonly services: readonly MicroOvnService[] | null;
   readonly encapIp: string;
   readonly extensions: readonly string[];
 }
 
 /** Response to `POST /core/internal/cluster`: everything that a new member needs. */
-export interface JoinAnswer {
+export interface JoinResponse {
   readonly cluster: KeyPair;
   readonly authority: KeyPair;
-  readonly members: readonly Trusted[];
-  readonly services: readonly Service[];
+  readonly members: readonly TrustedMember[];
+  readonly services: readonly MicroOvnService[];
   /** Addresses without port of the members that run `central`. */
   readonly centrals: readonly string[];
 }
 
 /** Response to `PUT /core/internal/certificates`: the results for this member's service certificates. */
-export interface Reissued {
+export interface PeerReissueResponse {
   readonly services: readonly { readonly name: CertificateName; readonly success: boolean }[];
 }
 

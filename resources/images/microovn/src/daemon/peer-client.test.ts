@@ -3,14 +3,14 @@ import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { afterEach, expect, test } from 'vitest';
 import { callPeer } from './peer-client.ts';
-import { Refusal } from './refusal.ts';
+import { DaemonApiError } from './refusal.ts';
 import { restListener, type RestHandler } from './rest.ts';
 import { fingerprint, issueCertificate } from './x509.ts';
 
 const cluster = issueCertificate({ subject: [['CN', 'cluster']], days: 1 });
 const client = issueCertificate({ subject: [['CN', 'node-2']], days: 1, alternativeNames: ['node-2'] });
 const pinned = { fingerprint: fingerprint(cluster.certificate), client };
-const limits = { connectLimit: 2000, limit: 2000 };
+const limits = { connectTimeoutMs: 2000, responseTimeoutMs: 2000 };
 
 let server: Server;
 afterEach(() => server.close());
@@ -48,7 +48,7 @@ test('sends nothing to a server with another certificate', async () => {
 });
 
 test('passes on the status and message of a refusal, and names the URL if there is no response', async () => {
-  const address = await serve({ 'GET /a': () => Promise.reject(new Refusal(409, 'taken')) });
+  const address = await serve({ 'GET /a': () => Promise.reject(new DaemonApiError(409, 'taken')) });
   const refused = (path: string, body?: unknown) =>
     callPeer(address, pinned, { method: 'GET', path, body, ...limits }).catch((error: unknown) => error);
   expect(await refused('/a')).toMatchObject({ status: 409, message: 'taken' });
@@ -62,7 +62,7 @@ test('passes on the status and message of a refusal, and names the URL if there 
 
 test('fails if a member does not respond in time', async () => {
   const address = await serve({ 'GET /slow': () => new Promise(() => {}) });
-  const call = { method: 'GET', path: '/slow', connectLimit: 2000, limit: 100 } as const;
+  const call = { method: 'GET', path: '/slow', connectTimeoutMs: 2000, responseTimeoutMs: 100 } as const;
   await expect(callPeer(address, pinned, call)).rejects.toThrow(/context deadline exceeded/);
   server.closeAllConnections();
 });

@@ -1,8 +1,8 @@
 import { request } from 'node:http';
 import type { ApiError } from '../api.ts';
 import { bareAddress } from './ovn-env.ts';
-import { Refusal, wordsOf } from './refusal.ts';
-import { connectPinned, type Pinned } from './streams.ts';
+import { DaemonApiError, describeThrownValue } from './refusal.ts';
+import { connectPinned, type PinnedCertificates } from './streams.ts';
 
 /** A request to another member over HTTPS. */
 export interface PeerRequest {
@@ -11,9 +11,9 @@ export interface PeerRequest {
   readonly path: string;
   readonly body?: unknown;
   /** Time limit for connecting, in ms. */
-  readonly connectLimit: number;
+  readonly connectTimeoutMs: number;
   /** Time limit for the response after that, in ms. */
-  readonly limit: number;
+  readonly responseTimeoutMs: number;
 }
 
 /**
@@ -21,19 +21,19 @@ export interface PeerRequest {
  * @param address `ip:port`
  * @throws DaemonApiError if the member responds with an error, Error `Get "https://…": <cause>` if it does not respond
  */
-export async function callPeer(address: string, pinned: Pinned, call: PeerRequest): Promise<unknown> {
+export async function callPeer(address: string, pinned: PinnedCertificates, call: PeerRequest): Promise<unknown> {
   const url = `https://${address}${call.path}`;
   try {
     const port = Number(address.slice(address.lastIndexOf(':') + 1));
-    const socket = await connectPinned(bareAddress(address), port, pinned, call.connectLimit);
+    const socket = await connectPinned(bareAddress(address), port, pinned, call.connectTimeoutMs);
     const { status, text } = await exchange(socket, call);
     const value: unknown = JSON.parse(text);
     if (status === 200) return value;
-    throw new Refusal(status, (value as ApiError).error);
+    throw new DaemonApiError(status, (value as ApiError).error);
   } catch (error) {
-    if (error instanceof Refusal) throw error;
+    if (error instanceof DaemonApiError) throw error;
     const verb = call.method.charAt(0) + call.method.slice(1).toLowerCase();
-    throw new Error(`${verb} "${url}": ${wordsOf(error)}`, { cause: error });
+    throw new Error(`${verb} "${url}": ${describeThrownValue(error)}`, { cause: error });
   }
 }
 
@@ -42,7 +42,7 @@ function exchange(
   call: PeerRequest,
 ): Promise<{ status: number; text: string }> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => socket.destroy(new Error('context deadline exceeded')), call.limit);
+    const timer = setTimeout(() => socket.destroy(new Error('context deadline exceeded')), call.responseTimeoutMs);
     const body = call.body === undefined ? '' : JSON.stringify(call.body);
     const headers = { host: 'microovn', connection: 'close', 'content-length': Buffer.byteLength(body) };
     const outgoing = request({ method: call.method, path: call.path, headers, createConnection: () => socket });

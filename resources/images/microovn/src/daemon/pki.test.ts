@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, watch, writeFileSync } fro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { certificatesFor, newAuthority, Pki } from './pki.ts';
+import { listRequiredCertificates, newAuthority, Pki } from './pki.ts';
 import { issueCertificate } from './x509.ts';
 
 let folder = '';
@@ -10,8 +10,8 @@ beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'pki-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
 test('a member needs the certificates of its services', () => {
-  expect(certificatesFor(['switch', 'chassis'])).toEqual(['ovn-controller', 'client']);
-  expect(certificatesFor(['central'])).toEqual(['ovnnb', 'ovnsb', 'ovn-northd', 'client']);
+  expect(listRequiredCertificates(['switch', 'chassis'])).toEqual(['ovn-controller', 'client']);
+  expect(listRequiredCertificates(['central'])).toEqual(['ovnnb', 'ovnsb', 'ovn-northd', 'client']);
 });
 
 test('lists the issued certificates, whose files only root can read, and null for others', () => {

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { CERTIFICATE_NAMES, type CertificateName, type Certificates, type Service } from '../api.ts';
-import { replaceInOrder } from './flat-yaml.ts';
-import { Refusal } from './refusal.ts';
+import { CERTIFICATE_NAMES, type CertificateName, type MemberCertificates, type MicroOvnService } from '../api.ts';
+import { replaceFilesInOrder } from './flat-yaml.ts';
+import { DaemonApiError } from './refusal.ts';
 import { expiry, hasKey, isIssuedBy, issueCertificate, type KeyPair } from './x509.ts';
 
 const CA_DAYS = 3650;
@@ -23,7 +23,7 @@ export function newAuthority(): KeyPair {
 }
 
 /** The certificates that a member with these services needs, in the order of {@link CERTIFICATE_NAMES}. */
-export function certificatesFor(services: readonly Service[]): readonly CertificateName[] {
+export function listRequiredCertificates(services: readonly MicroOvnService[]): readonly CertificateName[] {
   return CERTIFICATE_NAMES.filter((name) => {
     if (name === 'client') return true;
     return services.includes(name === 'ovn-controller' ? 'chassis' : 'central');
@@ -80,12 +80,12 @@ export class Pki {
         days: SERVICE_DAYS,
         issuer: authority,
       });
-      replaceInOrder([
+      replaceFilesInOrder([
         [this.certificatePath(name), pair.certificate],
         [this.keyPath(name), pair.key],
       ]);
     }
-    replaceInOrder([[this.caPath, authority.certificate]]);
+    replaceFilesInOrder([[this.caPath, authority.certificate]]);
   }
 
   /**
@@ -104,7 +104,7 @@ export class Pki {
       const certificate = readFileSync(this.certificatePath(name), 'utf8');
       const isConsistent =
         isIssuedBy(certificate, authority) && hasKey(certificate, readFileSync(this.keyPath(name), 'utf8'));
-      return !isConsistent || endsWithin(certificate, days);
+      return !isConsistent || expiresWithinDays(certificate, days);
     });
   }
 
@@ -125,8 +125,8 @@ export class Pki {
    * @param enabled their names
    * @throws DaemonApiError 500 if the CA certificate is missing
    */
-  list(enabled: readonly CertificateName[], autoRenew: boolean): Certificates {
-    if (!existsSync(this.caPath)) throw new Refusal(500, `open ${this.caPath}: no such file or directory`);
+  list(enabled: readonly CertificateName[], autoRenew: boolean): MemberCertificates {
+    if (!existsSync(this.caPath)) throw new DaemonApiError(500, `open ${this.caPath}: no such file or directory`);
     const file = (path: string) => ({ path, present: existsSync(path) });
     const entry = (name: CertificateName) =>
       enabled.includes(name)
@@ -158,6 +158,6 @@ function readExpiry(path: string): number | null {
 }
 
 /** Whether a certificate has expired, or will within this number of days. */
-export function endsWithin(certificate: string, days: number): boolean {
+export function expiresWithinDays(certificate: string, days: number): boolean {
   return expiry(certificate).getTime() < Date.now() + days * DAY_MS;
 }

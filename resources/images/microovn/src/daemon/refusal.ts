@@ -1,5 +1,5 @@
 /** The error for a request that the MicroOVN daemon refuses, with MicroOVN's message. It is sent as an `ApiError`. */
-export class Refusal extends Error {
+export class DaemonApiError extends Error {
   override readonly name = 'Refusal';
 
   /** @param status HTTP status, see `ApiError.code` */
@@ -12,12 +12,12 @@ export class Refusal extends Error {
 }
 
 /** Creates the error with which a member responds after it was removed by force and has come back. */
-export function forgotten(name: string): Refusal {
+export function createForciblyRemovedError(name: string): DaemonApiError {
   const reset = `reset it first with "microovn cluster remove ${name}" on ${name} itself`;
-  return new Refusal(409, `${name} was removed from the cluster by force. To let it join again, ${reset}`);
+  return new DaemonApiError(409, `${name} was removed from the cluster by force. To let it join again, ${reset}`);
 }
 
 /** Returns the message of a thrown value. */
-export function wordsOf(thrown: unknown): string {
+export function describeThrownValue(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);
 }

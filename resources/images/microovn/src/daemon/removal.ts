@@ -1,7 +1,7 @@
 import type { LocalMember } from './local-member.ts';
 import { deleteMember, updateMember } from './operations.ts';
-import { forgotten, Refusal, wordsOf } from './refusal.ts';
-import type { Snapshot } from './snapshot.ts';
+import { createForciblyRemovedError, DaemonApiError, describeThrownValue } from './refusal.ts';
+import type { ClusterContents } from './cluster-contents.ts';
 import { log } from './log.ts';
 
 const LEAVE_TIMEOUT_MS = 60_000;
@@ -15,20 +15,20 @@ const PROBE_TIMEOUT_MS = 2000;
  * @throws DaemonApiError `Found no voters to transfer leadership to` if no other member can take over, in which case
  *   this member stays
  */
-export async function handOver(member: LocalMember): Promise<void> {
+export async function transferVote(member: LocalMember): Promise<void> {
   if (member.server.mode !== 'raft') return;
   const { name } = member.identity;
   const { database } = member;
   const others = (await database.ready()).members.filter((other) => other.name !== name);
-  const responses = await Promise.all(others.map((other) => member.answers(other, PROBE_TIMEOUT_MS)));
-  if (!responses.includes(true)) throw new Refusal(500, NO_VOTERS);
+  const responses = await Promise.all(others.map((other) => member.isResponsive(other, PROBE_TIMEOUT_MS)));
+  if (!responses.includes(true)) throw new DaemonApiError(500, NO_VOTERS);
   let before = 0;
   await database.change((snapshot) => {
     before = member.self(snapshot).lastHeartbeat;
     return [updateMember(name, { leaving: true })];
   });
   try {
-    await database.when(
+    await database.waitFor(
       (current) => (isHandedOver(current, name, before) ? true : null),
       VOTE_TRANSFER_TIMEOUT_MS,
       NO_VOTERS,
@@ -36,7 +36,7 @@ export async function handOver(member: LocalMember): Promise<void> {
   } catch (error) {
     await database
       .change(() => [updateMember(name, { leaving: false })])
-      .catch((failure: unknown) => log(`remove: ${name} is still marked as leaving: ${wordsOf(failure)}`));
+      .catch((failure: unknown) => log(`remove: ${name} is still marked as leaving: ${describeThrownValue(failure)}`));
     throw error;
   }
 }
@@ -47,7 +47,7 @@ const NO_VOTERS = 'Found no voters to transfer leadership to';
  * @param before the previous `lastHeartbeat` of the leaving member. A newer one is written together with the
  * new roles
  */
-function isHandedOver({ members }: Snapshot, name: string, before: number): boolean {
+function isHandedOver({ members }: ClusterContents, name: string, before: number): boolean {
   const staying = members.filter((other) => other.name !== name && !other.leaving);
   return (
     members.some((other) => other.name === name && other.lastHeartbeat !== before) &&
@@ -66,33 +66,38 @@ function isHandedOver({ members }: Snapshot, name: string, before: number): bool
 export async function removeMember(member: LocalMember, name: string, force: boolean): Promise<boolean> {
   const snapshot = await member.database.ready();
   if (member.isForgotten) {
-    if (name !== member.identity.name) throw forgotten(member.identity.name);
+    if (name !== member.identity.name) throw createForciblyRemovedError(member.identity.name);
     await member.leave();
     return true;
   }
   const target = snapshot.members.find((other) => other.name === name);
-  if (target === undefined) throw new Refusal(404, `No remote exists with the given name "${name}"`);
-  if (snapshot.members.length === 1) throw new Refusal(400, 'Cannot leave a cluster with 1 members');
+  if (target === undefined) throw new DaemonApiError(404, `No remote exists with the given name "${name}"`);
+  if (snapshot.members.length === 1) throw new DaemonApiError(400, 'Cannot leave a cluster with 1 members');
   if (!snapshot.members.some((other) => other !== target && other.role !== 'PENDING'))
-    throw new Refusal(400, 'Cannot remove cluster members, there are no remaining non-pending members');
+    throw new DaemonApiError(400, 'Cannot remove cluster members, there are no remaining non-pending members');
   if (name === member.identity.name) {
-    await handOver(member).catch((error: unknown) => {
+    await transferVote(member).catch((error: unknown) => {
       if (!force) throw error;
-      log(`remove: ${name} by force: ${wordsOf(error)}`);
+      log(`remove: ${name} by force: ${describeThrownValue(error)}`);
     });
     await member.leave();
     return true;
   }
   try {
     const path = '/core/internal/hooks/pre-remove';
-    await member.callMember(target.address, { method: 'POST', path, connectLimit: 3000, limit: LEAVE_TIMEOUT_MS });
+    await member.callMember(target.address, {
+      method: 'POST',
+      path,
+      connectTimeoutMs: 3000,
+      responseTimeoutMs: LEAVE_TIMEOUT_MS,
+    });
   } catch (error) {
-    if (!force) throw new Refusal(500, wordsOf(error));
-    log(`remove: ${name} by force: ${wordsOf(error)}`);
+    if (!force) throw new DaemonApiError(500, describeThrownValue(error));
+    log(`remove: ${name} by force: ${describeThrownValue(error)}`);
     await member.database.change(() => [deleteMember(name)]);
     if (target.role === 'voter' && member.server.mode === 'raft') await member.server.kick(target.address);
   }
-  await member.database.when(
+  await member.database.waitFor(
     (current) => (current.members.some((other) => other.name === name) ? null : true),
     10_000,
     'context deadline exceeded',

@@ -1,8 +1,8 @@
-import { newAuthority, endsWithin } from './pki.ts';
+import { newAuthority, expiresWithinDays } from './pki.ts';
 import type { NodeMember } from './node-member.ts';
 import { replaceAuthority } from './operations.ts';
-import { wordsOf } from './refusal.ts';
-import { authorityOf, configKey } from './snapshot.ts';
+import { describeThrownValue } from './refusal.ts';
+import { getClusterAuthority, configKey } from './cluster-contents.ts';
 import { log } from './log.ts';
 
 const RENEW_DAYS = 10;
@@ -11,7 +11,7 @@ const RENEW_DAYS = 10;
 export function renew(member: NodeMember): void {
   renewAuthority(member)
     .then(() => member.renew(RENEW_DAYS))
-    .catch((error: unknown) => log(`renewal: ${wordsOf(error)}`));
+    .catch((error: unknown) => log(`renewal: ${describeThrownValue(error)}`));
 }
 
 /** Renews certificates every night between 02:00 and 02:30 local time, like MicroOVN. */
@@ -22,7 +22,7 @@ export function renewDaily(member: NodeMember): void {
         renew(member);
         schedule();
       },
-      untilTonight(new Date(), Math.random()),
+      getMsUntilRenewal(new Date(), Math.random()),
     ).unref();
   };
   schedule();
@@ -32,7 +32,7 @@ export function renewDaily(member: NodeMember): void {
  * Milliseconds until the next renewal.
  * @param chance random number from 0 to 1 that chooses the time between 02:00 and 02:30
  */
-export function untilTonight(now: Date, chance: number): number {
+export function getMsUntilRenewal(now: Date, chance: number): number {
   const next = new Date(now);
   next.setHours(2, 0, Math.floor(chance * 1800), 0);
   if (next.getTime() <= now.getTime()) next.setDate(next.getDate() + 1);
@@ -43,6 +43,7 @@ export function untilTonight(now: Date, chance: number): number {
 async function renewAuthority(member: NodeMember): Promise<void> {
   const snapshot = await member.database.ready();
   const isOurs = snapshot.config.get(configKey.caAutoRenew) === 'yes';
-  if (!member.database.leads || !isOurs || !endsWithin(authorityOf(snapshot).certificate, RENEW_DAYS)) return;
+  if (!member.database.leads || !isOurs || !expiresWithinDays(getClusterAuthority(snapshot).certificate, RENEW_DAYS))
+    return;
   await member.database.change(() => replaceAuthority(newAuthority(), true));
 }

@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Paths } from './paths.ts';
+import type { MicroOvnPaths } from './paths.ts';
 import * as supervisor from './supervisor.ts';
 
 /**
  * Resets this node so that it is not a member any more: stops all services and deletes the state. With `keep`,
  * moves data and logs to `backup_<seconds since 1970>` instead of deleting them, like MicroOVN.
  */
-export async function resetNode(paths: Paths, keep: boolean): Promise<void> {
+export async function resetNode(paths: MicroOvnPaths, keep: boolean): Promise<void> {
   await supervisor.stop(...supervisor.units);
   if (keep) {
     const backup = join(paths.common, `backup_${Math.floor(Date.now() / 1000)}`);
@@ -21,7 +21,7 @@ export async function resetNode(paths: Paths, keep: boolean): Promise<void> {
 }
 
 /** Creates the folders that the programs need. */
-export function makeFolders(paths: Paths): void {
+export function makeFolders(paths: MicroOvnPaths): void {
   mkdirSync(paths.state, { recursive: true, mode: 0o711 });
   for (const folder of [paths.data, paths.logs, paths.databaseRun, paths.ovnRun, paths.switchRun, paths.switchData])
     mkdirSync(folder, { recursive: true, mode: 0o700 });

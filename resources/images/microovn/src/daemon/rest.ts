@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import type { ApiError } from '../api.ts';
-import { Refusal, wordsOf } from './refusal.ts';
+import { DaemonApiError, describeThrownValue } from './refusal.ts';
 import { log } from './log.ts';
 
 /** The input of a handler. `params` has the decoded values of `:x` in the path. */
@@ -51,7 +51,7 @@ async function handleRequest(
         segments.length === path.length &&
         segments.every((segment, i) => segment.startsWith(':') || segment === path[i]),
     );
-    if (route === undefined) throw new Refusal(404, 'Not Found');
+    if (route === undefined) throw new DaemonApiError(404, 'Not Found');
     const params = Object.fromEntries(
       route.segments.flatMap((segment, i) => (segment.startsWith(':') ? [[segment.slice(1), path[i] ?? '']] : [])),
     );
@@ -65,9 +65,9 @@ async function handleRequest(
     });
     send(response, 200, value ?? null);
   } catch (error) {
-    const status = error instanceof Refusal ? error.status : 500;
-    log(`rest: ${request.method ?? ''} ${request.url ?? ''}: ${status} ${wordsOf(error)}`);
-    send(response, status, { error: wordsOf(error), code: status } satisfies ApiError);
+    const status = error instanceof DaemonApiError ? error.status : 500;
+    log(`rest: ${request.method ?? ''} ${request.url ?? ''}: ${status} ${describeThrownValue(error)}`);
+    send(response, status, { error: describeThrownValue(error), code: status } satisfies ApiError);
   }
 }
 
@@ -76,7 +76,7 @@ async function readJsonBody(request: IncomingMessage): Promise<unknown> {
   let length = 0;
   for await (const piece of request as AsyncIterable<Buffer>) {
     length += piece.length;
-    if (length > MAX_BODY_BYTES) throw new Refusal(413, 'Request body too large');
+    if (length > MAX_BODY_BYTES) throw new DaemonApiError(413, 'Request body too large');
     pieces.push(piece);
   }
   const text = Buffer.concat(pieces).toString('utf8');
@@ -84,7 +84,7 @@ async function readJsonBody(request: IncomingMessage): Promise<unknown> {
   try {
     return JSON.parse(text) as unknown;
   } catch {
-    throw new Refusal(400, 'Request body is not JSON');
+    throw new DaemonApiError(400, 'Request body is not JSON');
   }
 }
 

@@ -11,7 +11,7 @@ const epoch = 2n ** 62n + 10n;
  * Returns how long to wait before a service can be restarted without that sleep.
  * @param status the file `supervise/status`, which begins with the time of the last start or exit as TAI64N
  */
-export function restartDelay(status: Buffer, now: number): number {
+export function getRestartDelayMs(status: Buffer, now: number): number {
   const since = Number(status.readBigUInt64BE(0) - epoch) * 1000 + status.readUInt32BE(8) / 1e6;
   // A start in the future means that the clock was set back.
   return since > now + 1 ? 0 : Math.max(0, Math.ceil(since + minimumRunMs - now));

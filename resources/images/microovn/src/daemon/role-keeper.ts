@@ -1,8 +1,8 @@
 import type { LocalMember } from './local-member.ts';
 import { updateMember } from './operations.ts';
-import { wordsOf } from './refusal.ts';
-import type { Assignment } from './roles.ts';
-import type { Member, Snapshot } from './snapshot.ts';
+import { describeThrownValue } from './refusal.ts';
+import type { AssignedMemberRole } from './roles.ts';
+import type { ClusterMemberRow, ClusterContents } from './cluster-contents.ts';
 import { log } from './log.ts';
 
 const RETRY_DELAY_MS = 3000;
@@ -51,14 +51,14 @@ export class RoleKeeper {
       try {
         await this.#become(ownRecord.assignment, ownRecord, snapshot);
       } catch (error) {
-        log(`role: ${ownRecord.assignment}: ${wordsOf(error)}`);
+        log(`role: ${ownRecord.assignment}: ${describeThrownValue(error)}`);
         this.#scheduleRetry();
       }
     }
     this.#running = false;
   }
 
-  async #become(role: Assignment, ownRecord: Member, snapshot: Snapshot): Promise<void> {
+  async #become(role: AssignedMemberRole, ownRecord: ClusterMemberRow, snapshot: ClusterContents): Promise<void> {
     const { server, database } = this.member;
     const voters = snapshot.members.filter((other) => other.role === 'voter' && other.name !== ownRecord.name);
     const addresses = voters.map(({ address }) => address);
@@ -98,10 +98,10 @@ export class RoleKeeper {
     const { server, database } = this.member;
     log('role: gives up its vote');
     try {
-      await server.connected(CONTACT_TIMEOUT_MS);
+      await server.waitUntilConnected(CONTACT_TIMEOUT_MS);
       await server.leave();
     } catch (error) {
-      log(`role: its server was removed already: ${wordsOf(error)}`);
+      log(`role: its server was removed already: ${describeThrownValue(error)}`);
       await server.stop();
     }
     database.reselect();

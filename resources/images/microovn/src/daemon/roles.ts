@@ -1,14 +1,14 @@
 import type { MemberRole } from '../api.ts';
 
 /** The properties of a member that determine its role. */
-export interface Candidate {
+export interface RoleCandidate {
   readonly name: string;
   readonly role: MemberRole;
   readonly online: boolean;
 }
 
 /** The role that a member should have. */
-export type Assignment = Exclude<MemberRole, 'PENDING'>;
+export type AssignedMemberRole = Exclude<MemberRole, 'PENDING'>;
 
 const VOTERS = 3;
 const STAND_BYS = 3;
@@ -21,7 +21,10 @@ const STAND_BYS = 3;
  * @param members in the order they joined
  * @param leader name of the member that leads the database
  */
-export function assignRoles(members: readonly Candidate[], leader: string): ReadonlyMap<string, Assignment> {
+export function assignRoles(
+  members: readonly RoleCandidate[],
+  leader: string,
+): ReadonlyMap<string, AssignedMemberRole> {
   const eligible = members.filter((member) => member.role !== 'PENDING' || member.online);
   const large = eligible.length >= VOTERS;
   const voters = choose(eligible, large ? VOTERS : 1, ['voter', 'stand-by', 'spare', 'PENDING'], leader);
@@ -40,12 +43,12 @@ export function assignRoles(members: readonly Candidate[], leader: string): Read
 
 /** Chooses `count` members: the leader first, then online ones, then by their current role and their order. */
 function choose(
-  members: readonly Candidate[],
+  members: readonly RoleCandidate[],
   count: number,
   preference: readonly MemberRole[],
   leader: string,
-): readonly Candidate[] {
-  const rank = (member: Candidate) =>
+): readonly RoleCandidate[] {
+  const rank = (member: RoleCandidate) =>
     (member.name === leader ? 0 : 1000) + (member.online ? 0 : 100) + preference.indexOf(member.role);
   return [...members].sort((a, b) => rank(a) - rank(b)).slice(0, count);
 }

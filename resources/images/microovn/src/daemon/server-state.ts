@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { JsonRpcSession, type Json } from '../../../../../shared/ovsdb/session.ts';
-import { connectUnix, nodeTimers, textStreamOf, unixctl } from './streams.ts';
+import { connectUnix, nodeTimers, toTextStream, unixctl } from './streams.ts';
 import { until } from './until.ts';
 import { log } from './log.ts';
-import { wordsOf } from './refusal.ts';
+import { describeThrownValue } from './refusal.ts';
 
 /**
  * Whether an ovsdb-server is connected to a majority for a database. `gone`: it has left, or never had the
@@ -17,7 +17,7 @@ export type ServerState = 'connected' | 'disconnected' | 'gone';
  * @throws Error if it does not respond
  */
 export async function serverState(socketPath: string, database: string, waitMs = 0): Promise<ServerState> {
-  const session = new JsonRpcSession(database, textStreamOf(await connectUnix(socketPath, 1000)), nodeTimers);
+  const session = new JsonRpcSession(database, toTextStream(await connectUnix(socketPath, 1000)), nodeTimers);
   try {
     const databaseRow = { table: 'Database', where: [['name', '==', database]], columns: ['connected'] };
     if (waitMs > 0) {
@@ -38,7 +38,7 @@ export async function serverState(socketPath: string, database: string, waitMs =
 const MAJORITY_WAIT_MS = 250;
 
 /** Waits until a server has this state. */
-export async function untilServer(socketPath: string, database: string, state: ServerState, timeoutMs: number) {
+export async function waitForServerState(socketPath: string, database: string, state: ServerState, timeoutMs: number) {
   const missing = new Error(`there is no socket ${socketPath}`);
   await until(`${database} to be ${state}`, timeoutMs, async () => {
     // A failed connection costs far more than this check, and the starting server needs the CPU.
@@ -69,10 +69,10 @@ export async function leaveRaft(
   timeoutMs: number,
 ): Promise<void> {
   if (parseLeader(await unixctl(control, 'cluster/status', [database])) === 'self') {
-    await stepDown(control, database).catch((error: unknown) => log(`${database}: ${wordsOf(error)}`));
+    await stepDown(control, database).catch((error: unknown) => log(`${database}: ${describeThrownValue(error)}`));
   }
   await unixctl(control, 'cluster/leave', [database]);
-  await untilServer(socket, database, 'gone', timeoutMs);
+  await waitForServerState(socket, database, 'gone', timeoutMs);
 }
 
 /**

@@ -12,7 +12,7 @@ export const nodeTimers: Timers = {
 };
 
 /** @param onHeard called for each received chunk, to notice when the other side stops responding */
-export function textStreamOf(socket: Socket, onHeard: () => void = () => {}): TextStream {
+export function toTextStream(socket: Socket, onHeard: () => void = () => {}): TextStream {
   socket.setEncoding('utf8');
   let reason = 'the other side closed it';
   socket.on('error', (error) => (reason = error.message));
@@ -34,7 +34,7 @@ export function connectUnix(path: string, timeout: number): Promise<Socket> {
 }
 
 /** The certificates for a connection between nodes. */
-export interface Pinned {
+export interface PinnedCertificates {
   /** SHA-256 of the certificate that the other side must have. */
   readonly fingerprint: string;
   readonly client: KeyPair;
@@ -48,7 +48,12 @@ const contexts = new WeakMap<KeyPair, SecureContext>();
  * compares the fingerprint, because the certificate contains the name of the cluster, not of a host.
  * @param timeout milliseconds until it must be connected
  */
-export async function connectPinned(host: string, port: number, pinned: Pinned, timeout: number): Promise<TLSSocket> {
+export async function connectPinned(
+  host: string,
+  port: number,
+  pinned: PinnedCertificates,
+  timeout: number,
+): Promise<TLSSocket> {
   const { key, certificate } = pinned.client;
   // Without `ca`, Node would load all public authorities, although only the fingerprint counts.
   const secureContext = contexts.get(pinned.client) ?? createSecureContext({ key, cert: certificate, ca: [] });
@@ -91,7 +96,7 @@ export async function unixctl(path: string, method: string, args: readonly strin
 
 /** One JSON-RPC call on a connection of its own. `timeout` in milliseconds. */
 export async function callSocket(path: string, method: string, params: readonly Json[], timeout = 5000): Promise<Json> {
-  const session = new JsonRpcSession(path, textStreamOf(await connectUnix(path, timeout)), nodeTimers);
+  const session = new JsonRpcSession(path, toTextStream(await connectUnix(path, timeout)), nodeTimers);
   try {
     return await session.call(method, params, timeout);
   } finally {

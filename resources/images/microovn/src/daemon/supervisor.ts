@@ -1,9 +1,9 @@
 import { closeSync, constants, existsSync, openSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { run } from './command.ts';
+import { runSystemProgram } from './command.ts';
 import { log } from './log.ts';
-import { wordsOf } from './refusal.ts';
-import { restartDelay } from './restart-delay.ts';
+import { describeThrownValue } from './refusal.ts';
+import { getRestartDelayMs } from './restart-delay.ts';
 import { until } from './until.ts';
 
 /**
@@ -45,12 +45,12 @@ const dueRestarts = new Set<Unit>();
  */
 export async function restart(name: Unit): Promise<void> {
   if (dueRestarts.has(name)) return;
-  const delayMs = restartDelay(readFileSync(join(SERVICES_FOLDER, name, 'supervise', 'status')), Date.now());
+  const delayMs = getRestartDelayMs(readFileSync(join(SERVICES_FOLDER, name, 'supervise', 'status')), Date.now());
   if (delayMs === 0) return sendControl('term', [name]);
   dueRestarts.add(name);
   setTimeout(() => {
     dueRestarts.delete(name);
-    restart(name).catch((error: unknown) => log(`restart of ${name}: ${wordsOf(error)}`));
+    restart(name).catch((error: unknown) => log(`restart of ${name}: ${describeThrownValue(error)}`));
   }, delayMs);
 }
 
@@ -62,7 +62,7 @@ export async function once(name: Unit): Promise<void> {
 /** Stops units (kills them after 7 s), and does not start them with the node any more. */
 export async function stop(...names: readonly Unit[]): Promise<void> {
   for (const name of names) writeFileSync(join(SERVICES_FOLDER, name, 'down'), '');
-  await run('sv', ['force-stop', ...names.map((name) => join(SERVICES_FOLDER, name))], 15_000);
+  await runSystemProgram('sv', ['force-stop', ...names.map((name) => join(SERVICES_FOLDER, name))], 15_000);
 }
 
 /** Whether a unit starts with the node. */

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { Refusal } from './refusal.ts';
+import { DaemonApiError } from './refusal.ts';
 
 /** The contents of a join token. The token is compact JSON with the keys in this order, encoded as base64. */
 export interface JoinToken {
@@ -33,15 +33,15 @@ export function encodeToken(token: JoinToken): string {
  */
 export function decodeToken(text: string): JoinToken {
   const bad = findBase64ErrorOffset(text);
-  if (bad !== null) throw new Refusal(400, `illegal base64 data at input byte ${bad}`);
+  if (bad !== null) throw new DaemonApiError(400, `illegal base64 data at input byte ${bad}`);
   const json = Buffer.from(text, 'base64').toString('utf8');
   let value: unknown;
   try {
     value = JSON.parse(json);
   } catch {
-    throw new Refusal(400, describeJsonError(json));
+    throw new DaemonApiError(400, describeJsonError(json));
   }
-  if (!isToken(value)) throw new Refusal(400, 'The join token lacks a secret, a fingerprint or join addresses');
+  if (!isToken(value)) throw new DaemonApiError(400, 'The join token lacks a secret, a fingerprint or join addresses');
   return value;
 }
 

@@ -32,7 +32,7 @@ function checkResult(result: Json): void {
  * Lets a transaction fail with kind `wait` if the contents have changed since this generation, and increases
  * the generation.
  */
-export function compareAndCount(generation: number): readonly Operation[] {
+export function checkAndBumpGeneration(generation: number): readonly Operation[] {
   return [
     {
       op: 'wait',

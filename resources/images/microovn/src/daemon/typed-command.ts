@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { dispatch } from '../cli/dispatch.ts';
 import { program } from '../cli/program.ts';
-import { processSurroundings } from '../cli/surroundings.ts';
-import { wordsOf } from './refusal.ts';
+import { createProcessEnvironment } from '../cli/process-environment.ts';
+import { describeThrownValue } from './refusal.ts';
 
 /** The path to which `bin/microovn` sends its command line. */
 export const TYPED_COMMAND = '/command';
@@ -18,9 +18,9 @@ export async function runTypedCommand(request: IncomingMessage, response: Server
     const argv = (await readText(request)).split('\0').slice(0, -1);
     const out = (text: string) => void (stdout += text);
     const err = (text: string) => void (stderr += text);
-    code = await dispatch(program, argv, { ...processSurroundings(), out, err });
+    code = await dispatch(program, argv, { ...createProcessEnvironment(), out, err });
   } catch (error) {
-    stderr += `Error: ${wordsOf(error)}\n`;
+    stderr += `Error: ${describeThrownValue(error)}\n`;
   }
   const body = Buffer.from(`${code} ${Buffer.byteLength(stdout)}\n${stdout}${stderr}`);
   response.writeHead(200, { 'content-length': body.length, connection: 'close' }).end(body);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { afterAll, expect, test } from 'vitest';
-import { caDefect, dnsNames, expiry, fingerprint, isIssuedBy, issueCertificate } from './x509.ts';
+import { findCaProblem, dnsNames, expiry, fingerprint, isIssuedBy, issueCertificate } from './x509.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'x509-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -84,10 +84,10 @@ test.each(['rsa:2048', 'ed25519'])("signs with a user's CA of type %s", (type) =
 test('returns the reason why a pair cannot be a CA', () => {
   const leaf = issueCertificate({ subject: [['CN', 'n']], days: 10, issuer: ca });
   const other = generateKeyPairSync('ec', { namedCurve: 'P-384' }).privateKey;
-  expect(caDefect(ca)).toBeNull();
-  expect(caDefect(leaf)).toMatch(/not a CA/);
+  expect(findCaProblem(ca)).toBeNull();
+  expect(findCaProblem(leaf)).toMatch(/not a CA/);
   expect(
-    caDefect({ certificate: ca.certificate, key: other.export({ type: 'pkcs8', format: 'pem' }).toString() }),
+    findCaProblem({ certificate: ca.certificate, key: other.export({ type: 'pkcs8', format: 'pem' }).toString() }),
   ).toMatch(/does not belong/);
-  expect(caDefect({ certificate: 'nothing', key: ca.key })).not.toBeNull();
+  expect(findCaProblem({ certificate: 'nothing', key: ca.key })).not.toBeNull();
 });

@@ -9,10 +9,10 @@ import {
 } from 'node:crypto';
 import { isIPv4 } from 'node:net';
 import { derBitString, der, derOid, derSequence, derTag, derTime, derUnsigned } from '../../../../../shared/der.ts';
-import { elementsOf } from './der-elements.ts';
+import { parseDerElements } from './der-elements.ts';
 
 /** Distinguished name, in the order it is written, e.g. `[['O', 'MicroOVN'], ['CN', 'node-1']]`. */
-export type Name = readonly (readonly ['O' | 'OU' | 'CN', string])[];
+export type DistinguishedName = readonly (readonly ['O' | 'OU' | 'CN', string])[];
 
 /** A certificate with its key, both PEM; the key is PKCS#8. */
 export interface KeyPair {
@@ -21,7 +21,7 @@ export interface KeyPair {
 }
 
 export interface CertificateRequest {
-  readonly subject: Name;
+  readonly subject: DistinguishedName;
   readonly days: number;
   /** Whether it can sign certificates. Others are for TLS servers and clients, because every OVN daemon is both. */
   readonly isCa?: boolean;
@@ -78,7 +78,7 @@ function loadIssuer(pair: KeyPair): Issuer {
   return issuer;
 }
 
-function encodeName(name: Name): Uint8Array {
+function encodeName(name: DistinguishedName): Uint8Array {
   return derSequence(
     ...name.map(([kind, value]) =>
       der(derTag.set, derSequence(derOid(attribute[kind]), der(derTag.utf8, Buffer.from(value, 'utf8')))),
@@ -128,9 +128,9 @@ function signatureAlgorithm(key: KeyObject): { identifier: Uint8Array; digest: s
 
 /** The encoded subject. The issuer name in a certificate must have exactly the same bytes. */
 function readEncodedSubject(certificate: string): Uint8Array {
-  const [outer] = elementsOf(new X509Certificate(certificate).raw);
-  const [body] = elementsOf(outer?.contents ?? Buffer.alloc(0));
-  const subject = elementsOf(body?.contents ?? Buffer.alloc(0))[5];
+  const [outer] = parseDerElements(new X509Certificate(certificate).raw);
+  const [body] = parseDerElements(outer?.contents ?? Buffer.alloc(0));
+  const subject = parseDerElements(body?.contents ?? Buffer.alloc(0))[5];
   if (subject === undefined) throw new Error('the certificate has no subject');
   return subject.whole;
 }
@@ -158,7 +158,7 @@ export function fingerprint(certificate: string | X509Certificate): string {
  * Returns why a pair cannot be used as a CA, or null if it can.
  * @param pair PEM. The certificate can be followed by others
  */
-export function caDefect(pair: KeyPair): string | null {
+export function findCaProblem(pair: KeyPair): string | null {
   try {
     const certificate = new X509Certificate(pair.certificate);
     const key = createPrivateKey(pair.key);

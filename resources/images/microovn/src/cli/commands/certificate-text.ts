@@ -1,6 +1,6 @@
-import type { CaResult, CertificateName, Certificates, PkiFile, ReissueResult } from '../../api.ts';
-import { goTime } from '../go-text.ts';
-import { naturalOrder } from '../natural-order.ts';
+import type { CaResult, CertificateName, MemberCertificates, PkiFile, ReissueResult } from '../../api.ts';
+import { formatGoTime } from '../go-text.ts';
+import { compareNatural } from '../natural-order.ts';
 
 /** The service certificates in the order of the lists, with the titles of their sections. */
 export const certificateTitles: readonly { readonly name: CertificateName; readonly title: string }[] = [
@@ -12,7 +12,7 @@ export const certificateTitles: readonly { readonly name: CertificateName; reado
 ];
 
 /** Formats the output of `microovn certificates list`: six sections with blank lines between them. */
-export function certificatesText({ ca, services }: Certificates): string {
+export function formatCertificatesText({ ca, services }: MemberCertificates): string {
   const sections = certificateTitles.map(({ name, title }) => {
     const service = services[name];
     if (service === null) return `[${title}]\nNot present.\n`;
@@ -27,41 +27,41 @@ function fileLine({ path, present }: PkiFile): string {
 }
 
 function expirationLine(expires: number | null): string {
-  return `expiration date: ${goTime(expires)}\n`;
+  return `expiration date: ${formatGoTime(expires)}\n`;
 }
 
 /**
  * Formats the output of `certificates list -f json`: one object on one line, without a trailing newline. Dates have the
  * same format as in the text output.
  */
-export function certificatesJson({ ca, services }: Certificates): string {
+export function formatCertificatesJson({ ca, services }: MemberCertificates): string {
   const entries = certificateTitles.map(({ name }) => {
     const service = services[name];
     const entry = service && {
       cert: service.cert.path,
       key: service.key.path,
-      expiration_date: goTime(service.expires),
+      expiration_date: formatGoTime(service.expires),
     };
     return [name, entry] as const;
   });
   return JSON.stringify({
-    ca: { cert: ca.cert.path, auto_renew: ca.autoRenew, expiration_date: goTime(ca.expires) },
+    ca: { cert: ca.cert.path, auto_renew: ca.autoRenew, expiration_date: formatGoTime(ca.expires) },
     ...Object.fromEntries(entries),
   });
 }
 
 /** Formats the output of `certificates reissue`. */
-export function reissueText({ reissued, failed }: ReissueResult): string {
+export function formatReissueResult({ reissued, failed }: ReissueResult): string {
   const names = (list: readonly string[]) => list.map((name) => `${name}\n`).join('');
   const success = `Local certificates reissued successfully:\n${reissued.length === 0 ? 'None\n' : names(reissued)}`;
   return failed.length === 0 ? success : `${success}\nLocal certificates reissue failed:\n${names(failed)}`;
 }
 
 /** Formats the output of `certificates regenerate-ca` and `set-ca`. */
-export function caText({ issued, hosts, errors }: CaResult): string {
+export function formatCaResult({ issued, hosts, errors }: CaResult): string {
   if (!issued) return 'New CA certificate: Not Issued\n';
   const blocks = [...hosts]
-    .sort((left, right) => naturalOrder(left.host, right.host))
+    .sort((left, right) => compareNatural(left.host, right.host))
     .map(({ host, services }) => {
       const lines = services.map(({ name, success }) => `${name}: ${success ? 'Success' : 'Failed!'}\n`);
       return `[Host ${host}]\n${lines.join('')}`;

@@ -3,7 +3,7 @@ import type { ApiHandlers, CaResult } from '../../api.ts';
 import { DaemonError } from '../command-error.ts';
 import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
 import { runMicroovnInProcess } from '../../../../../../test/fakes/microovn/run-program.ts';
-import { caText, reissueText } from './certificate-text.ts';
+import { formatCaResult, formatReissueResult } from './certificate-text.ts';
 
 const expires = Date.UTC(2036, 5, 22, 13, 37, 19);
 let daemon: FakeDaemon | null = null;
@@ -88,7 +88,7 @@ test('list refuses another format', async () => {
 
 test('reissue lists successes, then failures', async () => {
   expect((await run('certificates reissue client')).stdout).toBe('Local certificates reissued successfully:\nclient\n');
-  expect(reissueText({ reissued: [], failed: ['ovnnb', 'ovnsb'] })).toBe(
+  expect(formatReissueResult({ reissued: [], failed: ['ovnnb', 'ovnsb'] })).toBe(
     'Local certificates reissued successfully:\nNone\n\nLocal certificates reissue failed:\novnnb\novnsb\n',
   );
 });
@@ -118,7 +118,7 @@ test('prints the results of each host for a new CA', () => {
     ],
     errors: ['node-3 did not answer'],
   };
-  expect(caText(result)).toBe(`New CA certificate: Issued
+  expect(formatCaResult(result)).toBe(`New CA certificate: Issued
 
 Service certificate re-issued for following services:
 [Host node-2]

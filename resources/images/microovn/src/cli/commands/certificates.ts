@@ -1,21 +1,26 @@
 import { readFile } from 'node:fs/promises';
 import { CERTIFICATE_NAMES, type CertificateAuthority } from '../../api.ts';
-import { exactly, oneOf, type Command, type Invocation } from '../command.ts';
-import { CommandError, DaemonError, prefixed } from '../command-error.ts';
-import { caText, certificatesJson, certificatesText, reissueText } from './certificate-text.ts';
+import { exactArgs, oneArgOf, type MicroOvnCommand, type MicroOvnInvocation } from '../command.ts';
+import { CommandError, DaemonError, prefixCommandError } from '../command-error.ts';
+import {
+  formatCaResult,
+  formatCertificatesJson,
+  formatCertificatesText,
+  formatReissueResult,
+} from './certificate-text.ts';
 
 /** The timeout for reissuing the certificates of all members. */
 const CA_TIMEOUT_SECONDS = 120;
 
 /** The command `microovn certificates`, which lists and renews the TLS certificates that OVN uses. */
-export const certificates: Command = {
+export const certificatesCommand: MicroOvnCommand = {
   name: 'certificates',
   short: 'Show and renew the certificates OVN uses',
   commands: [
     {
       name: 'list',
       short: 'List the certificates of this member',
-      args: exactly(0),
+      args: exactArgs(0),
       flags: [
         { name: 'format', shorthand: 'f', kind: 'text', usage: 'Output `FORMAT`: text or json', fallback: 'text' },
       ],
@@ -24,22 +29,22 @@ export const certificates: Command = {
     {
       name: 'regenerate-ca',
       short: 'Generate a new CA and reissue all certificates in the cluster',
-      args: exactly(0),
+      args: exactArgs(0),
       run: async ({ daemon, out }) => {
-        out(caText(await daemon.call('PUT /1.0/ca', { body: null, timeout: CA_TIMEOUT_SECONDS })));
+        out(formatCaResult(await daemon.call('PUT /1.0/ca', { body: null, timeout: CA_TIMEOUT_SECONDS })));
       },
     },
     {
       name: 'reissue',
       usage: 'CERTIFICATE',
       short: `Reissue a certificate of this member: ${CERTIFICATE_NAMES.join(', ')} or all`,
-      args: oneOf([...CERTIFICATE_NAMES, 'all']),
+      args: oneArgOf([...CERTIFICATE_NAMES, 'all']),
       run: reissue,
     },
     {
       name: 'set-ca',
       short: 'Use your own CA and reissue all certificates in the cluster',
-      args: exactly(0),
+      args: exactArgs(0),
       flags: [
         { name: 'cert', kind: 'text', usage: 'Certificate of the CA, PEM `FILE`' },
         { name: 'combined', kind: 'bool', usage: 'Read certificate and private key from stdin' },
@@ -47,30 +52,32 @@ export const certificates: Command = {
       ],
       run: async (invocation) => {
         const body = await readAuthorityFromFlags(invocation);
-        invocation.out(caText(await invocation.daemon.call('PUT /1.0/ca', { body, timeout: CA_TIMEOUT_SECONDS })));
+        invocation.out(
+          formatCaResult(await invocation.daemon.call('PUT /1.0/ca', { body, timeout: CA_TIMEOUT_SECONDS })),
+        );
       },
     },
   ],
 };
 
-async function list({ daemon, flags, out }: Invocation): Promise<void> {
+async function list({ daemon, flags, out }: MicroOvnInvocation): Promise<void> {
   const format = flags.text('format');
   if (format !== 'text' && format !== 'json') throw new CommandError(`unknown output format specified: ${format}`);
   const memberCertificates = await daemon.call('GET /1.0/certificates');
-  out(format === 'json' ? certificatesJson(memberCertificates) : certificatesText(memberCertificates));
+  out(format === 'json' ? formatCertificatesJson(memberCertificates) : formatCertificatesText(memberCertificates));
 }
 
-async function reissue({ daemon, args, out }: Invocation): Promise<void> {
+async function reissue({ daemon, args, out }: MicroOvnInvocation): Promise<void> {
   const name = CERTIFICATE_NAMES.find((candidate) => candidate === args[0]) ?? 'all';
   try {
-    out(reissueText(await daemon.call('PUT /1.0/certificates/:name', { params: { name } })));
+    out(formatReissueResult(await daemon.call('PUT /1.0/certificates/:name', { params: { name } })));
   } catch (thrown) {
     const refused = thrown instanceof DaemonError && thrown.status === 400;
-    throw prefixed(thrown, refused ? 'command failed: failed to reissue certificate: ' : 'command failed: ');
+    throw prefixCommandError(thrown, refused ? 'command failed: failed to reissue certificate: ' : 'command failed: ');
   }
 }
 
-async function readAuthorityFromFlags({ flags, readAll }: Invocation): Promise<CertificateAuthority> {
+async function readAuthorityFromFlags({ flags, readAll }: MicroOvnInvocation): Promise<CertificateAuthority> {
   const [cert, key] = [flags.text('cert'), flags.text('key')];
   if (flags.bool('combined') === (cert !== '' || key !== '')) {
     throw new CommandError('you must use --combined xor (--key and --cert)');

@@ -1,18 +1,18 @@
 import { createHash, X509Certificate } from 'node:crypto';
 import { DEFAULT_TOKEN_SECONDS, type ClusterMember } from '../../api.ts';
-import { exactly, noSubcommand, type Command, type Invocation } from '../command.ts';
-import { CommandError, prefixed } from '../command-error.ts';
-import { goQuote, rfc3339 } from '../go-text.ts';
-import { withDaemonPort } from '../host-address.ts';
-import { naturalOrder } from '../natural-order.ts';
-import { compact, csv, framed, type Table } from '../table.ts';
+import { exactArgs, noSubcommand, type MicroOvnCommand, type MicroOvnInvocation } from '../command.ts';
+import { CommandError, prefixCommandError } from '../command-error.ts';
+import { goQuote, formatRfc3339 } from '../go-text.ts';
+import { appendDaemonPort } from '../host-address.ts';
+import { compareNatural } from '../natural-order.ts';
+import { formatCompactTable, formatCsvTable, formatFramedTable, type TextTable } from '../table.ts';
 import { toYaml } from '../yaml.ts';
 
 /** The timeout for a bootstrap or join, which starts all services. It is long enough for a slow machine. */
-export const CONTROL_TIMEOUT = 300;
+export const CONTROL_TIMEOUT_SECONDS = 300;
 
 /** The command `microovn cluster`, which forms a cluster and adds, lists and removes its members. */
-export const cluster: Command = {
+export const clusterCommand: MicroOvnCommand = {
   name: 'cluster',
   short: 'Form, show and change the cluster',
   args: noSubcommand,
@@ -22,7 +22,7 @@ export const cluster: Command = {
       name: 'add',
       usage: 'NAME',
       short: 'Generate a join token for a new member',
-      args: exactly(1),
+      args: exactArgs(1),
       flags: [
         {
           name: 'timeout',
@@ -36,14 +36,14 @@ export const cluster: Command = {
     {
       name: 'bootstrap',
       short: 'Form a new cluster with this node as its first member',
-      args: exactly(0),
+      args: exactArgs(0),
       run: bootstrap,
     },
     {
       name: 'join',
       usage: 'TOKEN',
       short: 'Join a cluster with a token from one of its members',
-      args: exactly(1),
+      args: exactArgs(1),
       run: join,
     },
     {
@@ -64,7 +64,7 @@ export const cluster: Command = {
       name: 'remove',
       usage: 'NAME',
       short: 'Remove a member from the cluster',
-      args: exactly(1),
+      args: exactArgs(1),
       flags: [
         { name: 'force', shorthand: 'f', kind: 'bool', usage: 'Remove the records of a member that does not answer' },
       ],
@@ -80,17 +80,17 @@ export const cluster: Command = {
   ],
 };
 
-async function bootstrap({ daemon, ...environment }: Invocation): Promise<void> {
+async function bootstrap({ daemon, ...environment }: MicroOvnInvocation): Promise<void> {
   const body = { action: 'bootstrap', name: environment.hostName(), address: ownAddress(environment) } as const;
-  await daemon.call('POST /core/control', { body, timeout: CONTROL_TIMEOUT });
+  await daemon.call('POST /core/control', { body, timeout: CONTROL_TIMEOUT_SECONDS });
 }
 
-async function join({ daemon, args: [token = ''], ...environment }: Invocation): Promise<void> {
+async function join({ daemon, args: [token = ''], ...environment }: MicroOvnInvocation): Promise<void> {
   const body = { action: 'join', name: environment.hostName(), address: ownAddress(environment), token } as const;
-  await daemon.call('POST /core/control', { body, timeout: CONTROL_TIMEOUT });
+  await daemon.call('POST /core/control', { body, timeout: CONTROL_TIMEOUT_SECONDS });
 }
 
-async function add({ daemon, args: [name = ''], flags, out }: Invocation): Promise<void> {
+async function add({ daemon, args: [name = ''], flags, out }: MicroOvnInvocation): Promise<void> {
   out(`${await issueToken(daemon, name, flags.number('timeout'))}\n`);
 }
 
@@ -98,24 +98,28 @@ async function add({ daemon, args: [name = ''], flags, out }: Invocation): Promi
  * Requests a join token for a name.
  * @throws CommandError with two lines. The first one is always MicroOVN's misleading message that the name is taken
  */
-export async function issueToken(daemon: Invocation['daemon'], name: string, lifetimeSeconds: number): Promise<string> {
+export async function issueToken(
+  daemon: MicroOvnInvocation['daemon'],
+  name: string,
+  lifetimeSeconds: number,
+): Promise<string> {
   try {
     const { token } = await daemon.call('POST /core/1.0/tokens', {
       body: { name, expireAfterSeconds: lifetimeSeconds },
     });
     return token;
   } catch (thrown) {
-    throw prefixed(thrown, `unable to add server to microcluster, name ${goQuote(name)} is taken:\n`);
+    throw prefixCommandError(thrown, `unable to add server to microcluster, name ${goQuote(name)} is taken:\n`);
   }
 }
 
-async function remove({ daemon, args: [name = ''], flags }: Invocation): Promise<void> {
+async function remove({ daemon, args: [name = ''], flags }: MicroOvnInvocation): Promise<void> {
   const query = flags.bool('force') ? { force: 'true' as const } : {};
   // A leaving member first leaves its databases, which takes up to 30 s for each.
   await daemon.call('DELETE /core/1.0/cluster/:name', { params: { name }, query, timeout: 120 });
 }
 
-async function list({ daemon, flags, out }: Invocation): Promise<void> {
+async function list({ daemon, flags, out }: MicroOvnInvocation): Promise<void> {
   const format = flags.text('format');
   const render = FORMATS.get(format);
   if (render === undefined) throw new CommandError(`Invalid format ${goQuote(format)}`);
@@ -124,9 +128,9 @@ async function list({ daemon, flags, out }: Invocation): Promise<void> {
 }
 
 const FORMATS: ReadonlyMap<string, (members: readonly ClusterMember[]) => string> = new Map([
-  ['table', (members) => framed(toTable(members))],
-  ['compact', (members) => compact(toTable(members))],
-  ['csv', (members) => csv(toTable(members))],
+  ['table', (members) => formatFramedTable(toTable(members))],
+  ['compact', (members) => formatCompactTable(toTable(members))],
+  ['csv', (members) => formatCsvTable(toTable(members))],
   [
     'json',
     (members) =>
@@ -139,7 +143,7 @@ const FORMATS: ReadonlyMap<string, (members: readonly ClusterMember[]) => string
   ],
 ]);
 
-function toTable(members: readonly ClusterMember[]): Table {
+function toTable(members: readonly ClusterMember[]): TextTable {
   const rows = members.map(({ name, address, role, certificate, status }) => [
     name,
     address,
@@ -149,7 +153,7 @@ function toTable(members: readonly ClusterMember[]): Table {
   ]);
   return {
     header: ['NAME', 'ADDRESS', 'ROLE', 'FINGERPRINT', 'STATUS'],
-    rows: rows.sort(([left = ''], [right = '']) => naturalOrder(left, right)),
+    rows: rows.sort(([left = ''], [right = '']) => compareNatural(left, right)),
   };
 }
 
@@ -162,7 +166,7 @@ function toDetailFields(member: ClusterMember) {
     role: member.role,
     schema_internal_version: member.schemaInternalVersion,
     schema_external_version: member.schemaExternalVersion,
-    last_heartbeat: rfc3339(member.lastHeartbeat === 0 ? null : member.lastHeartbeat),
+    last_heartbeat: formatRfc3339(member.lastHeartbeat === 0 ? null : member.lastHeartbeat),
     status: member.status,
     extensions: member.extensions,
     secret: '',
@@ -178,10 +182,10 @@ function fingerprint(certificate: string): string {
  * Returns the address `ip:port` of this node.
  * @throws CommandError if no interface has a usable address
  */
-function ownAddress(environment: Pick<Invocation, 'hostAddress'>): string {
+function ownAddress(environment: Pick<MicroOvnInvocation, 'hostAddress'>): string {
   const address = environment.hostAddress();
   if (address === null) throw new CommandError('no interface of this host has an address to listen on');
-  return withDaemonPort(address);
+  return appendDaemonPort(address);
 }
 
 async function sql(): Promise<void> {

@@ -1,9 +1,9 @@
 import { CONFIG_KEYS } from '../../api.ts';
-import { exactly, type Command, type Invocation } from '../command.ts';
-import { prefixed } from '../command-error.ts';
+import { exactArgs, type MicroOvnCommand, type MicroOvnInvocation } from '../command.ts';
+import { prefixCommandError } from '../command-error.ts';
 
 /** The command `microovn config`, which reads and changes the options of the cluster. */
-export const config: Command = {
+export const configCommand: MicroOvnCommand = {
   name: 'config',
   short: 'Show and change the options of the cluster',
   commands: [
@@ -11,7 +11,7 @@ export const config: Command = {
       name: 'delete',
       usage: 'KEY',
       short: 'Unset an option',
-      args: exactly(1),
+      args: exactArgs(1),
       run: async ({ daemon, args: [key = ''], out }) => {
         await withErrorPrefix('delete', key, () => daemon.call('DELETE /1.0/config', { query: { key } }));
         out(`Successfully deleted config option '${key}'\n`);
@@ -21,7 +21,7 @@ export const config: Command = {
       name: 'get',
       usage: 'KEY',
       short: 'Print the value of an option; nothing when it is not set',
-      args: exactly(1),
+      args: exactArgs(1),
       run: async ({ daemon, args: [key = ''], out }) => {
         const { value } = await withErrorPrefix('get', key, () => daemon.call('GET /1.0/config', { query: { key } }));
         if (value !== null) out(`${value}\n`);
@@ -30,8 +30,8 @@ export const config: Command = {
     {
       name: 'list',
       short: 'List the available options',
-      args: exactly(0),
-      run: async ({ out }: Invocation) => {
+      args: exactArgs(0),
+      run: async ({ out }: MicroOvnInvocation) => {
         out(`Available options:\n${CONFIG_KEYS.join('\n')}\n`);
       },
     },
@@ -39,7 +39,7 @@ export const config: Command = {
       name: 'set',
       usage: 'KEY VALUE',
       short: 'Set an option',
-      args: exactly(2),
+      args: exactArgs(2),
       run: async ({ daemon, args: [key = '', value = ''], out }) => {
         await withErrorPrefix('set', key, () => daemon.call('PUT /1.0/config', { body: { key, value } }));
         out(`Successfully set config option '${key}'\n`);
@@ -52,6 +52,6 @@ async function withErrorPrefix<T>(verb: string, key: string, call: () => Promise
   try {
     return await call();
   } catch (thrown) {
-    throw prefixed(thrown, `failed to ${verb} config option '${key}': `);
+    throw prefixCommandError(thrown, `failed to ${verb} config option '${key}': `);
   }
 }

@@ -1,8 +1,8 @@
-import type { Service, ServiceChange } from '../../api.ts';
-import { oneOf, type Command, type Invocation } from '../command.ts';
-import { CommandError, prefixed } from '../command-error.ts';
+import type { MicroOvnService, ServiceChange } from '../../api.ts';
+import { oneArgOf, type MicroOvnCommand, type MicroOvnInvocation } from '../command.ts';
+import { CommandError, prefixCommandError } from '../command-error.ts';
 import type { Flag } from '../flags.ts';
-import { goLogPrefix } from '../go-text.ts';
+import { formatGoLogPrefix } from '../go-text.ts';
 
 const SERVICE_NAMES = ['bgp', 'chassis', 'central', 'switch'] as const;
 
@@ -12,11 +12,11 @@ const TIMEOUT_SECONDS = 30;
 const NODE_FLAG: Flag = { name: 'node', kind: 'text', usage: '`NAME` of the target member; defaults to this one' };
 
 /** The command `microovn enable SERVICE`, which starts an OVN service on a member. */
-export const enable: Command = {
+export const enableCommand: MicroOvnCommand = {
   name: 'enable',
   usage: 'SERVICE',
   short: 'Start a service on a member: bgp, central, chassis or switch',
-  args: oneOf(SERVICE_NAMES),
+  args: oneArgOf(SERVICE_NAMES),
   flags: [
     { name: 'config', kind: 'list', usage: 'A `key=value` for the service; may be repeated' },
     { name: 'manual-bgpd-config', kind: 'bool', usage: 'Do not configure the BGP daemon automatically' },
@@ -32,11 +32,11 @@ export const enable: Command = {
 };
 
 /** The command `microovn disable SERVICE`, which stops an OVN service on a member. */
-export const disable: Command = {
+export const disableCommand: MicroOvnCommand = {
   name: 'disable',
   usage: 'SERVICE',
   short: 'Stop a service on a member: bgp, central, chassis or switch',
-  args: oneOf(SERVICE_NAMES),
+  args: oneArgOf(SERVICE_NAMES),
   flags: [
     {
       name: 'allow-disable-last-central',
@@ -58,12 +58,16 @@ export const disable: Command = {
 };
 
 type ServiceCall = (
-  daemon: Invocation['daemon'],
-  service: Service,
+  daemon: MicroOvnInvocation['daemon'],
+  service: MicroOvnService,
   target: { target?: string },
 ) => Promise<ServiceChange>;
 
-async function changeService(invocation: Invocation, verb: 'enable' | 'disable', call: ServiceCall): Promise<void> {
+async function changeService(
+  invocation: MicroOvnInvocation,
+  verb: 'enable' | 'disable',
+  call: ServiceCall,
+): Promise<void> {
   const { service, flags } = parseInvocation(invocation);
   const { out, err, now, daemon } = invocation;
   const node = flags.text('node');
@@ -73,12 +77,12 @@ async function changeService(invocation: Invocation, verb: 'enable' | 'disable',
     result = await call(daemon, service, node === '' ? {} : { target: node });
   } catch (thrown) {
     if (!(thrown instanceof CommandError)) throw thrown;
-    throw prefixed(new CommandError(`'${thrown.message}'`), `failed to ${verb} service '${service}': `);
+    throw prefixCommandError(new CommandError(`'${thrown.message}'`), `failed to ${verb} service '${service}': `);
   }
   out(`Service ${service} ${verb}d\n`);
   const verbose = flags.bool('verbose');
   if (verbose) out(`New Environment: ${result.environmentGenerated ? 'Generated' : 'Not Generated'}\n\n`);
-  for (const warning of centralWarnings(result.centrals, verbose)) err(`${goLogPrefix(now())}${warning}\n`);
+  for (const warning of centralWarnings(result.centrals, verbose)) err(`${formatGoLogPrefix(now())}${warning}\n`);
 }
 
 const WITHOUT_BGP = {
@@ -86,7 +90,7 @@ const WITHOUT_BGP = {
   disable: 'this service is not enabled',
 };
 
-function parseInvocation({ args, flags }: Invocation) {
+function parseInvocation({ args, flags }: MicroOvnInvocation) {
   const service = SERVICE_NAMES.find((name) => name === args[0]);
   if (service === undefined) throw new CommandError(`no service ${args[0] ?? ''}`);
   return { service, flags };

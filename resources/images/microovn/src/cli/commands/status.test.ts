@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import type { ApiHandlers, Certificates, ServiceCertificate } from '../../api.ts';
+import type { ApiHandlers, MemberCertificates, ServiceCertificate } from '../../api.ts';
 import { DaemonError } from '../command-error.ts';
 import { startFakeDaemon, type FakeDaemon } from '../../../../../../test/fakes/microovn/fake-daemon.ts';
 import { runMicroovnInProcess } from '../../../../../../test/fakes/microovn/run-program.ts';
@@ -11,7 +11,7 @@ const service = (name: string, expires: number): ServiceCertificate => ({
   expires,
 });
 const later = Date.UTC(2028, 0, 1);
-const certificates: Certificates = {
+const certificates: MemberCertificates = {
   ca: { cert: file('cacert.pem'), autoRenew: true, expires: later },
   services: {
     ovnnb: service('ovnnb', later),

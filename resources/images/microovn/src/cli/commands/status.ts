@@ -1,7 +1,7 @@
-import type { Certificates, ExpectedSchema, MemberServices, OvnDatabase } from '../../api.ts';
-import type { Command, Invocation } from '../command.ts';
-import { CommandError, prefixed } from '../command-error.ts';
-import { withoutPort } from '../host-address.ts';
+import type { MemberCertificates, ExpectedSchema, MemberServices, OvnDatabase } from '../../api.ts';
+import type { MicroOvnCommand, MicroOvnInvocation } from '../command.ts';
+import { CommandError, prefixCommandError } from '../command-error.ts';
+import { stripPort } from '../host-address.ts';
 import { certificateTitles } from './certificate-text.ts';
 
 const TITLES = { nb: 'OVN Northbound', sb: 'OVN Southbound' } as const;
@@ -10,7 +10,7 @@ const TITLES = { nb: 'OVN Northbound', sb: 'OVN Southbound' } as const;
  * The command `microovn status`, which shows the members, their services, the schema versions of the OVN databases and
  * any expired certificates.
  */
-export const status: Command = {
+export const microOvnStatusCommand: MicroOvnCommand = {
   name: 'status',
   short: 'Show members, their services and the OVN databases',
   run: async ({ daemon, out, now }) => {
@@ -18,7 +18,7 @@ export const status: Command = {
     try {
       members = await daemon.call('GET /1.0/services');
     } catch (thrown) {
-      throw prefixed(thrown, 'failed listing services: ');
+      throw prefixCommandError(thrown, 'failed listing services: ');
     }
     out(`MicroOVN deployment summary:\n${membersText(members)}OVN Database summary:\n`);
     const parts = [
@@ -30,7 +30,7 @@ export const status: Command = {
   },
 };
 
-async function describeDatabase(daemon: Invocation['daemon'], database: OvnDatabase): Promise<string> {
+async function describeDatabase(daemon: MicroOvnInvocation['daemon'], database: OvnDatabase): Promise<string> {
   let problem = '';
   const recordProblem = (thrown: unknown) => {
     if (!(thrown instanceof CommandError)) throw thrown;
@@ -44,7 +44,7 @@ async function describeDatabase(daemon: Invocation['daemon'], database: OvnDatab
   return problem + databaseText(TITLES[database], active?.version ?? '', expected ?? []);
 }
 
-async function describeExpiredCertificates(daemon: Invocation['daemon'], now: number): Promise<string> {
+async function describeExpiredCertificates(daemon: MicroOvnInvocation['daemon'], now: number): Promise<string> {
   try {
     return expiredText(await daemon.call('GET /1.0/certificates'), now);
   } catch (thrown) {
@@ -58,7 +58,7 @@ function membersText(members: readonly MemberServices[]): string {
   return [...members]
     .sort((left, right) => (left.name < right.name ? -1 : 1))
     .map(({ name, address, services }) => {
-      return `- ${name} (${withoutPort(address)})\n  Services: ${[...services].sort().join(', ')}\n`;
+      return `- ${name} (${stripPort(address)})\n  Services: ${[...services].sort().join(', ')}\n`;
     })
     .join('');
 }
@@ -80,7 +80,7 @@ function databaseText(title: string, active: string, expected: readonly Expected
 }
 
 /** Formats a line for each of this member's certificates that has expired. `now` is in milliseconds since 1970. */
-function expiredText(certificates: Certificates, now: number): string {
+function expiredText(certificates: MemberCertificates, now: number): string {
   const expirations = [
     { title: 'OVN CA', expires: certificates.ca.expires },
     ...certificateTitles.map(({ name, title }) => ({ title, expires: certificates.services[name]?.expires ?? null })),

@@ -1,11 +1,11 @@
-import type { Command } from '../command.ts';
+import type { MicroOvnCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 
 /** The interval between two requests, as in MicroOVN. */
 const POLL_INTERVAL_SECONDS = 0.5;
 
 /** The command `microovn waitready`, which polls the daemon until it responds. */
-export const waitready: Command = {
+export const waitreadyCommand: MicroOvnCommand = {
   name: 'waitready',
   short: 'Wait until the daemon responds, with or without a cluster',
   flags: [

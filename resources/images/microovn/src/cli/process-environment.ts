@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
-import type { Surroundings } from './command.ts';
-import { firstGlobalAddress } from './host-address.ts';
+import type { CommandEnvironment } from './command.ts';
+import { findFirstGlobalAddress } from './host-address.ts';
 
 /**
  * Creates the real input, output and environment for a `microovn` command. `close` closes stdin, so that the process
  * can exit.
  */
-export function processSurroundings(): Surroundings & { close(): void } {
+export function createProcessEnvironment(): CommandEnvironment & { close(): void } {
   const input = lineReader();
   return {
     out: (text) => void process.stdout.write(text),
@@ -64,7 +64,7 @@ function hostAddress(): string | null {
   }));
   const management = process.env['QUORATE_MGMT']?.replace(/\/.*$/, '');
   const allAddresses = interfaces.flatMap(({ addresses }) => addresses);
-  return allAddresses.find((address) => address === management) ?? firstGlobalAddress(interfaces);
+  return allAddresses.find((address) => address === management) ?? findFirstGlobalAddress(interfaces);
 }
 
 function interfaceIndex(name: string): number {

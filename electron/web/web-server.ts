@@ -9,8 +9,8 @@ import type { RpcHandlers } from '../lib/rpc/handlers.ts';
 import { serveClient } from '../lib/rpc/rpc-server.ts';
 import { createWebSocketTransport } from '../lib/rpc/websocket-transport.ts';
 import { contentSecurityPolicy } from '../lib/security-policy.ts';
-import { refuseRequest, refuseUpgrade, subProtocol } from './guard.ts';
-import { readStatic } from './static-files.ts';
+import { checkFileRequest, checkUpgradeRequest, subProtocol } from './guard.ts';
+import { readStaticFile } from './static-files.ts';
 
 /** The server listens only on this address. */
 const listenAddress = '127.0.0.1';
@@ -40,7 +40,7 @@ const headers = {
 } as const;
 
 /** The options of `startWebServer`. */
-export interface BrowserDoorOptions {
+export interface WebServerOptions {
   readonly handlers: RpcHandlers;
   /** Absolute path of the built renderer. */
   readonly folder: string;
@@ -51,7 +51,7 @@ export interface BrowserDoorOptions {
 }
 
 /** The running web server of `quorate serve`. */
-export interface BrowserDoor {
+export interface WebServer {
   /**
    * The URL to open. It has the token in its fragment, which browsers do not send. Treat it like a root password: it
    * gives access to the container engine.
@@ -66,7 +66,7 @@ export interface BrowserDoor {
  * token-protected WebSocket.
  * @throws the system's error `EADDRINUSE` if the port is in use
  */
-export async function openBrowserDoor(options: BrowserDoorOptions): Promise<BrowserDoor> {
+export async function startWebServer(options: WebServerOptions): Promise<WebServer> {
   const { log } = options;
   const token = randomBytes(32).toString('base64url');
   const server = createServer();
@@ -88,13 +88,13 @@ export async function openBrowserDoor(options: BrowserDoorOptions): Promise<Brow
     });
   });
   const handleRequest = async (request: IncomingMessage, response: ServerResponse) => {
-    const refusal = refuseRequest(request);
+    const refusal = checkFileRequest(request);
     if (refusal) {
       logRefusal(request, refusal.reason);
       sendError(response, refusal.status, refusal.status === 421 ? foreignHostMessage : '');
       return;
     }
-    const file = await readStatic(options.folder, request.url ?? '/');
+    const file = await readStaticFile(options.folder, request.url ?? '/');
     if (!file) {
       logRefusal(request, 'no such file');
       sendError(response, 404, '');
@@ -105,7 +105,7 @@ export async function openBrowserDoor(options: BrowserDoorOptions): Promise<Brow
   };
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     socket.on('error', () => socket.destroy());
-    const refusal = refuseUpgrade(request, token);
+    const refusal = checkUpgradeRequest(request, token);
     if (!refusal) return sockets.handleUpgrade(request, socket, head, (webSocket) => accept(webSocket, request));
     logRefusal(request, refusal.reason);
     socket.end(

@@ -1,11 +1,11 @@
 import { readSetColumn, type OvsdbRow, type OvsdbTables, readStringColumn } from '../../../../../shared/ovsdb/rows.ts';
 import type { Json } from '../../../../../shared/ovsdb/session.ts';
-import type { MemberRole, Service } from '../api.ts';
-import type { Assignment } from './roles.ts';
+import type { MemberRole, MicroOvnService } from '../api.ts';
+import type { AssignedMemberRole } from './roles.ts';
 import type { KeyPair } from './x509.ts';
 
 /** A row of table Member (`microovn.ovsschema`). */
-export interface Member {
+export interface ClusterMemberRow {
   readonly uuid: string;
   readonly name: string;
   /** `ip:port` of the daemon, IPv6 in brackets. */
@@ -14,13 +14,13 @@ export interface Member {
   readonly certificate: string;
   readonly role: MemberRole;
   /** The role assigned by the leader. `null` until the member has received its first heartbeat. */
-  readonly assignment: Assignment | null;
+  readonly assignment: AssignedMemberRole | null;
   /** Set before it leaves, so that the leader gives its vote to another member first. */
   readonly leaving: boolean;
   /** Running services. */
-  readonly services: readonly Service[];
+  readonly services: readonly MicroOvnService[];
   /** Services that its join has not started yet. */
-  readonly planned: readonly Service[];
+  readonly planned: readonly MicroOvnService[];
   /** Order in which members joined, starting at 0. Numbers of removed members are not reused. */
   readonly position: number;
   /** Milliseconds since 1970, by the clock of the member that accepted it. */
@@ -36,8 +36,8 @@ export interface Member {
 }
 
 /** The contents of the cluster database. Members are sorted by position. */
-export interface Snapshot {
-  readonly members: readonly Member[];
+export interface ClusterContents {
+  readonly members: readonly ClusterMemberRow[];
   readonly tokens: readonly { readonly name: string; readonly secretHash: string; readonly expires: number }[];
   readonly config: ReadonlyMap<string, string>;
   /** Increases with each change of members or their services. Transactions check it to notice changes by others. */
@@ -57,7 +57,7 @@ export const configKey = {
 export const setColumns = { Member: ['services', 'planned', 'extensions'] } as const;
 
 /** Converts the monitored OVSDB tables into the contents of the cluster database. */
-export function snapshotOf(tables: OvsdbTables): Snapshot {
+export function readClusterContents(tables: OvsdbTables): ClusterContents {
   const rows = (name: string): readonly OvsdbRow[] => [...tables.table(name).values()];
   return {
     members: [...tables.table('Member')].map(readMember).sort((a, b) => a.position - b.position),
@@ -71,7 +71,7 @@ export function snapshotOf(tables: OvsdbTables): Snapshot {
   };
 }
 
-function readMember([uuid, row]: readonly [string, OvsdbRow]): Member {
+function readMember([uuid, row]: readonly [string, OvsdbRow]): ClusterMemberRow {
   const assignment = readStringColumn(row['assignment']);
   return {
     uuid,
@@ -80,10 +80,10 @@ function readMember([uuid, row]: readonly [string, OvsdbRow]): Member {
     certificate: readStringColumn(row['certificate']),
     // OVSDB leaves out default values. The default of an enumeration is its alphabetically first value.
     role: (readStringColumn(row['role']) || 'PENDING') as MemberRole,
-    assignment: assignment === '' ? null : (assignment as Assignment),
+    assignment: assignment === '' ? null : (assignment as AssignedMemberRole),
     leaving: row['leaving'] === true,
-    services: toStrings(row['services']) as readonly Service[],
-    planned: toStrings(row['planned']) as readonly Service[],
+    services: toStrings(row['services']) as readonly MicroOvnService[],
+    planned: toStrings(row['planned']) as readonly MicroOvnService[],
     position: number(row['position']),
     joined: number(row['joined']),
     started: number(row['started']),
@@ -104,7 +104,7 @@ function number(value: Json | undefined): number {
 }
 
 /** The CA for OVN certificates. */
-export function authorityOf(snapshot: Snapshot): KeyPair {
+export function getClusterAuthority(snapshot: ClusterContents): KeyPair {
   return {
     certificate: snapshot.config.get(configKey.caCertificate) ?? '',
     key: snapshot.config.get(configKey.caKey) ?? '',

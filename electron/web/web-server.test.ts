@@ -11,7 +11,7 @@ import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import { createStubHandlers } from '../../test/fakes/rpc/handlers.ts';
 import { createWebSocketTransport } from '../lib/rpc/websocket-transport.ts';
 import { contentSecurityPolicy } from '../lib/security-policy.ts';
-import { openBrowserDoor } from './browser-door.ts';
+import { startWebServer } from './web-server.ts';
 
 let origin = '';
 let host = '';
@@ -31,7 +31,7 @@ beforeEach(async () => {
   logged = [];
   const log = pino({}, { write: (line) => void logged.push(JSON.parse(line) as { reason?: string }) });
   const handlers = createStubHandlers({ calls: { 'lab.script': async () => ({ script: '#!/bin/sh' }) } });
-  const door = await openBrowserDoor({ handlers, folder, port: 0, log });
+  const door = await startWebServer({ handlers, folder, port: 0, log });
   const url = new URL(door.url);
   origin = url.origin;
   host = url.host;
@@ -216,7 +216,7 @@ it('closes the connection after bytes that are not a WebSocket frame', async () 
 
 it('closes all connections when it is closed', async () => {
   const log = pino({ enabled: false });
-  const door = await openBrowserDoor({ handlers: createStubHandlers({}), folder: tmpdir(), port: 0, log });
+  const door = await startWebServer({ handlers: createStubHandlers({}), folder: tmpdir(), port: 0, log });
   const url = new URL(door.url);
   const socket = new WebSocket(`ws://${url.host}/rpc`, ['quorate', `token.${url.hash.slice(7)}`], {
     origin: url.origin,

@@ -1,12 +1,12 @@
-import type { Surroundings } from './command.ts';
+import type { CommandEnvironment } from './command.ts';
 import { CommandError } from './command-error.ts';
 
 /**
  * Prompts the user on stdout for `microovn init`, and reads the answers from stdin. An empty answer selects the
  * default.
  */
-export class Asker {
-  constructor(private readonly here: Pick<Surroundings, 'out' | 'err' | 'readLine'>) {}
+export class Prompter {
+  constructor(private readonly here: Pick<CommandEnvironment, 'out' | 'err' | 'readLine'>) {}
 
   /**
    * Asks a question until the answer is y, yes, n or no, in upper or lower case.
@@ -45,6 +45,6 @@ export class Asker {
 }
 
 /** A validator for {@link Prompter.text} that accepts any non-empty answer. */
-export function notEmpty(answer: string): string | null {
+export function validateNotEmpty(answer: string): string | null {
   return answer === '' ? '' : null;
 }
