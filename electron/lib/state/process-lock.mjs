@@ -96,16 +96,16 @@ export async function takeProcessLock(name, timeoutMs) {
  * Like {@link takeProcessLock}, for one socket. Waiters connect to the holder's socket, and are woken when it closes
  * their connections.
  * @param {string} address
- * @param {number} limit
+ * @param {number} timeoutMs
  */
-async function takeAddress(address, limit) {
+async function takeAddress(address, timeoutMs) {
   /** @type {Set<import('node:net').Socket>} */
   const waiting = new Set();
   const server = createServer((socket) => {
     waiting.add(socket.resume());
     socket.on('error', () => undefined).on('close', () => waiting.delete(socket));
   });
-  while (!(await acquire(server, address))) if (!(await waitForRelease(address, limit))) return null;
+  while (!(await acquire(server, address))) if (!(await waitForRelease(address, timeoutMs))) return null;
   return () => {
     server.close();
     for (const socket of waiting) socket.destroy();
@@ -144,11 +144,15 @@ async function acquire(server, address) {
   }
 }
 
-/** Waits until the holder releases the lock. Returns false on timeout. @param {string} address @param {number} limit */
-async function waitForRelease(address, limit) {
+/**
+ * Waits until the holder releases the lock. Returns false on timeout.
+ * @param {string} address
+ * @param {number} timeoutMs
+ */
+async function waitForRelease(address, timeoutMs) {
   const socket = connect(address);
   try {
-    await once(socket.resume(), 'close', { signal: AbortSignal.timeout(limit) });
+    await once(socket.resume(), 'close', { signal: AbortSignal.timeout(timeoutMs) });
   } catch (error) {
     if (getErrorCode(error) === 'ABORT_ERR') return false;
     // On macOS the socket is a file, which remains when its process is killed.

@@ -46,7 +46,7 @@ export function judgePrediction({ predicted, maybe }: WritePrediction, happened:
 /**
  * Waits until the lab's headline has been unchanged for a while and no check is about to change it, then returns the
  * view. On timeout, returns the latest view.
- * @param wait `steady`: how long the headline must be unchanged, in milliseconds
+ * @param options `steady`: how long the headline must be unchanged, in milliseconds
  * @throws LabError 'cancelled' | 'input/unknown'
  */
 export async function waitForStableHeadline(
