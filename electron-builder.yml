@@ -11,7 +11,7 @@ extraMetadata:
 files:
   - package.json
   - dist/**
-  - '!dist/{bench,bench-door,cli,prepare,serve}.js'
+  - '!dist/{bench,bench-server,cli,prepare,serve}.js'
   - '!dist/cli.cjs'
   - resources/**
   - '!resources/{desktop,icons}/**'

@@ -29,7 +29,7 @@ const inOneTab = {
 };
 
 /**
- * Screens, then end to end: real containers behind the browser door in Debian's Chromium, then the same behind the
+ * Screens, then end to end: real containers behind the web server in Debian's Chromium, then the same behind the
  * desktop app, two files at a time: each has a backend and labs of its own. Where Electron's binary is absent, its
  * project is one test that is skipped and says why. Marked `@browser`: what the desktop app does not have, e.g. a
  * second page.
@@ -63,7 +63,7 @@ export default defineConfig<Options>({
           name: 'electron',
           testIgnore: [ofPage],
           grepInvert: /@browser/,
-          use: { door: 'desktop' },
+          use: { entryPoint: 'desktop' },
         },
   ],
 });

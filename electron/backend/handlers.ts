@@ -6,7 +6,7 @@ import type { TopicValue } from '../../shared/rpc/topics.ts';
 import type { Captures } from '../features/captures/captures.ts';
 import type { Challenges } from '../features/challenges/challenges.ts';
 import type { CaptureResults } from '../features/trials/capture-results.ts';
-import type { Incidents } from '../core/labs/incidents.ts';
+import type { IncidentRecorder } from '../core/labs/incidents.ts';
 import { getLabDocuments } from '../core/labs/documents.ts';
 import type { Results } from '../features/trials/results.ts';
 import type { Engines } from '../engines/engine.ts';
@@ -60,7 +60,7 @@ export interface HandlerDependencies {
   readonly captures: Captures;
   readonly captureResults: CaptureResults;
   /** Records the incidents of watched labs. Present only in the app, not on the command line. */
-  readonly incidents?: Incidents;
+  readonly incidents?: IncidentRecorder;
   readonly trials: Trials;
   readonly writings: KeepWritingService;
   readonly results: Results;

@@ -9,7 +9,7 @@ import {
   writeFiles,
 } from '../../test/fakes/own-recipes.ts';
 import { createRecipeStore } from './all-recipes.ts';
-import { label } from '../engines/labels.ts';
+import { labelKeys } from '../engines/labels.ts';
 import { buildRecipeManifest, computeVersionHash } from '../core/recipe-folders/storage/version.ts';
 import { listPrebuiltImages } from '../core/recipes/node-images.ts';
 
@@ -175,16 +175,16 @@ describe('a lab', () => {
       memoryMiB: 256,
       settings: {},
     };
-    const labels = { [label.lab]: 'a', [label.spec]: JSON.stringify(request) };
+    const labels = { [labelKeys.lab]: 'a', [labelKeys.spec]: JSON.stringify(request) };
     const { signal } = new AbortController();
     const network = { name: 'a-net', lab: 'a', role: 'net', subnet: '172.28.1.0/24', internal: true };
     await own.engine.networks.create(
-      { ...network, labels: { ...labels, [label.recipeFile]: JSON.stringify(carried) } },
+      { ...network, labels: { ...labels, [labelKeys.recipeFile]: JSON.stringify(carried) } },
       signal,
     );
     const spec = { name: 'a-node-1', lab: 'a', node: 'node-1', image: 'quorate/base:trixie', networks: [], needs: [] };
     await own.engine.nodes.create(
-      { ...spec, memoryMiB: 256, pids: 9, environment: {}, labels: { ...labels, [label.node]: 'node-1' } },
+      { ...spec, memoryMiB: 256, pids: 9, environment: {}, labels: { ...labels, [labelKeys.node]: 'node-1' } },
       signal,
     );
     expect(await recipeOfLab(own)).toEqual({ card: null, problem: expect.stringContaining(why) as string });

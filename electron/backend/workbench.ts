@@ -40,7 +40,7 @@ import { RunResults } from '../features/trials/run-results.ts';
 import { Trials } from '../features/trials/trials.ts';
 import { createWritingCoordinator } from '../features/trials/writing/writing-coordinator.ts';
 import { CaptureResults } from '../features/trials/capture-results.ts';
-import { Incidents } from '../core/labs/incidents.ts';
+import { IncidentRecorder } from '../core/labs/incidents.ts';
 import { KeepWritingService } from '../features/trials/writing/keep-writing-service.ts';
 import { findSnapshotInProgress } from '../core/runs/snapshots/snapshot-in-progress.ts';
 import { interruptedChangeWarning, OpenChanges } from '../core/runs/recovery/open-changes.ts';
@@ -167,7 +167,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       throw error;
     }),
   );
-  const incidents = new Incidents(labs, async (incident): Promise<void> => {
+  const incidents = new IncidentRecorder(labs, async (incident): Promise<void> => {
     // Do not store it, because Results would reveal the trouble that a challenge conceals.
     if (challenges.isConcealed(incident.lab)) return;
     await results.lines.incident.add(incident).catch((error: unknown) => results.reportStoreFailure(error));

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { getAuxiliaryRole, label } from './labels.ts';
+import { getAuxiliaryRole, labelKeys } from './labels.ts';
 
 describe('auxiliaryRole', () => {
   it.each([
     [{}, null],
-    [{ [label.role]: 'node' }, null],
-    [{ [label.role]: 'balancer' }, 'balancer'],
+    [{ [labelKeys.role]: 'node' }, null],
+    [{ [labelKeys.role]: 'balancer' }, 'balancer'],
   ])('of a node with the labels %j is %s', (labels, role) => {
     expect(getAuxiliaryRole(labels)).toBe(role);
   });

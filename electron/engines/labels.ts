@@ -4,7 +4,7 @@ import type { LabRequest } from '../../shared/model/request.ts';
  * The keys of the labels that Quorate sets on containers, networks, volumes and images. These labels are the only
  * persistent record of a lab.
  */
-export const label = {
+export const labelKeys = {
   lab: 'io.quorate.lab',
   recipe: 'io.quorate.recipe',
   node: 'io.quorate.node',
@@ -61,7 +61,7 @@ const labelVersion = '1';
 
 /** Returns the role of an auxiliary node (one that is not a cluster member), e.g. `balancer`, or null for a member. */
 export function getAuxiliaryRole(labels: Readonly<Record<string, string>>): string | null {
-  const role = labels[label.role] ?? 'node';
+  const role = labels[labelKeys.role] ?? 'node';
   return role === 'node' ? null : role;
 }
 
@@ -70,13 +70,13 @@ export function getAuxiliaryRole(labels: Readonly<Record<string, string>>): stri
  */
 export function buildLabLabels(request: LabRequest, part: { node?: string; role: string }): Record<string, string> {
   return {
-    [label.lab]: request.name,
-    [label.recipe]: request.recipe,
-    [label.role]: part.role,
-    [label.spec]: JSON.stringify(request),
-    [label.version]: labelVersion,
+    [labelKeys.lab]: request.name,
+    [labelKeys.recipe]: request.recipe,
+    [labelKeys.role]: part.role,
+    [labelKeys.spec]: JSON.stringify(request),
+    [labelKeys.version]: labelVersion,
     'com.docker.compose.project': request.name,
-    ...(part.node === undefined ? {} : { [label.node]: part.node, 'com.docker.compose.service': part.node }),
+    ...(part.node === undefined ? {} : { [labelKeys.node]: part.node, 'com.docker.compose.service': part.node }),
   };
 }
 
@@ -86,7 +86,7 @@ export function buildLabLabels(request: LabRequest, part: { node?: string; role:
  */
 export function parseAddressLabel(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   try {
-    const value: unknown = JSON.parse(labels[label.addresses] ?? '{}');
+    const value: unknown = JSON.parse(labels[labelKeys.addresses] ?? '{}');
     return typeof value === 'object' && value !== null ? (value as Record<string, string>) : {};
   } catch {
     return {};

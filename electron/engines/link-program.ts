@@ -5,7 +5,7 @@ import { listNetworkLinks, withNetworkLinks } from '../../shared/links/reach.ts'
 import { linkInput, type LabLink } from '../../shared/model/link.ts';
 import { withTimeout } from '../lib/with-timeout.ts';
 import type { FoundResources } from './found-resources.ts';
-import { label, parseAddressLabel } from './labels.ts';
+import { labelKeys, parseAddressLabel } from './labels.ts';
 import type { AttachedProcess } from './node-access.ts';
 import type { SidecarSpec } from './specs.ts';
 
@@ -54,7 +54,7 @@ export function buildLinkProgram(
 ): Pick<SidecarSpec, 'command' | 'needs'> {
   const getPeerAddress = (name: string, role: string) => {
     const peer = lab.nodes.find((one) => one.node === name);
-    const network = lab.networks.find(({ labels }) => labels[label.role] === role);
+    const network = lab.networks.find(({ labels }) => labels[labelKeys.role] === role);
     const address = peer && parseAddressLabel(peer.labels)[network?.name ?? ''];
     if (address !== undefined) return address;
     throw new LabError('input/invalid', `${name} has no address in the network ${role}.`, { field: 'network' });
@@ -113,6 +113,6 @@ export function addLinksToNetworks(
     const names = new Set(nodes.filter((node) => node.lab === lab).map(({ node }) => node));
     const labFaults = storedFaults.filter((one) => one.lab === lab).flatMap(({ links }) => filterUnexpiredLinks(links));
     const activeFaults = normaliseLinks(labFaults).filter(({ from, to }) => names.has(from) && names.has(to));
-    return withNetworkLinks(network, listNetworkLinks(activeFaults, labels[label.role] ?? ''));
+    return withNetworkLinks(network, listNetworkLinks(activeFaults, labels[labelKeys.role] ?? ''));
   });
 }

@@ -3,7 +3,7 @@ import { listLabLinks } from '../../shared/links/reach.ts';
 import type { KernelCheck, LabLink } from '../../shared/model/link.ts';
 import { withProcessLock } from '../lib/state/process-lock.mjs';
 import type { FoundResources } from './found-resources.ts';
-import { label } from './labels.ts';
+import { labelKeys } from './labels.ts';
 import type { AttachedProcess } from './node-access.ts';
 import type { SidecarSpec } from './specs.ts';
 
@@ -47,7 +47,7 @@ export interface EngineLinks {
 
 /** Returns the link faults in the listing of one lab. */
 export const listFoundLinks = ({ networks }: Pick<FoundResources, 'networks'>): readonly LabLink[] =>
-  listLabLinks({ networks: networks.map((network) => ({ ...network, role: network.labels[label.role] ?? '' })) });
+  listLabLinks({ networks: networks.map((network) => ({ ...network, role: network.labels[labelKeys.role] ?? '' })) });
 
 /** How long to wait for another change to the same lab's links. */
 const lockTimeoutMs = 180_000;

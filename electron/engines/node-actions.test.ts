@@ -3,7 +3,7 @@ import type { NodeState } from '../../shared/model/node.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
 import { actOnLab, actOnNode, type NodeActionDependencies } from './node-actions.ts';
 import type { FoundNode, FoundSnapshot } from './found-resources.ts';
-import { label } from './labels.ts';
+import { labelKeys } from './labels.ts';
 
 let calls: string[] = [];
 let snapshots: FoundSnapshot[] = [];
@@ -31,8 +31,8 @@ function node(name: string, state: NodeState, attached: FoundNode['attached'] = 
     memoryMiB: 128,
     attached,
     labels: {
-      [label.recipe]: 'microovn',
-      [label.addresses]: JSON.stringify(Object.fromEntries(both.map(({ network, address }) => [network, address]))),
+      [labelKeys.recipe]: 'microovn',
+      [labelKeys.addresses]: JSON.stringify(Object.fromEntries(both.map(({ network, address }) => [network, address]))),
     },
   };
 }

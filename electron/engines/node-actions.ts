@@ -4,7 +4,7 @@ import type { NodeAction } from '../../shared/model/node-action.ts';
 import { unknownNode } from '../lib/unknown-errors.ts';
 import { stopGraceSeconds, type EngineNodes, type EngineSnapshots } from './engine.ts';
 import type { FoundResources, FoundNode } from './found-resources.ts';
-import { label } from './labels.ts';
+import { labelKeys } from './labels.ts';
 
 export interface NodeActionDependencies {
   readonly engine: {
@@ -112,7 +112,7 @@ async function reconnect(deps: NodeActionDependencies, node: FoundNode): Promise
  * another version of Quorate may have written.
  */
 function parseAddresses(node: FoundNode): Record<string, string> {
-  const parsed: unknown = JSON.parse(node.labels[label.addresses] ?? '{}');
+  const parsed: unknown = JSON.parse(node.labels[labelKeys.addresses] ?? '{}');
   if (typeof parsed !== 'object' || parsed === null) return {};
   return Object.fromEntries(
     Object.entries(parsed).filter((entry): entry is [string, string] => typeof entry[1] === 'string'),

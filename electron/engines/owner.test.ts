@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FoundNetwork } from './found-resources.ts';
-import { label } from './labels.ts';
+import { labelKeys } from './labels.ts';
 import { getCurrentUser, readLabOwner } from './owner.ts';
 
 const network = (labels: Record<string, string>): FoundNetwork => ({
@@ -14,7 +14,7 @@ const network = (labels: Record<string, string>): FoundNetwork => ({
 it('knows whose lab it is, and that labs of earlier versions do not tell', () => {
   const of = (labels: Record<string, string>) =>
     readLabOwner({ networks: [network({}), network(labels)] }, 'anna@laptop');
-  expect([of({ [label.owner]: 'anna@laptop' }), of({ [label.owner]: 'ben@laptop' }), of({})]).toEqual([
+  expect([of({ [labelKeys.owner]: 'anna@laptop' }), of({ [labelKeys.owner]: 'ben@laptop' }), of({})]).toEqual([
     { owner: { name: 'anna@laptop', isYou: true } },
     { owner: { name: 'ben@laptop', isYou: false } },
     {},

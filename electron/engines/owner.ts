@@ -1,7 +1,7 @@
 import { hostname, userInfo } from 'node:os';
 import type { LabSummary } from '../../shared/model/lab.ts';
 import type { FoundResources } from './found-resources.ts';
-import { label } from './labels.ts';
+import { labelKeys } from './labels.ts';
 
 /** Returns the name of the user who runs Quorate, e.g. `anna`. Under sudo, this is the user who invoked sudo. */
 export function getCurrentUser(env: Readonly<Record<string, string | undefined>> = process.env): string {
@@ -29,6 +29,6 @@ export function readLabOwner(
   { networks }: Pick<FoundResources, 'networks'>,
   ownName = getCurrentOwner(),
 ): Pick<LabSummary, 'owner'> {
-  const name = networks.map(({ labels }) => labels[label.owner]).find(Boolean);
+  const name = networks.map(({ labels }) => labels[labelKeys.owner]).find(Boolean);
   return name === undefined ? {} : { owner: { name, isYou: name === ownName } };
 }

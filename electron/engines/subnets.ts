@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { LabError } from '../../shared/errors.ts';
 import type { FoundResources } from './found-resources.ts';
-import { label } from './labels.ts';
+import { labelKeys } from './labels.ts';
 
 /** The subnets of a lab by the role of the network, as their first three bytes, e.g. `172.28.31`. */
 export type LabSubnets<R extends string = string> = Readonly<Record<R, string>>;
@@ -86,7 +86,7 @@ export function overlapsAnySubnet(cidr: string, others: readonly string[]): bool
  */
 export function deriveLabSubnets(found: FoundResources, roles: readonly string[]): LabSubnets | null {
   for (const [index, role] of roles.entries()) {
-    const known = found.networks.find((network) => network.labels[label.role] === role);
+    const known = found.networks.find((network) => network.labels[labelKeys.role] === role);
     if (known === undefined) continue;
     const first = toNumber(known.subnet.replace(/\/\d+$/, '')) - index * 256;
     return Object.fromEntries(roles.map((each, position) => [each, formatPrefix(first + position * 256)]));

@@ -1,6 +1,6 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { Engine, EngineImages } from './engine.ts';
-import type { Host } from '../lib/host.ts';
+import type { HostEnvironment } from '../lib/host.ts';
 
 /** A destination on which labs can run, e.g. Docker on this machine. Users select one with `--on`. */
 export interface EngineTarget {
@@ -21,7 +21,7 @@ export interface EngineTarget {
 }
 
 /** Lists the targets of one kind. Only reads files, so that it is fast. */
-export type TargetSource = (host: Host) => Promise<readonly EngineTarget[]>;
+export type TargetSource = (host: HostEnvironment) => Promise<readonly EngineTarget[]>;
 
 /** The result of engine discovery. */
 export interface DetectedEngine {

@@ -3,7 +3,7 @@ import { access, constants } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 
 /** The facts about the user's computer on which the search for an engine depends. Tests pass their own. */
-export interface Host {
+export interface HostEnvironment {
   readonly platform: NodeJS.Platform;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly home: string;
@@ -12,12 +12,12 @@ export interface Host {
 }
 
 /** Returns the host that this process runs on. */
-export function thisHost(): Host {
+export function thisHost(): HostEnvironment {
   return { platform: process.platform, env: process.env, home: homedir(), uid: userInfo().uid };
 }
 
 /** Whether a program is on the PATH. */
-export async function hasProgram(host: Host, name: string): Promise<boolean> {
+export async function hasProgram(host: HostEnvironment, name: string): Promise<boolean> {
   const folders = (host.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
   const isExecutable = await Promise.all(
     folders.map((folder) =>

@@ -11,7 +11,7 @@ try {
   const { build } = await import('esbuild');
   await build({
     absWorkingDir: root,
-    entryPoints: ['test/bench/bench.ts', 'test/bench/bench-door.ts'],
+    entryPoints: ['test/bench/bench.ts', 'test/bench/bench-server.ts'],
     outdir: join(root, 'dist'),
     bundle: true,
     platform: 'node',

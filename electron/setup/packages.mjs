@@ -54,7 +54,7 @@ export async function ensurePackages(names) {
  * Asks for permission to install packages, and for the sudo password.
  * @param {readonly string[]} missing
  * @param {string} questionSuffix the end of the question, e.g. `, and start Docker`
- * @throws SetupError with the command to run if this user cannot install packages or does not want to; also if apt
+ * @throws SetupError with the command to run if this user cannot install packages or does not want to, or if apt
  *   would remove other packages, as installing `docker.io` does with `docker-desktop`
  */
 export async function askToInstall(missing, questionSuffix = '') {

@@ -31,14 +31,14 @@ beforeEach(async () => {
   logged = [];
   const log = pino({}, { write: (line) => void logged.push(JSON.parse(line) as { reason?: string }) });
   const handlers = createStubHandlers({ calls: { 'lab.script': async () => ({ script: '#!/bin/sh' }) } });
-  const door = await startWebServer({ handlers, folder, port: 0, log });
-  const url = new URL(door.url);
+  const server = await startWebServer({ handlers, folder, port: 0, log });
+  const url = new URL(server.url);
   origin = url.origin;
   host = url.host;
   port = Number(url.port);
   token = url.hash.slice('#token='.length);
   return async () => {
-    await door.close();
+    await server.close();
     rmSync(above, { recursive: true });
   };
 });
@@ -216,14 +216,14 @@ it('closes the connection after bytes that are not a WebSocket frame', async () 
 
 it('closes all connections when it is closed', async () => {
   const log = pino({ enabled: false });
-  const door = await startWebServer({ handlers: createStubHandlers({}), folder: tmpdir(), port: 0, log });
-  const url = new URL(door.url);
+  const server = await startWebServer({ handlers: createStubHandlers({}), folder: tmpdir(), port: 0, log });
+  const url = new URL(server.url);
   const socket = new WebSocket(`ws://${url.host}/rpc`, ['quorate', `token.${url.hash.slice(7)}`], {
     origin: url.origin,
   });
   await once(socket, 'open');
   const closed = once(socket, 'close');
-  await door.close();
+  await server.close();
   await closed;
   await expect(fetch(url.origin)).rejects.toThrow();
 });

@@ -30,7 +30,7 @@ test('names both primaries, and offers to bring the old one back as a backup', (
   });
 });
 
-test('goes by the files of a stopped node, also if it was never seen running', () => {
+test('goes by the files of a stopped node, even if it was never seen running', () => {
   const start = (facts: Partial<Replica>) =>
     findSecondPrimaryRisk(lab(oneDown, failedOver, facts), 'start', ['node-1'], []);
   expect(start({ leads: null, startsLeading: false })).toBeNull();

@@ -22,7 +22,7 @@ export function usage(pid: number): { cpu: number; memory: number } {
 }
 
 /** Starts a backend with its web server. Resolves with the URL that it prints. */
-export async function startDoor(
+export async function startBenchServer(
   environment: NodeJS.ProcessEnv = {},
   folder = dist,
 ): Promise<{ child: ChildProcess; url: string }> {
@@ -33,7 +33,7 @@ export async function startDoor(
   if (child.stdout === null) throw new Error('no stdout');
   const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
   const url = /http:\S+/.exec(line)?.[0];
-  if (url === undefined) throw new Error(`the door said: ${line}`);
+  if (url === undefined) throw new Error(`the server said: ${line}`);
   return { child, url };
 }
 
@@ -41,7 +41,7 @@ export async function startDoor(
  * Measures the idle backend: its CPU use in percent of one core, and its memory compared with an empty Node process.
  */
 export async function benchIdle(): Promise<Result[]> {
-  const { child } = await startDoor();
+  const { child } = await startBenchServer();
   const bare = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1e6)'], {
     stdio: 'ignore',
     env: plainEnvironment,

@@ -7,7 +7,7 @@ import { labView, type Shape } from '../e2e/lab/views.ts';
 import { frames, mean } from './frames.ts';
 import { compare, format, percentile, roundsOr, type Result } from './measure.ts';
 import { openPage } from './open-page.ts';
-import { openStagedDoor, type StagedDoor } from './staged-door.ts';
+import { openStagedServer, type StagedServer } from './staged-server.ts';
 
 const folder = join(import.meta.dirname, 'renderer');
 const healthy: Shape = { nodes: 3, leaders: { cluster: 2, nb: 1, sb: 3 }, terms: { cluster: 2, nb: 3, sb: 2 } };
@@ -31,8 +31,8 @@ export async function benchCanvas(): Promise<Result[]> {
     ] as const) {
       const page = await browser.newPage({ viewport });
       const view = labView({ ...healthy, nodes });
-      const door = await openStagedDoor(folder, view, record(view, null));
-      await openPage(page, door.url);
+      const server = await openStagedServer(folder, view, record(view, null));
+      await openPage(page, server.url);
       await page.locator('[data-node]').last().waitFor();
       const p95FrameTimesMs: number[] = [];
       const name = `frame of the canvas, ${nodes} nodes`;
@@ -43,7 +43,7 @@ export async function benchCanvas(): Promise<Result[]> {
         bar,
         subject: async () => {
           await page.bringToFront();
-          const ticking = startViewUpdates(door, view);
+          const ticking = startViewUpdates(server, view);
           try {
             const spans = await frames(page, '.svelte-flow__pane');
             p95FrameTimesMs.push(percentile(spans, 0.95));
@@ -62,7 +62,7 @@ export async function benchCanvas(): Promise<Result[]> {
         where: [`95 of 100 frames of the canvas took at most ${format(percentile(p95FrameTimesMs, 0.5))} ms`],
       });
       await page.close();
-      await door.close();
+      await server.close();
     }
     return results;
   } finally {
@@ -71,12 +71,12 @@ export async function benchCanvas(): Promise<Result[]> {
 }
 
 /** Periodically sends the page a lab view in which a different node is paused. Returns the interval timer. */
-function startViewUpdates(door: StagedDoor, view: LabView): NodeJS.Timeout {
+function startViewUpdates(server: StagedServer, view: LabView): NodeJS.Timeout {
   let round = 0;
   return setInterval(() => {
     round += 1;
     const paused = round % view.nodes.length;
-    door.push({
+    server.push({
       ...view,
       at: Date.now(),
       nodes: view.nodes.map((node, index) =>

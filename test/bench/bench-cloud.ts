@@ -7,7 +7,7 @@ import { chromium } from '@playwright/test';
 import { parseOvsdbFile } from '../../electron/products/ovn/data/read-database.ts';
 import type { PacketTrace } from '../../shared/network/trace.ts';
 import { chromiumPath } from '../runner/chromium.ts';
-import { startDoor } from './bench-backend.ts';
+import { startBenchServer } from './bench-backend.ts';
 import { gesturesOf } from './bench-network.ts';
 import { cloudFile } from './cloud.ts';
 import { untilIdle } from './idle-machine.ts';
@@ -119,10 +119,10 @@ async function measureTrace(): Promise<Result[]> {
 
 async function measureNetworkView(): Promise<Result[]> {
   const browser = await chromium.launch({ executablePath: chromiumPath });
-  const door = await startDoor();
+  const server = await startBenchServer();
   try {
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-    await openPage(page, `${door.url}&/lab/${lab}`);
+    await openPage(page, `${server.url}&/lab/${lab}`);
     await page.getByRole('button', { name: 'Network', exact: true }).click({ timeout: 120_000 });
     await page.locator('g.switch').first().waitFor({ timeout: 120_000 });
     await untilIdle();
@@ -133,6 +133,6 @@ async function measureNetworkView(): Promise<Result[]> {
     ];
   } finally {
     await browser.close();
-    door.child.kill();
+    server.child.kill();
   }
 }

@@ -4,7 +4,7 @@ import { StringDecoder } from 'node:string_decoder';
 import type { NodeAccess } from '../../electron/engines/node-access.ts';
 import { nodeTimers } from '../../electron/lib/node-timers.ts';
 import { JsonRpcSession, type Json } from '../../shared/ovsdb/session.ts';
-import { startDoor } from './bench-backend.ts';
+import { startBenchServer } from './bench-backend.ts';
 import { limit, roundsOr, type Result } from './measure.ts';
 import { openPage } from './open-page.ts';
 import { openSubject } from './subject.ts';
@@ -27,7 +27,7 @@ export async function benchLeader(): Promise<Result[]> {
   const subject = await openSubject();
   const { engine } = subject.workbench;
   const browser = await chromium.launch({ executablePath: chromiumPath });
-  const door = await startDoor();
+  const server = await startBenchServer();
   const sessions: JsonRpcSession[] = [];
   try {
     await subject.deploy({ recipe: 'ovn-raft', name: lab });
@@ -37,7 +37,7 @@ export async function benchLeader(): Promise<Result[]> {
     for (const { id, node } of nodes)
       sessions.push(await monitor(engine, id, () => reported.push({ node, at: Date.now() })));
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-    await watchPage(page, `${door.url}&/lab/${lab}`, (sight) => shown.push(sight));
+    await watchPage(page, `${server.url}&/lab/${lab}`, (sight) => shown.push(sight));
     await until(() => shown.length > 0 && reported.length > 0, 'the page shows no leader');
     const samples: number[] = [];
     for (let round = 0; round < roundsOr(12); round++) {
@@ -60,7 +60,7 @@ export async function benchLeader(): Promise<Result[]> {
   } finally {
     for (const session of sessions) session.close();
     await browser.close();
-    door.child.kill();
+    server.child.kill();
     await subject.destroy(lab).catch(() => undefined);
     await subject.close();
   }

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { chromium, type Browser, type Page } from '@playwright/test';
 import { waitForAll } from '../../electron/lib/wait-for-all.ts';
 import { chromiumPath } from '../runner/chromium.ts';
-import { startDoor } from './bench-backend.ts';
+import { startBenchServer } from './bench-backend.ts';
 import { frames, mean } from './frames.ts';
 import { untilIdle } from './idle-machine.ts';
 import { compare, comparison, format, line, roundsOr, spread, type Result } from './measure.ts';
@@ -42,7 +42,7 @@ interface NetworkLabFixture {
 export async function benchNetwork(): Promise<Result[]> {
   const subject = await openSubject();
   const browser = await chromium.launch({ executablePath: chromiumPath });
-  const door = await startDoor();
+  const server = await startBenchServer();
   try {
     const deployed = async (name: string): Promise<NetworkLabFixture> => {
       await subject.deploy({ recipe: 'ovn-raft', name });
@@ -50,7 +50,7 @@ export async function benchNetwork(): Promise<Result[]> {
       if (sh === undefined) throw new Error('The lab has no nodes.');
       const settle = () => sh('ovn-nbctl --wait=hv sync').then(untilIdle);
       await settle();
-      return { browser, url: `${door.url}&/lab/${name}`, sh, settle };
+      return { browser, url: `${server.url}&/lab/${name}`, sh, settle };
     };
     const small = await deployed(smallLab);
     await addProjects(small, 1);
@@ -75,7 +75,7 @@ export async function benchNetwork(): Promise<Result[]> {
     return [...start, ...large.results, ...huge.results, comparison(memory, perPort(huge), perPort(large)), starts];
   } finally {
     await browser.close();
-    door.child.kill();
+    server.child.kill();
     await waitForAll([lab, smallLab].map((name) => subject.destroy(name))).finally(() => subject.close());
   }
 }
@@ -101,15 +101,15 @@ async function measurePageLoad(browser: Browser, url: string): Promise<number> {
 }
 
 async function startAgainst({ browser, url }: NetworkLabFixture, dist: string): Promise<Result> {
-  const door = await startDoor({}, dist);
+  const server = await startBenchServer({}, dist);
   return compare({
     name: 'start of the Cluster view, against the other version',
     unit: 'ms',
     rounds: roundsOr(15),
     bar: 1.1,
     subject: () => measurePageLoad(browser, url),
-    reference: () => measurePageLoad(browser, `${door.url}&/lab/${lab}`),
-  }).finally(() => door.child.kill());
+    reference: () => measurePageLoad(browser, `${server.url}&/lab/${lab}`),
+  }).finally(() => server.child.kill());
 }
 
 /** Fills the Northbound database with projects, each with a router and 40 ports, and waits for OVN to settle. */

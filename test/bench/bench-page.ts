@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { readFile } from 'node:fs/promises';
 import { once } from 'node:events';
 import { extname, join } from 'node:path';
-import { startDoor } from './bench-backend.ts';
+import { startBenchServer } from './bench-backend.ts';
 import { compare, roundsOr, type Result } from './measure.ts';
 import { openPage } from './open-page.ts';
 
@@ -60,9 +60,9 @@ async function open(browser: Browser, url: string): Promise<{ paint: number; usa
 export async function benchStart(): Promise<Result[]> {
   const browser = await chromium.launch({ executablePath: chromiumPath });
   const files = await pageWithoutBackend();
-  const door = await startDoor();
+  const webServer = await startBenchServer();
   // An address reserved for documentation (RFC 5737), which never responds.
-  const slow = await startDoor({ DOCKER_HOST: 'tcp://192.0.2.1:2375' });
+  const slow = await startBenchServer({ DOCKER_HOST: 'tcp://192.0.2.1:2375' });
   try {
     const without = async (what: 'paint' | 'usable') => (await open(browser, files.url))[what];
     return [
@@ -71,7 +71,7 @@ export async function benchStart(): Promise<Result[]> {
         unit: 'ms',
         rounds: roundsOr(10),
         bar: 1.5,
-        subject: async () => (await open(browser, door.url)).paint,
+        subject: async () => (await open(browser, webServer.url)).paint,
         reference: () => without('paint'),
       }),
       await compare({
@@ -84,7 +84,7 @@ export async function benchStart(): Promise<Result[]> {
       }),
     ];
   } finally {
-    door.child.kill();
+    webServer.child.kill();
     slow.child.kill();
     files.close();
     await browser.close();

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Demux } from '../../electron/engines/commands/demux.ts';
+import { StreamDemultiplexer } from '../../electron/engines/commands/demux.ts';
 import { parseShowStat } from '../../electron/products/ovn/pacemaker/haproxy/show-stat.ts';
 import { parseRaftClusterStatus } from '../../electron/products/ovn/observe/raft/cluster-status.ts';
 import { parseCrmMon } from '../../electron/products/ovn/pacemaker/observe/crm-mon.ts';
@@ -64,7 +64,7 @@ const parserCases: readonly ParserCase[] = [
     text: (times) => `\x01\0\0\0\0\0\0\x50${'x'.repeat(0x50)}`.repeat(500 * times),
     read: (text) => {
       const bytes = Buffer.from(text, 'latin1');
-      const demux = new Demux(() => undefined);
+      const demux = new StreamDemultiplexer(() => undefined);
       for (let at = 0; at < bytes.length; at += 100) demux.feed(bytes.subarray(at, at + 100));
     },
   },

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { HeadlessScreen } from '../../electron/features/terminals/screen.ts';
 import { compare, format, limit, percentile, roundsOr, spread, type Result } from './measure.ts';
 import { ask, engineShell, productShell, type Shell } from './shells.ts';
-import { openWatchedDoor, type WatchedDoor } from './watched-door.ts';
+import { openWatchedServer, type WatchedServer } from './watched-server.ts';
 
 const lab = 'bench-tty';
 const node = 'node-1';
@@ -24,11 +24,11 @@ const floods = {
  * on the same node. The part `terminal` adds its buffers, Ctrl-C and the echo of keys.
  */
 export async function benchTerminal(parts: ReadonlySet<string>): Promise<Result[]> {
-  const door = await openWatchedDoor();
+  const server = await openWatchedServer();
   try {
-    await door.deploy(lab);
+    await server.deploy(lab);
     const results: Result[] = [];
-    const ours = await productShell(door.client, lab, node, 'bench');
+    const ours = await productShell(server.client, lab, node, 'bench');
     const theirs = await engineShell(docker, `${lab}-${node}`);
     for (const shell of [ours, theirs]) await ask(shell, `PS1='bench-''ready> '; stty -echo\r`, 'bench-ready> ');
     for (const { file, make } of Object.values(floods)) await ask(theirs, `${make} > ${file}; ${mark}`, 'bench-end');
@@ -59,18 +59,18 @@ export async function benchTerminal(parts: ReadonlySet<string>): Promise<Result[
           unit: 'kB',
           judged: 'worst',
           bar: 1000,
-          samples: [(await door.peak()) / 1000],
+          samples: [(await server.peak()) / 1000],
         }),
       );
-      results.push(await measureInterruptLatency(door, ours), await measureStalledBuffers(door, ours));
+      results.push(await measureInterruptLatency(server, ours), await measureStalledBuffers(server, ours));
       for (const shell of [ours, theirs]) await ask(shell, 'stty echo\r', 'bench-ready> ');
       results.push(await measureEchoLatency(ours, theirs));
     }
     for (const shell of [ours, theirs]) await shell.close();
     return results;
   } finally {
-    await door.destroy(lab).catch(() => undefined);
-    await door.close();
+    await server.destroy(lab).catch(() => undefined);
+    await server.close();
   }
 }
 
@@ -81,7 +81,7 @@ const mark = `printf 'bench-%s' end\r`;
  * Time from Ctrl-C during endless output until the prompt is on the screen. The client renders before it acknowledges
  * (xterm without a page).
  */
-async function measureInterruptLatency(door: WatchedDoor, shell: Shell): Promise<Result> {
+async function measureInterruptLatency(server: WatchedServer, shell: Shell): Promise<Result> {
   const screen = new HeadlessScreen({ cols: 200, rows: 50 });
   const samples: number[] = [];
   const underWay: number[] = [];
@@ -113,7 +113,7 @@ async function measureInterruptLatency(door: WatchedDoor, shell: Shell): Promise
   } finally {
     screen.close();
   }
-  await door.peak();
+  await server.peak();
   const describe = (of: readonly number[]) => `${format(spread(of).median)} (at most ${format(Math.max(...of))})`;
   return {
     ...limit({ name: 'Ctrl-C under a flood', unit: 'ms', judged: 'worst', bar: 500, samples }),
@@ -127,7 +127,7 @@ async function measureInterruptLatency(door: WatchedDoor, shell: Shell): Promise
  * Bytes that wait in the server's WebSocket and in the kernel while the page reads nothing during two seconds of
  * endless output.
  */
-async function measureStalledBuffers(door: WatchedDoor, shell: Shell): Promise<Result> {
+async function measureStalledBuffers(server: WatchedServer, shell: Shell): Promise<Result> {
   const samples: number[] = [];
   for (let round = 0; round < roundsOr(8); round++) {
     const flowing = new Promise<void>((resolve) =>
@@ -138,10 +138,10 @@ async function measureStalledBuffers(door: WatchedDoor, shell: Shell): Promise<R
     );
     shell.type('yes 0123456789abcdef\r');
     await flowing;
-    door.socket.pause();
+    server.socket.pause();
     await delay(2000);
-    samples.push(((await door.peak()) + (await queued(door.port))) / 1000);
-    door.socket.resume();
+    samples.push(((await server.peak()) + (await queued(server.port))) / 1000);
+    server.socket.resume();
     await ask(shell, '\x03', 'bench-ready> ');
   }
   return limit({ name: 'socket buffer, page that reads nothing', unit: 'kB', judged: 'worst', bar: 1000, samples });

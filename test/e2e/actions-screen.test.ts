@@ -1,7 +1,7 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import { expectAccessible } from './axe.ts';
-import type { Door } from './lab/door.ts';
+import type { ScreenServer } from './lab/screen-server.ts';
 import { poolRun } from './lab/action-run.ts';
 import { lxdView } from './lab/lxd-views.ts';
 import { record } from './lab/record.ts';
@@ -16,7 +16,8 @@ const choose = async (page: Page, title: string, group?: string) => {
   if (group !== undefined) await page.getByRole('menuitem', { name: group }).click();
   await page.getByRole('menuitem', { name: title }).click();
 };
-const actionCalls = (door: Door) => door.calls.filter(({ name }) => name === 'lab.action').map(({ input }) => input);
+const actionCalls = (server: ScreenServer) =>
+  server.calls.filter(({ name }) => name === 'lab.action').map(({ input }) => input);
 
 test('a lab whose recipe has no actions has no menu for them', async ({ page }) => {
   const view = lxdView({ nodes: 3 });
@@ -28,9 +29,9 @@ test('a lab whose recipe has no actions has no menu for them', async ({ page }) 
 test('an action can be found, filled in and started with the keyboard, and its steps stay next to the canvas until they are closed', async ({
   page,
 }) => {
-  const door = await openView(page, lxdView({ nodes: 3 }));
-  door.answers['lab.action'] = () => ({ runId: 'run-7' });
-  door.run(poolRun('running'));
+  const server = await openView(page, lxdView({ nodes: 3 }));
+  server.answers['lab.action'] = () => ({ runId: 'run-7' });
+  server.run(poolRun('running'));
   await page.getByRole('button', { name: 'More about lxd-1' }).press('Enter');
   await expect(page.getByRole('menuitem', { name: 'Actions' })).toBeFocused();
   await page.keyboard.press('ArrowRight');
@@ -46,13 +47,13 @@ test('an action can be found, filled in and started with the keyboard, and its s
   await page.keyboard.press('Enter');
   const steps = page.getByRole('region', { name: 'Create a storage pool' });
   await expect(steps).toContainText('Step 3 of 3');
-  expect(actionCalls(door)).toEqual([{ lab: 'lxd-1', action: 'pool', settings: { name: 'datafast', early: true } }]);
+  expect(actionCalls(server)).toEqual([{ lab: 'lxd-1', action: 'pool', settings: { name: 'datafast', early: true } }]);
   const box = await page.locator('[data-region="canvas"]').boundingBox();
   expect(box?.width).toBeGreaterThan(600);
   await expect(nodeOn(page, 'node-3')).toBeVisible();
   await expect(steps.getByRole('button', { name: 'Close the steps' })).toHaveCount(0);
 
-  door.run(poolRun('done'));
+  server.run(poolRun('done'));
   await expect(steps).toContainText('failed as expected, exit 1');
   await expect(steps.getByText('Error: Pool not defined on nodes: node-3')).toBeVisible();
   await expect(steps.locator('[data-mark="danger"], .mark.danger')).toHaveCount(0);
@@ -63,8 +64,8 @@ test('an action can be found, filled in and started with the keyboard, and its s
 test('an invalid setting is explained at its field, which gets the focus, and the other settings are kept', async ({
   page,
 }) => {
-  const door = await openView(page, lxdView({ nodes: 3 }));
-  door.answers['lab.action'] = () => {
+  const server = await openView(page, lxdView({ nodes: 3 }));
+  server.answers['lab.action'] = () => {
     throw Object.assign(new Error(), {
       code: 'input/invalid',
       message: '`value` is 4000: 99 are the most.',
@@ -85,7 +86,7 @@ test('an invalid setting is explained at its field, which gets the focus, and th
 });
 
 test('an action for a node starts on the selected one, and says what will be lost', async ({ page }) => {
-  const door = await openView(page, lxdView({ nodes: 3 }));
+  const server = await openView(page, lxdView({ nodes: 3 }));
   await nodeOn(page, 'node-2').click({ button: 'right', position: { x: 4, y: 4 } });
   await page.getByRole('menuitem', { name: 'Actions' }).click();
   await expect(page.getByRole('menu', { name: 'Actions on node-2' }).getByRole('menuitem')).toHaveCount(4);
@@ -93,21 +94,21 @@ test('an action for a node starts on the selected one, and says what will be los
   const dialog = page.getByRole('dialog', { name: 'Force-remove a dead member · node-2' });
   await expect(dialog).toContainText('Everything the member held');
   await dialog.getByRole('button', { name: 'Cancel' }).click();
-  expect(actionCalls(door)).toEqual([]);
+  expect(actionCalls(server)).toEqual([]);
   await page.keyboard.press('Control+Shift+P');
   await page.getByRole('combobox').fill('force-remove node-3');
   await expect(page.getByRole('option', { selected: true })).toContainText('Force-remove a dead member on node-3…');
   await page.keyboard.press('Enter');
   await page.getByRole('dialog').getByRole('button', { name: 'Force-remove a dead member' }).click();
-  await expect.poll(() => actionCalls(door)).toEqual([{ lab: 'lxd-1', action: 'force-remove', node: 'node-3' }]);
+  await expect.poll(() => actionCalls(server)).toEqual([{ lab: 'lxd-1', action: 'force-remove', node: 'node-3' }]);
 });
 
 test('the menus of the lab and of a node offer only what the backend calls possible', async ({ page }) => {
-  const door = await openView(page, lxdView({ nodes: 3 }));
+  const server = await openView(page, lxdView({ nodes: 3 }));
   const possible: Record<string, readonly string[]> = { '': ['pool', 'launch'], 'node-2': ['exec'] };
-  door.answers['lab.possibleActions'] = (input) => possible[(input as { node?: string }).node ?? ''] ?? [];
+  server.answers['lab.possibleActions'] = (input) => possible[(input as { node?: string }).node ?? ''] ?? [];
   // A change in the lab, after which the page asks again.
-  door.record(record(lxdView({ nodes: 3 }), 'node-1').slice(-1));
+  server.record(record(lxdView({ nodes: 3 }), 'node-1').slice(-1));
   const items = page.getByRole('menu', { name: /^Actions/ }).getByRole('menuitem');
   await openMenu(page);
   await expect(items).toHaveText(['Create a storage pool…', 'Launch an instance…']);
@@ -122,11 +123,11 @@ test('the menus of the lab and of a node offer only what the backend calls possi
 });
 
 test('the answer of an action comes first, and its commands are folded', async ({ page }) => {
-  const door = await openView(page, lxdView({ nodes: 3 }));
-  door.answers['lab.action'] = () => ({ runId: 'run-7' });
+  const server = await openView(page, lxdView({ nodes: 3 }));
+  server.answers['lab.action'] = () => ({ runId: 'run-7' });
   const run = poolRun('done');
   const note = 'node-3 took over the role, because it is in another failure domain than node-1 and node-2';
-  door.run({ ...run, steps: run.steps.map((step) => ({ ...step, note, hasResult: true as const })) });
+  server.run({ ...run, steps: run.steps.map((step) => ({ ...step, note, hasResult: true as const })) });
   await choose(page, 'Create a storage pool…');
   await page.keyboard.press('Enter');
   const steps = page.getByRole('region', { name: 'Create a storage pool' });
@@ -139,9 +140,9 @@ test('the answer of an action comes first, and its commands are folded', async (
 for (const colorScheme of ['light', 'dark'] as const) {
   test(`axe finds no serious problem in actions, ${colorScheme}`, async ({ page }) => {
     await page.emulateMedia({ colorScheme });
-    const door = await openView(page, lxdView({ nodes: 3, called: { 2: 'Offline' }, separate: true }));
-    door.answers['lab.action'] = () => ({ runId: 'run-7' });
-    door.run(poolRun('done'));
+    const server = await openView(page, lxdView({ nodes: 3, called: { 2: 'Offline' }, separate: true }));
+    server.answers['lab.action'] = () => ({ runId: 'run-7' });
+    server.run(poolRun('done'));
     await expectAccessible(page, 'the lab');
     await openMenu(page);
     await expectAccessible(page, 'the menu');

@@ -13,7 +13,7 @@ import { finished } from './runs.ts';
 /** Options of a project and of a spec file. */
 export interface Options {
   /** Whether the tests of this project run in the browser or in the desktop app. */
-  door: 'browser' | 'desktop';
+  entryPoint: 'browser' | 'desktop';
   /** Added to the environment of the backend. */
   environment: Readonly<Record<string, string>>;
 }
@@ -42,10 +42,10 @@ export async function startDesktop(environment: Readonly<Record<string, string>>
 
 /** `page` is a page in Chromium or the window of the desktop app, depending on the project. */
 export const test = base.extend<Options>({
-  door: ['browser', { option: true }],
+  entryPoint: ['browser', { option: true }],
   environment: [{}, { option: true }],
-  page: async ({ page, door, environment }, use) => {
-    if (door === 'browser') return use(page);
+  page: async ({ page, entryPoint, environment }, use) => {
+    if (entryPoint === 'browser') return use(page);
     const desktop = await startDesktop(environment);
     await use(desktop.page);
     await desktop.close();

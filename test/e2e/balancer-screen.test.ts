@@ -59,7 +59,7 @@ function view(up: readonly string[], facts: Partial<NodeView> = {}, more: Partia
 }
 
 test("the load balancer's card and panel show where traffic goes, and the check of each server", async ({ page }) => {
-  const door = await openView(page, view(['node-1']));
+  const server = await openView(page, view(['node-1']));
   const card = nodeOn(page, 'balancer');
   await expect(card).toHaveAccessibleName('balancer, running, OVN NB to node-1, OVN SB to node-1');
   await expect(card.locator('.route.lead')).toHaveText([/OVN NB\s*node-1/, /OVN SB\s*node-1/]);
@@ -74,11 +74,11 @@ test("the load balancer's card and panel show where traffic goes, and the check 
   await page.keyboard.press('Escape');
   await expectAccessible(page, 'the panel of the balancer');
 
-  door.push(view(['node-1', 'node-2']));
+  server.push(view(['node-1', 'node-2']));
   await expect(card.locator('.route.warn')).toHaveText([/OVN NB\s*node-1 and node-2/, /OVN SB\s*node-1 and node-2/]);
-  door.push(view([]));
+  server.push(view([]));
   await expect(card).toHaveAccessibleName(/OVN NB to no server/);
-  expect(door.complaints).toEqual([]);
+  expect(server.complaints).toEqual([]);
 });
 
 test('if the load balancer is down, the databases are shown as unreachable although their servers work', async ({
@@ -86,7 +86,7 @@ test('if the load balancer is down, the databases are shown as unreachable altho
 }) => {
   const message = 'balancer does not run, so clients cannot reach the databases, and standbys do not replicate.';
   const warnings = [{ code: 'balancer/away' as const, message, fix: 'Start balancer', node: 'balancer' }];
-  const door = await openView(page, view(['node-1']));
+  const server = await openView(page, view(['node-1']));
   const silent = { source: 'show stat of HAProxy', observedAt: Date.now(), answers: false };
   const ended = { state: 'stopped' as const, ended: 'killed' as const, exitCode: 137, usage: null, answers: silent };
   const unknown = [backend('nb', 'OVN NB', []), backend('sb', 'OVN SB', [])].map((one) => ({
@@ -95,7 +95,7 @@ test('if the load balancer is down, the databases are shown as unreachable altho
     facts: [{ label: 'Why', value: 'balancer does not run' }],
   }));
   const entities = { source: 'crm_mon', observedAt: Date.now(), answers: true, entities: unknown };
-  door.push(view([], ended, { warnings, entities }));
+  server.push(view([], ended, { warnings, entities }));
   await expect(page.getByRole('heading', { name: 'Clients cannot reach the databases' })).toBeVisible();
   const card = nodeOn(page, 'balancer');
   await expect(card).toContainText('killed');

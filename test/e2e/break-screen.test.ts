@@ -1,6 +1,6 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import type { Door } from './lab/door.ts';
+import type { ScreenServer } from './lab/screen-server.ts';
 import { healthy, nodeOn, openScreen } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
 
@@ -8,7 +8,8 @@ import { labView } from './lab/views.ts';
 
 const node = 'node-1';
 const list = (page: Page) => page.getByRole('menu', { name: `Break ${node}` });
-const requests = (door: Door) => door.calls.filter(({ name }) => name === 'node.act' || name === 'lab.drill');
+const requests = (server: ScreenServer) =>
+  server.calls.filter(({ name }) => name === 'node.act' || name === 'lab.drill');
 
 async function openList(page: Page): Promise<void> {
   await nodeOn(page, node).focus();
@@ -29,19 +30,19 @@ const commands = [
 ];
 for (const command of commands)
   test(`typing ${JSON.stringify(command)} on the canvas sends no request`, async ({ page }) => {
-    const door = await openScreen(page);
+    const server = await openScreen(page);
     await nodeOn(page, node).focus();
     await page.keyboard.press('Space');
-    const before = door.calls.length;
+    const before = server.calls.length;
     // At the speed of a person a menu or a question that a letter opens has the focus before the next letter.
     await page.keyboard.type(command, { delay: 80 });
     await page.keyboard.press('Escape');
     await expect(page.getByRole('dialog')).toHaveCount(0);
-    expect(door.calls.slice(before)).toEqual([]);
+    expect(server.calls.slice(before)).toEqual([]);
   });
 
 test('the Break menu has a forecast in each row, and each confirmation starts on the safe button', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await openList(page);
   await expect(list(page).getByRole('menuitem')).toHaveText([
     /^\s*Kill…\s*New leader, then writes go on/,
@@ -72,31 +73,31 @@ test('the Break menu has a forecast in each row, and each confirmation starts on
     await page.keyboard.press('Enter');
     await expect(question).toHaveCount(0);
   }
-  expect(requests(door)).toEqual([]);
+  expect(requests(server)).toEqual([]);
 });
 
 test('a confirmed break is carried out, and the question shows its command', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await openList(page);
   await list(page).getByRole('menuitem', { name: 'Pause…' }).click();
   const question = page.getByRole('dialog', { name: 'Pause node-1?' });
   await expect(question.locator('code')).toHaveText('docker pause microovn-1-node-1');
   await question.getByRole('button', { name: 'Pause node-1' }).click();
   await expect
-    .poll(() => requests(door).map(({ input }) => input))
+    .poll(() => requests(server).map(({ input }) => input))
     .toEqual([{ lab: 'microovn-1', node: 'node-1', action: 'pause' }]);
 });
 
 test('the forecast follows the lab while the menu is open', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await openList(page);
-  door.push(labView({ ...healthy, fate: { 3: 'killed' }, leaders: { cluster: 2, nb: 1, sb: 2 } }));
+  server.push(labView({ ...healthy, fate: { 3: 'killed' }, leaders: { cluster: 2, nb: 1, sb: 2 } }));
   await expect(list(page).getByRole('menuitem', { name: 'Kill…' })).toContainText('Writes stop');
   await expect(list(page).getByRole('menuitemradio')).toHaveText([/node-1$/, /node-2$/]);
 });
 
 test('the palette and the menu of the lab ask as well', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   const questions = [
     ['Disconnect node-2', 'Disconnect node-2?'],
     ['Restart node-2', 'Restart node-2?'],
@@ -114,17 +115,17 @@ test('the palette and the menu of the lab ask as well', async ({ page }) => {
   await expect(page.getByRole('dialog', { name: 'Stop all nodes of microovn-1?' })).toBeVisible();
   await page.keyboard.press('Enter');
   await expect(page.getByRole('dialog')).toHaveCount(0);
-  expect(door.calls.filter(({ name }) => name === 'lab.act')).toEqual([]);
-  expect(requests(door)).toEqual([]);
+  expect(server.calls.filter(({ name }) => name === 'lab.act')).toEqual([]);
+  expect(requests(server)).toEqual([]);
 });
 
 test('a repair needs no confirmation', async ({ page }) => {
-  const door = await openScreen(page);
-  door.push(labView({ ...healthy, fate: { 1: 'paused' } }));
+  const server = await openScreen(page);
+  server.push(labView({ ...healthy, fate: { 1: 'paused' } }));
   await nodeOn(page, node).click({ position: { x: 4, y: 4 } });
   await page.getByRole('complementary', { name: node }).getByRole('button', { name: 'Resume' }).click();
   await expect
-    .poll(() => requests(door).map(({ input }) => input))
+    .poll(() => requests(server).map(({ input }) => input))
     .toEqual([{ lab: 'microovn-1', node: 'node-1', action: 'resume' }]);
 });
 

@@ -28,7 +28,7 @@ const recorded: CaptureView = {
 /** A lab whose backend has the recorded election, and repeats its packets without end. */
 async function open(page: Page) {
   const rowAt = (index: number) => ({ ...(rows[index % rows.length] as PacketRow), number: index + 1 });
-  const door = await openView(page, view, {
+  const server = await openView(page, view, {
     'capture.packets': (input) => {
       const { from, count } = input as CallInput<'capture.packets'>;
       return Array.from({ length: count }, (_, index) => rowAt(from + index));
@@ -40,19 +40,19 @@ async function open(page: Page) {
         ? { base64: file.subarray(0, 1000).toString('base64'), next: 1 }
         : { base64: file.subarray(1000).toString('base64'), next: null },
   });
-  door.send('capture', { starting: null, capture: null });
+  server.send('capture', { starting: null, capture: null });
   const show = (change: Partial<CaptureView> = {}) =>
-    door.send('capture', { starting: null, capture: { ...recorded, ...change } });
-  const inputs = (call: string) => door.calls.filter(({ name }) => name === call).map(({ input }) => input);
-  return { door, show, inputs, tab: page.getByRole('tabpanel', { name: 'Capture' }) };
+    server.send('capture', { starting: null, capture: { ...recorded, ...change } });
+  const inputs = (call: string) => server.calls.filter(({ name }) => name === call).map(({ input }) => input);
+  return { server, show, inputs, tab: page.getByRole('tabpanel', { name: 'Capture' }) };
 }
 
 test('starts from a node or a link, and shows the error of a filter at its field', async ({ page }) => {
-  const { door, inputs } = await open(page);
+  const { server, inputs } = await open(page);
   await nodeOn(page, 'node-2').click({ button: 'right' });
   await page.getByRole('menuitem', { name: 'Capture packets…' }).click();
   const dialog = page.getByRole('dialog', { name: 'Capture packets' });
-  door.answers['capture.start'] = () => {
+  server.answers['capture.start'] = () => {
     throw { code: 'input/invalid', message: 'tcpdump: <b>no</b>', field: 'filter' };
   };
   await dialog.getByLabel('Filter').fill('port $x');
@@ -61,7 +61,7 @@ test('starts from a node or a link, and shows the error of a filter at its field
   await expect(dialog.getByLabel('Filter')).toHaveAccessibleDescription('tcpdump: <b>no</b>');
   await dialog.getByRole('button', { name: 'Cancel' }).click();
 
-  door.answers['capture.start'] = () => null;
+  server.answers['capture.start'] = () => null;
   await nodeOn(page, 'node-1').click({ position: { x: 8, y: 8 } });
   await nodeOn(page, 'node-3').click({ position: { x: 8, y: 8 }, modifiers: ['ControlOrMeta'] });
   await page.getByRole('button', { name: 'Capture packets…' }).click();

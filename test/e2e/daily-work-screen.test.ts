@@ -4,24 +4,24 @@ import { join } from 'node:path';
 import { expect } from '@playwright/test';
 import type { UploadPart } from '../../shared/model/upload.ts';
 import { dragOver } from './drag.ts';
-import type { Door } from './lab/door.ts';
+import type { ScreenServer } from './lab/screen-server.ts';
 import { healthy, nodeOn, openScreen, openView } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
 import { test } from './layout/test.ts';
 import { LabPage } from './lab-page.ts';
 
-const inputs = <T>(door: Door, call: string) =>
-  door.calls.filter(({ name }) => name === call).map(({ input }) => input as T);
+const inputs = <T>(server: ScreenServer, call: string) =>
+  server.calls.filter(({ name }) => name === call).map(({ input }) => input as T);
 
 test('a folder that is dropped on a node goes there in parts, and replaces nothing unasked', async ({ page }, info) => {
   const [folder, bytes] = [info.outputPath('dump'), randomBytes(700_000)];
   mkdirSync(join(folder, 'empty'), { recursive: true });
   writeFileSync(join(folder, 'big'), bytes);
-  const door = await openScreen(page, { ...healthy, fate: { 3: 'killed' } });
+  const server = await openScreen(page, { ...healthy, fate: { 3: 'killed' } });
   let arrive = () => {};
-  door.answers['upload.existing'] = () => ['dump'];
-  door.answers['upload.start'] = () => ({ id: 'u' });
-  door.answers['upload.end'] = () => new Promise<void>((resolve) => (arrive = resolve));
+  server.answers['upload.existing'] = () => ['dump'];
+  server.answers['upload.start'] = () => ({ id: 'u' });
+  server.answers['upload.end'] = () => new Promise<void>((resolve) => (arrive = resolve));
 
   await dragOver(page, nodeOn(page, 'node-3'), [folder]);
   await expect(page.getByText('node-3 is not running', { exact: true })).toBeVisible();
@@ -32,15 +32,15 @@ test('a folder that is dropped on a node goes there in parts, and replaces nothi
   await expect(dialog).toContainText('dump (1 file, 0.7 MB)');
   await dialog.getByRole('button', { name: 'Copy' }).dblclick();
   await expect(dialog.getByRole('alert')).toContainText('This name exists in /root');
-  expect(inputs(door, 'upload.start')).toEqual([]);
+  expect(inputs(server, 'upload.start')).toEqual([]);
 
   await dialog.getByRole('button', { name: 'Replace' }).click();
   await expect(dialog).toContainText('Moving the files');
   await expect(dialog.getByRole('progressbar')).toHaveJSProperty('value', bytes.length);
   arrive();
   await expect(page.getByText('Copied dump to /root on node-2')).toBeVisible();
-  expect(inputs(door, 'upload.start')).toMatchObject([{ node: 'node-2', names: ['dump'], replace: ['dump'] }]);
-  const parts = inputs<UploadPart>(door, 'upload.write');
+  expect(inputs(server, 'upload.start')).toMatchObject([{ node: 'node-2', names: ['dump'], replace: ['dump'] }]);
+  const parts = inputs<UploadPart>(server, 'upload.write');
   expect(parts.map(({ entry }) => entry?.path ?? 'more').toSorted()).toEqual([
     'dump',
     'dump/big',
@@ -51,13 +51,13 @@ test('a folder that is dropped on a node goes there in parts, and replaces nothi
 });
 
 test('the keyboard copies a file, sees an error at the folder, and cancels', async ({ page }) => {
-  const door = await openScreen(page);
-  door.answers['upload.existing'] = (input) => {
+  const server = await openScreen(page);
+  server.answers['upload.existing'] = (input) => {
     if ((input as { folder: string }).folder === '/tmp') return [];
     return Promise.reject({ code: 'input/invalid', message: 'node-1 has no folder /root.', field: 'folder' });
   };
-  door.answers['upload.start'] = () => ({ id: 'u' });
-  door.answers['upload.write'] = () => new Promise(() => undefined);
+  server.answers['upload.start'] = () => ({ id: 'u' });
+  server.answers['upload.write'] = () => new Promise(() => undefined);
   // The browser only reports a chooser a moment after somebody has begun to listen.
   const choosing = page.waitForEvent('filechooser');
   await page.keyboard.press('Control+Shift+P');
@@ -74,10 +74,10 @@ test('the keyboard copies a file, sees an error at the folder, and cancels', asy
   await expect(folder).toBeFocused();
   await folder.fill('/tmp');
   await folder.press('Enter');
-  await expect.poll(() => inputs(door, 'upload.write')).toHaveLength(1);
+  await expect.poll(() => inputs(server, 'upload.write')).toHaveLength(1);
   await page.keyboard.press('Escape');
-  await expect.poll(() => inputs(door, 'upload.cancel')).toEqual([{ id: 'u' }]);
-  expect(inputs(door, 'upload.end')).toEqual([]);
+  await expect.poll(() => inputs(server, 'upload.cancel')).toEqual([{ id: 'u' }]);
+  expect(inputs(server, 'upload.end')).toEqual([]);
 });
 
 test('the side panel says how to connect', async ({ page }) => {

@@ -4,7 +4,7 @@ import type { DataPreview } from '../../shared/model/data.ts';
 import { northboundPath } from '../fakes/products/northbound-files.ts';
 import { dragOver } from './drag.ts';
 import { poolRun } from './lab/action-run.ts';
-import type { Door } from './lab/door.ts';
+import type { ScreenServer } from './lab/screen-server.ts';
 import { healthy, openScreen, openView } from './lab/screen.ts';
 import { labView, recipe } from './lab/views.ts';
 import { expectFits } from './layout/layout.ts';
@@ -24,30 +24,31 @@ const preview: DataPreview = {
   memoryMiB: 101,
 };
 
-const dataCalls = (door: Door) => door.calls.map((call) => call.name).filter((call) => call.startsWith('data.'));
+const dataCalls = (server: ScreenServer) =>
+  server.calls.map((call) => call.name).filter((call) => call.startsWith('data.'));
 const checkedAndClosed = ['data.open', 'data.write', 'data.write', 'data.preview', 'data.close'];
-const lastInput = (door: Door, call: string) => door.calls.findLast((one) => one.name === call)?.input;
+const lastInput = (server: ScreenServer, call: string) => server.calls.findLast((one) => one.name === call)?.input;
 const drop = async (page: Page) => (await dragOver(page, page.getByRole('banner').first(), [file])).drop();
 
 const transfer = { 'data.open': () => ({ id: 'f' }), 'data.write': () => undefined, 'data.close': () => undefined };
 
-async function open(page: Page): Promise<Door> {
-  const door = await openScreen(page);
-  Object.assign(door.answers, transfer, { 'lab.recipe': () => ({ card: recipe }) });
-  return door;
+async function open(page: Page): Promise<ScreenServer> {
+  const server = await openScreen(page);
+  Object.assign(server.answers, transfer, { 'lab.recipe': () => ({ card: recipe }) });
+  return server;
 }
 
 test('a file that is dropped on a lab is loaded only after the question', async ({ page }) => {
-  const door = await open(page);
-  Object.assign(door.answers, { 'data.preview': () => preview, 'data.load': () => ({ runId: 'run-7' }) });
-  door.run({ ...poolRun('running'), lab: 'microovn-1', kind: 'load-data', title: `Load ${name} into microovn-1` });
+  const server = await open(page);
+  Object.assign(server.answers, { 'data.preview': () => preview, 'data.load': () => ({ runId: 'run-7' }) });
+  server.run({ ...poolRun('running'), lab: 'microovn-1', kind: 'load-data', title: `Load ${name} into microovn-1` });
   const dialog = page.getByRole('dialog', { name: `Load ${name} into microovn-1?` });
 
   await drop(page);
   await expect(dialog).toContainText(/It has\s*2 switches\s*Replaces\s*1 switch\s*Left out\s*1 listener/);
   await dialog.getByRole('button', { name: 'Cancel' }).click();
-  await expect.poll(() => dataCalls(door)).toEqual(checkedAndClosed);
-  expect(lastInput(door, 'data.write')).toEqual({ id: 'f', base64: readFileSync(file, 'base64') });
+  await expect.poll(() => dataCalls(server)).toEqual(checkedAndClosed);
+  expect(lastInput(server, 'data.write')).toEqual({ id: 'f', base64: readFileSync(file, 'base64') });
 
   await drop(page);
   await dialog.getByRole('button', { name: 'Load into microovn-1' }).click();
@@ -58,39 +59,39 @@ test('a file that is dropped on a lab is loaded only after the question', async 
 });
 
 test('a refused file shows why, and cannot be loaded', async ({ page }) => {
-  const door = await open(page);
+  const server = await open(page);
   const refusal = { code: 'input/invalid', message: `${name} is a Southbound database.`, fix: 'Load the Northbound.' };
-  door.answers['data.preview'] = () => Promise.reject(refusal);
+  server.answers['data.preview'] = () => Promise.reject(refusal);
   await drop(page);
   await expect(page.getByRole('alert').filter({ hasText: refusal.message })).toContainText(refusal.fix);
   await expect(page.getByRole('button', { name: 'Load into microovn-1' })).toBeDisabled();
   await expect(page.getByText(`Checking ${name}`)).toBeHidden();
-  await expect.poll(() => dataCalls(door)).toEqual(checkedAndClosed);
+  await expect.poll(() => dataCalls(server)).toEqual(checkedAndClosed);
 });
 
 test('several files are sent in the chosen order, and errors that lose data need consent', async ({ page }) => {
-  const door = await open(page);
+  const server = await open(page);
   const lossy = { ...preview, errors: [{ file: 'rows.sql', line: 12, message: 'no such table', losesData: true }] };
-  Object.assign(door.answers, { 'data.preview': () => lossy, 'data.load': () => ({ runId: 'run-7' }) });
+  Object.assign(server.answers, { 'data.preview': () => lossy, 'data.load': () => ({ runId: 'run-7' }) });
   const loaded = { ...lossy, earlierData: '/home/user/earlier.db' };
-  door.run({ ...poolRun('done'), lab: 'microovn-1', kind: 'load-data', title: 'Load', loaded });
+  server.run({ ...poolRun('done'), lab: 'microovn-1', kind: 'load-data', title: 'Load', loaded });
   const other = 'site-23.03-backup.db';
   await (await dragOver(page, page.getByRole('banner').first(), [file, northboundPath('site-23.03-backup')])).drop();
   await expect(page.getByRole('alert', { name: '1 error that loses data' })).toContainText(
     'rows.sql:12: no such table',
   );
-  expect(lastInput(door, 'data.open')).toMatchObject({ inputs: [{ name: other }, { name }] });
+  expect(lastInput(server, 'data.open')).toMatchObject({ inputs: [{ name: other }, { name }] });
   await expectFits(page, 'a load with errors');
 
   await page.getByRole('button', { name: `Load ${name} earlier` }).click();
   await page.getByRole('button', { name: 'Load the rest anyway' }).click();
   await expect(page.getByText('quorate data load microovn-1 /home/user/earlier.db')).toBeVisible();
-  expect(lastInput(door, 'data.open')).toMatchObject({ inputs: [{ name }, { name: other }] });
-  expect(lastInput(door, 'data.load')).toEqual({ id: 'f', ignoreErrors: true });
+  expect(lastInput(server, 'data.open')).toMatchObject({ inputs: [{ name }, { name: other }] });
+  expect(lastInput(server, 'data.load')).toEqual({ id: 'f', ignoreErrors: true });
 });
 
 test('a lab whose recipe is not listed can add many files with long names', async ({ page }, info) => {
-  const door = await openView(page, labView(healthy), {
+  const server = await openView(page, labView(healthy), {
     'recipe.list': () => [],
     'lab.recipe': () => ({ card: { ...recipe, addsData: true } }),
     'data.preview': () => preview,
@@ -100,15 +101,15 @@ test('a lab whose recipe is not listed can add many files with long names', asyn
   for (const path of files) writeFileSync(path, 'SELECT 1;');
   await (await dragOver(page, page.getByRole('banner').first(), files)).drop();
   await page.getByRole('radio', { name: /^Add/ }).check();
-  await expect.poll(() => lastInput(door, 'data.open')).toMatchObject({ add: true });
+  await expect.poll(() => lastInput(server, 'data.open')).toMatchObject({ add: true });
   await expect(page.getByRole('button', { name: 'Load into microovn-1' })).toBeEnabled();
   await expect(page.getByText('2 switches')).toBeInViewport();
 });
 
 for (const state of ['kept', 'undone'] as const)
   test(`a failed load that ends as ${state} shows its error until it is closed`, async ({ page }) => {
-    const door = await open(page);
-    Object.assign(door.answers, { 'data.preview': () => preview, 'data.load': () => ({ runId: 'run-7' }) });
+    const server = await open(page);
+    Object.assign(server.answers, { 'data.preview': () => preview, 'data.load': () => ({ runId: 'run-7' }) });
     const title = `Load ${name} into microovn-1`;
     const error = {
       code: 'input/invalid',
@@ -117,7 +118,7 @@ for (const state of ['kept', 'undone'] as const)
     } as const;
     const run = poolRun('done');
     const steps = run.steps.map((step) => (step.id === 'early' ? { ...step, state: 'failed' as const, error } : step));
-    door.run({ ...run, lab: 'microovn-1', kind: 'load-data', title, state, error, steps });
+    server.run({ ...run, lab: 'microovn-1', kind: 'load-data', title, state, error, steps });
     await drop(page);
     await page.getByRole('button', { name: 'Load into microovn-1' }).click();
 

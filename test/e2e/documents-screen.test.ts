@@ -4,17 +4,18 @@ import { LabPage } from './lab-page.ts';
 import { test } from './layout/test.ts';
 import type { FollowUp } from '../../shared/model/request.ts';
 import { expectAccessible } from './axe.ts';
-import type { Door } from './lab/door.ts';
+import type { ScreenServer } from './lab/screen-server.ts';
 import { documentsFor, followUps } from './lab/lxd-documents.ts';
 import { lxdView } from './lab/lxd-views.ts';
 import { nodeOn, openView, toggleLayer } from './lab/screen.ts';
 
 const side = (page: Page) => page.getByRole('complementary');
 const dialog = (page: Page) => page.getByRole('dialog', { name: 'Preseeds of lxd-1' });
-const inputsOf = (door: Door, call: string) => door.calls.filter(({ name }) => name === call).map(({ input }) => input);
+const inputsOf = (server: ScreenServer, call: string) =>
+  server.calls.filter(({ name }) => name === call).map(({ input }) => input);
 
 /** Opens an LXD lab with the preseeds of its recipe, and with actions that were planned after its deploy. */
-async function open(page: Page, nodes = 3, next: readonly FollowUp[] = []): Promise<Door> {
+async function open(page: Page, nodes = 3, next: readonly FollowUp[] = []): Promise<ScreenServer> {
   const plain = lxdView({ nodes });
   const then = next.map(({ do: action, with: settings }) => ({ do: action, with: settings }));
   const view = next.length === 0 ? plain : { ...plain, request: { ...plain.request, then } };
@@ -68,8 +69,8 @@ test('the preseeds of a lab can be read, copied and saved, also with the keyboar
 test('another lab can be deployed with the same preseeds and settings, which are filled into its form', async ({
   page,
 }) => {
-  const door = await open(page, 5);
-  door.answers['lab.deploy'] = () => ({ runId: 'run-8', lab: 'lxd-2' });
+  const server = await open(page, 5);
+  server.answers['lab.deploy'] = () => ({ runId: 'run-8', lab: 'lxd-2' });
   await fromMenu(page);
   await dialog(page).getByRole('button', { name: 'Deploy another lab with these…' }).click();
   const form = page.getByRole('dialog', { name: 'Deploy LXD' });
@@ -82,8 +83,8 @@ test('another lab can be deployed with the same preseeds and settings, which are
   await expect(form.getByLabel('Preseed of the others')).toHaveValue(/cluster_token: \$TOKEN/);
   await first.fill((await first.inputValue()).replace('interval: 15', 'interval: 0'));
   await form.getByRole('button', { name: 'Deploy lxd-2' }).click();
-  await expect.poll(() => inputsOf(door, 'lab.deploy')).toHaveLength(1);
-  const [asked] = inputsOf(door, 'lab.deploy') as [{ nodes: string; settings: Record<string, unknown> }];
+  await expect.poll(() => inputsOf(server, 'lab.deploy')).toHaveLength(1);
+  const [asked] = inputsOf(server, 'lab.deploy') as [{ nodes: string; settings: Record<string, unknown> }];
   expect(asked).toMatchObject({ recipe: 'lxd', nodes: '5', settings: { instances: true } });
   expect(asked).not.toHaveProperty('name');
   expect(asked.settings['bootstrapPreseed']).toContain('images.auto_update_interval: 0');
@@ -106,18 +107,18 @@ test('preseeds can be opened from a node, from the lab and from the command pale
 
 test('a lab without preseeds does not offer to show them', async ({ page }) => {
   const view = lxdView({ nodes: 3 });
-  const door = await openView(page, { ...view, request: { ...view.request, recipe: 'microovn' } });
+  const server = await openView(page, { ...view, request: { ...view.request, recipe: 'microovn' } });
   await page.getByRole('banner').getByRole('button', { name: 'More about lxd-1' }).click();
   await expect(page.getByRole('menuitem', { name: 'Show as script…' })).toBeVisible();
   await expect(page.getByRole('menuitem', { name: 'Preseeds…' })).toHaveCount(0);
-  expect(inputsOf(door, 'lab.documents')).toEqual([]);
-  expect(inputsOf(door, 'lab.followUps')).toEqual([]);
+  expect(inputsOf(server, 'lab.documents')).toEqual([]);
+  expect(inputsOf(server, 'lab.followUps')).toEqual([]);
 });
 
 test('actions planned after a deploy are shown until they are done or skipped, and can be continued', async ({
   page,
 }) => {
-  const door = await open(page, 3, followUps);
+  const server = await open(page, 3, followUps);
   const after = side(page).getByRole('region', { name: 'After the deploy' });
   await expect(after.getByRole('listitem')).toHaveText([
     /Set cluster\.max_voters, value 5\s*done/,
@@ -125,13 +126,13 @@ test('actions planned after a deploy are shown until they are done or skipped, a
     /Set failure domain on node-2, domain rack-2\s*not started\s*Continue here/,
   ]);
   await after.getByRole('button', { name: /^Continue here: "Set failure domain/ }).click();
-  await expect.poll(() => inputsOf(door, 'lab.finish')).toEqual([{ lab: 'lxd-1', from: 3 }]);
+  await expect.poll(() => inputsOf(server, 'lab.finish')).toEqual([{ lab: 'lxd-1', from: 3 }]);
 });
 
 test('the remaining actions can be skipped, and are then no longer shown', async ({ page }) => {
-  const door = await open(page, 3, followUps);
+  const server = await open(page, 3, followUps);
   await side(page).getByRole('button', { name: 'Skip all' }).click();
-  await expect.poll(() => inputsOf(door, 'lab.finish')).toEqual([{ lab: 'lxd-1', from: 4 }]);
+  await expect.poll(() => inputsOf(server, 'lab.finish')).toEqual([{ lab: 'lxd-1', from: 4 }]);
   const done = followUps.map((action) => ({ ...action, state: 'done' as const }));
   const other = await open(page, 3, done);
   await expect.poll(() => inputsOf(other, 'lab.followUps')).toHaveLength(1);
@@ -147,10 +148,10 @@ test('one button finishes an incomplete lab, unless the user has to choose where
     [todo, 1],
     [followUps, 0],
   ] as const) {
-    const door = await open(page, 3, next);
+    const server = await open(page, 3, next);
     const view = lxdView({ nodes: 3 });
     const then = next.map(({ do: action, with: settings }) => ({ do: action, with: settings }));
-    door.push({ ...view, state: 'incomplete', request: { ...view.request, then } });
+    server.push({ ...view, state: 'incomplete', request: { ...view.request, then } });
     await expect(side(page).getByRole('region', { name: 'After the deploy' })).toBeVisible();
     await expect(side(page)).toContainText('incomplete');
     await expect(finish).toHaveCount(count);

@@ -37,20 +37,20 @@ const restoring = (ended: boolean): RunView => {
 };
 
 async function startDrill(page: Page) {
-  const door = await openScreen(page);
-  door.answers['lab.drill'] = () => ({ runId: 'run-9' });
-  door.run(drillRun(940, false));
+  const server = await openScreen(page);
+  server.answers['lab.drill'] = () => ({ runId: 'run-9' });
+  server.run(drillRun(940, false));
   await new LabPage(page).drill('node-1', false);
   await expect(panel(page)).toBeVisible();
-  expect(door.calls.filter(({ name }) => name === 'lab.drill').map(({ input }) => input)).toEqual([
+  expect(server.calls.filter(({ name }) => name === 'lab.drill').map(({ input }) => input)).toEqual([
     { lab: 'microovn-1', fault: 'kill', target: 'node-1', restore: false, limit: 120 },
   ]);
-  return door;
+  return server;
 }
 
 test('a drill is started from the Test sheet, and shown beside the lab until it is closed', async ({ page }) => {
-  const door = await startDrill(page);
-  door.push(labView(electing));
+  const server = await startDrill(page);
+  server.push(labView(electing));
   await expect(panel(page)).toContainText('since node-1 was killed');
   await expect(panel(page).locator('li')).toHaveText([
     /Last good write\s*-0\.02 s/,
@@ -65,7 +65,7 @@ test('a drill is started from the Test sheet, and shown beside the lab until it 
   await expect(panel(page)).toContainText('not checked yet');
   await expect(panel(page).getByRole('button', { name: 'Close the drill' })).toHaveCount(0);
 
-  door.run(drillRun(3400, true));
+  server.run(drillRun(3400, true));
   await expect(panel(page)).toContainText('without an acknowledged write');
   await expect(panel(page).getByRole('region', { name: 'What still worked' })).toContainText(
     /until 3\.40 s after the fault.*none.*at 3\.60 s/,
@@ -73,16 +73,16 @@ test('a drill is started from the Test sheet, and shown beside the lab until it 
   await expect(panel(page)).toContainText('vm2 → vm3: 17 of 17 pings');
 
   await expect(panel(page).getByRole('listitem').last()).toHaveText(/engine\s*docker start microovn-1-node-1/);
-  door.answers['drill.repair'] = () => ({ runId: 'run-10' });
-  door.run(restoring(false));
+  server.answers['drill.repair'] = () => ({ runId: 'run-10' });
+  server.run(restoring(false));
   await panel(page).getByRole('button', { name: 'Start node-1' }).click();
   await expect
-    .poll(() => door.calls.findLast(({ name }) => name === 'drill.repair')?.input)
+    .poll(() => server.calls.findLast(({ name }) => name === 'drill.repair')?.input)
     .toEqual({ runId: 'run-9' });
   await expect(panel(page).getByRole('status')).toContainText('Bring node-1 back');
   await expect(panel(page).getByRole('status')).toContainText('node-1 does not answer yet.');
   await expect(panel(page).getByRole('button', { name: 'Start node-1' })).toHaveCount(0);
-  door.run(restoring(true));
+  server.run(restoring(true));
   await expect(panel(page)).toContainText('node-1 is back, after 12.0 s');
 
   await nodeOn(page, 'node-2').click({ position: { x: 4, y: 4 } });
@@ -90,12 +90,12 @@ test('a drill is started from the Test sheet, and shown beside the lab until it 
   await page.keyboard.press('Escape');
   await panel(page).getByRole('button', { name: 'Close the drill' }).click();
   await expect(panel(page)).toHaveCount(0);
-  expect(door.complaints).toEqual([]);
+  expect(server.complaints).toEqual([]);
 });
 
 test('the time of the first good write does not overlap with the end of the axis', async ({ page }) => {
-  const door = await startDrill(page);
-  door.run(drillRun(19_000, true, { laps: [{ id: 'first-write', title: 'First good write', ms: 18_800 }] }));
+  const server = await startDrill(page);
+  server.run(drillRun(19_000, true, { laps: [{ id: 'first-write', title: 'First good write', ms: 18_800 }] }));
   const times = panel(page).locator('.axis + p span');
   await expect(times).toHaveText(['-1.00 s', '18.8 s']);
   const edges = await times.evaluateAll((all) => all.map((one) => one.getBoundingClientRect().right));
@@ -118,37 +118,37 @@ for (const [what, fault, lines, name] of [
   ],
 ] as const)
   test(`one button repairs ${what}`, async ({ page }) => {
-    const door = await startDrill(page);
+    const server = await startDrill(page);
     const target = { asked: 'leader', node: 'node-1', led: true };
-    door.push(labView(fault === 'kill' ? electing : { ...healthy, fate: { 1: 'paused' } }));
-    door.run(drillRun(3400, true, { fault, target, remedy: lines }));
+    server.push(labView(fault === 'kill' ? electing : { ...healthy, fate: { 1: 'paused' } }));
+    server.run(drillRun(3400, true, { fault, target, remedy: lines }));
     await expect(panel(page).getByRole('button', { name })).toBeVisible();
     await expect(panel(page).locator('code')).toHaveText(lines.map(({ line }) => line));
   });
 
 test('a drill that could not begin says why, and can be tried again or closed', async ({ page }) => {
-  const door = await startDrill(page);
+  const server = await startDrill(page);
   const run = drillRun(0, false, { at: null, laps: [], outcome: null });
   const error = { code: 'step/timeout', message: 'The canary could not begin: none leads.' } as const;
-  door.run({ ...run, state: 'undone', error });
+  server.run({ ...run, state: 'undone', error });
   await expect(panel(page).getByRole('alert')).toHaveText('The canary could not begin: none leads.');
   await expect(panel(page).getByRole('button', { name: 'Close the drill' })).toBeVisible();
   await expect(panel(page)).toContainText('nothing was broken');
   await expectAccessible(page, 'a drill that could not begin');
   await panel(page).getByRole('button', { name: 'Try again' }).click();
-  await expect.poll(() => door.calls.filter(({ name }) => name === 'lab.drill')).toHaveLength(2);
+  await expect.poll(() => server.calls.filter(({ name }) => name === 'lab.drill')).toHaveLength(2);
 });
 
 for (const colorScheme of ['light', 'dark'] as const)
   test(`axe finds no serious problem in a drill, ${colorScheme}`, async ({ page }) => {
     await page.emulateMedia({ colorScheme });
-    const door = await startDrill(page);
-    door.push(labView(electing));
+    const server = await startDrill(page);
+    server.push(labView(electing));
     await expect(panel(page)).toContainText('since node-1 was killed');
     await expectAccessible(page, `a drill, ${colorScheme}`);
     const folder = join(root, 'test', 'output', 'screenshots');
     await page.screenshot({ path: join(folder, `drill-${colorScheme}.png`) });
-    door.run(drillRun(3400, true));
+    server.run(drillRun(3400, true));
     await expect(panel(page)).toContainText('without an acknowledged write');
     await expectAccessible(page, `a drill, ${colorScheme}`);
     await page.screenshot({ path: join(folder, `drill-ended-${colorScheme}.png`) });

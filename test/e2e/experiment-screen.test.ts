@@ -23,19 +23,19 @@ const preview: ExperimentPreview = {
 const mistake = { line: 3, column: 1, message: 'There is no node-7.' };
 
 async function open(page: Page, view = labView(healthy)) {
-  const door = await openView(page, view, {
+  const server = await openView(page, view, {
     'experiment.list': () => [{ name, title, description }],
     'experiment.preview': (input) =>
       JSON.stringify(input).includes('fileName') ? { ...preview, problems: [mistake] } : preview,
     'lab.experiment': () => ({ runId: 'run-5' }),
   });
-  return { door, dialog: await new LabPage(page).test('Experiment') };
+  return { server, dialog: await new LabPage(page).test('Experiment') };
 }
 
 test('an experiment starts once, shows its progress, can be cancelled, and ends with what was lost', async ({
   page,
 }) => {
-  const { door, dialog } = await open(page);
+  const { server, dialog } = await open(page);
   const go = dialog.getByRole('button', { name: 'Run the experiment' });
   await expect(dialog.getByRole('listitem')).toHaveText(steps);
   await expect(dialog).toContainText(/Kill node-1: .*OVN NB keeps quorum/);
@@ -49,7 +49,7 @@ test('an experiment starts once, shows its progress, can be cancelled, and ends 
   await expect(go).toBeDisabled();
   await dialog.getByRole('radio', { name: 'Random faults' }).check();
   await dialog.getByRole('spinbutton', { name: 'Seed' }).fill('7');
-  door.run(experimentRun('running', lossy));
+  server.run(experimentRun('running', lossy));
   await go.dblclick();
   const panel = page.getByRole('region', { name: 'Experiment: Split brain' });
   await expect(panel.getByRole('img', { name: /latency/ })).toContainText('Isolate node-1');
@@ -57,12 +57,12 @@ test('an experiment starts once, shows its progress, can be cancelled, and ends 
   await panel.getByRole('button', { name: 'Cancel…' }).click();
   await page.getByRole('button', { name: 'Cancel the experiment' }).click();
   await expect
-    .poll(() => door.calls.filter(({ name: call }) => /^(lab.experiment|run.cancel)$/.test(call)))
+    .poll(() => server.calls.filter(({ name: call }) => /^(lab.experiment|run.cancel)$/.test(call)))
     .toEqual([
       { name: 'lab.experiment', input: { lab, source: { seed: 7 }, force: false } },
       { name: 'run.cancel', input: { runId: 'run-5' } },
     ]);
-  door.run(experimentRun('done', lossy));
+  server.run(experimentRun('done', lossy));
   await expect(panel).toContainText('80 of 185 acknowledged writes were lost');
 });
 
@@ -73,8 +73,8 @@ test('axe finds nothing in the form of an experiment', async ({ page }) => {
 });
 
 test('without a quorum, an experiment and a drill say that writes already fail', async ({ page }) => {
-  const { door, dialog } = await open(page, labView({ nodes: 3, fate: { 1: 'killed', 2: 'killed' } }));
-  door.answers['experiment.preview'] = () => ({ ...preview, firstFault: null });
+  const { server, dialog } = await open(page, labView({ nodes: 3, fate: { 1: 'killed', 2: 'killed' } }));
+  server.answers['experiment.preview'] = () => ({ ...preview, firstFault: null });
   await dialog.getByRole('radio', { name: 'Random faults' }).check();
   await expect(dialog).toContainText(/Forecast\s*Writes already fail: /);
   await dialog.getByRole('radio', { name: /^Drill/ }).check();

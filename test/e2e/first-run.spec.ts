@@ -5,11 +5,11 @@ import { expect, test, useApp } from './app.ts';
 
 /** A second socket of the real engine, which the tests open and close. */
 const path = join(tmpdir(), `quorate-e2e-${process.pid}.sock`);
-let door: Server | null = null;
+let proxy: Server | null = null;
 const open = new Set<Socket>();
 
 async function openEngine(): Promise<void> {
-  door = createServer((near) => {
+  proxy = createServer((near) => {
     const far = connect('/var/run/docker.sock');
     for (const [one, other] of [[near, far] as const, [far, near] as const]) {
       open.add(one);
@@ -17,12 +17,12 @@ async function openEngine(): Promise<void> {
       one.pipe(other);
     }
   });
-  await new Promise<void>((resolve) => door?.listen(path, resolve));
+  await new Promise<void>((resolve) => proxy?.listen(path, resolve));
 }
 
 async function shutEngine(): Promise<void> {
-  const shut = door;
-  door = null;
+  const shut = proxy;
+  proxy = null;
   for (const socket of open) socket.destroy();
   open.clear();
   if (shut !== null) await new Promise((resolve) => shut.close(resolve));

@@ -15,7 +15,7 @@ function viewOn(hosts: readonly string[], away?: string): LabView {
 }
 
 test('the nodes of each host are framed, and the headline says which host the lab can lose', async ({ page }) => {
-  const door = await openView(page, viewOn(['m1', 'm2', 'm1']));
+  const server = await openView(page, viewOn(['m1', 'm2', 'm1']));
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('Can lose any 1 node, or host m2');
   const frame = (host: string) => page.locator('.host', { hasText: host });
   const first = await frame('m1').boundingBox();
@@ -24,8 +24,8 @@ test('the nodes of each host are framed, and the headline says which host the la
     expect(box?.x).toBeGreaterThan(first?.x ?? Infinity);
     expect((box?.x ?? 0) + (box?.width ?? 0)).toBeLessThan((first?.x ?? 0) + (first?.width ?? 0));
   }
-  door.push(viewOn(['m1', 'm2', 'm1'], 'm2'));
+  server.push(viewOn(['m1', 'm2', 'm1'], 'm2'));
   await expect(frame('m2')).toHaveClass(/away/);
   await expect(nodeOn(page, 'node-2')).toContainText('host does not respond');
-  expect(door.complaints).toEqual([]);
+  expect(server.complaints).toEqual([]);
 });

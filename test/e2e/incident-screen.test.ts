@@ -28,7 +28,7 @@ async function canvasShare(page: Page): Promise<number> {
 }
 
 test('two faults are one story with one button, and what follows from them is folded', async ({ page }) => {
-  const door = await openView(page, broken());
+  const server = await openView(page, broken());
   const { incident } = new LabPage(page);
   await expect(incident.getByRole('heading', { level: 2 })).toHaveText('node-1 is down · node-3 cannot write');
   await expect(incident.locator('ol li')).toHaveText([/1\s*node-1 was killed/, /2\s*node-3 cannot write/, /now/]);
@@ -38,9 +38,9 @@ test('two faults are one story with one button, and what follows from them is fo
   await expect(incident.getByText('no heartbeat')).toBeHidden();
   await incident.getByText('Warnings that follow from this').click();
   await expect(incident.getByText('no heartbeat')).toBeVisible();
-  door.push(labView(healthy));
+  server.push(labView(healthy));
   await expect(incident).toHaveCount(0);
-  expect(door.complaints).toEqual([]);
+  expect(server.complaints).toEqual([]);
 });
 
 for (const nodes of [3, 50])
@@ -80,9 +80,9 @@ test('the keyboard folds the incident and keeps its place', async ({ page }) => 
 });
 
 test('a drill stays in view beside a walkthrough and a selected node', async ({ page }) => {
-  const door = await openView(page, broken());
-  door.walkthrough(walkthroughAt('microovn-1', 1));
-  door.listRun(drillRun(3400, true));
+  const server = await openView(page, broken());
+  server.walkthrough(walkthroughAt('microovn-1', 1));
+  server.listRun(drillRun(3400, true));
   await nodeOn(page, 'node-2').click({ position: { x: 4, y: 4 } });
   await expect(page.getByRole('complementary', { name: 'node-2' })).toBeInViewport();
   await expect(page.locator('.watch time')).toBeInViewport({ ratio: 1 });
@@ -105,15 +105,15 @@ for (const colorScheme of ['light', 'dark'] as const)
 test('Keep writing is switched on by keyboard, and the incident says what it has counted, but no more', async ({
   page,
 }) => {
-  const door = await openView(page, broken(), { 'writing.start': () => undefined });
+  const server = await openView(page, broken(), { 'writing.start': () => undefined });
   const { incident, strip } = new LabPage(page);
   const counts = { acknowledged: 1284, failed: 205, atRisk: 0, lost: 0, unchecked: 0 };
   const times = { startedAt: Date.now(), endedAt: null, pause: { from: Date.now(), to: null }, longestPause: null };
   const rest = { waitsFor: null, risks: [], clients: [], spans: [], problem: null };
   const show = (more: Partial<WritingView>) =>
-    door.send('writing', { state: 'writing', ...counts, ...times, ...rest, ...more });
+    server.send('writing', { state: 'writing', ...counts, ...times, ...rest, ...more });
   await page.getByRole('switch', { name: 'Keep writing' }).press('Space');
-  await expect.poll(() => door.calls.map(({ name }) => name)).toContain('writing.start');
+  await expect.poll(() => server.calls.map(({ name }) => name)).toContain('writing.start');
   show({});
   await expect(page.getByRole('switch')).toBeChecked();
   await expect(incident).toContainText('No acknowledged write is lost.');
@@ -141,28 +141,28 @@ const refusing = (): LabView => {
 test('a folded card shows the command that it types, and that waits for a shell that is restarting', async ({
   page,
 }) => {
-  const door = await openView(page, refusing());
+  const server = await openView(page, refusing());
   const lab = new LabPage(page);
   await lab.openShell('node-2');
   await expect(lab.incident.getByRole('code')).toHaveText(command);
   const type = lab.incident.getByRole('button', { name: 'Type the command on node-2' });
   const restart = async () => {
-    door.shells('waiting');
+    server.shells('waiting');
     await expect(page.locator('[data-region="dock"]')).toContainText('The shell reopens');
     await type.click();
     await expect(page.locator('.xterm-helper-textarea')).toBeFocused();
   };
   await restart();
-  expect(typed(door)).toEqual([]);
-  door.shells('open');
-  await expect.poll(() => typed(door)).toEqual([`node-2: ${command}`]);
+  expect(typed(server)).toEqual([]);
+  server.shells('open');
+  await expect.poll(() => typed(server)).toEqual([`node-2: ${command}`]);
 
   await restart();
   await page.clock.setSystemTime(Date.now() + 60_000);
-  door.shells('open');
+  server.shells('open');
   await expect(page.locator('[data-region="dock"]')).not.toContainText('The shell reopens');
   await page.keyboard.type('x');
-  await expect.poll(() => typed(door).slice(1)).toEqual(['node-2: x']);
+  await expect.poll(() => typed(server).slice(1)).toEqual(['node-2: x']);
 });
 
 test('in a small window, the card names what is out of view, and the keyboard gets there', async ({ page }) => {

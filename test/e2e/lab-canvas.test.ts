@@ -5,7 +5,7 @@ import { nodeOn, openScreen, typed } from './lab/screen.ts';
 test('the canvas can be used with the keyboard: arrows, Home, End, Space and Enter, and back from a terminal', async ({
   page,
 }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await nodeOn(page, 'node-1').focus();
   await page.keyboard.press('ArrowRight');
   await expect(nodeOn(page, 'node-2')).toBeFocused();
@@ -19,10 +19,10 @@ test('the canvas can be used with the keyboard: arrows, Home, End, Space and Ent
   await page.keyboard.press('Enter');
   await expect(page.locator('.xterm-helper-textarea')).toBeFocused();
   await page.keyboard.type('ls');
-  await expect.poll(() => typed(door).join('')).toBe('node-1: lnode-1: s');
+  await expect.poll(() => typed(server).join('')).toBe('node-1: lnode-1: s');
   await page.keyboard.press('Control+Shift+ArrowUp');
   await expect(page.getByRole('tab', { name: 'node-1' })).toBeFocused();
-  expect(door.complaints).toEqual([]);
+  expect(server.complaints).toEqual([]);
 });
 
 for (const [width, height] of [
@@ -86,7 +86,7 @@ test('a node can be moved on the grid, and stays there after a reload', async ({
 });
 
 test('Ctrl+Z undoes the move of a node, except in a terminal, where the shell gets it', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   const top = () => nodeOn(page, 'node-2').evaluate((one) => Math.round(one.getBoundingClientRect().top));
   const before = await top();
   const drag = async () => {
@@ -107,7 +107,7 @@ test('Ctrl+Z undoes the move of a node, except in a terminal, where the shell ge
   await nodeOn(page, 'node-1').locator('b').first().dblclick();
   await expect(page.locator('.xterm-helper-textarea')).toBeFocused();
   await page.keyboard.press('Control+z');
-  await expect.poll(() => typed(door)).toEqual(['node-1: \x1a']);
+  await expect.poll(() => typed(server)).toEqual(['node-1: \x1a']);
   await page.getByRole('tab', { name: 'Recorder' }).click();
   await expect.poll(top).toBe(once);
   await nodeOn(page, 'node-1').focus();

@@ -6,7 +6,7 @@ import { healthy, nodeOn, openScreen, typed } from './lab/screen.ts';
 import { lab } from './shell/stage.ts';
 
 test('shells survive tab switches and a reload, and input goes to one or to all of them', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await nodeOn(page, 'node-1').locator('b').first().dblclick();
   await expect(page.locator('.xterm-helper-textarea')).toBeFocused();
   await page.keyboard.type('a');
@@ -14,9 +14,9 @@ test('shells survive tab switches and a reload, and input goes to one or to all 
   await expect(page.getByRole('tab', { name: 'node-2' })).toHaveAttribute('aria-selected', 'true');
   await expect(page.locator('.pane.left .xterm-helper-textarea')).toBeFocused();
   await page.keyboard.type('b');
-  await expect.poll(() => typed(door)).toEqual(['node-1: a', 'node-2: b']);
+  await expect.poll(() => typed(server)).toEqual(['node-1: a', 'node-2: b']);
 
-  door.print('t1', 'while away\r\n');
+  server.print('t1', 'while away\r\n');
   await expect(page.getByRole('tab', { name: /node-1.*new output/ })).toBeVisible();
   await page.keyboard.press('Control+1');
   await expect(page.locator('.pane.left')).toContainText('while away');
@@ -24,7 +24,7 @@ test('shells survive tab switches and a reload, and input goes to one or to all 
   await page.reload();
   await expect(page.getByRole('tab')).toHaveCount(5);
   await expect(page.locator('.pane.left')).toContainText('while away');
-  expect(door.terminals.size).toBe(2);
+  expect(server.terminals.size).toBe(2);
 
   await page.getByRole('button', { name: 'Type in all terminals' }).click();
   await expect(page.locator('[data-region="dock"]')).toContainText('typing in 3 terminals');
@@ -32,37 +32,37 @@ test('shells survive tab switches and a reload, and input goes to one or to all 
   await page.keyboard.type('c');
   await expect
     .poll(() =>
-      typed(door)
+      typed(server)
         .filter((one) => one.endsWith(': c'))
         .sort(),
     )
     .toEqual(['node-1: c', 'node-2: c', 'node-3: c']);
   await expect(page.locator('.pane .xterm').filter({ visible: true })).toHaveCount(3);
   // An automatic response of a terminal goes only to its own program, not to all.
-  door.print('t2', '\x1b[6n');
-  await expect.poll(() => typed(door).filter((one) => one.includes('\x1b['))).toHaveLength(1);
+  server.print('t2', '\x1b[6n');
+  await expect.poll(() => typed(server).filter((one) => one.includes('\x1b['))).toHaveLength(1);
 });
 
 test('output is acknowledged after it was shown, so that the backend can slow down a program', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await nodeOn(page, 'node-1').locator('b').first().dblclick();
   await expect(page.locator('.pane.left')).toContainText('root@node-1');
-  door.print('t1', 'x'.repeat(200_000));
-  await expect.poll(() => Math.max(0, ...door.acked.values())).toBeGreaterThan(200_000 - terminalCredit.ackBytes);
+  server.print('t1', 'x'.repeat(200_000));
+  await expect.poll(() => Math.max(0, ...server.acked.values())).toBeGreaterThan(200_000 - terminalCredit.ackBytes);
 });
 
 test('on a Mac, Option types characters until the user wants Meta; screen readers can read the terminal', async ({
   page,
 }) => {
   await page.addInitScript(() => Object.defineProperty(navigator, 'platform', { get: () => 'MacIntel' }));
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await nodeOn(page, 'node-1').locator('b').first().dblclick();
   const terminal = page.locator('.xterm-helper-textarea');
   await expect(terminal).toBeFocused();
   await page.keyboard.press('Alt+b');
   await page.keyboard.type('x');
-  await expect.poll(() => typed(door).at(-1)).toBe('node-1: x');
-  expect(typed(door)).not.toContain('node-1: \x1bb');
+  await expect.poll(() => typed(server).at(-1)).toBe('node-1: x');
+  expect(typed(server)).not.toContain('node-1: \x1bb');
 
   const toggle = async (name: string) => {
     await page.locator('.pane.left .xterm').click({ button: 'right' });
@@ -72,7 +72,7 @@ test('on a Mac, Option types characters until the user wants Meta; screen reader
   await toggle('Option key is Meta');
   await terminal.focus();
   await page.keyboard.press('Alt+b');
-  await expect.poll(() => typed(door).at(-1)).toBe('node-1: \x1bb');
+  await expect.poll(() => typed(server).at(-1)).toBe('node-1: \x1bb');
 
   await expect(page.locator('.xterm-accessibility')).toHaveCount(0);
   await toggle('Screen reader mode');
@@ -96,12 +96,12 @@ test('a terminal is split with a terminal, and "Type in all" shows the nodes in 
 });
 
 test('a new lab does not get the terminals of a destroyed one with its name', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await openShell(page, 'node-3');
-  door.labs([lab('microovn-1', ['running'])]);
+  server.labs([lab('microovn-1', ['running'])]);
   await page.evaluate(() => (location.hash = '#/'));
   await expect(page.getByRole('link', { name: 'microovn-1' })).toBeVisible();
-  door.labs([]);
+  server.labs([]);
   await expect(page.getByText('No labs yet')).toBeVisible();
   await page.goBack();
   await expect(page.getByRole('tab', { name: 'Command history' })).toBeVisible();
@@ -121,10 +121,10 @@ test('the dock has room for a table, and can take the place of the canvas', asyn
 });
 
 test('search counts and highlights its matches', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await openShell(page, 'node-1');
   await expect(page.locator('.pane.left')).toContainText('root@node-1');
-  door.print('t1', '\r\nvoter\r\nspare\r\nvoter\r\nvoter\r\n');
+  server.print('t1', '\r\nvoter\r\nspare\r\nvoter\r\nvoter\r\n');
   await expect(page.locator('.pane.left')).toContainText('spare');
   await page.keyboard.press('Control+Shift+F');
   const result = page.getByRole('search').getByRole('status');
@@ -135,7 +135,7 @@ test('search counts and highlights its matches', async ({ page }) => {
   await expect(result).toHaveText('2 of 3');
   await page.getByRole('searchbox').fill('leader');
   await expect(result).toHaveText('not found');
-  expect(typed(door)).toEqual([]);
+  expect(typed(server)).toEqual([]);
 });
 
 test('in a narrow dock every tab is whole, and the other terminals are in a menu', async ({ page }) => {
@@ -157,10 +157,10 @@ test('in a narrow dock every tab is whole, and the other terminals are in a menu
 });
 
 test('the command history shows the newest change, and each command has its own time', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await page.getByRole('tab', { name: 'Command history' }).click();
   await expect(page.getByRole('tabpanel')).toContainText('No changes were recorded');
-  door.history = history;
+  server.history = history;
   await page.reload();
   const entries = page.getByRole('tabpanel').getByRole('listitem');
   await expect(page.getByText('The address is in use.')).toBeInViewport();

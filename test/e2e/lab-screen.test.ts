@@ -55,15 +55,15 @@ test('selecting a database outlines its cell on every card', async ({ page }) =>
 });
 
 test('a dead leader is shown at once, and nodes that still name it are marked', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await expect(page.getByRole('heading', { name: 'Can lose any 1 node' })).toBeVisible();
-  door.push(labView(electing));
+  server.push(labView(electing));
   await expect(page.getByRole('heading', { name: 'Electing a leader' })).toBeVisible();
   await expect(nodeOn(page, 'node-1')).toContainText('killed');
   await expect(nodeOn(page, 'node-2').locator('.role.warn')).toContainText('candidate');
   await page.getByRole('button', { name: /OVN Northbound/ }).click();
   await expect(page.getByRole('complementary')).toContainText('node-2 asks for votes in term 4');
-  door.push(
+  server.push(
     labView({ ...electing, fate: { 1: 'killed', 3: 'killed' }, leaders: { cluster: null, nb: null, sb: null } }),
   );
   await expect(page.locator('[aria-live="assertive"]').first()).toContainText('no quorum');
@@ -81,9 +81,9 @@ test('the recorder steps from event to event and back to live', async ({ page })
 });
 
 test('a member whose container was removed by hand says so, and can be taken out of the cluster', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   const view = labView(healthy);
-  door.push({ ...view, nodes: view.nodes.filter(({ name }) => name !== 'node-3') });
+  server.push({ ...view, nodes: view.nodes.filter(({ name }) => name !== 'node-3') });
   await new LabPage(page).showRecipe();
   const side = page.getByRole('complementary');
   await expect(side.getByRole('row', { name: 'node-3' })).toContainText('no container');
@@ -92,5 +92,5 @@ test('a member whose container was removed by hand says so, and can be taken out
   const question = page.getByRole('dialog', { name: 'Remove node-3 from the cluster?' });
   await expect(question).not.toContainText('container');
   await question.getByRole('button', { name: 'Remove node-3' }).click();
-  await expect.poll(() => door.calls.map(({ name }) => name)).toContain('member.remove');
+  await expect.poll(() => server.calls.map(({ name }) => name)).toContain('member.remove');
 });

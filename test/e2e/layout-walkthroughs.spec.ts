@@ -18,17 +18,17 @@ for (const viewport of windows)
 
     test('nothing is clipped or covered at any step of a shipped walkthrough', async ({ page }) => {
       test.slow();
-      const door = await openLab(page, labView({ ...healthy, name: longName }));
+      const server = await openLab(page, labView({ ...healthy, name: longName }));
       const pane = page.getByRole('region', { name: 'Walkthrough' });
-      door.walkthroughs(courseCards);
+      server.walkthroughs(courseCards);
       for (const [name, walkthrough] of shipped) {
         for (const [at, { title }] of walkthrough.steps.entries()) {
-          door.walkthrough(viewOfStep(walkthrough, longName, at));
+          server.walkthrough(viewOfStep(walkthrough, longName, at));
           await expect(pane.getByRole('heading', { name: title })).toBeVisible();
           await expectFits(page, `step ${at + 1} of ${name}`);
         }
         const end = { learned: walkthrough.learned ?? [], next: findNextInCourse(name) };
-        door.walkthrough(viewOfStep(walkthrough, longName, walkthrough.steps.length - 1, { end }));
+        server.walkthrough(viewOfStep(walkthrough, longName, walkthrough.steps.length - 1, { end }));
         await expect(pane.getByRole('heading', { name: 'What you learned' })).toBeVisible();
         await expectFits(page, `the end of ${name}`);
       }

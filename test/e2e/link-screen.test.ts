@@ -1,18 +1,19 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import { expectAccessible } from './axe.ts';
-import type { Door } from './lab/door.ts';
+import type { ScreenServer } from './lab/screen-server.ts';
 import { cutsOf, withFaults } from './lab/links.ts';
 import { healthy, nodeOn, openView } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
 
 const view = labView(healthy);
 const lab = view.name;
-const inputs = (door: Door, call: string) => door.calls.filter(({ name }) => name === call).map(({ input }) => input);
+const inputs = (server: ScreenServer, call: string) =>
+  server.calls.filter(({ name }) => name === call).map(({ input }) => input);
 const notice = (page: Page) => page.getByRole('region', { name: 'Incident' });
 
 test('the keyboard delays a link one way after a question, and reaches its line to heal it', async ({ page }) => {
-  const door = await openView(page, view);
+  const server = await openView(page, view);
   await nodeOn(page, 'node-2').press('Space');
   await page.keyboard.press('b');
   await page.getByRole('menuitem', { name: 'Slow or lossy link to' }).press('ArrowRight');
@@ -28,12 +29,12 @@ test('the keyboard delays a link one way after a question, and reaches its line 
   await page.keyboard.press('Enter');
   const question = page.getByRole('dialog');
   await expect(question.getByRole('button', { name: 'Cancel' })).toBeFocused();
-  expect(inputs(door, 'links.set')).toEqual([]);
+  expect(inputs(server, 'links.set')).toEqual([]);
   await question.getByRole('button', { name: 'Degrade the link' }).press('Enter');
   const link = { from: 'node-1', to: 'node-2', delayMs: 350, jitterMs: 300, loss: 0 };
-  await expect.poll(() => inputs(door, 'links.set')).toEqual([{ lab, links: [link], seconds: 30 }]);
+  await expect.poll(() => inputs(server, 'links.set')).toEqual([{ lab, links: [link], seconds: 30 }]);
 
-  door.push({ ...withFaults(view, [{ ...link, until: Date.now() + 30_000 }]), at: Date.now() });
+  server.push({ ...withFaults(view, [{ ...link, until: Date.now() + 30_000 }]), at: Date.now() });
   await notice(page).getByRole('button', { name: 'Show the incident' }).click();
   await expect(notice(page).getByRole('timer')).toHaveText(/ends in \d+\ss$/);
   await nodeOn(page, 'node-3').click({ position: { x: 4, y: 4 } });
@@ -46,12 +47,12 @@ test('the keyboard delays a link one way after a question, and reaches its line 
     { from: 'node-1', to: 'node-2', ...normal },
     { from: 'node-2', to: 'node-1', ...normal },
   ];
-  await expect.poll(() => inputs(door, 'links.set')[1]).toEqual({ lab, links: repair });
+  await expect.poll(() => inputs(server, 'links.set')[1]).toEqual({ lab, links: repair });
 });
 
 test('a partition has a forecast, shows the build and a refusal, and is sent once', async ({ page }) => {
   let refuse: (error: unknown) => void = () => undefined;
-  const door = await openView(page, view, {
+  const server = await openView(page, view, {
     'links.partition': () => new Promise((_resolve, reject) => (refuse = reject)),
   });
   await page.getByRole('button', { name: 'Break', exact: true }).click();
@@ -64,27 +65,27 @@ test('a partition has a forecast, shows the build and a refusal, and is sent onc
   await dialog.getByRole('radio', { name: 'Choose the sides' }).check();
   await dialog.getByRole('radiogroup', { name: 'Side of node-3' }).getByLabel('3').check();
   await expect(dialog.getByRole('region', { name: 'Forecast' })).toContainText('writes stop');
-  door.send('netImage', 'Step 3/5 : RUN apt-get install nftables');
+  server.send('netImage', 'Step 3/5 : RUN apt-get install nftables');
   await dialog.getByRole('button', { name: `Partition ${lab}` }).dblclick();
   await expect(dialog).toContainText('apt-get install nftables');
   refuse({ code: 'engine/failed', message: 'The kernel has no nftables.' });
   await expect(dialog.getByRole('alert')).toHaveText('The kernel has no nftables.');
   const partition = { shape: 'groups', groups: [['node-2'], ['node-1'], ['node-3']] };
-  expect(inputs(door, 'links.partition')).toEqual([{ lab, partition }]);
+  expect(inputs(server, 'links.partition')).toEqual([{ lab, partition }]);
 });
 
 test('nine nodes show their sides instead of lines, also in the past, and one click heals', async ({ page }) => {
   const nine = labView({ ...healthy, nodes: 9 });
   const split = withFaults(nine, cutsOf(nine, { shape: 'groups', groups: [['node-1', 'node-2', 'node-7']] }));
-  const door = await openView(page, split);
+  const server = await openView(page, split);
   await expect(nodeOn(page, 'node-7')).toHaveAccessibleName(/side A$/);
   await expect(nodeOn(page, 'node-3')).toHaveAccessibleName(/side B$/);
   await expect(page.getByRole('group', { name: 'Bad links between the nodes' })).toHaveCount(0);
   await notice(page).getByRole('button', { name: 'Heal links' }).click();
-  await expect.poll(() => inputs(door, 'links.heal')).toEqual([{ lab }]);
-  door.push(nine);
+  await expect.poll(() => inputs(server, 'links.heal')).toEqual([{ lab }]);
+  server.push(nine);
   await expect(notice(page)).toHaveCount(0);
-  door.past = () => ({ view: split, from: 0, until: Date.now() });
+  server.past = () => ({ view: split, from: 0, until: Date.now() });
   await page.keyboard.press('[');
   await expect(notice(page)).toContainText('node-1, node-2 and node-7 are cut off');
   await expect(notice(page).getByRole('button', { name: 'Heal links' })).toHaveCount(0);

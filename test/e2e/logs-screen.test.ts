@@ -5,16 +5,16 @@ import { labView } from './lab/views.ts';
 import { test } from './layout/test.ts';
 
 async function openLogs(page: Page) {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await page.getByRole('tab', { name: 'Logs' }).click();
   const lines = page.getByRole('log', { name: /^Logs of/ }).locator('.line');
   await expect(lines).toHaveCount(3);
-  return { door, lines };
+  return { server, lines };
 }
 
 test('merges all nodes by time, and filters by node, log, level and text', async ({ page }) => {
-  const { door, lines } = await openLogs(page);
-  door.log(logBatch([{ at: Date.now() - 15_000, text: '<b>late</b>' }]));
+  const { server, lines } = await openLogs(page);
+  server.log(logBatch([{ at: Date.now() - 15_000, text: '<b>late</b>' }]));
   await expect(lines).toHaveText([/node-1.*connected/, /node-2.*dropped/, /<b>late<\/b>/, /node-3.*elected/]);
   for (const [name, option, all, shown] of [
     ['Node', 'node-3', 'All nodes', [/elected/]],
@@ -33,12 +33,12 @@ test('merges all nodes by time, and filters by node, log, level and text', async
 });
 
 test('follows new lines until the user scrolls up', async ({ page }) => {
-  const { door, lines } = await openLogs(page);
-  door.log(logBatch(Array.from({ length: 400 }, (_, index) => ({ text: `line ${index}` }))));
+  const { server, lines } = await openLogs(page);
+  server.log(logBatch(Array.from({ length: 400 }, (_, index) => ({ text: `line ${index}` }))));
   await expect(page.getByText('line 399')).toBeInViewport();
   await page.getByRole('button', { name: /earlier/ }).click();
   await expect(lines).toHaveCount(403);
-  door.log(logBatch([{ text: 'newest' }], { notes: [{ node: 'node-2', text: 'Cannot read it.', failed: true }] }));
+  server.log(logBatch([{ text: 'newest' }], { notes: [{ node: 'node-2', text: 'Cannot read it.', failed: true }] }));
   await expect(page.getByText('Cannot read it.')).toBeVisible();
   await expect(page.getByText('line 100')).toBeInViewport();
   await expect(page.getByText('newest', { exact: true })).toHaveCount(0);
@@ -47,19 +47,19 @@ test('follows new lines until the user scrolls up', async ({ page }) => {
 });
 
 test('ends where the recorder is, and shows no line twice after a reconnect', async ({ page }) => {
-  const { door, lines } = await openLogs(page);
-  door.past = () => ({ view: labView(healthy), from: 0, until: Date.now() });
+  const { server, lines } = await openLogs(page);
+  server.past = () => ({ view: labView(healthy), from: 0, until: Date.now() });
   const at = Date.now() - 240_000;
   await page.getByRole('tab', { name: 'Recorder' }).click();
   const tracks = await page.getByRole('slider').boundingBox();
   await page.getByRole('slider').click({ position: { x: (tracks?.width ?? 0) / 2, y: (tracks?.height ?? 0) / 2 } });
   await page.getByRole('tab', { name: 'Logs' }).click();
   await expect(page.getByText(/^Until \d\d:/)).toBeVisible();
-  door.log(logBatch([{ at, text: 'early' }]));
+  server.log(logBatch([{ at, text: 'early' }]));
   await expect(lines).toHaveText([/early/]);
   await page.getByRole('button', { name: 'Back to live', exact: true }).click();
   await expect(lines).toHaveCount(4);
-  door.log(logBatch([{ at: at - 1000, text: 'again' }], { first: true }));
+  server.log(logBatch([{ at: at - 1000, text: 'again' }], { first: true }));
   await expect(lines).toHaveText([/again/]);
 });
 
@@ -73,18 +73,18 @@ test('fits in half of a narrow dock', async ({ page }) => {
 });
 
 test('a warning quotes its error, and leads to that line even if it is old and filtered out', async ({ page }) => {
-  const { door, lines } = await openLogs(page);
+  const { server, lines } = await openLogs(page);
   const at = Date.now() - 3_600_000;
   const log = { node: 'node-2', file: 'ovn-ovsdb-server-nb' } as const;
   const text = '00412|raft|ERR|<b>write</b> to `ovnnb_db.db` failed: No space left on device';
   const around = Array.from({ length: 900 }, (_, index) => ({ ...log, at: at - 400 + index, text: `line ${index}` }));
-  door.longLog = logBatch(around.toSpliced(401, 0, { ...log, at, text }), { first: true });
+  server.longLog = logBatch(around.toSpliced(401, 0, { ...log, at, text }), { first: true });
   const quote = { node: log.node, text, log: { file: log.file, at } };
   const warning = { code: 'replica/cannot-write', message: 'node-2 cannot write to OVN NB.', database: 'nb' } as const;
   const view = labView(healthy);
   const clientCheck = { from: 'node-2', address: 'ssl:172.28.31.11:6641', works: true };
   const show = (shown: typeof quote) =>
-    door.push({
+    server.push({
       ...view,
       databases: view.databases.map((database) => ({ ...database, clientCheck })),
       warnings: [{ ...warning, fix: 'The cause is not known.', quote: shown }],
@@ -99,7 +99,7 @@ test('a warning quotes its error, and leads to that line even if it is old and f
   const marked = lines.and(page.locator('[aria-current]'));
   await expect(marked).toContainText(text);
   await expect(marked).toBeInViewport();
-  door.log(logBatch([{ ...log, text: 'newest' }]));
+  server.log(logBatch([{ ...log, text: 'newest' }]));
   await expect(marked).toBeInViewport();
   await page.getByRole('button', { name: 'Go to the newest line' }).click();
   await expect(page.getByText('newest', { exact: true })).toBeInViewport();

@@ -46,7 +46,7 @@ for (const nodes of [3, 9]) {
       command: `lxc info c${String(index)}`,
     }));
     const entities = view.entities && { ...view.entities, entities: [...instances, ...view.entities.entities] };
-    const door = await openView(page, { ...view, entities });
+    const server = await openView(page, { ...view, entities });
     const chips = page.getByRole('main').getByRole('group', { name: 'Objects' }).getByRole('button');
     await expect(chips).toHaveCount(62);
     for (const name of ['c59', 'lxdbr0']) await expect(chips.filter({ hasText: name })).toBeInViewport({ ratio: 0.9 });
@@ -65,7 +65,7 @@ for (const nodes of [3, 9]) {
     await expect(side(page)).toContainText(/c43\s*instance.*State\s*Running\s*Type\s*container/s);
     await expectAccessible(page, 'a selected instance');
     await side(page).getByRole('button', { name: 'lxc info c43' }).click();
-    await expect.poll(() => typed(door).join('')).toContain('node-2: lxc info c43');
+    await expect.poll(() => typed(server).join('')).toContain('node-2: lxc info c43');
   });
 }
 

@@ -11,9 +11,9 @@ import { lab, setScene } from './shell/stage.ts';
  */
 const test = base.extend<{ url: string }>({
   url: async ({}, use) => {
-    const door = await setScene({ labs: [lab('a', ['running', 'running', 'running'])] });
-    await use(door.url);
-    await door.close();
+    const server = await setScene({ labs: [lab('a', ['running', 'running', 'running'])] });
+    await use(server.url);
+    await server.close();
   },
 });
 

@@ -40,10 +40,10 @@ async function saved(page: Page, item: string): Promise<Buffer> {
   return readFile(await (await download).path());
 }
 
-test('the network is loaded when it is opened, also if requests are cancelled, and can be selected and saved', async ({
+test('the network is loaded when it is opened, even if requests are cancelled, and can be selected and saved', async ({
   page,
 }) => {
-  const door = await openLabWith(page, tenant);
+  const server = await openLabWith(page, tenant);
   let requests = 0;
   await page.route(/elk-worker/, (route) => (++requests <= 2 ? route.abort('failed') : route.fallback()));
   await page.evaluate((content) => {
@@ -52,7 +52,7 @@ test('the network is loaded when it is opened, also if requests are cancelled, a
   }, contentSecurityPolicy);
   await expect(page.getByRole('main')).toContainText('1 switch: ls0');
   await expectFits(page, 'the Cluster view');
-  expect([page.workers().length, door.networkTopics.size]).toEqual([0, 0]);
+  expect([page.workers().length, server.networkTopics.size]).toEqual([0, 0]);
 
   await button(page, 'Show the network').click();
   await drawn(page, 'Router edge').click();
@@ -68,7 +68,7 @@ test('the network is loaded when it is opened, also if requests are cancelled, a
 
   const flow = { pipeline: 'ingress', table: 0, stage: 'lr_in_admission', priority: 50, actions: 'next;' };
   const flows = ['inport == "edge-web"', 'inport == "edge-db"'].map((match) => ({ ...flow, match }));
-  door.answers['network.flows'] = () => ({ flows, command: 'ovn-sbctl lflow-list edge', node: 'node-1' });
+  server.answers['network.flows'] = () => ({ flows, command: 'ovn-sbctl lflow-list edge', node: 'node-1' });
   await button(page, 'Logical flows').click();
   await page.getByLabel('Filter by stage').fill('edge-db');
   await expect(page.getByRole('dialog')).toContainText('1 of 2 flows');
@@ -80,14 +80,14 @@ test('the network is loaded when it is opened, also if requests are cancelled, a
   await page.keyboard.press('ArrowDown');
   await expect(drawn(page, 'Port web-2')).toBeFocused();
   await expect(section(page, 'Details')).toContainText(/State\s*up\s*Bound to\s*node-2/);
-  door.network(withoutNode2);
+  server.network(withoutNode2);
   await expect(section(page, 'Details')).toContainText('down: node-2 does not run');
   await expect(drawn(page, 'Port web-2')).toHaveAccessibleName('Port web-2, 10.1.0.12, node-2 down');
   await expect(drawn(page, 'Connection edge-public to public-edge')).toHaveAccessibleName(/node-2 down$/);
   await button(page, 'microovn.ovn-nbctl list Logical_Switch_Port web-2').click();
-  await expect.poll(() => typed(door).join('')).toBe('node-1: microovn.ovn-nbctl list Logical_Switch_Port web-2');
+  await expect.poll(() => typed(server).join('')).toBe('node-1: microovn.ovn-nbctl list Logical_Switch_Port web-2');
 
-  door.network(withSwitch('<b>"x"</b>'));
+  server.network(withSwitch('<b>"x"</b>'));
   await expect(page.locator('g.switch')).toHaveCount(5);
   const svg = (await saved(page, 'Save as SVG')).toString();
   expect(svg).toContain('>&#60;b&#62;&#34;x&#34;&#60;/b&#62;</text>');
@@ -102,9 +102,9 @@ test('the network is loaded when it is opened, also if requests are cancelled, a
 });
 
 test('a trace shows its path and the ACL that decides, until the network changes', async ({ page }) => {
-  const door = await openLabWith(page, tenant);
+  const server = await openLabWith(page, tenant);
   const dock = page.getByRole('tabpanel', { name: 'Trace' });
-  door.answers['network.trace'] = () => traceOf('dropped');
+  server.answers['network.trace'] = () => traceOf('dropped');
   await page.getByRole('tab', { name: 'Trace' }).click();
   await dock.getByLabel('From').selectOption('web-1');
   await dock.getByLabel('To', { exact: true }).selectOption('db-2');
@@ -126,11 +126,11 @@ test('a trace shows its path and the ACL that decides, until the network changes
   await expectFits(page, 'the output of a trace');
   await close(page, page.getByRole('dialog'));
 
-  door.network(withSwitch('new'));
+  server.network(withSwitch('new'));
   await expect(dock).toContainText('The network has changed since.');
   await expect(page.locator('.hop')).toHaveCount(0);
 
-  door.answers['network.trace'] = () => {
+  server.answers['network.trace'] = () => {
     throw { code: 'input/invalid', message: 'nowhere is no port and no IP address.' };
   };
   await dock.getByLabel('To', { exact: true }).selectOption('An IP address…');
@@ -138,13 +138,13 @@ test('a trace shows its path and the ACL that decides, until the network changes
   await button(page, 'Trace').click();
   await expect(dock.getByRole('alert')).toContainText('nowhere is no port');
 
-  door.answers['network.trace'] = () => traceOf('delivered');
+  server.answers['network.trace'] = () => traceOf('delivered');
   await dock.getByLabel('Address').fill(' 10.2.0.12');
   await dock.getByLabel('Port').fill('5432');
   await button(page, 'Send for real').click();
   await expect(dock).toContainText('A real packet arrived at db-2 on node-2, as the trace says.');
   const packet = { lab: 'microovn-1', from: 'web-1', protocol: 'tcp' };
-  expect(door.calls.filter(({ name }) => name === 'network.trace').map(({ input }) => input)).toEqual([
+  expect(server.calls.filter(({ name }) => name === 'network.trace').map(({ input }) => input)).toEqual([
     { ...packet, to: 'db-2', port: 22, send: false },
     { ...packet, to: 'nowhere', port: 22, send: false },
     { ...packet, to: '10.2.0.12', port: 5432, send: true },
@@ -154,9 +154,9 @@ test('a trace shows its path and the ACL that decides, until the network changes
 test('a trace offers to ask only the rules, and shows the way of an answer that does not get back', async ({
   page,
 }) => {
-  const door = await openLabWith(page, tenant);
+  const server = await openLabWith(page, tenant);
   const dock = page.getByRole('tabpanel', { name: 'Trace' });
-  door.answers['network.trace'] = () => ({ ...traceOf('dropped'), rulesMayDiffer: true });
+  server.answers['network.trace'] = () => ({ ...traceOf('dropped'), rulesMayDiffer: true });
   await page.getByRole('tab', { name: 'Trace' }).click();
   await button(page, 'Trace').click();
   await expect(button(page, 'Ask only the rules')).toBeVisible();
@@ -168,11 +168,11 @@ test('a trace offers to ask only the rules, and shows the way of an answer that 
     { ...at, state: 'unknown', text: 'It may count as new here' },
   ];
   const headline = 'The rules let it through to db-2, but the answer is not known beyond db';
-  door.answers['network.trace'] = () =>
+  server.answers['network.trace'] = () =>
     ({ ...there, answer, headline, verdict: 'unknown', sent: null }) as typeof there;
   await button(page, 'Ask only the rules').click();
   await expect(dock).toContainText(headline);
-  expect(door.calls.at(-1)).toMatchObject({ name: 'network.trace', input: { rules: true, send: false } });
+  expect(server.calls.at(-1)).toMatchObject({ name: 'network.trace', input: { rules: true, send: false } });
   await expect(dock.getByRole('list', { name: 'Path of the packet' }).getByRole('listitem').last()).toContainText(
     /not known.*back, switch/s,
   );
@@ -180,12 +180,12 @@ test('a trace offers to ask only the rules, and shows the way of an answer that 
 });
 
 test('the hop that drops an answer is selected, and stays in view in a smaller window', async ({ page }) => {
-  const door = await openLabWith(page, tenant);
+  const server = await openLabWith(page, tenant);
   const there = traceOf('delivered');
   const [port, at, router] = there.hops.toReversed();
   const answer = [port, { ...at, matched: [] }, { ...router, state: 'dropped', text: 'Policy 100 drops the packet' }];
   const headline = 'Delivered to db-2, but the answer is dropped at edge';
-  door.answers['network.trace'] = () => ({ ...there, answer, headline, verdict: 'fails' }) as typeof there;
+  server.answers['network.trace'] = () => ({ ...there, answer, headline, verdict: 'fails' }) as typeof there;
   await page.getByRole('tab', { name: 'Trace' }).click();
   await button(page, 'Trace').click();
   const selected = page.getByRole('list', { name: 'Path of the packet' }).locator('.explained');
@@ -203,27 +203,27 @@ test('Trace keeps asking only the rules until the sender is bound', async ({ pag
         buildTestSwitch('app', [workloadSwitchPort('a', '10.0.0.1', node), workloadSwitchPort('b', '10.0.0.2', null)]),
       ],
     });
-  const door = await openLabWith(page, boundTo(null));
-  door.answers['network.trace'] = () => ({ ...traceOf('dropped'), rulesMayDiffer: true });
+  const server = await openLabWith(page, boundTo(null));
+  server.answers['network.trace'] = () => ({ ...traceOf('dropped'), rulesMayDiffer: true });
   const press = async (name: string) => {
     await button(page, name).click();
     await button(page, 'Show output').waitFor();
   };
   await page.getByRole('tab', { name: 'Trace' }).click();
   for (const name of ['Trace', 'Ask only the rules', 'Trace', 'Send for real', 'Trace']) await press(name);
-  door.network(boundTo('node-1'));
+  server.network(boundTo('node-1'));
   await page.getByText('The network has changed since.').waitFor();
   await press('Trace');
-  const traces = door.calls.filter(({ name }) => name === 'network.trace');
+  const traces = server.calls.filter(({ name }) => name === 'network.trace');
   expect(traces.map(({ input }) => 'rules' in (input as object))).toEqual([false, true, true, false, true, false]);
 });
 
 test('the view follows the recorder, finds a hidden port, and says what it cannot draw or know', async ({ page }) => {
-  const door = await openNetwork(page, withSwitch('new'));
+  const server = await openNetwork(page, withSwitch('new'));
   const view = page.getByRole('group', { name: 'Logical network' });
   await drawn(page, 'Switch new').click();
-  door.past = (at) => ({ view: labView(healthy), from: at - 1000, until: at + 1000 });
-  door.answers['network.past'] = () => tenant;
+  server.past = (at) => ({ view: labView(healthy), from: at - 1000, until: at + 1000 });
+  server.answers['network.past'] = () => tenant;
   await page.getByRole('slider', { name: /^Time/ }).press('ArrowLeft');
   await expect(side(page)).toContainText('This object did not exist at');
   await expect(page.locator('g.switch')).toHaveCount(4);
@@ -231,7 +231,7 @@ test('the view follows the recorder, finds a hidden port, and says what it canno
   await button(page, 'Back to live').click();
   await expect(drawn(page, 'Switch new')).toBeVisible();
 
-  door.network(buildMultiTenantNetwork(3));
+  server.network(buildMultiTenantNetwork(3));
   await expect(side(page)).toContainText('This object does not exist any more.');
   await page.getByLabel('Find a name or address').fill('10.2.4.15');
   await page.keyboard.press('Enter');
@@ -253,11 +253,11 @@ test('the view follows the recorder, finds a hidden port, and says what it canno
   await expect(view.getByRole('listitem')).toHaveCount(16);
   await button(page, 'Show as a list').click();
 
-  door.network(buildTestNetwork({}));
+  server.network(buildTestNetwork({}));
   await expect(view).toContainText('Try: microovn.ovn-nbctl ls-add ls0');
 
   const switches = Array.from({ length: 601 }, (_, number) => buildTestSwitch(`s${number}`));
-  door.network(buildTestNetwork({ switches, northbound: { ...tenant.northbound, answers: false } }));
+  server.network(buildTestNetwork({ switches, northbound: { ...tenant.northbound, answers: false } }));
   await expect(view).toContainText('OVN Northbound does not respond. This is the last known network.');
   await expect(view).toContainText('too large to draw. The limit is 600 switches and routers');
   await page.getByLabel('Find a name or address').fill('s600');
@@ -268,8 +268,8 @@ test('the view follows the recorder, finds a hidden port, and says what it canno
 test('a switch gets a workload, the node of a gateway is broken, and the palette changes the view', async ({
   page,
 }) => {
-  const door = await openLabWith(page, tenant);
-  const sent = (call: string) => door.calls.filter(({ name }) => name === call).map(({ input }) => input);
+  const server = await openLabWith(page, tenant);
+  const sent = (call: string) => server.calls.filter(({ name }) => name === call).map(({ input }) => input);
   const choose = async (title: string) => {
     await page.keyboard.press('Control+Shift+P');
     await page.getByRole('dialog').getByRole('combobox').fill(title);
@@ -279,7 +279,7 @@ test('a switch gets a workload, the node of a gateway is broken, and the palette
   await expect(page.getByRole('main')).toContainText('1 switch: ls0');
   await choose('Show the network');
 
-  door.answers['lab.action'] = () => ({ runId: 'run-1' });
+  server.answers['lab.action'] = () => ({ runId: 'run-1' });
   await drawn(page, 'Switch db').click();
   await button(page, 'Add a workload…').click();
   const dialog = page.getByRole('dialog');

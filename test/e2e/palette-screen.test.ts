@@ -12,10 +12,10 @@ const running = ['running', 'running', 'running'] as const;
  */
 const test = base.extend<{ changes: unknown[] }>({
   changes: [
-    async ({ page, doors }, use) => {
+    async ({ page, servers }, use) => {
       const changes: unknown[] = [];
       const view = labView({ name: 'this-lab', nodes: 3, leaders: { cluster: 2, nb: 1, sb: 3 } });
-      const door = await setScene({
+      const server = await setScene({
         labs: [lab('other', running), lab('this-lab', running)],
         view,
         calls: {
@@ -23,8 +23,8 @@ const test = base.extend<{ changes: unknown[] }>({
           'lab.act': (input) => Promise.resolve(void changes.push(input)),
         },
       });
-      doors.push(door);
-      await page.goto(`${door.url}&/lab/this-lab`);
+      servers.push(server);
+      await page.goto(`${server.url}&/lab/this-lab`);
       await expect(page.locator('[data-node]').first()).toBeVisible();
       await use(changes);
     },

@@ -1,7 +1,7 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import { fileURLToPath } from 'node:url';
-import { Door } from './lab/door.ts';
+import { ScreenServer } from './lab/screen-server.ts';
 import { record } from './lab/record.ts';
 import { labView, type Shape } from './lab/views.ts';
 
@@ -19,23 +19,23 @@ const then: Shape = {
  * Opens a lab with this history: nothing until four minutes ago, then the view `then`, and the present one
  * since two minutes ago.
  */
-async function open(page: Page): Promise<Door> {
+async function open(page: Page): Promise<ScreenServer> {
   const view = labView(now);
-  const door = new Door(view, record(view, null));
+  const server = new ScreenServer(view, record(view, null));
   const [first, second] = [view.at - 240_000, view.at - 120_000];
-  door.past = (at) => {
+  server.past = (at) => {
     if (at < first) return { view: null, from: null, until: first };
     if (at < second) return { view: { ...labView(then), at: first }, from: first, until: second };
     return { view, from: second, until: view.at };
   };
-  await door.open(page, folder);
+  await server.open(page, folder);
   await expect(node(page, 'node-3')).toHaveAccessibleName(/^node-3, running/);
-  return door;
+  return server;
 }
 const node = (page: Page, name: string) => page.locator(`[data-node="${name}"]`);
 const strip = (page: Page) => page.getByRole('region', { name: 'Quorum' });
 const side = (page: Page) => page.getByRole('complementary');
-const asks = (door: Door) => door.calls.filter(({ name }) => name === 'lab.past').length;
+const asks = (server: ScreenServer) => server.calls.filter(({ name }) => name === 'lab.past').length;
 
 /** Moves the recorder's cursor back by this number of minutes. The recorder shows the last five. */
 async function scrub(page: Page, minutesAgo: number): Promise<void> {
@@ -45,7 +45,7 @@ async function scrub(page: Page, minutesAgo: number): Promise<void> {
 }
 
 test('the whole screen shows a past moment and says so, and can go back to live', async ({ page }) => {
-  const door = await open(page);
+  const server = await open(page);
   await node(page, 'node-2').click({ position: { x: 4, y: 4 } });
   await expect(side(page).getByRole('row', { name: /OVN NB/ })).toContainText('follower');
 
@@ -64,7 +64,7 @@ test('the whole screen shows a past moment and says so, and can go back to live'
   await expect(side(page).getByRole('button', { name: 'Break node-2' })).toBeHidden();
   await expect(side(page).getByText(/ago$/)).toHaveCount(0);
 
-  door.push(labView({ ...now, leaders: { ...now.leaders, nb: 3 } }));
+  server.push(labView({ ...now, leaders: { ...now.leaders, nb: 3 } }));
   await expect(node(page, 'node-3')).toHaveAccessibleName(/^node-3, killed/);
   await page.getByRole('button', { name: 'Back to live', exact: true }).click();
   await expect(node(page, 'node-3')).toHaveAccessibleName(/^node-3, running.*OVN NB leader/);
@@ -82,14 +82,14 @@ test('a moment without a recording is shown as not recorded', async ({ page }) =
 });
 
 test('moments between two changes are requested only once, and opening a menu goes back to live', async ({ page }) => {
-  const door = await open(page);
+  const server = await open(page);
   await scrub(page, 3);
   await expect(node(page, 'node-3')).toHaveAccessibleName(/^node-3, killed/);
-  const asked = asks(door);
+  const asked = asks(server);
   await scrub(page, 3.3);
   await scrub(page, 2.7);
   await expect(node(page, 'node-3')).toHaveAccessibleName(/^node-3, killed/);
-  expect(asks(door)).toBe(asked);
+  expect(asks(server)).toBe(asked);
   await node(page, 'node-3').click({ button: 'right', position: { x: 4, y: 4 } });
   await expect(page.getByRole('menuitem', { name: 'Restart' })).toBeVisible();
   await expect(node(page, 'node-3')).toHaveAccessibleName(/^node-3, running/);
@@ -98,7 +98,7 @@ test('moments between two changes are requested only once, and opening a menu go
 test('a lab without responses shows that it is still waiting for the first ones, or that there are none', async ({
   page,
 }) => {
-  const door = await open(page);
+  const server = await open(page);
   const silent = labView({ ...now, fate: { 1: 'silent', 2: 'silent', 3: 'silent' } });
   const withoutResponses = (asking: boolean) => ({
     ...silent,
@@ -108,12 +108,12 @@ test('a lab without responses shows that it is still waiting for the first ones,
       replicas: database.replicas.map((one) => ({ ...one, ...never(asking), kind: 'unknown' as const })),
     })),
   });
-  door.push(withoutResponses(true));
+  server.push(withoutResponses(true));
   await expect(strip(page).getByRole('heading')).toHaveText('Checking…');
   await expect(strip(page)).toContainText('Waiting for Cluster, OVN NB and OVN SB');
   await expect(node(page, 'node-1')).toHaveAccessibleName(/^node-1, asking/);
   await expect(strip(page)).not.toContainText('no response');
-  door.push(withoutResponses(false));
+  server.push(withoutResponses(false));
   await expect(strip(page).getByRole('heading')).toHaveText('No response');
   await expect(strip(page)).toContainText('Cluster, OVN NB and OVN SB');
   await expect(node(page, 'node-1')).toHaveAccessibleName(/^node-1, no response yet/);
@@ -126,8 +126,8 @@ const never = (asking: boolean) => ({
 });
 
 test('the last values of a killed node are marked as such, with their time', async ({ page }) => {
-  const door = await open(page);
-  door.push(labView({ ...now, fate: { 1: 'killed' }, leaders: { ...now.leaders, nb: 2 } }));
+  const server = await open(page);
+  server.push(labView({ ...now, fate: { 1: 'killed' }, leaders: { ...now.leaders, nb: 2 } }));
   await node(page, 'node-1').click({ position: { x: 4, y: 4 } });
   const facts = side(page).getByRole('region', { name: 'Cluster on node-1' });
   await expect(facts).toContainText(/as of \d\d:\d\d:\d\d, before it was killed/);
@@ -138,10 +138,10 @@ test('the last values of a killed node are marked as such, with their time', asy
 test('the bars of the recorder line up with its marks when a view arrives between two ticks', async ({ page }) => {
   await page.addInitScript(() => (window.setInterval = (() => 0) as unknown as typeof setInterval));
   const view = labView(now);
-  const door = new Door(view, record(view, 'node-1'));
-  await door.open(page, folder);
+  const server = new ScreenServer(view, record(view, 'node-1'));
+  await server.open(page, folder);
   await expect(node(page, 'node-3')).toHaveAccessibleName(/^node-3, running/);
-  door.push({ ...labView(then), at: view.at + 20_000 });
+  server.push({ ...labView(then), at: view.at + 20_000 });
   await expect(node(page, 'node-3')).toHaveAccessibleName(/^node-3, killed/);
   const xOf = async (selector: string) => (await page.getByRole('slider').locator(selector).last().boundingBox())?.x;
   // The leader was lost 0.3 s after the kill, which is about one pixel.

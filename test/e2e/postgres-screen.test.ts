@@ -60,7 +60,7 @@ const copies = (receiver: string | null) => [
 ];
 
 test('a cascade is drawn with modes and lags, and mouse and keyboard select its links', async ({ page }) => {
-  const door = await openView(page, postgresView([first, ...copies('streaming')]));
+  const server = await openView(page, postgresView([first, ...copies('streaming')]));
   await expect(links(page)).toHaveText([/^sync\s*no lag/, /^async\s*48 kB behind/, /^async\s*replay paused/]);
   await expect(page.locator('.arrow.synchronous')).toHaveCount(1);
   await expect(nodeOn(page, 'node-4')).toContainText(/timeline 1\s*0\/3000060/);
@@ -79,16 +79,16 @@ test('a cascade is drawn with modes and lags, and mouse and keyboard select its 
   await side(page)
     .getByRole('button', { name: /pg_stat_wal_receiver/ })
     .click();
-  await expect.poll(() => typed(door).join('')).toContain('node-3: psql -xc "TABLE pg_stat_wal_receiver"');
+  await expect.poll(() => typed(server).join('')).toContain('node-3: psql -xc "TABLE pg_stat_wal_receiver"');
 
   await toggleLayer(page, 'Management');
   await expect(page.locator('.link.beside')).toHaveCount(3);
-  expect(door.complaints).toEqual([]);
+  expect(server.complaints).toEqual([]);
 });
 
 test('without their primary, links are down and the standbys are compared; a split has two sides', async ({ page }) => {
   const dead = { ...first, answers: false, node: { ...first.node, state: 'stopped' as const } };
-  const door = await openView(page, postgresView([dead, ...copies(null)]));
+  const server = await openView(page, postgresView([dead, ...copies(null)]));
   await expect(links(page)).toHaveText([/^down\s*was sync/, /^down\s*was async/, /^async\s*replay paused/]);
   await expect(nodeOn(page, 'node-2')).toContainText('most up to date');
   await expect(nodeOn(page, 'node-3')).toContainText('48 kB behind');
@@ -103,7 +103,7 @@ test('without their primary, links are down and the standbys are compared; a spl
   ]);
 
   const second = postgresPrimaryFacts('node-2', [3], { timeline: 2 });
-  door.push(
+  server.push(
     postgresView([
       postgresPrimaryFacts('node-1', [3, 4]),
       second,

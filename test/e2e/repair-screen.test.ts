@@ -12,7 +12,7 @@ import { toWireError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';
 import { root } from './backend.ts';
-import type { Door } from './lab/door.ts';
+import type { ScreenServer } from './lab/screen-server.ts';
 import { poolRun } from './lab/action-run.ts';
 import { postgresView } from './lab/postgres-view.ts';
 import { healthy, nodeOn, openScreen, openView, typed } from './lab/screen.ts';
@@ -21,7 +21,8 @@ import { LabPage } from './lab-page.ts';
 
 const buttons = (page: Page) => page.getByRole('group', { name: 'Repairs' }).getByRole('button');
 const risky = async (page: Page) => (await new LabPage(page).showWays('Risky ways')).getByRole('button');
-const inputsOf = (door: Door, call: string) => door.calls.filter(({ name }) => name === call).map(({ input }) => input);
+const inputsOf = (server: ScreenServer, call: string) =>
+  server.calls.filter(({ name }) => name === call).map(({ input }) => input);
 const killed = (facts: PostgresServerFacts): PostgresServerFacts => ({
   ...facts,
   node: { ...facts.node, state: 'stopped' },
@@ -54,22 +55,24 @@ const noPrimary = [
 test('without a primary, the incident offers to start it, and apart from that to promote the standby that has most', async ({
   page,
 }) => {
-  const door = await open(page, noPrimary);
+  const server = await open(page, noPrimary);
   await expect(buttons(page)).toHaveText(['Start node-1']);
   await buttons(page).click();
-  await expect.poll(() => inputsOf(door, 'node.act')).toEqual([{ lab: 'microovn-1', node: 'node-1', action: 'start' }]);
+  await expect
+    .poll(() => inputsOf(server, 'node.act'))
+    .toEqual([{ lab: 'microovn-1', node: 'node-1', action: 'start' }]);
 
   const ways = await new LabPage(page).showWays('Risky ways');
-  door.push(viewOf(noPrimary));
+  server.push(viewOf(noPrimary));
   await expect(ways).toContainText('Writes that node-1 has not replicated stay on it, and will be missing on node-3.');
   await ways.getByRole('button', { name: 'Promote node-3…' }).click();
   const dialog = page.getByRole('dialog', { name: 'Promote node-3' });
   await expect(dialog).toContainText('node-1, which was the primary, is down');
   await dialog.getByRole('button', { name: 'Promote node-3' }).click();
   await expect
-    .poll(() => inputsOf(door, 'lab.action'))
+    .poll(() => inputsOf(server, 'lab.action'))
     .toEqual([{ lab: 'microovn-1', action: 'promote', node: 'node-3', settings: { others: true, force: false } }]);
-  expect(door.complaints).toEqual([]);
+  expect(server.complaints).toEqual([]);
 });
 
 test('a start that the guard refuses says why, and offers the way forward', async ({ page }) => {
@@ -100,20 +103,20 @@ const back = 'Bring node-1 back as a standby';
 const primaryIn = (where: Locator) => where.locator('.primary, .danger-primary');
 
 test('after a failover, the primary button brings the old primary back as a standby', async ({ page }) => {
-  const door = await open(page, [killed(postgresPrimaryFacts('node-1', [])), promoted]);
+  const server = await open(page, [killed(postgresPrimaryFacts('node-1', [])), promoted]);
   await expect(buttons(page)).toHaveText([back]);
   await expect(await risky(page)).toHaveText(['Start node-1…']);
   await nodeOn(page, 'node-1').click({ position: { x: 4, y: 4 } });
   await expect(primaryIn(page.locator('body'))).toHaveText([back, back]);
   await buttons(page).first().click();
   await expect
-    .poll(() => inputsOf(door, 'lab.action'))
+    .poll(() => inputsOf(server, 'lab.action'))
     .toEqual([{ lab: 'microovn-1', action: 'rejoin', node: 'node-1' }]);
-  expect(inputsOf(door, 'node.act')).toEqual([]);
+  expect(inputsOf(server, 'node.act')).toEqual([]);
 });
 
 test('every start of an old primary asks, and offers the safe way first', async ({ page }) => {
-  const door = await open(page, [killed(postgresPrimaryFacts('node-1', [])), promoted]);
+  const server = await open(page, [killed(postgresPrimaryFacts('node-1', [])), promoted]);
   const question = page.getByRole('dialog', { name: /^Start (node-1|all nodes)\?$/ });
   const fromPalette = async (text: string) => {
     await page.keyboard.press('Control+Shift+P');
@@ -134,11 +137,11 @@ test('every start of an old primary asks, and offers the safe way first', async 
     await expect(primaryIn(question)).toHaveText(back);
     await question.getByRole('button', { name: 'Cancel' }).click();
   }
-  expect(inputsOf(door, 'node.act')).toEqual([]);
+  expect(inputsOf(server, 'node.act')).toEqual([]);
   await riskyStart.click();
   await question.getByRole('button', { name: 'Start node-1 anyway' }).click();
-  await expect.poll(() => inputsOf(door, 'node.act')).toHaveLength(1);
-  door.push(viewOf([postgresPrimaryFacts('node-1', []), promoted]));
+  await expect.poll(() => inputsOf(server, 'node.act')).toHaveLength(1);
+  server.push(viewOf([postgresPrimaryFacts('node-1', []), promoted]));
   await expect(riskyStart).toHaveText(['Make node-1 a standby…']);
   await expect(buttons(page)).toHaveCount(0);
 });
@@ -161,21 +164,21 @@ test('a warning has buttons instead of commands, with their values', async ({ pa
   const view = viewOf([postgresPrimaryFacts('node-1', [2]), postgresStandbyFacts('node-2', 1)]);
   const fix =
     'Copy: `quorate do microovn-1 rejoin node-2 --set how=copy --set force=true`. Start it: `quorate exec microovn-1 node-2 -- sv up x`';
-  const door = await open(page, noPrimary);
-  door.push({ ...view, warnings: [{ code: 'database/split', message: 'It is broken.', fix }] });
+  const server = await open(page, noPrimary);
+  server.push({ ...view, warnings: [{ code: 'database/split', message: 'It is broken.', fix }] });
   const warning = page.getByRole('note');
   await expect(warning.getByRole('button')).toHaveText(['Make node-2 a standby by force…', 'Type sv up x']);
   await expect(warning).not.toContainText('quorate');
   await warning.getByRole('button').last().click();
-  await expect.poll(() => typed(door)).toEqual(['node-2: sv up x']);
+  await expect.poll(() => typed(server)).toEqual(['node-2: sv up x']);
   await page.getByRole('button', { name: 'Show the incident' }).click();
   await warning.getByRole('button').first().click();
   await page.getByRole('dialog').getByRole('button', { name: 'Make node-2 a standby' }).click();
-  await expect.poll(() => inputsOf(door, 'lab.action')).toMatchObject([{ settings: { how: 'copy', force: true } }]);
+  await expect.poll(() => inputsOf(server, 'lab.action')).toMatchObject([{ settings: { how: 'copy', force: true } }]);
 });
 
 test('a refusal shows its reason first, and the question before a forced repair repeats it', async ({ page }) => {
-  const door = await open(page, [
+  const server = await open(page, [
     postgresPrimaryFacts('node-1', []),
     postgresPrimaryFacts('node-2', [], { timeline: 2 }),
   ]);
@@ -183,7 +186,7 @@ test('a refusal shows its reason first, and the question before a forced repair 
   const error = { code: 'input/invalid', message: 'Data would be lost. node-1 has 1 transaction.', fix } as const;
   const [first] = poolRun('done').steps;
   const steps = first === undefined ? [] : [{ ...first, state: 'failed', error } as const];
-  door.listRun({ ...poolRun('done'), lab: 'microovn-1', state: 'failed', steps, error });
+  server.listRun({ ...poolRun('done'), lab: 'microovn-1', state: 'failed', steps, error });
   const pane = page.locator('[data-region="steps"]');
   await expect(pane.getByRole('alert')).toContainText('node-1 has 1 transaction');
   await expect(pane.locator('header')).toContainText('Refused');
@@ -196,9 +199,9 @@ test('a refusal shows its reason first, and the question before a forced repair 
 });
 
 test('a healthy lab has no button, and one that is too small offers another node with its effect', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   await expect(buttons(page)).toHaveCount(0);
-  door.push(labView({ nodes: 2 }));
+  server.push(labView({ nodes: 2 }));
   await buttons(page).getByText('Add node…').click();
   await expect(page.getByRole('dialog')).toContainText('creates one more node and joins it to the cluster');
 });
@@ -210,7 +213,7 @@ for (const [colorScheme, width] of [
   test(`the incident fits, with one database and with three, ${colorScheme}, ${width}`, async ({ page }) => {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width, height: 800 });
-    const door = await open(page, noPrimary);
+    const server = await open(page, noPrimary);
     const three = labView({
       ...healthy,
       fate: { 1: 'killed', 2: 'paused' },
@@ -220,7 +223,7 @@ for (const [colorScheme, width] of [
       ['one', viewOf(noPrimary)],
       ['three', three],
     ] as const) {
-      door.push(view);
+      server.push(view);
       await expect(page.locator('[data-database]')).toHaveCount(view.databases.length);
       await expect(buttons(page)).toBeInViewport({ ratio: 1 });
       expect((await page.getByRole('region', { name: 'Quorum' }).boundingBox())?.height).toBeLessThanOrEqual(73);

@@ -39,14 +39,14 @@ const answer = (page: Page) => page.getByRole('article').getByRole('heading', { 
 
 async function open(page: Page, hash: string) {
   const idOf = (input: unknown) => (input as { id: string }).id;
-  const door = await openView(page, labView(healthy), {
+  const server = await openView(page, labView(healthy), {
     'experiment.report': (input) => [lossy, safe].find(({ id }) => id === idOf(input)),
     'result.report': (input) => (idOf(input) === 'fast' ? { drill } : null),
   });
-  door.send('results', results);
-  door.labs([lab(kept.lab, ['running', 'running', 'running'])]);
+  server.send('results', results);
+  server.labs([lab(kept.lab, ['running', 'running', 'running'])]);
   await go(page, hash);
-  return door;
+  return server;
 }
 
 async function saved(page: Page, item: string): Promise<string> {
@@ -57,7 +57,7 @@ async function saved(page: Page, item: string): Promise<string> {
 }
 
 test('the list has the answers of this lab or of all, and the keyboard goes through them', async ({ page }) => {
-  const door = await open(page, '#/lab/microovn-1/results');
+  const server = await open(page, '#/lab/microovn-1/results');
   await expect(rows(page)).toContainText([
     '80 of 185 writes lost',
     'No write lost',
@@ -73,7 +73,7 @@ test('the list has the answers of this lab or of all, and the keyboard goes thro
   await expect(page).toHaveURL(/results\/slow$/);
   await expect(rows(page).last()).toBeFocused();
   await expect(page.getByRole('article')).toContainText('Only these figures are left.');
-  expect(door.complaints).toEqual([]);
+  expect(server.complaints).toEqual([]);
 });
 
 test('the report of an experiment is saved as JSON and HTML, and two are compared', async ({ page }) => {
@@ -106,7 +106,7 @@ test('a drill has its whole report, and those of all labs are compared on one ax
 });
 
 test('a terminal survives a look at Results, which the palette finds by an old name', async ({ page }) => {
-  const door = await open(page, '#/lab/microovn-1');
+  const server = await open(page, '#/lab/microovn-1');
   await nodeOn(page, 'node-1').dblclick({ position: { x: 4, y: 4 } });
   await expect(page.locator('.xterm').first()).toBeVisible();
   await page.keyboard.press('Control+Shift+P');
@@ -117,15 +117,15 @@ test('a terminal survives a look at Results, which the palette finds by an old n
   await page.goBack();
   await page.locator('.xterm').first().click();
   await page.keyboard.type('x');
-  await expect.poll(() => door.calls.at(-1)).toEqual({ name: 'typed', input: { node: 'node-1', text: 'x' } });
-  expect(door.terminals.size).toBe(1);
+  await expect.poll(() => server.calls.at(-1)).toEqual({ name: 'typed', input: { node: 'node-1', text: 'x' } });
+  expect(server.terminals.size).toBe(1);
 });
 
 test('Keep writing leads to its incident, whose title has cause and effect, and a capture is saved with its packets', async ({
   page,
 }) => {
   const traffic = [{ from: 'node-1', to: 'node-2', service: 'ARP', encrypted: false, packets: 2, bytes: 84 }];
-  const door = await openView(page, labView(healthy), {
+  const server = await openView(page, labView(healthy), {
     'result.report': (input) => ((input as { id: string }).id === 'packets' ? { traffic } : null),
     'result.file': () => ({ base64: btoa('pcap'), next: null }),
   });
@@ -146,7 +146,7 @@ test('Keep writing leads to its incident, whose title has cause and effect, and 
     problem: null,
   };
   const writing = { lab: kept.lab, at: now - 5000, until: now + 5000, hasEnded: true, ...counts };
-  door.send('results', [
+  server.send('results', [
     { kind: 'writing', id: 'counts', lab: kept.lab, at: writing.at, figures: writing },
     {
       kind: 'incident',

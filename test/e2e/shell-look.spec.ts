@@ -10,15 +10,15 @@ import { setScene, type Scene } from './shell/stage.ts';
  * Checks every state of Home and of a run, and every dialog: with axe in both themes, and that nothing is clipped or
  * covered. Also saves screenshots.
  */
-const test = base.extend<{ door: (scene: Scene) => ReturnType<typeof setScene> }>({
-  door: async ({}, use) => {
-    const doors: Awaited<ReturnType<typeof setScene>>[] = [];
+const test = base.extend<{ server: (scene: Scene) => ReturnType<typeof setScene> }>({
+  server: async ({}, use) => {
+    const servers: Awaited<ReturnType<typeof setScene>>[] = [];
     await use(async (scene) => {
-      const door = await setScene(scene);
-      doors.push(door);
-      return door;
+      const server = await setScene(scene);
+      servers.push(server);
+      return server;
     });
-    for (const door of doors) await door.close();
+    for (const server of servers) await server.close();
   },
 });
 const looks = [
@@ -30,9 +30,9 @@ const looks = [
 test.describe.configure({ mode: 'parallel' });
 
 for (const { name, scene, hash, act, says } of screens) {
-  test(`axe finds no serious problem on ${name}`, async ({ page, door }) => {
+  test(`axe finds no serious problem on ${name}`, async ({ page, server }) => {
     await page.emulateMedia({ reducedMotion: 'reduce' });
-    await page.goto((await door(scene)).url);
+    await page.goto((await server(scene)).url);
     // A lab of another test can make the browser load the page again, and keys before that would be lost.
     await expect(page.getByText('Skip to main content')).toBeAttached();
     if (hash !== undefined) await page.evaluate((to) => (location.hash = to), hash);

@@ -27,13 +27,13 @@ const nodesIn = (frame: Locator) =>
   });
 
 test('the nodes stand in their sides until the heal, and each side has a forecast', async ({ page }) => {
-  const door = await openView(page, parted(5, { shape: 'groups', groups: [['node-4', 'node-5']] }));
+  const server = await openView(page, parted(5, { shape: 'groups', groups: [['node-4', 'node-5']] }));
   await expect.poll(() => nodesIn(side(page, 'A'))).toEqual(['node-1', 'node-2', 'node-3']);
   await expect.poll(() => nodesIn(side(page, 'B'))).toEqual(['node-4', 'node-5']);
   await expect(side(page, 'A')).toContainText(/has the quorum.*Forecast.*Can write/s);
   await expect(side(page, 'B')).toContainText(/has no quorum.*Forecast.*Cannot write/s);
   await expectAccessible(page, 'two sides');
-  door.push(labView({ ...healthy, nodes: 5 }));
+  server.push(labView({ ...healthy, nodes: 5 }));
   await expect(side(page, 'A')).toHaveCount(0);
 });
 

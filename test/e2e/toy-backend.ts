@@ -12,8 +12,8 @@ const workbench = createWorkbench({
   resources: join(packageRoot, 'test', 'toy'),
 });
 const folder = join(packageRoot, 'dist', 'renderer');
-const door = await startWebServer({ handlers: workbench.handlers, folder, port: 0, log: pino(destination(2)) });
-console.info(door.url);
+const server = await startWebServer({ handlers: workbench.handlers, folder, port: 0, log: pino(destination(2)) });
+console.info(server.url);
 await once(process, 'SIGTERM');
-await door.close();
+await server.close();
 await workbench.close();

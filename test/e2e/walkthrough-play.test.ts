@@ -2,7 +2,7 @@ import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import type { WalkthroughCommandView, WalkthroughView } from '../../shared/walkthrough/view.ts';
 import { expectAccessible } from './axe.ts';
-import type { Door } from './lab/door.ts';
+import type { ScreenServer } from './lab/screen-server.ts';
 import { poolRun } from './lab/action-run.ts';
 import { lxdView } from './lab/lxd-views.ts';
 import { openScreen, openView, typed } from './lab/screen.ts';
@@ -12,7 +12,8 @@ import { LabPage } from './lab-page.ts';
 const pane = (page: Page) => page.getByRole('region', { name: 'Walkthrough', exact: true });
 const button = (page: Page, name: string | RegExp) => pane(page).getByRole('button', { name, exact: true });
 const lab = 'microovn-1';
-const inputsOf = ({ calls }: Door, call: string) => calls.filter(({ name }) => name === call).map(({ input }) => input);
+const inputsOf = ({ calls }: ScreenServer, call: string) =>
+  calls.filter(({ name }) => name === call).map(({ input }) => input);
 
 /** A step with changes to its commands, in their order. */
 function withCommands(view: WalkthroughView, ...changes: readonly Partial<WalkthroughCommandView>[]): WalkthroughView {
@@ -29,8 +30,8 @@ const tried = withCommands(
 );
 
 test('only a command that succeeded is ticked, and one that failed offers a way out', async ({ page }) => {
-  const door = await openScreen(page);
-  door.walkthrough(tried);
+  const server = await openScreen(page);
+  server.walkthrough(tried);
   const blocks = pane(page).locator('.command');
   await expect(blocks).toHaveText([
     /Ran on node-2.*keeps its value/s,
@@ -41,78 +42,80 @@ test('only a command that succeeded is ticked, and one that failed offers a way 
   await expectAccessible(page, 'commands that were tried');
   await button(page, 'Restart this step…').click();
   await page.getByRole('button', { name: 'Restore the lab' }).click();
-  await expect.poll(() => inputsOf(door, 'walkthrough.jump')).toEqual([{ lab, step: 2 }]);
+  await expect.poll(() => inputsOf(server, 'walkthrough.jump')).toEqual([{ lab, step: 2 }]);
 
-  door.walkthrough(withCommands(walkthroughAt(lab, 2), {}, {}, { values: [{ name: 'token', shown: null, step: 0 }] }));
+  server.walkthrough(
+    withCommands(walkthroughAt(lab, 2), {}, {}, { values: [{ name: 'token', shown: null, step: 0 }] }),
+  );
   await expect(button(page, /^Run on node-3: ovn-nbctl/)).toBeDisabled();
   await button(page, 'Show step 1').click();
-  await expect.poll(() => inputsOf(door, 'walkthrough.show')).toEqual([{ lab, step: 0 }]);
+  await expect.poll(() => inputsOf(server, 'walkthrough.show')).toEqual([{ lab, step: 0 }]);
 
   const error = { code: 'command/failed', message: '`ovn-nbctl show` failed.', detail: 'no database' } as const;
-  door.walkthrough(walkthroughAt(lab, 2, { error }));
+  server.walkthrough(walkthroughAt(lab, 2, { error }));
   await expect(pane(page).getByRole('alert')).toContainText('no database');
   await expect(pane(page).getByRole('alert').getByRole('button', { name: 'Restart this step…' })).toBeInViewport();
 });
 
 test('each step shows the terminal of its node, and so does each command of "Do it for me"', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   const shown = page.getByRole('tab', { selected: true });
-  door.walkthrough(walkthroughAt(lab, 0));
+  server.walkthrough(walkthroughAt(lab, 0));
   await expect(shown).toHaveText('node-1');
-  door.walkthrough(walkthroughAt(lab, 2));
+  server.walkthrough(walkthroughAt(lab, 2));
   await expect(shown).toHaveText('node-2');
-  door.walkthrough(walkthroughAt(lab, 0));
+  server.walkthrough(walkthroughAt(lab, 0));
   await expect(shown).toHaveText('node-1');
   const terminal = { node: 'node-3', key: null };
-  door.walkthrough(walkthroughAt(lab, 0, { work: { kind: 'solve', message: 'node-3: ls', runId: null, terminal } }));
+  server.walkthrough(walkthroughAt(lab, 0, { work: { kind: 'solve', message: 'node-3: ls', runId: null, terminal } }));
   await expect(shown).toHaveText('node-3');
-  await expect.poll(() => inputsOf(door, 'terminal.open')).toHaveLength(3);
+  await expect.poll(() => inputsOf(server, 'terminal.open')).toHaveLength(3);
 });
 
 test("one of Quorate's own commands is shown as what it does, and works once", async ({ page }) => {
-  const door = await openScreen(page);
-  door.walkthrough(walkthroughAt(lab, 1));
+  const server = await openScreen(page);
+  server.walkthrough(walkthroughAt(lab, 1));
   await expect(button(page, 'Do it: Kill node-1')).toBeEnabled();
   await expect(pane(page)).not.toContainText('quorate kill');
-  door.walkthrough(withCommands(walkthroughAt(lab, 1), { state: 'done' }));
+  server.walkthrough(withCommands(walkthroughAt(lab, 1), { state: 'done' }));
   await expect(button(page, 'Done: Kill node-1')).toBeDisabled();
 });
 
 test('Run types once after a double click, and not into a program that is open', async ({ page }) => {
-  const door = await openScreen(page);
-  door.walkthrough(walkthroughAt(lab, 0));
-  await expect.poll(() => door.terminals.size).toBe(1);
-  const busy = [...door.terminals.values()].map(({ key }) => key);
-  door.answers['walkthrough.fill'] = () => ({ node: 'node-1', text: 'ls', busy });
+  const server = await openScreen(page);
+  server.walkthrough(walkthroughAt(lab, 0));
+  await expect.poll(() => server.terminals.size).toBe(1);
+  const busy = [...server.terminals.values()].map(({ key }) => key);
+  server.answers['walkthrough.fill'] = () => ({ node: 'node-1', text: 'ls', busy });
   await button(page, /^Run on node-1/).dblclick();
   await expect(page.getByRole('tab', { selected: true })).toHaveText('node-1 (2)');
-  await expect.poll(() => typed(door)).toHaveLength(1);
-  expect(door.terminals.get('t1')?.screen).not.toContain('ls');
-  expect(inputsOf(door, 'walkthrough.fill')).toHaveLength(1);
+  await expect.poll(() => typed(server)).toHaveLength(1);
+  expect(server.terminals.get('t1')?.screen).not.toContain('ls');
+  expect(inputsOf(server, 'walkthrough.fill')).toHaveLength(1);
 });
 
 test('the steps of an action are shown beside the pane until it is done', async ({ page }) => {
-  const door = await openView(page, lxdView({ nodes: 3 }));
-  door.walkthrough(walkthroughAt('lxd-1', 2, { missed: [0, 1] }));
+  const server = await openView(page, lxdView({ nodes: 3 }));
+  server.walkthrough(walkthroughAt('lxd-1', 2, { missed: [0, 1] }));
   await expect(pane(page).getByRole('note')).toContainText('You skipped steps 1 and 2');
-  door.run(poolRun('running'));
-  door.answers['lab.action'] = () => ({ runId: poolRun('running').id });
+  server.run(poolRun('running'));
+  server.answers['lab.action'] = () => ({ runId: poolRun('running').id });
   await new LabPage(page).openActions();
   await page.getByRole('menuitem', { name: 'Create a storage pool…' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Create a storage pool' }).click();
   const steps = page.getByRole('region', { name: 'Create a storage pool' });
   await expect(steps).toContainText('Step 3 of 3');
   await expect(pane(page)).toBeVisible();
-  door.run(poolRun('done'));
+  server.run(poolRun('done'));
   await expect(steps).toHaveCount(0);
 });
 
 test('a command of Quorate that a walkthrough only quotes is no button', async ({ page }) => {
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   const command = 'quorate start other-lab node-1';
   const error = { code: 'command/failed', message: `\`${command}\` failed.` } as const;
   const problems = [{ line: 1, column: 1, message: `Write \`${command}\`.` }];
-  door.walkthrough(walkthroughAt(lab, 3, { error, problems, end: { learned: [`Run \`${command}\`.`], next: null } }));
+  server.walkthrough(walkthroughAt(lab, 3, { error, problems, end: { learned: [`Run \`${command}\`.`], next: null } }));
   await expect(pane(page).locator('code', { hasText: command })).toHaveCount(3);
   await expect(pane(page).locator('[data-remedy]')).toHaveCount(0);
 });
@@ -120,9 +123,9 @@ test('a command of Quorate that a walkthrough only quotes is no button', async (
 for (const width of [1440, 1024]) {
   test(`with long titles at ${width} px, Run and Next are in the pane, and no option is broken`, async ({ page }) => {
     await page.setViewportSize({ width, height: 700 });
-    const door = await openScreen(page);
+    const server = await openScreen(page);
     const title = `${'Voters and how to recover without them '.repeat(9)}${'W'.repeat(80)}`;
-    door.walkthrough({ ...tried, title, step: { ...tried.step, title } });
+    server.walkthrough({ ...tried, title, step: { ...tried.step, title } });
     await expect(button(page, 'Skip')).toBeVisible();
     const box = await pane(page).boundingBox();
     for (const name of ['Skip', 'Do it for me', 'Hide the walkthrough', /^Run again on node-2/]) {
@@ -146,23 +149,23 @@ test('the end has a summary, the next walkthrough and Destroy, and no second int
   page,
 }) => {
   await page.addInitScript(`localStorage.setItem('quorate.firstLab', '${lab}')`);
-  const door = await openScreen(page);
+  const server = await openScreen(page);
   const introduction = page.getByText(/^Your first lab is running/);
   await expect(introduction).toBeVisible();
   const needs = { recipe: 'microovn', nodes: 3 };
   const card = { name: 'second', title: 'By hand', summary: 'Form a cluster.', minutes: 6, recipeTitle: 'MicroOVN' };
-  door.walkthroughs([{ ...card, needs, steps: ['One'], shipped: true, progress: null }]);
-  door.walkthrough(walkthroughAt(lab, 3));
+  server.walkthroughs([{ ...card, needs, steps: ['One'], shipped: true, progress: null }]);
+  server.walkthrough(walkthroughAt(lab, 3));
   await button(page, 'Finish').click();
-  await expect.poll(() => inputsOf(door, 'walkthrough.finish')).toEqual([{ lab }]);
+  await expect.poll(() => inputsOf(server, 'walkthrough.finish')).toEqual([{ lab }]);
 
-  door.walkthrough(walkthroughAt(lab, 3, { end: { learned: ['Three copies can lose one.'], next: 'second' } }));
+  server.walkthrough(walkthroughAt(lab, 3, { end: { learned: ['Three copies can lose one.'], next: 'second' } }));
   await expect(pane(page)).toContainText('Three copies can lose one.');
   await expect(button(page, '4. How many nodes can it lose now?')).toBeVisible();
   await expectAccessible(page, 'the end of a walkthrough');
-  door.answers['walkthrough.start'] = () => ({ lab, runId: null });
+  server.answers['walkthrough.start'] = () => ({ lab, runId: null });
   await button(page, 'Start: By hand').click();
-  await expect.poll(() => inputsOf(door, 'walkthrough.start')).toMatchObject([{ name: 'second' }]);
+  await expect.poll(() => inputsOf(server, 'walkthrough.start')).toMatchObject([{ name: 'second' }]);
   await button(page, 'Destroy the lab…').click();
   await page
     .getByRole('dialog', { name: `Destroy ${lab}?` })
@@ -170,8 +173,8 @@ test('the end has a summary, the next walkthrough and Destroy, and no second int
     .click();
 
   await button(page, 'Close').click();
-  await expect.poll(() => inputsOf(door, 'walkthrough.leave')).toEqual([{ lab }]);
-  door.walkthrough(null);
+  await expect.poll(() => inputsOf(server, 'walkthrough.leave')).toEqual([{ lab }]);
+  server.walkthrough(null);
   await expect(pane(page)).toHaveCount(0);
   await expect(introduction).toHaveCount(0);
 });

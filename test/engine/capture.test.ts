@@ -168,7 +168,7 @@ test('a closed pipe ends it', long, async () => {
   expect(await ended).toMatchObject({ exitCode: 0 });
 });
 
-test('kill -9 leaves no tcpdump, also if it sees no packets', long, async () => {
+test('kill -9 leaves no tcpdump, even if it sees no packets', long, async () => {
   const { child, ended } = await capturing('node-1', 'udp port 9');
   expect((await tcpdumps()).split('\n')).toHaveLength(2);
   child.kill('SIGKILL');

@@ -17,7 +17,7 @@ export function testCommands(fixture: ContractLab): void {
     });
     afterAll(() => fixture.clear());
 
-    it('returns output and exit code, also if the command fails', async () => {
+    it('returns output and exit code, even if the command fails', async () => {
       const pieces: string[] = [];
       const command = ['sh', '-c', 'echo out; echo err >&2; exit 3'];
       const onOutput = (text: string) => void pieces.push(text);

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { NodeSpec } from '../../electron/engines/specs.ts';
-import { label } from '../../electron/engines/labels.ts';
+import { labelKeys } from '../../electron/engines/labels.ts';
 import { type ContractLab, signal } from './contract-lab.ts';
 
 /**
@@ -38,8 +38,8 @@ export function testData(fixture: ContractLab): void {
     });
 
     it('keeps the label of a node that was added later, and can be read before the new container runs', async () => {
-      const added = async (id: string) => (await fixture.engine.inspectNode(id))?.labels[label.added];
-      const first = await fixture.engine.nodes.create(withData({ labels: { [label.added]: 'yes' } }), signal);
+      const added = async (id: string) => (await fixture.engine.inspectNode(id))?.labels[labelKeys.added];
+      const first = await fixture.engine.nodes.create(withData({ labels: { [labelKeys.added]: 'yes' } }), signal);
       await fixture.engine.nodes.start(first);
       await fixture.engine.copyInto(first, [{ path: '/var/lib/data/a', content: 'kept', mode: 0o600 }]);
       await fixture.engine.nodes.remove(first, { keepVolumes: true });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Engine } from '../../electron/engines/engine.ts';
 import type { NodeCapability } from '../../electron/engines/specs.ts';
 import { createIncusEngine } from '../../electron/engines/incus/incus.ts';
-import { Remotes, type IncusRemote } from '../../electron/engines/incus/remotes.ts';
+import { IncusRemotes, type IncusRemote } from '../../electron/engines/incus/remotes.ts';
 import { addRemote } from '../../electron/engines/incus/trust.ts';
 import { LxdNodes } from './lxd-nodes.ts';
 import { buildSleepingImage, getContractImageTag, type EngineUnderTestSource } from './subjects.ts';
@@ -97,7 +97,7 @@ export class IncusCluster {
 
   /** Registers the cluster as `quorate remote add` does, but in the test's own state folder. */
   async addRemote(name: string, of = project): Promise<IncusRemote> {
-    const remotes = new Remotes({ platform: 'linux', env: { XDG_STATE_HOME: this.stateHome }, home: '/' });
+    const remotes = new IncusRemotes({ platform: 'linux', env: { XDG_STATE_HOME: this.stateHome }, home: '/' });
     return (await addRemote(remotes, { name, token: await this.token(name, of) })).remote;
   }
 

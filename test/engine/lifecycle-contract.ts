@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { EngineEvent } from '../../electron/engines/found-resources.ts';
-import { label } from '../../electron/engines/labels.ts';
+import { labelKeys } from '../../electron/engines/labels.ts';
 import { type ContractLab, signal } from './contract-lab.ts';
 import { until } from './until.ts';
 
@@ -26,9 +26,9 @@ export function testNodeLifecycle(fixture: ContractLab): void {
         memoryMiB: 64,
         labels: {
           'io.quorate.test': 'yes',
-          [label.lab]: lab,
-          [label.node]: 'node-1',
-          [label.addresses]: JSON.stringify({ [mgmt]: `${net}.31.11`, [underlay]: `${net}.32.11` }),
+          [labelKeys.lab]: lab,
+          [labelKeys.node]: 'node-1',
+          [labelKeys.addresses]: JSON.stringify({ [mgmt]: `${net}.31.11`, [underlay]: `${net}.32.11` }),
         },
         attached: [
           { network: mgmt, address: `${net}.31.11` },

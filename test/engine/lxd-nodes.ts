@@ -4,7 +4,7 @@ import { openEngine } from './open-engine.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import type { ExecResult } from '../../electron/engines/node-access.ts';
 import type { NodeCapability } from '../../electron/engines/specs.ts';
-import { label } from '../../electron/engines/labels.ts';
+import { labelKeys } from '../../electron/engines/labels.ts';
 import { Images } from '../../electron/engines/images/images.ts';
 import { packageRoot } from '../../electron/lib/package-root.ts';
 import { incusDialect, lxdDialect, type LxdDialect } from '../../electron/products/lxd/dialect.ts';
@@ -48,7 +48,7 @@ export class LxdNodes {
     const nodes = new LxdNodes(engine, new Images({ engine, resources }), dialects[kind], net);
     const { lab } = nodes;
     const network = { name: `${lab}-mgmt`, lab, role: 'mgmt', subnet: `${net}.0/24`, internal };
-    await engine.networks.create({ ...network, labels: { [label.lab]: lab } }, AbortSignal.timeout(30_000));
+    await engine.networks.create({ ...network, labels: { [labelKeys.lab]: lab } }, AbortSignal.timeout(30_000));
     return nodes;
   }
 
@@ -74,7 +74,7 @@ export class LxdNodes {
         volumes: [{ name: `${lab}-${node}-data`, path: this.dialect.folder }],
         takesOver,
         environment: { QUORATE_MGMT: this.address(k) },
-        labels: { [label.lab]: lab, [label.node]: node },
+        labels: { [labelKeys.lab]: lab, [labelKeys.node]: node },
       },
       signal,
     );

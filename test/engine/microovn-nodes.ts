@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { openEngine } from './open-engine.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import type { ExecResult } from '../../electron/engines/node-access.ts';
-import { label } from '../../electron/engines/labels.ts';
+import { labelKeys } from '../../electron/engines/labels.ts';
 import { Images } from '../../electron/engines/images/images.ts';
 import { until } from './until.ts';
 
@@ -34,7 +34,7 @@ export class MicroovnNodes {
     for (const [role, third] of [['mgmt', 1] as const, ['underlay', 2] as const]) {
       const name = `${nodes.lab}-${role}`;
       const subnet = `${net}.${third}.0/24`;
-      const labels = { [label.lab]: nodes.lab, [label.role]: role };
+      const labels = { [labelKeys.lab]: nodes.lab, [labelKeys.role]: role };
       await engine.networks.create({ name, lab: nodes.lab, role, subnet, internal: role !== 'mgmt', labels }, signal);
     }
     await Promise.all(Array.from({ length: count }, (_, i) => nodes.add(i + 1)));
@@ -59,7 +59,7 @@ export class MicroovnNodes {
         memoryMiB: 256,
         pids: 512,
         environment: { QUORATE_UNDERLAY: `${underlay}/24`, QUORATE_MGMT: mgmt, MICROOVN_ELECTION_TIMER: '1000' },
-        labels: { [label.lab]: this.lab, [label.node]: node },
+        labels: { [labelKeys.lab]: this.lab, [labelKeys.node]: node },
       },
       AbortSignal.timeout(30_000),
     );

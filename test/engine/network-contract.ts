@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { label } from '../../electron/engines/labels.ts';
+import { labelKeys } from '../../electron/engines/labels.ts';
 import type { LabError } from '../../shared/errors.ts';
 import { type ContractLab, signal } from './contract-lab.ts';
 
@@ -13,7 +13,7 @@ export function testNetworks(fixture: ContractLab): void {
       const made = await fixture.engine.networks.create(fixture.network('mgmt', 31), signal);
       expect(made).toMatchObject({ name: mgmt, lab, subnet: `${net}.31.0/24` });
       expect((await fixture.engine.list(lab)).networks).toEqual([
-        { ...made, labels: { 'io.quorate.test': 'yes', [label.lab]: lab, [label.role]: 'mgmt' } },
+        { ...made, labels: { 'io.quorate.test': 'yes', [labelKeys.lab]: lab, [labelKeys.role]: 'mgmt' } },
       ]);
       expect(await fixture.engine.networks.subnets()).toContainEqual({ subnet: `${net}.31.0/24`, name: mgmt });
       expect(await fixture.engine.networks.list()).toContainEqual(expect.objectContaining({ name: mgmt, lab }));

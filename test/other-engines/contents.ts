@@ -11,7 +11,7 @@ import { removeNode } from '../../electron/engines/docker/nodes.ts';
 import { listSnapshots, removeSnapshot } from '../../electron/engines/docker/snapshots.ts';
 import { removeVolume } from '../../electron/engines/docker/volumes.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
-import type { Host } from '../../electron/lib/host.ts';
+import type { HostEnvironment } from '../../electron/lib/host.ts';
 import { Images } from '../../electron/engines/images/images.ts';
 
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
@@ -41,7 +41,7 @@ export async function emptyEngine(api: DockerApi, kind: 'docker' | 'podman'): Pr
  * @param names folders of `resources/images`, or recipes
  */
 export async function copyImages(
-  machine: Host,
+  machine: HostEnvironment,
   to: { readonly api: DockerApi; readonly engine: Engine },
   names: readonly string[],
 ): Promise<void> {
@@ -64,7 +64,7 @@ export async function copyImages(
   }
 }
 
-async function copyImage(machine: Host, api: DockerApi, tag: string): Promise<void> {
+async function copyImage(machine: HostEnvironment, api: DockerApi, tag: string): Promise<void> {
   const save = spawn('docker', ['save', tag], { env: { ...machine.env }, stdio: ['ignore', 'pipe', 'pipe'] });
   const load = api.stream({
     method: 'POST',

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { PacketDecoder } from '../../electron/features/captures/decode/decoder.ts';
 import { TcpStream } from '../../electron/features/captures/decode/tcp-stream.ts';
-import { Demux } from '../../electron/engines/commands/demux.ts';
+import { StreamDemultiplexer } from '../../electron/engines/commands/demux.ts';
 import { encodeFrame, FrameReader } from '../../electron/engines/commands/frames.ts';
 import { stepKinds } from '../../electron/features/trials/experiment/file/step-kinds.ts';
 import { readExperiment } from '../../electron/features/trials/experiment/file/read-experiment.ts';
@@ -234,7 +234,7 @@ describe('streams that are cut anywhere give the same result', () => {
   it('of the engine', () => {
     const check = (frames: readonly (readonly ['stdout' | 'stderr', Buffer])[], at: readonly number[]) => {
       const got = { stdout: '', stderr: '' };
-      const demux = new Demux((stream, piece) => (got[stream] += piece.toString('hex')));
+      const demux = new StreamDemultiplexer((stream, piece) => (got[stream] += piece.toString('hex')));
       const whole = frames.map(([stream, content]) => {
         const header = Buffer.from([stream === 'stdout' ? 1 : 2, 0, 0, 0, 0, 0, 0, content.length]);
         return Buffer.concat([header, content]);
@@ -357,7 +357,7 @@ describe('captures', () => {
     fc.assert(fc.property(fc.array(fc.tuple(params, keys), { maxLength: 5 }), fc.nat(), places, check), runs);
   });
 
-  it('every frame gets a row without control characters, also if it is damaged', () => {
+  it('every frame gets a row without control characters, even if it is damaged', () => {
     const method = fc.constantFrom(
       'append_request',
       'append_reply',

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { DockerApi } from '../../electron/engines/docker/api.ts';
 import { readSidecarFaults } from '../../electron/engines/docker/sidecars/sidecar-faults.ts';
 import type { FoundNode } from '../../electron/engines/found-resources.ts';
-import { label } from '../../electron/engines/labels.ts';
+import { labelKeys } from '../../electron/engines/labels.ts';
 import { readReleaseRecording } from './recordings.ts';
 import { releasedLabName, getReleasedLab, useCompatibilityBackend, type StoredSnapshot } from './stored-lab.ts';
 
@@ -14,8 +14,8 @@ it('reads the faults in the labels of the sidecars of 19e4a0b2', async () => {
     id: name,
     name,
     labels,
-    lab: labels[label.sidecarOf] ?? '',
-    node: labels[label.node] ?? '',
+    lab: labels[labelKeys.sidecarOf] ?? '',
+    node: labels[labelKeys.node] ?? '',
   }));
   const nodes = sidecars.map(({ node }) => ({ lab: releasedLabName, node, state: 'running', since: 0 }) as FoundNode);
   const at = new Date(1000).toISOString();
@@ -37,7 +37,7 @@ it('restores the faults of links in a snapshot of 19e4a0b2', async () => {
   const snapshot = readReleaseRecording<StoredSnapshot>('19e4a0b2', 'snapshots').find(
     ({ recipe }) => recipe === 'postgres',
   );
-  const record = snapshot?.volumes.at(-1)?.labels[label.record] ?? '';
+  const record = snapshot?.volumes.at(-1)?.labels[labelKeys.record] ?? '';
   await backend.save('saved', record, await backend.load(getReleasedLab('postgres', '19e4a0b2')));
   const { runId } = await backend.client.call('snapshot.restore', { lab: releasedLabName, name: 'saved' });
   const slow = { delayMs: 20, jitterMs: 5, loss: 0, rateKbit: 10_000 };

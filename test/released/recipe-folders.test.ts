@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { label } from '../../electron/engines/labels.ts';
+import { labelKeys } from '../../electron/engines/labels.ts';
 import type { RecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
 import type { ApprovalStore } from '../../electron/core/recipe-folders/storage/approval-store.ts';
 import { RecipeFolderVersions } from '../../electron/core/recipe-folders/storage/versions.ts';
@@ -21,7 +21,7 @@ const root = join(import.meta.dirname, '..', '..');
 /** The recipe that a recorded lab runs now, and today's version of it. */
 function filesOf(recipe: string, release = '19e4a0b2') {
   const { networks } = getReleasedLab(recipe, release);
-  const { recipeVersion } = JSON.parse(networks[0]?.labels[label.spec] ?? '') as { recipeVersion: string };
+  const { recipeVersion } = JSON.parse(networks[0]?.labels[labelKeys.spec] ?? '') as { recipeVersion: string };
   const versions = new RecipeFolderVersions([], join(root, 'resources', 'recipes'), {} as ApprovalStore, {
     find: () => undefined,
   });
@@ -106,7 +106,7 @@ it.each(storedLabs.filter(({ recipe }) => ['mine', 'etcd', 'patroni', 'valkey'].
   async (stored) => {
     const { recipe } = stored;
     await backend.load(stored);
-    const { recipeVersion } = JSON.parse(stored.networks[0]?.labels[label.spec] ?? '') as { recipeVersion: string };
+    const { recipeVersion } = JSON.parse(stored.networks[0]?.labels[labelKeys.spec] ?? '') as { recipeVersion: string };
     const { card, problem } = await backend.client.call('lab.recipe', { lab: releasedLabName });
     expect([problem, card?.kind, card?.version?.hash]).toEqual([undefined, recipe, recipeVersion]);
   },
@@ -118,7 +118,7 @@ it('restores a snapshot of such a lab only with the approval that 19e4a0b2 has k
   );
   await backend.save(
     'saved',
-    snapshot?.volumes.at(-1)?.labels[label.record] ?? '',
+    snapshot?.volumes.at(-1)?.labels[labelKeys.record] ?? '',
     await backend.load(getReleasedLab('mine')),
   );
   const restore = () => backend.client.call('snapshot.restore', { lab: releasedLabName, name: 'saved' });

@@ -1,7 +1,7 @@
 import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, vi } from 'vitest';
-import { label } from '../../electron/engines/labels.ts';
+import { labelKeys } from '../../electron/engines/labels.ts';
 import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
 import type { NetworkSpec, NodeSpec } from '../../electron/engines/specs.ts';
 import { createDirectClient } from '../../electron/lib/rpc/direct-client.ts';
@@ -77,7 +77,7 @@ export function useCompatibilityBackend(name: string) {
       engine.imageTags.add('released');
       for (const network of networks)
         await engine.networks.create(
-          { ...network, lab: releasedLabName, role: network.labels[label.role] ?? '' },
+          { ...network, lab: releasedLabName, role: network.labels[labelKeys.role] ?? '' },
           signal,
         );
       const nodeDefaults = {
@@ -90,7 +90,10 @@ export function useCompatibilityBackend(name: string) {
       };
       const ids = [];
       for (const node of nodes) {
-        const id = await engine.nodes.create({ ...node, ...nodeDefaults, node: node.labels[label.node] ?? '' }, signal);
+        const id = await engine.nodes.create(
+          { ...node, ...nodeDefaults, node: node.labels[labelKeys.node] ?? '' },
+          signal,
+        );
         await engine.nodes.start(id);
         await engine.nodes.stop(id, 0);
         ids.push(id);

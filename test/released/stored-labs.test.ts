@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { getExitCodeForError } from '../../electron/cli/process/exit-code.ts';
-import { label } from '../../electron/engines/labels.ts';
+import { labelKeys } from '../../electron/engines/labels.ts';
 import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName } from '../../electron/engines/snapshot-names.ts';
 import { toWireError } from '../../shared/errors.ts';
 import { runCommandLineInProcess } from '../fakes/cli/command-line.ts';
@@ -84,16 +84,16 @@ it.each(snapshots)(
   'looks for the parts of a snapshot of $recipe from $release under their names',
   ({ release, recipe, volumes, images }) => {
     const { nodes } = getReleasedLab(recipe, release);
-    expect(images).toEqual(nodes.map(({ labels }) => getSavedImageTag(saved, labels[label.node] ?? '')));
-    const own = { [label.snapshotOf]: releasedLabName, [label.snapshot]: saved.name };
+    expect(images).toEqual(nodes.map(({ labels }) => getSavedImageTag(saved, labels[labelKeys.node] ?? '')));
+    const own = { [labelKeys.snapshotOf]: releasedLabName, [labelKeys.snapshot]: saved.name };
     expect(volumes).toEqual([
       ...nodes.flatMap((node) =>
         node.volumes.map(({ name }) => ({
           name: getSavedVolumeName(name, saved),
-          labels: { ...own, [label.copyOf]: name, [label.node]: node.labels[label.node] },
+          labels: { ...own, [labelKeys.copyOf]: name, [labelKeys.node]: node.labels[labelKeys.node] },
         })),
       ),
-      { name: getRecordVolumeName(saved), labels: { ...own, [label.record]: expect.any(String) as string } },
+      { name: getRecordVolumeName(saved), labels: { ...own, [labelKeys.record]: expect.any(String) as string } },
     ]);
   },
 );
@@ -104,7 +104,7 @@ it.each(snapshots)(
     if (recipe === 'mine') await backend.restartWithState();
     const stored = getReleasedLab(recipe, release);
     const { engine } = backend;
-    await backend.save(saved.name, volumes.at(-1)?.labels[label.record] ?? '', await load(stored));
+    await backend.save(saved.name, volumes.at(-1)?.labels[labelKeys.record] ?? '', await load(stored));
     await quorate('destroy', releasedLabName, '--yes', '--keep-snapshots');
     expect(await quorate('snapshot', 'list')).toMatchObject([{ ...listed, bytes: 0 }]);
 

@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { label } from '../../electron/engines/labels.ts';
+import { labelKeys } from '../../electron/engines/labels.ts';
 import { OpenChanges } from '../../electron/core/runs/recovery/open-changes.ts';
 import { findOpenProof } from '../../electron/core/runs/snapshots/proof-snapshots.ts';
 import { OpenTrials, createTrialRecordFiles } from '../../electron/features/trials/open-trials.ts';
@@ -34,14 +34,14 @@ async function saveProofSnapshot(ids: readonly string[]): Promise<void> {
     readReleaseRecording<StoredSnapshot>(release, 'open-proof')[0] ?? expect.fail('There is no recording.');
   // No process has this number.
   const owner = `"host":${JSON.stringify(hostname())},"pid":${2 ** 30}`;
-  const record = (volumes.at(-1)?.labels[label.record] ?? '').replaceAll(/"host":"laptop","pid":\d+/g, owner);
+  const record = (volumes.at(-1)?.labels[labelKeys.record] ?? '').replaceAll(/"host":"laptop","pid":\d+/g, owner);
   await backend.save(listed.name, record, ids);
 }
 
 /** Loads the nodes that were left, and stores the record with their new ids. Returns that record. */
 async function stage({ work, recipe, containers, path, record }: Unfinished): Promise<object> {
   const stored = getReleasedLab(recipe, release);
-  const nodes = stored.nodes.filter(({ labels }) => (labels[label.node] ?? '') in containers);
+  const nodes = stored.nodes.filter(({ labels }) => (labels[labelKeys.node] ?? '') in containers);
   const ids = await backend.load({ ...stored, nodes });
   if (work === 'proof') await saveProofSnapshot(ids);
   const staged = { ...record, containers: ids.toSorted() };

@@ -1,4 +1,4 @@
-import { label } from '../../electron/engines/labels.ts';
+import { labelKeys } from '../../electron/engines/labels.ts';
 import { viewChannel, type ViewSources } from '../../electron/core/labs/lab-watch.ts';
 import type { JudgedMoment, WriteWindow } from '../../electron/features/trials/recipe-test/moment.ts';
 import type { LabView } from '../../shared/model/lab.ts';
@@ -20,8 +20,8 @@ export function recordMoment({ view, ...moment }: JudgedMoment): RecordedMoment 
   const { found, observations } = sources.get(view.nodes) ?? {};
   if (found === undefined || observations == null) throw new Error(`The view "${moment.is}" was not observed here.`);
   const pickLabels = (labels: Readonly<Record<string, string>>) => ({
-    [label.role]: labels[label.role],
-    [label.addresses]: labels[label.addresses],
+    [labelKeys.role]: labels[labelKeys.role],
+    [labelKeys.addresses]: labels[labelKeys.addresses],
   });
   const omittedFields = { place: undefined, macs: undefined };
   const observed = {

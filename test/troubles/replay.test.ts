@@ -31,8 +31,8 @@ function replay({ recipe, tested }: RecipeSubject, trouble: Trouble) {
     ...moment,
     view: replayView(recipe, moment.observed),
   }));
-  const [healthy, staged, firstLook] = moments;
-  if (healthy?.is !== 'healthy' || staged?.is !== 'staged' || firstLook?.is !== 'first look')
+  const [healthy, staged, initialPoll] = moments;
+  if (healthy?.is !== 'healthy' || staged?.is !== 'staged' || initialPoll?.is !== 'initial poll')
     expect.fail(`The recording is incomplete. ${describeRecordingRenewal(tested.name)}`);
   const cast = new RoleAssignment(healthy.view, healthy);
   return {
@@ -44,7 +44,7 @@ function replay({ recipe, tested }: RecipeSubject, trouble: Trouble) {
     about: trouble.says?.about === undefined ? [] : cast.nodes(trouble.says.about),
     healthy: healthy.view,
     view: staged.view,
-    firstLook: firstLook.view,
+    initialPoll: initialPoll.view,
     writes: replayWrites(staged.writes),
   };
 }
@@ -52,14 +52,14 @@ function replay({ recipe, tested }: RecipeSubject, trouble: Trouble) {
 type Replayed = ReturnType<typeof replay>;
 
 function expectVerdictAndWarnings(replayed: Replayed) {
-  const { healthy, view, firstLook, moments, writes, tested, trouble, cast, about } = replayed;
+  const { healthy, view, initialPoll, moments, writes, tested, trouble, cast, about } = replayed;
   expect(summariseVerdict(healthy).healthy, 'the lab is healthy before the trouble').toBe(true);
   // A client that has sent nothing would confirm any outage.
   const minimumWrites = getWriteEffect(view) === 'possible' || getWriteEffect(view) === 'split' ? 1 : 3;
   expect(writes.history.writes.length, 'the writes that the client has tried').toBeGreaterThanOrEqual(minimumWrites);
   const checks = [
     ...judgeTroubleView(view, tested, trouble, cast),
-    ...[healthy, view, firstLook].flatMap((one) => judgeClaims(one, trouble.invariants ?? [], cast)),
+    ...[healthy, view, initialPoll].flatMap((one) => judgeClaims(one, trouble.invariants ?? [], cast)),
     judgeWrites(view, writes),
   ];
   const failures = checks
@@ -70,19 +70,19 @@ function expectVerdictAndWarnings(replayed: Replayed) {
     trouble.says !== null &&
     findMatchingWarnings(view, trouble.says, about).some((one) => !isInformationalWarning(one));
   if (isWarned) expect(getIdleHeadline(view).mark, 'the colour beside the warning of the trouble').not.toBe('ok');
-  // A lab that repairs itself can do so during the first look. The next view then shows that.
+  // A lab that repairs itself can do so during the initial poll. The next view then shows that.
   const next = moments[3];
   const later = trouble.mayHeal === true && (next?.is !== 'repaired' || trouble.mend === undefined) ? next : undefined;
   const missed =
-    describeMissedTrouble(firstLook, view, about) && describeMissedTrouble(firstLook, later?.view ?? view, about);
-  expect(missed, 'a first look').toBeNull();
+    describeMissedTrouble(initialPoll, view, about) && describeMissedTrouble(initialPoll, later?.view ?? view, about);
+  expect(missed, 'an initial poll').toBeNull();
 }
 
 /** A recording that ends early would pass without its kills and repairs. */
-function expectComplete({ moments, trouble, tested, view, firstLook }: Replayed) {
-  const isHarmed = [view, firstLook].every((one) => !summariseVerdict(one).healthy);
+function expectComplete({ moments, trouble, tested, view, initialPoll }: Replayed) {
+  const isHarmed = [view, initialPoll].every((one) => !summariseVerdict(one).healthy);
   const hasWatchedKill = trouble.sequel?.some((step) => 'kill' in step && step.survives === true) === true;
-  const needed = hasWatchedKill ? 'after kill' : trouble.sequel === undefined && isHarmed ? 'repaired' : 'first look';
+  const needed = hasWatchedKill ? 'after kill' : trouble.sequel === undefined && isHarmed ? 'repaired' : 'initial poll';
   if (!moments.some(({ is }) => is === needed))
     expect.fail(`The recording lacks the moment "${needed}". ${describeRecordingRenewal(tested.name)}`);
 }

@@ -1,4 +1,4 @@
-import { label } from '../../electron/engines/labels.ts';
+import { labelKeys } from '../../electron/engines/labels.ts';
 import { NodeExitTracker } from '../../electron/core/labs/node-exit-tracker.ts';
 import { LabWatch } from '../../electron/core/labs/lab-watch.ts';
 import { FlightRecorder } from '../../electron/core/labs/recorder.ts';
@@ -43,7 +43,7 @@ export function replayView(recipe: Recipe, { request, nodes, networks, ...record
   });
   const labelled = nodes.map((node) => ({
     ...node,
-    labels: { ...node.labels, [label.spec]: JSON.stringify({ ...request, recipeVersion: recipe.version }) },
+    labels: { ...node.labels, [labelKeys.spec]: JSON.stringify({ ...request, recipeVersion: recipe.version }) },
   }));
   watch.setFound({ nodes: labelled, networks, missing: [] });
   watch.add({ onView: ignore, onEnd: ignore, usage: false });

@@ -4,7 +4,7 @@ import { access, open, realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isatty } from 'node:tty';
 import { LabError } from '../../../shared/errors.ts';
-import { Drafts } from '../../lib/files/drafts.ts';
+import { FileDrafts } from '../../lib/files/drafts.ts';
 import { openPipe, describeFsError, type ByteOutput } from '../special-files.ts';
 
 /**
@@ -63,7 +63,7 @@ async function openFile(writePath: string, targetPath: string): Promise<ByteOutp
 }
 
 function replaceFile(path: string, writePath: string): Promise<void> {
-  const drafts = new Drafts();
+  const drafts = new FileDrafts();
   drafts.adopt(Buffer.from(writePath), Buffer.from(path));
   return Promise.resolve()
     .then(() => drafts.commit())

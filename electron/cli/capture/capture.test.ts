@@ -45,7 +45,7 @@ it('prints a list in a terminal, and never pcap', async () => {
   expect(printed().toString()).toBe('01:02:03.000004  node-1 > node-2  UDP 9         44  2 bytes\n');
 });
 
-it('passes a filter as one last argument, also if it looks like an option', async () => {
+it('passes a filter as one last argument, even if it looks like an option', async () => {
   const { lab, run } = await setUp();
   await run('-c', '1', '--', '-z', '$(id);');
   expect(lab.tcpdumps.get('node-1')?.command.filter((word) => word.includes('$(id)'))).toEqual(['-z $(id);']);

@@ -3,7 +3,7 @@ import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { thisHost } from '../../lib/host.ts';
 import { checkRemoteHealth } from '../../engines/incus/incus.ts';
-import { Remotes, type IncusRemote } from '../../engines/incus/remotes.ts';
+import { IncusRemotes, type IncusRemote } from '../../engines/incus/remotes.ts';
 import { addRemote, getCertificateFingerprint, removeRemote } from '../../engines/incus/trust.ts';
 import { LabStore } from '../../engines/routing/lab-store.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
@@ -18,7 +18,7 @@ export async function runRemoteAddCommand(
   { project }: { readonly project?: string },
 ): Promise<void> {
   const request = { name, token, ...(project === undefined ? {} : { project }) };
-  const { remote, health } = await addRemote(new Remotes(thisHost()), request);
+  const { remote, health } = await addRemote(new IncusRemotes(thisHost()), request);
   printResult(cli, 'remote', toRemoteInfo(remote, health), () => [toEngineTargetName(remote)]);
   printNote(cli, health.message);
   for (const { message, why, fix } of health.notes ?? [])
@@ -28,7 +28,7 @@ export async function runRemoteAddCommand(
 
 /** Runs `quorate remote list`: prints the registered Incus clusters with the state of each. */
 export async function listRemotes(cli: CliContext): Promise<void> {
-  const remotes = await new Remotes(thisHost()).list();
+  const remotes = await new IncusRemotes(thisHost()).list();
   const infos = await Promise.all(remotes.map(async (remote) => toRemoteInfo(remote, await checkRemoteHealth(remote))));
   const rows = infos.map(({ place, project, addresses, message }) => [place, project, addresses[0] ?? '', message]);
   printResult(cli, 'remotes', infos, () =>
@@ -45,7 +45,7 @@ export async function runRemoteRemoveCommand(
   name: string,
   options: { readonly yes?: true },
 ): Promise<void> {
-  const remotes = new Remotes(thisHost());
+  const remotes = new IncusRemotes(thisHost());
   const registered = await remotes.list();
   const remote = registered.find((one) => one.name === name);
   if (remote === undefined) {

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { LabError } from '../../../shared/errors.ts';
 import { joinBytePath, resolveBytePathFolder, resolveBytePath } from '../../lib/files/byte-paths.ts';
-import { Drafts, hasFsErrorCode, createFsError, writeFully } from '../../lib/files/drafts.ts';
+import { FileDrafts, hasFsErrorCode, createFsError, writeFully } from '../../lib/files/drafts.ts';
 import type { ByteOutput } from '../special-files.ts';
 import type { CopyRemarks } from './copy-source.ts';
 
@@ -29,7 +29,7 @@ const unsafeNamePattern = process.platform === 'win32' ? /^[. ]*$|[\0\\:]/ : /^\
  * node is the target.
  */
 export class LocalCopyTarget {
-  readonly #drafts = new Drafts();
+  readonly #drafts = new FileDrafts();
   /** The folders received so far, by their relative path in the copy. */
   readonly #folders = new Map<string, Destination>();
   /**

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FoundResources } from '../../engines/found-resources.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { getLabDocuments } from './documents.ts';
 import { recipes } from '../../products/index.ts';
 import { readRequest } from '../requests/request.ts';
@@ -8,7 +8,7 @@ import { readRequest } from '../requests/request.ts';
 /** A lab with one node, described only by its labels. */
 function found(kind: string, networks: readonly string[] = ['mgmt', 'underlay']): FoundResources {
   const request = readRequest({ recipe: kind, name: 'a', nodes: 1 }, { recipes, taken: [] });
-  const labels = { [label.spec]: JSON.stringify(request) };
+  const labels = { [labelKeys.spec]: JSON.stringify(request) };
   return {
     missing: [],
     nodes: [
@@ -31,7 +31,7 @@ function found(kind: string, networks: readonly string[] = ['mgmt', 'underlay'])
       lab: 'a',
       name: `a-${role}`,
       subnet: `172.28.${at}.0/24`,
-      labels: { ...labels, [label.role]: role },
+      labels: { ...labels, [labelKeys.role]: role },
     })),
   };
 }

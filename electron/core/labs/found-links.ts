@@ -1,6 +1,6 @@
 import { KnownLinks, noLinks } from '../../../shared/verdict/known-links.ts';
 import type { FoundResources, FoundNode } from '../../engines/found-resources.ts';
-import { getAuxiliaryRole, label } from '../../engines/labels.ts';
+import { getAuxiliaryRole, labelKeys } from '../../engines/labels.ts';
 import { listDetachedAddresses, getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 
 /** Builds the index of a lab's link faults from the engine's listing. @param entryRole see `RecipeInfo.entryRole` */
@@ -17,7 +17,7 @@ export function buildKnownLinks(
       ...(getAuxiliaryRole(node.labels) === entryRole ? { entry: true } : {}),
       addresses: [...getLabelledAddresses(node).keys()].map((network) => ({ network })),
     })),
-    networks: networks.map(({ name, labels, links = [] }) => ({ name, role: labels[label.role] ?? '', links })),
+    networks: networks.map(({ name, labels, links = [] }) => ({ name, role: labels[labelKeys.role] ?? '', links })),
   });
 }
 

@@ -6,14 +6,14 @@ import type { LinkState } from '../../../shared/model/link.ts';
 import { buildVerdictInput } from '../../../test/fakes/shared/judged.ts';
 import { partitionFaults, linkFaultBetween, buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
-import { Incidents } from './incidents.ts';
+import { IncidentRecorder } from './incidents.ts';
 
 function opened() {
   const kept = new Map<number, StoredIncident>();
   let now = 0;
   let onView: (view: LabView) => void = () => {};
   const watch = (_lab: string, listener: typeof onView) => ((onView = listener), () => {});
-  const incidents = new Incidents(
+  const incidents = new IncidentRecorder(
     { watch },
     async (one) => void kept.set(one.at, one),
     () => now,

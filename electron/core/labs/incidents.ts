@@ -13,7 +13,7 @@ interface TrackedLab {
 }
 
 /** Stores the incidents of the labs that are open in the app. */
-export class Incidents {
+export class IncidentRecorder {
   readonly #labs = new Map<string, TrackedLab>();
   #writing = Promise.resolve();
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { FoundNode } from '../../engines/found-resources.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { hostWarnings, deriveLabState, buildLabView, type LabViewInput } from './lab-view.ts';
 import type { Observations } from '../observers/observer.ts';
 import { NodeExitTracker } from './node-exit-tracker.ts';
@@ -38,7 +38,7 @@ describe('the state of a lab', () => {
   });
 
   it('is complete although a load balancer is not a member', () => {
-    const balancer = node('balancer', 'running', { [label.role]: 'balancer' });
+    const balancer = node('balancer', 'running', { [labelKeys.role]: 'balancer' });
     expect(deriveLabState([...running, balancer], members('node-1', 'node-2'), null, true)).toBe('complete');
     expect(deriveLabState([...running, balancer], members('node-1'), null, true)).toBe('incomplete');
   });

@@ -14,7 +14,7 @@ import { markLinks } from '../../../shared/verdict/mark-links.ts';
 import { suggestMoreMemory } from '../../engines/nodes/out-of-memory.ts';
 import type { NodeExitTracker } from './node-exit-tracker.ts';
 import type { FoundResources, FoundNetwork, FoundNode, TargetInUse } from '../../engines/found-resources.ts';
-import { getAuxiliaryRole, label } from '../../engines/labels.ts';
+import { getAuxiliaryRole, labelKeys } from '../../engines/labels.ts';
 import { listDetachedAddresses, getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 import type { Observations } from '../observers/observer.ts';
 import { findMemberNodes, nonMemberWarnings, findNonMembers } from './member-nodes.ts';
@@ -210,7 +210,7 @@ function networkView(
   { id, name, subnet, labels, links }: FoundNetwork,
   titles: ReadonlyMap<string, string>,
 ): NetworkView {
-  const role = labels[label.role] ?? '';
+  const role = labels[labelKeys.role] ?? '';
   return { name, id, role, title: titles.get(role) ?? role, subnet, ...(links === undefined ? {} : { links }) };
 }
 
@@ -266,6 +266,6 @@ export function readRequestOrGuess(lab: string, found: FoundResources): LabReque
     const request = parseRequestLabel(labels);
     if (request?.name === lab) return request;
   }
-  const recipe = [...found.nodes, ...found.networks][0]?.labels[label.recipe] ?? '';
+  const recipe = [...found.nodes, ...found.networks][0]?.labels[labelKeys.recipe] ?? '';
   return { name: lab, recipe, nodes: found.nodes.length, memoryMiB: found.nodes[0]?.memoryMiB ?? 0, settings: {} };
 }

@@ -163,7 +163,7 @@ test('measures the usage of the nodes only for a watcher that wants it', async (
   expect(stats).toHaveBeenCalled();
 });
 
-test('makes few views during a first look, and the awaited one without a pause', async () => {
+test('makes few views during an initial poll, and the awaited one without a pause', async () => {
   await lab.labs.summaries();
   vi.useFakeTimers();
   lab.script.settled = false;
@@ -191,7 +191,7 @@ test('makes few views during a first look, and the awaited one without a pause',
   expect(seen?.nodes[0]?.services).toEqual(['last']);
 });
 
-test('does not slow down the views of a screen during a first look', async () => {
+test('does not slow down the views of a screen during an initial poll', async () => {
   await lab.labs.summaries();
   vi.useFakeTimers();
   lab.script.settled = false;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { cluster, database, replica } from '../../../test/fakes/shared/replicas.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import type { Observations } from '../observers/observer.ts';
 import { nonMemberWarnings } from './member-nodes.ts';
 
@@ -34,7 +34,7 @@ it('uses the servers of the databases if the product has no list of members', ()
 it.each([
   ['is stopped', { state: 'stopped' as const }, {}],
   ['has just started', { since: now - 9999 }, {}],
-  ['is a load balancer', { labels: { [label.role]: 'balancer' } }, {}],
+  ['is a load balancer', { labels: { [labelKeys.role]: 'balancer' } }, {}],
   ['is still joining', {}, { members: [member(1), { ...member(4), role: 'PENDING' }] }],
   ['already has such a warning', {}, { warnings: [{ code: 'node/not-a-member', message: '', node: 'node-4' }] }],
   ['was removed from a database', {}, { warnings: [{ code: 'replica/kicked', message: '', node: 'node-4' }] }],

@@ -3,7 +3,7 @@ import { cluster } from '../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { listMembersWithoutContainer, withNodeNames } from './members-without-container.ts';
 
 const found = (...names: readonly string[]): FoundResources =>
@@ -19,7 +19,7 @@ test('finds members and servers whose container was removed by hand', () => {
 });
 
 test('ignores a member with a different name if its container exists', () => {
-  const labels = { [label.addresses]: '{"a-mgmt":"172.28.31.12"}' };
+  const labels = { [labelKeys.addresses]: '{"a-mgmt":"172.28.31.12"}' };
   const one = { nodes: [{ node: 'node-2', labels }], networks: [], missing: [] } as unknown as FoundResources;
   const named = (address: string) => ({ members: [{ name: 'web', address }], databases: [] }) as unknown as LabView;
   expect(listMembersWithoutContainer(one, named('172.28.31.12:8443'))).toEqual([]);

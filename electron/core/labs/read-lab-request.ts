@@ -1,13 +1,13 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { tryParseJson } from '../../lib/state/state-file.ts';
 
 /** Reads the request that a lab was deployed with from its labels. @throws LabError 'source/unreadable' */
 export function readLabRequest(lab: string, found: FoundResources | null): LabRequest {
   const spec = [...(found?.nodes ?? []), ...(found?.networks ?? [])]
-    .map(({ labels }) => labels[label.spec])
+    .map(({ labels }) => labels[labelKeys.spec])
     .find(Boolean);
   try {
     return JSON.parse(spec ?? '') as LabRequest;
@@ -21,6 +21,6 @@ export function readLabRequest(lab: string, found: FoundResources | null): LabRe
 
 /** Parses the request in the labels of one container or network. Null if it cannot be read. */
 export function parseRequestLabel(labels: Readonly<Record<string, string>>): LabRequest | null {
-  const value = tryParseJson(labels[label.spec] ?? '');
+  const value = tryParseJson(labels[labelKeys.spec] ?? '');
   return typeof value === 'object' ? (value as LabRequest | null) : null;
 }

@@ -5,7 +5,7 @@ import { labView } from '../../../test/e2e/lab/views.ts';
 import { buildTestNetwork, buildTestSwitch } from '../../../test/fakes/shared/networks.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import type { FoundResources, FoundNode } from '../../engines/found-resources.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { FlightRecorder, maxRecordedEvents, PastNetworks } from './recorder.ts';
 
 const draft = (action: string) => ({ type: 'run' as const, action, actor_id: '', actor_name: '', attributes: {} });
@@ -50,7 +50,7 @@ test('always records disconnected networks, and marks when observation starts an
     exitCode: null,
     createdAt: 0,
     memoryMiB: 256,
-    labels: { [label.addresses]: '{"a-mgmt":"10.0.0.11","a-underlay":"10.0.1.11"}' },
+    labels: { [labelKeys.addresses]: '{"a-mgmt":"10.0.0.11","a-underlay":"10.0.1.11"}' },
     attached: attached.map((network) => ({ network, address: '' })),
   });
   const found = (attached: string[]): FoundResources => ({ nodes: [node(attached)], networks: [], missing: [] });
@@ -85,7 +85,7 @@ test('records no cut while the networks of a new node are connected', () => {
     exitCode: null,
     createdAt: 0,
     memoryMiB: 256,
-    labels: { [label.addresses]: '{"a-mgmt":"10.0.0.11","a-underlay":"10.0.1.11"}' },
+    labels: { [labelKeys.addresses]: '{"a-mgmt":"10.0.0.11","a-underlay":"10.0.1.11"}' },
     attached: attached.map((network) => ({ network, address: '' })),
   });
   const found = (one: FoundNode): FoundResources => ({ nodes: [one], networks: [], missing: [] });

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { LinkInput } from '../../../shared/model/link.ts';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { healLinks, partitionLab, previewLinks, setLinks, type LinkDeps } from './change-links.ts';
 
 let deps: LinkDeps;
@@ -20,7 +20,7 @@ beforeEach(async () => {
   for (const node of ['node-1', 'node-2', 'balancer']) {
     const isMember = node !== 'balancer';
     const networks = (isMember ? ['a-mgmt', 'a-underlay', 'own'] : ['a-mgmt']).map((name) => ({ name, address: '' }));
-    const labels = { [label.role]: isMember ? 'node' : node };
+    const labels = { [labelKeys.role]: isMember ? 'node' : node };
     await engine.nodes.create(
       {
         name: `a-${node}`,

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabLink, LinkInput } from '../../../shared/model/link.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 
 /**
@@ -17,7 +17,7 @@ export function resolveRequestedLinks(
   { skipsUnlinked = false } = {},
 ): readonly LabLink[] {
   const addresses = new Map(found.nodes.map((node) => [node.node, getLabelledAddresses(node)]));
-  const networks = new Map(found.networks.map(({ name, labels }) => [labels[label.role] ?? '', name]));
+  const networks = new Map(found.networks.map(({ name, labels }) => [labels[labelKeys.role] ?? '', name]));
   const requireKnown = (what: string, field: string, name: string, known: ReadonlyMap<string, unknown>) => {
     if (known.has(name)) return;
     const fix = `It has ${[...known.keys()].join(', ')}.`;

@@ -3,7 +3,7 @@ import { canWriteTo } from '../../../shared/verdict/can-write.ts';
 import { noLinks } from '../../../shared/verdict/known-links.ts';
 import { dqlite } from '../../../test/fakes/shared/replicas.ts';
 import { probePeers } from './peer-probe.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -12,7 +12,7 @@ const nodes = ['node-1', 'node-2', 'node-3'];
 
 async function judged(cutOff: string | null) {
   const tried = new Set<string>();
-  const named = (id: string) => ({ id, labels: { [label.addresses]: `{"a-mgmt":"172.28.31.1${id.at(-1)}"}` } });
+  const named = (id: string) => ({ id, labels: { [labelKeys.addresses]: `{"a-mgmt":"172.28.31.1${id.at(-1)}"}` } });
   const lab = {
     add: (part: unknown) => part,
     nodes: { named },

@@ -4,7 +4,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import type { NodeCapability, NodeSpec } from '../../engines/specs.ts';
-import { label, buildLabLabels } from '../../engines/labels.ts';
+import { labelKeys, buildLabLabels } from '../../engines/labels.ts';
 import type { Step, StepOf } from '../steps/step.ts';
 import type { LabSubnets } from '../../engines/subnets.ts';
 import type { CurrentLabState } from './lab.ts';
@@ -142,7 +142,7 @@ export function nodeSpec(request: LabRequest, place: NodeAddresses, kind: NodeKi
     labels: {
       ...buildLabLabels(request, { role: 'node', node: place.node }),
       ...kind.labels,
-      [label.addresses]: JSON.stringify(Object.fromEntries(networks.map(({ name, address }) => [name, address]))),
+      [labelKeys.addresses]: JSON.stringify(Object.fromEntries(networks.map(({ name, address }) => [name, address]))),
     },
   };
 }

@@ -2,7 +2,7 @@ import { parseAmount, type AmountSpec } from '../../../shared/amounts/parse-amou
 import { memoryLimits, maxFollowUpActions, nodeLimits } from '../../../shared/model/request.ts';
 import { pickWrittenValues, optional, required, section } from '../../lib/files/shape/section.ts';
 import { listShape, transformShape, refineShape, type YamlShape } from '../../lib/files/shape/shape.ts';
-import { amountShape, settingValue, settingValues, text, booleanShape } from '../../lib/files/shape/values.ts';
+import { amountShape, settingValue, settingValues, rawTextShape, booleanShape } from '../../lib/files/shape/values.ts';
 
 /**
  * The shape of an amount that `readRequest` validates later. An invalid value is passed on as it was typed, because the
@@ -21,8 +21,8 @@ const action = refineShape(
   section(
     'an action of `then`',
     {
-      do: required(text, 'An action of the recipe, `add-member` or `remove-member`.'),
-      on: optional(text, null, 'The node that the action runs on, if it needs one.'),
+      do: required(rawTextShape, 'An action of the recipe, `add-member` or `remove-member`.'),
+      on: optional(rawTextShape, null, 'The node that the action runs on, if it needs one.'),
       with: optional(settingValues, null, 'The settings of the action.'),
     },
     { synonyms: { action: 'do', node: 'on', settings: 'with' } },
@@ -35,7 +35,7 @@ const action = refineShape(
 /** The keys that describe a lab, in a lab file and in the front matter of a walkthrough. */
 export const labKeys = {
   recipe: required(
-    text,
+    rawTextShape,
     'The name of a recipe, or the path of its folder. A relative path such as `./nats` is resolved from the folder of this file.',
   ),
   nodes: optional(
@@ -71,13 +71,13 @@ export const labFileShape = section(
   {
     recipe,
     name: optional(
-      { ...text, schema: { type: 'string', pattern: '^[a-z]([a-z0-9-]*[a-z0-9])?$', maxLength: 32 } },
+      { ...rawTextShape, schema: { type: 'string', pattern: '^[a-z]([a-z0-9-]*[a-z0-9])?$', maxLength: 32 } },
       null,
       'The name of the lab: at most 32 lower-case letters, digits and `-`. Default: the next free name.',
     ),
     ...others,
     on: optional(
-      text,
+      rawTextShape,
       null,
       'Where the lab runs: `docker`, `podman`, a Docker context, `vm` or `incus:NAME`. Default: the engine that is found first.',
     ),

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { RequestInput } from '../../../shared/model/request.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { stepStates, ToyRuns } from '../../../test/fakes/runs/toy-runs.ts';
 
 const three = [{ do: 'set', with: { value: '1' } }, { do: 'set' }, { do: 'cut', on: 'node-2' }];
@@ -19,7 +19,7 @@ it('runs the actions after a deploy in order and in the same run, and stores tha
     ...['then-3:cut', 'then-3:wait', 'then-3:after'],
   ]);
   const [node] = (await toy.engine.list('a')).nodes;
-  expect(JSON.parse(node?.labels[label.spec] ?? '')).toHaveProperty('then.length', 3);
+  expect(JSON.parse(node?.labels[labelKeys.spec] ?? '')).toHaveProperty('then.length', 3);
   expect(await toy.followUps()).toEqual(['set done', 'set done', 'cut node-2 done']);
 });
 

@@ -6,7 +6,7 @@ const usual = { folder: 'lxd', tag: 'quorate/lxd:1' };
 const next = { folder: 'lxd-next', tag: 'quorate/lxd-next:2' };
 const nodes = ['node-1', 'node-2'].map((node) => ({ node, name: `a-${node}` }) as FoundNode);
 
-it('finds the nodes with the next version by their image, also if the image was rebuilt since', () => {
+it('finds the nodes with the next version by their image, even if the image was rebuilt since', () => {
   const images = [
     { tag: 'quorate/lxd:1', usedBy: ['a-node-1', 'b-node-1'] },
     { tag: 'quorate/lxd-next:1', usedBy: ['a-node-2', 'b-node-2'] },

@@ -1,6 +1,6 @@
 import { assertNever } from '../../../shared/errors.ts';
 import { fillNodeCommandTemplates } from '../../../shared/node-lines.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import type { EngineCommandLines } from '../../engines/traits.ts';
 import { formatCommandLine } from './command-line.ts';
 import type { Step } from './step.ts';
@@ -20,8 +20,8 @@ export interface LedgerCommand {
 export function abridgeStep(step: Step): Step {
   if (step.kind !== 'networks') return step;
   const networks = step.networks.map((network) =>
-    label.recipeFile in network.labels
-      ? { ...network, labels: { ...network.labels, [label.recipeFile]: '<recipe.yaml as JSON>' } }
+    labelKeys.recipeFile in network.labels
+      ? { ...network, labels: { ...network.labels, [labelKeys.recipeFile]: '<recipe.yaml as JSON>' } }
       : network,
   );
   return { ...step, networks };

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { getCurrentOwner } from '../../engines/owner.ts';
 import type { StepRecord } from './execution-record.ts';
 import type { ExecutionContext } from './execution.ts';
@@ -19,7 +19,7 @@ export async function runNetworksStep(
   const owner = getCurrentOwner();
   for (const [index, planned] of step.networks.entries()) {
     // The owner label is added here, not in the plan, because the plan can be exported as a script for other people.
-    const network = { ...planned, labels: { ...planned.labels, [label.owner]: owner } };
+    const network = { ...planned, labels: { ...planned.labels, [labelKeys.owner]: owner } };
     const command = record.commands[index];
     execution.signal.throwIfAborted();
     if (execution.networks.has(network.name)) await skipCommand(command);

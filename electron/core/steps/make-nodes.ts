@@ -1,5 +1,5 @@
 import type { NodeSpec } from '../../engines/specs.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import type { StepRecord } from './execution-record.ts';
 import { waitForAll } from '../../lib/wait-for-all.ts';
 import { getNodeId, type ExecutionContext } from './execution.ts';
@@ -53,7 +53,7 @@ export async function runNodesStep(
   const starts = nodes.map(({ node, labels }, index) => ({
     node,
     start: async () => {
-      const isIdle = labels[label.idle] !== undefined;
+      const isIdle = labels[labelKeys.idle] !== undefined;
       const command = commands[count + index];
       if (execution.running.has(node) || isIdle) await skipCommand(command);
       else await trackCommand(command, execution, () => execution.engine.nodes.start(getNodeId(execution, node)));

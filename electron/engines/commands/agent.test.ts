@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { startLocally, type LocalProgram } from '../../../test/fakes/engines/local-program.ts';
-import { Demux } from './demux.ts';
+import { StreamDemultiplexer } from './demux.ts';
 import { buildNodeProgramCommand } from './program.ts';
 import { NodeAgent } from './agent.ts';
 
@@ -25,7 +25,7 @@ afterEach(async () => {
 function shell(line: string, environment: Readonly<Record<string, string>> = {}, reads = false) {
   const { stream, exitCode } = agent.start({ argv: ['sh', '-c', line], environment, readsStdin: reads });
   const printed = { stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
-  const demux = new Demux((name, bytes) => (printed[name] = Buffer.concat([printed[name], bytes])));
+  const demux = new StreamDemultiplexer((name, bytes) => (printed[name] = Buffer.concat([printed[name], bytes])));
   stream.on('data', (chunk: Buffer) => demux.feed(chunk));
   const ended = once(stream, 'close').then(async () => ({
     stdout: printed.stdout.toString(),
@@ -73,7 +73,7 @@ test('blocks a command while its output is not read', async () => {
   await shell('sleep 0.3').ended;
   expect(await exitCode()).toEqual({ running: true, code: null });
   let length = 0;
-  const demux = new Demux((_, bytes) => (length += bytes.length));
+  const demux = new StreamDemultiplexer((_, bytes) => (length += bytes.length));
   stream.on('data', (chunk: Buffer) => demux.feed(chunk));
   await once(stream, 'close');
   expect(length).toBe(3_000_000);
@@ -87,7 +87,7 @@ test('ends a command although a daemon that it started still writes', async () =
 test('reports a missing program with the exit code of a shell', async () => {
   const { stream, exitCode } = agent.start({ argv: ['/no such program'], environment: {}, readsStdin: false });
   let text = '';
-  const demux = new Demux((name, bytes) => (text += `${name}: ${bytes.toString()}`));
+  const demux = new StreamDemultiplexer((name, bytes) => (text += `${name}: ${bytes.toString()}`));
   stream.on('data', (chunk: Buffer) => demux.feed(chunk));
   await once(stream, 'close');
   expect([text, (await exitCode()).code]).toEqual([

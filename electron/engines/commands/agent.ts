@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { AgentStream } from './agent-stream.ts';
-import { Demux } from './demux.ts';
+import { StreamDemultiplexer } from './demux.ts';
 import type { NodeProcess } from '../node-sessions.ts';
 import { FrameReader, encodeFrame } from './frames.ts';
 
@@ -50,7 +50,7 @@ export class NodeAgent {
       } else this.#handleFrame(type, id, bytes);
     });
     // If the engine cannot start the agent, it sends an error message instead of frames.
-    const demux = new Demux((stream, bytes) => {
+    const demux = new StreamDemultiplexer((stream, bytes) => {
       if (stream === 'stdout' && reader.feed(bytes) !== null) carrier.destroy();
     });
     carrier.on('data', (chunk: Buffer) => demux.feed(chunk));

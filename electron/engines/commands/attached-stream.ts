@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
 import type { AttachedProcess } from '../node-access.ts';
-import { Demux } from './demux.ts';
+import { StreamDemultiplexer } from './demux.ts';
 
 /** How much output is buffered before the first listener is added. */
 const maxBufferedBytes = 64 * 1024;
@@ -37,7 +37,7 @@ export class AttachedStream implements AttachedProcess {
     tty: boolean,
     private readonly control: StreamControl,
   ) {
-    const demux = new Demux((stream, bytes) => this.deliver(stream, bytes));
+    const demux = new StreamDemultiplexer((stream, bytes) => this.deliver(stream, bytes));
     socket.on('data', (chunk: Buffer) => (tty ? this.deliver('stdout', chunk) : demux.feed(chunk)));
     socket.on('error', () => socket.destroy());
     socket.once('close', () => void this.finish());

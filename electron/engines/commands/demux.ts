@@ -5,7 +5,7 @@
  * Payload is passed on immediately, so a frame can have any size. Size limits are enforced where bytes are collected:
  * 16 MiB in `exec.ts` and in `frames.ts`.
  */
-export class Demux {
+export class StreamDemultiplexer {
   private readonly header = Buffer.alloc(8);
   private headerLength = 0;
   private remainingBytes = 0;

@@ -2,7 +2,7 @@ import { StringDecoder } from 'node:string_decoder';
 import type { Readable } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
 import { sigkillExitCode, type ExecOptions, type ExecResult } from '../node-access.ts';
-import { Demux } from './demux.ts';
+import { StreamDemultiplexer } from './demux.ts';
 import type { NodeAgents } from './agents.ts';
 import { killSession, type NodeProcess, type NodeSessions } from '../node-sessions.ts';
 
@@ -61,7 +61,7 @@ interface CollectedOutput {
 function collect(stream: Readable, { onOutput, outputLimit = defaultMaxOutputChars }: ExecOptions): CollectedOutput {
   const text = { stdout: '', stderr: '' };
   const decoders = { stdout: new StringDecoder('utf8'), stderr: new StringDecoder('utf8') };
-  const demux = new Demux((name, bytes) => {
+  const demux = new StreamDemultiplexer((name, bytes) => {
     const piece = decoders[name].write(bytes);
     if (text[name].length < outputLimit) text[name] += piece;
     if (piece !== '') onOutput?.(piece);

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { compareNames } from '../../../shared/text/name-order.ts';
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 
 /** A Docker CLI context: a named endpoint of an engine. */
 export interface DockerContext {
@@ -17,7 +17,7 @@ export interface DockerContext {
  * Returns the name of Docker's current context: DOCKER_CONTEXT, else `currentContext` in config.json. Returns null for
  * `default`, which has no stored entry.
  */
-export async function getCurrentDockerContext(host: Host): Promise<string | null> {
+export async function getCurrentDockerContext(host: HostEnvironment): Promise<string | null> {
   const config = await readJson(join(getConfigFolder(host), 'config.json'));
   const name = host.env['DOCKER_CONTEXT'] ?? getString(config, 'currentContext') ?? '';
   return name === '' || name === 'default' ? null : name;
@@ -26,7 +26,7 @@ export async function getCurrentDockerContext(host: Host): Promise<string | null
 /**
  * Reads all Docker contexts except `default`, sorted by name. Each is stored in `contexts/meta/<sha256 of its name>/`.
  */
-export async function readDockerContexts(host: Host): Promise<readonly DockerContext[]> {
+export async function readDockerContexts(host: HostEnvironment): Promise<readonly DockerContext[]> {
   const folder = join(getConfigFolder(host), 'contexts', 'meta');
   const ids = await readdir(folder).catch(() => []);
   const contexts = await Promise.all(ids.map((id) => readContext(getConfigFolder(host), id)));
@@ -53,7 +53,10 @@ async function readContext(folder: string, id: string): Promise<DockerContext | 
  * `http_proxy` for `httpProxy`, and so on.
  * @param address the address of the engine, which can have its own proxy settings
  */
-export async function readProxyBuildArguments(host: Host, address: string): Promise<Readonly<Record<string, string>>> {
+export async function readProxyBuildArguments(
+  host: HostEnvironment,
+  address: string,
+): Promise<Readonly<Record<string, string>>> {
   const proxiesByEngine = getField(await readJson(join(getConfigFolder(host), 'config.json')), 'proxies');
   const proxies =
     getField(proxiesByEngine, address.startsWith('/') ? `unix://${address}` : address) ??
@@ -78,7 +81,7 @@ const proxyNames = {
  * `docker` uses DOCKER_HOST or the current context.
  * @param address path of the engine's socket, or its URL
  */
-export async function getDockerCliCommand(host: Host, address: string, targetName: string): Promise<string> {
+export async function getDockerCliCommand(host: HostEnvironment, address: string, targetName: string): Promise<string> {
   const contexts = await readDockerContexts(host);
   const current = await getCurrentDockerContext(host);
   const defaultUrl = host.env['DOCKER_HOST'] || contexts.find(({ name }) => name === current)?.url;
@@ -88,7 +91,7 @@ export async function getDockerCliCommand(host: Host, address: string, targetNam
 }
 
 /** Returns the configuration folder of the Docker CLI. */
-function getConfigFolder(host: Host): string {
+function getConfigFolder(host: HostEnvironment): string {
   return host.env['DOCKER_CONFIG'] ?? join(host.home, '.docker');
 }
 

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createContainerTarget, detectEngine, createNotReadyError } from './detect.ts';
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 
 describe('detectEngine', () => {
   let home = '';
   const servers: Server[] = [];
-  const host = (env: Host['env']): Host => ({ platform: 'linux', env, home, uid: 1000 });
+  const host = (env: HostEnvironment['env']): HostEnvironment => ({ platform: 'linux', env, home, uid: 1000 });
   const serve = async (socketPath: string, listener: RequestListener) => {
     const server = createServer(listener);
     servers.push(server);

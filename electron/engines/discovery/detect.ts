@@ -3,7 +3,7 @@ import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { createDockerEngine } from '../docker/docker.ts';
 import { getDockerCliCommand, readProxyBuildArguments } from './contexts.ts';
 import { explainDiscoveryFailure } from './explain-failure.ts';
-import { hasProgram, thisHost, type Host } from '../../lib/host.ts';
+import { hasProgram, thisHost, type HostEnvironment } from '../../lib/host.ts';
 import type { DetectedEngine, EngineTarget } from '../target.ts';
 import { hasUsedPodman, startPodmanService } from './podman-service.ts';
 import { isLocalCandidate, probeEngine, type EngineProbeSuccess, type EngineProbeFailure } from './probe.ts';
@@ -19,13 +19,16 @@ import {
  * first in their order that responds within 6 s is used. If none responds and Podman is installed (Linux), its API
  * service is started as a child of this process. Does not throw if there is no engine.
  */
-export async function detectEngine(host: Host = thisHost()): Promise<DetectedEngine> {
+export async function detectEngine(host: HostEnvironment = thisHost()): Promise<DetectedEngine> {
   const candidates = await findEngineCandidates(host);
   return search(host, candidates, !candidates.isExplicit && host.env['QUORATE_ENGINE'] !== 'docker');
 }
 
 /** Creates the target for a container engine: `docker`, `podman`, or the name of a Docker context. */
-export function createContainerTarget(host: Host, name: string): EngineTarget & { connect(): Promise<DetectedEngine> } {
+export function createContainerTarget(
+  host: HostEnvironment,
+  name: string,
+): EngineTarget & { connect(): Promise<DetectedEngine> } {
   const connect = async () => search(host, await findTargetCandidates(host, name), name === 'podman');
   return {
     name,
@@ -39,7 +42,7 @@ export function createContainerTarget(host: Host, name: string): EngineTarget & 
  * Checks Podman's health without side effects: for a user who has installed Podman but never run it, starting the
  * service would initialise its storage.
  */
-async function checkPodmanHealth(host: Host): Promise<EngineHealth> {
+async function checkPodmanHealth(host: HostEnvironment): Promise<EngineHealth> {
   const sockets = await findTargetCandidates(host, 'podman');
   const isUnused = host.platform === 'linux' && (await hasProgram(host, 'podman')) && !(await hasUsedPodman(host));
   const { health, close } = await search(host, sockets, !isUnused);
@@ -57,7 +60,7 @@ function getTargetTitle(targetName: string): string {
 
 /** Probes all candidates and returns the first engine that responds, with the other distinct engines in `others`. */
 async function search(
-  host: Host,
+  host: HostEnvironment,
   { candidates, refused }: EngineCandidateList,
   canStartPodman: boolean,
 ): Promise<DetectedEngine> {
@@ -99,7 +102,7 @@ export function createNotReadyError(health: EngineHealth): LabError {
 
 /** Creates the engine client for a candidate that responded. */
 async function createDetectedEngine(
-  host: Host,
+  host: HostEnvironment,
   candidate: EngineCandidate,
   { health, lacks, identity, apiVersion, address, ...connection }: EngineProbeSuccess,
   tried: readonly string[],
@@ -133,7 +136,10 @@ async function createDetectedEngine(
 }
 
 /** Starts Podman's API service as a child process and connects to it. */
-async function startPodman(host: Host, tried: readonly string[]): Promise<DetectedEngine | EngineProbeFailure> {
+async function startPodman(
+  host: HostEnvironment,
+  tried: readonly string[],
+): Promise<DetectedEngine | EngineProbeFailure> {
   const ownService = { kind: 'podman', targetName: 'podman', text: 'podman system service' } as const;
   try {
     const service = await startPodmanService(host.env);

@@ -1,7 +1,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import { delimiter } from 'node:path';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
-import { hasProgram, type Host } from '../../lib/host.ts';
+import { hasProgram, type HostEnvironment } from '../../lib/host.ts';
 import type { EngineProbeFailure } from './probe.ts';
 
 const unknownFacts = { engine: null, version: null, apiVersion: null, cores: null, memoryMiB: null };
@@ -21,7 +21,7 @@ export const discoveryPendingHealth: EngineHealth = {
  * that over a missing one.
  */
 export async function explainDiscoveryFailure(
-  host: Host,
+  host: HostEnvironment,
   failures: readonly EngineProbeFailure[],
   refused: readonly string[],
 ): Promise<EngineHealth> {
@@ -70,7 +70,7 @@ export async function explainDiscoveryFailure(
  * Returns a hint if DOCKER_HOST or CONTAINER_HOST is set, because starting the system's engine does not help while such
  * a variable points elsewhere.
  */
-function describeHostVariable({ env }: Host): string {
+function describeHostVariable({ env }: HostEnvironment): string {
   const name = ['DOCKER_HOST', 'CONTAINER_HOST'].find((one) => (env[one] ?? '') !== '');
   return name === undefined ? '' : ` ${name} is set: unset it to look in the usual places.`;
 }
@@ -103,10 +103,10 @@ async function getSocketGroup(socketPath: string): Promise<string> {
 }
 
 /** Checks whether Docker's daemon is installed. Debian puts it in `/usr/sbin`, which only root has on the PATH. */
-export const hasDockerDaemon = (host: Host): Promise<boolean> =>
+export const hasDockerDaemon = (host: HostEnvironment): Promise<boolean> =>
   hasProgram({ ...host, env: { PATH: [host.env['PATH'] ?? '', '/usr/sbin'].join(delimiter) } }, 'dockerd');
 
-async function getInstallCommand(host: Host, kind: EngineProbeFailure['kind']): Promise<string> {
+async function getInstallCommand(host: HostEnvironment, kind: EngineProbeFailure['kind']): Promise<string> {
   if (host.platform !== 'linux' || (await (kind === 'docker' ? hasDockerDaemon(host) : hasProgram(host, kind))))
     return getStartCommand(host, kind);
   if (kind === 'podman') return `${getSudoPrefix(host)}apt-get install podman`;
@@ -124,7 +124,7 @@ export function getDockerPackages(system: string): string {
   return isSplit ? 'docker.io docker-cli' : 'docker.io';
 }
 
-async function getStartCommand(host: Host, kind: 'docker' | 'podman'): Promise<string> {
+async function getStartCommand(host: HostEnvironment, kind: 'docker' | 'podman'): Promise<string> {
   if (host.platform === 'darwin') return kind === 'podman' ? 'podman machine start' : 'open -a Docker';
   if (host.platform === 'win32') return kind === 'podman' ? 'podman machine start' : 'docker desktop start';
   if (kind === 'podman')
@@ -136,6 +136,6 @@ async function getStartCommand(host: Host, kind: 'docker' | 'podman'): Promise<s
   return systemd ? `${getSudoPrefix(host)}systemctl start docker` : `${getSudoPrefix(host)}service docker start`;
 }
 
-function getSudoPrefix(host: Host): string {
+function getSudoPrefix(host: HostEnvironment): string {
   return host.uid === 0 ? '' : 'sudo ';
 }

@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os';
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 
 /** A socket on which an engine listens by default. */
 export interface KnownSocket {
@@ -49,7 +49,7 @@ const win32: readonly Row[] = [
 ];
 
 /** Lists the default engine sockets of the host's platform, in order of preference. */
-export function listKnownSockets({ platform, env, home, uid }: Host): readonly KnownSocket[] {
+export function listKnownSockets({ platform, env, home, uid }: HostEnvironment): readonly KnownSocket[] {
   const folders: Readonly<Record<string, string>> = {
     $HOME: home,
     $XDG_RUNTIME_DIR: env['XDG_RUNTIME_DIR'] ?? `/run/user/${uid}`,

@@ -1,6 +1,6 @@
 import { access } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 import { serveSocket, type SocketService } from './socket-service.ts';
 
 /**
@@ -25,7 +25,7 @@ export function startPodmanService(
  * Checks whether this user has run Podman before. Podman's first command has side effects: it initialises the container
  * storage and, when rootless, leaves a process that holds its namespaces.
  */
-export function hasUsedPodman({ uid, env, home }: Host): Promise<boolean> {
+export function hasUsedPodman({ uid, env, home }: HostEnvironment): Promise<boolean> {
   const data = uid === 0 ? '/var/lib' : (env['XDG_DATA_HOME'] ?? join(home, '.local', 'share'));
   return access(join(data, 'containers', 'storage')).then(
     () => true,

@@ -3,7 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { DockerAddress } from '../docker/address.ts';
 import { DockerApi } from '../docker/api.ts';
 import { readEngineFacts, type EngineFacts } from '../docker/health.ts';
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 import type { EngineCandidate } from './sockets.ts';
 import { findRemoteDockerSocket, openSshTunnel } from './ssh-tunnel.ts';
 
@@ -30,7 +30,7 @@ export interface EngineProbeFailure extends Pick<EngineCandidate, 'text' | 'kind
  */
 export async function probeEngine(
   candidate: EngineCandidate,
-  host: Host,
+  host: HostEnvironment,
 ): Promise<EngineProbeSuccess | EngineProbeFailure> {
   const { endpoint } = candidate;
   if (host.platform !== 'win32' && 'socketPath' in endpoint && isMissing(endpoint.socketPath))

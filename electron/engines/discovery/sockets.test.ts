@@ -4,12 +4,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { getDockerCliCommand, readProxyBuildArguments } from './contexts.ts';
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 import { findEngineCandidates, findTargetCandidates } from './sockets.ts';
 
 describe('findSockets', () => {
   let home = '';
-  const host = (change: Partial<Host> = {}): Host => ({ platform: 'linux', env: {}, home, uid: 1000, ...change });
+  const host = (change: Partial<HostEnvironment> = {}): HostEnvironment => ({
+    platform: 'linux',
+    env: {},
+    home,
+    uid: 1000,
+    ...change,
+  });
   beforeEach(async () => {
     home = await mkdtemp(join(tmpdir(), 'quorate-test-'));
   });
@@ -25,7 +31,7 @@ describe('findSockets', () => {
     if (certificates.length > 0) await mkdir(join(tls, 'docker'), { recursive: true });
     for (const file of certificates) await writeFile(join(tls, 'docker', file), `content of ${file}`);
   };
-  const places = async (change?: Partial<Host>) =>
+  const places = async (change?: Partial<HostEnvironment>) =>
     (await findEngineCandidates(host(change))).candidates.map(
       ({ targetName, text }) => `${targetName} ${text.replace(home, '~')}`,
     );

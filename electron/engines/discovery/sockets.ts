@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { getCurrentDockerContext, readDockerContexts } from './contexts.ts';
 import { readEndpoint, stripUrlPassword, type EngineEndpoint, type EndpointOptions } from './endpoint.ts';
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 import { listKnownSockets } from './known-sockets.ts';
 
 /** An address at which an engine might listen. */
@@ -29,7 +29,7 @@ const formatHint = 'must be unix://PATH, npipe://PATH, tcp://HOST:PORT or ssh://
  * Docker's current context, then the default sockets. If DOCKER_HOST or CONTAINER_HOST is set, nothing else is tried.
  * QUORATE_ENGINE=docker|podman limits the search to one engine.
  */
-export async function findEngineCandidates(host: Host): Promise<EngineCandidateList> {
+export async function findEngineCandidates(host: HostEnvironment): Promise<EngineCandidateList> {
   const requestedKind = host.env['QUORATE_ENGINE'] ?? '';
   if (requestedKind !== '' && requestedKind !== 'docker' && requestedKind !== 'podman') {
     return { candidates: [], refused: [`QUORATE_ENGINE=${requestedKind}: must be docker or podman`], isExplicit: true };
@@ -54,7 +54,7 @@ export async function findEngineCandidates(host: Host): Promise<EngineCandidateL
 }
 
 /** Checks whether the user has selected an engine, with an environment variable or Docker's current context. */
-export async function hasChosenEngine(host: Host): Promise<boolean> {
+export async function hasChosenEngine(host: HostEnvironment): Promise<boolean> {
   const isSet = (name: string) => (host.env[name] ?? '') !== '';
   return (
     ['DOCKER_HOST', 'CONTAINER_HOST', 'QUORATE_ENGINE'].some(isSet) || (await getCurrentDockerContext(host)) !== null
@@ -65,7 +65,7 @@ export async function hasChosenEngine(host: Host): Promise<boolean> {
  * Lists the addresses of one engine target. For `docker` and `podman` these are the address in their environment
  * variable, or else the default sockets of that kind. Any other name is a Docker context.
  */
-export async function findTargetCandidates(host: Host, targetName: string): Promise<EngineCandidateList> {
+export async function findTargetCandidates(host: HostEnvironment, targetName: string): Promise<EngineCandidateList> {
   if (targetName !== 'docker' && targetName !== 'podman') return toSingleCandidate(await fromContext(host, targetName));
   const found = await fromVariable(host, targetName);
   if (found !== null) return toSingleCandidate(found);
@@ -82,7 +82,10 @@ function toSingleCandidate(found: EngineCandidate | string): EngineCandidateList
 }
 
 /** Reads DOCKER_HOST or CONTAINER_HOST. Returns null if it is unset, and a message if it is invalid. */
-async function fromVariable(host: Host, kind: EngineCandidate['kind']): Promise<EngineCandidate | string | null> {
+async function fromVariable(
+  host: HostEnvironment,
+  kind: EngineCandidate['kind'],
+): Promise<EngineCandidate | string | null> {
   const { env } = host;
   const name = kind === 'docker' ? 'DOCKER_HOST' : 'CONTAINER_HOST';
   const url = env[name] ?? '';
@@ -95,7 +98,7 @@ async function fromVariable(host: Host, kind: EngineCandidate['kind']): Promise<
   return fromUrl(url, name, { kind, targetName: kind }, { certificates, skipVerify, sshKey });
 }
 
-async function fromContext(host: Host, name: string): Promise<EngineCandidate | string> {
+async function fromContext(host: HostEnvironment, name: string): Promise<EngineCandidate | string> {
   const context = (await readDockerContexts(host)).find((one) => one.name === name);
   if (context?.url === undefined) return `Docker context ${name}: has no endpoint`;
   return fromUrl(context.url, `Docker context ${name}`, { kind: 'docker', targetName: name }, context);
@@ -113,7 +116,7 @@ async function fromUrl(
   return { endpoint, text, ...target };
 }
 
-const defaultSockets = (host: Host): readonly EngineCandidate[] =>
+const defaultSockets = (host: HostEnvironment): readonly EngineCandidate[] =>
   listKnownSockets(host).map(({ kind, targetName, path }) => ({
     endpoint: { socketPath: path },
     text: path,

@@ -1,6 +1,6 @@
 import { createContainerTarget } from './detect.ts';
 import { readDockerContexts } from './contexts.ts';
-import { hasProgram, type Host } from '../../lib/host.ts';
+import { hasProgram, type HostEnvironment } from '../../lib/host.ts';
 import type { EngineTarget, TargetSource } from '../target.ts';
 import { createVmTarget } from '../vm/target.ts';
 
@@ -24,6 +24,6 @@ const incusTargets: TargetSource = async (host) => (await import('../incus/targe
 const sources: readonly TargetSource[] = [containerEngines, machines, dockerContexts, incusTargets];
 
 /** Lists every engine target on which labs might run, in display order. */
-export async function listEngineTargets(host: Host): Promise<readonly EngineTarget[]> {
+export async function listEngineTargets(host: HostEnvironment): Promise<readonly EngineTarget[]> {
   return (await Promise.all(sources.map((source) => source(host)))).flat();
 }

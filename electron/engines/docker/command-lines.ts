@@ -2,7 +2,7 @@ import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { stopGraceSeconds } from '../engine.ts';
 import type { EngineAbility, UnsupportedFeature, NetworkSpec, NodeSpec } from '../specs.ts';
 import type { ScriptCommandLines } from '../traits.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import { getSavedImageTag, getSavedVolumeName } from '../snapshot-names.ts';
 import { buildCapabilityArgs, buildNetworkSysctls } from './needs.ts';
 import { buildBridgeOptions } from './network-options.ts';
@@ -44,7 +44,7 @@ export function createDockerCommandLines(cli: string, lacks: readonly Unsupporte
     startAll: (nodes) => line('start', ...nodes),
     exec: (node, hasInput) => line('exec', ...(hasInput ? ['-i'] : []), node),
     removeLab: (lab, hasVolumes) => {
-      const labFilter = `--quiet --filter label=${label.lab}=${lab}`;
+      const labFilter = `--quiet --filter label=${labelKeys.lab}=${lab}`;
       return [
         `${cli} rm --force --volumes $(${cli} ps --all ${labFilter})`,
         `${cli} network rm $(${cli} network ls ${labFilter})`,
@@ -77,7 +77,7 @@ function createLines(cli: string, node: NodeSpec, lacks: readonly UnsupportedFea
   const isSupported = (ability: EngineAbility) => !lacks.some(({ abilities }) => abilities.includes(ability));
   const [first, ...more] = node.networks;
   const volumes = node.volumes ?? [];
-  const ownerLabels = toLabelArgs({ [label.lab]: node.lab, [label.node]: node.node });
+  const ownerLabels = toLabelArgs({ [labelKeys.lab]: node.lab, [labelKeys.node]: node.node });
   const create = formatCommand(cli, [
     'create',
     '--init',

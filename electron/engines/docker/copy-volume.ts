@@ -1,9 +1,9 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
-import { Demux } from '../commands/demux.ts';
+import { StreamDemultiplexer } from '../commands/demux.ts';
 import { buildUlimit } from './needs.ts';
 import type { SnapshotId } from '../found-resources.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 
 /** How long copying the data of one node may take. LXD has about 25 MB without instances. */
 const copyTimeoutMs = 600_000;
@@ -35,7 +35,7 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
       Image: copy.image,
       Entrypoint: ['cp', '--archive', '--reflink=auto', '/from/.', '/to/'],
       Cmd: [],
-      Labels: { [label.snapshotOf]: copy.snapshot.lab, [label.snapshot]: copy.snapshot.name },
+      Labels: { [labelKeys.snapshotOf]: copy.snapshot.lab, [labelKeys.snapshot]: copy.snapshot.name },
       HostConfig: {
         NetworkMode: 'none',
         CapDrop: ['ALL'],
@@ -72,7 +72,7 @@ async function readLogTail(api: DockerApi, id: string): Promise<string> {
     what: 'read why a copy failed',
   });
   const pieces: Buffer[] = [];
-  const demux = new Demux((_stream, bytes) => pieces.push(bytes));
+  const demux = new StreamDemultiplexer((_stream, bytes) => pieces.push(bytes));
   for await (const chunk of stream) demux.feed(chunk as Buffer);
   return Buffer.concat(pieces).toString('utf8').trim();
 }

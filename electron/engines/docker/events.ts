@@ -2,7 +2,7 @@ import type { EngineEvent } from '../found-resources.ts';
 import type { DockerApi } from './api.ts';
 import { inspectNode } from './list.ts';
 import { listNetworks } from './networks.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 
 /** One line of `GET /events` (Engine API v1.41 SystemEvents). */
 interface EventLine {
@@ -154,12 +154,12 @@ async function readEvent(line: EventLine, lookup: LabLookupCache): Promise<Engin
     return lab === null ? null : { at, kind: 'network', action, lab, name, id, exitCode: null };
   }
   // An event of a sidecar that applies link faults means that the faults of its lab may have changed.
-  const faultLab = attributes[label.links] === undefined ? undefined : attributes[label.sidecarOf];
+  const faultLab = attributes[labelKeys.links] === undefined ? undefined : attributes[labelKeys.sidecarOf];
   if (faultLab !== undefined && action !== 'kill' && action !== 'stop')
     return { at, kind: 'network', action: 'links', lab: faultLab, name: attributes['name'] ?? '', id, exitCode: null };
-  const lab = attributes[label.lab];
+  const lab = attributes[labelKeys.lab];
   if (lab === undefined || lab === '') return null;
-  const name = attributes[label.node] ?? attributes['name'] ?? '';
+  const name = attributes[labelKeys.node] ?? attributes['name'] ?? '';
   lookup.addNode(id, lab, name, action === 'destroy');
   const code = action === 'die' ? (attributes['exitCode'] ?? attributes['containerExitCode']) : undefined;
   return { at, kind: 'node', action, lab, name, id, exitCode: code === undefined ? null : Number(code) };

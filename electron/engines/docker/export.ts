@@ -1,7 +1,7 @@
 import { pipeline } from 'node:stream/promises';
 import type { DockerApi } from './api.ts';
 import type { ImageFiles } from '../engine.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 
 /** The age at which an export container is assumed to have been left behind by a killed process. */
 const staleAfterMs = 15 * 60_000;
@@ -35,7 +35,7 @@ async function exportTo(
     docker.createContainer({
       Image: tag,
       Cmd: ['true'],
-      Labels: { [label.exported]: tag },
+      Labels: { [labelKeys.exported]: tag },
       HostConfig: { NetworkMode: 'none' },
     }),
   );
@@ -49,7 +49,7 @@ async function exportTo(
 async function removeLeftovers(api: DockerApi): Promise<void> {
   const what = 'remove a container that was left behind';
   const containers = await api.withClient({ what }, (docker) =>
-    docker.listContainers({ all: true, filters: { label: [label.exported] } }),
+    docker.listContainers({ all: true, filters: { label: [labelKeys.exported] } }),
   );
   for (const { Id: id, Created: created } of containers)
     if (Date.now() - created * 1000 > staleAfterMs)

@@ -5,7 +5,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { ImageSource } from '../engine.ts';
 import type { FoundImage } from '../found-resources.ts';
 import type { DockerApi } from './api.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 
 /** One JSON line of the response to a pull, import or build. */
 interface ProgressLine {
@@ -145,12 +145,12 @@ export async function listImages(api: DockerApi): Promise<readonly FoundImage[]>
   const toQuorateTag = (tag: string | undefined) =>
     /^(?:(?:docker\.io|localhost)\/)?(quorate\/.+)$/.exec(tag ?? '')?.[1] ?? '';
   const snapshots = images.flatMap(({ RepoTags: tags, Labels: labels }) =>
-    labels?.[label.snapshot] === undefined || (tags ?? []).length === 0
+    labels?.[labelKeys.snapshot] === undefined || (tags ?? []).length === 0
       ? []
       : [
           {
-            of: toQuorateTag(labels[label.image]),
-            name: `snapshot ${labels[label.snapshot]} of ${labels[label.snapshotOf]}`,
+            of: toQuorateTag(labels[labelKeys.image]),
+            name: `snapshot ${labels[labelKeys.snapshot]} of ${labels[labelKeys.snapshotOf]}`,
           },
         ],
   );
@@ -161,7 +161,7 @@ export async function listImages(api: DockerApi): Promise<readonly FoundImage[]>
         // A restored node runs on its saved disk, whose layers build on the original node image.
         const users = containers.filter(
           ({ ImageID: of, Labels: labels }) =>
-            stripDigestPrefix(of) === stripDigestPrefix(id) || toQuorateTag(labels?.[label.image]) === tag,
+            stripDigestPrefix(of) === stripDigestPrefix(id) || toQuorateTag(labels?.[labelKeys.image]) === tag,
         );
         const names = users.map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
         const saved = snapshots.filter(({ of }) => of === tag).map(({ name }) => name);

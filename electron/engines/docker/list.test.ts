@@ -3,10 +3,10 @@ import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import type { DockerRequest } from './api.ts';
 import { EngineTimeoutError } from './errors.ts';
 import { listDockerResources } from './list.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 
 it('lists a node as unreachable if Docker hangs for its container', async () => {
-  const Labels = { [label.lab]: 'a', [label.node]: 'node-1' };
+  const Labels = { [labelKeys.lab]: 'a', [labelKeys.node]: 'node-1' };
   const json = async ({ path, what }: DockerRequest) => {
     if (path === '/containers/hung/json') throw new EngineTimeoutError(what, 30_000);
     const listed = { Id: 'hung', Names: ['/a-node-1'], Created: 5, Labels, NetworkSettings: { Networks: {} } };

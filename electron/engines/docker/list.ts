@@ -6,7 +6,7 @@ import type { FoundResources, FoundNode } from '../found-resources.ts';
 import type { DockerApi } from './api.ts';
 import { EngineTimeoutError } from './errors.ts';
 import { listNetworks } from './networks.ts';
-import { label, parseAddressLabel } from '../labels.ts';
+import { labelKeys, parseAddressLabel } from '../labels.ts';
 import { listSidecars } from './sidecars/containers.ts';
 import { addLinksToNetworks } from '../link-program.ts';
 import { readSidecarFaults } from './sidecars/sidecar-faults.ts';
@@ -46,7 +46,7 @@ export async function listDockerResources(api: DockerApi, engine: string, lab?: 
 
 /** Lists the nodes of one lab or all labs, in any state, sorted by name. */
 export async function listNodes(api: DockerApi, lab?: string): Promise<readonly FoundNode[]> {
-  const filters = { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] };
+  const filters = { label: [lab === undefined ? labelKeys.lab : `${labelKeys.lab}=${lab}`] };
   const listed = await api.withClient({ what: 'list nodes' }, (docker) =>
     docker.listContainers({ all: true, filters }),
   );
@@ -90,12 +90,12 @@ export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode
  */
 function readNode(container: InspectedContainer): FoundNode | null {
   const labels = container.Config.Labels ?? {};
-  const lab = labels[label.lab];
+  const lab = labels[labelKeys.lab];
   if (lab === undefined || lab === '') return null;
   const containerState = toNodeState(container.State.Status);
   // A node that was stopped when its snapshot was taken is reported as stopped after a restore, although its new
   // container has never run.
-  const state = containerState === 'created' && labels[label.idle] !== undefined ? 'stopped' : containerState;
+  const state = containerState === 'created' && labels[labelKeys.idle] !== undefined ? 'stopped' : containerState;
   const name = container.Name.replace(/^\//, '');
   const addresses = parseAddressLabel(labels);
   const networks = Object.entries(container.NetworkSettings.Networks ?? {});
@@ -107,7 +107,7 @@ function readNode(container: InspectedContainer): FoundNode | null {
     id: container.Id,
     name,
     lab,
-    node: labels[label.node] ?? name,
+    node: labels[labelKeys.node] ?? name,
     state,
     since:
       containerState === 'created' || containerState === 'running' || containerState === 'stopped'

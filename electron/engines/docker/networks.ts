@@ -7,7 +7,7 @@ import type { DockerApi } from './api.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { buildBridgeOptions } from './network-options.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 
 /**
  * A network as the API returns it. Only Quorate's engine for virtual machines, which also serves this API, adds
@@ -31,7 +31,7 @@ export async function createNetwork(
   spec: NetworkSpec,
   signal: AbortSignal,
 ): Promise<FoundNetwork> {
-  const labels = { [label.lab]: spec.lab, [label.role]: spec.role, ...spec.labels };
+  const labels = { [labelKeys.lab]: spec.lab, [labelKeys.role]: spec.role, ...spec.labels };
   const response = await api.withClient(
     { what: `create the network ${spec.name}`, subnet: spec.subnet, signal },
     (docker) =>
@@ -135,7 +135,7 @@ export async function listDockerSubnets(
 
 /** Lists the networks of one lab or all labs, sorted by name. */
 export async function listNetworks(api: DockerApi, lab?: string): Promise<readonly FoundNetwork[]> {
-  const filters = { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] };
+  const filters = { label: [lab === undefined ? labelKeys.lab : `${labelKeys.lab}=${lab}`] };
   const networks: readonly NetworkResponse[] = await api.withClient({ what: 'list networks' }, (docker) =>
     docker.listNetworks({ filters }),
   );
@@ -144,7 +144,7 @@ export async function listNetworks(api: DockerApi, lab?: string): Promise<readon
     .map((network) => ({
       id: network.Id,
       name: network.Name,
-      lab: network.Labels?.[label.lab] ?? '',
+      lab: network.Labels?.[labelKeys.lab] ?? '',
       subnet: network.IPAM?.Config?.[0]?.Subnet ?? '',
       labels: network.Labels ?? {},
       ...((network.Links ?? []).length === 0 ? {} : { links: network.Links ?? [] }),

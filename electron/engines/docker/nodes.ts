@@ -11,7 +11,7 @@ import {
 import { connectContainer, retryWhileAmbiguous } from './networks.ts';
 import { fillVolumes, removeUnusedDisk } from './snapshots.ts';
 import { createNodeVolumes, removeVolume, listNodeVolumes } from './volumes.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import { getSavedImageTag } from '../snapshot-names.ts';
 import { LabError } from '../../../shared/errors.ts';
 
@@ -31,10 +31,12 @@ export function buildContainerBody(spec: NodeSpec, kind: 'docker' | 'podman'): C
     Hostname: spec.hostname ?? spec.node,
     Env: Object.entries(spec.environment).map(([name, value]) => `${name}=${value}`),
     Labels: {
-      [label.lab]: spec.lab,
-      [label.node]: spec.node,
-      [label.addresses]: JSON.stringify(addresses),
-      ...(spec.volumes === undefined ? {} : { [label.volumes]: JSON.stringify(spec.volumes.map(({ name }) => name)) }),
+      [labelKeys.lab]: spec.lab,
+      [labelKeys.node]: spec.node,
+      [labelKeys.addresses]: JSON.stringify(addresses),
+      ...(spec.volumes === undefined
+        ? {}
+        : { [labelKeys.volumes]: JSON.stringify(spec.volumes.map(({ name }) => name)) }),
       ...spec.labels,
     },
     HostConfig: {
@@ -176,7 +178,7 @@ async function findRestoredImage(api: DockerApi, id: string): Promise<string | n
   const container = await api.withClient({ what: 'inspect the node', accept: [404] }, (docker) =>
     docker.getContainer(id).inspect(),
   );
-  return container.Config?.Labels?.[label.snapshot] === undefined ? null : (container.Image ?? null);
+  return container.Config?.Labels?.[labelKeys.snapshot] === undefined ? null : (container.Image ?? null);
 }
 
 async function removeVolumes(api: DockerApi, names: readonly string[]): Promise<void> {

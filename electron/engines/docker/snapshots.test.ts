@@ -3,10 +3,10 @@ import { scriptedDocker } from '../../../test/fakes/engines/scripted-docker.ts';
 import type { DockerApi, DockerRequest } from './api.ts';
 import { EngineTimeoutError } from './errors.ts';
 import { listSnapshots } from './snapshots.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 
-const labels = { [label.snapshotOf]: 'a', [label.snapshot]: 'first' };
-const copy = { Name: 'copy', Labels: { ...labels, [label.node]: 'node-1', [label.copyOf]: 'data' } };
+const labels = { [labelKeys.snapshotOf]: 'a', [labelKeys.snapshot]: 'first' };
+const copy = { Name: 'copy', Labels: { ...labels, [labelKeys.node]: 'node-1', [labelKeys.copyOf]: 'data' } };
 
 /** An engine with a saved node of 10 bytes, and a copy of its volume. */
 function engineThat(measures: (call: DockerRequest) => object): DockerApi {

@@ -7,7 +7,7 @@ import { measureVolumeSizes } from './volume-sizes.ts';
 import { createVolume, removeVolume, listLabVolumes, listNodeVolumes } from './volumes.ts';
 import type { FoundSnapshot, SnapshotId, SnapshotOperation } from '../found-resources.ts';
 import type { NodeSpec } from '../specs.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName, getSnapshotMarkerName } from '../snapshot-names.ts';
 
 /**
@@ -19,7 +19,10 @@ import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName, getSnapshotM
 /** How long committing a node's disk may take. Most nodes have changed about 0.3 MB. */
 const commitTimeoutMs = 120_000;
 
-const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({ [label.snapshotOf]: lab, [label.snapshot]: name });
+const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({
+  [labelKeys.snapshotOf]: lab,
+  [labelKeys.snapshot]: name,
+});
 
 /**
  * Begins a snapshot by creating the volume that holds its record.
@@ -29,7 +32,10 @@ export async function beginSnapshot(api: DockerApi, snapshot: SnapshotId, record
   const existing = await listSnapshots(api, snapshot.lab);
   if (existing.some(({ name }) => name === snapshot.name))
     throw new LabError('engine/conflict', `${snapshot.lab} already has a snapshot named ${snapshot.name}.`);
-  await createVolume(api, getRecordVolumeName(snapshot), { ...buildSnapshotLabels(snapshot), [label.record]: record });
+  await createVolume(api, getRecordVolumeName(snapshot), {
+    ...buildSnapshotLabels(snapshot),
+    [labelKeys.record]: record,
+  });
 }
 
 /** Saves the volumes of a node, then its disk. */
@@ -37,7 +43,11 @@ export async function saveNode(api: DockerApi, id: string, snapshot: SnapshotId,
   const { node, image } = await inspectNodeImage(api, id, signal);
   for (const volume of await listNodeVolumes(api, id)) {
     const copy = getSavedVolumeName(volume, snapshot);
-    await createVolume(api, copy, { ...buildSnapshotLabels(snapshot), [label.node]: node, [label.copyOf]: volume });
+    await createVolume(api, copy, {
+      ...buildSnapshotLabels(snapshot),
+      [labelKeys.node]: node,
+      [labelKeys.copyOf]: volume,
+    });
     await copyVolume(api, { image, from: volume, to: copy, snapshot }, signal);
   }
   signal.throwIfAborted();
@@ -53,7 +63,7 @@ async function inspectNodeImage(
   const { Config: config } = await api.withClient({ what: 'inspect the node', signal }, (docker) =>
     docker.getContainer(id).inspect(),
   );
-  return { node: config.Labels?.[label.node] ?? '', image: config.Labels?.[label.image] ?? config.Image };
+  return { node: config.Labels?.[labelKeys.node] ?? '', image: config.Labels?.[labelKeys.image] ?? config.Image };
 }
 
 /** Saves the disk of a node as an image. For virtual machines, this includes their volumes and their memory. */
@@ -61,7 +71,7 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
   const { node, image } = await inspectNodeImage(api, id, signal);
   // The image inherits the labels of the container. The `lab` label is cleared so that a container started from it by
   // hand is not taken for a node of that lab.
-  const labels = { ...buildSnapshotLabels(snapshot), [label.image]: image, [label.lab]: '' };
+  const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.image]: image, [labelKeys.lab]: '' };
   const tag = getSavedImageTag(snapshot, node);
   const at = tag.lastIndexOf(':');
   // This call takes no signal: the engine would finish a cancelled commit and leave its image behind.
@@ -96,7 +106,7 @@ export async function listSnapshots(
   { measure = false, onlyRecords = false }: { readonly measure?: boolean; readonly onlyRecords?: boolean } = {},
 ): Promise<readonly FoundSnapshot[]> {
   const { volumes: allVolumes, images } = await listSnapshotParts(api, lab, !onlyRecords);
-  const isCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[label.copyOf] !== undefined;
+  const isCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[labelKeys.copyOf] !== undefined;
   const sizes = measure && allVolumes.some(isCopy) ? await measureVolumeSizes(api) : new Map<string, number>();
   const snapshots = new Map(
     [...allVolumes, ...images].map((part) => [JSON.stringify(readSnapshotId(part)), readSnapshotId(part)]),
@@ -107,14 +117,14 @@ export async function listSnapshots(
       .filter((image) => isPart(image, snapshot))
       .map(async (image) => {
         const node = getSavedNodeName(image) ?? '';
-        const data = partVolumes.filter((volume) => isCopy(volume) && volume.Labels?.[label.node] === node);
+        const data = partVolumes.filter((volume) => isCopy(volume) && volume.Labels?.[labelKeys.node] === node);
         const bytes = data.reduce((sum, { Name: name }) => sum + (sizes.get(name) ?? 0), 0);
         const unmeasured = data.some(({ Name: name }) => !sizes.has(name));
         return { node, bytes: bytes + (await getTopLayerBytes(api, image.Id)), ...(unmeasured ? { unmeasured } : {}) };
       });
-    const record = partVolumes.map(({ Labels: labels }) => labels?.[label.record]).find((one) => one !== undefined);
+    const record = partVolumes.map(({ Labels: labels }) => labels?.[labelKeys.record]).find((one) => one !== undefined);
     const marker = partVolumes.find(({ Name: name }) => name === getSnapshotMarkerName(snapshot.lab))?.Labels?.[
-      label.underWay
+      labelKeys.underWay
     ];
     const underWay = marker === 'take' || marker === 'restore' ? marker : null;
     return { ...snapshot, record: record ?? null, saved: await Promise.all(saved), underWay };
@@ -148,7 +158,7 @@ async function listSnapshotParts(
   lab?: string,
   withImages = true,
 ): Promise<{ readonly volumes: readonly VolumeInspectInfo[]; readonly images: readonly ImageInfo[] }> {
-  const filters = { label: [lab === undefined ? label.snapshotOf : `${label.snapshotOf}=${lab}`] };
+  const filters = { label: [lab === undefined ? labelKeys.snapshotOf : `${labelKeys.snapshotOf}=${lab}`] };
   const [{ Volumes: snapshotVolumes }, images] = await Promise.all([
     api.withClient({ what: 'list snapshots' }, (docker) => docker.listVolumes({ filters })),
     withImages ? listImagesWithRetry(api, filters) : [],
@@ -157,8 +167,8 @@ async function listSnapshotParts(
 }
 
 const readSnapshotId = ({ Labels: labels }: Pick<VolumeInspectInfo, 'Labels'>): SnapshotId => ({
-  lab: labels?.[label.snapshotOf] ?? '',
-  name: labels?.[label.snapshot] ?? '',
+  lab: labels?.[labelKeys.snapshotOf] ?? '',
+  name: labels?.[labelKeys.snapshot] ?? '',
 });
 
 function isPart(part: Pick<VolumeInspectInfo, 'Labels'>, { lab, name }: SnapshotId): boolean {
@@ -177,8 +187,8 @@ export async function markSnapshotOperation(
   if (work === null) return;
   await createVolume(api, markerName, {
     ...buildSnapshotLabels(snapshot),
-    [label.lab]: snapshot.lab,
-    [label.underWay]: work,
+    [labelKeys.lab]: snapshot.lab,
+    [labelKeys.underWay]: work,
   });
 }
 
@@ -197,7 +207,7 @@ export async function fillVolumes(
     docker.getImage(getSavedImageTag(snapshot, node)).inspect(),
   );
   // Use the original node image, since a container of the saved disk would inherit the labels of a node.
-  const image = config.Labels?.[label.image] ?? '';
+  const image = config.Labels?.[labelKeys.image] ?? '';
   const copies = nodeVolumes.map((volume) => ({
     image,
     from: getSavedVolumeName(volume.name, snapshot),

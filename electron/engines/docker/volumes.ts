@@ -2,12 +2,12 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import type { DockerApi } from './api.ts';
 import { inspectNode } from './list.ts';
 import type { NodeSpec } from '../specs.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import { LabError } from '../../../shared/errors.ts';
 
 /** Lists the names of a lab's volumes. */
 export async function listLabVolumes(api: DockerApi, lab: string): Promise<readonly string[]> {
-  const filters = { label: [`${label.lab}=${lab}`] };
+  const filters = { label: [`${labelKeys.lab}=${lab}`] };
   const response = await api.withClient({ what: 'list volumes' }, (docker) => docker.listVolumes({ filters }));
   return (response.Volumes ?? []).map(({ Name: name }) => name).toSorted(compareNames);
 }
@@ -46,7 +46,7 @@ async function removeLeftovers(api: DockerApi, volume: string): Promise<number> 
     docker.listContainers({ all: true, filters: { volume: [volume] } }),
   );
   const leftovers = users.filter(
-    ({ Labels: labels }) => labels?.[label.snapshotOf] !== undefined && !labels[label.lab],
+    ({ Labels: labels }) => labels?.[labelKeys.snapshotOf] !== undefined && !labels[labelKeys.lab],
   );
   const removals = leftovers.map(({ Id: id }) =>
     api.withClient({ what: 'remove a container that copied a volume', accept: [404, 409] }, (docker) =>
@@ -71,20 +71,20 @@ export async function createNodeVolumes(
   for (const { name } of spec.volumes ?? []) {
     const labels = await findVolumeLabels(api, name);
     if (labels !== null) {
-      if (labels[label.lab] !== spec.lab || labels[label.node] !== spec.node) {
+      if (labels[labelKeys.lab] !== spec.lab || labels[labelKeys.node] !== spec.node) {
         throw new LabError(
           'engine/conflict',
           `A volume named ${name} already exists and does not belong to ${spec.name}.`,
         );
       }
       if (spec.takesOver === true) {
-        const added = labels[label.added];
-        if (added !== undefined) inherited = { [label.added]: added };
+        const added = labels[labelKeys.added];
+        if (added !== undefined) inherited = { [labelKeys.added]: added };
         continue;
       }
       await removeVolume(api, name);
     }
-    await createVolume(api, name, { ...spec.labels, [label.lab]: spec.lab, [label.node]: spec.node });
+    await createVolume(api, name, { ...spec.labels, [labelKeys.lab]: spec.lab, [labelKeys.node]: spec.node });
     made.push(name);
   }
   return { made, labels: inherited };
@@ -93,7 +93,7 @@ export async function createNodeVolumes(
 /** Lists the names of a node's volumes. */
 export async function listNodeVolumes(api: DockerApi, id: string): Promise<readonly string[]> {
   const node = await inspectNode(api, id);
-  const volumesLabel = node?.labels[label.volumes];
+  const volumesLabel = node?.labels[labelKeys.volumes];
   if (node === null || volumesLabel === undefined) return [];
   const labVolumes = await listLabVolumes(api, node.lab);
   return labVolumes.filter((name) => volumesLabel.includes(JSON.stringify(name)));

@@ -18,7 +18,8 @@ const validityYears = 10;
 export function createClientCertificate(name: string, now = new Date()): ClientCertificate {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const algorithm = derSequence(derOid('1.2.840.10045.4.3.2')); // ecdsa-with-SHA256
-  const subject = derSequence(der(derTag.set, derSequence(derOid('2.5.4.3'), der(derTag.utf8, Buffer.from(name))))); // commonName
+  // 2.5.4.3 is the object identifier of commonName.
+  const subject = derSequence(der(derTag.set, derSequence(derOid('2.5.4.3'), der(derTag.utf8, Buffer.from(name)))));
   const inDays = (days: number) => derTime(new Date(now.getTime() + days * dayMs));
   const forClients = der(derTag.octetString, derSequence(derOid('1.3.6.1.5.5.7.3.2'))); // clientAuth
   const body = derSequence(

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeSpec } from '../specs.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import { getSavedVolumeName } from '../snapshot-names.ts';
 import { listHosts } from './hosts.ts';
 import { getImageAlias, type ClusterImages } from './images.ts';
@@ -58,7 +58,7 @@ export class IncusNodeCreator {
     const networks = await this.#buildAttachments(spec, records);
     const saved = spec.snapshot === undefined ? null : getSavedNodeRecord(records, spec, spec.snapshot);
     const pinnedHost = saved?.facts['host'] ?? (await this.#findVolumeHost(spec));
-    const role = spec.labels[label.role] ?? 'node';
+    const role = spec.labels[labelKeys.role] ?? 'node';
     const eligibleHosts = spec.vm
       ? await listMachineCapableHosts(api, hosts)
       : hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
@@ -129,7 +129,7 @@ export class IncusNodeCreator {
   }
 
   async #restoreVolumes(spec: NodeSpec, name: string, host: string, signal: AbortSignal): Promise<void> {
-    const labels = { ...spec.labels, [label.lab]: spec.lab, [label.node]: spec.node };
+    const labels = { ...spec.labels, [labelKeys.lab]: spec.lab, [labelKeys.node]: spec.node };
     for (const volume of spec.volumes ?? []) {
       const from = getSavedVolumeName(volume.name, { lab: spec.lab, name });
       await this.volumes.copy({ from, to: volume.name, host, isDisk: spec.vm === true }, labels, signal);
@@ -149,10 +149,10 @@ export class IncusNodeCreator {
       kind: 'node' as const,
       facts: { id, host, image, memoryMiB: String(memoryMiB), createdAt: String(Date.now()) },
       labels: {
-        [label.lab]: spec.lab,
-        [label.node]: spec.node,
-        [label.addresses]: JSON.stringify(addresses),
-        ...(volumes === undefined ? {} : { [label.volumes]: JSON.stringify(volumes.map(({ name }) => name)) }),
+        [labelKeys.lab]: spec.lab,
+        [labelKeys.node]: spec.node,
+        [labelKeys.addresses]: JSON.stringify(addresses),
+        ...(volumes === undefined ? {} : { [labelKeys.volumes]: JSON.stringify(volumes.map(({ name }) => name)) }),
         ...spec.labels,
         ...inherited,
       },
@@ -193,9 +193,9 @@ function getSavedNodeRecord(records: readonly IncusRecord[], { lab, node }: Node
   const saved = records.find(
     ({ kind, labels }) =>
       kind === 'saved' &&
-      labels[label.snapshotOf] === lab &&
-      labels[label.snapshot] === name &&
-      labels[label.node] === node,
+      labels[labelKeys.snapshotOf] === lab &&
+      labels[labelKeys.snapshot] === name &&
+      labels[labelKeys.node] === node,
   );
   if (saved !== undefined) return saved;
   throw new LabError('engine/not-found', `The snapshot ${name} of ${lab} does not have ${node}.`);
@@ -205,8 +205,8 @@ function listPlacements(records: readonly IncusRecord[]): readonly NodePlacement
   return records
     .filter(({ kind, isUsed }) => kind === 'node' && isUsed)
     .map(({ labels, facts }) => ({
-      lab: labels[label.lab] ?? '',
-      role: labels[label.role] ?? 'node',
+      lab: labels[labelKeys.lab] ?? '',
+      role: labels[labelKeys.role] ?? 'node',
       host: facts['host'] ?? '',
     }));
 }

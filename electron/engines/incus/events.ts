@@ -1,7 +1,7 @@
 import type { WebSocket } from 'ws';
 import { LabError } from '../../../shared/errors.ts';
 import type { EngineEvent, FoundNode } from '../found-resources.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import type { HostWatch } from './host-watch.ts';
 import type { IncusApi } from './api.ts';
 import { readAddresses } from './instance.ts';
@@ -151,7 +151,7 @@ export class IncusEventTranslator {
     const isGone = action === 'profile-deleted';
     const record = this.records.get(name) ?? (isGone ? null : await this.#find(name));
     if (isGone && record?.kind !== 'node') this.records.delete(name);
-    const lab = record?.labels[label.lab] ?? '';
+    const lab = record?.labels[labelKeys.lab] ?? '';
     if (record?.kind === 'links')
       return [{ at, kind: 'network', action: 'links', lab, name, id: name, exitCode: null }];
     if (record?.kind !== 'network' || !(isGone || action === 'profile-created')) return [];
@@ -166,6 +166,6 @@ export class IncusEventTranslator {
 }
 
 function nodeEvent({ facts, labels, name }: IncusRecord, action: string, at: number): EngineEvent {
-  const lab = labels[label.lab] ?? '';
-  return { at, kind: 'node', action, lab, name: labels[label.node] ?? name, id: facts['id'] ?? '', exitCode: null };
+  const lab = labels[labelKeys.lab] ?? '';
+  return { at, kind: 'node', action, lab, name: labels[labelKeys.node] ?? name, id: facts['id'] ?? '', exitCode: null };
 }

@@ -29,7 +29,7 @@ import { ClusterSnapshots } from './snapshots.ts';
 import { ClusterUsage } from './usage.ts';
 import { ClusterVolumes } from './volumes.ts';
 import type { UnsupportedFeature } from '../specs.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 
 /** The timeout of the commands that the engine itself runs in a node. */
 const commandTimeoutMs = 10_000;
@@ -127,7 +127,7 @@ export function createIncusEngine(remote: IncusRemote, containers: EngineImages)
     },
     volumes: {
       list: async (lab) => {
-        const labVolumes = (await volumes.list()).filter(({ labels }) => labels[label.lab] === lab);
+        const labVolumes = (await volumes.list()).filter(({ labels }) => labels[labelKeys.lab] === lab);
         return labVolumes.map(({ name }) => name).toSorted(compareNames);
       },
       remove: (name) => volumes.remove(name),

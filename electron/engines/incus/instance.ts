@@ -3,7 +3,7 @@ import type { NodeState } from '../../../shared/model/node.ts';
 import { deriveMacAddress } from '../../../shared/network/mac-address.ts';
 import type { FoundNode } from '../found-resources.ts';
 import type { NodeSpec } from '../specs.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import type { IncusApi } from './api.ts';
 import { ignoreMissing, type IncusRecord } from './records.ts';
 
@@ -74,11 +74,11 @@ export function toFoundNode(record: IncusRecord, instance: InstanceResponse | nu
   return {
     id: facts['id'] ?? name,
     name,
-    lab: labels[label.lab] ?? '',
-    node: labels[label.node] ?? name,
+    lab: labels[labelKeys.lab] ?? '',
+    node: labels[labelKeys.node] ?? name,
     // A node that was stopped when its snapshot was taken is reported as stopped after a restore, although its new
     // instance has never run.
-    state: instanceState === 'created' && labels[label.idle] !== undefined ? 'stopped' : instanceState,
+    state: instanceState === 'created' && labels[labelKeys.idle] !== undefined ? 'stopped' : instanceState,
     since: instanceState === 'running' ? startedAt : instanceState === 'created' ? Number(facts['createdAt']) : null,
     ...(instanceState === 'stopped' && { lastStartedAt: startedAt }),
     // Incus does not record the exit code of the init process.
@@ -106,5 +106,5 @@ function toNodeState(status: string, hasRun: boolean): NodeState {
 
 /** Parses a node's addresses by network, in the order of its interfaces. */
 export function readAddresses(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-  return JSON.parse(labels[label.addresses] ?? '{}') as Record<string, string>;
+  return JSON.parse(labels[labelKeys.addresses] ?? '{}') as Record<string, string>;
 }

@@ -1,7 +1,7 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { FoundResources, FoundNode } from '../found-resources.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import type { IncusApi } from './api.ts';
 import { addLinksToNetworks } from '../link-program.ts';
 import { readRecordedFaults } from './recorded-faults.ts';
@@ -18,7 +18,7 @@ const listTimeoutMs = 4000;
  */
 export async function listIncusResources(api: IncusApi, targetName: string, lab?: string): Promise<FoundResources> {
   try {
-    const records = (await listRecords(api)).filter(({ labels }) => lab === undefined || labels[label.lab] === lab);
+    const records = (await listRecords(api)).filter(({ labels }) => lab === undefined || labels[labelKeys.lab] === lab);
     const nodes = await listNodes(api, records);
     const faults = nodes.map((node) => ({ lab: node.lab, links: readRecordedFaults(node, records)?.links ?? [] }));
     return {

@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { overlapsAnySubnet } from '../subnets.ts';
 import type { FoundNetwork } from '../found-resources.ts';
 import type { NetworkSpec } from '../specs.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import type { IncusApi } from './api.ts';
 import { readAddresses } from './instance.ts';
 import { createRecord, isErrorWithCode, listRecords, removeRecord, type IncusRecord } from './records.ts';
@@ -44,7 +44,7 @@ export async function createIncusNetwork(api: IncusApi, spec: NetworkSpec, signa
       `Subnet ${spec.subnet} is already used by ${overlapping.name}. Nothing was created.`,
     );
   const bridge = await claimBridge(api, spec.name, bridges, records, signal);
-  const labels = { [label.lab]: spec.lab, [label.role]: spec.role, ...spec.labels };
+  const labels = { [labelKeys.lab]: spec.lab, [labelKeys.role]: spec.role, ...spec.labels };
   try {
     const facts = { subnet: spec.subnet, bridge };
     await createRecord(api, { name: spec.name, kind: 'network', facts, labels }, signal);
@@ -99,7 +99,7 @@ export async function removeIncusNetwork(
   const records = await listRecords(api);
   const network = records.find((record) => record.kind === 'network' && record.name === name);
   if (network === undefined) return;
-  const lab = network.labels[label.lab] ?? '';
+  const lab = network.labels[labelKeys.lab] ?? '';
   const users = (await runningNodes(lab)).filter((one) => one.network === name).map(({ node }) => node);
   if (users.length > 0)
     throw new LabError('engine/conflict', `Nodes are still attached to the network ${name}: ${users.join(', ')}.`);
@@ -109,7 +109,8 @@ export async function removeIncusNetwork(
   // faults.
   const leftovers = records.filter(
     ({ kind, isUsed, labels }) =>
-      (kind === 'node' && !isUsed && name in readAddresses(labels)) || (kind === 'links' && labels[label.lab] === lab),
+      (kind === 'node' && !isUsed && name in readAddresses(labels)) ||
+      (kind === 'links' && labels[labelKeys.lab] === lab),
   );
   for (const record of leftovers) await removeRecord(api, record.name);
 }
@@ -121,7 +122,7 @@ export function listIncusNetworks(records: readonly IncusRecord[]): readonly Fou
     .map(({ name, facts, labels }) => ({
       id: name,
       name,
-      lab: labels[label.lab] ?? '',
+      lab: labels[labelKeys.lab] ?? '',
       subnet: facts['subnet'] ?? '',
       labels,
     }))

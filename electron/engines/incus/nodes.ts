@@ -3,7 +3,7 @@ import type { NodeState } from '../../../shared/model/node.ts';
 import { deriveMacAddress } from '../../../shared/network/mac-address.ts';
 import type { FoundNode } from '../found-resources.ts';
 import type { ExecResult } from '../node-access.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import { getNetworkFromRecords } from './create-node.ts';
 import { removeRecordedFaults } from './recorded-faults.ts';
 import { createHostOfflineError, listHosts } from './hosts.ts';
@@ -116,7 +116,7 @@ export class ClusterNodes {
       const { host = '' } = record.facts;
       // Fail early if the host is offline, because Incus would wait for it.
       if ((await listHosts(this.api)).some(({ name, isOnline }) => name === host && !isOnline))
-        throw createHostOfflineError(host, record.labels[label.node] ?? '');
+        throw createHostOfflineError(host, record.labels[labelKeys.node] ?? '');
       await this.kill(id).catch((error: unknown) => {
         if (!isErrorWithCode(error, 'engine/not-found')) throw error;
       });
@@ -125,7 +125,7 @@ export class ClusterNodes {
     }
     await removeRecordedFaults(this.api, record);
     await removeRecord(this.api, record.name);
-    const volumes = keepVolumes ? [] : (JSON.parse(record.labels[label.volumes] ?? '[]') as readonly string[]);
+    const volumes = keepVolumes ? [] : (JSON.parse(record.labels[labelKeys.volumes] ?? '[]') as readonly string[]);
     for (const name of volumes) await this.volumes.remove(name);
   }
 
@@ -217,7 +217,7 @@ export class ClusterNodes {
       const record = await findRecord(this.api, getInstanceName(id));
       const host = record?.facts['host'] ?? '';
       const isHostOffline = (await listHosts(this.api)).some(({ name, isOnline }) => name === host && !isOnline);
-      throw isHostOffline ? createHostOfflineError(host, record?.labels[label.node] ?? '') : error;
+      throw isHostOffline ? createHostOfflineError(host, record?.labels[labelKeys.node] ?? '') : error;
     }
   }
 }

@@ -1,6 +1,6 @@
 import type { LabLink } from '../../../shared/model/link.ts';
 import type { FoundNode } from '../found-resources.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import { parseStoredLinks } from '../link-program.ts';
 import type { IncusApi } from './api.ts';
 import { createRecord, findRecord, removeRecord, updateRecordFacts, type IncusRecord } from './records.ts';
@@ -49,7 +49,7 @@ export async function storeRecordedFaults(
   const since = node.state === 'running' ? { since: String(node.since) } : {};
   const facts = { id: node.id, links: JSON.stringify(links), image, ...since };
   if ((await findRecord(api, name)) !== null) return updateRecordFacts(api, name, facts);
-  return createRecord(api, { name, kind: 'links', facts, labels: { [label.lab]: node.lab } });
+  return createRecord(api, { name, kind: 'links', facts, labels: { [labelKeys.lab]: node.lab } });
 }
 
 /** Removes the record of a node's faults. */

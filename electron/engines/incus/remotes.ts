@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { StateFile } from '../../lib/state/state-file.ts';
 import { getStateFolder } from '../../lib/user-folders.ts';
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 
 /** An Incus cluster that this user can run labs on. */
 export interface IncusRemote {
@@ -31,10 +31,10 @@ const schema = v.object({
 });
 
 /** Stores this user's Incus remotes, with one file for each in the state folder. Only this user can read the files. */
-export class Remotes {
+export class IncusRemotes {
   readonly #folder: string;
 
-  constructor(host: Pick<Host, 'platform' | 'env' | 'home'>) {
+  constructor(host: Pick<HostEnvironment, 'platform' | 'env' | 'home'>) {
     this.#folder = join(getStateFolder(host), 'remotes');
   }
 

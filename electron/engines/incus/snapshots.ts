@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { FoundSnapshot, SnapshotId, SnapshotOperation } from '../found-resources.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import { getRecordVolumeName, getSavedVolumeName, getSnapshotMarkerName } from '../snapshot-names.ts';
 import { createHostOfflineError } from './hosts.ts';
 import type { ClusterImages } from './images.ts';
@@ -17,7 +17,10 @@ import type { ClusterVolumes } from './volumes.ts';
  */
 const copyTimeoutMs = 600_000;
 
-const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({ [label.snapshotOf]: lab, [label.snapshot]: name });
+const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({
+  [labelKeys.snapshotOf]: lab,
+  [labelKeys.snapshot]: name,
+});
 
 /**
  * Implements snapshots on Incus. A snapshot consists of one record (an Incus profile) and, for each node, a copy of its
@@ -50,10 +53,10 @@ export class ClusterSnapshots {
     const node = await findRecord(this.api, getInstanceName(id));
     if (node === null) throw new LabError('engine/not-found', 'There is no such node.');
     const { host = '', image = '' } = node.facts;
-    const nodeName = node.labels[label.node] ?? '';
-    const volumes = JSON.parse(node.labels[label.volumes] ?? '[]') as readonly string[];
+    const nodeName = node.labels[labelKeys.node] ?? '';
+    const volumes = JSON.parse(node.labels[labelKeys.volumes] ?? '[]') as readonly string[];
     for (const volume of volumes) {
-      const labels = { ...buildSnapshotLabels(snapshot), [label.node]: nodeName, [label.copyOf]: volume };
+      const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.node]: nodeName, [labelKeys.copyOf]: volume };
       await this.volumes.copy(
         { from: volume, to: getSavedVolumeName(volume, snapshot), host, isDisk: isMachineId(id) },
         labels,
@@ -61,7 +64,7 @@ export class ClusterSnapshots {
       );
     }
     const name = getSavedVolumeName(node.name, snapshot);
-    const labels = { ...buildSnapshotLabels(snapshot), [label.node]: nodeName };
+    const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.node]: nodeName };
     await createRecord(this.api, { name, kind: 'saved', facts: { host, image, of: id }, labels });
     const disks = isMachineId(id) ? volumes.map((_name, index) => getVolumeDeviceName(index)) : volumes;
     const disabledDevices = [...Object.keys(readAddresses(node.labels)), ...disks].map((device) => [
@@ -89,7 +92,8 @@ export class ClusterSnapshots {
 
   async list(lab?: string): Promise<readonly FoundSnapshot[]> {
     const snapshotRecords = (await listRecords(this.api)).filter(
-      ({ labels }) => labels[label.snapshotOf] !== undefined && (lab === undefined || labels[label.snapshotOf] === lab),
+      ({ labels }) =>
+        labels[labelKeys.snapshotOf] !== undefined && (lab === undefined || labels[labelKeys.snapshotOf] === lab),
     );
     const ids = new Map(
       snapshotRecords.map((record) => [JSON.stringify(readSnapshotId(record)), readSnapshotId(record)]),
@@ -104,7 +108,7 @@ export class ClusterSnapshots {
           record: parts.find(({ kind }) => kind === 'snapshot')?.facts['text'] ?? null,
           saved: await Promise.all(
             saved.map(async (record) => ({
-              node: record.labels[label.node] ?? '',
+              node: record.labels[labelKeys.node] ?? '',
               bytes: await this.#measureBytes(record),
             })),
           ),
@@ -119,7 +123,7 @@ export class ClusterSnapshots {
     const parts = (await listRecords(this.api)).filter((record) => isPart(record, snapshot));
     for (const record of parts.filter(({ kind }) => kind === 'saved')) await this.#removeSaved(record);
     const volumes = (await this.volumes.list()).filter(
-      ({ labels }) => labels[label.snapshotOf] === snapshot.lab && labels[label.snapshot] === snapshot.name,
+      ({ labels }) => labels[labelKeys.snapshotOf] === snapshot.lab && labels[labelKeys.snapshot] === snapshot.name,
     );
     for (const { name } of volumes) await this.volumes.remove(name);
     for (const { name } of parts.filter(({ kind }) => kind !== 'saved')) await removeRecord(this.api, name);
@@ -129,17 +133,17 @@ export class ClusterSnapshots {
     const name = getSnapshotMarkerName(snapshot.lab);
     await removeRecord(this.api, name);
     if (work === null) return;
-    const labels = { ...buildSnapshotLabels(snapshot), [label.lab]: snapshot.lab };
+    const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.lab]: snapshot.lab };
     await createRecord(this.api, { name, kind: 'note', facts: { work }, labels });
   }
 
   async #removeSaved({ name, facts, labels, isUsed }: IncusRecord): Promise<void> {
     const instanceName = getSavedInstanceName(name);
-    const what = `remove the saved disk of ${labels[label.node]}`;
+    const what = `remove the saved disk of ${labels[labelKeys.node]}`;
     if (isUsed) {
       const instance = await findInstance(this.api, instanceName);
       if (instance?.status === 'Error')
-        throw createHostOfflineError(facts['host'] ?? '', `the saved disk of ${labels[label.node]}`);
+        throw createHostOfflineError(facts['host'] ?? '', `the saved disk of ${labels[labelKeys.node]}`);
       await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/instances/${instanceName}`, what }));
     }
     await removeRecord(this.api, name);
@@ -166,8 +170,8 @@ export class ClusterSnapshots {
 }
 
 const readSnapshotId = ({ labels }: IncusRecord): SnapshotId => ({
-  lab: labels[label.snapshotOf] ?? '',
-  name: labels[label.snapshot] ?? '',
+  lab: labels[labelKeys.snapshotOf] ?? '',
+  name: labels[labelKeys.snapshot] ?? '',
 });
 
 function isPart(record: IncusRecord, { lab, name }: SnapshotId): boolean {

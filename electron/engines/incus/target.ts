@@ -1,11 +1,11 @@
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 import type { EngineTarget, TargetSource } from '../target.ts';
 import { createIncusEngine } from './incus.ts';
-import { Remotes, type IncusRemote } from './remotes.ts';
+import { IncusRemotes, type IncusRemote } from './remotes.ts';
 
 /** Lists an engine target for each Incus cluster that was added with `quorate remote add`. */
-export const listIncusTargets: TargetSource = async (host: Host) =>
-  (await new Remotes(host).list()).map(createIncusTarget);
+export const listIncusTargets: TargetSource = async (host: HostEnvironment) =>
+  (await new IncusRemotes(host).list()).map(createIncusTarget);
 
 function createIncusTarget(remote: IncusRemote): EngineTarget {
   const target = { name: `incus:${remote.name}`, title: `Incus cluster ${remote.name}` };

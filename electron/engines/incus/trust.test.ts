@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ScriptedIncus, type IncusReply } from '../../../test/fakes/engines/scripted-incus.ts';
-import { Remotes } from './remotes.ts';
+import { IncusRemotes } from './remotes.ts';
 import { addRemote, removeRemote } from './trust.ts';
 
 let incus: ScriptedIncus;
 let folder: string;
-let remotes: Remotes;
+let remotes: IncusRemotes;
 beforeEach(async () => {
   incus = await ScriptedIncus.open();
   folder = await mkdtemp(join(tmpdir(), 'remotes-'));
-  remotes = new Remotes({ platform: 'linux', env: { XDG_STATE_HOME: folder }, home: '/' });
+  remotes = new IncusRemotes({ platform: 'linux', env: { XDG_STATE_HOME: folder }, home: '/' });
 });
 afterEach(async () => {
   incus.close();

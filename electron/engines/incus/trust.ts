@@ -6,7 +6,7 @@ import { createClientCertificate } from './certificate.ts';
 import { readClusterHealth } from './health.ts';
 import { listHosts } from './hosts.ts';
 import { IncusApi } from './api.ts';
-import type { IncusRemote, Remotes } from './remotes.ts';
+import type { IncusRemote, IncusRemotes } from './remotes.ts';
 import { parseTrustToken } from './trust-token.ts';
 
 /** Part of `Certificate` of Incus (shared/api/certificate.go). */
@@ -26,7 +26,7 @@ const newTokenHint =
  * @throws LabError 'input/*' | 'engine/*'
  */
 export async function addRemote(
-  remotes: Remotes,
+  remotes: IncusRemotes,
   request: { readonly name: string; readonly token: string; readonly project?: string },
 ): Promise<{ readonly remote: IncusRemote; readonly health: EngineHealth }> {
   const { name } = request;
@@ -64,7 +64,7 @@ export async function addRemote(
  * Deletes a remote's stored key, and revokes its certificate in the cluster. Labs there are not changed.
  * @returns the reason why the certificate could not be revoked, or null on success
  */
-export async function removeRemote(remotes: Remotes, remote: IncusRemote): Promise<string | null> {
+export async function removeRemote(remotes: IncusRemotes, remote: IncusRemote): Promise<string | null> {
   const failure = await withApi(remote, (api) => revokeCertificate(api, remote)).then(
     () => null,
     (error: unknown) => {

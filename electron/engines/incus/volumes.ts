@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeSpec } from '../specs.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import type { IncusApi } from './api.ts';
 import { ignoreMissing } from './records.ts';
 
@@ -124,14 +124,14 @@ export class ClusterVolumes {
     let inherited = {};
     for (const { name } of volumeSpecs) {
       const old = existing.find((volume) => volume.name === name);
-      if (old !== undefined && (old.labels[label.lab] !== spec.lab || old.labels[label.node] !== spec.node))
+      if (old !== undefined && (old.labels[labelKeys.lab] !== spec.lab || old.labels[labelKeys.node] !== spec.node))
         throw new LabError(
           'engine/conflict',
           `A volume named ${name} already exists and does not belong to ${spec.name}.`,
         );
       if (old !== undefined && spec.takesOver === true) {
-        const added = old.labels[label.added];
-        if (added !== undefined) inherited = { [label.added]: added };
+        const added = old.labels[labelKeys.added];
+        if (added !== undefined) inherited = { [labelKeys.added]: added };
         continue;
       }
       if (old !== undefined) await this.remove(name);
@@ -140,7 +140,7 @@ export class ClusterVolumes {
         await this.create(
           name,
           host,
-          { ...spec.labels, [label.lab]: spec.lab, [label.node]: spec.node },
+          { ...spec.labels, [labelKeys.lab]: spec.lab, [labelKeys.node]: spec.node },
           spec.vm === true,
         );
       made.push(name);

@@ -50,7 +50,7 @@ describe.runIf(process.platform === 'linux')('an upload', () => {
     expect(readdirSync(at('tree'), { recursive: true }).toSorted()).toEqual(['empty', long, `${long}/${long}`]);
   });
 
-  it('replaces only what it may, also if a file has appeared meanwhile', async () => {
+  it('replaces only what it may, even if a file has appeared meanwhile', async () => {
     writeFileSync(at('old'), 'old');
     chmodSync(at('old'), 0o640);
     const copy = async (meanwhile: () => void) => {

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { detectFakeEngine, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 import { EngineTargets } from './engine-targets.ts';
 import { EngineWatch } from './engine-watch.ts';
 
 /** The search has found Podman, since Docker did not run. */
-async function besideDocker(env: Host['env'] = {}) {
+async function besideDocker(env: HostEnvironment['env'] = {}) {
   const home = await mkdtemp(join(tmpdir(), 'quorate-test-'));
   onTestFinished(() => rm(home, { recursive: true }));
   await writeFile(join(home, 'dockerd'), '', { mode: 0o755 });
@@ -21,7 +21,7 @@ async function besideDocker(env: Host['env'] = {}) {
     connect: () => detectFakeEngine(engine, name),
   });
   const all = () => Promise.resolve([target('docker', docker), target('far', runningEngine('far'))]);
-  const host: Host = { platform: 'linux', env: { PATH: home, ...env }, home, uid: 0 };
+  const host: HostEnvironment = { platform: 'linux', env: { PATH: home, ...env }, home, uid: 0 };
   const targets = new EngineTargets({
     main: new EngineWatch(() => detectFakeEngine(podman, 'podman')),
     host,

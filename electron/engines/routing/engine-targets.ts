@@ -10,7 +10,7 @@ import { isContainerEngine } from '../traits.ts';
 import { EngineWatch } from './engine-watch.ts';
 import { listKnownSockets } from '../discovery/known-sockets.ts';
 import { hasDockerDaemon, discoveryPendingHealth } from '../discovery/explain-failure.ts';
-import { thisHost, type Host } from '../../lib/host.ts';
+import { thisHost, type HostEnvironment } from '../../lib/host.ts';
 import type { LabStore } from './lab-store.ts';
 import { ConnectedEngine } from './connected-engine.ts';
 import type { DetectedEngine, EngineTarget, TargetSource } from '../target.ts';
@@ -28,7 +28,7 @@ const storedEngineTimeoutMs = 10_000;
  */
 export class EngineTargets {
   readonly #main: ConnectedEngine;
-  readonly #host: Host;
+  readonly #host: HostEnvironment;
   readonly #allTargets: () => Promise<readonly EngineTarget[]>;
   readonly #labStore: LabStore | null;
   #others: readonly ConnectedEngine[] = [];
@@ -47,7 +47,7 @@ export class EngineTargets {
     options: {
       readonly main?: EngineWatch | undefined;
       readonly kept?: LabStore | undefined;
-      readonly host?: Host;
+      readonly host?: HostEnvironment;
       readonly targets?: TargetSource;
     } = {},
   ) {

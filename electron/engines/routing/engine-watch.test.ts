@@ -40,7 +40,7 @@ const changeTo = (watch: EngineWatch, wanted: EngineHealth['state']) =>
   });
 
 describe('EngineWatch', () => {
-  it('does not search before the first look, and shares one search between calls', async () => {
+  it('does not search before the initial poll, and shares one search between calls', async () => {
     const { state, watch } = machine();
     expect([watch.current().state, state.looks]).toEqual(['looking', 0]);
     await Promise.all([watch.check(), watch.check()]);

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getCacheFolder, getStateFolder } from '../../lib/user-folders.ts';
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 import { packageRoot } from '../../lib/package-root.ts';
 
 /** The folders in which the engine for virtual machines stores its files. */
@@ -15,7 +15,7 @@ export interface VmFolders {
 }
 
 /** Returns this user's folders for virtual machines. */
-export const getVmFolders = (host: Host): VmFolders => ({
+export const getVmFolders = (host: HostEnvironment): VmFolders => ({
   state: join(getStateFolder(host), 'machines'),
   cache: join(getCacheFolder(host), 'machines'),
 });

@@ -4,12 +4,12 @@ import { basename, dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
-import { hasProgram, type Host } from '../../lib/host.ts';
+import { hasProgram, type HostEnvironment } from '../../lib/host.ts';
 import { buildHealthNotes } from '../unsupported-features.ts';
 import type { UnsupportedFeature } from '../specs.ts';
 import { findAccelerator, type Accelerator } from './accelerator.ts';
 import { getKitFolder, getVmFolders } from './folders.ts';
-import { exists } from './owner/json-file.ts';
+import { fileExists } from './owner/json-file.ts';
 
 /** The programs that have to be installed. `flock` belongs to util-linux, which every distribution has. */
 const requiredPrograms = ['qemu-system-x86_64', 'qemu-img', 'flock'];
@@ -25,7 +25,7 @@ const installCommands = {
  * they cannot run.
  */
 export async function checkQemuHealth(
-  host: Host,
+  host: HostEnvironment,
 ): Promise<{ readonly health: EngineHealth; readonly accelerator: Accelerator | null }> {
   const unknown = { engine: 'vm', version: null, apiVersion: null, cores: null, memoryMiB: null, tried: [] };
   if (host.platform !== 'linux' || process.arch !== 'x64') {
@@ -53,7 +53,7 @@ export async function checkQemuHealth(
     return { health: { ...unknown, state: 'missing', version, message, fix: '' }, accelerator: null };
   }
   const kit = getKitFolder(getVmFolders(host));
-  if (!(await exists(kit)) && !(await hasProgram(host, 'apt-get'))) {
+  if (!(await fileExists(kit)) && !(await hasProgram(host, 'apt-get'))) {
     const archive = `quorate-${basename(kit)}.tar.gz`;
     const message = `Virtual machines need a kernel. Download ${archive} from the release of this version of Quorate.`;
     const fix = `${formatShellLine(['mkdir', '-p', dirname(kit)])} && ${formatShellLine(['tar', '-xzf', archive, '-C', dirname(kit)])}`;

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
 import { makeProcessFolder } from '../../lib/process-folder.ts';
 import { getKitFolder, kitSources, type VmFolders } from './folders.ts';
-import { exists } from './owner/json-file.ts';
+import { fileExists } from './owner/json-file.ts';
 
 /** The timeout for downloading 28 MB of packages and building the kit, which takes 15 s without the download. */
 const timeoutMs = 600_000;
@@ -18,7 +18,7 @@ const timeoutMs = 600_000;
  */
 export async function ensureKit(folders: VmFolders, signal: AbortSignal): Promise<string> {
   const kit = getKitFolder(folders);
-  if (await exists(kit)) return kit;
+  if (await fileExists(kit)) return kit;
   await mkdir(folders.cache, { recursive: true });
   // Copy the sources out first: they can be inside the packaged app's archive, which only this process can read.
   const sources = await makeProcessFolder(folders.cache, 'sources-', (leftover) =>

@@ -4,7 +4,7 @@ import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { waitForAll } from '../../lib/wait-for-all.ts';
 import type { DockerApi } from '../docker/api.ts';
 import { listNetworks } from '../docker/networks.ts';
-import { label } from '../labels.ts';
+import { labelKeys } from '../labels.ts';
 import { listFoundLinks, withLinksLock, type EngineLinks, type LinkEdit } from '../links.ts';
 
 /**
@@ -19,7 +19,7 @@ export function createSwitchLinks(api: DockerApi, socketPath: string): EngineLin
     const before = normaliseLinks(listFoundLinks({ networks }));
     const desired = normaliseLinks(edit(before));
     const calls = networks.flatMap(({ name, labels }) => {
-      const role = labels[label.role] ?? '';
+      const role = labels[labelKeys.role] ?? '';
       const body = { Links: listNetworkLinks(desired, role) };
       if (JSON.stringify(body.Links) === JSON.stringify(listNetworkLinks(before, role))) return [];
       const path = `/networks/${encodeURIComponent(name)}/links`;

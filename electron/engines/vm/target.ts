@@ -1,4 +1,4 @@
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 import type { EngineTarget } from '../target.ts';
 import { checkQemuHealth } from './health.ts';
 import { openVmEngine } from './vm.ts';
@@ -7,7 +7,7 @@ import { openVmEngine } from './vm.ts';
  * Creates the engine target for labs whose nodes are QEMU virtual machines on this computer. It is always offered,
  * since its health says what is missing.
  */
-export function createVmTarget(host: Host): EngineTarget {
+export function createVmTarget(host: HostEnvironment): EngineTarget {
   const target = { name: 'vm', title: 'Virtual machines' };
   return {
     ...target,

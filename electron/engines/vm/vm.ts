@@ -10,7 +10,7 @@ import { saveDisk } from '../docker/snapshots.ts';
 import { createDockerEngine } from '../docker/docker.ts';
 import type { Engine, EngineImages } from '../engine.ts';
 import type { FoundImage } from '../found-resources.ts';
-import type { Host } from '../../lib/host.ts';
+import type { HostEnvironment } from '../../lib/host.ts';
 import { createUnsupportedSidecars } from '../links.ts';
 import { buildStaticHosts } from '../node-names.ts';
 import { getSavedImageTag } from '../snapshot-names.ts';
@@ -23,7 +23,7 @@ import { ensureOwner } from './owner-process.ts';
 import { checkQemuHealth } from './health.ts';
 
 export interface VmEngineOptions {
-  readonly host: Host;
+  readonly host: HostEnvironment;
   readonly accelerator: Accelerator;
   /** The images of the local container engine. Its calls can fail while that engine is unresponsive. */
   readonly containers: EngineImages;

@@ -3,7 +3,7 @@ import { toWireError } from '../../../shared/errors.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import { CutHistory } from './cut-history.ts';
 import { describeLostCapturePoint, type CapturePoint } from './capture-points.ts';
-import type { Tap } from './taps/tap.ts';
+import type { PacketTap } from './taps/tap.ts';
 
 export interface CapturePollOptions {
   readonly lab: string;
@@ -64,7 +64,7 @@ export class CaptureLabPoller {
    * Starts polling. It stops the taps of nodes that are gone, and calls `onEnd` when none is left.
    * @param taps in the order of the points
    */
-  follow(taps: readonly Tap[], listeners: Listeners): void {
+  follow(taps: readonly PacketTap[], listeners: Listeners): void {
     this.#follow(taps, listeners).catch((thrown: unknown) => {
       if (this.#closing.signal.aborted) return;
       const { code, message } = toWireError(thrown);
@@ -73,10 +73,10 @@ export class CaptureLabPoller {
     });
   }
 
-  async #follow(taps: readonly Tap[], { onNote, onEnd }: Listeners): Promise<void> {
+  async #follow(taps: readonly PacketTap[], { onNote, onEnd }: Listeners): Promise<void> {
     const { points } = this.options;
     const losses = new Map<CapturePoint, string>();
-    const unexplained = new Map<Tap, number>();
+    const unexplained = new Map<PacketTap, number>();
     while (losses.size < points.length) {
       await this.#poll(taps);
       const knownLosses = new Set(losses.values());
@@ -101,7 +101,7 @@ export class CaptureLabPoller {
     onEnd('gone', [...new Set(finalLosses)].map((loss) => `${loss}.`).join(' '));
   }
 
-  async #poll(taps: readonly Tap[]): Promise<void> {
+  async #poll(taps: readonly PacketTap[]): Promise<void> {
     const { signal } = this.#closing;
     await sleep(this.options.intervalMs, undefined, { signal });
     const queriedAt = Date.now();
@@ -123,6 +123,6 @@ export class CaptureLabPoller {
  * Detects a node that was disconnected and reconnected between two polls, which gave it a new interface. Returns the
  * text for that, or null.
  */
-function describeLostInterface({ hasEnded, errorOutput, point }: Tap): string | null {
+function describeLostInterface({ hasEnded, errorOutput, point }: PacketTap): string | null {
   return hasEnded && errorOutput.includes('The interface disappeared') ? `${point.node} has lost its interface` : null;
 }

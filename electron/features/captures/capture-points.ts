@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { captureLimits, type CaptureRequest } from '../../../shared/model/capture.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import type { FoundResources, FoundNode } from '../../engines/found-resources.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { unknownNode } from '../../lib/unknown-errors.ts';
 import type { TapPoint } from './taps/tap.ts';
 
@@ -80,7 +80,7 @@ function checkRequest({ nodes, link, filter = '' }: CaptureRequest): void {
 
 /** Returns the requested network, or all of the lab's, as a map from the name in the engine to the role. */
 function selectNetworks(lab: string, found: FoundResources, role: string | undefined): ReadonlyMap<string, string> {
-  const allNetworks = found.networks.map(({ name, labels }) => [name, labels[label.role] ?? name] as const);
+  const allNetworks = found.networks.map(({ name, labels }) => [name, labels[labelKeys.role] ?? name] as const);
   const chosen = allNetworks.filter((names) => role === undefined || names.includes(role));
   if (chosen.length > 0 || role === undefined) return new Map(chosen);
   throw new LabError('input/unknown', `${lab} has no network "${role}".`, {

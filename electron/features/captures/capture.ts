@@ -9,13 +9,13 @@ import { parseFrameHeaders } from './decode/headers.ts';
 import type { CaptureLabPoller } from './capture-lab-poller.ts';
 import { takeOldestPackets } from './taps/merge.ts';
 import { FrameDeduplicator } from './taps/frame-deduplicator.ts';
-import type { Packet, Tap } from './taps/tap.ts';
+import type { TappedPacket, PacketTap } from './taps/tap.ts';
 
 export interface RunningCaptureDependencies {
   readonly request: CaptureRequest;
   readonly facts: CaptureLabFacts;
   /** One tap for each interface, already listening. */
-  readonly taps: readonly Tap[];
+  readonly taps: readonly PacketTap[];
   readonly looks: CaptureLabPoller;
   /** Resolves when a tap has new packets or has ended, or after the timeout. */
   readonly changed: (timeoutMs: number) => Promise<void>;
@@ -93,7 +93,7 @@ export class Capture {
    * Yields the packets in batches, to a single reader. While the reader does not ask for more, the taps fill up and
    * pause.
    */
-  async *batches(): AsyncGenerator<readonly Packet[]> {
+  async *batches(): AsyncGenerator<readonly TappedPacket[]> {
     const { taps, changed } = this.parts;
     try {
       while (!this.#isFull) {
@@ -112,7 +112,7 @@ export class Capture {
     }
   }
 
-  #isWanted(packet: Packet): boolean {
+  #isWanted(packet: TappedPacket): boolean {
     const { request, facts, looks } = this.parts;
     if (request.link === true) {
       const { from, to } = resolveFrameEndpoints(parseFrameHeaders(packet.bytes), facts.nodeAt);
@@ -123,7 +123,7 @@ export class Capture {
   }
 
   /** Counts a packet if it fits within the limits, and ends the capture once a limit is reached. */
-  #countIfFits({ bytes: { length } }: Packet): boolean {
+  #countIfFits({ bytes: { length } }: TappedPacket): boolean {
     if (this.#isFull) return false;
     const { bytes = captureLimits.bytes.usual, packets = Infinity } = this.parts.request;
     const fits = this.#bytes + pcapSizes.record + length <= bytes;

@@ -1,7 +1,7 @@
 import { listLabLinks } from '../../../shared/links/reach.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import type { MessageOrigin } from './decode/tcp-flow.ts';
 
 /**
@@ -83,7 +83,7 @@ export class CutHistory {
 }
 
 function listCuts({ nodes, networks: found }: FoundResources): readonly Cut[] {
-  const networks = found.map((network) => ({ ...network, role: network.labels[label.role] ?? network.name }));
+  const networks = found.map((network) => ({ ...network, role: network.labels[labelKeys.role] ?? network.name }));
   const links = listLabLinks({ networks }).filter(({ loss }) => loss === 100);
   const disconnected = networks.flatMap(({ name, role }) =>
     nodes

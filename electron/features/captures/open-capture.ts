@@ -11,7 +11,7 @@ import { Capture } from './capture.ts';
 import { CaptureLabPoller } from './capture-lab-poller.ts';
 import { selectCapturePoints, type CapturePoint } from './capture-points.ts';
 import { createSwitchTapSource } from './taps/switch-source.ts';
-import { Tap, type TapSource } from './taps/tap.ts';
+import { PacketTap, type TapSource } from './taps/tap.ts';
 import { buildTcpdumpCommand } from './taps/tcpdump.ts';
 import { findLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 
@@ -59,7 +59,8 @@ export async function openCapture(
   let wake = () => {};
   const started = await Promise.allSettled(
     points.map(
-      async (point) => new Tap({ node: point.node, network: point.network }, await openSource(point), () => wake()),
+      async (point) =>
+        new PacketTap({ node: point.node, network: point.network }, await openSource(point), () => wake()),
     ),
   );
   const taps = started.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
@@ -130,10 +131,10 @@ const noFilters = () =>
     fix: 'Capture without one, and filter the packets with Wireshark or `tcpdump -r`.',
   });
 
-async function waitUntilListening(taps: readonly Tap[], signal: AbortSignal): Promise<void> {
+async function waitUntilListening(taps: readonly PacketTap[], signal: AbortSignal): Promise<void> {
   const createTimeoutError = () =>
     new LabError('command/timeout', `tcpdump did not listen within ${startTimeoutSeconds} s.`);
-  const listen = async (tap: Tap) => {
+  const listen = async (tap: PacketTap) => {
     if (!(await tap.listening)) throw createStartError(tap);
   };
   await withTimeout(Promise.all(taps.map(listen)), startTimeoutSeconds * 1000, createTimeoutError, { signal });
@@ -143,7 +144,7 @@ async function waitUntilListening(taps: readonly Tap[], signal: AbortSignal): Pr
  * Turns the output of a tcpdump that failed to start into an error. tcpdump opens the interface first, and names it in
  * errors about that. All its later errors before it listens are about the filter.
  */
-function createStartError({ errorOutput, point }: Tap): LabError {
+function createStartError({ errorOutput, point }: PacketTap): LabError {
   const isFilter = errorOutput.startsWith('tcpdump: ') && !/^tcpdump: (\S+: |Couldn't )/.test(errorOutput);
   if (!isFilter) return new LabError('command/failed', `Cannot capture on ${point.node}.`, { detail: errorOutput });
   const fix = 'Filters are those of `man pcap-filter`, e.g. `tcp port 22` or `not arp`.';

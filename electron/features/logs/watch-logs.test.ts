@@ -2,14 +2,14 @@ import { expect, it } from 'vitest';
 import { LabError, type WireError } from '../../../shared/errors.ts';
 import type { LogBatch } from '../../../shared/model/logs.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { recipes } from '../../products/index.ts';
 import { watchLogs } from './watch-logs.ts';
 
 /** Watches a lab of one node without logs until it ends. @param looks what each look meets; then the lab is gone */
 async function watched(looks: readonly ('well' | 'silent')[], node?: string) {
   const left = [...looks];
-  const nodes = [{ id: '1', node: 'node-1', state: 'running', labels: { [label.spec]: '{"recipe":"postgres"}' } }];
+  const nodes = [{ id: '1', node: 'node-1', state: 'running', labels: { [labelKeys.spec]: '{"recipe":"postgres"}' } }];
   const find = () => {
     const next = left.shift();
     if (next === 'well') return Promise.resolve({ nodes, networks: [], missing: [] } as unknown as FoundResources);

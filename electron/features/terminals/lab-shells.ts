@@ -3,7 +3,7 @@ import type { Engine } from '../../engines/engine.ts';
 import { SharedShellVariables } from './shared-shell-variables.ts';
 import type { OnCommand } from './shell-commands.ts';
 import type { Terminal } from './terminal.ts';
-import type { Typist } from './typist.ts';
+import type { TerminalTypist } from './typist.ts';
 
 /** A command that the user has started in a terminal. */
 export interface TypedCommand {
@@ -20,7 +20,7 @@ export type OnTyped = (command: TypedCommand) => ReturnType<OnCommand>;
 export interface IdleShell {
   /** The key with which a page opened the terminal. */
   readonly key: string;
-  readonly typist: Pick<Typist, 'type'>;
+  readonly typist: Pick<TerminalTypist, 'type'>;
 }
 
 /** The time for a page to open a terminal, or for a command in it to end. */

@@ -7,7 +7,7 @@ import { TerminalFeed } from './feed.ts';
 import { OutputThrottle } from './output-throttle.ts';
 import { HeadlessScreen, type ScreenSize } from './screen.ts';
 import type { OnCommand } from './shell-commands.ts';
-import { Typist } from './typist.ts';
+import { TerminalTypist } from './typist.ts';
 
 /**
  * Backpressure limits. The program is paused while more than `high` bytes wait for the screen, and resumed below `low`.
@@ -53,7 +53,7 @@ export class Terminal {
   readonly key: string;
   readonly lab: string;
   readonly node: string;
-  readonly typist: Typist;
+  readonly typist: TerminalTypist;
   readonly #screen: HeadlessScreen;
   readonly #backlog = new OutputBacklog();
   readonly #throttle = new OutputThrottle(() => this.#flush());
@@ -72,7 +72,7 @@ export class Terminal {
     this.lab = options.lab;
     this.node = options.node;
     const { onCommand = () => null, onIdle = () => undefined } = options;
-    this.typist = new Typist((keys) => this.#write(keys), onCommand, onIdle);
+    this.typist = new TerminalTypist((keys) => this.#write(keys), onCommand, onIdle);
     this.#title = options.node;
     this.#size = options.size;
     this.#screen = new HeadlessScreen(options.size);

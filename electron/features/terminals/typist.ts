@@ -20,7 +20,7 @@ interface Typing {
 /**
  * Types commands into one shell on the user's behalf, for walkthroughs, and reports the commands that the user types.
  */
-export class Typist {
+export class TerminalTypist {
   readonly commands: ShellCommands;
   #typing: Typing | null = null;
 

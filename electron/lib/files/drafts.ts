@@ -19,7 +19,7 @@ interface Draft {
  * them into place. An existing file keeps its mode, its owner and its hard links. All methods throw the errors of
  * `node:fs`. `resources/node-programs/receive-files.pl` does the same in a node.
  */
-export class Drafts {
+export class FileDrafts {
   readonly #drafts: Draft[] = [];
   /** The hidden folders with the drafts, by their parent folder. */
   readonly #workFolders = new Map<string, Buffer>();
@@ -126,8 +126,8 @@ export class Drafts {
 }
 
 /**
- * Like `writeFile`, but atomic, through {@link Drafts}. A symbolic link is written through, and a device or a pipe is
- * written to directly.
+ * Like `writeFile`, but atomic, through {@link FileDrafts}. A symbolic link is written through, and a device or a pipe
+ * is written to directly.
  * @param mode the mode of a new file
  * @throws the errors of `node:fs`
  */
@@ -141,7 +141,7 @@ export async function replaceFile(
   const isDangling = old === undefined && fs.lstatSync(target, { throwIfNoEntry: false }) !== undefined;
   if (isDangling || old?.isFile() === false || /[/\\]$/.test(path))
     return fs.promises.writeFile(path, content, { mode });
-  const drafts = new Drafts();
+  const drafts = new FileDrafts();
   try {
     const draft =
       old === undefined ? drafts.createForNewFile(resolveBytePathFolder(target)) : drafts.createForExistingFile(target);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { FoundResources, FoundNode } from '../../engines/found-resources.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { readRequest } from '../../core/requests/request.ts';
 import type { Recipe } from '../../core/recipes/recipe.ts';
 import { incus } from './incus.ts';
@@ -109,7 +109,7 @@ describe('the preseeds of a lab', () => {
 
   it('use a token for a node that was added later, even if the others joined with a password', () => {
     const request = requestFor(lxd, { join: 'password' });
-    const grown = lab(node('node-1'), node('node-2', { [label.added]: 'yes' }), node('node-3'), node('node-4'));
+    const grown = lab(node('node-1'), node('node-2', { [labelKeys.added]: 'yes' }), node('node-3'), node('node-4'));
     const all = documents(lxd, request, grown);
     for (const name of ['join-node-2.yaml', 'join-node-4.yaml']) {
       expect(textOf(all, name)).toContain('cluster_token: $TOKEN');
@@ -117,7 +117,7 @@ describe('the preseeds of a lab', () => {
     }
     expect(textOf(all, 'join-node-3.yaml')).toContain('cluster_password: $PASSWORD');
     const [made] = lxd.addMember({ request, subnets, image: 'tag', found: three, view: viewOf(), node: 'node-4' });
-    expect(made?.kind === 'nodes' && made.nodes[0]?.labels[label.added]).toBe('yes');
+    expect(made?.kind === 'nodes' && made.nodes[0]?.labels[labelKeys.added]).toBe('yes');
   });
 
   it('do not know which member an added node contacted', () => {

@@ -1,5 +1,5 @@
 import type { LabDocument } from '../../../shared/model/recipe.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import { ensureTrailingNewline } from '../../core/steps/here-document.ts';
 import { getNodeAddresses } from '../../core/recipes/lab-objects.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
@@ -41,7 +41,7 @@ export function buildPreseedDocuments(
     templateDocument('join.yaml', 'joinPreseed', settings.join),
     nodeDocument('bootstrap', first.node, bootstrap),
     ...joined.map(({ node, labels }) => {
-      const isAdded = labels[label.added] !== undefined || getNodeAddresses(node, subnets).number > request.nodes;
+      const isAdded = labels[labelKeys.added] !== undefined || getNodeAddresses(node, subnets).number > request.nodes;
       const filled = fillJoinPreseed(
         getJoinTemplate(settings, isAdded),
         getNodeAddresses(node, subnets),

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
-import { label } from '../../engines/labels.ts';
+import { labelKeys } from '../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../core/steps/step.ts';
 import { refuseQuorumLoss, checkVoterRemoved } from '../../core/recipes/database-health.ts';
 import { nodesStep, getNodeAddresses, requireView } from '../../core/recipes/lab-objects.ts';
@@ -35,7 +35,7 @@ export function planLxdMemberAddition(
   const settings = readLxdSettings(dialect, request);
   const addresses = getNodeAddresses(node, subnets);
   const members = listLxdMemberNodes(lab);
-  const kind = { ...lxdNode(request, image), labels: { [label.added]: 'yes' } };
+  const kind = { ...lxdNode(request, image), labels: { [labelKeys.added]: 'yes' } };
   const createNodeStep = nodesStep(request, [addresses], kind);
   if (!settings.form && members.size === 0) return [createNodeStep, daemonsReadyStep(dialect, [addresses])];
   const peer = requirePeer(lab, members, node);

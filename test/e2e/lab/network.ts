@@ -3,7 +3,7 @@ import type { Locator, Page } from '@playwright/test';
 import { addWorkloadAction } from '../../../electron/products/ovn/workloads/add-workload.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import type { PacketTrace } from '../../../shared/network/trace.ts';
-import type { Door } from './door.ts';
+import type { ScreenServer } from './screen-server.ts';
 import { healthy, openView } from './screen.ts';
 import { labView, recipe } from './views.ts';
 
@@ -20,18 +20,18 @@ export const traceOf = (result: 'dropped' | 'delivered'): PacketTrace => ({
 });
 
 /** Opens a lab with this network, still in the Cluster view. */
-export async function openLabWith(page: Page, network: LogicalNetwork): Promise<Door> {
+export async function openLabWith(page: Page, network: LogicalNetwork): Promise<ScreenServer> {
   const card = { ...recipe, hasNetwork: true, actions: [addWorkloadAction('microovn.').info] };
-  const door = await openView(page, labView(healthy), { 'recipe.list': () => [card] });
-  door.network(network);
-  return door;
+  const server = await openView(page, labView(healthy), { 'recipe.list': () => [card] });
+  server.network(network);
+  return server;
 }
 
 /** Opens a lab with this network in the Network view. */
-export async function openNetwork(page: Page, network: LogicalNetwork): Promise<Door> {
-  const door = await openLabWith(page, network);
+export async function openNetwork(page: Page, network: LogicalNetwork): Promise<ScreenServer> {
+  const server = await openLabWith(page, network);
   await page.getByRole('button', { name: 'Network', exact: true }).click();
-  return door;
+  return server;
 }
 
 /** A part of the picture by the start of its name, e.g. `Switch web` or `Port web-1`. */

@@ -2,7 +2,7 @@ import { chromiumPath } from '../../runner/chromium.ts';
 import { chromium, type Page } from '@playwright/test';
 import { mkdirSync } from 'node:fs';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { Door } from './door.ts';
+import { ScreenServer } from './screen-server.ts';
 import { poolRun } from './action-run.ts';
 import { documentsFor, followUps } from './lxd-documents.ts';
 import { lxdView, type LxdShape } from './lxd-views.ts';
@@ -113,7 +113,7 @@ function viewOf({ lxd, address, ...shape }: (typeof states)[string]): LabView {
 }
 
 /** Opens the Actions menu of the lab or of the selected node, the dialog of an action, or its run. */
-async function showAction(page: Page, door: Door, action: string): Promise<void> {
+async function showAction(page: Page, server: ScreenServer, action: string): Promise<void> {
   if (action === 'node')
     return page
       .getByRole('complementary')
@@ -124,8 +124,8 @@ async function showAction(page: Page, door: Door, action: string): Promise<void>
   const isRun = action === 'run';
   await page.getByRole('menuitem', { name: isRun ? 'Create a storage pool…' : action }).click();
   if (!isRun) return;
-  door.run(poolRun('done'));
-  door.answers['lab.action'] = () => ({ runId: 'run-7' });
+  server.run(poolRun('done'));
+  server.answers['lab.action'] = () => ({ runId: 'run-7' });
   await page.getByRole('dialog').getByRole('button', { name: 'Create a storage pool' }).click();
   await page.getByRole('button', { name: 'Close the steps' }).waitFor();
 }
@@ -157,14 +157,14 @@ for (const [name, shape] of Object.entries(states)) {
       const made = viewOf(shape);
       const asked = followUps.map(({ do: action, with: settings }) => ({ do: action, with: settings }));
       const view = shape.follow === true ? { ...made, request: { ...made.request, then: asked } } : made;
-      const door = new Door(view, record(view, shape.kill === true ? (view.nodes[0]?.name ?? null) : null));
-      door.answers['lab.documents'] = () => documentsFor(view);
-      door.answers['lab.followUps'] = () => followUps;
-      door.answers['lab.check'] = () => ({ ...view.request, name: 'lxd-2' });
+      const server = new ScreenServer(view, record(view, shape.kill === true ? (view.nodes[0]?.name ?? null) : null));
+      server.answers['lab.documents'] = () => documentsFor(view);
+      server.answers['lab.followUps'] = () => followUps;
+      server.answers['lab.check'] = () => ({ ...view.request, name: 'lxd-2' });
       if (shape.first === true)
         await page.addInitScript((lab) => localStorage.setItem('quorate.firstLab', lab), view.name);
-      await door.open(page, folder);
-      if (shape.address !== undefined) door.record(addressEvents());
+      await server.open(page, folder);
+      if (shape.address !== undefined) server.record(addressEvents());
       await page.locator('[data-node]').first().waitFor();
       for (let index = 1; index <= (shape.shells ?? 0); index += 1)
         await page
@@ -175,7 +175,7 @@ for (const [name, shape] of Object.entries(states)) {
         await page.locator(`[data-node="${shape.select}"]`).click({ position: { x: 4, y: 4 } });
       if (shape.database !== undefined) await page.getByRole('button', { name: shape.database }).first().click();
       if (shape.together === true) await page.getByRole('button', { name: 'Type in all terminals' }).click();
-      if (shape.action !== undefined) await showAction(page, door, shape.action);
+      if (shape.action !== undefined) await showAction(page, server, shape.action);
       if (shape.documents !== undefined) await showDocuments(page, shape.documents);
       await page.mouse.move(5, height - 5);
       await page.waitForFunction(() =>

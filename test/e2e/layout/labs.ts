@@ -3,7 +3,7 @@ import { buildRecipeCard } from '../../../electron/backend/recipe-cards.ts';
 import { postgresPrimaryFacts, postgresStandbyFacts } from '../../fakes/products/postgres-servers.ts';
 import { recipes } from '../../../electron/products/index.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { Door } from '../lab/door.ts';
+import type { ScreenServer } from '../lab/screen-server.ts';
 import { lxdView } from '../lab/lxd-views.ts';
 import { pacemakerView } from '../lab/pacemaker-view.ts';
 import { postgresView } from '../lab/postgres-view.ts';
@@ -41,7 +41,7 @@ export const labs: Readonly<Record<string, () => LabView>> = {
 };
 
 /** Opens a lab with the real recipes, so that their own actions, settings and texts are shown. */
-export async function openLab(page: Page, view: LabView): Promise<Door> {
+export async function openLab(page: Page, view: LabView): Promise<ScreenServer> {
   const cards = await Promise.all(
     [...recipes.values()].map((recipe) => buildRecipeCard(recipe, Promise.resolve('ready'))),
   );

@@ -146,11 +146,11 @@ let usualPort = 0;
 
 /** Starts the real web server with this data. */
 export async function setScene(scene: Scene): Promise<WebServer> {
-  const door = await serve(scene, usualPort).catch((error: NodeJS.ErrnoException) =>
+  const server = await serve(scene, usualPort).catch((error: NodeJS.ErrnoException) =>
     error.code === 'EADDRINUSE' ? serve(scene, 0) : Promise.reject(error),
   );
-  usualPort ||= door.port;
-  return door;
+  usualPort ||= server.port;
+  return server;
 }
 
 function serve(scene: Scene, port: number): Promise<WebServer> {

@@ -6,21 +6,21 @@ import { setScene, type Scene } from './stage.ts';
 type Show = (scene: Scene, hash?: string) => Promise<void>;
 
 /** The `test` of screens that use the real web server, but no engine. */
-export const test = base.extend<{ doors: WebServer[]; show: Show }>({
+export const test = base.extend<{ servers: WebServer[]; show: Show }>({
   // An automatic fixture ends last, so the page is still connected when its layout is checked.
-  doors: [
+  servers: [
     async ({}, use) => {
-      const doors: WebServer[] = [];
-      await use(doors);
-      for (const door of doors) await door.close();
+      const servers: WebServer[] = [];
+      await use(servers);
+      for (const server of servers) await server.close();
     },
     { auto: true },
   ],
-  show: ({ page, doors }, use) =>
+  show: ({ page, servers }, use) =>
     use(async (scene, hash) => {
-      const door = await setScene(scene);
-      doors.push(door);
-      await page.goto(door.url);
+      const server = await setScene(scene);
+      servers.push(server);
+      await page.goto(server.url);
       if (hash !== undefined) await page.evaluate((to) => (location.hash = to), hash);
     }),
 });

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { onTestFinished } from 'vitest';
 import type { Capture } from '../../../electron/features/captures/capture.ts';
 import { openCapture, type OpenCapture } from '../../../electron/features/captures/open-capture.ts';
-import { label } from '../../../electron/engines/labels.ts';
+import { labelKeys } from '../../../electron/engines/labels.ts';
 import { buildPcapHeader, buildPcapRecords } from '../../../electron/lib/pcap.ts';
 import { createUnknownLabError } from '../../../electron/lib/unknown-errors.ts';
 import { recipes } from '../../../electron/products/index.ts';
@@ -19,7 +19,7 @@ import { buildCapturedPacket } from './frames.ts';
 export async function createCaptureFixture() {
   const engine = new FakeEngine();
   const { signal } = new AbortController();
-  const labels = { [label.spec]: '{"recipe":"ovn-raft"}', [label.role]: 'mgmt' };
+  const labels = { [labelKeys.spec]: '{"recipe":"ovn-raft"}', [labelKeys.role]: 'mgmt' };
   await engine.images.import({ tag: 'image', tar: Readable.from([]) }, signal);
   await engine.networks.create(
     { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: false, labels },

@@ -1,4 +1,4 @@
-import type { Packet } from '../../../electron/features/captures/taps/tap.ts';
+import type { TappedPacket } from '../../../electron/features/captures/taps/tap.ts';
 
 /**
  * Returns the test node that has this IP or MAC address, if any. The addresses of `node-N` are 10.0.0.N and
@@ -48,7 +48,7 @@ export const udpFrame = (from: TestEndpoint, to: TestEndpoint, payload: string |
   ipFrame(17, from, to, Buffer.concat([Buffer.alloc(8), Buffer.from(payload)]));
 
 /** Wraps a frame as a packet that node-1 captured on the `mgmt` network at `micros`. */
-export const buildCapturedPacket = (bytes: Buffer, micros = 0): Packet => ({
+export const buildCapturedPacket = (bytes: Buffer, micros = 0): TappedPacket => ({
   bytes,
   micros,
   length: bytes.length,

@@ -1,6 +1,6 @@
 import type { FoundNetwork } from '../../../electron/engines/found-resources.ts';
 import type { NetworkSpec } from '../../../electron/engines/specs.ts';
-import { label } from '../../../electron/engines/labels.ts';
+import { labelKeys } from '../../../electron/engines/labels.ts';
 import { listFoundLinks } from '../../../electron/engines/links.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { listNetworkLinks } from '../../../shared/links/reach.ts';
@@ -34,7 +34,7 @@ export class FakeNetworks {
         throw new LabError('engine/subnet-taken', `The network ${spec.subnet} is taken by another network.`);
       }
     }
-    const labels = { [label.lab]: spec.lab, [label.role]: spec.role, ...spec.labels };
+    const labels = { [labelKeys.lab]: spec.lab, [labelKeys.role]: spec.role, ...spec.labels };
     const found = { id: this.newId(), name: spec.name, lab: spec.lab, subnet: spec.subnet, labels };
     this.networks.set(spec.name, found);
     this.events.send({ kind: 'network', action: 'create', lab: spec.lab, name: spec.name, id: found.id });
@@ -63,7 +63,7 @@ export class FakeNetworks {
   setLinks(lab: string, labLinks: readonly LabLink[]): void {
     for (const { links: before = [], ...network } of this.all.filter((one) => one.lab === lab)) {
       const { name, id, labels } = network;
-      const links = listNetworkLinks(labLinks, labels[label.role] ?? '');
+      const links = listNetworkLinks(labLinks, labels[labelKeys.role] ?? '');
       if (JSON.stringify(links) === JSON.stringify(before)) continue;
       this.networks.set(name, links.length === 0 ? network : { ...network, links });
       this.events.send({ kind: 'network', action: 'links', lab, name, id });

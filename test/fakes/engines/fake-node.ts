@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { FoundNode } from '../../../electron/engines/found-resources.ts';
 import type { NodeSpec } from '../../../electron/engines/specs.ts';
-import { label } from '../../../electron/engines/labels.ts';
+import { labelKeys } from '../../../electron/engines/labels.ts';
 import type { FakeProcess } from './fake-process.ts';
 
 /**
@@ -25,16 +25,18 @@ export function buildFoundNode(spec: NodeSpec, id: string, at: number): FoundNod
     name: spec.name,
     lab: spec.lab,
     node: spec.node,
-    state: spec.labels[label.idle] === undefined ? 'created' : 'stopped',
+    state: spec.labels[labelKeys.idle] === undefined ? 'created' : 'stopped',
     since: at,
     exitCode: null,
     createdAt: at,
     memoryMiB: spec.memoryMiB,
     labels: {
-      [label.lab]: spec.lab,
-      [label.node]: spec.node,
-      [label.addresses]: JSON.stringify(addresses),
-      ...(spec.volumes === undefined ? {} : { [label.volumes]: JSON.stringify(spec.volumes.map(({ name }) => name)) }),
+      [labelKeys.lab]: spec.lab,
+      [labelKeys.node]: spec.node,
+      [labelKeys.addresses]: JSON.stringify(addresses),
+      ...(spec.volumes === undefined
+        ? {}
+        : { [labelKeys.volumes]: JSON.stringify(spec.volumes.map(({ name }) => name)) }),
       ...spec.labels,
     },
     attached: spec.networks

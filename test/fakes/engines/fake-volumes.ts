@@ -1,5 +1,5 @@
 import type { NodeSpec } from '../../../electron/engines/specs.ts';
-import { label } from '../../../electron/engines/labels.ts';
+import { labelKeys } from '../../../electron/engines/labels.ts';
 import { fakeConflictError, type FakeNode } from './fake-node.ts';
 
 interface Volume {
@@ -32,8 +32,8 @@ export class FakeVolumes {
       }
       if (existing !== undefined && takesOver === true) {
         existing.files.forEach((content, path) => files.set(path, content));
-        const added = existing.labels[label.added];
-        if (added !== undefined) inherited[label.added] = added;
+        const added = existing.labels[labelKeys.added];
+        if (added !== undefined) inherited[labelKeys.added] = added;
       } else this.volumes.set(name, { lab, node, labels, files: new Map() });
     }
     return { files, labels: inherited };

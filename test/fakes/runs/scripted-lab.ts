@@ -1,4 +1,4 @@
-import { label, buildLabLabels } from '../../../electron/engines/labels.ts';
+import { labelKeys, buildLabLabels } from '../../../electron/engines/labels.ts';
 import { Labs } from '../../../electron/core/labs/labs.ts';
 import type { ObserveContext, Observations } from '../../../electron/core/observers/observer.ts';
 import { defineRecipe } from '../../../electron/core/recipes/define-recipe.ts';
@@ -98,7 +98,7 @@ export class ScriptedLab {
    * @param address its address in the network `a-mgmt`, or null for no network
    */
   async createNode(node: string, address: string | null, labName = 'a'): Promise<string> {
-    const addresses = address === null ? {} : { [label.addresses]: JSON.stringify({ 'a-mgmt': address }) };
+    const addresses = address === null ? {} : { [labelKeys.addresses]: JSON.stringify({ 'a-mgmt': address }) };
     const id = await this.engine.nodes.create(
       {
         name: `${labName}-${node}`,

@@ -125,7 +125,7 @@ describe('a change of the primary', () => {
     expect(await (await labOf(choosing, stale, { killed: [3] })).act('fail')).toEqual(refused('behind'));
   });
 
-  it('counts the data that is not replicated, also if it cannot be listed', async () => {
+  it('counts the data that is not replicated, even if it cannot be listed', async () => {
     const lose = async (said: Partial<NodeCommandResult>) =>
       (await labOf(choosing, current, { scripts: { unlogged: () => said } })).act('switch', 'node-2');
     expect(await lose({ stdout: 'the table a\n' })).toEqual(refused('node-1 has the only copy of the table a'));

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { shortHash, type RecipeApproval } from '../../../../shared/model/recipe-folder.ts';
 import { usesVirtualMachines, type LabRequest } from '../../../../shared/model/request.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import { label } from '../../../engines/labels.ts';
+import { labelKeys } from '../../../engines/labels.ts';
 import { getCurrentOwner } from '../../../engines/owner.ts';
 import type { NodeSpec } from '../../../engines/specs.ts';
 import type { TarFile } from '../../../lib/tar.ts';
@@ -141,7 +141,8 @@ export class RecipeApprovals {
     // exists.
     const isOwnLab = carriers.some(
       ({ labels }) =>
-        labels[label.owner] === getCurrentOwner() && parseRecipeManifest(labels[label.recipeFile], hash) !== null,
+        labels[labelKeys.owner] === getCurrentOwner() &&
+        parseRecipeManifest(labels[labelKeys.recipeFile], hash) !== null,
     );
     if (isOwnLab) return;
     const version = this.versions.getLabVersion(request.recipe, hash, carriers);

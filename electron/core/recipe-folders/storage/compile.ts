@@ -1,5 +1,5 @@
 import type { FolderProblem } from '../../../../shared/model/recipe-folder.ts';
-import { label } from '../../../engines/labels.ts';
+import { labelKeys } from '../../../engines/labels.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import type { Step } from '../../steps/step.ts';
 import type { RecipeFileResult } from '../format/read-recipe-file.ts';
@@ -96,6 +96,6 @@ export function compileFolder({ files, problems }: FolderFiles, readText?: Recip
  */
 function withLabel(step: Step, carried: RecipeManifest): Step {
   if (step.kind !== 'networks') return step;
-  const manifestLabel = { [label.recipeFile]: JSON.stringify(carried) };
+  const manifestLabel = { [labelKeys.recipeFile]: JSON.stringify(carried) };
   return { ...step, networks: step.networks.map((one) => ({ ...one, labels: { ...one.labels, ...manifestLabel } })) };
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { LabError } from '../../../../shared/errors.ts';
 import { shortHash, type FolderProblem, type RecipeVersion } from '../../../../shared/model/recipe-folder.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
-import { label } from '../../../engines/labels.ts';
+import { labelKeys } from '../../../engines/labels.ts';
 import type { TarFile } from '../../../lib/tar.ts';
 import type { RecipeNetworks } from '../../recipes/catalogue.ts';
 import { checkRecipeFile } from '../format/check-recipe-file.ts';
@@ -115,7 +115,9 @@ export class RecipeFolderVersions {
       });
     let version = this.#known.get(hash);
     if (version === undefined) {
-      const carried = carriers.map(({ labels }) => parseRecipeManifest(labels[label.recipeFile], hash)).find(Boolean);
+      const carried = carriers
+        .map(({ labels }) => parseRecipeManifest(labels[labelKeys.recipeFile], hash))
+        .find(Boolean);
       const read = carried ? this.#remember(compileRecipe(carried, this.#chooseReader(name, carried))) : null;
       const [problem] = read?.problems ?? [];
       if (problem !== undefined)

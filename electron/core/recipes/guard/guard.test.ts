@@ -69,7 +69,7 @@ describe('a start', () => {
     expect(await start(running, { findUnsavedData: unsaved }, 'node-2')).toBeNull();
   });
 
-  it('is refused for a node that would take over at once, also if it is new or only resumed', async () => {
+  it('is refused for a node that would take over at once, even if it is new or only resumed', async () => {
     const takesOver: ReplicaComparer['findTakeoverLoss'] = async (_, { source, survivor }) => ({
       what: `${survivor} replaces ${source}`,
       instead: 'Do not.',

@@ -92,7 +92,7 @@ it('says why the engine refused an action', async () => {
   expect((await entries()).at(-1)).toMatchObject(failed);
 });
 
-it('is removed with its lab, also if the deploy is undone', async () => {
+it('is removed with its lab, even if the deploy is undone', async () => {
   await toy.deploy();
   expect(await entries()).toHaveLength(1);
   await toy.runs.done((await toy.runs.destroy('a')).runId);

@@ -10,7 +10,7 @@ import {
 } from '../../../../shared/model/request.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import type { FoundResources } from '../../../engines/found-resources.ts';
-import { label } from '../../../engines/labels.ts';
+import { labelKeys } from '../../../engines/labels.ts';
 import { readLabRequest } from '../../labs/read-lab-request.ts';
 import type { RunsDeps } from '../deps.ts';
 import { listNodesWithImage } from '../node-images.ts';
@@ -116,7 +116,7 @@ async function couldHaveStarted(
     if (listNodesWithImage(nodes, await engine.images.list(), next).length > 0) return true;
   }
   // The node was recreated by a run that was killed before it could write the states.
-  if (nodes.some(({ labels }) => labels[label.again] !== undefined)) return true;
+  if (nodes.some(({ labels }) => labels[labelKeys.again] !== undefined)) return true;
   if (nodes.some(({ state }) => state === 'created')) return false;
   return (await labs.inspect(lab, { timeout: inspectTimeoutMs })).state !== 'incomplete';
 }

@@ -2,7 +2,7 @@ import { nodeLimits, type LabRequest } from '../../../../shared/model/request.ts
 import type { Engine } from '../../../engines/engine.ts';
 import type { FoundResources } from '../../../engines/found-resources.ts';
 import type { NodeSpec } from '../../../engines/specs.ts';
-import { label } from '../../../engines/labels.ts';
+import { labelKeys } from '../../../engines/labels.ts';
 import type { Step } from '../../steps/step.ts';
 import type { Images } from '../../../engines/images/images.ts';
 import { prepareImage } from '../../../engines/images/prepare-image.ts';
@@ -76,14 +76,14 @@ function listPossibleNodes({ recipe, request, subnets, images }: UnqueriedRemain
   const specs = plan.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
   // The label must contain the original request, not the one above with the maximum number of nodes.
   const original = JSON.stringify(request);
-  return specs.map((spec) => withExistingData({ ...spec, labels: { ...spec.labels, [label.spec]: original } }));
+  return specs.map((spec) => withExistingData({ ...spec, labels: { ...spec.labels, [labelKeys.spec]: original } }));
 }
 
 /** Marks a container, also in its labels, as one that takes over the volumes of an earlier container. */
 const withExistingData = (spec: NodeSpec): NodeSpec => ({
   ...spec,
   takesOver: true,
-  labels: { ...spec.labels, [label.again]: 'yes' },
+  labels: { ...spec.labels, [labelKeys.again]: 'yes' },
 });
 
 /**
@@ -102,7 +102,7 @@ function listUnstartedNodes(remains: UnqueriedRemains): readonly NewNode[] {
 
 /** Lists the containers that an interrupted recreation has created but not started. */
 const listRecreatedNodes = ({ found }: UnqueriedRemains) =>
-  found.nodes.filter(({ state, labels }) => state === 'created' && labels[label.again] !== undefined);
+  found.nodes.filter(({ state, labels }) => state === 'created' && labels[labelKeys.again] !== undefined);
 
 /** Whether {@link recreateNodes} might have something to do. Queries no node. */
 export const needsRecreation = (remains: UnqueriedRemains): boolean =>

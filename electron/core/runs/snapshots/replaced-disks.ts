@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { SnapshotId } from '../../../engines/found-resources.ts';
-import { label } from '../../../engines/labels.ts';
+import { labelKeys } from '../../../engines/labels.ts';
 import type { Step } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { LabWithRecipe } from '../read-lab.ts';
@@ -125,7 +125,11 @@ export async function buildRestoreDiskSteps(
       id: 'nodes',
       title: `Create ${node} from its old disk, without starting it`,
       timeout: copyTimeoutMs,
-      nodes: nodes.map(({ spec }) => ({ ...spec, snapshot: name, labels: { ...spec.labels, [label.idle]: 'yes' } })),
+      nodes: nodes.map(({ spec }) => ({
+        ...spec,
+        snapshot: name,
+        labels: { ...spec.labels, [labelKeys.idle]: 'yes' },
+      })),
     },
   ];
 }

@@ -5,7 +5,7 @@ import { restoreSnapshotTitle } from '../../../../shared/model/snapshot.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import type { SnapshotId } from '../../../engines/found-resources.ts';
 import type { NetworkSpec } from '../../../engines/specs.ts';
-import { label } from '../../../engines/labels.ts';
+import { labelKeys } from '../../../engines/labels.ts';
 import { getSnapshotMarkerName } from '../../../engines/snapshot-names.ts';
 import { netImage } from '../../../engines/images/images.ts';
 import { waitForAll } from '../../../lib/wait-for-all.ts';
@@ -148,7 +148,7 @@ function buildRestoreSteps(
       nodes: nodes.map(({ spec, state }) => ({
         ...spec,
         snapshot: name,
-        labels: { ...spec.labels, ...(state === 'stopped' ? { [label.idle]: 'yes' } : {}) },
+        labels: { ...spec.labels, ...(state === 'stopped' ? { [labelKeys.idle]: 'yes' } : {}) },
       })),
     },
     ...linkSteps({ engine, images }, lab, record.links ?? []),

@@ -5,7 +5,7 @@ import type { Engine } from '../../../engines/engine.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
 import type { NetworkSpec, NodeSpec } from '../../../engines/specs.ts';
 import type { EngineCommandLines } from '../../../engines/traits.ts';
-import { label } from '../../../engines/labels.ts';
+import { labelKeys } from '../../../engines/labels.ts';
 import { assertEngineSupports } from '../../../engines/unsupported-features.ts';
 import { getRecordVolumeName, getSavedVolumeName } from '../../../engines/snapshot-names.ts';
 import { waitForAll } from '../../../lib/wait-for-all.ts';
@@ -146,7 +146,8 @@ export function listSnapshotCommands(
   ];
 }
 
-const listVolumes = ({ labels }: FoundNode): readonly string[] => JSON.parse(labels[label.volumes] ?? '[]') as string[];
+const listVolumes = ({ labels }: FoundNode): readonly string[] =>
+  JSON.parse(labels[labelKeys.volumes] ?? '[]') as string[];
 
 /** Builds the record that is stored with a snapshot of all nodes. */
 export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotRecord {
@@ -158,7 +159,7 @@ export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: 
   // Preserve the owner label: a recipe folder needs no approval in the user's own labs, even after they were destroyed.
   const owner = readLabOwner(found).owner?.name;
   const withOwner = (network: NetworkSpec) =>
-    owner === undefined ? network : { ...network, labels: { ...network.labels, [label.owner]: owner } };
+    owner === undefined ? network : { ...network, labels: { ...network.labels, [labelKeys.owner]: owner } };
   const specs = new Map<string, NodeSpec>();
   const networks: NetworkSpec[] = [];
   for (const step of plan) {
@@ -168,7 +169,7 @@ export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: 
   const nodes = found.nodes.map((node): SnapshotNodeRecord => {
     const spec = specs.get(node.node);
     if (spec === undefined) throw new LabError('internal', `The plan of ${request.name} does not know ${node.node}.`);
-    const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => key !== label.idle));
+    const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => key !== labelKeys.idle));
     return {
       spec: { ...spec, labels },
       state: node.state === 'running' || node.state === 'paused' ? node.state : 'stopped',

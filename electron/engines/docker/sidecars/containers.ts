@@ -1,7 +1,7 @@
 import type { ContainerCreateOptions } from 'dockerode';
 import { LabError } from '../../../../shared/errors.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
-import { label } from '../../labels.ts';
+import { labelKeys } from '../../labels.ts';
 import type { SidecarSpec } from '../../specs.ts';
 import type { DockerApi } from '../api.ts';
 import { buildUlimit, buildCapabilityConfig, buildCapabilityArgs } from '../needs.ts';
@@ -30,23 +30,23 @@ export interface NamedSidecar extends SidecarSpec {
 
 /** Lists the sidecars of one lab or all labs, in any state. */
 export async function listSidecars(api: DockerApi, lab?: string): Promise<readonly ListedSidecar[]> {
-  const filters = { label: [lab === undefined ? label.sidecarOf : `${label.sidecarOf}=${lab}`] };
+  const filters = { label: [lab === undefined ? labelKeys.sidecarOf : `${labelKeys.sidecarOf}=${lab}`] };
   const containers = await api.withClient({ what: 'list sidecars' }, (docker) =>
     docker.listContainers({ all: true, filters }),
   );
   return containers.map(({ Id: id, Names: [name = ''], Labels: labels }) => ({
     id,
     name: name.replace(/^\//, ''),
-    lab: labels[label.sidecarOf] ?? '',
-    node: labels[label.node] ?? '',
+    lab: labels[labelKeys.sidecarOf] ?? '',
+    node: labels[labelKeys.node] ?? '',
     labels,
   }));
 }
 
 const buildSidecarLabels = ({ node, purpose, labels }: SidecarSpec) => ({
-  [label.sidecar]: purpose,
-  [label.sidecarOf]: node.lab,
-  [label.node]: node.node,
+  [labelKeys.sidecar]: purpose,
+  [labelKeys.sidecarOf]: node.lab,
+  [labelKeys.node]: node.node,
   ...labels,
 });
 

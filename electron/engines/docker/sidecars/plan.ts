@@ -1,7 +1,7 @@
 import { normaliseLinks } from '../../../../shared/links/change.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
 import type { FoundResources, FoundNode } from '../../found-resources.ts';
-import { label } from '../../labels.ts';
+import { labelKeys } from '../../labels.ts';
 import type { ListedSidecar, NamedSidecar } from './containers.ts';
 import type { SidecarFaults } from './sidecar-faults.ts';
 import { getFaultHolder, filterUnexpiredLinks, buildLinkProgram, linksPurpose } from '../../link-program.ts';
@@ -77,7 +77,7 @@ export function buildLinkSidecar(
     purpose: linksPurpose,
     image,
     ...buildLinkProgram(links, lab),
-    labels: { [label.links]: JSON.stringify(links) },
+    labels: { [labelKeys.links]: JSON.stringify(links) },
     isIsolated: node.state !== 'running' && node.state !== 'paused',
     joinsByPath: lab.kind === 'podman' && node.state === 'paused',
   };

@@ -1,7 +1,7 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import type { LabLink } from '../../../../shared/model/link.ts';
 import type { FoundResources, FoundNode } from '../../found-resources.ts';
-import { label } from '../../labels.ts';
+import { labelKeys } from '../../labels.ts';
 import { parseStoredLinks } from '../../link-program.ts';
 import type { DockerApi } from '../api.ts';
 import type { ListedSidecar } from './containers.ts';
@@ -27,7 +27,7 @@ export interface ContainerFacts extends Pick<ContainerInspectInfo, 'Created'> {
 type NodeFacts = Pick<ContainerFacts, 'State'>;
 
 /** Checks whether a sidecar is one that applies link faults. */
-export const isLinkSidecar = ({ labels }: ListedSidecar): boolean => labels[label.links] !== undefined;
+export const isLinkSidecar = ({ labels }: ListedSidecar): boolean => labels[labelKeys.links] !== undefined;
 
 /** Checks whether a container has a network namespace that a sidecar can join. */
 const isUp = ({ State: { Status: status } }: NodeFacts): boolean => status === 'running' || status === 'paused';
@@ -74,7 +74,7 @@ export async function readSidecarFaults(
   const read = async (sidecar: ListedSidecar) => {
     const listedNode = nodes.find(({ lab, node }) => lab === sidecar.lab && node === sidecar.node);
     const [container, node] = await Promise.all([inspectContainer(api, sidecar.id), getNodeFacts(api, listedNode)]);
-    const links = parseStoredLinks(sidecar.labels[label.links]);
+    const links = parseStoredLinks(sidecar.labels[labelKeys.links]);
     if (container === null || links === null || !isSidecarCurrent(container, node)) return [];
     return [{ sidecar, image: container.Config.Image, links, createdAt: Date.parse(container.Created) }];
   };

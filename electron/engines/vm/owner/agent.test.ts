@@ -36,7 +36,7 @@ describe.skipIf(process.platform === 'win32')('the agent of a machine that resum
     await expect(ready).rejects.toThrow('The node is not running');
   });
 
-  it('gives up a silent attempt after 5 s, also if an earlier one has failed at once', async () => {
+  it('gives up a silent attempt after 5 s, even if an earlier one has failed at once', async () => {
     const { agent, connection } = await openAgent();
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
     onTestFinished(() => void vi.useRealTimers());

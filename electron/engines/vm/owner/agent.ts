@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { Client, type ClientChannel } from 'ssh2';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
-import { Refusal } from './api-error.ts';
+import { OwnerApiError } from './api-error.ts';
 
 /** The timeout of one connection attempt. The agent responds once the node has booted. */
 const attemptTimeoutMs = 30_000;
@@ -61,7 +61,7 @@ export class MachineAgent {
     // `exec`.
     const line = formatShellLine(['exec', '/lib/modules/quorate/exec', ...(tty ? [lines] : [])]);
     if (line.length > maxCommandLineChars)
-      throw new Refusal(400, 'The command is too long for a terminal of a virtual machine.');
+      throw new OwnerApiError(400, 'The command is too long for a terminal of a virtual machine.');
     const channel = await this.#open(line, tty);
     if (!tty) channel.write(`${Buffer.byteLength(lines)}\n${lines}`);
     return channel;
@@ -143,7 +143,7 @@ export class MachineAgent {
     const startedAt = Date.now();
     const minTimeoutMs = resuming === null ? attemptTimeoutMs : resumedTimeoutMs;
     for (;;) {
-      if (this.#isClosed) throw new Refusal(409, `The node is not running (${lastError}).`);
+      if (this.#isClosed) throw new OwnerApiError(409, `The node is not running (${lastError}).`);
       try {
         return await this.#attempt(Math.min(Math.max(minTimeoutMs, Date.now() - startedAt), attemptTimeoutMs));
       } catch (error) {

@@ -2,7 +2,7 @@
  * An error response of the Docker-compatible API for virtual machines. On the client side, `docker/errors.ts`
  * translates its status and message into a LabError.
  */
-export class Refusal extends Error {
+export class OwnerApiError extends Error {
   constructor(
     readonly status: 400 | 403 | 404 | 409 | 500 | 501,
     message: string,

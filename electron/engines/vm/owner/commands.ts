@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { ClientChannel } from 'ssh2';
 import type { MachineNode } from './node.ts';
-import { Refusal } from './api-error.ts';
+import { OwnerApiError } from './api-error.ts';
 
 /** How many commands are remembered, so that the exit codes of finished ones can still be queried. */
 const maxRememberedCommands = 1000;
@@ -79,7 +79,7 @@ export class ExecRegistry {
 
   #require(id: string): Command {
     const command = this.#commands.get(id);
-    if (command === undefined) throw new Refusal(404, `No such exec instance: ${id}`);
+    if (command === undefined) throw new OwnerApiError(404, `No such exec instance: ${id}`);
     return command;
   }
 }
@@ -89,8 +89,9 @@ export class ExecRegistry {
  * @throws OwnerApiError 409 with a message that `docker/errors.ts` recognises
  */
 function requireRunningMachine(node: MachineNode): NonNullable<MachineNode['machine']> {
-  if (node.status === 'paused') throw new Refusal(409, `Container ${node.stored.name} is paused, unpause it first`);
-  if (node.machine === null) throw new Refusal(409, `Container ${node.id} is not running`);
+  if (node.status === 'paused')
+    throw new OwnerApiError(409, `Container ${node.stored.name} is paused, unpause it first`);
+  if (node.machine === null) throw new OwnerApiError(409, `Container ${node.id} is not running`);
   return node.machine;
 }
 

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { Writable } from 'node:stream';
 import type { MachineAgent } from './agent.ts';
 import type { MachineNode } from './node.ts';
-import { Refusal } from './api-error.ts';
+import { OwnerApiError } from './api-error.ts';
 import type { StoppedFiles } from './stopped-files.ts';
 
 const tar = '/lib/modules/quorate/bin/tar';
@@ -19,7 +19,7 @@ export class MachineFileAccess {
     await this.#withAgent(node, true, async (agent) => {
       // Sync, so that as in a container the files survive if the node is killed right afterwards.
       const { code, stderr } = await agent.run(['sh', '-c', '"$0" -x -f - -C "$1" && sync', tar, folder], archive);
-      if (code !== 0) throw new Refusal(500, stderr.trim());
+      if (code !== 0) throw new OwnerApiError(500, stderr.trim());
     });
   }
 
@@ -32,14 +32,15 @@ export class MachineFileAccess {
       const script = '[ -e "$1/$2" ] || exit 44; exec "$0" -c -f - -C "$1" "$2"';
       const argv = ['sh', '-c', script, tar, posix.dirname(path), posix.basename(path)];
       const { code, stderr } = await agent.run(argv, undefined, to);
-      if (code === 44) throw new Refusal(404, `Could not find the file ${path} in ${node.stored.name}`);
-      if (code !== 0) throw new Refusal(500, stderr.trim());
+      if (code === 44) throw new OwnerApiError(404, `Could not find the file ${path} in ${node.stored.name}`);
+      if (code !== 0) throw new OwnerApiError(500, stderr.trim());
       to.end();
     });
   }
 
   #withAgent<T>(node: MachineNode, writes: boolean, act: (agent: MachineAgent) => Promise<T>): Promise<T> {
-    if (node.status === 'paused') throw new Refusal(409, `Container ${node.stored.name} is paused, unpause it first`);
+    if (node.status === 'paused')
+      throw new OwnerApiError(409, `Container ${node.stored.name} is paused, unpause it first`);
     return node.machine === null ? this.stopped.use(node, writes, act) : act(node.machine.agent);
   }
 }

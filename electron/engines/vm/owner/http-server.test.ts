@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { DockerApi } from '../../docker/api.ts';
 import { createOwnerApiServer } from './http-server.ts';
-import { Refusal } from './api-error.ts';
+import { OwnerApiError } from './api-error.ts';
 
 /** Called as Quorate calls it, through the client for Docker. */
 let folder = '';
@@ -22,11 +22,11 @@ beforeEach(async () => {
       }),
       'GET /images/*id/json': ({ parameters }) => parameters,
       'DELETE /containers/:id': ({ parameters }) => {
-        throw new Refusal(404, `No such container: ${parameters['id']}`);
+        throw new OwnerApiError(404, `No such container: ${parameters['id']}`);
       },
     },
     (id, socket, accept) => {
-      if (id === 'none') return Promise.reject(new Refusal(409, 'Container 1 is not running'));
+      if (id === 'none') return Promise.reject(new OwnerApiError(409, 'Container 1 is not running'));
       accept();
       socket.pipe(socket);
       return Promise.resolve();

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { Refusal } from './api-error.ts';
+import { OwnerApiError } from './api-error.ts';
 
 /** One request to the owner process's API, as a route handler sees it. */
 export interface OwnerApiRequest {
@@ -50,7 +50,7 @@ export function createOwnerApiServer(routes: OwnerApiRoutes, upgrade: ExecUpgrad
       else response.end(Buffer.isBuffer(result) ? result : JSON.stringify(result));
       return;
     }
-    throw new Refusal(404, `page not found: ${request.method} ${path}`);
+    throw new OwnerApiError(404, `page not found: ${request.method} ${path}`);
   }
 
   const server = createServer((request, response) => {
@@ -86,7 +86,7 @@ function parseRequestUrl(request: IncomingMessage): { readonly path: string; rea
 }
 
 function toErrorResponse(error: unknown): { readonly status: number; readonly message: string } {
-  if (error instanceof Refusal) return { status: error.status, message: error.message };
+  if (error instanceof OwnerApiError) return { status: error.status, message: error.message };
   console.error(error);
   return { status: 500, message: error instanceof Error ? error.message : String(error) };
 }

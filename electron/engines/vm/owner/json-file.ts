@@ -27,7 +27,7 @@ export async function removeUnfinishedFolder(folder: string): Promise<void> {
 }
 
 /** Checks whether a path exists. */
-export const exists = (path: string): Promise<boolean> =>
+export const fileExists = (path: string): Promise<boolean> =>
   stat(path).then(
     () => true,
     () => false,

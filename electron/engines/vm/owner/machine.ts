@@ -6,8 +6,8 @@ import { setTimeout } from 'node:timers/promises';
 import { MachineAgent } from './agent.ts';
 import { killMachine, findMachinePid } from './machine-process.ts';
 import { machineFiles } from './qemu-args.ts';
-import { connectToQemuSocket, Qmp } from './qmp.ts';
-import { Refusal } from './api-error.ts';
+import { connectToQemuSocket, QmpClient } from './qmp.ts';
+import { OwnerApiError } from './api-error.ts';
 import { MachinePort } from './switch.ts';
 
 /** The device through which a machine reports its memory (qemu.org, "Memory statistics with virtio-balloon"). */
@@ -36,7 +36,7 @@ export interface MachineOptions {
 export class QemuMachine {
   private constructor(
     readonly pid: number,
-    readonly qmp: Qmp,
+    readonly qmp: QmpClient,
     readonly agent: MachineAgent,
     readonly ports: readonly MachinePort[],
     private readonly id: string,
@@ -76,7 +76,7 @@ export class QemuMachine {
   static async #connect({ folder, id, node, cards, key }: MachineOptions, pid: number): Promise<QemuMachine> {
     const isRunning = async () => (await findMachinePid(id)) !== null;
     const pathTo = (name: string) => join(folder, name);
-    const qmp = await Qmp.open(pathTo(machineFiles.control), isRunning);
+    const qmp = await QmpClient.open(pathTo(machineFiles.control), isRunning);
     await qmp.run('qom-set', {
       path: balloon,
       property: 'guest-stats-polling-interval',
@@ -114,7 +114,7 @@ export class QemuMachine {
       if (total > 0 && available >= 0) return total - available;
       await setTimeout(500);
     }
-    throw new Refusal(500, 'The machine does not report its memory.');
+    throw new OwnerApiError(500, 'The machine does not report its memory.');
   }
 
   /** Sets the link state (carrier) of a network interface. */

@@ -3,7 +3,7 @@ import type { Accelerator } from '../accelerator.ts';
 import { readProcessUsage } from './machine-process.ts';
 import { kernelMemoryMiB } from './qemu-args.ts';
 import type { MachineNode } from './node.ts';
-import { Refusal } from './api-error.ts';
+import { OwnerApiError } from './api-error.ts';
 import type { StoredNode } from './stored-node.ts';
 
 /** The memory that is left free for other programs. */
@@ -34,7 +34,10 @@ export async function assertMachinesFitInMemory(
     pendingNodes.length === 1
       ? 'its virtual machine needs'
       : `the ${pendingNodes.length} virtual machines of this lab need`;
-  throw new Refusal(500, `not enough memory: ${machines} ${neededMiB} MiB, and ${Math.max(0, freeMiB)} MiB are free`);
+  throw new OwnerApiError(
+    500,
+    `not enough memory: ${machines} ${neededMiB} MiB, and ${Math.max(0, freeMiB)} MiB are free`,
+  );
 }
 
 /** Reads how much memory programs can get without swapping (proc(5), `MemAvailable`). */

@@ -4,7 +4,7 @@ import { open, rm } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import { connectToQemuSocket, type Qmp } from './qmp.ts';
+import { connectToQemuSocket, type QmpClient } from './qmp.ts';
 
 interface Migration {
   readonly status?: string;
@@ -16,7 +16,7 @@ interface Migration {
  * sandbox forbids it to start other programs.
  * @param folder the node's folder, where QEMU runs
  */
-export async function saveMemory(qmp: Qmp, folder: string, file: string): Promise<void> {
+export async function saveMemory(qmp: QmpClient, folder: string, file: string): Promise<void> {
   const name = 'save.sock';
   const server = createServer({ pauseOnConnect: true }).listen(`${folder}/${name}`);
   try {
@@ -32,7 +32,7 @@ export async function saveMemory(qmp: Qmp, folder: string, file: string): Promis
 }
 
 /** Loads saved memory into a machine that was started with `-incoming defer`. The machine is paused afterwards. */
-export async function loadMemory(qmp: Qmp, folder: string, file: string): Promise<void> {
+export async function loadMemory(qmp: QmpClient, folder: string, file: string): Promise<void> {
   const name = 'load.sock';
   await qmp.run('migrate-incoming', { uri: `unix:${name}` });
   const socket = await connectToQemuSocket(`${folder}/${name}`, () => Promise.resolve(true));
@@ -62,7 +62,7 @@ async function copy(socket: Socket, direction: 'to' | 'from', path: string): Pro
  * Polls until the migration has completed. There is no timeout here: the caller has one, and polling fails when the
  * machine exits.
  */
-async function waitForMigration(qmp: Qmp): Promise<void> {
+async function waitForMigration(qmp: QmpClient): Promise<void> {
   for (;;) {
     const { status, 'error-desc': why } = await qmp.run<Migration>('query-migrate');
     if (status === 'completed') return;

@@ -5,7 +5,7 @@ import type { LinkState } from '../../../../shared/model/link.ts';
 import type { OwnerEventStream } from './events.ts';
 import { readMachineJson, writeMachineJson } from './json-file.ts';
 import type { DockerListEntry } from './list-entry.ts';
-import { Refusal } from './api-error.ts';
+import { OwnerApiError } from './api-error.ts';
 import { EthernetSwitch } from './switch.ts';
 
 const folder = 'networks';
@@ -53,10 +53,10 @@ export class MachineNetworks {
   async create(body: NetworkBody): Promise<{ readonly Id: string }> {
     const { Name: name, Labels: labels, IPAM, Internal: internal = false } = body;
     const subnet = IPAM?.Config?.[0]?.Subnet ?? '';
-    if (this.#networks.has(name)) throw new Refusal(409, `network with name ${name} already exists`);
+    if (this.#networks.has(name)) throw new OwnerApiError(409, `network with name ${name} already exists`);
     const overlapping = [...this.#networks.values()].find(({ stored }) => overlap(stored.subnet, subnet));
     if (overlapping !== undefined)
-      throw new Refusal(403, `Pool overlaps with other one on this address space: ${overlapping.stored.name}`);
+      throw new OwnerApiError(403, `Pool overlaps with other one on this address space: ${overlapping.stored.name}`);
     const stored: StoredNetwork = {
       version: 1,
       id: randomUUID(),
@@ -74,9 +74,9 @@ export class MachineNetworks {
 
   async remove(name: string): Promise<void> {
     const network = this.#find(name);
-    if (network === undefined) throw new Refusal(404, `network ${name} not found`);
+    if (network === undefined) throw new OwnerApiError(404, `network ${name} not found`);
     const users = this.usersOf(network.stored.name);
-    if (users.length > 0) throw new Refusal(403, `network ${name} has active endpoints: ${users.join(', ')}`);
+    if (users.length > 0) throw new OwnerApiError(403, `network ${name} has active endpoints: ${users.join(', ')}`);
     this.#networks.delete(network.stored.name);
     await rm(getFilePath(network.stored.name), { force: true });
     this.events.send({ type: 'network', action: 'destroy', id: network.stored.id, attributes: { name } });
@@ -85,8 +85,8 @@ export class MachineNetworks {
   /** Replaces all faults of a network. */
   async setLinks(name: string, { Links: links }: { readonly Links?: readonly LinkState[] }): Promise<void> {
     const network = this.#find(name);
-    if (network === undefined) throw new Refusal(404, `network ${name} not found`);
-    if (!Array.isArray(links)) throw new Refusal(400, 'Links has to be a list');
+    if (network === undefined) throw new OwnerApiError(404, `network ${name} not found`);
+    if (!Array.isArray(links)) throw new OwnerApiError(400, 'Links has to be a list');
     const stored = { ...network.stored, links };
     this.#networks.set(stored.name, { stored, switch: network.switch });
     network.switch.links = links;
@@ -114,7 +114,7 @@ export class MachineNetworks {
     readonly switch: EthernetSwitch;
   } {
     const network = this.#find(name);
-    if (network === undefined) throw new Refusal(404, `network ${name} not found`);
+    if (network === undefined) throw new OwnerApiError(404, `network ${name} not found`);
     const { id, name: fullName, subnet } = network.stored;
     return { id, name: fullName, prefix: subnet.slice(subnet.indexOf('/') + 1), switch: network.switch };
   }

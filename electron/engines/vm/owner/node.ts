@@ -2,11 +2,11 @@ import { readFile, rm, stat } from 'node:fs/promises';
 import { sigkillExitCode } from '../../node-access.ts';
 import pLimit from 'p-limit';
 import { deriveMacAddress } from '../../../../shared/network/mac-address.ts';
-import { label } from '../../labels.ts';
+import { labelKeys } from '../../labels.ts';
 import { addInstructionClock, type Accelerator } from '../accelerator.ts';
 import { getTopLayer } from './disk.ts';
 import type { OwnerEventStream } from './events.ts';
-import { exists, openMachineStateFile, writeMachineJson } from './json-file.ts';
+import { fileExists, openMachineStateFile, writeMachineJson } from './json-file.ts';
 import type { AgentKeyPair } from './keys.ts';
 import { killMachine } from './machine-process.ts';
 import { formatMachineSettings } from './machine-settings.ts';
@@ -14,7 +14,7 @@ import { machineFiles, buildQemuArgs, type MachineDisks } from './qemu-args.ts';
 import { QemuMachine } from './machine.ts';
 import { loadMemory } from './memory-file.ts';
 import type { MachineNetworks } from './networks.ts';
-import { Refusal } from './api-error.ts';
+import { OwnerApiError } from './api-error.ts';
 import type { StoredNode } from './stored-node.ts';
 import { volumeDisk } from './volumes.ts';
 
@@ -95,7 +95,7 @@ export class MachineNode {
     return this.runExclusively(async () => {
       if (this.#machine !== null) return false;
       for (const { network } of this.description.interfaces) this.deps.networks.require(network);
-      const resumes = await exists(`${this.folder}/${machineFiles.memory}`);
+      const resumes = await fileExists(`${this.folder}/${machineFiles.memory}`);
       await this.#store({ started: new Date().toISOString(), finished: null, exitCode: null });
       const machine = await this.launch({ withCommand: true, resumes }).catch(async (error: unknown) => {
         await this.#recordExit(Date.now());
@@ -162,11 +162,12 @@ export class MachineNode {
     const { interfaces, cut, started } = this.description;
     const index = interfaces.findIndex((one) => one.network === name);
     if (index === -1) {
-      if (started !== null) throw new Refusal(501, `A virtual machine cannot get a network card for ${name} later.`);
+      if (started !== null)
+        throw new OwnerApiError(501, `A virtual machine cannot get a network card for ${name} later.`);
       const added = { network: name, cidr: `${address}/${prefix}`, mac: deriveMacAddress(address) };
       return this.#store({ interfaces: [...interfaces, added] });
     }
-    if (!cut.includes(name)) throw new Refusal(403, `endpoint already exists in network ${name}`);
+    if (!cut.includes(name)) throw new OwnerApiError(403, `endpoint already exists in network ${name}`);
     await this.#store({ cut: cut.filter((one) => one !== name) });
     this.#machine?.ports[index]?.plugInto(networkSwitch);
     await this.#machine?.setLink(index, true);
@@ -177,7 +178,8 @@ export class MachineNode {
     const { name } = this.deps.networks.require(network);
     const { interfaces, cut } = this.description;
     const index = interfaces.findIndex((one) => one.network === name);
-    if (index === -1 || cut.includes(name)) throw new Refusal(500, `the node is not connected to network ${name}`);
+    if (index === -1 || cut.includes(name))
+      throw new OwnerApiError(500, `the node is not connected to network ${name}`);
     await this.#store({ cut: [...cut, name] });
     this.#machine?.ports[index]?.plugInto(null);
     await this.#machine?.setLink(index, false);
@@ -207,13 +209,13 @@ export class MachineNode {
     const qemuArgs = buildQemuArgs(this.description, this.folder, disks ?? (await this.#disks()), accelerator, resumes);
     return QemuMachine.start(this.#machineOptions(), qemuArgs).catch(async (error: unknown) => {
       const log = await readFile(`${this.folder}/qemu.log`, 'utf8').catch(() => '');
-      throw new Refusal(500, `QEMU does not start: ${log.trim() || String(error)}`);
+      throw new OwnerApiError(500, `QEMU does not start: ${log.trim() || String(error)}`);
     });
   }
 
   /** Returns the running machine. @throws OwnerApiError 409 with a message that `docker/errors.ts` recognises */
   #requireMachine(what: string): QemuMachine {
-    if (this.#machine === null) throw new Refusal(409, `Container ${this.id} is not running: cannot ${what}`);
+    if (this.#machine === null) throw new OwnerApiError(409, `Container ${this.id} is not running: cannot ${what}`);
     return this.#machine;
   }
 
@@ -226,7 +228,7 @@ export class MachineNode {
       await machine.kill();
       await this.#exitRecorded;
       const why = error instanceof Error ? error.message : String(error);
-      throw new Refusal(
+      throw new OwnerApiError(
         500,
         `the saved memory cannot be loaded, so the node boots the next time it is started: ${why}`,
       );
@@ -276,7 +278,7 @@ export class MachineNode {
 
   #machineOptions() {
     const { hostname, interfaces, labels } = this.description;
-    const node = labels[label.node] ?? hostname;
+    const node = labels[labelKeys.node] ?? hostname;
     return { folder: this.folder, id: this.id, node, cards: interfaces.length, key: this.deps.keys.private };
   }
 

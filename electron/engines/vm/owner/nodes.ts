@@ -1,12 +1,12 @@
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
-import { label } from '../../labels.ts';
+import { labelKeys } from '../../labels.ts';
 import { createDiskFromImage, createDiskFromSaved, linkOrCopyFile, linkFolderFiles } from './disk.ts';
-import { exists, readMachineJson, removeUnfinishedFolder, writeMachineJson } from './json-file.ts';
+import { fileExists, readMachineJson, removeUnfinishedFolder, writeMachineJson } from './json-file.ts';
 import { assertMachinesFitInMemory } from './memory-check.ts';
 import { machineFiles } from './qemu-args.ts';
 import { buildStoredNode, type ImageConfig, type NodeBody } from './node-body.ts';
 import { MachineNode, type MachineNodeDependencies } from './node.ts';
-import { Refusal } from './api-error.ts';
+import { OwnerApiError } from './api-error.ts';
 import { savedFiles, type SavedNodes } from './saved-nodes.ts';
 import { chooseMachineHardware, type StoredNode } from './stored-node.ts';
 import type { MachineVolumes } from './volumes.ts';
@@ -50,14 +50,14 @@ export class MachineNodes {
   /** Returns a node. @param name its id or name @throws OwnerApiError 404 */
   require(name: string): MachineNode {
     const node = this.#all.get(name) ?? this.all.find(({ stored }) => stored.name === name);
-    if (node === undefined) throw new Refusal(404, `No such container: ${name}`);
+    if (node === undefined) throw new OwnerApiError(404, `No such container: ${name}`);
     return node;
   }
 
   async create(name: string, body: NodeBody): Promise<MachineNode> {
     const { events, networks } = this.deps;
     if (this.#beingCreated.has(name) || this.all.some(({ stored }) => stored.name === name))
-      throw new Refusal(409, `Conflict. The container name "/${name}" is already in use.`);
+      throw new OwnerApiError(409, `Conflict. The container name "/${name}" is already in use.`);
     const endpoints = Object.entries(body.NetworkingConfig?.EndpointsConfig ?? {});
     for (const [network] of endpoints) networks.require(network);
     this.#beingCreated.set(name, null);
@@ -83,7 +83,7 @@ export class MachineNodes {
   #listUnstarted(lab: string | undefined): readonly StoredNode[] {
     const created = this.all.flatMap(({ status, stored }) => (status === 'created' ? stored : []));
     const beingCreated = [...this.#beingCreated.values()].filter((stored) => stored !== null);
-    return [...created, ...beingCreated].filter(({ labels }) => labels[label.lab] === lab);
+    return [...created, ...beingCreated].filter(({ labels }) => labels[labelKeys.lab] === lab);
   }
 
   /**
@@ -95,7 +95,7 @@ export class MachineNodes {
     const restoreSource = saved.find(body.Image);
     const image = imageFolder(body.Image);
     const config = restoreSource === null ? await readMachineJson<ImageConfig>(`${image}/config.json`) : null;
-    if (restoreSource === null && config === null) throw new Refusal(404, `No such image: ${body.Image}`);
+    if (restoreSource === null && config === null) throw new OwnerApiError(404, `No such image: ${body.Image}`);
     const stored =
       restoreSource === null
         ? buildStoredNode(name, body, {
@@ -104,7 +104,7 @@ export class MachineNodes {
           })
         : buildStoredNode(name, body, { saved: restoreSource.saved.node, labels: restoreSource.saved.labels });
     this.#beingCreated.set(name, stored);
-    await assertMachinesFitInMemory(this.#listUnstarted(stored.labels[label.lab]), this.all, await accelerator());
+    await assertMachinesFitInMemory(this.#listUnstarted(stored.labels[labelKeys.lab]), this.all, await accelerator());
     const buildFolder = `${folder}/${stored.id}.next`;
     try {
       await mkdir(buildFolder, { mode: 0o700 });
@@ -122,7 +122,7 @@ export class MachineNodes {
             : { saved: `${restoreSource.folder}/${savedFiles.volume(index)}` },
         );
       const memory = `${restoreSource?.folder}/${savedFiles.memory}`;
-      if (restoreSource !== null && (await exists(memory)))
+      if (restoreSource !== null && (await fileExists(memory)))
         await linkOrCopyFile(memory, `${buildFolder}/${machineFiles.memory}`);
       await writeMachineJson(`${buildFolder}/node.json`, stored);
       await rename(buildFolder, `${folder}/${stored.id}`);

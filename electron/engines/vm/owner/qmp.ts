@@ -26,7 +26,7 @@ const responseTimeoutMs = 30_000;
  * The control connection to a QEMU process. It speaks QMP, with one line of JSON per message (qemu.org, "QEMU Machine
  * Protocol Specification").
  */
-export class Qmp {
+export class QmpClient {
   readonly #waiting = new Map<number, PendingCommand>();
   #lastId = 0;
   /** Resolves when the connection has closed, which happens when QEMU exits. */
@@ -42,9 +42,9 @@ export class Qmp {
   }
 
   /** Connects to a machine that may have only just started. @param isRunning checks whether it still runs */
-  static async open(path: string, isRunning: () => Promise<boolean>): Promise<Qmp> {
+  static async open(path: string, isRunning: () => Promise<boolean>): Promise<QmpClient> {
     const socket = await connectToQemuSocket(path, isRunning);
-    const qmp = new Qmp(socket);
+    const qmp = new QmpClient(socket);
     await qmp.run('qmp_capabilities');
     return qmp;
   }

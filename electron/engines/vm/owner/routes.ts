@@ -9,7 +9,7 @@ import type { QemuMachine } from './machine.ts';
 import type { NetworkBody, MachineNetworks } from './networks.ts';
 import type { NodeBody } from './node-body.ts';
 import type { MachineNodes } from './nodes.ts';
-import { Refusal } from './api-error.ts';
+import { OwnerApiError } from './api-error.ts';
 import { saveNode } from './save-node.ts';
 import type { SavedNodes } from './saved-nodes.ts';
 import type { MachineVolumes } from './volumes.ts';
@@ -151,7 +151,7 @@ function matchesLabelFilter(labels: Readonly<Record<string, string>>, query: URL
 
 async function readStats(machine: QemuMachine | null): Promise<object> {
   const usage = machine === null ? null : readProcessUsage(machine.pid);
-  if (machine === null || usage === null) throw new Refusal(409, 'The container is not running');
+  if (machine === null || usage === null) throw new OwnerApiError(409, 'The container is not running');
   return {
     read: new Date().toISOString(),
     cpu_stats: { cpu_usage: { total_usage: usage.nanos } },

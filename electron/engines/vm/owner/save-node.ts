@@ -1,12 +1,12 @@
 import { basename, relative } from 'node:path';
 import { addLayer, linkOrCopyFile, linkFolderFiles } from './disk.ts';
-import { exists } from './json-file.ts';
+import { fileExists } from './json-file.ts';
 import { getVolumeSerial } from './machine-settings.ts';
 import { machineFiles } from './qemu-args.ts';
 import type { QemuMachine } from './machine.ts';
 import { saveMemory } from './memory-file.ts';
 import type { MachineNode } from './node.ts';
-import type { Qmp } from './qmp.ts';
+import type { QmpClient } from './qmp.ts';
 import { savedFiles } from './saved-nodes.ts';
 import { volumeDisk } from './volumes.ts';
 
@@ -39,7 +39,7 @@ export function saveNode(node: MachineNode, to: string): Promise<void> {
     }
     // A node that was restored and has not run since still has its saved memory.
     const restoredMemory = `${node.folder}/${machineFiles.memory}`;
-    if (await exists(restoredMemory)) await linkOrCopyFile(restoredMemory, memory);
+    if (await fileExists(restoredMemory)) await linkOrCopyFile(restoredMemory, memory);
   });
 }
 
@@ -63,7 +63,7 @@ async function saveRunning(
 }
 
 /** Switches all disks of the machine to new layers, in one atomic transaction. */
-async function saveDisks(qmp: Qmp, folder: string, disks: readonly SavedDisk[]): Promise<void> {
+async function saveDisks(qmp: QmpClient, folder: string, disks: readonly SavedDisk[]): Promise<void> {
   const blocks =
     await qmp.run<readonly { readonly qdev?: string; readonly inserted?: { readonly 'node-name': string } }[]>(
       'query-block',

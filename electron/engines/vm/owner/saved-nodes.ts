@@ -3,7 +3,7 @@ import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { measureTopLayer } from './disk.ts';
 import { readMachineJson, removeUnfinishedFolder, writeMachineJson } from './json-file.ts';
 import type { DockerListEntry } from './list-entry.ts';
-import { Refusal } from './api-error.ts';
+import { OwnerApiError } from './api-error.ts';
 import type { StoredNode } from './stored-node.ts';
 
 const folder = 'saved';
@@ -98,7 +98,7 @@ export class SavedNodes {
 
   #require(tag: string): { readonly saved: SavedNode; readonly folder: string } {
     const found = this.find(tag);
-    if (found === null) throw new Refusal(404, `No such image: ${tag}`);
+    if (found === null) throw new OwnerApiError(404, `No such image: ${tag}`);
     return found;
   }
 }

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import type { MachineAgent } from './agent.ts';
 import { createDiskFromSaved, getTopLayer } from './disk.ts';
 import { machineFiles } from './qemu-args.ts';
-import { exists } from './json-file.ts';
+import { fileExists } from './json-file.ts';
 import type { QemuMachine } from './machine.ts';
 import type { MachineNode } from './node.ts';
 import { volumeDisk } from './volumes.ts';
@@ -81,7 +81,7 @@ async function launchHelper(node: MachineNode, writes: boolean): Promise<QemuMac
   const memory = `${node.folder}/${machineFiles.memory}`;
   const launchOptions = { withCommand: false, resumes: false };
   if (writes) await rm(memory, { force: true });
-  if (!(await exists(memory))) return node.launch(launchOptions);
+  if (!(await fileExists(memory))) return node.launch(launchOptions);
   // Work on copies, because the disks must stay consistent with the saved memory.
   const disks = [`${node.folder}/root`, ...node.stored.volumes.map(({ name }) => volumeDisk(name))];
   const copies = disks.map(async (disk, index) => {

@@ -2,7 +2,7 @@ import { access, mkdir, readdir, rm } from 'node:fs/promises';
 import { createDiskFromImage, createDiskFromSaved } from './disk.ts';
 import { readMachineJson, writeMachineJson } from './json-file.ts';
 import type { DockerListEntry } from './list-entry.ts';
-import { Refusal } from './api-error.ts';
+import { OwnerApiError } from './api-error.ts';
 
 const folder = 'volumes';
 const getFolder = (name: string) => `${folder}/${encodeURIComponent(name)}`;
@@ -48,7 +48,7 @@ export class MachineVolumes {
 
   get(name: string): DockerListEntry {
     const stored = this.#volumes.get(name);
-    if (stored === undefined) throw new Refusal(404, `get ${name}: no such volume`);
+    if (stored === undefined) throw new OwnerApiError(404, `get ${name}: no such volume`);
     return { Name: name, Labels: stored.labels, Driver: 'disk' };
   }
 
@@ -59,7 +59,7 @@ export class MachineVolumes {
   async remove(name: string): Promise<void> {
     this.get(name);
     const users = this.usersOf(name);
-    if (users.length > 0) throw new Refusal(409, `volume is in use - [${users.join(', ')}]`);
+    if (users.length > 0) throw new OwnerApiError(409, `volume is in use - [${users.join(', ')}]`);
     this.#volumes.delete(name);
     await rm(getFolder(name), { recursive: true, force: true });
   }

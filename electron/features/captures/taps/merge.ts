@@ -1,4 +1,4 @@
-import type { Packet, Tap } from './tap.ts';
+import type { TappedPacket, PacketTap } from './tap.ts';
 
 /** How long a packet waits in case an idle tap still delivers an older one. */
 export const reorderWindowMs = 400;
@@ -11,10 +11,10 @@ const batchSize = 500;
  * @returns the packets, and in `dueIn` the milliseconds until the next one is due; null if none is waiting
  */
 export function takeOldestPackets(
-  taps: readonly Pick<Tap, 'head' | 'shift' | 'hasEnded' | 'isFull'>[],
+  taps: readonly Pick<PacketTap, 'head' | 'shift' | 'hasEnded' | 'isFull'>[],
   now: number,
-): { readonly packets: readonly Packet[]; readonly dueIn: number | null } {
-  const packets: Packet[] = [];
+): { readonly packets: readonly TappedPacket[]; readonly dueIn: number | null } {
+  const packets: TappedPacket[] = [];
   while (packets.length < batchSize) {
     const oldest = taps.reduce((a, b) => (getHeadMicros(b) < getHeadMicros(a) ? b : a));
     if (oldest.head === undefined) return { packets, dueIn: null };
@@ -29,4 +29,4 @@ export function takeOldestPackets(
   return { packets, dueIn: 0 };
 }
 
-const getHeadMicros = ({ head }: Pick<Tap, 'head'>) => head?.packet.micros ?? Infinity;
+const getHeadMicros = ({ head }: Pick<PacketTap, 'head'>) => head?.packet.micros ?? Infinity;

@@ -5,7 +5,7 @@ import { udpFrame } from '../../../../test/fakes/captures/frames.ts';
 import { MachinePort, EthernetSwitch } from '../../../engines/vm/owner/switch.ts';
 import { captureSwitchFrames } from '../../../engines/vm/owner/wiretap.ts';
 import { createSwitchTapSource } from './switch-source.ts';
-import { Tap } from './tap.ts';
+import { PacketTap } from './tap.ts';
 
 /** A switch with three machines that knows where they are, and a tap on node-1. */
 function tapped() {
@@ -19,7 +19,7 @@ function tapped() {
   for (const from of [1, 2, 3]) send(from, 9, '');
   const stream = new PassThrough();
   captureSwitchFrames(network, 'node-1', stream);
-  const tap = new Tap({ node: 'node-1', network: 'mgmt' }, createSwitchTapSource(stream), () => {});
+  const tap = new PacketTap({ node: 'node-1', network: 'mgmt' }, createSwitchTapSource(stream), () => {});
   const texts: string[] = [];
   const read = () => {
     for (; tap.head !== undefined; tap.shift()) texts.push(tap.head.packet.bytes.toString('latin1', 42, 50));

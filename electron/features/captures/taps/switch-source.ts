@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import { Demux } from '../../../engines/commands/demux.ts';
+import { StreamDemultiplexer } from '../../../engines/commands/demux.ts';
 import type { TapSource } from './tap.ts';
 
 /**
@@ -8,7 +8,7 @@ import type { TapSource } from './tap.ts';
  */
 export function createSwitchTapSource(stream: Readable): TapSource {
   const listeners: Record<'stdout' | 'stderr', (bytes: Uint8Array) => void> = { stdout: () => {}, stderr: () => {} };
-  const demux = new Demux((name, bytes) => listeners[name](bytes));
+  const demux = new StreamDemultiplexer((name, bytes) => listeners[name](bytes));
   stream.on('data', (chunk: Buffer) => demux.feed(chunk));
   stream.on('error', (error) => listeners.stderr(Buffer.from(`${error.message}\n`)));
   return {

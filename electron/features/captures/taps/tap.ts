@@ -11,7 +11,7 @@ export interface TapPoint {
 }
 
 /** A frame, and the interface on which it was captured. */
-export type Packet = CapturedFrame & TapPoint;
+export type TappedPacket = CapturedFrame & TapPoint;
 
 /** A process that writes pcap to stdout, and exits when its input is closed. Its stderr has the format of tcpdump's. */
 export type TapSource = Omit<AttachedProcess, 'write' | 'resize'>;
@@ -30,9 +30,9 @@ const stopGraceMs = 5000;
  * Reads the pcap output of the capture on one interface, and queues the frames until they are taken. It pauses its
  * source when the queue is full.
  */
-export class Tap {
+export class PacketTap {
   /** The queued frames. The oldest is at `#headIndex`. */
-  #queue: { readonly packet: Packet; readonly arrivedAt: number }[] = [];
+  #queue: { readonly packet: TappedPacket; readonly arrivedAt: number }[] = [];
   #headIndex = 0;
   #queuedBytes = 0;
   #isPaused = false;
@@ -91,7 +91,7 @@ export class Tap {
     return this.#isPaused;
   }
   /** The oldest queued frame, and when it arrived in this process, by `performance.now()`. */
-  get head(): { readonly packet: Packet; readonly arrivedAt: number } | undefined {
+  get head(): { readonly packet: TappedPacket; readonly arrivedAt: number } | undefined {
     return this.#queue[this.#headIndex];
   }
   /** The source's error messages, without its banner and statistics. */

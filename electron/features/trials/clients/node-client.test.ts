@@ -21,7 +21,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test('stays with its own server, also if that refuses writes, and reads the rows of all clients there', () => {
+test('stays with its own server, even if that refuses writes, and reads the rows of all clients there', () => {
   expect([resultsOn(0), resultsOn(1)]).toEqual([Array(5).fill('acknowledged'), Array(5).fill('refused')]);
   expect(clients.onNodes[1]?.report(0).reads.at(-1)?.has).toEqual({
     'node-1': [[1, expect.any(Number)]],

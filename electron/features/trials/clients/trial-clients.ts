@@ -8,7 +8,7 @@ import { ConditionWaiter, type Cancellable } from '../condition-waiter.ts';
 import { defaultWriteIntervalMs } from '../write-history.ts';
 import { requireNodeContainer, listReplicaNodes, type TrialLab } from '../trial-lab.ts';
 import { NodeClient } from './node-client.ts';
-import { Writer, type WriterOptions } from './writer.ts';
+import { SeriesWriter, type WriterOptions } from './writer.ts';
 
 /** How long to wait for the writes that are in flight when the clients stop. */
 const pendingWritesTimeoutMs = 20_000;
@@ -29,22 +29,22 @@ export interface TrialClientsDependencies {
 }
 
 /**
- * The test clients of a trial, of two kinds. A {@link Writer} follows the leader, and so measures the duration of a
- * failover. A {@link NodeClient} is pinned to the server on its node, so each side of a partition has one, which
+ * The test clients of a trial, of two kinds. A {@link SeriesWriter} follows the leader, and so measures the duration of
+ * a failover. A {@link NodeClient} is pinned to the server on its node, so each side of a partition has one, which
  * exposes writes that an isolated server acknowledges and later loses.
  */
 export class TrialClients {
   /** Rechecks pending waits on each response to a writer. */
   readonly changes = new ConditionWaiter(defaultWriteIntervalMs);
   readonly onNodes: readonly NodeClient[];
-  readonly #writers: Writer[] = [];
+  readonly #writers: SeriesWriter[] = [];
 
   constructor(readonly parts: TrialClientsDependencies) {
     const series = new Map(parts.nodes.map((node, index) => [node, `${parts.id}.${index + 1}`]));
     this.onNodes = parts.nodes.map((node) => new NodeClient({ node, series, client: () => parts.createClient(node) }));
   }
 
-  get writers(): readonly Writer[] {
+  get writers(): readonly SeriesWriter[] {
     return this.#writers;
   }
 
@@ -80,9 +80,9 @@ export class TrialClients {
   }
 
   /** Adds a writer that has not connected yet. */
-  addWriter(node: string, onServer: WriterOptions['onServer'] = () => undefined): Writer {
+  addWriter(node: string, onServer: WriterOptions['onServer'] = () => undefined): SeriesWriter {
     const { id, createClient } = this.parts;
-    const writer = new Writer({
+    const writer = new SeriesWriter({
       node,
       series: this.#writers.length === 0 ? id : `${id}.w${this.#writers.length}`,
       client: createClient(node),
@@ -119,7 +119,7 @@ export class TrialClients {
     this.parts.release();
   }
 
-  get #allClients(): readonly (Writer | NodeClient)[] {
+  get #allClients(): readonly (SeriesWriter | NodeClient)[] {
     return [...this.#writers, ...this.onNodes];
   }
 }

@@ -4,7 +4,7 @@ import { isOwnSeries, getSeriesOwner } from '../../../core/recipes/series.ts';
 import type { TestConnection } from '../../../core/recipes/test-client.ts';
 import { catchFailureMessage, type Cancellable } from '../condition-waiter.ts';
 import type { TrialClients } from './trial-clients.ts';
-import type { Writer } from './writer.ts';
+import type { SeriesWriter } from './writer.ts';
 
 /**
  * `request`: until any server accepts a request. `copied`: until all servers have a row. `gone`: until no server has
@@ -158,7 +158,7 @@ export class TrialRows {
     return catchFailureMessage(changes.retry(task, this.clients.scaleTimeout(timeoutMs), round));
   }
 
-  async #removeThroughWriter(task: Cancellable, writer: Writer): Promise<string | null> {
+  async #removeThroughWriter(task: Cancellable, writer: SeriesWriter): Promise<string | null> {
     // Without a mark there are no rows, so a failure does not matter. Try once anyway: writing a mark can take several
     // statements, of which only the last may have been refused.
     const hasRows = writer.marked.size > 0;

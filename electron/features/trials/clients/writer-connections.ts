@@ -36,8 +36,8 @@ interface ConnectionOptions {
 }
 
 /**
- * The connection pool of a trial's `Writer`. It keeps a connection to every server address, reconnects quickly after a
- * fault, and chooses the servers to write to.
+ * The connection pool of a trial's `SeriesWriter`. It keeps a connection to every server address, reconnects quickly
+ * after a fault, and chooses the servers to write to.
  */
 export class WriterConnections {
   /** The current connections to each address. There are several only until one of them responds. */

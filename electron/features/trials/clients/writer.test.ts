@@ -1,16 +1,16 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Writer } from './writer.ts';
+import { SeriesWriter } from './writer.ts';
 import { advanceFakeTime } from '../../../../test/fakes/trials/drill.ts';
 import { TestServers } from '../../../../test/fakes/trials/servers.ts';
 import type { TestClient } from '../../../core/recipes/test-client.ts';
 
 let servers: TestServers;
-let writer: Writer;
+let writer: SeriesWriter;
 const dialled: string[] = [];
 
-function openWriter(options = {}): Writer {
+function openWriter(options = {}): SeriesWriter {
   const { remotes, connect } = servers.client();
-  const opened = new Writer({
+  const opened = new SeriesWriter({
     node: 'node-2',
     series: 'd1',
     pace: 200,
@@ -84,7 +84,14 @@ test('keeps its one connection to a forwarder that waits for a leader', async ()
     return { mark: never, write: never, read: never, list: never, cleanUp: never, close: () => {} };
   });
   const client = { remotes: [{ address: 'unix:/a', node: 'node-2' }], connect };
-  writer = new Writer({ node: 'node-2', series: 'd1', pace: 200, client, onChange: () => {}, onServer: () => {} });
+  writer = new SeriesWriter({
+    node: 'node-2',
+    series: 'd1',
+    pace: 200,
+    client,
+    onChange: () => {},
+    onServer: () => {},
+  });
   writer.open();
   writer.write();
   await advanceFakeTime(5000);

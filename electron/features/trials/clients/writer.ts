@@ -38,7 +38,7 @@ const costlyLimits = { read: 1000, waiting: 10 } as const;
  * addresses as any other client of the lab, and reads its rows back from every server. In a cluster it follows the
  * leader, and reconnects without the backoff that other clients can have.
  */
-export class Writer {
+export class SeriesWriter {
   readonly node: string;
   readonly series: string;
   readonly client: TestClient;

@@ -16,7 +16,7 @@ const bytes = (...hex: readonly string[]) => Buffer.from(hex.join(''), 'hex');
 /** The message for the moving address, which ends in 100. Type 20: added, 21: removed. */
 const moving = (type: '14' | '15') => bytes(node.replaceAll('ac1c040b', 'ac1c0464').replace(/^(.{8})14/, `$1${type}`));
 
-test("reads the kernel's messages, also if they arrive in pieces", () => {
+test("reads the kernel's messages, even if they arrive in pieces", () => {
   const news = [
     { address: '127.0.0.1', isThere: true },
     { address: '172.28.4.11', isThere: true },

@@ -8,7 +8,7 @@ import { wasInterrupted } from '../checks/pauses.ts';
 import { steadyWritesMs, areWritesWorking } from '../checks/writes-work.ts';
 import type { TrialClients } from '../clients/trial-clients.ts';
 import type { TrialRows } from '../clients/trial-rows.ts';
-import type { Writer } from '../clients/writer.ts';
+import type { SeriesWriter } from '../clients/writer.ts';
 import type { DataPathMonitor } from './data-path.ts';
 import { addWriteEvents, formatDrillOutcome, formatDrillProgress } from './drill-notes.ts';
 import { DrillWrites, toWriteTicks } from './drill-writes.ts';
@@ -46,7 +46,7 @@ export class DrillMeasurement {
   cleanupFailure: string | null = null;
   /** When the node was brought back. */
   repairedAt: Millis | null = null;
-  readonly #writer: Writer;
+  readonly #writer: SeriesWriter;
   readonly #writes: DrillWrites;
   readonly #failover: FailoverTracker;
   readonly #unsubscribers: (() => void)[] = [];

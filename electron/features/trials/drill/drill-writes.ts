@@ -4,7 +4,7 @@ import { countWrites, findLostWrites } from '../checks/lost-writes.ts';
 import { findLongestWriteGap } from '../checks/pauses.ts';
 import type { TrialClients } from '../clients/trial-clients.ts';
 import type { RowsBySeries } from '../clients/trial-rows.ts';
-import type { Writer } from '../clients/writer.ts';
+import type { SeriesWriter } from '../clients/writer.ts';
 import type { WriteHistory } from '../write-history.ts';
 
 /** Converts a client's writes to the ticks of a drill's chart, with times relative to the fault. */
@@ -22,7 +22,7 @@ export class DrillWrites {
   #checkedAt: Millis | null = null;
 
   constructor(
-    private readonly writer: Writer,
+    private readonly writer: SeriesWriter,
     private readonly clients: Pick<TrialClients, 'onNodes'>,
   ) {}
 
@@ -31,7 +31,7 @@ export class DrillWrites {
    * returning replica has it.
    */
   check(rows: RowsBySeries, faultAt: Millis): void {
-    const findLost = ({ history, series }: Pick<Writer, 'history' | 'series'>) =>
+    const findLost = ({ history, series }: Pick<SeriesWriter, 'history' | 'series'>) =>
       findLostWrites(history.acknowledged(), rows.get(series) ?? new Set()).map(({ n, endedAt }) => ({
         n,
         ms: endedAt - faultAt,

@@ -3,7 +3,7 @@ import { catchFailureMessage, type Cancellable } from '../condition-waiter.ts';
 import { findLostWrites } from '../checks/lost-writes.ts';
 import type { TrialClients } from '../clients/trial-clients.ts';
 import type { TrialRows } from '../clients/trial-rows.ts';
-import type { Writer } from '../clients/writer.ts';
+import type { SeriesWriter } from '../clients/writer.ts';
 
 /** The test clients of a trial, and their rows in the database. */
 export interface ClientsWithRows {
@@ -12,7 +12,7 @@ export interface ClientsWithRows {
 }
 
 /** Adds a writer on a node, and starts connecting it. It does not write yet. */
-export function openWriter({ clients, rows }: ClientsWithRows, node: string): Writer {
+export function openWriter({ clients, rows }: ClientsWithRows, node: string): SeriesWriter {
   const writer = clients.addWriter(node);
   rows.cleanUpIfKilled(node);
   writer.open();
@@ -28,7 +28,7 @@ export function openWriter({ clients, rows }: ClientsWithRows, node: string): Wr
  */
 export async function awaitFirstWrite(
   { clients }: ClientsWithRows,
-  writer: Writer,
+  writer: SeriesWriter,
   task: Cancellable,
   timeoutMs: number,
 ): Promise<string | null> {
@@ -52,7 +52,7 @@ export async function awaitFirstWrite(
 }
 
 /** Returns the reason why a writer's last write failed. */
-export const describeWriteFailure = ({ history }: Writer): string => history.why ?? 'No server responds.';
+export const describeWriteFailure = ({ history }: SeriesWriter): string => history.why ?? 'No server responds.';
 
 /**
  * Stops all clients, and counts the writer's writes that were acknowledged by `cutoffAt` but have no row. Returns `why`
@@ -61,7 +61,7 @@ export const describeWriteFailure = ({ history }: Writer): string => history.why
  */
 export async function countLostWritesUntil(
   { rows }: ClientsWithRows,
-  writer: Writer,
+  writer: SeriesWriter,
   cutoffAt: Millis,
   task: Cancellable,
 ): Promise<{ readonly lost: number } | { readonly why: string }> {

@@ -10,7 +10,7 @@ import type { StepTaskContext } from '../../../core/steps/step.ts';
 import { measureDowntimeSeconds } from '../checks/pauses.ts';
 import { getIdleHeadline, judgePrediction, predictWrites, waitForStableHeadline } from '../checks/prediction.ts';
 import { steadyWritesMs, areWritesWorking } from '../checks/writes-work.ts';
-import type { Writer } from '../clients/writer.ts';
+import type { SeriesWriter } from '../clients/writer.ts';
 import { subscribeToLabViews, findWrittenDatabase, type TrialLab } from '../trial-lab.ts';
 import { rankWriterNodes } from './choose-nodes.ts';
 import { describePersistentChange } from './differences.ts';
@@ -46,7 +46,7 @@ type TaskProgress = Pick<StepTaskContext, 'signal' | 'note'>;
  * with what the headline predicted. Call {@link prepare}, {@link injectKill} and {@link watch} in this order.
  */
 export class KillMeasurement {
-  #writer: Writer | undefined;
+  #writer: SeriesWriter | undefined;
   readonly #unwatch: () => void;
   #before: LabView;
   #latestView: LabView;
@@ -81,7 +81,7 @@ export class KillMeasurement {
   }
 
   /** The client that writes while the node is killed. */
-  get writer(): Writer | undefined {
+  get writer(): SeriesWriter | undefined {
     return this.#writer;
   }
 
@@ -107,7 +107,7 @@ export class KillMeasurement {
     const isPromised = prediction.predicted;
     const timeoutMs = isPromised ? durationsMs.promised : durationsMs.unpromised;
     const startedAt = Date.now();
-    const failed: { readonly writer: Writer; readonly why: string }[] = [];
+    const failed: { readonly writer: SeriesWriter; readonly why: string }[] = [];
     for (const from of rankWriterNodes(view, canary.database, [this.node]).slice(0, maxWriterNodes)) {
       task.note(`from ${from}`);
       const writer = (this.#writer = openWriter(writing, from));
@@ -211,7 +211,7 @@ export class KillMeasurement {
    * client on a follower.
    * @returns why no follower can write; null if one can, if there is none, or if no confirmation is needed
    */
-  async #failureOverNetwork({ node }: Writer, task: TaskProgress, timeoutMs: number): Promise<string | null> {
+  async #failureOverNetwork({ node }: SeriesWriter, task: TaskProgress, timeoutMs: number): Promise<string | null> {
     const { database } = this.lab.canary;
     const writtenDatabase = findWrittenDatabase(this.lab, this.#latestView);
     // If every server accepts writes, a client needs no route to the leader.

@@ -20,7 +20,7 @@ export interface WriteWindow {
 export type JudgedMoment = { readonly view: LabView } & (
   | { readonly is: 'healthy'; readonly leader: string | null; readonly followers: readonly string[] }
   | { readonly is: 'staged'; readonly writes: WriteWindow }
-  | { readonly is: 'first look' | 'repaired' }
+  | { readonly is: 'initial poll' | 'repaired' }
   | { readonly is: 'before repair'; readonly command: string }
   | { readonly is: 'before kill'; readonly nodes: readonly string[]; readonly hasSurvived: boolean }
   | { readonly is: 'after kill'; readonly writes: ObservedWrites['writes'] }

@@ -4,7 +4,7 @@ import type { TestClient } from '../../../core/recipes/test-client.ts';
 import { neverCancelled, catchFailureMessage } from '../condition-waiter.ts';
 import { getPauseThresholdMs } from '../checks/pauses.ts';
 import type { TrialClients } from '../clients/trial-clients.ts';
-import { Writer } from '../clients/writer.ts';
+import { SeriesWriter } from '../clients/writer.ts';
 import type { ClientWrite } from '../write-history.ts';
 import { SeriesBatches } from './series-batches.ts';
 import { createWriteScore, type WriteLedger, type WriteScore } from './write-ledger.ts';
@@ -27,11 +27,11 @@ let clientCount = 0;
 type LastWriteStatus = Pick<WritingClient, 'writes' | 'error' | 'server' | 'took'>;
 
 /**
- * The Keep writing client on one side of a partition, or in the whole lab if there is none. It wraps a `Writer`, passes
- * its results to the ledger, and then drops them to bound its memory.
+ * The Keep writing client on one side of a partition, or in the whole lab if there is none. It wraps a `SeriesWriter`,
+ * passes its results to the ledger, and then drops them to bound its memory.
  */
 export class SideClient {
-  readonly writer: Writer;
+  readonly writer: SeriesWriter;
   readonly batches: SeriesBatches;
   score: WriteScore = createWriteScore();
   last: LastWriteStatus = { writes: null, error: null, server: null, took: null };
@@ -48,7 +48,7 @@ export class SideClient {
   ) {
     const series = `${clients.parts.id}.${this.#name}`;
     this.batches = new SeriesBatches(series, () => this.#shouldWrite);
-    this.writer = new Writer({
+    this.writer = new SeriesWriter({
       node,
       series,
       client: this.batches.wrapClient(client),

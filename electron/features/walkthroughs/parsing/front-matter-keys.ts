@@ -2,7 +2,7 @@ import { parseYamlNumber } from '../../../../shared/amounts/parse-amount.ts';
 import { optional, required, section } from '../../../lib/files/shape/section.ts';
 import { listShape, mapShape, transformShape, refineShape, type YamlShape } from '../../../lib/files/shape/shape.ts';
 import type { YamlTree } from '../../../lib/files/shape/tree.ts';
-import { amountShape, phraseShape, text, booleanShape, wordShape } from '../../../lib/files/shape/values.ts';
+import { amountShape, phraseShape, rawTextShape, booleanShape, wordShape } from '../../../lib/files/shape/values.ts';
 import { labKeys, labSynonyms } from '../../../core/requests/lab-keys.ts';
 
 const isText = (tree: YamlTree) => tree.kind === 'leaf' && typeof tree.value === 'string';
@@ -23,13 +23,17 @@ const summaryShape: YamlShape<string | null> = {
 };
 
 /** The shape of the key `on`, which only accepts `vm`. */
-const engineTargetShape = refineShape({ ...text, what: '`vm`', schema: { const: 'vm' } }, '', (on, { path, found }) => {
-  if (on !== 'vm' && found.wasRead(path))
-    found.reportUnreadable(path, found.getValuePosition(path), [
-      'A walkthrough cannot choose where its lab runs, except with `on: vm`.',
-    ]);
-  return on;
-});
+const engineTargetShape = refineShape(
+  { ...rawTextShape, what: '`vm`', schema: { const: 'vm' } },
+  '',
+  (on, { path, found }) => {
+    if (on !== 'vm' && found.wasRead(path))
+      found.reportUnreadable(path, found.getValuePosition(path), [
+        'A walkthrough cannot choose where its lab runs, except with `on: vm`.',
+      ]);
+    return on;
+  },
+);
 
 const findVariableName = wordShape(
   'name for a node',
@@ -51,12 +55,14 @@ export const frontMatterShape = section(
     vm: optional(booleanShape, null, 'The same as `on: vm`.'),
     summary: optional(summaryShape, null, 'The text of its card on Home. Default: the first paragraph.'),
     node: optional(
-      { ...text, what: 'node' },
+      { ...rawTextShape, what: 'node' },
       null,
       'Makes every fence of a shell a command on this node, unless it names another. Can also be written `defaultNode`.',
     ),
     find: optional(
-      transformShape(mapShape(findVariableName, text, 'fields by name'), (entries) => Object.fromEntries(entries)),
+      transformShape(mapShape(findVariableName, rawTextShape, 'fields by name'), (entries) =>
+        Object.fromEntries(entries),
+      ),
       {},
       'Names for nodes that are looked up in the lab. With `leader: databases.nb.quorum.leader`, `$leader` can stand wherever a node can.',
     ),

@@ -39,7 +39,7 @@ const getTextFix = (tree: YamlTree) =>
   tree.kind === 'leaf' ? 'Write the text after the colon.' : 'If it is a text with `: `, `[` or `{`, put it in quotes.';
 
 /** The shape of any text, exactly as it is written. */
-export const text: YamlShape<string> = {
+export const rawTextShape: YamlShape<string> = {
   what: 'text',
   blank: '',
   schema: { type: 'string' },
@@ -48,7 +48,7 @@ export const text: YamlShape<string> = {
 
 function oneLine(maxLength: number, tidy: (written: string) => string, refusesHidden: boolean): YamlShape<string> {
   return {
-    ...text,
+    ...rawTextShape,
     schema: { type: ['string', 'number'], minLength: 1, ...(maxLength === Infinity ? {} : { maxLength }) },
     read(tree, spot) {
       const leaf = requireLeaf(tree, spot, 'text', getTextFix(tree));
@@ -194,7 +194,7 @@ export const settingValue: YamlShape<Setting> = {
 
 /** The shape of the settings of a lab or of an action. Invalid ones are left out. */
 export const settingValues: YamlShape<Readonly<Record<string, Setting>>> = refineShape(
-  mapShape(text, settingValue, 'values by name'),
+  mapShape(rawTextShape, settingValue, 'values by name'),
   {},
   (entries, spot) => pickWrittenValues(Object.fromEntries(entries), spot) as Record<string, Setting>,
 );

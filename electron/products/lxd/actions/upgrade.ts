@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
-import { label } from '../../../engines/labels.ts';
+import { labelKeys } from '../../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import { nodeSpec, nodesStep, getNodeAddresses } from '../../../core/recipes/lab-objects.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
@@ -170,7 +170,7 @@ function waitUntilReadyOrBlocked({ admin, log }: LxdDialect, node: string): Node
  */
 function assertHasDataVolume({ found: { nodes } }: ActionRequest, node: string): void {
   const container = nodes.find((one) => one.node === node);
-  if (container === undefined || container.labels[label.volumes] !== undefined) return;
+  if (container === undefined || container.labels[labelKeys.volumes] !== undefined) return;
   throw new LabError('input/invalid', `${node} has its data in its container, so an upgrade would delete it.`, {
     field: 'node',
     fix: 'Deploy a new lab. Its nodes have their data in volumes.',

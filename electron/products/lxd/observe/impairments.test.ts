@@ -128,7 +128,7 @@ describe('a disk', () => {
     expect(look({ evidence })).toMatchObject({ state: 'quorum', canLose: 0, detail: `node-3 cannot write: ${why}` });
   });
 
-  test('has no problem with room for a segment, also if it does not count inodes', () => {
+  test('has no problem with room for a segment, even if it does not count inodes', () => {
     expect(findDqliteDiskProblem({ ...folder, freeBytes: 2 ** 23, freeInodes: null })).toBeNull();
   });
 

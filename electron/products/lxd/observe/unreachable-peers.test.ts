@@ -48,7 +48,7 @@ describe('a peer', () => {
     const old = (times: number) => connection('old', times);
     const fresh = connection('new', 0);
     expect(looks([old(0)], [old(4)], [old(5), fresh], [old(6), fresh])).toEqual([false, true, false, false]);
-    // The first look cannot tell which one is newer.
+    // The initial poll cannot tell which one is newer.
     expect(looks([old(4), fresh], [old(5), fresh])).toEqual([false, false]);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
-import { label } from '../../../engines/labels.ts';
+import { labelKeys } from '../../../engines/labels.ts';
 import { LabNodes } from '../../../core/observers/lab-nodes.ts';
 import type { Observations } from '../../../core/observers/observer.ts';
 import { addUnfinishedMembers } from './unfinished.ts';
@@ -61,7 +61,7 @@ it.each([
   ['about nodes without a chassis', { chassis: [] }, {}, true],
   ['about nodes that have just started', {}, { since: now - 9999 }, true],
   ['about stopped nodes', {}, { state: 'stopped' as const }, true],
-  ['about nodes that are cut off', {}, { labels: { [label.addresses]: '{"a-mgmt":"10.0.0.11"}' } }, true],
+  ['about nodes that are cut off', {}, { labels: { [labelKeys.addresses]: '{"a-mgmt":"10.0.0.11"}' } }, true],
 ])('there is no warning %s', (_, network, facts, demo) => {
   expect(seen(network, facts, demo)).toMatchObject({ warnings: [] });
 });

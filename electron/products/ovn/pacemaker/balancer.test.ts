@@ -4,7 +4,7 @@ import { database, replica } from '../../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../../shared/model/request.ts';
 import type { FoundResources, FoundNode } from '../../../engines/found-resources.ts';
-import { label } from '../../../engines/labels.ts';
+import { labelKeys } from '../../../engines/labels.ts';
 import { listLedgerCommands } from '../../../core/steps/ledger.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import type { LabContext } from '../../../core/recipes/lab.ts';
@@ -33,7 +33,7 @@ const nodeOf = (node: string, state: FoundNode['state'] = 'running'): FoundNode 
   exitCode: null,
   createdAt: 1,
   memoryMiB: 512,
-  labels: { [label.role]: node === 'balancer' ? 'balancer' : 'node' },
+  labels: { [labelKeys.role]: node === 'balancer' ? 'balancer' : 'node' },
   attached: [],
 });
 const otherImages = new Map([['haproxy', 'quorate/haproxy:1']]);
@@ -99,7 +99,7 @@ describe('the balancer', () => {
       networks: [{ name: 'a-mgmt', address: '172.28.0.77' }],
       labels: { 'io.quorate.role': 'balancer', 'io.quorate.addresses': '{"a-mgmt":"172.28.0.77"}' },
     });
-    expect(JSON.parse(spec?.labels[label.spec] ?? '')).toEqual(requestFor({ master_ip: 77 }));
+    expect(JSON.parse(spec?.labels[labelKeys.spec] ?? '')).toEqual(requestFor({ master_ip: 77 }));
     expect(nodesIn(deploy(requestFor({ address: 'vip' }))).map(({ node }) => node)).toEqual(members);
   });
 

@@ -4,7 +4,7 @@ import type { LabDocument } from '../../../../shared/model/recipe.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { FoundResources, FoundNode } from '../../../engines/found-resources.ts';
 import type { NodeSpec } from '../../../engines/specs.ts';
-import { getAuxiliaryRole, label } from '../../../engines/labels.ts';
+import { getAuxiliaryRole, labelKeys } from '../../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import type { HaproxyBackend } from './haproxy/facts.ts';
 import { nodeSpec, getNodeAddresses, type NodeKind } from '../../../core/recipes/lab-objects.ts';
@@ -50,7 +50,7 @@ const balancerKind = (image: string): NodeKind => ({
   image,
   needs: [],
   pids: 128,
-  labels: { [label.role]: balancerNode },
+  labels: { [labelKeys.role]: balancerNode },
   networks: ovnNetworks.filter(({ role }) => role === 'mgmt'),
 });
 const memoryMiB = 128;

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { SimulatedPath } from './simulate.ts';
-import type { MatchedFlow, Passage } from './trace-output.ts';
+import type { MatchedFlow, DatapathTraversal } from './trace-output.ts';
 
 const parseBackendList = ({ actions }: MatchedFlow) => /^ct_lb\w*\(backends=([^;)]+,[^;)]+)/m.exec(actions)?.[1];
-const findBalancingFlow = (passage: Passage | undefined) => passage?.flows.find(parseBackendList);
+const findBalancingFlow = (passage: DatapathTraversal | undefined) => passage?.flows.find(parseBackendList);
 
 /** Lists the backends of the first load balancer on a traced path that has several. */
 export const listTracedBackends = ({ passages }: SimulatedPath): readonly string[] =>
@@ -18,7 +18,7 @@ export const listTracedBackends = ({ passages }: SimulatedPath): readonly string
 export function validateForcedBackendRun(unforced: SimulatedPath, forced: SimulatedPath): SimulatedPath | null {
   const index = unforced.passages.findIndex(findBalancingFlow);
   const [flow, forcedPassage] = [findBalancingFlow(unforced.passages[index]), forced.passages[index]];
-  const acls = (passage: Passage | undefined) =>
+  const acls = (passage: DatapathTraversal | undefined) =>
     passage?.flows.filter(({ stage }) => /^ls_in_acl(_eval)?$/.test(stage));
   if (flow === undefined || forcedPassage === undefined) return null;
   // Quorate's own emulation of a gateway router, marked by priority 0, always takes the first backend.

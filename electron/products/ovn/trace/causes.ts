@@ -4,7 +4,7 @@ import type { UnparsedRule } from '../../../../shared/network/trace.ts';
 import { isInSubnet } from '../../../lib/ip.ts';
 import { listPortIps, type PortsByName } from './endpoints.ts';
 import { formatAclTitle, needsMacResolution, hasRuleMatch } from './explain-passage.ts';
-import type { Passage, UnparsedFlow } from './trace-output.ts';
+import type { DatapathTraversal, UnparsedFlow } from './trace-output.ts';
 
 /**
  * Returns the name of the router behind a port if that router is disabled, otherwise null. ovn-northd leaves such a
@@ -22,7 +22,7 @@ export function findDisabledRouterBehind(ports: PortsByName, name: string): stri
  */
 export function findDisabledCause(
   ports: PortsByName,
-  passages: readonly Passage[],
+  passages: readonly DatapathTraversal[],
   sent: { readonly mac: string; readonly ip: string },
 ): string | null {
   const last = passages.at(-1);
@@ -48,12 +48,12 @@ export function findDisabledCause(
   return next === undefined ? null : (findDisabledPort(next.name) ?? findDisabledRouterBehind(ports, next.name));
 }
 
-const lastValue = ({ flows }: Passage, action: RegExp) =>
+const lastValue = ({ flows }: DatapathTraversal, action: RegExp) =>
   flows.flatMap(({ actions }) => action.exec(actions)?.[1] ?? []).at(-1);
 
 /** Returns the port to which a router has routed a packet, and the address of the next hop there. */
 export function getRoutingDecision(
-  passage: Passage,
+  passage: DatapathTraversal,
   destination: string,
 ): { readonly out?: string; readonly address: string } {
   const out = lastValue(passage, /^outport = "(?:cr-)?(.*)";$/m);
@@ -62,7 +62,7 @@ export function getRoutingDecision(
 }
 
 /** Finds the name of the port that has the next hop of a router, or that leads to the router which has it. */
-function findNextHopPort(ports: PortsByName, passage: Passage, destination: string): string | undefined {
+function findNextHopPort(ports: PortsByName, passage: DatapathTraversal, destination: string): string | undefined {
   const { out, address } = getRoutingDecision(passage, destination);
   const hasNextHop = (name: string | null) => {
     const one = ports.get(name ?? '');

@@ -2,7 +2,7 @@ import type { TunnelView } from '../../../../shared/model/lab-network.ts';
 import type { OwnedPort } from '../../../../shared/network/graph.ts';
 import type { ChassisPlace, LogicalNetwork, RouterPort } from '../../../../shared/network/network.ts';
 import type { HopDraft } from './draft.ts';
-import type { MatchedFlow, Passage } from './trace-output.ts';
+import type { MatchedFlow, DatapathTraversal } from './trace-output.ts';
 
 /**
  * Finds the node of the gateway chassis on which a router handles a traced packet. `fault` says why that chassis cannot
@@ -10,7 +10,7 @@ import type { MatchedFlow, Passage } from './trace-output.ts';
  */
 export function locateGatewayChassis(
   ingress: OwnedPort,
-  passage: Passage,
+  passage: DatapathTraversal,
 ): { readonly node: string | null; readonly fault: string | null } {
   if (ingress.kind === 'switch') return { node: null, fault: null };
   const gateway = ingress.owner.ports.find(({ name }) => name === (passage.gateway ?? findIngressGateway(passage)));
@@ -29,7 +29,7 @@ const getResidentGateway = (flow: MatchedFlow | undefined) =>
  * Finds the gateway port through which a packet from outside enters. It enters on the gateway's chassis, unless it is
  * for a floating address that is on the node of its port.
  */
-function findIngressGateway({ flows }: Passage): string | undefined {
+function findIngressGateway({ flows }: DatapathTraversal): string | undefined {
   const dnat = flows.find(({ stage, actions }) => stage === 'lr_in_dnat' && /^ct_dnat\w*\(/m.test(actions));
   return getResidentGateway(dnat ?? flows.find(({ stage }) => stage === 'lr_in_admission'));
 }
@@ -40,7 +40,7 @@ function findIngressGateway({ flows }: Passage): string | undefined {
  */
 export function explainRemoteLoadBalancer(
   ingress: OwnedPort,
-  { flows, inPort }: Passage,
+  { flows, inPort }: DatapathTraversal,
   routingNode: string | null,
 ): string | null {
   const name = getResidentGateway(flows.find(({ actions }) => actions.includes('backends=')));

@@ -2,7 +2,7 @@ import { isDropping, getAclStage } from '../../../../shared/network/acl-order.ts
 import type { OwnedPort } from '../../../../shared/network/graph.ts';
 import { getRowTitle, type Acl, type LogicalNetwork, type LogicalRouter } from '../../../../shared/network/network.ts';
 import { isInSubnet, parseEndpoint, getSubnet } from '../../../lib/ip.ts';
-import type { MatchedFlow, Passage } from './trace-output.ts';
+import type { MatchedFlow, DatapathTraversal } from './trace-output.ts';
 
 /** What a switch or router did with a traced packet. `text` has no full stop. */
 export interface PassageExplanation {
@@ -31,7 +31,7 @@ interface Finding {
 export function explainPassage(
   network: LogicalNetwork,
   ingress: OwnedPort,
-  passage: Passage,
+  passage: DatapathTraversal,
   outPort: string | null,
   title: (port: string) => string,
 ): PassageExplanation {
@@ -61,14 +61,16 @@ export function explainPassage(
 }
 
 /** Whether the passage ends with a router replying to a ping. */
-export const isPingReply = ({ flows }: Passage): boolean =>
+export const isPingReply = ({ flows }: DatapathTraversal): boolean =>
   /^icmp(4\.type = 0|6\.type = 129);$/m.test(flows.at(-1)?.actions ?? '');
 
 /** Whether the passage ends because a router first has to resolve the MAC address of the next hop. */
-export const needsMacResolution = ({ flows }: Passage): boolean => flows.at(-1)?.stage === 'lr_in_arp_request';
+export const needsMacResolution = ({ flows }: DatapathTraversal): boolean =>
+  flows.at(-1)?.stage === 'lr_in_arp_request';
 
 /** Whether the passage ends because the packet's TTL has expired. */
-export const isTtlExpired = ({ flows }: Passage): boolean => flows.at(-1)?.match.includes('ip.ttl == {0, 1}') === true;
+export const isTtlExpired = ({ flows }: DatapathTraversal): boolean =>
+  flows.at(-1)?.match.includes('ip.ttl == {0, 1}') === true;
 
 /** Whether the match of a flow is that of a rule. ovn-northd may put conditions of its own before it. */
 export const hasRuleMatch = (match: string, rule: Pick<Acl, 'match'>): boolean =>

@@ -8,14 +8,14 @@ import { finaliseHops } from './draft.ts';
 import { buildTraceHops } from './hops.ts';
 import type { TraceProbe } from './probe.ts';
 import { appendTraceRun, emulateGatewayDnat, simulatePacket, type OvnTrace, type SimulatedPath } from './simulate.ts';
-import { parseRouterReply, parseUnparsedFlows, type Passage } from './trace-output.ts';
+import { parseRouterReply, parseUnparsedFlows, type DatapathTraversal } from './trace-output.ts';
 
 /** What ovn-trace and the state of the lab show about a packet and its reply. */
 export type PacketTraceResult = Pick<
   PacketTrace,
   'delivered' | 'verdict' | 'headline' | 'hops' | 'answer' | 'simulation' | 'rulesMayDiffer'
 > & {
-  readonly passages: readonly Passage[];
+  readonly passages: readonly DatapathTraversal[];
 };
 
 /** The maximum number of a load balancer's backends that are traced. */

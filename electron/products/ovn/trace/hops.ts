@@ -16,12 +16,12 @@ import type { PortsByName } from './endpoints.ts';
 import { isPingReply, needsMacResolution, isTtlExpired, explainPassage } from './explain-passage.ts';
 import { findNextHopRouter } from './next-router.ts';
 import { isDhcpRequest, getMulticastMac, type TraceProbe } from './probe.ts';
-import type { Passage, UnparsedFlow } from './trace-output.ts';
+import type { DatapathTraversal, UnparsedFlow } from './trace-output.ts';
 
 interface TraceCaveats {
   readonly unparsed?: readonly UnparsedFlow[];
   /** Explains why the flows of a passage may not be those of the real packet, or returns null. */
-  readonly doubt?: (passage: Passage) => string | null;
+  readonly doubt?: (passage: DatapathTraversal) => string | null;
 }
 
 /**
@@ -35,7 +35,7 @@ export function buildTraceHops(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[] | null,
   probe: TraceProbe,
-  passages: readonly Passage[],
+  passages: readonly DatapathTraversal[],
   { unparsed = [], doubt = () => null }: TraceCaveats = {},
 ): readonly TraceHop[] {
   const ports = indexPortsByName(network);
@@ -117,7 +117,7 @@ export function buildTraceHops(
 function buildFloodHop(
   ports: PortsByName,
   probe: TraceProbe,
-  { outputs }: Passage,
+  { outputs }: DatapathTraversal,
   drafts: readonly HopDraft[],
 ): readonly HopDraft[] {
   const names = outputs.map((name) => portTitle(ports, name));
@@ -141,7 +141,7 @@ function buildFloodHop(
 function continuePastRouter(
   network: LogicalNetwork,
   ports: PortsByName,
-  passage: Passage,
+  passage: DatapathTraversal,
   probe: TraceProbe,
   onlyRules: boolean,
 ) {
@@ -189,7 +189,7 @@ function collapseLoop(drafts: readonly HopDraft[]): HopDraft[] {
 function buildPassageHop(
   network: LogicalNetwork,
   ports: PortsByName,
-  passage: Passage,
+  passage: DatapathTraversal,
   ingress: OwnedPort,
   outPort: string | null,
 ): HopDraft {

@@ -5,14 +5,19 @@ import { getRoutingDecision } from './causes.ts';
 import { listPortIps, listConnectedRouterPorts, listVirtualAddresses, type PortsByName } from './endpoints.ts';
 import { needsMacResolution } from './explain-passage.ts';
 import type { PacketHeaders } from './probe.ts';
-import type { Passage } from './trace-output.ts';
+import type { DatapathTraversal } from './trace-output.ts';
 
 /**
  * Finds the other router that would reply if the router of this passage sent an ARP request for its next hop, e.g. for
  * a floating address of another project. Returns it as `next`, with the first router's port as `own` and the switch
  * port between them as `link`. Returns null if there is none.
  */
-export function findNextHopRouter(network: LogicalNetwork, ports: PortsByName, passage: Passage, destination: string) {
+export function findNextHopRouter(
+  network: LogicalNetwork,
+  ports: PortsByName,
+  passage: DatapathTraversal,
+  destination: string,
+) {
   const { out, address } = getRoutingDecision(passage, destination);
   const link = [...ports.values()].find(({ port }) => port.peer === out);
   const outPort = ports.get(out ?? '');
@@ -30,7 +35,7 @@ export function findNextHopRouter(network: LogicalNetwork, ports: PortsByName, p
  */
 export interface TraceContinuation {
   /** The last passage, completed up to its output. */
-  readonly passage: Passage;
+  readonly passage: DatapathTraversal;
   readonly packet: PacketHeaders;
   /**
    * The port by which the packet enters the switch between the routers. `mac` is the MAC address of the second router.
@@ -47,7 +52,7 @@ export interface TraceContinuation {
 export function continueToNextRouter(
   network: LogicalNetwork,
   packet: PacketHeaders,
-  passages: readonly Passage[],
+  passages: readonly DatapathTraversal[],
 ): TraceContinuation | null {
   const last = passages.at(-1);
   const nextHop = last && findNextHopRouter(network, indexPortsByName(network), last, packet.destination);

@@ -5,7 +5,7 @@ import { isInSubnet, parseEndpoint } from '../../../lib/ip.ts';
 import type { PortsByName } from './endpoints.ts';
 import { getMulticastMac, resolveNextHop, type PacketHeaders, type TraceProbe } from './probe.ts';
 import { findSnatAddress, type MissingTranslation } from './simulate.ts';
-import type { Passage } from './trace-output.ts';
+import type { DatapathTraversal } from './trace-output.ts';
 
 /*
  * The return path of a traced packet. ovn-trace has no connection tracker: it has to be told that a packet belongs to a
@@ -18,7 +18,7 @@ import type { Passage } from './trace-output.ts';
  */
 export interface ForwardPath {
   readonly probe: TraceProbe;
-  readonly passages: readonly Passage[];
+  readonly passages: readonly DatapathTraversal[];
   readonly hops: readonly TraceHop[];
 }
 
@@ -88,7 +88,7 @@ function buildReplyFrom(
  * Returns a packet as it leaves a switch or router, after NAT and load balancing.
  * @param receiver shows which backend ovn-trace has picked
  */
-function applyTranslations(packet: PacketHeaders, { flows }: Passage, receiver: OwnedPort): PacketHeaders {
+function applyTranslations(packet: PacketHeaders, { flows }: DatapathTraversal, receiver: OwnedPort): PacketHeaders {
   const captureAll = (action: RegExp) => flows.flatMap(({ actions }) => action.exec(actions)?.[1] ?? []);
   const backends =
     captureAll(/^ct_lb\w*\(backends=([^;)]+)/m)
@@ -117,7 +117,7 @@ export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardP
     const [outer, inner] = [findSnatAddress(flows), pendingNats.at(-1)?.outer ?? forwardPath.probe.source];
     if (outer !== undefined) pendingNats.push({ router: ports.get(inPort)?.owner.id ?? '', inner, outer });
   }
-  return (packet: PacketHeaders, passages: readonly Passage[]): MissingTranslation | null => {
+  return (packet: PacketHeaders, passages: readonly DatapathTraversal[]): MissingTranslation | null => {
     const nat = pendingNats.pop();
     const at = passages.findIndex(({ inPort }) => ports.get(inPort)?.owner.id === nat?.router);
     const mac = ports.get(passages[at]?.inPort ?? '')?.port.mac;
@@ -139,13 +139,13 @@ export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardP
 export function createReplyUncertaintyCheck(
   network: LogicalNetwork,
   forwardPath: ForwardPath,
-  replyPassages: readonly Passage[],
+  replyPassages: readonly DatapathTraversal[],
 ) {
   const ports = indexPortsByName(network);
   const matched = new Set(forwardPath.hops.flatMap((hop) => hop.matched));
   const untracked = network.acls.filter(({ id, action }) => action === 'allow-stateless' && matched.has(id));
   const translating = listTranslators(ports, forwardPath.passages);
-  return (passage: Passage): string | null => {
+  return (passage: DatapathTraversal): string | null => {
     const ingress = ports.get(passage.inPort);
     if (ingress?.kind !== 'switch') return null;
     const isTracked = passage.flows.some(({ match }) => / ct\.rpl|^ct\.rpl/.test(match));
@@ -160,7 +160,7 @@ export function createReplyUncertaintyCheck(
 }
 
 /** Lists the switches and routers that have changed the destination with the help of the connection tracker. */
-const listTranslators = (ports: PortsByName, passages: readonly Passage[]): readonly OwnedPort[] =>
+const listTranslators = (ports: PortsByName, passages: readonly DatapathTraversal[]): readonly OwnedPort[] =>
   passages
     .filter(({ flows }) => flows.some(({ actions }) => /^ct_(dnat\w*\([\da-f]|lb\w*\(backends)/m.test(actions)))
     .flatMap(({ inPort }) => ports.get(inPort) ?? []);

@@ -4,7 +4,7 @@ import type { PacketTrace } from '../../../../shared/network/trace.ts';
 import { isInSubnet, parseEndpoint } from '../../../lib/ip.ts';
 import { continueToNextRouter } from './next-router.ts';
 import { formatMicroflow, type PacketHeaders, type TraceProbe } from './probe.ts';
-import { parseOvnTrace, type MatchedFlow, type Passage } from './trace-output.ts';
+import { parseOvnTrace, type MatchedFlow, type DatapathTraversal } from './trace-output.ts';
 
 type Simulation = NonNullable<PacketTrace['simulation']>;
 
@@ -16,7 +16,7 @@ export type OvnTrace = (args: readonly string[]) => Promise<Simulation>;
  * are empty if a workload would not send the packet.
  */
 export interface SimulatedPath {
-  readonly passages: readonly Passage[];
+  readonly passages: readonly DatapathTraversal[];
   readonly simulation: Simulation | null;
 }
 
@@ -61,7 +61,7 @@ export async function simulatePacket(
   network: LogicalNetwork,
   probe: TraceProbe,
   ovnTrace: OvnTrace,
-  translate: (packet: PacketHeaders, passages: readonly Passage[]) => MissingTranslation | null,
+  translate: (packet: PacketHeaders, passages: readonly DatapathTraversal[]) => MissingTranslation | null,
 ): Promise<SimulatedPath> {
   const args = buildInitialTraceArgs(probe);
   if (args === null) return { passages: [], simulation: null };
@@ -112,7 +112,7 @@ export const findSnatAddress = (flows: readonly MatchedFlow[]): string | undefin
 export function emulateGatewayDnat(
   network: LogicalNetwork,
   sent: PacketHeaders,
-  passages: readonly Passage[],
+  passages: readonly DatapathTraversal[],
 ): MissingTranslation | null {
   const flows = passages.flatMap((passage) => passage.flows);
   const ingress = indexPortsByName(network).get(passages.at(-1)?.inPort ?? '');

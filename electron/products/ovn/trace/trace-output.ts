@@ -12,7 +12,7 @@ export interface MatchedFlow {
 }
 
 /** A packet's passage through one switch or router, from its ingress pipeline on. */
-export interface Passage {
+export interface DatapathTraversal {
   readonly inPort: string;
   readonly flows: readonly MatchedFlow[];
   /** The ports whose egress pipeline it has entered: several if it is flooded. */
@@ -32,8 +32,8 @@ const replacementPattern =
  * the packet is replaced by another one, although ovn-trace goes on to trace that.
  * @throws LabError 'source/unreadable' if the packet has not entered any switch
  */
-export function parseOvnTrace(output: string): readonly Passage[] {
-  type Open = { -readonly [K in keyof Passage]: Passage[K] };
+export function parseOvnTrace(output: string): readonly DatapathTraversal[] {
+  type Open = { -readonly [K in keyof DatapathTraversal]: DatapathTraversal[K] };
   const passages: Open[] = [];
   for (const line of output.split('\n').map((one) => one.trim())) {
     const last = passages.at(-1);
@@ -67,7 +67,7 @@ export function parseOvnTrace(output: string): readonly Passage[] {
  * Parses the passage of a router's own reply to a ping, inside that router. The reply passes the routes and policies
  * like any packet.
  */
-export function parseRouterReply(output: string, inPort: string): Passage | undefined {
+export function parseRouterReply(output: string, inPort: string): DatapathTraversal | undefined {
   const replyOutput = output.split(/^ *icmp(?:4\.type = 0|6\.type = 129);$/m).at(-1) ?? '';
   return parseOvnTrace(`ingress(dp="", inport="${inPort}")\n${replyOutput}`)[0];
 }

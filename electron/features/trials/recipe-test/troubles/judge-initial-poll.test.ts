@@ -17,6 +17,6 @@ it.each<[string | null, LabView, LabView]>([
   ['it says "Checking…"', { ...well, unsettled: true }, named],
   ['it says "Cannot lose another node"', hurt, viewOf(['up', 'silent', 'silent'], false)],
   ['no warning names node-3', hurt, named],
-])('compares a first look with a view that was watched: %s', (wrong, first, watched) => {
+])('compares an initial poll with a view that was watched: %s', (wrong, first, watched) => {
   expect(describeMissedTrouble(first, watched, ['node-3'])).toBe(wrong);
 });

@@ -18,7 +18,7 @@ export async function judgeInitialPoll(
   const affectedNodes = trouble.says?.about === undefined ? [] : cast.nodes(trouble.says.about);
   const viewBeforePoll = lab.view;
   const freshView = await lab.client.call('lab.inspect', { lab: lab.name, usage: false, afresh: true }, lab.signal);
-  witness({ is: 'first look', view: freshView });
+  witness({ is: 'initial poll', view: freshView });
   // The lab may have changed during the poll, so the fresh view only fails if it falls short of both the earlier and
   // the current view.
   const failure =
@@ -27,10 +27,10 @@ export async function judgeInitialPoll(
   const { text, detail } = computeVerdict(freshView, freshView.at);
   const details = [
     ...formatShownState(client),
-    `A first look says "${text}". ${detail}`,
+    `An initial poll says "${text}". ${detail}`,
     ...formatWarningLines(freshView),
   ];
-  return buildCheck('law 4: take a first look', 'it shows the trouble too', failure, details);
+  return buildCheck('law 4: take an initial poll', 'it shows the trouble too', failure, details);
 }
 
 /**

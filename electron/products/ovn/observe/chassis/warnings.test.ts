@@ -45,7 +45,7 @@ function firstWarnings({ third = {}, state = 'up', southboundWorks = true }: Lab
   return null;
 }
 
-test('dead tunnels of one node get one warning: at once at the first look, else after 5 s', () => {
+test('dead tunnels of one node get one warning: at once at the initial poll, else after 5 s', () => {
   const message = "Packets do not cross node-3's tunnels to node-1 and node-2, although the nodes are running.";
   expect(firstWarnings({ state: 'down' }, 2)).toMatchObject({
     after: 0,

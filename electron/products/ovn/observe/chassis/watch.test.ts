@@ -34,7 +34,7 @@ const observe = observeWith((lab) => {
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers().restoreAllMocks());
 
-test.each([100, 6000])('a first look finds a stopped database of the switch, if that takes %d ms', async (delay) => {
+test.each([100, 6000])('an initial poll finds a stopped database of the switch, if that takes %d ms', async (delay) => {
   const open = (): NodeSocket => ({
     onAbsent: (listener) => void setTimeout(listener, delay),
     onListening: () => {},

@@ -26,7 +26,7 @@ const failure = {
 };
 const now = Date.parse('2026-12-26T10:20:00Z');
 
-it('finds the line of a failure, also if the same monitor has succeeded since', () => {
+it('finds the line of a failure, even if the same monitor has succeeded since', () => {
   const line = findFailureLogLine(failure, results, now);
   expect(line?.text).toContain(timedOut);
   expect(line?.log).toEqual({ file: 'pacemaker', at: Date.parse('2026-12-26T10:16:15.419Z') });

@@ -72,7 +72,7 @@ test('reports wrong arguments and flags with the messages of cobra', async () =>
     expect([words, await runMicroovnInProcess(words)]).toEqual([words, failed(message)]);
 });
 
-test('prints the help of every command, also if arguments are missing', async () => {
+test('prints the help of every command, even if arguments are missing', async () => {
   const help = await runMicroovnInProcess(['cluster', 'add', '--help']);
   expect(help).toMatchObject({ code: 0, stderr: '' });
   expect(help.stdout).toContain('  microovn cluster add NAME [flags]\n');

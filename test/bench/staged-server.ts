@@ -7,7 +7,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { recipe } from '../e2e/lab/views.ts';
 
 /** Quorate's web server and WebSocket with a fake lab. The benchmark sends its views. */
-export interface StagedDoor {
+export interface StagedServer {
   /** URL of the lab's page. */
   readonly url: string;
   push(view: LabView): void;
@@ -30,7 +30,11 @@ const health: EngineHealth = {
  * Starts Quorate's web server with fake handlers that serve this lab view and these events.
  * @param folder the absolute path of the built page
  */
-export async function openStagedDoor(folder: string, view: LabView, events: readonly LabEvent[]): Promise<StagedDoor> {
+export async function openStagedServer(
+  folder: string,
+  view: LabView,
+  events: readonly LabEvent[],
+): Promise<StagedServer> {
   let currentView = view;
   const watchers = new Set<(view: LabView) => void>();
   const constantTopic =
@@ -58,13 +62,13 @@ export async function openStagedDoor(folder: string, view: LabView, events: read
       },
     },
   });
-  const door = await startWebServer({ handlers, folder, port: 0, log: pino({ level: 'silent' }) });
+  const server = await startWebServer({ handlers, folder, port: 0, log: pino({ level: 'silent' }) });
   return {
-    url: `${door.url}&/lab/${encodeURIComponent(view.name)}`,
+    url: `${server.url}&/lab/${encodeURIComponent(view.name)}`,
     push: (next) => {
       currentView = next;
       for (const push of watchers) push(next);
     },
-    close: () => door.close(),
+    close: () => server.close(),
   };
 }

@@ -22,7 +22,7 @@ import { servePage } from './page-files.ts';
  * A fake backend for page tests. It intercepts the page's WebSocket, sends the views that a test provides, echoes
  * terminal input, and records RPC calls.
  */
-export class Door {
+export class ScreenServer {
   readonly calls: { readonly name: string; readonly input: unknown }[] = [];
   readonly terminals = new Map<string, { readonly node: string; readonly key: string; screen: string }>();
   /** Errors and warnings of the page's console. */

@@ -3,7 +3,7 @@ import { bulkWriteScript } from '../../electron/products/ovn/troubles/layout.ts'
 import { fillSmallDisk } from '../../electron/core/recipes/troubles/common.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 
-/** What Quorate shows when it first looks at a lab that is already in trouble. */
+/** What Quorate shows when it first polls a lab that is already in trouble. */
 const name = `rec-act-look-${process.pid}`;
 let lab: ActiveBackupLab;
 

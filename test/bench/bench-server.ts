@@ -17,7 +17,7 @@ Reflect.set(WebSocket.prototype, 'send', function (this: WebSocket, ...words: un
 });
 
 const workbench = createWorkbench();
-const door = await startWebServer({
+const server = await startWebServer({
   handlers: workbench.handlers,
   folder: join(import.meta.dirname, 'renderer'),
   port: 0,
@@ -27,5 +27,5 @@ process.on('message', () => {
   process.send?.({ peak });
   peak = 0;
 });
-process.once('disconnect', () => void door.close().then(() => workbench.close()));
-process.send?.({ url: door.url });
+process.once('disconnect', () => void server.close().then(() => workbench.close()));
+process.send?.({ url: server.url });

@@ -7,7 +7,7 @@ import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import { ended } from './subject.ts';
 
 /** Quorate's web server in its own process, with a client in this one. */
-export interface WatchedDoor {
+export interface WatchedServer {
   readonly client: RpcClient;
   /** The client's socket. Pause it to simulate a page that reads nothing. */
   readonly socket: WebSocket;
@@ -20,9 +20,9 @@ export interface WatchedDoor {
   close(): Promise<void>;
 }
 
-/** Starts `bench-door.js`. Resolves when an engine responds to it. */
-export async function openWatchedDoor(): Promise<WatchedDoor> {
-  const child = fork(join(import.meta.dirname, 'bench-door.js'), { stdio: 'inherit' });
+/** Starts `bench-server.js`. Resolves when an engine responds to it. */
+export async function openWatchedServer(): Promise<WatchedServer> {
+  const child = fork(join(import.meta.dirname, 'bench-server.js'), { stdio: 'inherit' });
   const exited = once(child, 'exit');
   const [{ url }] = (await once(child, 'message')) as [{ url: string }];
   const { origin, hash } = new URL(url);
