@@ -54,7 +54,8 @@ function checkKeys(preseed: PreseedText, dialect: LxdDialect): void {
   const allowedClusterKeys = [...clusterKeys, ...(dialect.hasPassword ? ['cluster_password'] : [])];
   const refuseUnknown = (map: unknown, keys: readonly string[]) => {
     for (const { key, keyNode } of yaml.entries(map)) {
-      if (keys.includes(key) || key === '<<') continue;
+      const isYamlMergeKey = key === '<<';
+      if (keys.includes(key) || isYamlMergeKey) continue;
       const suggestion = didYouMean(key, keys);
       const fix = suggestion === null ? 'Remove it.' : `Did you mean \`${suggestion}\`?`;
       preseed.refuse(yaml.getPosition(keyNode), `${dialect.title} has no \`${key}\` here.`, fix);
@@ -80,7 +81,7 @@ function checkBootstrap(preseed: PreseedText, { dialect }: PreseedSettings): voi
     checkEnabled(preseed);
     const name = preseed.value('cluster', 'server_name');
     if (name !== '$NODE' && name !== 'node-1')
-      preseed.refuse(['cluster', 'server_name'], nameMessage(name), 'Write `server_name: $NODE`.');
+      preseed.refuse(['cluster', 'server_name'], describeWrongName(name), 'Write `server_name: $NODE`.');
   }
   checkAddresses(preseed, dialect);
 }
@@ -96,7 +97,7 @@ function refuseStandalone(preseed: PreseedText, message: string, ...lines: reado
   preseed.refuse(hasClusterKey ? ['cluster'] : undefined, message, `${instruction}${missing}`);
 }
 
-const nameMessage = (name: string) =>
+const describeWrongName = (name: string) =>
   name === '' ? 'The name of the node is missing.' : `The first node is not named "${name}".`;
 
 function checkEnabled(preseed: PreseedText): void {
@@ -106,12 +107,15 @@ function checkEnabled(preseed: PreseedText): void {
 }
 
 /**
- * Whether the address can belong to a lab node: an address placeholder, the node's name, or a literal address in the
- * range of Quorate's networks.
+ * Whether the address can belong to a lab node: `$ADDRESS` or `$API_ADDRESS`, the node's name (`$NODE` or `node-1`), or
+ * a literal address in the range of Quorate's networks (172.28.x.x to 172.31.x.x).
  */
 const isNodeAddress = (address: string) =>
   /\$(?:API_)?ADDRESS\b|^(?:\$NODE|node-1)\b|^172\.(?:2[89]|3[01])\./.test(address);
-/** Whether the address is a wildcard or a loopback address, which other nodes cannot connect to. */
+/**
+ * Whether other nodes cannot connect to the address, because it is a wildcard (`[::]:8443`, `0.0.0.0`, `:8443`) or a
+ * loopback address (`127.0.0.1:8443`, `localhost`).
+ */
 const isWildcardOrLoopback = (address: string) =>
   /^(?:\[::\]|0\.0\.0\.0|\*|127\.\d+\.\d+\.\d+|\[::1\]|localhost)?(?::\d+)?$/.test(address);
 
@@ -121,18 +125,19 @@ const isWildcardOrLoopback = (address: string) =>
  */
 function checkAddresses(preseed: PreseedText, { title }: LxdDialect): void {
   const [core, cluster] = ['core.https_address', 'cluster.https_address'].map((key) => preseed.value('config', key));
-  const write = (key: string) => `Write \`${key}: $ADDRESS:8443\` below \`config\`.`;
-  const check = (key: string, address: string, canBeLocal: boolean) => {
+  const formatFix = (key: string) => `Write \`${key}: $ADDRESS:8443\` below \`config\`.`;
+  const checkAddress = (key: string, address: string, { canBeLocal }: { readonly canBeLocal: boolean }) => {
     if (isNodeAddress(address) || (canBeLocal && isWildcardOrLoopback(address))) return;
     const message = isWildcardOrLoopback(address)
       ? `Other nodes cannot connect to "${address}".`
       : `"${address}" is not an address of the node.`;
-    preseed.refuse(['config', key], message, write(key));
+    preseed.refuse(['config', key], message, formatFix(key));
   };
   if (!core && !cluster)
-    preseed.refuse(['config'], `${title} needs an address for the cluster.`, write('core.https_address'));
-  if (core) check('core.https_address', core, Boolean(cluster));
-  if (cluster) check('cluster.https_address', cluster, false);
+    preseed.refuse(['config'], `${title} needs an address for the cluster.`, formatFix('core.https_address'));
+  // If the members connect to a separate cluster address, the core address may be a wildcard or a loopback address.
+  if (core) checkAddress('core.https_address', core, { canBeLocal: Boolean(cluster) });
+  if (cluster) checkAddress('cluster.https_address', cluster, { canBeLocal: false });
 }
 
 /**
@@ -180,9 +185,9 @@ function checkJoinWithoutToken(preseed: PreseedText): void {
   }
   if (!peer.includes('$BOOTSTRAP_ADDRESS') && !isNodeAddress(peer))
     refuse('cluster_address', `"${peer}" is not in this lab.`, 'Write `cluster_address: $BOOTSTRAP_ADDRESS:8443`.');
-  const write = 'Write `cluster_certificate: "$CERTIFICATE"` instead.';
+  const certificateFix = 'Write `cluster_certificate: "$CERTIFICATE"` instead.';
   const path = value('cluster_certificate_path');
-  if (path !== '') refuse('cluster_certificate_path', `The nodes have no file ${path}.`, write);
+  if (path !== '') refuse('cluster_certificate_path', `The nodes have no file ${path}.`, certificateFix);
   else if (!value('cluster_certificate').includes('$CERTIFICATE'))
-    refuse('cluster_certificate', 'The certificate of the cluster is missing.', write);
+    refuse('cluster_certificate', 'The certificate of the cluster is missing.', certificateFix);
 }

@@ -38,8 +38,10 @@ export const lxdSqlCommand = (
 ): NodeCommand => lxdAdminCommand(dialect, node, 'sql', database, statement);
 
 /**
- * Builds the commands that reset a node to a fresh server: they kill the daemon and its processes, unmount and delete
- * its files, and start it again. The daemon has to be killed, because runit sends `CONT` together with `TERM`: a daemon
+ * Builds the commands that reset a node to a fresh server. The first is a script that kills the daemon, stops dnsmasq,
+ * deletes the bridges and unmounts everything below the data directory. The others delete the files and start the
+ * daemon again.
+ * A normal stop is not enough, because runit (`sv`, the service manager) sends `CONT` together with `TERM`: a daemon
  * that hangs in the middle of a join would continue with the join.
  * @param beforeErasing commands that run while the daemon is down and still has its files
  */
@@ -131,9 +133,9 @@ function waitForCommittedWrite({ admin: program }: LxdDialect, node: string): No
 /**
  * Builds the commands that remove everything that a failed join may have left in the cluster, so that the node can join
  * again:
- * - a member, if the join continued after its backend was killed (usually there is none);
- * - a pending row, because one of two new joins hung if there was one;
- * - a Raft server, because a join is refused if one has the same address.
+ * - a member, which exists if the join continued after Quorate was killed;
+ * - a pending row in the table `nodes`, which can make the next join hang;
+ * - a Raft server, because a join is refused if a Raft server has the same address.
  * @param peer the leader, if it is known. Other members refuse the last command, and that failure is ignored
  */
 const cleanUpJoin = (dialect: LxdDialect, peer: string, addresses: LxdNode): readonly NodeCommand[] => [
@@ -150,8 +152,8 @@ export const removeRaftServer = (dialect: LxdDialect, node: string, address: str
   on(node, 'sh', '-c', `${removeServerCommand(dialect, address)} || true`);
 
 /**
- * Returns the shell command for `remove-raft-node`. Incus treats `-q` as `--quiet` and still prompts, so it gets `yes`
- * on its standard input.
+ * Returns the shell command for `remove-raft-node`, without its confirmation prompt. In LXD, `-q` skips the prompt.
+ * Incus prompts even with `-q`, so it gets `yes` on its standard input.
  */
 const removeServerCommand = ({ kind, admin: program }: LxdDialect, address: string): string =>
   kind === 'lxd'

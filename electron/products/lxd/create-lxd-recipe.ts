@@ -32,6 +32,7 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
     disk: {
       parts: [{ folders: [dialect.folder], user: null }],
       whyNotReal: 'dqlite writes its log with asynchronous I/O, which Quorate can neither delay nor take back',
+      // 'unknown': inspect the node's files for instances and volumes, instead of relying on the cluster's list.
       beforeWipe: (lab, consent) => guardLocalData(dialect, lab, 'unknown', consent),
     },
     check: (request) => checkLxdSettings(dialect, request),
@@ -44,8 +45,8 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
     canary: {
       database: 'dqlite',
       client: (from) => createLxdTestClient(from, dialect.socket),
-      // Latency weighs more than usual, because a follower sends each statement of a transaction to the leader and
-      // waits for its result.
+      // A follower sends each statement of a transaction to the leader and waits for its result, so a write crosses a
+      // delayed link many times. Quorate's timeouts for writes allow for that with this weight.
       linkWeight: 5,
       // runit restarts the daemon after the kill.
       killServer: (node) => on(node, 'sv', 'kill', dialect.service),
@@ -53,6 +54,7 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
     troubles: buildLxdTroubles(dialect),
     documents: (lab) => buildPreseedDocuments(dialect, lab),
     observe: observeWith((lab) => watchLxd(lab, dialect.kind === 'lxd' ? lxdSources : incusSources)),
+    // The daemons respond even if they have not joined a cluster.
     respondsUnformed: true,
     formsCluster: ({ settings }) => settings['form'] !== false,
   });

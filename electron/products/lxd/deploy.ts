@@ -39,9 +39,9 @@ import { sortByConnectivity } from '../../core/recipes/across-cuts.ts';
 import { capturedNetworkParents, readNetworkParents } from './member-config.ts';
 
 /**
- * Plans the deployment of an LXD or Incus cluster, in the order of LXD's documentation: a preseed bootstraps the first
- * node, then each other node joins with its own preseed. The nodes join one at a time, because one of three parallel
- * joins hung forever.
+ * Plans the deployment of an LXD or Incus cluster, in the order of LXD's documentation. A preseed (the YAML input of
+ * `lxd init --preseed`) bootstraps the first node, then each other node joins with its own preseed. The nodes join one
+ * at a time, because parallel joins can hang forever.
  * The same plan finishes an interrupted deployment. Existing members are not changed. A node that has run before but is
  * not a member may have a half-finished join, so it is reset first.
  */
@@ -49,10 +49,10 @@ export function planLxdDeployment(dialect: LxdDialect, lab: LabContext): readonl
   const { request, subnets, image } = lab;
   const settings = readLxdSettings(dialect, request);
   const nodeAddresses = listNodesToDeploy(request, lab.found).map((node) => getNodeAddresses(node, subnets));
-  const kind = lxdNode(request, image);
+  const nodeKind = lxdNode(request, image);
   const infrastructureSteps = [
-    ...imageAndNetworkSteps(request, subnets, dialect.kind, kind),
-    nodesStep(request, nodeAddresses, kind),
+    ...imageAndNetworkSteps(request, subnets, dialect.kind, nodeKind),
+    nodesStep(request, nodeAddresses, nodeKind),
   ];
   if (!settings.form) return [...infrastructureSteps, daemonsReadyStep(dialect, nodeAddresses)];
   const members = listLxdMemberNodes(lab);
@@ -62,24 +62,26 @@ export function planLxdDeployment(dialect: LxdDialect, lab: LabContext): readonl
   const joining = nonMembers.filter(({ node }) => node !== first.node);
   const startedBefore = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
   const interrupted = nonMembers.filter(({ node }) => startedBefore.has(node));
+  const clusterExists = members.size > 0;
+  const hasJoiningNodes = joining.length > 0;
+  const resetPeer = clusterExists ? first.node : null;
+  // An existing cluster only creates tokens once it reports a member as Online.
+  const mustWaitForOnlineMember = clusterExists && hasJoiningNodes && usesPlaceholder(settings.join, 'TOKEN');
   return [
+    // Refuse to reset a node that is a voter of another cluster.
     ...interrupted.flatMap(({ node }) => foreignVoterGuardSteps({ ...lab, node, force: false })),
     ...infrastructureSteps,
-    ...(interrupted.length === 0
-      ? []
-      : [resetUnjoinedStep(dialect, interrupted, members.size > 0 ? first.node : null)]),
-    ...(members.size > 0
+    ...(interrupted.length === 0 ? [] : [resetUnjoinedStep(dialect, interrupted, resetPeer)]),
+    ...(clusterExists
       ? readySteps(dialect, nonMembers, interrupted)
       : [bootstrapStep(dialect, first, nodeAddresses, settings)]),
-    ...secretSteps(dialect, first, settings, { isMember: members.size > 0, joins: joining.length > 0 }),
-    ...(members.size > 0 && joining.length > 0 && usesPlaceholder(settings.join, 'TOKEN')
-      ? [memberOnlineStep(dialect, first.node)]
-      : []),
+    ...secretSteps(dialect, first, settings, { clusterExists, hasJoiningNodes }),
+    ...(mustWaitForOnlineMember ? [memberOnlineStep(dialect, first.node)] : []),
     ...joining.flatMap((addresses) => lxdJoinSteps(dialect, first, addresses, settings)),
     lxdHealthStep(
       dialect,
       nodeAddresses.map(({ node }) => node),
-      members.size === 0,
+      !clusterExists,
     ),
   ];
 }
@@ -99,9 +101,9 @@ function readySteps(
 
 /** Returns the step that waits until the daemons of these nodes serve requests. */
 export function daemonsReadyStep(dialect: LxdDialect, nodeAddresses: readonly LxdNode[]): StepOf<'commands'> {
-  const names = nodeAddresses.length === 1 ? `:${nodeAddresses[0]?.node}` : '';
+  const idSuffix = nodeAddresses.length === 1 ? `:${nodeAddresses[0]?.node}` : '';
   return commandsStep(
-    `ready${names}`,
+    `ready${idSuffix}`,
     'Wait for the daemons',
     nodeAddresses.map(({ node }) => [waitReadyCommand(dialect, node, 40)]),
     { explain: createLxdErrorExplainer(dialect) },
@@ -144,20 +146,20 @@ function secretSteps(
   dialect: LxdDialect,
   first: LxdNode,
   { join }: LxdSettings,
-  { isMember, joins }: { readonly isMember: boolean; readonly joins: boolean },
+  { clusterExists, hasJoiningNodes }: { readonly clusterExists: boolean; readonly hasJoiningNodes: boolean },
 ): readonly Step[] {
-  const certificate: readonly NodeCommand[] = usesPlaceholder(join, 'CERTIFICATE')
+  const certificateCommands: readonly NodeCommand[] = usesPlaceholder(join, 'CERTIFICATE')
     ? [readCertificate(dialect, first.node)]
     : [];
-  const secret: readonly NodeCommand[] =
-    isMember && usesPlaceholder(join, 'PASSWORD')
+  const passwordCommands: readonly NodeCommand[] =
+    clusterExists && usesPlaceholder(join, 'PASSWORD')
       ? [
           makePassword(first.node),
           lxdClientCommand(dialect, first.node, 'config', 'set', 'core.trust_password', capturedTrustPassword),
         ]
       : [];
-  const chain = [...secret, ...certificate];
-  if (!joins || chain.length === 0) return [];
+  const chain = [...passwordCommands, ...certificateCommands];
+  if (!hasJoiningNodes || chain.length === 0) return [];
   return [
     commandsStep('trust', 'Get the certificate and password for joining nodes', [chain], {
       explain: createLxdErrorExplainer(dialect),
@@ -180,9 +182,11 @@ export function lxdJoinSteps(
 ): readonly Step[] {
   const { node } = addresses;
   const api = apiAddress(addresses);
-  // Incus refuses a join without the `parent` of each network. They are only added when a running lab grows: a new
-  // cluster has only the networks of its preseed, and a custom preseed is used unchanged.
-  const needsParents = dialect.kind === 'incus' && undo !== undefined && join === joinTemplate('token');
+  const isAddedToRunningLab = undo !== undefined;
+  // Incus refuses a join that lacks the setting `parent` (the host interface) of each network. Quorate adds these
+  // settings only to its own preseed, and only when a running lab grows: a new cluster has only the networks of its
+  // preseed.
+  const needsParents = dialect.kind === 'incus' && isAddedToRunningLab && join === joinTemplate('token');
   const chain = [
     ...(needsParents ? [readNetworkParents(dialect, first.node)] : []),
     ...(api === null ? [] : [setConfig(dialect, node, 'core.https_address', `${api}:8443`)]),
@@ -256,6 +260,7 @@ export function listLxdMemberNodes({ found, view }: CurrentLabState): ReadonlySe
       },
     );
   }
+  // A replica of the kind 'none' means that the daemon has no cluster database.
   return new Set(replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node));
 }
 

@@ -41,13 +41,15 @@ export function buildPreseedDocuments(
     templateDocument('join.yaml', 'joinPreseed', settings.join),
     nodeDocument('bootstrap', first.node, bootstrap),
     ...joined.map(({ node, labels }) => {
-      const isAdded = labels[labelKeys.added] !== undefined || getNodeAddresses(node, subnets).number > request.nodes;
+      // Whether the node was added after the deploy. The member that such a node contacted is not known.
+      const wasAddedLater =
+        labels[labelKeys.added] !== undefined || getNodeAddresses(node, subnets).number > request.nodes;
       const filled = fillJoinPreseed(
-        getJoinTemplate(settings, isAdded),
+        getJoinTemplate(settings, wasAddedLater),
         getNodeAddresses(node, subnets),
-        isAdded ? null : first,
+        wasAddedLater ? null : first,
       );
-      const usesPeerAddress = !isAdded && usesPlaceholder(settings.join, 'BOOTSTRAP_ADDRESS');
+      const usesPeerAddress = !wasAddedLater && usesPlaceholder(settings.join, 'BOOTSTRAP_ADDRESS');
       return nodeDocument(
         'join',
         node,
@@ -58,8 +60,8 @@ export function buildPreseedDocuments(
   ];
 }
 
-const getJoinTemplate = (settings: LxdSettings, isAdded: boolean) =>
-  isAdded ? getJoinTemplateForAddedNode(settings) : settings.join;
+const getJoinTemplate = (settings: LxdSettings, wasAddedLater: boolean) =>
+  wasAddedLater ? getJoinTemplateForAddedNode(settings) : settings.join;
 
 /**
  * Returns the note on which member a node contacted. If a deployment was finished after a crash, the node contacted the

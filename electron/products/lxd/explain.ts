@@ -127,7 +127,8 @@ export function createLxdErrorExplainer(dialect: LxdDialect, preseedPurpose: 'bo
   return (output: string, command: NodeCommand, timedOut: boolean): FailureExplanation | null => {
     if (timedOut && command.words.includes('--preseed'))
       return explainHangingPreseed(dialect, command.node, preseedPurpose);
-    return knownErrors.find(([pattern]) => pattern.test(output))?.[1](command.node, dialect) ?? null;
+    const explain = knownErrors.find(([pattern]) => pattern.test(output))?.[1];
+    return explain?.(command.node, dialect) ?? null;
   };
 }
 

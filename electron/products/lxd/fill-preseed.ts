@@ -5,15 +5,18 @@ import { fillPlaceholders, joinTemplate, usesPlaceholder, type PreseedPlaceholde
 import type { LxdSettings } from './settings.ts';
 
 /**
- * A reference to the trust password. The password, the certificate and the tokens only exist during a deployment: the
- * plan captures them from commands, and they are not stored.
+ * A reference to the trust password, which a command of the plan prints and the plan captures. The password, the
+ * certificate and the tokens only exist during a deployment, and are not stored.
  */
 export const capturedTrustPassword = { captured: 'password' } as const satisfies CommandArgument;
 /** A reference to the captured cluster certificate. */
 export const capturedClusterCertificate = { captured: 'certificate' } as const satisfies CommandArgument;
-const token = (node: string) => ({ captured: getTokenCaptureName(node) });
+const capturedToken = (node: string) => ({ captured: getTokenCaptureName(node) });
 
-/** Fills in the preseed of the first node, which creates the cluster. */
+/**
+ * Fills in the placeholders, such as `$NODE`, in the preseed (the YAML input of `lxd init --preseed`) of the first
+ * node, which creates the cluster. The result is a list of text parts and references to captured values.
+ */
 export function fillBootstrapPreseed(
   { bootstrap }: Pick<LxdSettings, 'bootstrap'>,
   first: LxdNode,
@@ -30,7 +33,7 @@ export function fillJoinPreseed(join: string, addresses: LxdNode, peer: LxdNode 
   return fillPlaceholders(join, {
     ...getNodeValues(addresses),
     ...(peer === null ? {} : { BOOTSTRAP_ADDRESS: clusterAddress(peer) }),
-    TOKEN: token(addresses.node),
+    TOKEN: capturedToken(addresses.node),
     CERTIFICATE: capturedClusterCertificate,
     PASSWORD: capturedTrustPassword,
   });
@@ -44,16 +47,16 @@ export const getJoinTemplateForAddedNode = ({ join }: Pick<LxdSettings, 'join'>)
   usesPlaceholder(join, 'TOKEN') ? join : joinTemplate('token');
 
 /** Turns a filled-in preseed into text for display, with placeholders instead of the captured values. */
-export function formatWithPlaceholders(words: readonly CommandArgument[], node: string): string {
+export function formatWithPlaceholders(parts: readonly CommandArgument[], node: string): string {
   const captures: readonly (readonly [PreseedPlaceholder, { readonly captured: string }])[] = [
-    ['TOKEN', token(node)],
+    ['TOKEN', capturedToken(node)],
     ['CERTIFICATE', capturedClusterCertificate],
     ['PASSWORD', capturedTrustPassword],
   ];
-  return words
-    .map((word) => {
-      if (typeof word === 'string') return word;
-      const match = captures.find(([, one]) => one.captured === word.captured);
+  return parts
+    .map((part) => {
+      if (typeof part === 'string') return part;
+      const match = captures.find(([, reference]) => reference.captured === part.captured);
       return match === undefined ? '' : `$${match[0]}`;
     })
     .join('');

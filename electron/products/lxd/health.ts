@@ -19,9 +19,9 @@ const defaults = { voters: 3, standbys: 2 } as const;
 /**
  * Returns the step that waits until an LXD cluster is healthy: exactly these nodes are members, all are Online, there
  * is a leader, and all database roles are assigned.
- * @param isNew whether the cluster has just been formed; only then are the exact default numbers of voters and
- *   stand-bys required. Later, users may have changed the number of voters, and a cluster that shrank to two has a
- *   spare
+ * @param isNew whether the cluster has just been formed. Only a new cluster must have exactly the default numbers of
+ *   voters and stand-bys, because users can change those numbers, and a cluster that shrinks to two members has a spare
+ *   instead of a stand-by
  */
 export function lxdHealthStep(dialect: LxdDialect, nodes: readonly string[], isNew: boolean): StepOf<'wait'> {
   return {
@@ -83,7 +83,7 @@ function missingHealth(view: LabView, nodes: readonly string[], isNew: boolean):
   return checkMembership(view, nodes) ?? checkMemberStatuses(view, 'Online') ?? missingRoles(view, nodes.length, isNew);
 }
 
-function missingRoles(view: LabView, count: number, isNew: boolean): string | null {
+function missingRoles(view: LabView, memberCount: number, isNew: boolean): string | null {
   const database = view.databases.find(({ id }) => id === 'dqlite');
   if (database === undefined) return 'no response from the database yet';
   const leaderProblem = checkSingleLeader(database);
@@ -95,12 +95,13 @@ function missingRoles(view: LabView, count: number, isNew: boolean): string | nu
   // Count the roles in LXD's member list, which is updated immediately. Each member's own list follows within a second.
   const countWithRole = (...roles: readonly string[]) => view.members.filter(({ role }) => roles.includes(role)).length;
   const actual = { voters: countWithRole('leader', 'voter'), standbys: countWithRole('stand-by') };
+  // LXD keeps a single voter until there are three members, so the second of two members is a stand-by.
   const expected = {
-    voters: count >= defaults.voters ? defaults.voters : 1,
-    standbys: count === 2 ? 1 : Math.min(Math.max(count - defaults.voters, 0), defaults.standbys),
+    voters: memberCount >= defaults.voters ? defaults.voters : 1,
+    standbys: memberCount === 2 ? 1 : Math.min(Math.max(memberCount - defaults.voters, 0), defaults.standbys),
   };
-  if (isNew ? actual.voters !== expected.voters : actual.voters < expected.voters)
-    return `${actual.voters} of ${expected.voters} voters`;
+  const hasWrongVoterCount = isNew ? actual.voters !== expected.voters : actual.voters < expected.voters;
+  if (hasWrongVoterCount) return `${actual.voters} of ${expected.voters} voters`;
   if (isNew && actual.standbys !== expected.standbys) return `${actual.standbys} of ${expected.standbys} stand-bys`;
   return null;
 }

@@ -30,8 +30,9 @@ export const failIfNodeHasLocalData = (dialect: LxdDialect, node: string): NodeC
   );
 
 /**
- * Returns the guard steps that protect a node's instances and custom volumes before the node is removed or wiped. A
- * member that is not running is removed with the product's own `--force`, which silently drops its instances.
+ * Returns the guard steps that protect a node's instances and custom volumes before the node is removed or wiped. The
+ * guard is needed because Quorate removes a stopped member with the product's own `--force`, which silently drops its
+ * instances.
  * @param inventory 'known' if the cluster's database lists what the node has; with 'unknown', the node's files are
  *   inspected
  * @throws LabError 'input/invalid' if something would or may be lost and `force` is not set
@@ -47,7 +48,8 @@ export function guardLocalData(
     return guardNodeLocalEntities(lab, memberLocalKinds, consent, 'Move them to another member, or delete them.');
   const isRunning = found.nodes.some((one) => one.node === node && one.state === 'running');
   const findLoss = async (operator: Operator): Promise<DataLoss | null> => {
-    const names = await tryRead((isRunning ? listOnRunningNode : listOnStoppedNode)(operator, dialect, node));
+    const listLocalData = isRunning ? listOnRunningNode : listOnStoppedNode;
+    const names = await tryRead(listLocalData(operator, dialect, node));
     if (names === undefined)
       return {
         what: `The files of ${node} cannot be read, so it is unknown whether it has instances`,
@@ -58,6 +60,7 @@ export function guardLocalData(
   };
   return guardSteps('stored', {
     changes: [{ does: 'remove', node }],
+    // The guard compares no replicas here. It only looks for data that exists on this node alone.
     copies: { ...fallbackComparer, findNodeLocalData: findLoss },
     consent,
   });
@@ -65,6 +68,7 @@ export function guardLocalData(
 
 async function listOnRunningNode(operator: Operator, dialect: LxdDialect, node: string): Promise<readonly string[]> {
   const { stdout } = await operator.attempt(on(node, 'sh', '-c', listLocalDataScript(dialect)));
+  // The last part of each path is the name.
   return stdout.split('\n').flatMap((path) => /[^/]+$/.exec(path) ?? []);
 }
 

@@ -38,9 +38,20 @@ export function memberConfigStep(dialect: LxdDialect, peer: string, node: string
     throw new LabError('source/unreadable', `The response of ${queriedNode} for ${path} cannot be read.`);
   }
   return procedureStep(`config:${node}`, `Give ${node} the member-specific settings of ${peer}`, async (operator) => {
-    const { member_config: keys, server_name: member } = await query(operator, peer, '/1.0/cluster', clusterSchema);
+    const { member_config: memberSpecificKeys, server_name: peerMemberName } = await query(
+      operator,
+      peer,
+      '/1.0/cluster',
+      clusterSchema,
+    );
+    // Lists the settings of an API object that have a value on the peer, but none on the new member.
     const listMissingSettings = async (path: string) => {
-      const peerObject = await query(operator, peer, `${path}?target=${encodeURIComponent(member)}`, configSchema);
+      const peerObject = await query(
+        operator,
+        peer,
+        `${path}?target=${encodeURIComponent(peerMemberName)}`,
+        configSchema,
+      );
       const nodeObject = await query(operator, node, `${path}?target=${node}`, configSchema);
       return Object.entries(peerObject.config).flatMap(([key, value]) =>
         typeof value === 'string' && !nodeObject.config[key] && value !== '' ? { key, value } : [],
@@ -49,7 +60,10 @@ export function memberConfigStep(dialect: LxdDialect, peer: string, node: string
     const changes = (await listMissingSettings('/1.0'))
       .filter(({ key, value }) => key.endsWith('_address') && wildcard.test(value))
       .map(({ key, value }) => ({ what: key, words: ['config', 'set', `${key}=${value}`] }));
-    for (const name of new Set(keys?.filter(({ entity }) => entity === 'network').map((one) => one.name)))
+    const networkNames = new Set(
+      memberSpecificKeys?.filter(({ entity }) => entity === 'network').map(({ name }) => name),
+    );
+    for (const name of networkNames)
       for (const { key, value } of await listMissingSettings(`/1.0/networks/${encodeURIComponent(name)}`))
         changes.push({ what: `${key} of ${name}`, words: ['network', 'set', name, `${key}=${value}`] });
     const results: string[] = [];
@@ -69,6 +83,7 @@ export const capturedNetworkParents = { captured: 'member-config' } as const;
  * `peer`, or nothing if no network has one. Incus refuses a join without these values.
  */
 export function readNetworkParents({ client: program }: LxdDialect, peer: string): NodeCommand {
+  // Prints e.g. `member_config: [{"entity":"network","name":"uplink","key":"parent","value":"eth1"}]`.
   const script = `cluster=$(${program} query /1.0/cluster)
 jq -r '.member_config[]? | select(.entity == "network" and .key == "parent").name' <<<"$cluster" |
 xargs -r -I{} ${program} query "/1.0/networks/{}?target=$(jq -r .server_name <<<"$cluster")" |

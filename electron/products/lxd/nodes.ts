@@ -45,9 +45,9 @@ export function lxdNode(request: LabRequest, image: string): NodeKind {
     pids: 1024,
     // `/var/lib/lxd` or `/var/lib/incus`. It is kept when an upgrade replaces the container.
     data: `/var/lib/${request.recipe}`,
-    environment: (place) => ({
-      QUORATE_MGMT: clusterAddress(place),
-      ...(apiAddress(place) === null ? {} : { QUORATE_API: apiAddress(place) ?? '' }),
+    environment: (addresses) => ({
+      QUORATE_MGMT: clusterAddress(addresses),
+      ...(apiAddress(addresses) === null ? {} : { QUORATE_API: apiAddress(addresses) ?? '' }),
     }),
   };
 }

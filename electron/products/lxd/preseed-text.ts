@@ -39,8 +39,8 @@ export class PreseedText {
    * @param location a path in the preseed, or a line and column
    */
   refuse(location: readonly (string | number)[] | WireError['at'], message: string, fix?: string): void {
-    const at =
-      location !== undefined && 'line' in location ? location : this.yaml.getPosition(this.#nearest(location ?? []));
+    const isPosition = location !== undefined && 'line' in location;
+    const at = isPosition ? location : this.yaml.getPosition(this.#nearest(location ?? []));
     this.mistakes.push(createValidationError(at, `settings.${this.key}`, message, fix));
   }
 
@@ -52,8 +52,8 @@ export class PreseedText {
 
   /** Returns the line and column of the first occurrence of `word`. */
   findPosition(word: string): WireError['at'] {
-    const before = this.text.slice(0, this.text.indexOf(word)).split('\n');
-    return { line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
+    const linesUpToWord = this.text.slice(0, this.text.indexOf(word)).split('\n');
+    return { line: linesUpToWord.length, column: (linesUpToWord.at(-1)?.length ?? 0) + 1 };
   }
 
   /** Formats lines for a suggested fix, indented like the rest of the preseed. */

@@ -2,10 +2,14 @@ import type { CommandArgument } from '../../core/steps/step.ts';
 import type { LxdDialect } from './dialect.ts';
 
 /**
- * The placeholders in a preseed (the YAML input of `lxd init --preseed`): the node's name (NODE), its addresses for
- * cluster traffic (ADDRESS) and for clients if they are separate (API_ADDRESS), the address of the member that it
- * contacts (BOOTSTRAP_ADDRESS), the join TOKEN, the cluster's CERTIFICATE (for use in double quotes) and the trust
- * PASSWORD.
+ * The placeholders in a preseed (the YAML input of `lxd init --preseed`), which are written with a `$`:
+ * - NODE: the node's name;
+ * - ADDRESS: its address for cluster traffic;
+ * - API_ADDRESS: its address for clients, if they use a separate network;
+ * - BOOTSTRAP_ADDRESS: the address of the member that a joining node contacts;
+ * - TOKEN: the join token;
+ * - CERTIFICATE: the cluster's certificate, for use in double quotes;
+ * - PASSWORD: the trust password.
  */
 export const preseedPlaceholders = [
   'NODE',
@@ -18,7 +22,7 @@ export const preseedPlaceholders = [
 ] as const;
 export type PreseedPlaceholder = (typeof preseedPlaceholders)[number];
 
-const pattern = new RegExp(String.raw`\$(${preseedPlaceholders.join('|')})(?![A-Za-z0-9_])`, 'g');
+const placeholderPattern = new RegExp(String.raw`\$(${preseedPlaceholders.join('|')})(?![A-Za-z0-9_])`, 'g');
 
 /**
  * Replaces the placeholders in a template by these values, and returns the pieces of the text. Placeholders without a
@@ -28,20 +32,20 @@ export function fillPlaceholders(
   template: string,
   values: Readonly<Partial<Record<PreseedPlaceholder, CommandArgument>>>,
 ): readonly CommandArgument[] {
-  const words: CommandArgument[] = [];
-  let from = 0;
-  for (const match of template.matchAll(pattern)) {
+  const pieces: CommandArgument[] = [];
+  let copiedUpTo = 0;
+  for (const match of template.matchAll(placeholderPattern)) {
     const value = values[match[1] as PreseedPlaceholder];
     if (value === undefined) continue;
-    words.push(template.slice(from, match.index), value);
-    from = match.index + match[0].length;
+    pieces.push(template.slice(copiedUpTo, match.index), value);
+    copiedUpTo = match.index + match[0].length;
   }
-  return [...words, template.slice(from)].filter((word) => word !== '');
+  return [...pieces, template.slice(copiedUpTo)].filter((piece) => piece !== '');
 }
 
 /** Whether a preseed contains this placeholder. */
 export function usesPlaceholder(template: string, placeholder: PreseedPlaceholder): boolean {
-  return [...template.matchAll(pattern)].some(([, name]) => name === placeholder);
+  return [...template.matchAll(placeholderPattern)].some(([, name]) => name === placeholder);
 }
 
 /**

@@ -22,9 +22,10 @@ export function listNodesAwaitingUpgrade(view: LabView, excludedNode: string): r
 }
 
 /**
- * Plans the removal of the last member with the older version, while all others wait for its upgrade and so cannot run
- * `cluster remove`. It uses `patch.global.sql`: a daemon runs the queries in that file when it opens the database,
- * before it compares versions (lxd/db/cluster/open.go).
+ * Plans the removal of the last member with the older version. All other members wait for its upgrade, so they cannot
+ * run `cluster remove`. The plan deletes the member's rows through the file `patch.global.sql` instead: a daemon runs
+ * the queries in that file when it opens the database, before it compares versions (lxd/db/cluster/open.go).
+ * `place` has the name and addresses of the node to remove, and `waiting` lists the upgraded nodes.
  * @throws LabError 'input/invalid' if the node is running, unless `force` is set
  */
 export function planLastOutdatedRemoval(
@@ -40,8 +41,9 @@ export function planLastOutdatedRemoval(
       field: 'node',
       fix: `\`quorate do ${view.name} upgrade ${node}\`, or remove it by force.`,
     });
-  const name = getMemberName(view, node).replaceAll("'", "''");
-  const patch = `DELETE FROM certificates WHERE type = 2 AND name = '${name}';\nDELETE FROM nodes WHERE name = '${name}';`;
+  const sqlEscapedName = getMemberName(view, node).replaceAll("'", "''");
+  // Type 2 marks the certificate of a member.
+  const patch = `DELETE FROM certificates WHERE type = 2 AND name = '${sqlEscapedName}';\nDELETE FROM nodes WHERE name = '${sqlEscapedName}';`;
   const address = `${clusterAddress(place)}:${apiPort}`;
   const explain = createLxdErrorExplainer(dialect);
   return [
@@ -61,14 +63,14 @@ export function planLastOutdatedRemoval(
     commandsStep(
       'ready',
       'Wait until the remaining members serve requests',
-      waiting.map((one) => [waitReadyCommand(dialect, one, 140)]),
+      waiting.map((waitingNode) => [waitReadyCommand(dialect, waitingNode, 140)]),
       // The other daemons compare the versions again after at most a minute.
       { timeout: 150_000, explain },
     ),
     commandsStep(
       `raft:${node}`,
       `Remove ${node} from Raft on the leader`,
-      waiting.map((one) => [removeRaftServer(dialect, one, address)]),
+      waiting.map((waitingNode) => [removeRaftServer(dialect, waitingNode, address)]),
       { explain },
     ),
   ];

@@ -35,24 +35,26 @@ export function planLxdMemberAddition(
   const settings = readLxdSettings(dialect, request);
   const addresses = getNodeAddresses(node, subnets);
   const members = listLxdMemberNodes(lab);
-  const kind = { ...lxdNode(request, image), labels: { [labelKeys.added]: 'yes' } };
-  const createNodeStep = nodesStep(request, [addresses], kind);
+  const nodeKind = { ...lxdNode(request, image), labels: { [labelKeys.added]: 'yes' } };
+  const createNodeStep = nodesStep(request, [addresses], nodeKind);
   if (!settings.form && members.size === 0) return [createNodeStep, daemonsReadyStep(dialect, [addresses])];
   const peer = requirePeer(lab, members, node);
   const hasRunBefore = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
   const join = getJoinTemplateForAddedNode(settings);
   // The row of a join that hung is not in the member list, so `cluster remove` does not find it and it is deleted
   // separately.
-  const undo = [removeMember(dialect, peer, node, true), removePendingRow(dialect, peer, node)];
-  // A node that is listed as a member but does not respond has hung during its join. It has no data yet and its
-  // configuration may be incomplete, so it joins again.
-  const isMember = members.has(node) && listNodesServingApi(lab.view).includes(node);
+  const undo = [removeMember(dialect, peer, node, /* force */ true), removePendingRow(dialect, peer, node)];
+  // A node that is listed as a member but does not respond has hung during its join. Such a node has no data yet and
+  // its configuration may be incomplete, so it joins again.
+  const hasJoined = members.has(node) && listNodesServingApi(lab.view).includes(node);
   return [
     createNodeStep,
     // Reset a node that has run before, because a daemon that hangs in a join would never become ready.
-    hasRunBefore && !isMember ? resetUnjoinedStep(dialect, [addresses], peer) : daemonsReadyStep(dialect, [addresses]),
-    ...(isMember ? [] : [memberOnlineStep(dialect, peer)]),
-    ...(isMember ? [] : lxdJoinSteps(dialect, getNodeAddresses(peer, subnets), addresses, { ...settings, join }, undo)),
+    hasRunBefore && !hasJoined ? resetUnjoinedStep(dialect, [addresses], peer) : daemonsReadyStep(dialect, [addresses]),
+    ...(hasJoined ? [] : [memberOnlineStep(dialect, peer)]),
+    ...(hasJoined
+      ? []
+      : lxdJoinSteps(dialect, getNodeAddresses(peer, subnets), addresses, { ...settings, join }, undo)),
     memberJoinedStep(dialect, [...new Set([...members, node])].toSorted(), node),
     memberConfigStep(dialect, peer, node),
   ];
@@ -83,31 +85,38 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
     unmet: (currentView) => missingRemoval(currentView, node),
     script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
   });
-  const waiting = listNodesAwaitingUpgrade(view, node);
-  const [firstWaiting] = waiting;
+  const awaitingUpgrade = listNodesAwaitingUpgrade(view, node);
+  const [firstWaiting] = awaitingUpgrade;
+  // The node is the last one with the older version, and the others serve no requests while they wait for its upgrade.
   if (firstWaiting !== undefined)
     return [
       ...guardLocalData(dialect, lab, 'unknown'),
-      ...planLastOutdatedRemoval(dialect, view, { place: getNodeAddresses(node, subnets), waiting, force }),
+      ...planLastOutdatedRemoval(dialect, view, {
+        place: getNodeAddresses(node, subnets),
+        waiting: awaitingUpgrade,
+        force,
+      }),
       removeContainerStep,
       waitForRemovalStep(firstWaiting),
     ];
-  const withVotes = { ...view, databases: view.databases.map(withBlockedVoters) };
+  // Members that wait for an upgrade serve no clients, but they still vote.
+  const viewWithAllVotes = { ...view, databases: view.databases.map(withBlockedVoters) };
   // Without quorum, no daemon lists the members, so an empty list does not mean that there is no cluster.
-  if (view.members.length === 0 && withVotes.databases.some((one) => getQuorum(one).members.length > 1))
-    refuseQuorumLoss(withVotes, node, ['dqlite']);
+  if (view.members.length === 0 && viewWithAllVotes.databases.some((one) => getQuorum(one).members.length > 1))
+    refuseQuorumLoss(viewWithAllVotes, node, ['dqlite']);
   const members = listLxdMemberNodes(lab);
   if (!readLxdSettings(dialect, request).form && members.size === 0)
     return [...guardLocalData(dialect, lab, 'unknown'), removeContainerStep];
   const isMember = members.has(node);
-  if (isMember || view.nodes.length <= 1) refuseQuorumLoss(withVotes, node, ['dqlite']);
+  const isLastNode = view.nodes.length <= 1;
+  if (isMember || isLastNode) refuseQuorumLoss(viewWithAllVotes, node, ['dqlite']);
   const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
   const peer = requirePeer(lab, members, node);
   const leaveCommands: readonly NodeCommand[] = isMember
     ? [removeMember(dialect, peer, getMemberName(view, node), force || !isRunning)]
     : [
         removePendingRow(dialect, peer, node),
-        ...listLeftoverAddresses(view, node).map((one) => removeRaftServer(dialect, peer, one)),
+        ...listLeftoverAddresses(view, node).map((address) => removeRaftServer(dialect, peer, address)),
       ];
   return [
     ...guardLocalData(dialect, lab, isMember ? 'known' : 'unknown'),
@@ -133,7 +142,8 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
  */
 function listLeftoverAddresses({ databases }: LabView, node: string): readonly string[] {
   const replicas = databases.flatMap((database) => database.replicas);
-  return replicas.flatMap((one) => (one.node === node && one.role === 'leftover' ? (one.address ?? []) : []));
+  const leftovers = replicas.filter((replica) => replica.node === node && replica.role === 'leftover');
+  return leftovers.flatMap(({ address }) => address ?? []);
 }
 
 function missingRemoval(view: LabView, node: string): string | null {

@@ -46,6 +46,7 @@ export const retryJoin =
     if (!isPreseed(command) || !canRetry) return null;
     const api = apiAddress(addresses);
     return [
+      // After an error, the database may have no leader yet.
       ...(timedOut ? [] : [waitForApi(dialect, peer.node)]),
       ...resetAfterFailedJoin(dialect, peer.node, addresses),
       ...(usesPlaceholder(join, 'TOKEN') ? [addMember(dialect, peer.node, addresses.node)] : []),

@@ -62,8 +62,9 @@ export function checkLxdSettings(dialect: LxdDialect, request: LabRequest): void
   for (const key of ['bootstrapPreseed', 'joinPreseed'] as const) {
     const text = findCustomPreseed(request, key);
     if (text !== null)
-      for (const one of checkPreseed(key, text, { dialect, separate, instances })) errors.add(fromWireError(one));
+      for (const error of checkPreseed(key, text, { dialect, separate, instances })) errors.add(fromWireError(error));
   }
+  // `of` collects the error that the check throws, and `end` throws all collected errors together.
   if (errors.all.length === 0) errors.of(() => checkPassword(bootstrap, join), undefined);
   errors.end();
 }
@@ -85,7 +86,10 @@ function checkPassword(bootstrap: string, join: string): void {
  */
 export function deriveSettingsFromPreseed(dialect: LxdDialect, text: string): LabRequest['settings'] | null {
   if (!isPreseed(new PreseedText(text, 'joinPreseed').yaml)) return null;
-  if (/\bincus/i.test(text) !== (dialect.kind === 'incus')) return null;
+  // A preseed counts as one for Incus if it mentions that name, e.g. in `incusbr0`.
+  const isForIncus = /\bincus/i.test(text);
+  if (isForIncus !== (dialect.kind === 'incus')) return null;
+  // Only a join preseed has a value for one of these keys.
   const isJoinPreseed = /^\s*(?:cluster_token|cluster_address|server_address):\s*["']?[^\s"'#]/m.test(text);
   if (!isJoinPreseed) return { bootstrapPreseed: text };
   return {

@@ -12,8 +12,8 @@ import {
 import { requestDaemon, type DaemonRequest } from './observe/daemon-request.ts';
 
 /**
- * A series is a project whose name has this prefix. Each write is an empty profile in that project, named by its
- * number.
+ * A series (the numbered writes of one test client) is an LXD project whose name has this prefix. Each write is an
+ * empty profile in that project, named by its number.
  */
 const prefix = 'quorate-canary-';
 
@@ -70,15 +70,18 @@ function oneAtATime(send: (request: Parameters<SendRequest>[0]) => Promise<unkno
       void enqueue(async () => {
         if (hasTimedOut) return;
         cancelQueueTimeout();
-        await send(request).then(resolve, reject).finally(nodeTimers.after(timeoutMs, timeOut));
+        const delivery = send(request).then(resolve, reject);
+        const cancelResponseTimeout = nodeTimers.after(timeoutMs, timeOut);
+        await delivery.finally(cancelResponseTimeout);
       });
     });
 }
 
 function createConnection(sendRequest: SendRequest): TestConnection {
   const { request: requestTimeoutMs } = clientTimeoutsMs;
-  const profiles = (series: string, name = '') => `/1.0/profiles${name}?project=${encodeURIComponent(prefix + series)}`;
-  const project = (series: string) => `/1.0/projects/${encodeURIComponent(prefix + series)}`;
+  const profilesPath = (series: string, name = '') =>
+    `/1.0/profiles${name}?project=${encodeURIComponent(prefix + series)}`;
+  const projectPath = (series: string) => `/1.0/projects/${encodeURIComponent(prefix + series)}`;
   /** Sends a request, and returns undefined instead of failing if the response has this HTTP status. */
   const sendIgnoringStatus = (
     status: 404 | 409,
@@ -99,26 +102,31 @@ function createConnection(sendRequest: SendRequest): TestConnection {
   const list = async () =>
     groupBySeries(parseRecords(await sendIgnoringStatus(404, { path: '/1.0/projects?recursion=1' })));
   return {
+    // Creates the project of the series. The status 409 means that it exists already.
     mark: async (series) => {
       const body = { name: prefix + series, description: 'Writes of a drill', config: { 'features.profiles': 'true' } };
       await sendIgnoringStatus(409, { path: '/1.0/projects', body }).catch(async (error: unknown) => {
-        // Incus 6.0 responds with the status 500 if the project exists.
+        // Incus 6.0 responds with the status 500 if the project exists, so look whether it does.
         const hasResponded = error instanceof LabError && error.cause instanceof LabError;
-        if (!hasResponded || (await sendIgnoringStatus(404, { path: project(series) })) === undefined) throw error;
+        if (!hasResponded) throw error;
+        const existingProject = await sendIgnoringStatus(404, { path: projectPath(series) });
+        if (existingProject === undefined) throw error;
       });
     },
+    // Returns false if the project of the series does not exist.
     write: async (series, n) =>
-      (await sendIgnoringStatus(404, { path: profiles(series), body: { name: `${n}` } }, requestTimeoutMs)) !==
+      (await sendIgnoringStatus(404, { path: profilesPath(series), body: { name: `${n}` } }, requestTimeoutMs)) !==
       undefined,
     read: async (series, n) =>
-      (await sendIgnoringStatus(404, { path: profiles(series, `/${n}`) }, requestTimeoutMs)) !== undefined,
+      (await sendIgnoringStatus(404, { path: profilesPath(series, `/${n}`) }, requestTimeoutMs)) !== undefined,
     list,
     cleanUp: async (seriesToDelete) => {
       for (const [series, numbers] of await list()) {
         if (!seriesToDelete.includes(series)) continue;
         // Only an empty project can be deleted.
-        for (const n of numbers) await sendIgnoringStatus(404, { method: 'DELETE', path: profiles(series, `/${n}`) });
-        await sendIgnoringStatus(404, { method: 'DELETE', path: project(series) });
+        for (const n of numbers)
+          await sendIgnoringStatus(404, { method: 'DELETE', path: profilesPath(series, `/${n}`) });
+        await sendIgnoringStatus(404, { method: 'DELETE', path: projectPath(series) });
       }
     },
     // There is nothing to close, because each request opens its own socket.
@@ -129,8 +137,8 @@ function createConnection(sendRequest: SendRequest): TestConnection {
 const projectsSchema = v.array(v.object({ name: v.string(), used_by: v.nullable(v.array(v.string())) }));
 
 /**
- * Extracts the marks and writes of each series from a list of projects. `used_by` has URLs such as
- * `/1.0/profiles/7?project=NAME`.
+ * Extracts pairs of series and record from a list of projects. The record `mark` says that the series exists, and each
+ * other record is the number of a write. `used_by` has URLs such as `/1.0/profiles/7?project=NAME`.
  */
 function parseRecords(metadata: unknown): readonly (readonly [string, string])[] {
   if (!v.is(projectsSchema, metadata))

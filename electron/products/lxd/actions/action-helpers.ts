@@ -119,10 +119,11 @@ export function listUnavailableMembers(lab: ActionRequest): readonly string[] {
  * @throws LabError 'input/invalid' with the names of the members that do not respond
  */
 export function requireReachableMembers(lab: ActionRequest, members: readonly string[], why: string): void {
-  const cutOff = (lab.view?.members ?? []).find(
+  const cutOffMember = (lab.view?.members ?? []).find(
     ({ name, node = name }) => members.includes(name) && findUnreachableQuorum(lab.view, node) !== undefined,
   );
-  if (cutOff !== undefined) throw createCutLinkError(lab.request.name, `${why}, but ${cutOff.name} is cut off`);
+  if (cutOffMember !== undefined)
+    throw createCutLinkError(lab.request.name, `${why}, but ${cutOffMember.name} is cut off`);
   const unavailable = listUnavailableMembers(lab).filter((name) => members.includes(name));
   if (unavailable.length === 0) return;
   const names = formatList(unavailable);
@@ -161,7 +162,8 @@ export function findLxdEntity(lab: ActionRequest, kind: string, name: string): E
 }
 
 /**
- * Checks that no entity of this kind has this name. Only then may an action's rollback delete the entity.
+ * Checks that no entity (such as an instance or a pool) of this kind has this name. Only then may an action's rollback
+ * delete the entity.
  * @returns true if the name is free, null if that is unknown
  * @throws LabError 'input/taken' with field `settings.name`
  */

@@ -21,10 +21,11 @@ export function restoreAddressAction(dialect: LxdDialect): RecipeAction {
       parameters: [],
     },
     plan: ({ node, view }) => {
-      const servers = findDqliteDatabase(view)?.replicas.flatMap((one) =>
-        one.node === node || !one.answers ? [] : one.servers,
+      // The Raft servers as the other responding members list them.
+      const servers = findDqliteDatabase(view)?.replicas.flatMap((replica) =>
+        replica.node === node || !replica.answers ? [] : replica.servers,
       );
-      const address = servers?.find((one) => one.node === node)?.address;
+      const address = servers?.find((server) => server.node === node)?.address;
       if (address === undefined)
         throw new LabError('input/invalid', `No other member that responds knows ${node}.`, { field: 'node' });
       const update = `UPDATE config SET value = '${address.replaceAll("'", "''")}' WHERE key = 'cluster.https_address'`;

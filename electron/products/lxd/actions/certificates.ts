@@ -125,9 +125,11 @@ function requireMember(lab: ActionRequest, node: string): void {
  * its own certificates.
  */
 function chooseCertificateSource(lab: ActionRequest, node: string): string {
-  const warned = (lab.view?.warnings ?? []).filter(({ code }) => code === 'replica/blocked').map((one) => one.node);
+  const nodesWithWarning = (lab.view?.warnings ?? [])
+    .filter(({ code }) => code === 'replica/blocked')
+    .map((one) => one.node);
   const source = runningMembers(lab).find(
-    (one) => one !== node && listNodesServingApi(lab.view).includes(one) && !warned.includes(one),
+    (one) => one !== node && listNodesServingApi(lab.view).includes(one) && !nodesWithWarning.includes(one),
   );
   if (source !== undefined) return source;
   throw new LabError('input/invalid', 'No other member works, so it is not known which certificate is right.', {
@@ -145,9 +147,11 @@ interface MemberCertificate {
 
 /**
  * Returns the steps that add the server certificate of every running member to the cluster's trust store.
- * `config trust add` cannot do this: it only adds clients, and has to notify members that refuse the connection. So the
- * rows are inserted with SQL, first into each member's local copy of the trust store, which its daemon reads at
- * startup.
+ * `config trust add` cannot do this: it only adds clients, and it has to notify the other members, which refuse the
+ * connection. So the rows are inserted with SQL:
+ * 1. into each member's local copy of the trust store, which its daemon reads at startup;
+ * 2. into the global database, if any daemon still reaches it;
+ * 3. into a patch file on each node whose daemon has to be restarted.
  */
 function trustSteps(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
   const nodes = runningMembers(lab);
@@ -167,16 +171,18 @@ function trustSteps(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
     const canQuery = async (node: string) =>
       (await operator.attempt(withTimeout(10, lxdClientCommand(dialect, node, 'query', '/1.0/projects')))).exitCode ===
       0;
-    const results = await Promise.all(nodes.map(canQuery));
-    const working = certificates.filter((_, index) => results[index] === true);
-    const hasFallback = await Promise.all(nodes.map((node) => hasFallenBack(operator, dialect, lab, node)));
-    const toRestart = nodes.filter((_, index) => results[index] !== true || hasFallback[index] === true);
-    if (working[0] !== undefined)
-      await operator.run(withRetries(lxdSqlCommand(dialect, working[0].node, 'global', insert)));
-    for (const one of working) await operator.run(reloadTrustStore(dialect, one));
-    // Daemons that cannot reach the cluster are restarted. A daemon overwrites its local copy with the global trust
-    // store as soon as it reaches the database, so the rows also go into the patch file, which it runs before that and
-    // then deletes.
+    const canQueryByIndex = await Promise.all(nodes.map(canQuery));
+    const workingMembers = certificates.filter((_, index) => canQueryByIndex[index] === true);
+    const hasFallenBackByIndex = await Promise.all(nodes.map((node) => hasFallenBack(operator, dialect, lab, node)));
+    const toRestart = nodes.filter(
+      (_, index) => canQueryByIndex[index] !== true || hasFallenBackByIndex[index] === true,
+    );
+    if (workingMembers[0] !== undefined)
+      await operator.run(withRetries(lxdSqlCommand(dialect, workingMembers[0].node, 'global', insert)));
+    for (const certificate of workingMembers) await operator.run(reloadTrustStore(dialect, certificate));
+    // Restart the daemons that cannot reach the cluster or that use the wrong certificate. A starting daemon overwrites
+    // its local copy with the global trust store. So the rows also go into the patch file, which the daemon runs on the
+    // global database first.
     const patch = `${dialect.folder}/database/patch.global.sql`;
     for (const node of toRestart) await operator.read({ ...on(node, 'tee', '-a', patch), stdin: [`${insert};`] });
     for (const command of toRestart.flatMap((node) => killAndRestartDaemon(dialect, node))) await operator.run(command);
@@ -199,8 +205,8 @@ function trustSteps(dialect: LxdDialect, lab: ActionRequest): readonly Step[] {
 
 /**
  * Whether the node's daemon has fallen back to the cluster certificate. A daemon that starts without any trusted member
- * authenticates with the cluster certificate until its next start. It then also accepts that certificate, so a request
- * with it fails with 426 (missing dqlite version) instead of 403.
+ * authenticates with the cluster certificate until its next start. Such a daemon also accepts the cluster certificate
+ * from others, so this test request fails with 426 (missing dqlite version) instead of 403 (forbidden).
  */
 async function hasFallenBack(
   operator: Operator,

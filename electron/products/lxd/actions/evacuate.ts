@@ -7,7 +7,7 @@ import { withMembersNamedByNode, getMemberName } from '../members.ts';
 import { chooseCommandNode } from './action-helpers.ts';
 
 const findMemberStatus = (view: LabView | null, node: string): string | null =>
-  (view === null ? undefined : withMembersNamedByNode(view).members.find(({ name }) => name === node))?.status ?? null;
+  view === null ? null : (withMembersNamedByNode(view).members.find(({ name }) => name === node)?.status ?? null);
 
 /**
  * Returns the actions that evacuate a member for maintenance and restore it afterwards. The `--force` of these commands
@@ -18,11 +18,15 @@ export function evacuateActions(dialect: LxdDialect): readonly RecipeAction[] {
   const action = (verb: 'evacuate' | 'restore', title: string, help: string): RecipeAction =>
     nodeAction({
       info: { id: verb, title, help, group: 'Members', parameters: [] },
-      hasNothingToDo: (lab) => (findMemberStatus(lab.view, lab.node) === 'Evacuated') === (verb === 'evacuate'),
+      hasNothingToDo: (lab) => {
+        const isEvacuated = findMemberStatus(lab.view, lab.node) === 'Evacuated';
+        return verb === 'evacuate' ? isEvacuated : !isEvacuated;
+      },
       plan: (lab) => {
         const { node } = lab;
         const targetStatus = verb === 'evacuate' ? 'Evacuated' : 'Online';
-        const peer = chooseCommandNode(lab, ...(verb === 'evacuate' ? [node] : []));
+        const excludedNodes = verb === 'evacuate' ? [node] : [];
+        const peer = chooseCommandNode(lab, ...excludedNodes);
         return [
           commandsStep(
             verb,

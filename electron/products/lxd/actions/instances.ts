@@ -20,9 +20,15 @@ import { resolveNodeSetting } from '../../../core/recipes/resolve-node-setting.t
 /** The small instance image (busybox, 1 MB) that ships inside the node image, and its alias in LXD. */
 const tinyImage = { file: '/usr/local/share/quorate/tiny.tar.gz', alias: 'tiny' } as const;
 
-const text = { type: 'text', max: 200, required: true } as const;
-const name: Parameter = { ...text, key: 'name', title: 'Name', help: 'Name of the instance.', default: 'c1' };
-const target: Parameter = {
+const requiredText = { type: 'text', max: 200, required: true } as const;
+const nameParameter: Parameter = {
+  ...requiredText,
+  key: 'name',
+  title: 'Name',
+  help: 'Name of the instance.',
+  default: 'c1',
+};
+const targetParameter: Parameter = {
   key: 'target',
   title: 'Member',
   type: 'text',
@@ -52,7 +58,7 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         help: 'Starts a small container (busybox, 1 MB) and shows which member runs it.',
         group,
         on: 'lab',
-        parameters: [name, target],
+        parameters: [nameParameter, targetParameter],
       },
       check: (lab) => {
         assertCanRunInstances(lab);
@@ -67,7 +73,7 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         help: 'Creates a stopped container. This also works in labs that cannot run instances.',
         group,
         on: 'lab',
-        parameters: [name, target],
+        parameters: [nameParameter, targetParameter],
       },
       check: checkNameSetting,
       plan: (lab) => planInstanceCreation(dialect, lab, 'init'),
@@ -89,9 +95,9 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         help: 'Runs the command from this node, whichever member has the instance.',
         group,
         parameters: [
-          name,
+          nameParameter,
           {
-            ...text,
+            ...requiredText,
             key: 'command',
             title: 'Command',
             help: 'The command and its arguments. There is no shell, so `|` or `>` do not work.',
@@ -113,8 +119,14 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         help: 'Prints a file of an instance from this node. This also works for stopped instances.',
         group,
         parameters: [
-          name,
-          { ...text, key: 'path', title: 'Path', help: 'Absolute path in the instance.', default: '/etc/hosts' },
+          nameParameter,
+          {
+            ...requiredText,
+            key: 'path',
+            title: 'Path',
+            help: 'Absolute path in the instance.',
+            default: '/etc/hosts',
+          },
         ],
       },
       hasNothingToDo: hasNoInstance,
@@ -136,7 +148,7 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         group,
         on: 'lab',
         parameters: [
-          name,
+          nameParameter,
           {
             key: 'force',
             title: 'By force',
@@ -149,10 +161,10 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
       hasNothingToDo: hasNoInstance,
       plan: (lab) => {
         const peer = chooseCommandNode(lab);
-        const force = lab.settings.force === true ? ['--force'] : [];
+        const forceArgs = lab.settings.force === true ? ['--force'] : [];
         return [
           commandsStep('stop', `Stop ${readNameSetting(lab, 'name')}`, [
-            [clientCommand(peer, 'stop', readNameSetting(lab, 'name'), ...force)],
+            [clientCommand(peer, 'stop', readNameSetting(lab, 'name'), ...forceArgs)],
           ]),
           listStep(peer),
         ];
@@ -165,7 +177,7 @@ export function instanceActions(dialect: LxdDialect): readonly RecipeAction[] {
         help: 'Deletes a stopped instance, whichever member has it.',
         group,
         on: 'lab',
-        parameters: [name],
+        parameters: [nameParameter],
         loses: 'The instance with its files.',
       },
       hasNothingToDo: hasNoInstance,

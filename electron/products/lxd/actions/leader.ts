@@ -114,11 +114,8 @@ function newLeaderStep(dialect: LxdDialect, oldLeader: string, peer: string): St
     timeout: outageTimeoutMs,
     unmet: (view) => {
       const leader = findDqliteQuorum(view)?.leader ?? null;
-      return leader === null || leader === oldLeader
-        ? leader === null
-          ? 'no leader yet'
-          : `${leader} still leads`
-        : null;
+      if (leader === null) return 'no leader yet';
+      return leader === oldLeader ? `${leader} still leads` : null;
     },
     tells: (view) => `${findDqliteQuorum(view)?.leader} is the new leader`,
     script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],

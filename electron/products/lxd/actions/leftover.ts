@@ -71,6 +71,7 @@ export function leftoverActions(dialect: LxdDialect): readonly RecipeAction[] {
 function planLeftoverCreation(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
   const { leader, canLose } = requireKnownQuorum(lab, dialect);
+  // `canLose` is the number of voters that may still fail without a loss of quorum.
   if (leader === node || canLose === 0) {
     const why = leader === node ? `${node} leads` : `without ${node} there may be no majority`;
     throw new LabError('input/invalid', `${why}, so its row cannot be deleted.`, {
@@ -97,6 +98,7 @@ function planLeftoverCreation(dialect: LxdDialect, lab: NodeActionRequest): read
       [[lxdSqlCommand(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${member}'`)]],
       {
         busy: isDatabaseLocked,
+        // The deletion cannot be rolled back. If the member can still be shown, the row was not deleted.
         noWayBack: { hadNoEffect: lxdClientCommand(dialect, peer, 'cluster', 'show', member) },
       },
     ),
@@ -153,14 +155,15 @@ function resolveLeftoverAddress({ settings, view }: ActionRequest, leader: strin
   const given = String(settings.address ?? '').trim();
   const field = 'settings.address';
   if (given !== '') {
+    // A host and port, e.g. `10.55.60.171:8443` or `[fd00::1]:8443`. A leading hyphen would be parsed as an option.
     if (/^[[\]\w.:][[\]\w.:-]*$/.test(given)) return given;
     throw new LabError('input/invalid', `"${given.slice(0, 40)}" is not an address.`, {
       field,
       fix: 'E.g. 10.55.60.171:8443',
     });
   }
-  const members = new Set(view?.members.map((member) => stripScheme(member.address)));
-  const leftovers = listRaftAddresses(view, leader).filter((address) => !members.has(address));
+  const memberAddresses = new Set(view?.members.map((member) => stripScheme(member.address)));
+  const leftovers = listRaftAddresses(view, leader).filter((address) => !memberAddresses.has(address));
   const [only] = leftovers;
   if (only !== undefined && leftovers.length === 1) return only;
   throw leftovers.length === 0

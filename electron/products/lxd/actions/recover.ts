@@ -43,13 +43,15 @@ export function recoverLxdQuorumAction(dialect: LxdDialect): RecipeAction {
 
 function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
-  // An interrupted recovery has passed its checks already, and may have removed some of the lost members.
+  // `gaveUp` lists the nodes that an interrupted recovery gave up. That recovery has passed its checks already, and may
+  // have removed some of the lost members.
   const isResumed = lab.gaveUp !== undefined;
   if (!isResumed) refuseRecovery(lab);
   const lost = listLostNodes(lab, node);
   const removesContainers = lab.settings.containers === true && lost.length > 0;
   const members = isResumed && lab.view !== null ? withMembersNamedByNode(lab.view).members : [];
-  const isListed = (one: string) => members.length === 0 || members.some(({ name }) => name === one);
+  // A first run removes every lost member. A resumed run skips those that the member list no longer has.
+  const needsRemoval = (lostNode: string) => members.length === 0 || members.some(({ name }) => name === lostNode);
   return [
     ...(isResumed ? [] : [checkRecoveryLossesStep(dialect, lab, lost)]),
     commandsStep('list-database', 'List the database members from local data', [
@@ -77,16 +79,17 @@ function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Ste
       'start',
       `Start the daemon of ${node}`,
       [[...startLxdDaemon(dialect, node), waitReadyCommand(dialect, node, 200)]],
+      // From this step on, the recovery cannot be rolled back.
       { timeout: 210_000, noWayBack: {} },
     ),
     commandsStep('list', 'List the members, which still include the lost ones', [
       [lxdClientCommand(dialect, node, 'cluster', 'list')],
     ]),
     ...lost
-      .filter(isListed)
-      .map((one) =>
-        commandsStep(`remove:${one}`, `Remove the lost member ${one}`, [
-          [removeMember(dialect, node, getMemberName(lab.view, one), true)],
+      .filter(needsRemoval)
+      .map((lostNode) =>
+        commandsStep(`remove:${lostNode}`, `Remove the lost member ${lostNode}`, [
+          [removeMember(dialect, node, getMemberName(lab.view, lostNode), true)],
         ]),
       ),
     {
@@ -111,7 +114,7 @@ function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Ste
 }
 
 function removeContainerSteps(lab: ActionRequest, lost: readonly string[]): readonly Step[] {
-  const nodes = lost.filter((one) => lab.found.nodes.some(({ node }) => node === one));
+  const nodes = lost.filter((lostNode) => lab.found.nodes.some(({ node }) => node === lostNode));
   if (nodes.length === 0) return [];
   return [
     {
@@ -131,10 +134,10 @@ function removeContainerSteps(lab: ActionRequest, lost: readonly string[]): read
 function listStillPresent(view: LabView, lost: readonly string[], { subnets }: ActionRequest): readonly string[] {
   const servers =
     findDqliteDatabase(view)?.replicas.flatMap((replica) => (replica.answers ? replica.servers : [])) ?? [];
-  return lost.filter((one) => {
-    const addresses = Object.values(getNodeAddresses(one, subnets).address).map((host) => `${host}:${apiPort}`);
+  return lost.filter((lostNode) => {
+    const addresses = Object.values(getNodeAddresses(lostNode, subnets).address).map((host) => `${host}:${apiPort}`);
     const isServer = servers.some(({ address }) => addresses.includes(address));
-    return isServer || withMembersNamedByNode(view).members.some(({ name }) => name === one);
+    return isServer || withMembersNamedByNode(view).members.some(({ name }) => name === lostNode);
   });
 }
 
@@ -153,5 +156,7 @@ function listLostNodes(lab: ActionRequest, survivor: string): readonly string[] 
   const running = new Set(found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node));
   const members = view === null ? [] : withMembersNamedByNode(view).members;
   const allNodes = new Set([...members.map(({ name }) => name), ...found.nodes.map(({ node }) => node)]);
-  return [...allNodes].filter((one) => one !== survivor && !(running.has(one) && responsive.has(one))).toSorted();
+  return [...allNodes]
+    .filter((lostNode) => lostNode !== survivor && !(running.has(lostNode) && responsive.has(lostNode)))
+    .toSorted();
 }

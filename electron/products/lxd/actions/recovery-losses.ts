@@ -20,9 +20,9 @@ import type { LxdDialect } from '../dialect.ts';
 import { findDqliteDatabase } from './action-helpers.ts';
 
 /**
- * Returns the first step of a quorum recovery on `lab.node`. It compares the dqlite replicas on the nodes' disks, and
- * fails without `force` if the recovery would discard acknowledged writes, or the instances and volumes of the `lost`
- * members.
+ * Returns the first step of a quorum recovery, which makes `lab.node` (the survivor) the only voter. The step compares
+ * the dqlite replicas on the nodes' disks. Without `force`, it fails if the recovery would discard acknowledged writes,
+ * or the instances and volumes of the `lost` members.
  */
 export function checkRecoveryLossesStep(dialect: LxdDialect, lab: NodeActionRequest, lost: readonly string[]): Step {
   const { node } = lab;
@@ -34,15 +34,17 @@ export function checkRecoveryLossesStep(dialect: LxdDialect, lab: NodeActionRequ
   const database = findDqliteDatabase(lab.view);
   if (database === undefined) throw new LabError('source/silent', 'The members of the database are unknown.');
   const others = new Set([...lost, ...lab.found.nodes.map((one) => one.node).filter((one) => one !== node)]);
+  // The recovery discards the replica of every other node in favour of the survivor's, and removes the lost nodes.
   const changes = [
     ...[...others].map((source): GuardedChange => ({ does: 'replace', database, source, survivor: node })),
     ...lost.map((one): GuardedChange => ({ does: 'remove', node: one })),
   ];
   return procedureStep('compare', 'Compare the copies of the database', async (operator) => {
     const comparison = await compareReplicas(operator, dialect, lab);
+    // A node that has writes which the survivor lacks, and that is not lost.
     const betterSurvivor =
       typeof comparison === 'string' ? undefined : comparison.ahead.find((one) => !lost.includes(one));
-    const instead =
+    const advice =
       betterSurvivor === undefined
         ? 'To keep everything, bring back enough members for a majority.'
         : `${betterSurvivor} has these writes: ${quoteRemedy(lab.request.name, actionRemedy('recover-quorum', betterSurvivor))}.`;
@@ -50,7 +52,7 @@ export function checkRecoveryLossesStep(dialect: LxdDialect, lab: NodeActionRequ
       changes,
       copies: createComparer(comparison, lab),
       consent,
-      instead,
+      instead: advice,
     });
     return acceptedLosses ?? `No other node has an acknowledged write that ${node} lacks`;
   });
@@ -58,7 +60,9 @@ export function checkRecoveryLossesStep(dialect: LxdDialect, lab: NodeActionRequ
 
 /**
  * Adapts a finished comparison to the interface that the data-loss guard queries for each node. Only all Raft logs
- * together show which writes were acknowledged, so they are compared once instead of pair by pair.
+ * together show which writes were acknowledged, so the logs are compared once instead of pair by pair.
+ * @param comparison the result, or the reason why the replicas cannot be compared, which the guard treats as a possible
+ *   loss
  */
 function createComparer(comparison: DqliteComparison | string, lab: NodeActionRequest): ReplicaComparer {
   if (typeof comparison === 'string') return { findMissingWrites: () => Promise.resolve(comparison) };
@@ -124,8 +128,7 @@ async function compareReplicas(
 /** Finds the node with this Raft address, by what the replicas report or else by the labels of the containers. */
 function findNodeByAddress({ view, found }: NodeActionRequest, address: string): string | null {
   const reported = findDqliteDatabase(view)?.replicas.find((one) => one.address === address);
-  return (
-    (reported ?? found.nodes.find((one) => [...getLabelledAddresses(one).values()].includes(parseRaftHost(address))))
-      ?.node ?? null
-  );
+  if (reported !== undefined) return reported.node;
+  const labelled = found.nodes.find((one) => [...getLabelledAddresses(one).values()].includes(parseRaftHost(address)));
+  return labelled?.node ?? null;
 }

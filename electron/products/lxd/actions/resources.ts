@@ -135,7 +135,7 @@ function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): read
         help: `Defines the ${noun} on every member, where it is pending, and then creates it on all of them.`,
       },
       check: checkNameSetting,
-      plan: (lab) => planCreation(dialect, resource, lab, false),
+      plan: (lab) => planCreation(dialect, resource, lab, { inWrongOrder: false }),
     },
     {
       info: {
@@ -145,7 +145,7 @@ function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): read
         help: `Tries to create the ${noun} before the last member has defined it, and shows the error. Then does it in the right order.`,
       },
       check: checkNameSetting,
-      plan: (lab) => planCreation(dialect, resource, lab, true),
+      plan: (lab) => planCreation(dialect, resource, lab, { inWrongOrder: true }),
     },
     {
       info: {
@@ -177,7 +177,7 @@ function planCreation(
   dialect: LxdDialect,
   resource: ResourceKind,
   lab: ActionRequest,
-  inWrongOrder: boolean,
+  { inWrongOrder }: { readonly inWrongOrder: boolean },
 ): readonly Step[] {
   const peer = chooseCommandNode(lab);
   const name = readNameSetting(lab, 'name');
@@ -189,7 +189,7 @@ function planCreation(
     });
   requireReachableMembers(lab, members, `A ${resource.noun} is created on all members`);
   const clientCommand = (...args: string[]): NodeCommand => lxdClientCommand(dialect, peer, resource.verb, ...args);
-  const type = resource.type(lab);
+  const typeArgs = resource.type(lab);
   const perMemberSettings = Object.entries(resource.memberConfig).map(
     ([key, config]) => [config, readPerMemberSetting(lab, key)] as const,
   );
@@ -199,20 +199,20 @@ function planCreation(
       return value === null ? [] : [`${key}=${value}`];
     });
   const define = (member: string) =>
-    clientCommand('create', '--target', member, name, ...type, ...getMemberConfigArgs(member));
-  const finalCommand = clientCommand('create', name, ...type, ...resource.config);
+    clientCommand('create', '--target', member, name, ...typeArgs, ...getMemberConfigArgs(member));
+  const finalCommand = clientCommand('create', name, ...typeArgs, ...resource.config);
   const existing = findLxdEntity(lab, resource.noun, name);
   // In a retry, the resource is pending and some members have already defined it. The rollback must only remove what
   // did not exist before.
-  const pending = existing?.pending === true;
+  const isPending = existing?.pending === true;
   const undo =
-    !pending && checkNameIsFree(lab, resource.noun, name) === true
+    !isPending && checkNameIsFree(lab, resource.noun, name) === true
       ? withUndoCommands([clientCommand('delete', name)])
       : {};
-  const isMissing = (member: string) =>
-    !pending || !existing.on.some(({ node }) => getMemberName(lab.view, node) === member);
-  const definedFirst = (inWrongOrder ? members.slice(0, -1) : members).filter(isMissing);
-  const definedLate = inWrongOrder ? members.slice(-1).filter(isMissing) : [];
+  const lacksDefinition = (member: string) =>
+    !isPending || !existing.on.some(({ node }) => getMemberName(lab.view, node) === member);
+  const definedFirst = (inWrongOrder ? members.slice(0, -1) : members).filter(lacksDefinition);
+  const definedLate = inWrongOrder ? members.slice(-1).filter(lacksDefinition) : [];
   return [
     ...(definedFirst.length === 0
       ? []
@@ -241,17 +241,15 @@ function readPerMemberSetting(lab: ActionRequest, key: string): (member: string)
   const members = listLxdMemberNames(lab);
   const matches = entries.map((word) => /^([\w.-]+)=(.+)$/.exec(word));
   const [only] = entries;
-  if (entries.length === 1 && matches[0] === null) return () => only ?? null;
+  const isOneValueForAll = entries.length === 1 && matches[0] === null;
+  if (isOneValueForAll) return () => only ?? null;
   const values = new Map<string, string>();
   for (const [index, match] of matches.entries()) {
     const [, member = '', value = ''] = match ?? [];
     if (!members.includes(member) || values.has(member)) {
-      const message =
-        match === null
-          ? `"${entries[index] ?? ''}" does not name a member.`
-          : values.has(member)
-            ? `There are two values for ${member}.`
-            : `There is no member ${member}.`;
+      let message = `There is no member ${member}.`;
+      if (match === null) message = `"${entries[index] ?? ''}" does not name a member.`;
+      else if (values.has(member)) message = `There are two values for ${member}.`;
       throw new LabError('input/invalid', message, {
         field: `settings.${key}`,
         fix: `Give one value for all, or one for each: ${members.map((name) => `${name}=…`).join(' ')}`,

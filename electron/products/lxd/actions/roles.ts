@@ -172,17 +172,18 @@ function voteTakeoverStep(
       if (nonVoters.length === 0 || listNewVoters(currentView).length > 0) return null;
       return `${nonVoters.join(', ')} ${nonVoters.length === 1 ? 'has' : 'have'} no vote yet`;
     },
+    // The result that the step reports once the wait is over.
     tells: (currentView) => {
       const newVoters = listNewVoters(currentView);
       if (newVoters.length === 0)
         return `No member could take over the vote of ${node}: ${formatList(others)} already had one`;
       return newVoters
-        .map((one) => {
-          const newVoterDomain = findFailureDomain(currentView, one) ?? findFailureDomain(view, one);
-          if (newVoterDomain === null || domain === null) return `${one} took over the vote of ${node}`;
+        .map((newVoter) => {
+          const newVoterDomain = findFailureDomain(currentView, newVoter) ?? findFailureDomain(view, newVoter);
+          if (newVoterDomain === null || domain === null) return `${newVoter} took over the vote of ${node}`;
           return newVoterDomain === domain
-            ? `${one} took over the vote of ${node}, in the same failure domain (${newVoterDomain})`
-            : `${one} took over the vote of ${node}, in another failure domain (${newVoterDomain} instead of ${domain})`;
+            ? `${newVoter} took over the vote of ${node}, in the same failure domain (${newVoterDomain})`
+            : `${newVoter} took over the vote of ${node}, in another failure domain (${newVoterDomain} instead of ${domain})`;
         })
         .join('; ');
     },

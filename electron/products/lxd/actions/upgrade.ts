@@ -32,13 +32,14 @@ export function describeLxdVersions(dialect: LxdDialect): ProductVersions {
   return {
     product: dialect.title,
     ...(dialect.kind === 'incus' ? { previous: '6.0', current: '7.0' } : { previous: '5.0.2', current: '5.0.2+git' }),
+    // Labs start with the previous version. The second image has the current one.
     other: { is: 'current', image: `${dialect.kind}-next` },
     help: `Replaces the container by one with the next version and keeps the data. The member then waits until all others are upgraded, and serves no requests until then. ${blockedStatusNote}.`,
     older: ({ found, upgraded = [] }) => found.nodes.map(({ node }) => node).filter((node) => !upgraded.includes(node)),
-    steps: (lab, older) => [
-      ...planUpgrade(dialect, lab),
-      ...(older.every((one) => one === lab.node) ? [allServingStep(lab)] : []),
-    ],
+    steps: (lab, outdatedNodes) => {
+      const isLastOutdated = outdatedNodes.every((node) => node === lab.node);
+      return [...planUpgrade(dialect, lab), ...(isLastOutdated ? [allServingStep(lab)] : [])];
+    },
   };
 }
 
@@ -74,8 +75,10 @@ function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step
   if (nextImage === undefined) throw new LabError('internal', `There is no next image of ${dialect.title}.`);
   assertHasDataVolume(lab, node);
   const isUpgraded = lab.upgraded?.includes(node) === true;
-  if (lab.again !== true && lab.settings.force !== true) assertOthersRespond(lab, node);
-  const kind = { ...lxdNode(request, nextImage), takesOver: true };
+  const isRetry = lab.again === true;
+  if (!isRetry && lab.settings.force !== true) assertOthersRespond(lab, node);
+  // The new container takes over the data volume of the old one.
+  const nodeKind = { ...lxdNode(request, nextImage), takesOver: true };
   const addresses = getNodeAddresses(node, subnets);
   const otherNodeCount = found.nodes.length - 1;
   const servingNodes = listNodesServingApi(view);
@@ -83,7 +86,7 @@ function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step
   const queryNode = servingNodes.includes(node) ? node : servingNodes[0];
   const isRunning = found.nodes.some((one) => one.node === node && one.state === 'running');
   const startNextVersionSteps = [
-    nodesStep(request, [addresses], kind),
+    nodesStep(request, [addresses], nodeKind),
     commandsStep(
       'begun',
       otherNodeCount === 0 ? `Wait until ${node} responds` : `Wait until ${node} responds, or waits for the others`,
@@ -127,6 +130,7 @@ function planUpgrade(dialect: LxdDialect, lab: NodeActionRequest): readonly Step
       timeout: 60_000,
       nodes: [node],
       keepVolumes: true,
+      // A rollback creates the container again, with the old image.
       again: [nodeSpec(request, addresses, lxdNode(request, lab.image))],
     },
     ...startNextVersionSteps,

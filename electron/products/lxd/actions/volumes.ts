@@ -18,10 +18,10 @@ import {
   withUndoCommands,
 } from './action-helpers.ts';
 
-const text = { type: 'text', max: 63, required: true, help: '' } as const;
+const requiredText = { type: 'text', max: 63, required: true, help: '' } as const;
 const parameters: readonly Parameter[] = [
-  { ...text, key: 'pool', title: 'Storage pool', default: 'default' },
-  { ...text, key: 'name', title: 'Name', default: 'web' },
+  { ...requiredText, key: 'pool', title: 'Storage pool', default: 'default' },
+  { ...requiredText, key: 'name', title: 'Name', default: 'web' },
 ];
 
 /**
@@ -46,17 +46,17 @@ export function volumeActions(dialect: LxdDialect): readonly RecipeAction[] {
         const [peer, pool, name] = [chooseCommandNode(lab), readNameSetting(lab, 'pool'), readNameSetting(lab, 'name')];
         const members = chooseTwoMembers(lab);
         const isNameFree = checkNameIsFree(lab, 'custom volume', `${pool}/${name}`) === true;
-        const targeted = (verb: string) =>
+        const commandPerMember = (verb: string) =>
           members.map((member) => volumeCommand(peer, verb, pool, name, '--target', member));
         return [
-          commandsStep('create', `Create ${name} on ${members.join(' and ')}`, [targeted('create')], {
-            ...(isNameFree ? withUndoCommands(targeted('delete')) : {}),
+          commandsStep('create', `Create ${name} on ${members.join(' and ')}`, [commandPerMember('create')], {
+            ...(isNameFree ? withUndoCommands(commandPerMember('delete')) : {}),
           }),
           commandsStep('list', 'List the volumes', [[volumeCommand(peer, 'list', pool)]]),
           commandsStep('refused', `Try to show ${name} without a target`, [
             [{ ...volumeCommand(peer, 'show', pool, name), refused: true as const }],
           ]),
-          commandsStep('show', 'Show each volume', [targeted('show')]),
+          commandsStep('show', 'Show each volume', [commandPerMember('show')]),
         ];
       },
     },

@@ -23,6 +23,7 @@ export interface AssessmentFacts {
   readonly config: ClusterConfig;
   /** The product's name, e.g. `LXD`. */
   readonly product: string;
+  /** The fixed description of the database, such as its id and title. */
   readonly about: Omit<DatabaseView, 'replicas'>;
   readonly servers: readonly LxdServer[];
   /** The rows of the table `nodes`, or null while they are unknown. */
@@ -31,6 +32,7 @@ export interface AssessmentFacts {
   readonly members: readonly ClusterMember[] | null;
   /** Addresses of members that the leader cannot reach. */
   readonly unreachable: ReadonlySet<string>;
+  /** The certificates, logs and other details of the members that can explain a fault. */
   readonly evidence: ClusterEvidence;
   /** The path of dqlite's data directory. */
   readonly folder: string;
@@ -59,12 +61,12 @@ export interface ClusterAssessment {
  */
 export function assessCluster(facts: AssessmentFacts): ClusterAssessment {
   const isComplete = facts.rows !== null && findLeaderServerList(facts.servers) !== null;
-  return facts.lasting.round(facts.now, (lasts) => crossCheck(facts, lasts), { isComplete });
+  return facts.lasting.round(facts.now, (hasPersisted) => crossCheck(facts, hasPersisted), { isComplete });
 }
 
-function crossCheck(facts: AssessmentFacts, lasts: HasPersisted): ClusterAssessment {
+function crossCheck(facts: AssessmentFacts, hasPersisted: HasPersisted): ClusterAssessment {
   const { lab, config, product, about, servers, rows, members, unreachable, evidence, folder } = facts;
-  const reported = buildDqliteDatabaseView({ servers, rows, lasts, about });
+  const reported = buildDqliteDatabaseView({ servers, rows, lasts: hasPersisted, about });
   const findNode = (address: string) => findLxdNodeByAddress(servers, address);
   const upgrade = detectRollingUpgrade({
     notServing: servers
@@ -81,14 +83,16 @@ function crossCheck(facts: AssessmentFacts, lasts: HasPersisted): ClusterAssessm
     product,
     members,
     unreachable,
+    // Daemons that respond, but know no Raft server.
     unclustered: servers
       .filter(({ daemon }) => daemon?.answers === true && daemon.raft?.length === 0)
       .map(({ node }) => node.node),
     upgrade,
     evidence,
     folder,
-    lasts,
+    lasts: hasPersisted,
   });
+  // `self` is null for a daemon that is not a Raft server, so its API does not serve the cluster.
   const isAnyMemberServing = servers.some(({ api, daemon }) => api.answers && daemon?.self !== null);
   const database = applyMemberFaults(reported, impairments, isAnyMemberServing);
   const outage = isAnyMemberServing || upgrade !== null ? null : findStartupOutage(product, servers, database);
@@ -104,6 +108,7 @@ function findStartupOutage(
   servers: readonly LxdServer[],
   database: DatabaseView,
 ): DatabaseOutage | null {
-  if (getQuorum(database).state !== 'quorum' || servers.some(({ api }) => api.asking === true)) return null;
+  const isInitialPollPending = servers.some(({ api }) => api.asking === true);
+  if (getQuorum(database).state !== 'quorum' || isInitialPollPending) return null;
   return { why: `${product} is still starting on all members` };
 }

@@ -96,7 +96,8 @@ export function listLxdKnownCauses({ lab, evidence, leader }: LxdCauseFacts, nod
  */
 const hasFallenBack = (evidence: ClusterEvidence): boolean =>
   evidence.members.some(({ node, address, clusterCertificate }) => {
-    const fromOther = (text: string) =>
+    // A log line about a connection that presents this member's cluster certificate, but comes from another host.
+    const isFallbackFromOtherHost = (text: string) =>
       text.includes(`(${clusterCertificate}) from`) && !text.includes(`from ${parseRaftHost(address)}:`);
-    return findLoggedError(evidence, fromOther, node) !== null;
+    return findLoggedError(evidence, isFallbackFromOtherHost, node) !== null;
   });

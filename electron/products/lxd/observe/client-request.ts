@@ -54,7 +54,8 @@ async function send(attempt: Route, sources: LxdSources, request: Omit<DaemonReq
   const startedAt = performance.now();
   const socket = await connectTls(attempt, { cert, key, cluster });
   try {
-    const timeoutSeconds = Math.round((timeoutMs + roundTrips * (performance.now() - startedAt)) / 1000);
+    const handshakeMs = performance.now() - startedAt;
+    const timeoutSeconds = Math.round((timeoutMs + roundTrips * handshakeMs) / 1000);
     await requestOverConnection(() => socket, { ...request, timeoutMs: timeoutSeconds * 1000 });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
@@ -84,11 +85,11 @@ const credentialsCache = new WeakMap<Route['sockets'], TlsCredentials>();
  * long as a handshake.
  */
 function getCredentials(sockets: Route['sockets'], { cert, key, cluster }: CertificateFiles): TlsCredentials {
-  const text = [cert, key, cluster].join('\0');
+  const cacheKey = [cert, key, cluster].join('\0');
   const cached = credentialsCache.get(sockets);
-  if (cached?.text === text) return cached;
+  if (cached?.text === cacheKey) return cached;
   const credentials = {
-    text,
+    text: cacheKey,
     clusterCertificate: new X509Certificate(cluster).raw,
     secureContext: createSecureContext({ cert, key, ...unverifiedTlsOptions }),
   };
@@ -100,6 +101,7 @@ function getCredentials(sockets: Route['sockets'], { cert, key, cluster }: Certi
  * Opens a TLS connection to a member. Like `lxc`, it accepts only the exact certificate that it knows for the cluster.
  */
 function connectTls({ sockets, address, timeout: timeoutMs }: Route, files: CertificateFiles): Promise<TLSSocket> {
+  // This socket path makes the node open a TCP connection: `peer:tcp:HOST:PORT TIMEOUT_IN_SECONDS`.
   const path = `peer:tcp:${address.replace('https://', '')} ${Math.ceil(timeoutMs / 1000)}`;
   const tcpStream = sockets.stream(path);
   return new Promise((resolve, reject) => {
@@ -136,10 +138,10 @@ function connectTls({ sockets, address, timeout: timeoutMs }: Route, files: Cert
 export function getClientUrl(setting: string | null, clusterAddress: string): string | null {
   const [, host = '', port = '8443'] = /^(.*?)(?::(\d+))?$/.exec(setting ?? clusterAddress) ?? [];
   const isWildcard = ['', '0.0.0.0', '[::]'].includes(host);
-  const address = isWildcard
-    ? clusterAddress.replace(/\d+$/, port)
-    : /^[\d.]+$/.test(host)
-      ? `${host}:${port}`
-      : clusterAddress;
+  const isIpv4 = /^[\d.]+$/.test(host);
+  let address = clusterAddress;
+  // A wildcard listens on the host of the cluster address too, but with its own port.
+  if (isWildcard) address = clusterAddress.replace(/\d+$/, port);
+  else if (isIpv4) address = `${host}:${port}`;
   return /^[\d.]+:\d+$/.test(address) ? `https://${address}` : null;
 }

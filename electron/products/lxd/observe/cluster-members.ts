@@ -38,17 +38,17 @@ export function readClusterMembers(metadata: unknown): readonly ClusterMember[] 
     });
   return metadata.map((value: unknown) => {
     const member = (typeof value === 'object' && value !== null ? value : {}) as Record<string, unknown>;
-    const string = (key: string) => (typeof member[key] === 'string' ? member[key] : '');
-    const strings = (key: string) => (Array.isArray(member[key]) ? member[key].map(String) : []);
+    const readString = (key: string) => (typeof member[key] === 'string' ? member[key] : '');
+    const readStrings = (key: string) => (Array.isArray(member[key]) ? member[key].map(String) : []);
     return {
-      name: string('server_name'),
-      address: string('url').replace(/^https:\/\//, ''),
-      roles: strings('roles'),
-      status: string('status'),
-      message: string('message'),
-      failureDomain: string('failure_domain'),
-      groups: strings('groups'),
-      architecture: string('architecture'),
+      name: readString('server_name'),
+      address: readString('url').replace(/^https:\/\//, ''),
+      roles: readStrings('roles'),
+      status: readString('status'),
+      message: readString('message'),
+      failureDomain: readString('failure_domain'),
+      groups: readStrings('groups'),
+      architecture: readString('architecture'),
     };
   });
 }
@@ -77,7 +77,8 @@ export function buildLxdMemberView(member: ClusterMember, sources: MemberSources
   const node = nodeAt(member.address);
   const server = raft.find(({ address }) => address === member.address);
   const row = rows.find((one) => getCellText(one, 'name') === member.name);
-  const nonDatabaseRoles = member.roles.filter((role) => !databaseRoles.some(([name]) => name === role));
+  const isWaitingForUpgrade = node !== null && waiting.includes(node);
+  const isStatusOutdated = member.status === 'Offline' && healthy.includes(node ?? '');
   const facts: EntityFact[] = [
     { label: 'Roles', value: member.roles.join(', ') },
     { label: 'Raft ID', value: server?.id ?? '' },
@@ -93,13 +94,10 @@ export function buildLxdMemberView(member: ClusterMember, sources: MemberSources
     ...(member.failureDomain === '' ? {} : { failureDomain: member.failureDomain }),
     ...(node === null || node === member.name ? {} : { node }),
     address: member.address,
-    role:
-      findDatabaseRole(member.roles) ??
-      server?.role ??
-      (nonDatabaseRoles.length === member.roles.length ? 'spare' : ''),
+    role: findDatabaseRole(member.roles) ?? server?.role ?? 'spare',
     status: member.status,
-    ...(member.status === 'Offline' && healthy.includes(node ?? '') ? { outdated: true as const } : {}),
-    message: node !== null && waiting.includes(node) ? 'Waits for the upgrade of the others' : member.message,
+    ...(isStatusOutdated ? { outdated: true as const } : {}),
+    message: isWaitingForUpgrade ? 'Waits for the upgrade of the others' : member.message,
     facts: facts.filter(({ value }) => value !== ''),
   };
 }

@@ -37,7 +37,7 @@ export interface ClusterQueryOptions<N, T> {
 export class ClusterQuery<N, T> {
   #value: T | null = null;
   #observedAt: Millis | null = null;
-  #answers = false;
+  #responds = false;
   #hasTried = false;
   #isPolling = false;
   #isPollRequested = false;
@@ -63,7 +63,7 @@ export class ClusterQuery<N, T> {
   }
 
   get observed(): Observed {
-    return { source: this.options.source, observedAt: this.#observedAt, answers: this.#answers };
+    return { source: this.options.source, observedAt: this.#observedAt, answers: this.#responds };
   }
 
   /** True once a query has succeeded or failed, or if there is no node to query. */
@@ -92,7 +92,7 @@ export class ClusterQuery<N, T> {
     const { timing, now, query } = this.options;
     const node = this.#nextNode();
     if (node === undefined) {
-      this.#recordOutcome(false);
+      this.#recordOutcome({ responds: false });
       return;
     }
     this.#isPolling = true;
@@ -108,7 +108,7 @@ export class ClusterQuery<N, T> {
       this.#observedAt = now();
       this.#failedNodes = [];
       this.#lastResponder = node;
-      this.#recordOutcome(true, hasChanged);
+      this.#recordOutcome({ responds: true, hasValueChanged: hasChanged });
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.#failedNodes = [...this.#failedNodes.filter((one) => one !== node), node];
@@ -116,7 +116,7 @@ export class ClusterQuery<N, T> {
       nextDelayMs = timing.retryDelayMs;
       // Do not report a first failure if another poll is already requested, because a better node may have been found
       // in the meantime.
-      if (!this.#isPollRequested || hadFailures) this.#recordOutcome(false);
+      if (!this.#isPollRequested || hadFailures) this.#recordOutcome({ responds: false });
     } finally {
       this.#isPolling = false;
     }
@@ -126,8 +126,9 @@ export class ClusterQuery<N, T> {
   }
 
   /**
-   * Chooses the node to query: normally the best one. After a failure, it is the one that responded last, and then each
-   * in turn, because two members can hang while a third works.
+   * Chooses the node to query, which is normally the best one. After a failure, the order is: the node that responded
+   * last, any other node that has not failed, and then the node that failed longest ago. All get their turn, because
+   * two members can hang while a third works.
    */
   #nextNode(): N | undefined {
     const candidates = this.options.nodes();
@@ -141,10 +142,10 @@ export class ClusterQuery<N, T> {
   }
 
   /** Records the outcome of a poll, and calls `onChange` if the value or the reachability has changed. */
-  #recordOutcome(answers: boolean, hasChanged = false): void {
-    const isNew = answers !== this.#answers || !this.#hasTried;
-    this.#answers = answers;
+  #recordOutcome({ responds, hasValueChanged = false }: { responds: boolean; hasValueChanged?: boolean }): void {
+    const hasReachabilityChanged = responds !== this.#responds || !this.#hasTried;
+    this.#responds = responds;
     this.#hasTried ||= this.options.nodes().length > 0;
-    if ((hasChanged || isNew) && !this.#closed) this.options.onChange();
+    if ((hasValueChanged || hasReachabilityChanged) && !this.#closed) this.options.onChange();
   }
 }

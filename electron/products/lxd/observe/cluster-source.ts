@@ -60,10 +60,9 @@ export class ClusterSource {
       query: async (node, timeoutMs) =>
         readClusterMembers(await query(node, { path: '/1.0/cluster/members?recursion=1', timeoutMs })),
     });
-    // The global database is only queried on members whose dqlite server is stable. While LXD reconfigures that server
-    // (bootstrap, join), an SQL query can deadlock the daemon: `DialFunc` holds `Gateway.lock` and waits for the
-    // daemon's own handler, the handler waits for that lock behind `Gateway.init`, and `Gateway.init` waits for
-    // `DialFunc` (lxd/cluster/gateway.go of 5.0). This happened in 3 of about 60 bootstraps on a busy machine.
+    // The global database is only queried on members whose dqlite server is stable. While LXD reconfigures that server,
+    // during a bootstrap or a join, an SQL query can deadlock the daemon on `Gateway.lock` (lxd/cluster/gateway.go of
+    // LXD 5.0).
     this.contents = new ClusterQuery({
       now,
       onChange,
@@ -76,8 +75,8 @@ export class ClusterSource {
         return { rows, statuses: rows.instances.length === 0 ? {} : await fetchStatuses(node, timeoutMs) };
       },
     });
-    // For this request, the member queries all others, so one that hangs can make it time out. The statuses are then
-    // left empty.
+    // For this request, the queried member contacts all others, so a single hanging member can make the request time
+    // out. The statuses are then left empty.
     const fetchStatuses = async (
       node: DaemonSource,
       timeoutMs: number,

@@ -26,16 +26,15 @@ import { tryRead } from '../../../core/recipes/losses.ts';
 /**
  * The intervals and timeouts for polling a daemon.
  * - `interval`: between two polls.
- * - `steadyInterval`: the interval while the daemon serves requests and its dqlite server follows a leader. That server
- *   is polled far more often.
- * - `standaloneInterval`: the interval without a dqlite server, whose polls would detect a hang earlier. Together with
- *   `standaloneResponse` it is less than 2 s.
- * - `nodeResponse`: for the first response of the node itself, so that a busy engine is not mistaken for a daemon that
- *   hangs.
- * - `firstResponse`: for the daemon's first response after that. A one-off observation of the lab has to wait longer
- *   than this.
- * - `response`, `standaloneResponse`: for every other response.
- * - `file`, `command`: for reading a file and for running a command.
+ * - `steadyInterval`: the longer interval while the daemon serves requests and its dqlite server follows a leader. The
+ *   frequent polls of that server reveal a hang.
+ * - `standaloneInterval`: the shorter interval for a daemon without a dqlite server. With `standaloneResponse`, it
+ *   detects a hang in less than 2 s.
+ * - `nodeResponse`: the timeout for the first response of the node itself, so that a busy engine is not mistaken for a
+ *   daemon that hangs.
+ * - `firstResponse`: the timeout for the daemon's first response.
+ * - `response`, `standaloneResponse`: the timeout for later responses, with and without a dqlite server.
+ * - `file`, `command`: the timeouts for reading a file and for running a command.
  */
 const timingMs = {
   interval: 1000,
@@ -52,8 +51,8 @@ const timingMs = {
 const startupGraceMs = 5000;
 
 /**
- * While a daemon does not report its version, only one in this many polls requests it, because that request then runs
- * into its timeout.
+ * A daemon that cannot report its version, e.g. without quorum, lets that request time out. So until the version is
+ * known, only one in this many polls requests it.
  */
 const pollsPerVersionRequest = 20;
 const serverInfoSchema = v.object({ environment: v.object({ server_version: v.string() }) });
@@ -75,6 +74,8 @@ export interface DaemonSourceOptions extends SourceOptions {
  * Polls the LXD or Incus daemon of one node for everything that it reports without quorum: whether it responds, the
  * Raft servers in its local database, and the status, term and vote of its dqlite server. It polls at intervals, and
  * immediately when a connection closes. If the daemon does not respond, its local database is read once from the file.
+ * Of the inherited members, `answers` says whether the daemon responds, `asking` whether the initial poll is still
+ * pending, and `open` whether the node can be reached.
  */
 export class DaemonSource extends PolledSource {
   /**
@@ -106,13 +107,18 @@ export class DaemonSource extends PolledSource {
     super(now);
     const onTrouble = () => void this.poll();
     this.#dqlite = new DqliteSource({ sockets, sources, now, onChange: () => void this.#dqliteChanged(), onTrouble });
-    const onPushed = (action: string | null) => {
+    const onLifecycleEvent = (action: string | null) => {
       // A server that has just become a member sends an event. Poll at once, or it would look unclustered until the
       // next poll.
       if (this.self === null) void this.poll();
       onEvent(action);
     };
-    this.#events = new LifecycleEvents({ sockets, socket: sources.socket, onEvent: onPushed, onEnd: onTrouble });
+    this.#events = new LifecycleEvents({
+      sockets,
+      socket: sources.socket,
+      onEvent: onLifecycleEvent,
+      onEnd: onTrouble,
+    });
     void this.poll();
   }
 
@@ -176,7 +182,8 @@ export class DaemonSource extends PolledSource {
    */
   get raft(): readonly RaftNode[] | null {
     const servers = this.#dqlite.status?.servers;
-    return servers?.some(({ address }) => this.#isOwnAddress(address)) === true ? servers : (this.#local?.raft ?? null);
+    if (servers?.some(({ address }) => this.#isOwnAddress(address)) === true) return servers;
+    return this.#local?.raft ?? null;
   }
 
   /** The current status of the node's dqlite server, or null while it does not respond. */
@@ -202,8 +209,8 @@ export class DaemonSource extends PolledSource {
   }
 
   override get settled(): boolean {
-    const hasStatus = this.#dqlite.settled && (this.#dqlite.status === null || this.#dqliteStatus !== null);
-    return !this.asking && (!this.answers || hasStatus);
+    const isDqliteSettled = this.#dqlite.settled && (this.#dqlite.status === null || this.#dqliteStatus !== null);
+    return !this.asking && (!this.answers || isDqliteSettled);
   }
 
   override close(): void {
@@ -214,13 +221,11 @@ export class DaemonSource extends PolledSource {
 
   protected async pollOnce(): Promise<void> {
     const { sockets, sources, now } = this.options;
+    // Reading a file first waits for the node itself, before the daemon's timeout starts.
     if (this.asking) await this.#readMetadata(timingMs.nodeResponse);
     try {
-      const timeoutMs = this.asking
-        ? timingMs.firstResponse
-        : this.self === null
-          ? timingMs.standaloneResponse
-          : timingMs.response;
+      const laterTimeoutMs = this.self === null ? timingMs.standaloneResponse : timingMs.response;
+      const timeoutMs = this.asking ? timingMs.firstResponse : laterTimeoutMs;
       const response = await requestDaemon(sockets, sources.socket, {
         path: '/internal/sql',
         body: localDatabaseQuery,
@@ -282,7 +287,9 @@ export class DaemonSource extends PolledSource {
    */
   async #queryVersion(): Promise<string | null> {
     const { sockets, sources } = this.options;
-    if (this.#versionAttempts++ % pollsPerVersionRequest !== 0) return null;
+    const isRequestDue = this.#versionAttempts % pollsPerVersionRequest === 0;
+    this.#versionAttempts++;
+    if (!isRequestDue) return null;
     const server = await tryRead(requestDaemon(sockets, sources.socket, { path: '/1.0', timeoutMs: timingMs.file }));
     return v.is(serverInfoSchema, server) ? server.environment.server_version : null;
   }
@@ -292,10 +299,10 @@ export class DaemonSource extends PolledSource {
     const absent = error.reason === 'no-listener';
     // Read the file again when the daemon changes between stopped and hanging, because it may have been edited before a
     // start.
-    this.#hasReadFile &&= absent === this.#absent;
+    if (absent !== this.#absent) this.#hasReadFile = false;
     this.#absent = absent;
     this.#isReady = false;
-    this.#waitsForUpgrade &&= !absent;
+    if (absent) this.#waitsForUpgrade = false;
     this.#report();
     const { engine, nodeId, sources, since, now } = this.options;
     if (this.#hasReadFile || !this.open || now() - (since ?? 0) < startupGraceMs) return;

@@ -55,9 +55,9 @@ export function isDqliteLeader({ dqlite, self }: Pick<DaemonFacts, 'dqlite' | 's
 }
 
 /**
- * Returns the nodes whose servers follow the leader of another cluster, e.g. after a reinstallation. dqlite has no
- * cluster ID, and every first server has the ID 1. So two leaders count as separate clusters if one does not list the
- * other, and the one with more servers is taken as the lab's cluster.
+ * Returns the foreign nodes: those whose servers follow the leader of another cluster, e.g. after a reinstallation.
+ * dqlite has no cluster ID, and every first server has the ID 1. So two leaders count as separate clusters if either
+ * does not list the other. The leader that lists more servers is taken as that of the lab's cluster.
  */
 export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly string[] {
   const running = servers.flatMap(({ node, daemon }) =>
@@ -68,10 +68,10 @@ export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly str
     .map(({ daemon }) => daemon)
     .toSorted((a, b) => (b.raft?.length ?? 0) - (a.raft?.length ?? 0));
   if (labLeader === undefined) return [];
-  const omits = (one: DaemonFacts, other: DaemonFacts) =>
-    one.raft?.every(({ address }) => address !== other.self?.address) === true;
+  const doesNotList = (server: DaemonFacts, other: DaemonFacts) =>
+    server.raft?.every(({ address }) => address !== other.self?.address) === true;
   const foreignLeaderAddresses = otherLeaders
-    .filter((one) => omits(one, labLeader) || omits(labLeader, one))
+    .filter((otherLeader) => doesNotList(otherLeader, labLeader) || doesNotList(labLeader, otherLeader))
     .map(({ self }) => self?.address);
   // A follower of the lab's cluster can still name a reinstalled node as its leader, so a follower only counts as
   // foreign if it does not list the lab's leader.
@@ -80,7 +80,7 @@ export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly str
       ({ daemon }) =>
         daemon !== labLeader &&
         foreignLeaderAddresses.includes(daemon.dqlite?.leader ?? '') &&
-        (isDqliteLeader(daemon) || omits(daemon, labLeader)),
+        (isDqliteLeader(daemon) || doesNotList(daemon, labLeader)),
     )
     .map(({ node }) => node.node);
 }
@@ -88,6 +88,7 @@ export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly str
 /** Returns the Raft servers according to the leader, or null if there is no leader. */
 export function findLeaderServerList(servers: readonly LxdServer[]): readonly RaftNode[] | null {
   const foreign = listForeignLxdNodes(servers);
+  // Of two servers that claim to lead, prefer the one whose node is not cut.
   const leading = servers
     .filter(({ node }) => node.state === 'running' && !foreign.includes(node.node))
     .toSorted((a, b) => listDetachedAddresses(a.node).length - listDetachedAddresses(b.node).length)
@@ -99,17 +100,22 @@ export function findLeaderServerList(servers: readonly LxdServer[]): readonly Ra
  * Builds the view of the dqlite database from what each server reports, corrected by the leader's list of servers and
  * by the table of members, which are more current.
  */
-export function buildDqliteDatabaseView({ servers, rows, lasts, about }: DqliteDatabaseFacts): DatabaseView {
-  const raft = findLeaderServerList(servers);
-  const isListed = (address: string) => rows?.some((row) => getCellText(row, 'address') === address) === true;
+export function buildDqliteDatabaseView({
+  servers,
+  rows,
+  lasts: hasPersisted,
+  about,
+}: DqliteDatabaseFacts): DatabaseView {
+  const leaderServerList = findLeaderServerList(servers);
+  const hasMemberRow = (address: string) => rows?.some((row) => getCellText(row, 'address') === address) === true;
   const classifyFormerMember = (
     name: string,
     ownEntry: RaftNode | null,
     leaderEntry: RaftNode | null,
   ): FormerMember | null => {
     const server = leaderEntry ?? ownEntry;
-    if (raft === null || rows === null || server === null || isListed(server.address)) return null;
-    if (!lasts(`${name} has no row`, missingRowGraceMs)) return null;
+    if (leaderServerList === null || rows === null || server === null || hasMemberRow(server.address)) return null;
+    if (!hasPersisted(`${name} has no row`, missingRowGraceMs)) return null;
     return leaderEntry === null ? 'removed' : 'leftover';
   };
   const isRowOfNode = (row: SqlResultRow, name: string) =>
@@ -120,8 +126,10 @@ export function buildDqliteDatabaseView({ servers, rows, lasts, about }: DqliteD
     replicas: servers.map(({ node, api, daemon }) => {
       const ownEntry = daemon?.self ?? null;
       // Prefer the leader's entry, because a server that was demoted while it was down may not know it yet.
-      const leaderEntry = raft?.find(({ address }) => findLxdNodeByAddress(servers, address) === node.node) ?? null;
-      const former = foreign.includes(node.node) ? null : classifyFormerMember(node.node, ownEntry, leaderEntry);
+      const leaderEntry =
+        leaderServerList?.find(({ address }) => findLxdNodeByAddress(servers, address) === node.node) ?? null;
+      const isForeign = foreign.includes(node.node);
+      const former = isForeign ? null : classifyFormerMember(node.node, ownEntry, leaderEntry);
       return buildDqliteReplica({
         node: node.node,
         state: node.state,
@@ -135,10 +143,11 @@ export function buildDqliteDatabaseView({ servers, rows, lasts, about }: DqliteD
         asking: api.asking === true,
         lastAnswerAt: daemon?.lastAnswerAt ?? null,
         raft: daemon?.raft ?? null,
-        self: foreign.includes(node.node) ? ownEntry : (leaderEntry ?? ownEntry),
+        self: isForeign ? ownEntry : (leaderEntry ?? ownEntry),
         dqlite: daemon?.dqlite ?? null,
         metadata: daemon?.metadata ?? null,
         ...(former === null ? {} : { former }),
+        // The state 1 marks a join that is not complete.
         pending: rows?.some((row) => row['state'] === 1 && isRowOfNode(row, node.node)) === true,
         nodeAt: (address) => findLxdNodeByAddress(servers, address),
       });

@@ -18,11 +18,11 @@ import { unverifiedTlsOptions } from '../../../lib/unverified-tls.ts';
 /**
  * The intervals and timeouts for polling a dqlite server.
  * - `leader`, `servers`: the intervals between two requests for the leader and for the list of servers.
- * - `first`: the timeout for the first response. A busy machine may need that long, and a one-off observation of the
- *   lab has to wait longer.
- * - `late`: after this time without a response, the server counts as unresponsive. Together with `leader` and `grace`
- *   it is less than 2 s.
- * - `grace`: an extra wait, because if this process was busy, the response may have arrived without being read.
+ * - `first`: the timeout for the first response, which is long enough for a busy machine.
+ * - `late`: after this time without a response, the server counts as unresponsive. With `leader` and `grace`, it
+ *   detects a hang in less than 2 s.
+ * - `grace`: an extra wait after `late`, because if this process was busy, the response may have arrived without being
+ *   read.
  * - `broken`: after this time without a response, the connection is closed.
  * - `retry`: the delay before reconnecting.
  */
@@ -66,7 +66,7 @@ export class DqliteSource {
    * The latest list of servers, held back until the response about the leader follows. A status with the list alone
    * would mean that there is no leader.
    */
-  #servers: readonly RaftNode[] | null = null;
+  #heldBackServers: readonly RaftNode[] | null = null;
   /** The number of the current connection attempt. The results of earlier ones are ignored. */
   #attempt = 0;
   #stopTimer: () => void = () => {};
@@ -119,6 +119,7 @@ export class DqliteSource {
       socket.on('error', () => this.#handleClose(socket));
       socket.on('close', () => this.#handleClose(socket));
       const reader = new DqliteReader();
+      // The HTTP response so far. Null after the status 101, when the connection has switched to dqlite's protocol.
       let httpHeader: string | null = '';
       socket.on('data', (bytes: Buffer) => {
         if (this.#socket !== socket) return;
@@ -165,12 +166,13 @@ export class DqliteSource {
   #awaitResponse(): void {
     this.#stopTimer();
     const { timeoutFactor } = this.options.sockets;
-    this.#stopTimer = this.#hasTried
-      ? nodeTimers.after(
-          timingMs.late * timeoutFactor,
-          () => (this.#stopTimer = nodeTimers.after(timingMs.grace, () => this.#handleLateResponse())),
-        )
-      : nodeTimers.after(timingMs.first * timeoutFactor, () => this.#reconnectLater());
+    if (!this.#hasTried) {
+      this.#stopTimer = nodeTimers.after(timingMs.first * timeoutFactor, () => this.#reconnectLater());
+      return;
+    }
+    this.#stopTimer = nodeTimers.after(timingMs.late * timeoutFactor, () => {
+      this.#stopTimer = nodeTimers.after(timingMs.grace, () => this.#handleLateResponse());
+    });
   }
 
   /**
@@ -195,14 +197,18 @@ export class DqliteSource {
     }
     for (const response of responses) {
       if (response.kind === 'failure') return this.#reconnectLater();
-      if (response.kind === 'servers') this.#servers = response.servers;
+      if (response.kind === 'servers') this.#heldBackServers = response.servers;
       else {
         this.#isLate = false;
         // Request the servers with the next poll, because they often change together with the leader.
         if (this.#status?.leader !== response.leader) this.#serversRequestedAt = 0;
         const steady = response.leader !== null && response.leader === this.#status?.leader;
-        this.#report({ leader: response.leader, steady, servers: this.#servers ?? this.#status?.servers ?? null });
-        this.#servers = null;
+        this.#report({
+          leader: response.leader,
+          steady,
+          servers: this.#heldBackServers ?? this.#status?.servers ?? null,
+        });
+        this.#heldBackServers = null;
         this.#stopTimer();
         this.#stopTimer = nodeTimers.after(getMsUntilAlignedTick(timingMs.leader), () => this.#sendRequests());
       }
@@ -236,7 +242,7 @@ export class DqliteSource {
   #disconnect(): void {
     this.#stopTimer();
     this.#attempt++;
-    this.#servers = null;
+    this.#heldBackServers = null;
     const socket = this.#socket;
     this.#socket = null;
     socket?.destroy();

@@ -12,9 +12,9 @@ export const dqliteHandshake: Uint8Array = Uint8Array.from([1, 0, 0, 0, 0, 0, 0,
  * The request for the leader in the server's own Raft state. The response comes immediately, even if there is no
  * leader.
  */
-export const dqliteLeaderRequest: Uint8Array = encodeRequest(0, 0);
+export const dqliteLeaderRequest: Uint8Array = encodeRequest(/* type */ 0, /* unused argument */ 0);
 /** The request for the servers in the server's own Raft configuration, in format 1 (with roles). */
-export const dqliteServersRequest: Uint8Array = encodeRequest(16, 1);
+export const dqliteServersRequest: Uint8Array = encodeRequest(/* type */ 16, /* format */ 1);
 
 const responseTypes = { failure: 0, leader: 1, servers: 3 };
 
@@ -38,6 +38,7 @@ export class DqliteReader {
     this.#pending = Buffer.concat([this.#pending, bytes]);
     const responses: DqliteResponse[] = [];
     while (this.#pending.length >= 8) {
+      // A response has the same header as a request: the number of words in bytes 0 to 3, and the type in byte 4.
       const length = 8 + this.#pending.readUInt32LE(0) * 8;
       if (this.#pending.length < length) break;
       const response = readBody(this.#pending.readUInt8(4), this.#pending.subarray(8, length));
@@ -63,14 +64,17 @@ function readBody(type: number, body: Buffer): DqliteResponse | null {
     return value;
   };
   if (type === responseTypes.failure) {
+    // Skip the error code.
     readUint64();
     return { kind: 'failure', message: readString() };
   }
   if (type === responseTypes.leader) {
+    // Skip the leader's ID. Its address follows, which is empty if there is no leader.
     readUint64();
     return { kind: 'leader', leader: readString() || null };
   }
   if (type !== responseTypes.servers) return null;
+  // The number of servers, then the ID, address and role of each.
   const servers = Array.from({ length: Number(readUint64()) }, () => ({
     id: String(readUint64()),
     address: readString(),

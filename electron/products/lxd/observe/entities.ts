@@ -20,7 +20,7 @@ const codeNames = {
 
 /** Assigns the query results, which are in the order of the statements, to their tables. */
 export function groupResultsByTable(results: readonly (readonly SqlResultRow[])[]): GlobalRows {
-  return Object.fromEntries(globalTables.map((table, at) => [table, results[at] ?? []])) as GlobalRows;
+  return Object.fromEntries(globalTables.map((table, index) => [table, results[index] ?? []])) as GlobalRows;
 }
 
 /**
@@ -34,37 +34,37 @@ export function buildLxdEntities(
   statuses: Readonly<Record<string, string>>,
   client: string,
 ): readonly EntityView[] {
-  const command = (row: SqlResultRow, ...args: readonly string[]): string => {
+  const formatShowCommand = (row: SqlResultRow, ...args: readonly string[]): string => {
     const project = row['project'] ?? 'default';
     return formatShellLine([client, ...args, ...(project === 'default' ? [] : ['--project', String(project)])]);
   };
   // A volume's command needs `--target`, because members can have different volumes with the same name.
-  const target = (row: SqlResultRow) => (row['node'] === null ? [] : ['--target', getCellText(row, 'node')]);
+  const getTargetArgs = (row: SqlResultRow) => (row['node'] === null ? [] : ['--target', getCellText(row, 'node')]);
   return [
     ...groupIntoEntities(rows.instances, getProjectKey, (row) => ({
       kind: 'instance',
-      command: command(row, 'info', getName(row)),
+      command: formatShowCommand(row, 'info', getName(row)),
       name: withProject(row, getCellText(row, 'name')),
       state: statuses[getProjectKey(row)] ?? null,
       facts: [fact('Type', decode('instance', row['type']))],
     })),
     ...groupIntoEntities(rows.pools, getName, (row) => ({
       kind: 'storage pool',
-      command: command(row, 'storage', 'show', getName(row)),
+      command: formatShowCommand(row, 'storage', 'show', getName(row)),
       name: getName(row),
       state: decode('state', row['state']),
       facts: [fact('Driver', getCellText(row, 'driver'))],
     })),
     ...groupIntoEntities(rows.networks, getProjectKey, (row) => ({
       kind: 'network',
-      command: command(row, 'network', 'show', getName(row)),
+      command: formatShowCommand(row, 'network', 'show', getName(row)),
       name: withProject(row, getName(row)),
       state: decode('state', row['state']),
       facts: [fact('Type', decode('network', row['type']))],
     })),
     ...groupIntoEntities(rows.images, imageKey, (row) => ({
       kind: 'image',
-      command: command(row, 'image', 'info', getCellText(row, 'fingerprint').slice(0, 12)),
+      command: formatShowCommand(row, 'image', 'info', getCellText(row, 'fingerprint').slice(0, 12)),
       name: withProject(
         row,
         getCellText(row, 'aliases').split(',').join(', ') || getCellText(row, 'fingerprint').slice(0, 12),
@@ -77,7 +77,15 @@ export function buildLxdEntities(
     })),
     ...groupIntoEntities(rows.volumes, volumeKey, (row) => ({
       kind: 'custom volume',
-      command: command(row, 'storage', 'volume', 'show', getCellText(row, 'pool'), getName(row), ...target(row)),
+      command: formatShowCommand(
+        row,
+        'storage',
+        'volume',
+        'show',
+        getCellText(row, 'pool'),
+        getName(row),
+        ...getTargetArgs(row),
+      ),
       name: withProject(row, `${getCellText(row, 'pool')}/${getName(row)}`),
       state: null,
       facts: [fact('Content type', decode('content', row['content_type']))],
@@ -117,7 +125,7 @@ function groupIntoEntities(
     .flatMap((group) => {
       const [first] = group;
       if (first === undefined) return [];
-      const on = group
+      const locations = group
         .filter((row) => row['node'] !== null)
         .map((row) => ({
           node: getCellText(row, 'node'),
@@ -125,7 +133,8 @@ function groupIntoEntities(
         }))
         .toSorted((a, b) => compareNames(a.node, b.node));
       const view = describe(first);
-      return [{ ...view, pending: [view.state, ...on.map(({ state }) => state)].includes('Pending'), on }];
+      const isPendingAnywhere = [view.state, ...locations.map(({ state }) => state)].includes('Pending');
+      return [{ ...view, pending: isPendingAnywhere, on: locations }];
     })
     .toSorted((a, b) => compareNames(a.name, b.name));
 }

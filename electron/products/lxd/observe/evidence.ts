@@ -38,11 +38,11 @@ export interface ClusterEvidence {
 }
 
 /**
- * Returns the nodes whose certificate is missing from the trust store or from a member's copy of it. Open connections
- * keep working, so the effect may only appear when a member restarts or fails. A member that is starting has an old
- * copy, which only counts if the trust store cannot be read.
+ * Returns the nodes whose certificate is missing from the cluster's trust store, or from a member's local copy of that
+ * store. Open connections keep working, so the effect may only appear when a member restarts or fails.
  */
 export function listUntrustedNodes({ members, trustStore }: ClusterEvidence): readonly string[] {
+  // A member that is still starting has an outdated copy, which only counts if the trust store cannot be read.
   const localTrustLists = members.filter(({ serves }) => serves || trustStore === null).map(({ trusts }) => trusts);
   const lists = [trustStore, ...localTrustLists].filter((list) => list !== null);
   return members
@@ -51,14 +51,15 @@ export function listUntrustedNodes({ members, trustStore }: ClusterEvidence): re
 }
 
 /**
- * Returns the nodes whose `cluster.crt` differs from the one that most members have. In a tie, the leader's counts as
- * correct; without a leader, none of the tied ones is reported.
+ * Returns the nodes whose `cluster.crt` differs from the one that most members have. In a tie, the leader's certificate
+ * counts as correct. In a tie without a leader, all tied certificates count as correct.
  */
 export function listNodesWithOtherCertificate({ members }: ClusterEvidence, leader: string | null): readonly string[] {
   const withCertificate = members.filter(({ clusterCertificate }) => clusterCertificate !== null);
   const weights = withCertificate.map(({ clusterCertificate }) => {
-    const alike = withCertificate.filter((other) => other.clusterCertificate === clusterCertificate);
-    return alike.length + (alike.some(({ node }) => node === leader) ? 0.5 : 0);
+    const withSameCertificate = withCertificate.filter((other) => other.clusterCertificate === clusterCertificate);
+    const leaderTieBreak = withSameCertificate.some(({ node }) => node === leader) ? 0.5 : 0;
+    return withSameCertificate.length + leaderTieBreak;
   });
   return withCertificate.filter((_, index) => (weights[index] ?? 0) < Math.max(...weights)).map(({ node }) => node);
 }
@@ -113,17 +114,15 @@ export function findLoggedError(
 }
 
 /**
- * Finds the most telling error about a member: the error of the leader's heartbeat to it, or else what the leader
- * logged about it, or else what it logged itself.
+ * Finds the most telling error about a member. In order of preference: the error of the leader's heartbeat to the
+ * member, a line about the member in the leader's log, and the newest error in the member's own log.
  */
 export function findErrorAboutMember(evidence: ClusterEvidence, node: string, leader: string | null): Quote | null {
   const report = evidence.reports.find((one) => one.about === node && one.node === leader);
   const address = evidence.members.find((one) => one.node === node)?.address;
   const findInLeaderLog = (text: string) =>
     leader === null || leader === node ? null : findLoggedError(evidence, (line) => line.includes(text), leader);
-  return (
-    (report === undefined ? null : { node: report.node, text: report.text }) ??
-    (address === undefined ? null : findInLeaderLog(address)) ??
-    findLoggedError(evidence, () => true, node)
-  );
+  if (report !== undefined) return { node: report.node, text: report.text };
+  const loggedByLeader = address === undefined ? null : findInLeaderLog(address);
+  return loggedByLeader ?? findLoggedError(evidence, () => true, node);
 }

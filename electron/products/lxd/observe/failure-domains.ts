@@ -18,18 +18,18 @@ export interface FailureDomainFacts {
 }
 
 /**
- * Returns a warning if one failure domain has so many voters that losing it would lose the quorum. The fix says how to
- * move a vote out of it.
+ * Returns a warning if one failure domain (a group of members that are likely to fail together, such as a rack) has so
+ * many voters that losing it would lose the quorum. The fix says how to move a vote out of that domain.
  */
 export function buildFailureDomainWarnings({ lab, database, members, nodeAt }: FailureDomainFacts): readonly Warning[] {
   const quorum = getQuorum(database);
   const { voting, state, leader } = quorum;
-  const domains = new Map(
+  const domainByNode = new Map(
     (members ?? []).map(({ address, failureDomain }) => [nodeAt(address), failureDomain || defaultDomain] as const),
   );
-  const domainNames = [...new Set(domains.values())].toSorted();
+  const domainNames = [...new Set(domainByNode.values())].toSorted();
   if (state !== 'quorum' || domainNames.length < 2) return [];
-  const listVoters = (domain: string) => voting.filter((node) => domains.get(node) === domain);
+  const listVoters = (domain: string) => voting.filter((node) => domainByNode.get(node) === domain);
   const criticalDomain = domainNames.find(
     (domain) => domain !== defaultDomain && !keepsQuorum(quorum, listVoters(domain)),
   );
@@ -48,16 +48,18 @@ export function buildFailureDomainWarnings({ lab, database, members, nodeAt }: F
     const nonVoters = database.replicas
       .filter(({ answers, votes }) => answers && votes === false)
       .map(({ node }) => node);
-    // Moving a vote must not make another domain just as critical.
-    const candidates = domainNames.filter(
+    // The domains that could take over a vote: they have a non-voter, and one more vote does not make them just as
+    // critical.
+    const receivingDomains = domainNames.filter(
       (domain) =>
-        listVoters(domain).length + 1 < criticalVoters.length && nonVoters.some((node) => domains.get(node) === domain),
+        listVoters(domain).length + 1 < criticalVoters.length &&
+        nonVoters.some((node) => domainByNode.get(node) === domain),
     );
     const voterToMove = criticalVoters.find((node) => node !== leader) ?? criticalDomain;
     const moveHint = `To move a vote out of ${criticalDomain}: ${quoteRemedy(lab, actionRemedy('move-role', voterToMove))}, then ${quoteRemedy(lab, actionRemedy('start-daemon', voterToMove))}.`;
     const thirdDomainHint =
       domainNames.length === 2 ? 'With two failure domains, one of them always has the majority: use three.' : '';
-    if (candidates.length > 0) return `${moveHint} ${thirdDomainHint}`.trimEnd();
+    if (receivingDomains.length > 0) return `${moveHint} ${thirdDomainHint}`.trimEnd();
     return thirdDomainHint === '' ? 'Add members in other failure domains.' : thirdDomainHint;
   }
 }

@@ -12,6 +12,7 @@ const statements = {
     'SELECT networks.name, networks.type, networks.state, projects.name AS project, nodes.name AS node, networks_nodes.state AS node_state FROM networks JOIN projects ON projects.id = networks.project_id LEFT JOIN networks_nodes ON networks_nodes.network_id = networks.id LEFT JOIN nodes ON nodes.id = networks_nodes.node_id',
   images:
     'SELECT images.fingerprint, images.size, projects.name AS project, nodes.name AS node, (SELECT group_concat(images_aliases.name) FROM images_aliases WHERE images_aliases.image_id = images.id) AS aliases FROM images JOIN projects ON projects.id = images.project_id LEFT JOIN images_nodes ON images_nodes.image_id = images.id LEFT JOIN nodes ON nodes.id = images_nodes.node_id',
+  // Volume type 2 is a custom volume.
   volumes:
     'SELECT storage_pools.name AS pool, storage_volumes.name, storage_volumes.content_type, projects.name AS project, nodes.name AS node FROM storage_volumes JOIN storage_pools ON storage_pools.id = storage_volumes.storage_pool_id JOIN projects ON projects.id = storage_volumes.project_id LEFT JOIN nodes ON nodes.id = storage_volumes.node_id WHERE storage_volumes.type = 2',
   config: "SELECT key, value FROM config WHERE key LIKE 'cluster.%'",

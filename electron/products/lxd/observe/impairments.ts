@@ -49,8 +49,12 @@ const newMemberGraceMs = 2000;
 
 /**
  * Finds the members of an LXD or Incus cluster that are impaired, e.g. unable to vote, and returns the reason for each
- * by node. Causes from files and logs take precedence over symptoms such as a missing heartbeat. A disconnected node is
- * skipped, because it needs no further reason, and an unresponsive one is only included if a cause is known.
+ * by node. For each member, it looks for:
+ * 1. a cause in its files and logs, such as a full disk;
+ * 2. a rolling upgrade that blocks it;
+ * 3. a symptom, such as a missing heartbeat.
+ * A disconnected node is skipped, because it needs no further reason. An unresponsive node is only included if a cause
+ * is known.
  */
 export function findMemberImpairments(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
   const { database, members, nodeAt } = facts;
@@ -80,16 +84,13 @@ export function findMemberImpairments(facts: ImpairmentFacts): ReadonlyMap<strin
     const isBehind = (symptom !== null || isOutdatedDaemon) && facts.upgrade?.behind.includes(replica.node) === true;
     const impairment = detectUpgradeWait(facts, replica.node, isBehind) ?? symptom;
     if (impairment === null) return [];
-    // A member that is only blocked by an upgrade and still follows the leader keeps its vote.
+    // A member that is only blocked by an upgrade and still follows the leader keeps its vote. An outdated member then
+    // also serves clients (effect `none`), while an upgraded one refuses them (effect `clients`).
     const followsLeader =
       linkImpairment === null && leader !== null && (replica.node === leader || replica.leader === leader);
-    if (
-      !followsLeader ||
-      isOutdatedDaemon ||
-      impairment.waitsFor === undefined ||
-      statusImpairment?.cause === 'offline'
-    )
-      return [[replica.node, impairment] as const];
+    const isOnlyBlockedByUpgrade =
+      followsLeader && !isOutdatedDaemon && impairment.waitsFor !== undefined && statusImpairment?.cause !== 'offline';
+    if (!isOnlyBlockedByUpgrade) return [[replica.node, impairment] as const];
     return [[replica.node, { ...impairment, effect: isBehind ? 'none' : 'clients' }] as const];
   });
   return new Map<string, MemberFault>(faultEntries);
@@ -105,7 +106,8 @@ function detectLostData(
   member?: ClusterMember,
 ): MemberFault | null {
   const { lab, product, members, unclustered, lasts } = facts;
-  const isJoining = kind === 'joining' || (members !== null && member === undefined && role !== 'leftover');
+  const isNotListedYet = members !== null && member === undefined && role !== 'leftover';
+  const isJoining = kind === 'joining' || isNotListedYet;
   if (isJoining || !unclustered.includes(node) || !lasts(`${node} knows no cluster`, newMemberGraceMs)) return null;
   return {
     cause: 'damaged',
@@ -116,16 +118,18 @@ function detectLostData(
 }
 
 /**
- * Returns the impairment of a member during a rolling upgrade: it is upgraded and waits for the others, serving no
- * requests, or it is one of those others, which Incus reports as Blocked.
+ * Returns the impairment of a member during a rolling upgrade, or null if the upgrade does not affect it. An upgraded
+ * member is affected because it waits for the others and serves no requests.
+ * @param isBehind whether the member still has the older version and shows a symptom of that, such as the status
+ *   Blocked
  */
 function detectUpgradeWait({ lab, upgrade }: ImpairmentFacts, node: string, isBehind: boolean): Impairment | null {
   if (upgrade === null || !(isBehind || upgrade.waiting.includes(node))) return null;
-  const [next] = upgrade.behind;
+  const [nextToUpgrade] = upgrade.behind;
   return {
     cause: 'blocked',
     message: upgrade.sentence,
-    ...advise(lab, '', actionRemedy('upgrade', next)),
+    ...advise(lab, '', actionRemedy('upgrade', nextToUpgrade)),
     waitsFor: `the upgrade of ${formatList(upgrade.behind)}`,
   };
 }
@@ -144,11 +148,9 @@ function detectBadStatus(
       message: `${product} calls ${node} Blocked: ${message.toLowerCase()}`,
       ...advise(lab, '', actionRemedy('upgrade', node)),
     };
-  if (
-    status !== 'Offline' ||
-    (parseSecondsSinceHeartbeat(message) ?? Infinity) < offlineThreshold + heartbeatGraceSeconds
-  )
-    return null;
+  if (status !== 'Offline') return null;
+  const secondsSinceHeartbeat = parseSecondsSinceHeartbeat(message) ?? Infinity;
+  if (secondsSinceHeartbeat < offlineThreshold + heartbeatGraceSeconds) return null;
   return {
     cause: 'offline',
     message: `${product} calls ${node} Offline: the leader gets no heartbeat from it`,
@@ -202,17 +204,21 @@ export function parseSecondsSinceHeartbeat(message: string): number | null {
 }
 
 /**
- * Marks the impaired replicas in the database view, so that their votes do not count. A leader whose fault only takes
- * effect at its next connection or file keeps its vote, because it leads until then.
- * @param serves whether the product's API responds on some node. That proves that there is a majority, so enough votes
- *   for one are kept, including the leader's. Votes that are known to take no part in commits are never kept.
+ * Marks the impaired replicas in the database view, so that their votes do not count. The `effect` of a fault says how
+ * certain that is:
+ * - `now`: the vote never counts.
+ * - `clients`, `none`: the vote counts while the API responds on some node.
+ * - `later`, or no effect: the voter is only suspected. If the API responds, there must be a majority, so as many
+ *   suspected voters keep their votes as that majority needs.
+ * A leader whose fault only takes effect `later` keeps its vote, because it leads until then.
+ * @param isAnyMemberServing whether the product's API responds on some node
  */
 export function applyMemberFaults(
   database: DatabaseView,
   faults: ReadonlyMap<string, MemberFault>,
-  serves: boolean,
+  isAnyMemberServing: boolean,
 ): DatabaseView {
-  const impair = (
+  const withImpairments = (
     shouldImpair: (node: string, cause: Impairment['cause'], effect: MemberFault['effect']) => boolean,
   ): DatabaseView => ({
     ...database,
@@ -220,22 +226,25 @@ export function applyMemberFaults(
       const fault = faults.get(replica.node);
       if (fault === undefined) return replica;
       const { effect, ...impaired } = fault;
-      if (serves && effect === 'none') return replica;
-      if (serves && effect === 'clients') return { ...replica, refusesClients: impaired.message };
+      if (isAnyMemberServing && effect === 'none') return replica;
+      if (isAnyMemberServing && effect === 'clients') return { ...replica, refusesClients: impaired.message };
       return shouldImpair(replica.node, impaired.cause, effect) ? { ...replica, impaired } : replica;
     }),
   });
-  const { answering, needed, voting, leader, state } = getQuorum(impair((_node, _cause, effect) => effect === 'now'));
-  if (!serves || (state !== 'quorum' && state !== 'no-leader')) return impair(() => true);
+  const withCertainFaults = withImpairments((_node, _cause, effect) => effect === 'now');
+  const { answering, needed, voting, leader, state } = getQuorum(withCertainFaults);
+  if (!isAnyMemberServing || (state !== 'quorum' && state !== 'no-leader')) return withImpairments(() => true);
   const suspectedVoters = voting.filter((node) => faults.has(node) && !keepsVote(faults.get(node)));
   const leaderLast = [
     ...suspectedVoters.filter((node) => node !== leader),
     ...suspectedVoters.filter((node) => node === leader),
   ];
   // Only as many suspected voters are discounted as the majority can spare, the leader last.
-  const keptVoters = new Set(leaderLast.slice(answering - needed));
-  return impair((node, cause, effect) => {
-    // Without a leader, only a disk fault can spare a vote: an election needs new connections, but no new file.
+  const spareVoteCount = answering - needed;
+  const keptVoters = new Set(leaderLast.slice(spareVoteCount));
+  return withImpairments((node, cause, effect) => {
+    // Without a leader, a suspected voter can only keep its vote if the fault is on its disk: an election needs new
+    // connections, but no new file.
     if (leader === null && cause !== 'cannot-write') return true;
     return !keptVoters.has(node) && !(node === leader && effect === 'later');
   });

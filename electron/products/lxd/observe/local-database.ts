@@ -25,7 +25,8 @@ export const localDatabaseQuery = { database: 'local', query: buildQuery(`value,
 
 /** Parses the response to {@link localDatabaseQuery}. @throws LabError 'source/unreadable' */
 export function readLocalFacts(metadata: unknown): LocalDatabaseFacts {
-  const [servers = [], [configRow] = []] = parseSqlResults(metadata);
+  const [servers = [], configRows = []] = parseSqlResults(metadata);
+  const [configRow] = configRows;
   const { clients, trusts } = configRow ?? {};
   return {
     raft: readRaftNodes(servers),

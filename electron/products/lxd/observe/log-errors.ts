@@ -30,8 +30,9 @@ export const isWaitingForUpgrade = (lines: readonly LogLine[], now: Millis): boo
 const failedStart = /Failed to start the daemon|^panic: |Assertion /;
 
 /**
- * Returns the error of a daemon in a crash loop, or null unless it has failed to start twice in the last 15 s. Its
- * supervisor restarts it once a second.
+ * Returns the error of a daemon in a crash loop, or null if it is not in one. A crash loop means at least two failed
+ * starts in the last 15 s; the supervisor restarts the daemon once a second.
+ * @param errors the recent errors, the newest first
  */
 export function findCrashLoopError(errors: readonly LogLine[], now: Millis): LogLine | null {
   const [last, previous] = errors.filter(({ at, text }) => now - at < 15_000 && failedStart.test(text));

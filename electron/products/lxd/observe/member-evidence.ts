@@ -10,6 +10,7 @@ import type { LxdSources } from './sources.ts';
 
 /**
  * Collects the evidence for diagnosing LXD members, from the files of the nodes, their daemons and the global database.
+ * The observer calls `react` after each change.
  */
 export class EvidenceSource implements ObserverPart {
   readonly #files: NodeSources<MemberFiles>;
@@ -17,7 +18,7 @@ export class EvidenceSource implements ObserverPart {
    * The nodes that were serving members at the last change. The files of a new member are read at once, because a node
    * gets its `cluster.crt` when it joins.
    */
-  #members: readonly string[] = [];
+  #servingMembers: readonly string[] = [];
 
   constructor(
     private readonly lab: ObservedLab,
@@ -38,8 +39,8 @@ export class EvidenceSource implements ObserverPart {
     const members = this.lab.nodes.running.filter(
       (node) => this.daemons.of(node)?.serves === true && this.#isMember(node),
     );
-    for (const node of members) if (!this.#members.includes(node)) this.#files.of(node)?.refresh();
-    this.#members = members;
+    for (const node of members) if (!this.#servingMembers.includes(node)) this.#files.of(node)?.refresh();
+    this.#servingMembers = members;
   }
 
   /** Sets whether the lab has a problem. The logs are only read while it has one. */
@@ -53,6 +54,7 @@ export class EvidenceSource implements ObserverPart {
    * @param nodeAt returns the lab node that has an address
    */
   current(rows: GlobalRows | null, nodeAt: (address: string) => string | null): ClusterEvidence {
+    // The state 1 marks a pending join. While the rows are unknown, no member is left out.
     const joinedAddresses = rows?.nodes.filter((row) => row['state'] !== 1).map((row) => getCellText(row, 'address'));
     return {
       members: this.lab.nodes.running
@@ -62,9 +64,10 @@ export class EvidenceSource implements ObserverPart {
       reports: (rows?.warnings ?? []).flatMap((row) => {
         const node = nodeAt(getCellText(row, 'reporter'));
         const text = getCellText(row, 'message');
-        const isClock = text.startsWith('leaderTime:');
-        const about = isClock ? null : nodeAt(getCellText(row, 'subject'));
-        return node === null || (about === null && !isClock) ? [] : [{ node, about, text }];
+        const isClockSkew = text.startsWith('leaderTime:');
+        const about = isClockSkew ? null : nodeAt(getCellText(row, 'subject'));
+        const isSubjectUnknown = about === null && !isClockSkew;
+        return node === null || isSubjectUnknown ? [] : [{ node, about, text }];
       }),
       now: this.lab.now(),
     };
@@ -75,16 +78,16 @@ export class EvidenceSource implements ObserverPart {
   }
 
   /**
-   * Returns the Raft address of the member on this node, or null if it is not a member. If its address setting was
-   * edited, it does not find itself in its list of servers, so the node's addresses are tried too.
+   * Returns the Raft address of the member on this node, or null if the node is not a member. A daemon whose address
+   * setting was edited does not find itself in its list of servers, so that list is also searched for the node's
+   * addresses.
    */
   #findRaftAddress(node: string): string | null {
     const daemon = this.daemons.of(node);
     const nodeAddresses = this.lab.nodes.listAddresses(node);
-    return (
-      (daemon?.self ?? daemon?.raft?.find(({ address }) => nodeAddresses.includes(parseRaftHost(address))))?.address ??
-      null
-    );
+    const ownServer =
+      daemon?.self ?? daemon?.raft?.find(({ address }) => nodeAddresses.includes(parseRaftHost(address)));
+    return ownServer?.address ?? null;
   }
 
   #buildMemberEvidence(node: string): MemberEvidence | null {
@@ -95,6 +98,7 @@ export class EvidenceSource implements ObserverPart {
     if (daemon === undefined || address === null || facts === null || container === undefined) return null;
     return {
       ...facts,
+      // A cut node is expected to lack its address.
       ...(listDetachedAddresses(container).length > 0 ? { addressError: null } : {}),
       node,
       address,

@@ -21,17 +21,17 @@ import {
 import { findCrashLoopError } from './log-errors.ts';
 
 /**
- * An impairment of a member, with its known effect. Without `effect`, it is only a symptom, which a working cluster can
- * refute.
+ * An impairment of a member, with its known effect. Without `effect`, the impairment is only a symptom: the member may
+ * still vote.
  */
 export interface MemberFault extends Impairment {
   /**
-   * What the fault does.
-   * - `now`: the server takes no part in commits.
+   * What the fault does to the server.
+   * - `now`: it takes no part in commits.
    * - `later`: it takes part until it needs a new connection or file.
    * - `clients`: it votes, but serves no requests.
    * - `none`: it votes and serves requests.
-   * The last two only apply while some member serves requests.
+   * `clients` and `none` only apply while some member serves requests.
    */
   readonly effect?: 'now' | 'later' | 'clients' | 'none';
 }
@@ -108,7 +108,7 @@ function detectChangedAddress(
 
 function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: MemberEvidence): MemberFault | null {
   const { lab, evidence, leader, lasts } = facts;
-  const fault = (message: string, pattern: RegExp) => {
+  const buildFault = (message: string, pattern: RegExp) => {
     const quote = findLoggedError(evidence, (text) => pattern.test(text));
     return { cause: 'blocked', effect: 'later', message, ...(quote === null ? {} : { quote }) } as const;
   };
@@ -118,7 +118,7 @@ function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: 
       new Date(at).toISOString().slice(0, 10),
     );
     return {
-      ...fault(`The certificate of ${node} is only valid from ${from} to ${to}`, refusedPattern),
+      ...buildFault(`The certificate of ${node} is only valid from ${from} to ${to}`, refusedPattern),
       ...renewalAdvice(lab, node),
     };
   }
@@ -127,7 +127,7 @@ function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: 
     lasts(`${node} has another certificate`, certificatePropagationMs)
   )
     return {
-      ...fault(`${node} has another cluster certificate than the other members`, /x509: |bad certificate/),
+      ...buildFault(`${node} has another cluster certificate than the other members`, /x509: |bad certificate/),
       ...clusterCertificateAdvice(lab, node),
     };
   const untrustedNodes = listUntrustedNodes(evidence).filter((one) =>
@@ -135,7 +135,7 @@ function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: 
   );
   if (!untrustedNodes.includes(node)) return null;
   const message = `The cluster does not trust the ${plural(untrustedNodes.length, 'certificate', 'certificates')} of ${formatList(untrustedNodes)}`;
-  return { ...fault(message, refusedPattern), ...trustAdvice(lab) };
+  return { ...buildFault(message, refusedPattern), ...trustAdvice(lab) };
 }
 
 function detectCrashLoop(facts: MemberFaultFacts, { node, errors, serves }: MemberEvidence): MemberFault | null {

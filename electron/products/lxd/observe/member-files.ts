@@ -99,15 +99,15 @@ export class MemberFiles extends PolledSource {
 
   protected async pollOnce(): Promise<void> {
     const { sockets, sources, node, now } = this.options;
-    const isTroubled = this.#isTroubled;
+    const wasTroubledAtStart = this.#isTroubled;
     this.#isStale = false;
     try {
       const [certificate, cluster, folder, lines, addressError] = await Promise.all([
         this.#loadCertificate(sources.certificate),
         this.#loadCertificate(sources.clusterCertificate),
         this.#readDatabaseFolder(),
-        isTroubled ? readLastLogLines(sockets, node, sources.log) : null,
-        isTroubled ? this.#testAddress() : null,
+        wasTroubledAtStart ? readLastLogLines(sockets, node, sources.log) : null,
+        wasTroubledAtStart ? this.#testAddress() : null,
       ]);
       this.#facts = {
         certificate,
@@ -120,7 +120,8 @@ export class MemberFiles extends PolledSource {
       // The node does not respond. Its `DaemonSource` reports that, so the error is ignored here.
       if (!(error instanceof LabError)) throw error;
     }
-    this.#hasLog = isTroubled && this.#isTroubled;
+    // `setTroubled` may have been called during the poll.
+    this.#hasLog = wasTroubledAtStart && this.#isTroubled;
   }
 
   protected afterPoll(): void {
@@ -128,7 +129,8 @@ export class MemberFiles extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    return this.isReading || this.#isStale ? 0 : this.#isTroubled ? timingMs.troubledInterval : timingMs.interval;
+    if (this.isReading || this.#isStale) return 0;
+    return this.#isTroubled ? timingMs.troubledInterval : timingMs.interval;
   }
 
   #readDatabaseFolder(): Promise<NodeFolder | null> {

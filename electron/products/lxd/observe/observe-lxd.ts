@@ -44,8 +44,14 @@ export function watchLxd(lab: ObservedLab, sources: LxdSources): ProductWatch {
 }
 
 /**
- * Owns the sources of an LXD lab. `react` steers them after each change, and `current` combines their state into the
- * lab's observations.
+ * Owns the sources of an LXD lab:
+ * - `#daemons`: the daemon and the dqlite server of each node;
+ * - `#cluster`: the member list and the global database, read through one member;
+ * - `#evidence`: the certificates, disks and logs that can explain a fault;
+ * - `#probe`: test writes, and connections between followers;
+ * - `#unreachable`: the members that the leader cannot reach;
+ * - `#stuck`: the members that vote, but whose API hangs.
+ * `react` steers the sources after each change, and `current` combines their state into the lab's observations.
  */
 class LxdWatch implements ProductWatch {
   readonly #daemons: NodeSources<DaemonSource>;
@@ -57,7 +63,7 @@ class LxdWatch implements ProductWatch {
   /**
    * Debouncers for lost votes and leftover Raft servers. A problem that exists at the initial poll is reported at once.
    */
-  readonly #lasting: { readonly votes: ProblemDebouncer; readonly leftovers: ProblemDebouncer };
+  readonly #debouncers: { readonly votes: ProblemDebouncer; readonly leftovers: ProblemDebouncer };
   /**
    * A key of the leader and the responsive members at the last poll of the cluster. When it changes, the cluster is
    * polled again.
@@ -85,7 +91,7 @@ class LxdWatch implements ProductWatch {
       query: ({ sockets }, timeoutMs) => requestDaemon(sockets, sources.socket, { path: '/1.0/projects', timeoutMs }),
       onChange,
     });
-    this.#lasting = {
+    this.#debouncers = {
       votes: lab.add(new ProblemDebouncer(onChange)),
       leftovers: lab.add(new ProblemDebouncer(onChange)),
     };
@@ -126,16 +132,17 @@ class LxdWatch implements ProductWatch {
   react(): void {
     const { reported, impairments } = this.#assess(this.#servers());
     const { leader } = getQuorum(reported);
-    this.#evidence.setTroubled(impairments.size > 0 || this.#lasting.votes.waiting || this.#hasSymptoms(reported));
+    this.#evidence.setTroubled(impairments.size > 0 || this.#debouncers.votes.waiting || this.#hasSymptoms(reported));
     this.#leaderless.record(leader !== null, this.lab.now());
     this.#unreachable.watch(leader === null ? null : (this.#daemons.of(leader)?.sockets ?? null));
     const followers = this.#listResponsiveMembers().filter(({ serves, dqlite }) => serves && dqlite?.steady === true);
     // While a node hangs, test whether the API of the other members is stuck too.
     this.#stuck.follow(leader !== null && this.#listHangingNodes().length > 0 ? followers : []);
-    const members = this.#listResponsiveMembers().map(
+    // The marks only make the key change when a member starts or stops serving requests or the global database.
+    const memberKeys = this.#listResponsiveMembers().map(
       ({ node, serves, hasGlobalDatabase }) => `${node}${serves ? '' : '-'}${hasGlobalDatabase ? '' : '?'}`,
     );
-    const pollKey = [leader ?? '', ...members].join(' ');
+    const pollKey = [leader ?? '', ...memberKeys].join(' ');
     if (pollKey !== this.#lastPollKey) {
       this.#lastPollKey = pollKey;
       this.#cluster.members.pollNow();
@@ -143,7 +150,7 @@ class LxdWatch implements ProductWatch {
     }
   }
 
-  current(lasts: HasPersisted): Observations {
+  current(hasPersisted: HasPersisted): Observations {
     const servers = this.#servers();
     const { reported, impairments, upgrade, database } = this.#assess(servers);
     const evidence = this.#collectEvidence(servers);
@@ -154,10 +161,10 @@ class LxdWatch implements ProductWatch {
     const answers = new Map(servers.map(({ node, api }) => [node.node, api] as const));
     const servingNodes = servers.filter(({ api }) => api.answers).map(({ node }) => node.node);
     const formsCluster = this.lab.request.settings['form'] !== false;
-    const raft = findLeaderServerList(servers);
+    const leaderServerList = findLeaderServerList(servers);
     const memberSources = {
       observed: members.observed,
-      raft: raft ?? this.#listResponsiveMembers()[0]?.raft ?? [],
+      raft: leaderServerList ?? this.#listResponsiveMembers()[0]?.raft ?? [],
       rows: rows?.nodes ?? [],
       waiting: upgrade?.waiting ?? [],
       healthy: reported.replicas
@@ -185,7 +192,7 @@ class LxdWatch implements ProductWatch {
         database: reported,
         impairments,
         upgrade,
-        leftovers: this.#leftovers(raft),
+        leftovers: this.#leftovers(leaderServerList),
         rows: this.#getMemberRows(),
         members: members.observed.answers ? (members.value ?? []) : null,
         nodeAt: findNode,
@@ -194,7 +201,7 @@ class LxdWatch implements ProductWatch {
         evidence,
         running: formsCluster ? servingNodes : [],
       },
-      lasts,
+      hasPersisted,
     );
     // A warning about an unresponsive API replaces the warnings of the probes for that node.
     const hasApiWarning = (node: string | undefined) =>
@@ -226,9 +233,11 @@ class LxdWatch implements ProductWatch {
       const daemon = this.#findResponsiveDaemon(node);
       if (daemon === null || daemon.self === null || foreign.includes(node.node)) return [];
       const isCut = listDetachedAddresses(node).length > 0;
-      return [{ daemon, rank: (daemon.serves ? 0 : 4) + (isCut ? 2 : 0) + (isDqliteLeader(daemon) ? 0 : 1) }];
+      // Each penalty outweighs all that follow it.
+      const penalty = (daemon.serves ? 0 : 4) + (isCut ? 2 : 0) + (isDqliteLeader(daemon) ? 0 : 1);
+      return [{ daemon, penalty }];
     });
-    return ranked.toSorted((a, b) => a.rank - b.rank).map(({ daemon }) => daemon);
+    return ranked.toSorted((a, b) => a.penalty - b.penalty).map(({ daemon }) => daemon);
   }
 
   /**
@@ -295,6 +304,7 @@ class LxdWatch implements ProductWatch {
       const daemon = this.#daemons.of(node);
       return daemon !== undefined && !daemon.asking && !(daemon.serves && daemon.databaseAnswers);
     };
+    // A warning of the product without a subject is one about clock skew.
     return (
       (state === 'lost' && !asking) ||
       this.#cluster.members.failure !== null ||
@@ -306,7 +316,9 @@ class LxdWatch implements ProductWatch {
   #leftovers(raft: readonly RaftNode[] | null): readonly RaftNode[] {
     const rows = this.#getMemberRows();
     const isComplete = raft !== null && rows !== null;
-    return this.#lasting.leftovers.round(this.lab.now(), (lasts) => findLeftovers(raft, rows, lasts), { isComplete });
+    return this.#debouncers.leftovers.round(this.lab.now(), (hasPersisted) => findLeftovers(raft, rows, hasPersisted), {
+      isComplete,
+    });
   }
 
   #assess(servers: readonly LxdServer[]): ClusterAssessment {
@@ -329,7 +341,7 @@ class LxdWatch implements ProductWatch {
       unreachable: this.#unreachable.peers,
       evidence: this.#collectEvidence(servers),
       folder: this.sources.globalDatabase,
-      lasting: this.#lasting.votes,
+      lasting: this.#debouncers.votes,
       now: this.lab.now(),
     });
   }

@@ -29,17 +29,18 @@ export function createMemberProbe(
   sources: LxdSources,
   daemons: NodeSources<DaemonSource>,
 ): MemberProbe {
+  // The returned function updates these two with each observation, and the probes read them in the background.
   let nodesWithAcceptedCertificates: readonly string[] = [];
   let listCauses: (node: string) => ReturnType<typeof listLxdKnownCauses> = () => [];
   const serves = (node: string) => daemons.of(node)?.serves === true;
-  const clients = probeClients(lab, {
+  const addClientResults = probeClients(lab, {
     getAddress: ({ node, address }) =>
       serves(node) && address !== null ? getClientUrl(daemons.of(node)?.clientAddress ?? null, address) : null,
     attempt: (attempt) => tryLxdWrite(attempt, sources),
     explain: ({ node, quote, error }) => explainError(quote, listCauses(node), error.reason),
     canRunOn: (node) => nodesWithAcceptedCertificates.includes(node),
   });
-  const peers = probePeers(lab, {
+  const addPeerResults = probePeers(lab, {
     code: 'member/no-link',
     isCheap: false,
     includes: (node) => nodesWithAcceptedCertificates.includes(node) && serves(node),
@@ -52,6 +53,7 @@ export function createMemberProbe(
         return null;
       } catch (error) {
         if (!(error instanceof LabError)) throw error;
+        // An error response still shows that the daemon can be reached.
         return error.code === 'source/silent' ? error.message : null;
       }
     },
@@ -59,8 +61,8 @@ export function createMemberProbe(
   return (database, evidence, leader) => {
     nodesWithAcceptedCertificates = listNodesWithAcceptedCertificates(evidence, leader);
     listCauses = (node) => listLxdKnownCauses({ lab: lab.request.name, evidence, leader }, node);
-    const probed = clients(database);
-    const { databases, warnings } = peers({ databases: [probed.database], warnings: probed.warnings });
+    const probed = addClientResults(database);
+    const { databases, warnings } = addPeerResults({ databases: [probed.database], warnings: probed.warnings });
     return { database: databases[0] ?? database, warnings };
   };
 }

@@ -16,7 +16,8 @@ export function readRaftMetadata(files: readonly (Uint8Array | null)[]): RaftMet
     if (bytes?.length !== 32) return [];
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     const readField = (index: number) => view.getBigUint64(index * 8, true);
-    return readField(0) === 1n ? [{ version: readField(1), term: Number(readField(2)), vote: readField(3) }] : [];
+    const hasKnownFormat = readField(0) === 1n;
+    return hasKnownFormat ? [{ version: readField(1), term: Number(readField(2)), vote: readField(3) }] : [];
   });
   const newest = parsed.toSorted((a, b) => (a.version < b.version ? 1 : -1))[0];
   if (newest === undefined) return null;

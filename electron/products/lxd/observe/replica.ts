@@ -25,7 +25,9 @@ export interface DqliteReplicaFacts {
   readonly state: NodeState;
   /** The node's addresses on networks from which the engine has disconnected it. */
   readonly detached: readonly string[];
+  /** Whether the replica responds. */
   readonly answers: boolean;
+  /** Whether the initial poll is still pending. */
   readonly asking: boolean;
   readonly lastAnswerAt: Millis | null;
   /** The Raft servers that the node itself knows; empty if it is not clustered, null while unknown. */
@@ -49,7 +51,8 @@ export interface DqliteReplicaFacts {
 export function buildDqliteReplica(facts: DqliteReplicaFacts): Replica {
   const { node, answers, raft, self, dqlite, metadata, detached, former } = facts;
   const leads = dqlite === null || self === null ? null : dqlite.leader === self.address;
-  const votes = self === null ? (raft === null ? null : false) : self.role === 'voter' && former !== 'removed';
+  const isMembershipUnknown = self === null && raft === null;
+  const votes = isMembershipUnknown ? null : self?.role === 'voter' && former !== 'removed';
   const servers = (raft ?? []).map((server) => ({ ...server, node: facts.nodeAt(server.address) }));
   const isCut = self !== null && detached.includes(parseRaftHost(self.address));
   return createReplica({
@@ -81,7 +84,11 @@ function classifyReplica(
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running' || !answers) return 'unknown';
   if (former === 'removed') return 'none';
-  if (self === null) return pending ? 'joining' : raft === null ? 'unknown' : 'none';
+  if (self === null) {
+    if (pending) return 'joining';
+    return raft === null ? 'unknown' : 'none';
+  }
   if (leads) return 'leader';
-  return self.role === 'voter' ? 'voter' : self.role === 'stand-by' ? 'standby' : 'spare';
+  if (self.role === 'voter') return 'voter';
+  return self.role === 'stand-by' ? 'standby' : 'spare';
 }

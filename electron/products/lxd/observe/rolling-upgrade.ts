@@ -27,11 +27,14 @@ export interface RollingUpgradeFacts {
 export function detectRollingUpgrade({ notServing, rows, nodeAt }: RollingUpgradeFacts): RollingUpgrade | null {
   const members = (rows ?? []).map((row) => ({
     node: nodeAt(getCellText(row, 'address')) ?? getCellText(row, 'name'),
-    versions: [Number(row['schema']), Number(row['api_extensions'])] as const,
+    schema: Number(row['schema']),
+    apiExtensions: Number(row['api_extensions']),
   }));
-  const newest = [0, 1].map((index) => Math.max(...members.map(({ versions }) => versions[index] ?? 0)));
-  const isNewest = (versions: readonly number[]) => versions.every((version, index) => version === newest[index]);
-  const behind = members.filter(({ versions }) => !isNewest(versions)).map(({ node }) => node);
+  const newestSchema = Math.max(...members.map(({ schema }) => schema));
+  const mostApiExtensions = Math.max(...members.map(({ apiExtensions }) => apiExtensions));
+  const behind = members
+    .filter(({ schema, apiExtensions }) => schema !== newestSchema || apiExtensions !== mostApiExtensions)
+    .map(({ node }) => node);
   const waiting = notServing.filter((node) => !behind.includes(node) && members.some((member) => member.node === node));
   if (waiting.length === 0 || behind.length === 0) return null;
   const sentence = `${formatList(waiting)} ${plural(waiting.length, 'waits', 'wait')} for the upgrade of ${formatList(behind)}`;

@@ -50,8 +50,9 @@ export function parseTcpConnections(text: string): readonly TcpConnection[] {
 }
 
 /**
- * Decides from successive polls of a node's TCP connections which peers it cannot reach. An old connection to a
- * restarted peer may keep failing after new ones work, so the connection that changed its state last decides.
+ * Decides from successive polls of a node's TCP connections which peers the node cannot reach. An old connection to a
+ * restarted peer may keep failing after new ones work. So of the connections to one peer, the one that started to work
+ * or to fail most recently decides.
  */
 export class PeerReachability {
   #pollNumber = 0;
@@ -62,36 +63,37 @@ export class PeerReachability {
 
   /**
    * Takes the connections of the next poll, and returns the peers that the node cannot reach.
-   * @param linkDelayMs see `KnownLinks.slowest`
+   * @param linkDelayMs the delay of the lab's slowest link
    */
   update(connections: readonly TcpConnection[], linkDelayMs = 0): ReadonlySet<string> {
     this.#pollNumber++;
     const connectionStates = new Map<string, { works: boolean; since: number }>();
-    const newest = new Map<string, { works: number; fails: number }>();
+    // By peer: the latest poll in which one of its connections started to work, and to fail. 0 means none.
+    const latestChanges = new Map<string, { workingSince: number; failingSince: number }>();
     for (const { local, peer, established, retransmissions: retransmitCount } of connections) {
-      const fails =
-        retransmitCount >=
-        (established ? retransmissionLimits.established : retransmissionLimits.connecting) +
-          countExtraRetransmissions(linkDelayMs);
+      const baseLimit = established ? retransmissionLimits.established : retransmissionLimits.connecting;
+      const fails = retransmitCount >= baseLimit + countExtraRetransmissions(linkDelayMs);
       const works = established && retransmitCount === 0;
       const key = `${local} ${peer}`;
       const previous = this.#connectionStates.get(key);
       const since = previous?.works === works ? previous.since : this.#pollNumber;
+      // An undecided connection keeps its previous state.
       if (!works && !fails) {
         if (previous !== undefined) connectionStates.set(key, previous);
         continue;
       }
       connectionStates.set(key, { works, since });
-      const latest = newest.get(peer) ?? { works: 0, fails: 0 };
-      if (works) latest.works = Math.max(latest.works, since);
-      else latest.fails = Math.max(latest.fails, since);
-      newest.set(peer, latest);
+      const latest = latestChanges.get(peer) ?? { workingSince: 0, failingSince: 0 };
+      if (works) latest.workingSince = Math.max(latest.workingSince, since);
+      else latest.failingSince = Math.max(latest.failingSince, since);
+      latestChanges.set(peer, latest);
     }
     this.#connectionStates = connectionStates;
-    for (const [peer, { works, fails }] of newest) {
+    for (const [peer, { workingSince, failingSince }] of latestChanges) {
       // A tie counts as unreachable, except in the initial poll, where it is unknown which connection is newer.
-      if (fails > works || (fails === works && fails > 1)) this.#unreachable.set(peer, fails);
-      else if (works > (this.#unreachable.get(peer) ?? 0)) this.#unreachable.delete(peer);
+      const isTieAfterInitialPoll = failingSince === workingSince && failingSince > 1;
+      if (failingSince > workingSince || isTieAfterInitialPoll) this.#unreachable.set(peer, failingSince);
+      else if (workingSince > (this.#unreachable.get(peer) ?? 0)) this.#unreachable.delete(peer);
     }
     return new Set(this.#unreachable.keys());
   }
