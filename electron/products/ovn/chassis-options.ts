@@ -12,6 +12,7 @@ import { getAuxiliaryRole } from '../../engines/labels.ts';
  */
 const nodeSpecificKeys = /^ovn-(remote|nb|encap-ip.*|bridge.*|cms-options|chassis-.*|is-interconn)$/;
 
+/** The JSON of `ovs-vsctl list` for one row and one column: `{"data":[[["map",[["key","value"]]]]]}`. */
 const externalIdsSchema = v.object({
   data: v.tuple([v.tuple([v.tuple([v.literal('map'), v.array(v.tuple([v.string(), v.string()]))])])]),
 });
@@ -34,27 +35,28 @@ export function chassisOptionsStep(
     const { stdout } = await operator.attempt(
       vsctl(peer, '--format=json', '--columns=external_ids', 'list', 'open_vswitch'),
     );
-    const read = v.safeParse(externalIdsSchema, tryParseJson(stdout));
-    return new Map(read.success ? read.output.data[0][0][1] : []);
+    const parsed = v.safeParse(externalIdsSchema, tryParseJson(stdout));
+    return new Map(parsed.success ? parsed.output.data[0][0][1] : []);
   };
   return procedureStep(`options:${node}`, `Give ${node} the options of the other chassis`, async (operator) => {
     const optionsByPeer = await Promise.all(peers.map((peer) => readOptions(operator, peer.node)));
+    // A peer without `ovn-remote` has not responded, or is not a chassis.
     const [first, ...others] = optionsByPeer.filter((options) => options.has('ovn-remote'));
     if (first === undefined) return 'No other chassis has responded.';
-    const shared = [...first].filter(
+    const sharedOptions = [...first].filter(
       ([key, value]) =>
         key.startsWith('ovn-') && !nodeSpecificKeys.test(key) && others.every((other) => other.get(key) === value),
     );
-    if (shared.length === 0) return 'They have none in common.';
+    if (sharedOptions.length === 0) return 'They have none in common.';
     await operator.run(
       vsctl(
         node,
         'set',
         'open_vswitch',
         '.',
-        ...shared.map(([key, value]) => `external-ids:${key}=${JSON.stringify(value)}`),
+        ...sharedOptions.map(([key, value]) => `external-ids:${key}=${JSON.stringify(value)}`),
       ),
     );
-    return `Copied ${formatList(shared.map(([key]) => key))}.`;
+    return `Copied ${formatList(sharedOptions.map(([key]) => key))}.`;
   });
 }

@@ -22,15 +22,17 @@ export interface OvsdbDatabaseRef {
 }
 
 /**
- * Finds the writes that one replica of an active-backup OVSDB has and another lacks, so that guards can warn before
- * data is lost. It compares row by row, because OVSDB has no log positions.
+ * Finds the writes that one replica (the source) of an active-backup OVSDB has and another (the survivor) lacks, so
+ * that guards can warn before data is lost. It compares row by row, because OVSDB has no log positions.
  */
 export const ovsdbReplicaComparer: ReplicaComparer = {
   findMissingWrites: (operator, { database, source, survivor }) => {
     const survivorReplica = findReplica(database, survivor);
-    const active = getTally(database).leaders.filter((node) => node === source || !isCutFrom(survivorReplica, node));
-    const isSource = survivorReplica?.leads === false && active.join() === source;
-    if (!isSource) return describeDivergentWrites(operator, database, source, survivor);
+    const reachableActiveNodes = getTally(database).leaders.filter(
+      (node) => node === source || !isCutFrom(survivorReplica, node),
+    );
+    const isSurvivorBackupOfSource = survivorReplica?.leads === false && reachableActiveNodes.join() === source;
+    if (!isSurvivorBackupOfSource) return describeDivergentWrites(operator, database, source, survivor);
     return describeUnreplicatedWrites(operator, database, source, survivor, {
       timeout: listReplicatingBackups(database).includes(survivorReplica) ? backupCatchUp.limit : 0,
     });
@@ -38,8 +40,8 @@ export const ovsdbReplicaComparer: ReplicaComparer = {
 };
 
 /**
- * How long to wait for rows that are still being replicated to a backup. `heldMs` applies after its source has closed
- * all client connections.
+ * How long to wait for rows that are still being replicated to a backup, in milliseconds. `limit` is the usual timeout.
+ * `held` applies after the backup's source has closed all client connections.
  */
 export const backupCatchUp = { limit: 5000, held: 500 } as const;
 
@@ -52,8 +54,8 @@ export const buildOvsdbBackupArgv = (
   socket = `/var/run/ovn/ovn${id}_db.sock`,
 ): readonly string[] => ['ovsdb-client', '--timeout=20', 'backup', `unix:${socket}`];
 
-const transaction = v.record(v.string(), v.unknown());
-const table = v.record(v.string(), v.record(v.string(), v.unknown()));
+const transactionSchema = v.record(v.string(), v.unknown());
+const tableSchema = v.record(v.string(), v.record(v.string(), v.unknown()));
 
 /**
  * Parses the output of `ovsdb-client backup` into rows by UUID. The output has a header and a line of JSON for the
@@ -64,9 +66,9 @@ export function parseOvsdbBackup(text: string): OvsdbRowDigests {
   const [, data] = text.split('\n').filter((line) => line.startsWith('{'));
   const rows = new Map<string, OvsdbRowDigest>();
   try {
-    for (const [name, content] of Object.entries(v.parse(transaction, JSON.parse(data ?? '')))) {
+    for (const [name, content] of Object.entries(v.parse(transactionSchema, JSON.parse(data ?? '')))) {
       if (name.startsWith('_')) continue;
-      for (const [uuid, row] of Object.entries(v.parse(table, content))) {
+      for (const [uuid, row] of Object.entries(v.parse(tableSchema, content))) {
         const columns = Object.entries(row).filter(([column]) => !column.startsWith('_'));
         const rowName = [row['name'], row['logical_port']].find((one) => typeof one === 'string');
         const digest = JSON.stringify(columns.toSorted(([a], [b]) => (a < b ? -1 : 1)));
@@ -103,25 +105,28 @@ export async function describeUnreplicatedWrites(
   backup: string,
   { timeout = 0, socket }: { readonly timeout?: number; readonly socket?: string } = {},
 ): Promise<string | null> {
+  // The active server is read before and after the backup. A row is pending if the two readings agree, and the backup
+  // differs.
   const before = await readOvsdbRows(operator, active, database, socket);
   const backupRows = await readOvsdbRows(operator, backup, database);
   if (Object.values(diffOvsdbRows(before, backupRows)).flat().length === 0) return null;
   const after = await readOvsdbRows(operator, active, database, socket);
-  const differs = (rows: OvsdbRowDigests, uuid: string) => rows.get(uuid)?.digest !== after.get(uuid)?.digest;
+  const differsFromActive = (rows: OvsdbRowDigests, uuid: string) => rows.get(uuid)?.digest !== after.get(uuid)?.digest;
   let pendingRows = [...new Map([...backupRows, ...after])].filter(
-    ([uuid]) => !differs(before, uuid) && differs(backupRows, uuid),
+    ([uuid]) => !differsFromActive(before, uuid) && differsFromActive(backupRows, uuid),
   );
   const deadline = Date.now() + timeout;
-  // Wait for the pending rows one by one. The backup is reread each time, because its first reading can contain a row
-  // that was created and deleted between the two readings of the active server.
+  // Wait for the pending rows one by one. The backup is reread before each wait, because the initial `backupRows` can
+  // contain a row that was created and deleted between the two readings of the active server.
   for (let [first] = pendingRows; first !== undefined; [first] = pendingRows) {
     const [uuid, { table }] = first;
     const remainingMs = deadline - Date.now();
     const waitForChange = remainingMs > 0 ? await watchRow(operator, backup, database, { table, uuid }) : null;
     const currentBackupRows = await readOvsdbRows(operator, backup, database);
-    pendingRows = pendingRows.filter(([one]) => differs(currentBackupRows, one));
-    if (waitForChange === null) break;
-    if (differs(currentBackupRows, uuid)) await waitForChange(remainingMs);
+    pendingRows = pendingRows.filter(([one]) => differsFromActive(currentBackupRows, one));
+    const isTimedOut = waitForChange === null;
+    if (isTimedOut) break;
+    if (differsFromActive(currentBackupRows, uuid)) await waitForChange(remainingMs);
   }
   const rows = pendingRows.map(([, row]) => row);
   return rows.length === 0

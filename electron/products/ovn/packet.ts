@@ -16,7 +16,8 @@ const fullSizeArgs = ['-s', '1472'] as const;
 
 /**
  * Plans the last step of a deploy, which sends a packet through a tunnel of each node. Returns no step for a single
- * node, which has no tunnel.
+ * node, which has no tunnel. A new lab with demo workloads is tested with pings. Any other lab is tested with the probe
+ * packets that the observer sends through the tunnels.
  * @param demo whether the nodes have workload ports
  * @param health the step that waited for the lab to be healthy. If its condition is unmet again, that is reported as
  *   the reason for a missing packet.
@@ -29,7 +30,8 @@ export function packetSteps(
 ): readonly Step[] {
   const [first, ...others] = nodes;
   if (first === undefined || others.length === 0) return [];
-  if (demo && lab.view === null) return [pingStep(lab.request.name, first, others)];
+  const isNewLab = lab.view === null;
+  if (demo && isNewLab) return [pingStep(lab.request.name, first, others)];
   const script = others.flatMap((other) => probeCommands(first, other));
   const step = probeStep('Send a packet through the tunnels', nodes, script);
   return [{ ...step, unmet: (view) => health.unmet(view) ?? step.unmet(view) }];
@@ -54,8 +56,8 @@ export function healthAndPacketSteps(
 }
 
 /**
- * The last step of adding a node: waits until a packet has crossed a tunnel between it and any other chassis. The
- * equivalent script uses `peer`.
+ * The last step of adding a node: waits until a packet has crossed a tunnel between that node and any other chassis.
+ * @param peer the other chassis in the commands that the command history shows for this step
  */
 export function joinedPacketStep(labNode: OvnNodeAddresses, peer: OvnNodeAddresses): StepOf<'wait'> {
   return probeStep(`Send a packet through a tunnel of ${labNode.node}`, [labNode], probeCommands(peer, labNode));
@@ -111,7 +113,8 @@ function probeStep(title: string, nodes: readonly OvnNodeAddresses[], script: re
     id: 'packet',
     title,
     timeout: Math.max(2 * packetTimeoutSeconds, nodes.length * 3) * 1000,
-    unmet: (view) => nodes.map(({ node }) => describeMissingPacket(view, node)).find((words) => words !== null) ?? null,
+    unmet: (view) =>
+      nodes.map(({ node }) => describeMissingPacket(view, node)).find((reason) => reason !== null) ?? null,
     script,
   };
 }
@@ -136,15 +139,16 @@ function describeMissingPacket(view: LabView, node: string): string | null {
  * end waits until it has counted it.
  */
 function probeCommands(from: OvnNodeAddresses, to: OvnNodeAddresses): readonly NodeCommand[] {
-  const withPort = (labNode: OvnNodeAddresses, peer: OvnNodeAddresses, then: string) => {
+  const withTunnelPort = (labNode: OvnNodeAddresses, peer: OvnNodeAddresses, command: string) => {
     const find = `ovs-vsctl --bare --columns=ofport find interface options:remote_ip=${peer.address.underlay} "ofport>0"`;
     const wait = `until port=$(${find} | grep .); do sleep 0.1; done`;
-    return on(labNode.node, 'timeout', String(packetTimeoutSeconds), 'sh', '-ec', `${wait}; ${then}`);
+    return on(labNode.node, 'timeout', String(packetTimeoutSeconds), 'sh', '-ec', `${wait}; ${command}`);
   };
+  // An empty broadcast frame with the experimental EtherType 0x88b5.
   const send = 'ovs-ofctl packet-out br-int controller output:$port ffffffffffff02000000000088b5';
   return [
-    withPort(to, from, 'echo "tunnel port $port"'),
-    withPort(from, to, `for i in 1 2 3 4 5; do ${send}; sleep 0.1; done`),
-    withPort(to, from, 'until ovs-ofctl dump-ports br-int $port | grep "rx pkts=[1-9]"; do sleep 0.1; done'),
+    withTunnelPort(to, from, 'echo "tunnel port $port"'),
+    withTunnelPort(from, to, `for i in 1 2 3 4 5; do ${send}; sleep 0.1; done`),
+    withTunnelPort(to, from, 'until ovs-ofctl dump-ports br-int $port | grep "rx pkts=[1-9]"; do sleep 0.1; done'),
   ];
 }

@@ -25,8 +25,8 @@ export async function watchRow(
     );
   };
   const printed = await transact({ op: 'select' });
-  const read = v.safeParse(selectResultSchema, printed);
-  if (!read.success)
+  const parsed = v.safeParse(selectResultSchema, printed);
+  if (!parsed.success)
     throw new LabError('source/unreadable', `A row of ${table} on ${node} cannot be read.`, { detail: printed });
-  return (timeout) => transact({ op: 'wait', until: '!=', rows: read.output[0].rows, timeout });
+  return (timeout) => transact({ op: 'wait', until: '!=', rows: parsed.output[0].rows, timeout });
 }

@@ -58,6 +58,8 @@ export const activeBackupCanary: CanarySpec = {
   startServer: startWithSavedOptions,
   byHand: {
     promote: 'promote',
+    // If the node is still active, the database is split, and the survivor's rows win. A backup only changes its
+    // source.
     follow: (node, survivor, leads) =>
       leads ? { action: 'mend', node: survivor } : { action: 'repoint', node, settings: { source: survivor } },
     replaceCopies: ['mend', 'demote'],
@@ -89,21 +91,24 @@ function planPromotion({ view, target, fault }: DrillRequest): Promotion | null 
   const promotedDatabases = activeBackupDatabases.filter(
     (database) => listActiveNodes(view, database).join() === target && (fault !== 'process' || database.id === 'nb'),
   );
-  const [candidates = [], ...others] = promotedDatabases.map((database) => listCompleteBackups(view, database));
-  const successor = candidates.find((node) => others.every((nodes) => nodes.includes(node)));
+  const [candidates = [], ...candidatesOfOtherDatabases] = promotedDatabases.map((database) =>
+    listCompleteBackups(view, database),
+  );
+  const successor = candidates.find((node) => candidatesOfOtherDatabases.every((nodes) => nodes.includes(node)));
   return successor === undefined ? null : { successor, promotedDatabases };
 }
 
 /**
- * Describes the lab after the promotion: the successor's addresses, the servers to which its northd connects (null if
- * northd does not move), and a function that builds the command which saves a node's roles. That function takes the
- * node's source, or null for the active node.
+ * Describes the lab after the promotion.
+ * `successorServer`: the successor's addresses.
+ * `northd`: the servers to which northd on the successor connects, or null if northd does not move.
+ * `buildSaveRoles`: builds the command that saves a node's roles, given the node's source, or null for the active node.
  */
 function describeStateAfterPromotion(drill: DrillRequest, { successor, promotedDatabases }: Promotion) {
   const successorServer = getActiveBackupNode(drill, successor);
   const active = predictActiveNodes(drill, drill.view, promotedDatabases, successorServer);
   const northd = active?.nb.node === successor ? active : null;
-  const roles = (node: string, source: ActiveBackupNode | null) => {
+  const buildSaveRoles = (node: string, source: ActiveBackupNode | null) => {
     const changed = Object.fromEntries(promotedDatabases.map(({ id }) => [id, source]));
     return saveRoles(
       node,
@@ -111,21 +116,21 @@ function describeStateAfterPromotion(drill: DrillRequest, { successor, promotedD
       source === null ? northd : null,
     );
   };
-  return { there: successorServer, northd, roles };
+  return { successorServer, northd, buildSaveRoles: buildSaveRoles };
 }
 
 function buildPromotionCommands(
   drill: DrillRequest,
   { successor, promotedDatabases }: Promotion,
 ): readonly NodeCommand[] {
-  const { view, nodes, target: lost, fault } = drill;
+  const { view, nodes, target: lostNode, fault } = drill;
   const {
-    there: successorServer,
+    successorServer,
     northd,
-    roles,
+    buildSaveRoles: buildSaveRoles,
   } = describeStateAfterPromotion(drill, { successor, promotedDatabases });
   // Skip nodes that are unreachable, since commands cannot run on them.
-  const others = nodes.filter((node) => node !== successor && node !== lost && isNodeReachable(view, node));
+  const others = nodes.filter((node) => node !== successor && node !== lostNode && isNodeReachable(view, node));
   return [
     ...promotedDatabases.map((database) => buildPromoteCommand(successor, database)),
     ...others.flatMap((node) =>
@@ -133,12 +138,12 @@ function buildPromotionCommands(
     ),
     ...(northd === null
       ? []
-      : [...(fault === 'process' ? [stopNorthd(lost)] : []), startNorthd(successor, northd.nb, northd.sb)]),
-    roles(successor, null),
-    ...others.map((node) => roles(node, successorServer)),
+      : [...(fault === 'process' ? [stopNorthd(lostNode)] : []), startNorthd(successor, northd.nb, northd.sb)]),
+    buildSaveRoles(successor, null),
+    ...others.map((node) => buildSaveRoles(node, successorServer)),
     // If only the server process was killed, its node still runs, so the role for the server's next start can be saved
     // at once.
-    ...(fault === 'process' ? [roles(lost, successorServer)] : []),
+    ...(fault === 'process' ? [buildSaveRoles(lostNode, successorServer)] : []),
   ];
 }
 
@@ -152,30 +157,30 @@ function buildRejoinCommands(
   { successor, promotedDatabases }: Promotion,
   executed: readonly NodeCommand[],
 ): readonly NodeCommand[] {
-  const { target: lost, fault } = drill;
+  const { target: lostNode, fault } = drill;
   const done = new Set(executed.map((command) => JSON.stringify(command)));
   const isDone = (command: NodeCommand) => done.has(JSON.stringify(command));
   const promoted = promotedDatabases.filter((database) => isDone(buildPromoteCommand(successor, database)));
   const {
-    there: successorServer,
+    successorServer,
     northd,
-    roles,
+    buildSaveRoles: buildSaveRoles,
   } = describeStateAfterPromotion(drill, { successor, promotedDatabases: promoted });
   // If the lost node's options were already changed, its server has started as a backup, and nothing remains to be
   // done.
-  if (promoted.length === 0 || (fault === 'process' && isDone(roles(lost, successorServer)))) return [];
+  if (promoted.length === 0 || (fault === 'process' && isDone(buildSaveRoles(lostNode, successorServer)))) return [];
   const onSuccessor = [
     ...(northd === null ? [] : [startNorthd(successor, northd.nb, northd.sb)]),
-    roles(successor, null),
+    buildSaveRoles(successor, null),
   ];
   return [
     // The node is still starting. northd can only be stopped once it runs.
     ...(fault === 'process'
       ? []
-      : [on(lost, 'wait-for', ...promoted.map(getControlSocket), ...(northd === null ? [] : [northdPid]))]),
-    ...(northd === null ? [] : [stopNorthd(lost)]),
-    ...promoted.flatMap((database) => followSource(drill.view, lost, database, successorServer)),
-    roles(lost, successorServer),
+      : [on(lostNode, 'wait-for', ...promoted.map(getControlSocket), ...(northd === null ? [] : [northdPid]))]),
+    ...(northd === null ? [] : [stopNorthd(lostNode)]),
+    ...promoted.flatMap((database) => followSource(drill.view, lostNode, database, successorServer)),
+    buildSaveRoles(lostNode, successorServer),
     ...onSuccessor.filter((command) => !isDone(command)),
   ];
 }
@@ -186,8 +191,9 @@ function buildRejoinCommands(
  */
 function listCompleteBackups(view: LabView, { id }: OvnDatabase): readonly string[] {
   const database = view.databases.find((one) => one.id === id);
-  const copiesAll = (node: string) => database?.replicas.find((one) => one.node === node)?.sync?.exclude.length === 0;
-  return database === undefined ? [] : listFailoverReadyNodes(database).filter(copiesAll);
+  const replicatesAllTables = (node: string) =>
+    database?.replicas.find((one) => one.node === node)?.sync?.exclude.length === 0;
+  return database === undefined ? [] : listFailoverReadyNodes(database).filter(replicatesAllTables);
 }
 
 /**

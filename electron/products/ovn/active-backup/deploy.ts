@@ -52,8 +52,9 @@ export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
     ...backUpStoppedServers(labNode, active, lab),
     ...buildServerStartChain(labNode, active),
     ...(labNode === active.nb ? northdChain(active, labNodes, request.settings['demo'] === true) : []),
-    ...(isSource(labNode, active) ? [saveNodeOptions(labNode, active)] : []),
+    ...(isActiveForBoth(labNode, active) ? [saveNodeOptions(labNode, active)] : []),
   ]);
+  // If the servers of the active node already run, northd may still be missing. The demo is not created in that case.
   const northdOnlyChains =
     unstartedNodes.includes(active.nb) || hasNorthd ? [] : [northdChain(active, labNodes, false)];
   return [
@@ -83,8 +84,8 @@ export function buildServerStartChain(labNode: ActiveBackupNode, active: ActiveN
     return source === null ? [] : [on(labNode.node, 'await-server', source.address.mgmt, String(port))];
   });
   const start = startServers(labNode.node, sources);
-  // A backup saves its options and then waits for its source. If it connected too early, it would only retry a second
-  // later.
+  // A backup waits for its source before it starts. If the backup connected too early, it would only retry a second
+  // later. Only the last of the ports is awaited.
   return waits.length === 0 ? [start] : [saveNodeOptions(labNode, active), ...waits.slice(-1), start];
 }
 
@@ -107,7 +108,7 @@ function backUpStoppedServers(
 }
 
 /** Whether both servers of the node are active. */
-const isSource = (labNode: ActiveBackupNode, active: ActiveNodeByDatabase) =>
+const isActiveForBoth = (labNode: ActiveBackupNode, active: ActiveNodeByDatabase) =>
   Object.values(getSources(labNode, active)).every((one) => one === null);
 
 /** Returns the node from which each server of this node replicates. */
@@ -129,10 +130,10 @@ export function saveNodeOptions(labNode: ActiveBackupNode, active: ActiveNodeByD
 function northdChain(
   active: ActiveNodeByDatabase,
   labNodes: readonly ActiveBackupNode[],
-  demo: boolean,
+  createsDemo: boolean,
 ): readonly NodeCommand[] {
   const { node } = active.nb;
-  return [startNorthd(node, active.nb, active.sb), ...(demo ? [createDemoSwitch(node, labNodes)] : [])];
+  return [startNorthd(node, active.nb, active.sb), ...(createsDemo ? [createDemoSwitch(node, labNodes)] : [])];
 }
 
 /**
@@ -145,8 +146,8 @@ function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: Curr
   const [first] = labNodes;
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const chooseActiveNode = (database: OvnDatabase) => {
-    const [node, other] = listActiveNodes(view, database);
-    if (other !== undefined) {
+    const [activeNode, secondActiveNode] = listActiveNodes(view, database);
+    if (secondActiveNode !== undefined) {
       throw new LabError('input/invalid', `${database.short} is split.`, {
         field: 'lab',
         fix: 'Repair the split first.',
@@ -155,22 +156,23 @@ function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: Curr
     const replicas = labNodes.flatMap(
       (labNode) => findReplica(findOvnDatabaseView(view, database), labNode.node) ?? [],
     );
-    const withRows = replicas.filter(({ kind }) => kind === 'stopped' || kind === 'standby');
-    const stopped = withRows.filter(({ kind }) => kind === 'stopped').map((one) => one.node);
+    const replicasWithRows = replicas.filter(({ kind }) => kind === 'stopped' || kind === 'standby');
+    const stopped = replicasWithRows.filter(({ kind }) => kind === 'stopped').map((one) => one.node);
     const [stoppedNode, secondStoppedNode] = stopped;
     // Without an active server, the choice is only safe if one server is stopped and all backups replicate from it. Any
     // other choice would empty the server that has the rows, by making it a backup.
     const isUnambiguous =
       secondStoppedNode === undefined &&
-      withRows.every((one) => (one.kind === 'stopped' ? one.node : one.sync?.node) === stoppedNode);
-    if (node === undefined && withRows.length > 0 && !(stoppedNode !== undefined && isUnambiguous)) {
+      replicasWithRows.every((one) => (one.kind === 'stopped' ? one.node : one.sync?.node) === stoppedNode);
+    const canUseStoppedNode = stoppedNode !== undefined && isUnambiguous;
+    if (activeNode === undefined && replicasWithRows.length > 0 && !canUseStoppedNode) {
       const where = stopped.length === 0 ? '' : `: stopped on ${formatList(stopped)}`;
       throw new LabError('input/invalid', `${database.short} has no active copy${where}.`, {
         field: 'lab',
         fix: 'Start or promote the servers of the node whose rows you want to keep, then finish the lab.',
       });
     }
-    return labNodes.find((labNode) => labNode.node === (node ?? stoppedNode)) ?? first;
+    return labNodes.find((labNode) => labNode.node === (activeNode ?? stoppedNode)) ?? first;
   };
   const [nb = first, sb = first] = activeBackupDatabases.map(chooseActiveNode);
   return { nb, sb };
@@ -181,8 +183,8 @@ function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: Curr
  * @throws LabError 'source/silent' if a server may be running but does not respond, because it must not be set up again
  */
 function needsServerStart({ node }: ActiveBackupNode, { found, view }: CurrentLabState): boolean {
-  const ran = found.nodes.some((one) => one.node === node && one.state !== 'created');
-  if (!ran || view === null) return true;
+  const hasEverRun = found.nodes.some((one) => one.node === node && one.state !== 'created');
+  if (!hasEverRun || view === null) return true;
   return activeBackupDatabases.some((database) => {
     const replica = findReplica(findOvnDatabaseView(view, database), node);
     if (replica?.kind === 'none' || replica?.kind === 'stopped') return true;

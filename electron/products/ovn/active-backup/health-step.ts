@@ -28,10 +28,10 @@ export function describeUnsyncedBackup(database: DatabaseView, node: string): st
  * Returns null if northd runs on the node with the active Northbound, otherwise a text that says where it is missing.
  */
 function describeMissingNorthd(view: LabView): string | null {
-  const north = view.databases.find(({ id }) => id === 'nb');
-  const active = north === undefined ? null : getQuorum(north).leader;
-  const runs = view.nodes.some(({ name, services }) => name === active && services.includes('northd'));
-  return runs ? null : `no ovn-northd on ${active ?? 'any node'}`;
+  const northbound = view.databases.find(({ id }) => id === 'nb');
+  const active = northbound === undefined ? null : getQuorum(northbound).leader;
+  const isNorthdRunning = view.nodes.some(({ name, services }) => name === active && services.includes('northd'));
+  return isNorthdRunning ? null : `no ovn-northd on ${active ?? 'any node'}`;
 }
 
 /** Waits until one server of each database is active, all others have its rows, and northd runs on the active node. */

@@ -16,6 +16,8 @@ export const activeBackupReplicaComparer: ReplicaComparer = {
     // A backup only has rows that it received from the active server. The exception is a former active server that is
     // held, i.e. kept from replicating until its rows have been compared.
     if (answers && leads !== null) return primary !== undefined && !leads && !isHeldReadOnly(replica);
+    // The server's role is unknown, so its files decide. It has no unique writes if it was a backup that is not held
+    // (a held server names `nonexistentSocket` as its source), or if it has no database file.
     const options = await tryReadNodeFile(operator, node, ovnCentralOptionsFile);
     const wasBackup =
       leads !== true &&

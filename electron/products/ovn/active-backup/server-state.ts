@@ -50,6 +50,7 @@ export const getActiveNode = (view: LabView, database: OvnDatabase): string =>
  * only starts its servers if it has saved options, and each server is active unless they name a source for it.
  */
 export const listDatabasesStartingActive: NonNullable<Recipe['startsActive']> = async (file) => {
+  // The last assignment wins, e.g. `OVN_CTL_OPTS="--db-nb-sync-from-addr=172.28.31.11"`.
   const options =
     [...((await file(ovnCentralOptionsFile)) ?? '').matchAll(/^OVN_CTL_OPTS=["']?([^"']*)/gm)].at(-1)?.[1] ?? '';
   return options.trim() === ''

@@ -21,7 +21,9 @@ const noWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as co
 
 /**
  * Troubles that check the headline of an active-backup lab after lost backups and partitions, and the effect of a
- * promotion in those states.
+ * promotion in those states. `stage` causes the fault, and `sequel` lists further steps that check the headline. A
+ * `marginTrouble` checks which nodes the lab can still lose, and an `exactTrouble` checks the headline's text and the
+ * warnings.
  */
 export const activeBackupVerdictTroubles: readonly Trouble[] = [
   ...nodeLosses.map(([act, state]) =>

@@ -9,16 +9,17 @@ import type { Json } from '../../../../shared/ovsdb/session.ts';
  * product's lists shows this table.
  */
 const table = 'DNS';
-const key = 'quorate-canary';
+const seriesKey = 'quorate-canary';
 
 const buildExternalIds = (series: string, n: string): Json => [
   'map',
   [
-    [key, series],
+    [seriesKey, series],
     ['n', n],
   ],
 ];
-const mark = 'mark';
+/** The value of `n` in the marker row of a series. In the other rows, `n` is the number of the write. */
+const markerNumber = 'mark';
 const whereIdsInclude = (...entries: readonly (readonly [string, string])[]): Json => [
   ['external_ids', 'includes', ['map', entries]],
 ];
@@ -30,7 +31,7 @@ const whereIdsInclude = (...entries: readonly (readonly [string, string])[]): Js
 export const insertSeriesMarker = (series: string): Json => ({
   op: 'insert',
   table,
-  row: { external_ids: buildExternalIds(series, mark) },
+  row: { external_ids: buildExternalIds(series, markerNumber) },
 });
 
 /**
@@ -42,7 +43,7 @@ export const insertCanaryRow = (series: string, n: number): readonly Json[] => [
     op: 'wait',
     table,
     timeout: 0,
-    where: whereIdsInclude([key, series], ['n', mark]),
+    where: whereIdsInclude([seriesKey, series], ['n', markerNumber]),
     columns: ['external_ids'],
     until: '!=',
     rows: [],
@@ -54,7 +55,7 @@ export const insertCanaryRow = (series: string, n: number): readonly Json[] => [
 export const selectCanaryRow = (series: string, n: number): Json => ({
   op: 'select',
   table,
-  where: whereIdsInclude([key, series], ['n', String(n)]),
+  where: whereIdsInclude([seriesKey, series], ['n', String(n)]),
   columns: ['_uuid'],
 });
 
@@ -64,7 +65,7 @@ export const selectCanaryTable = (): Json => ({ op: 'select', table, where: [], 
 export const deleteSeriesRows = (series: string): Json => ({
   op: 'delete',
   table,
-  where: whereIdsInclude([key, series]),
+  where: whereIdsInclude([seriesKey, series]),
 });
 
 /** Returns the rows in the result of a `select`. */
@@ -76,13 +77,13 @@ export function getSelectedRows(result: Json | undefined): readonly { readonly e
 export const parseCanaryRecords = (result: Json | undefined) =>
   getSelectedRows(result).flatMap((row) => {
     const entries = readMapColumn(row.external_ids);
-    const series = entries.get(key);
+    const series = entries.get(seriesKey);
     return series === undefined ? [] : [[series, entries.get('n')] as const];
   });
 
 /** Whether a row of any table is one of the canary's. */
 export const isCanaryRow = (inTable: string, row: { readonly external_ids?: unknown }): boolean =>
-  inTable === table && readMapColumn(row.external_ids as Json | undefined).has(key);
+  inTable === table && readMapColumn(row.external_ids as Json | undefined).has(seriesKey);
 
 /**
  * Returns the results of a transaction's operations (RFC 7047 section 4.1.3).

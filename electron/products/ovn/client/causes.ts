@@ -81,31 +81,40 @@ export function suggestListenerRepair(
   const { lab, node, address, database, clients } = server;
   const [protocol, , port] = address.split(':');
   const isOnPort = (remote: string) => remote.split(':')[1] === port;
-  const adviseCommand = (lead: string, command: string) => advise(lab, lead, { do: 'type', node, command });
+  const adviseCommand = (introduction: string, command: string) =>
+    advise(lab, introduction, { do: 'type', node, command });
   const usesTable = remotes.some((remote) => remote.startsWith('db:'));
-  const row = connections.find(({ target }) => isOnPort(target));
+  const connectionOnPort = connections.find(({ target }) => isOnPort(target));
   if (error.includes('read only mode')) {
-    // A backup in an active-backup lab gives the same error, so without Raft the row itself must be read-only.
-    if (!usesTable || row === undefined || !(row.readOnly || hasVotes(database))) return null;
-    const cause = `The server has opened ${row.target} read-only.`;
-    const target = respellWildcardTarget(row.target);
+    // A backup in an active-backup lab gives the same error. So unless the database uses Raft (`hasVotes`), the advice
+    // only applies if the `Connection` row is marked read-only.
+    if (!usesTable || connectionOnPort === undefined || !(connectionOnPort.readOnly || hasVotes(database))) return null;
+    const cause = `The server has opened ${connectionOnPort.target} read-only.`;
+    const target = respellWildcardTarget(connectionOnPort.target);
     if (target === null)
       return { fix: `${cause} Set read_only=false in the table Connection, and restart the servers.` };
-    const change = formatShellLine(['set', 'Connection', row.uuid, 'read_only=false', `target="${target}"`]);
+    const change = formatShellLine([
+      'set',
+      'Connection',
+      connectionOnPort.uuid,
+      'read_only=false',
+      `target="${target}"`,
+    ]);
     return adviseCommand(
       `${cause} It only applies a change together with a new target`,
       `${formatLocalCtlCommand(database)} ${change}`,
     );
   }
-  if (clients.listens === undefined || remotes.some(isOnPort) || (usesTable && row !== undefined)) return null;
-  const lead = `The server has no remote on port ${port}. Add it`;
-  const add = (remote: string) =>
-    adviseCommand(lead, `${formatAppctlPrefix(database)} ovsdb-server/add-remote ${remote}`);
-  if (clients.listens === 'by option') return add(`p${protocol}:${port}:0.0.0.0`);
-  if (!usesTable) return add(`db:${database.name},${database.id.toUpperCase()}_Global,connections`);
+  const hasRemoteOnPort = remotes.some(isOnPort) || (usesTable && connectionOnPort !== undefined);
+  if (clients.listens === undefined || hasRemoteOnPort) return null;
+  const introduction = `The server has no remote on port ${port}. Add it`;
+  const adviseAddRemote = (remote: string) =>
+    adviseCommand(introduction, `${formatAppctlPrefix(database)} ovsdb-server/add-remote ${remote}`);
+  if (clients.listens === 'by option') return adviseAddRemote(`p${protocol}:${port}:0.0.0.0`);
+  if (!usesTable) return adviseAddRemote(`db:${database.name},${database.id.toUpperCase()}_Global,connections`);
   // `set-connection` replaces all rows, so the existing targets are repeated.
   const targets = [...connections.map(({ target }) => target), `p${protocol}:${port}`];
-  return adviseCommand(lead, `${formatLocalCtlCommand(database)} set-connection ${formatShellLine(targets)}`);
+  return adviseCommand(introduction, `${formatLocalCtlCommand(database)} set-connection ${formatShellLine(targets)}`);
 }
 
 /**
@@ -113,6 +122,7 @@ export function suggestListenerRepair(
  * Returns null for a target with a specific address.
  */
 function respellWildcardTarget(target: string): string | null {
-  const [, start, wildcard] = /^(\w+:\d+)(:0\.0\.0\.0|:\[::\])?$/.exec(target) ?? [];
-  return start === undefined ? null : wildcard === undefined ? `${start}:0.0.0.0` : start;
+  const [, protocolAndPort, wildcard] = /^(\w+:\d+)(:0\.0\.0\.0|:\[::\])?$/.exec(target) ?? [];
+  if (protocolAndPort === undefined) return null;
+  return wildcard === undefined ? `${protocolAndPort}:0.0.0.0` : protocolAndPort;
 }

@@ -60,18 +60,19 @@ async function monitorRole(
   events: ConnectionEvents,
   greetingTimeoutMs: number,
 ): Promise<void> {
-  const changed = (tables: OvsdbTables) => {
+  const reportRole = (tables: OvsdbTables) => {
     const row = readServerRow(tables);
     if (row === null) events.serves(null);
-    else events.serves(row.model !== 'clustered' ? 'standalone' : row.leads ? 'leader' : 'follower');
+    else if (row.model !== 'clustered') events.serves('standalone');
+    else events.serves(row.leads ? 'leader' : 'follower');
   };
   try {
     await session.call('set_db_change_aware', [true], greetingTimeoutMs);
-    changed(
+    reportRole(
       await new OvsdbMonitors(session).follow(
         '_Server',
         serverRowRequest(northboundSchemaName),
-        changed,
+        reportRole,
         greetingTimeoutMs,
       ),
     );

@@ -31,15 +31,16 @@ export interface PeerRequest {
 export async function requestFromPeer(request: PeerRequest): Promise<Json> {
   const { sockets, address, tls, method, params, timeout: timeoutMs } = request;
   const context = tls !== null && address.startsWith('ssl:') ? await loadSecureContext(sockets, tls, timeoutMs) : null;
-  const plain = sockets.stream(`peer:${address.replace(/^ssl:/, 'tcp:')} ${Math.ceil(timeoutMs / 2000)}`);
-  const stream = context === null ? plain : wrapInTls(plain, context);
+  // The path `peer:ADDRESS SECONDS` makes the node open a TCP connection, with that timeout.
+  const tcpStream = sockets.stream(`peer:${address.replace(/^ssl:/, 'tcp:')} ${Math.ceil(timeoutMs / 2000)}`);
+  const stream = context === null ? tcpStream : wrapInTls(tcpStream, context);
   const connectionFailure = new Promise<never>((_, reject) => {
     // With TLS 1.3, a server rejects a certificate after the client's handshake has finished, and its alert can be lost
     // when it closes the connection. So any failure after the handshake counts as a refusal.
     let isSecured = false;
     stream.once('secureConnect', () => (isSecured = true));
     const fail = (error: LabError) => reject(isSecured ? new LabError('source/unreadable', error.message) : error);
-    for (const one of new Set([plain, stream])) one.on('error', (error) => fail(toLabError(error)));
+    for (const one of new Set([tcpStream, stream])) one.on('error', (error) => fail(toLabError(error)));
     stream.on('end', () => fail(new LabError('source/silent', 'Connection closed by peer')));
   });
   const session = new JsonRpcSession(
@@ -54,11 +55,11 @@ export async function requestFromPeer(request: PeerRequest): Promise<Json> {
   );
   try {
     const response = await Promise.race([connectionFailure, session.call(method, params, timeoutMs)]);
-    closeGracefully(plain, stream, timeoutMs);
+    closeGracefully(tcpStream, stream, timeoutMs);
     return response;
   } catch (error) {
     stream.destroy();
-    plain.destroy();
+    tcpStream.destroy();
     throw error;
   } finally {
     session.close();
@@ -66,10 +67,10 @@ export async function requestFromPeer(request: PeerRequest): Promise<Json> {
 }
 
 /** Closes the connection gracefully, because the server logs a warning unless both sides shut TLS down. */
-function closeGracefully(plain: Duplex, stream: Duplex, timeoutMs: number): void {
-  if (stream === plain) return void plain.destroy();
-  const stop = nodeTimers.after(timeoutMs, () => plain.destroy());
-  plain.once('close', stop);
+function closeGracefully(tcpStream: Duplex, stream: Duplex, timeoutMs: number): void {
+  if (stream === tcpStream) return void tcpStream.destroy();
+  const cancelTimer = nodeTimers.after(timeoutMs, () => tcpStream.destroy());
+  tcpStream.once('close', cancelTimer);
   stream.end();
 }
 
@@ -88,6 +89,9 @@ function wrapInTls(socket: Duplex, secureContext: SecureContext): Duplex {
   return stream;
 }
 
+/**
+ * Converts a socket's error. Only errors of the TLS library have a `reason`, and they mean that the peer has responded.
+ */
 function toLabError(error: Error & { readonly reason?: string }): LabError {
   if (!(error instanceof LabError))
     return new LabError(

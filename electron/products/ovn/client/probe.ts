@@ -21,8 +21,9 @@ import type { TlsFiles } from './test-client.ts';
 
 const ports = { nb: 6641, sb: 6642 } as const;
 /**
- * How long a successful TLS probe stays valid before it is repeated: for the leader of each database (`nb`, `sb`), for
- * the other servers, and for one client's certificate.
+ * How long a successful TLS probe stays valid before it is repeated. `nb` and `sb` apply to the leader of that
+ * database, and `follower` to the other servers. `client` applies to a probe that tests the certificate of one node's
+ * client.
  */
 const successValidityMs = { nb: 9000, sb: 19_000, follower: 59_000, client: 600_000 } as const;
 
@@ -121,11 +122,12 @@ export function createOvsdbProbe(
   const id = database.id === 'sb' ? 'sb' : 'nb';
   /** The advice derived from a server's listener settings when an attempt failed, by the attempt's error. */
   const adviceByError = new WeakMap<LabError, Advice>();
-  const { name } = lab.request;
+  const { name: labName } = lab.request;
   const throttle = new TlsProbeThrottle(lab.now);
   /**
-   * Returns the fingerprint for `TlsProbeThrottle`. The server that accepts writes is probed often enough that its
-   * settings need not be read.
+   * Returns the fingerprint for `TlsProbeThrottle`: the server's address, its node's id and start time, and its
+   * listeners and certificate. The last two are not read for the server that accepts writes, because that server is
+   * probed often anyway.
    */
   const readFingerprint = async ({ node, address, writes }: ClientTarget) => {
     const { id: nodeId = '', since } = lab.nodes.findByName(node) ?? {};
@@ -147,6 +149,8 @@ export function createOvsdbProbe(
       try {
         const isBackup = !writes && !hasVotes(database);
         const run = () => attemptOvsdb(attempt, { database: id, tls: clients.getTls(from), isBackup });
+        // Plain TCP is cheap, so it is not throttled. Nor is an address that only certain clients have configured
+        // (`only`). With `own`, the attempt tests the certificate of that node's client. Otherwise it tests the server.
         if (!address.startsWith('ssl:') || attempt.only !== undefined) await run();
         else if (own !== undefined) {
           const certificate = await readCertificate(sockets, clients.getTls(own)?.certificate ?? '');
@@ -163,8 +167,8 @@ export function createOvsdbProbe(
         if (!(error instanceof LabError) || !/Connection refused|read only mode/.test(error.message)) throw error;
         const server = lab.nodes.findByName(node);
         const listeners = server === undefined ? null : await readListeners(lab.sockets(server.id), database);
-        const facts = { lab: name, node, address, database, clients };
-        const advice = listeners === null ? null : suggestListenerRepair(facts, error.message, listeners);
+        const failedServer = { lab: labName, node, address, database, clients };
+        const advice = listeners === null ? null : suggestListenerRepair(failedServer, error.message, listeners);
         if (advice !== null) adviceByError.set(error, advice);
         throw error;
       }
@@ -173,8 +177,9 @@ export function createOvsdbProbe(
       if (only === undefined)
         return (
           adviceByError.get(error) ??
-          explainError(quote, listCertificateCauses({ lab: name, node, address, database, clients }, quote.node))
+          explainError(quote, listCertificateCauses({ lab: labName, node, address, database, clients }, quote.node))
         );
+      // The nodes in `only` have a wrong protocol or port for this server, so the advice corrects their setting.
       const client = only.includes(quote.node) ? quote.node : (only[0] ?? quote.node);
       const correctedRemotes = (getRemotes(client) ?? '').replaceAll(
         /(?:tcp|ssl):([\d.]+):\d+/g,
@@ -183,7 +188,11 @@ export function createOvsdbProbe(
       const key = remoteKeys[id];
       const command = formatSetRemotesCommand(id, correctedRemotes);
       const cause = `${key} on ${formatList(only)} has ${address}, but the server listens for clients on ${getAddress(node)}.`;
-      return advise(name, `${cause} Set it${only.length > 1 ? ' on each' : ''}`, { do: 'type', node: client, command });
+      return advise(labName, `${cause} Set it${only.length > 1 ? ' on each' : ''}`, {
+        do: 'type',
+        node: client,
+        command,
+      });
     },
   };
 }
@@ -234,6 +243,7 @@ export async function attemptOvsdb(attempt: ClientAttempt, { database, tls, isBa
   try {
     parseTransactResults(response);
   } catch (error) {
+    // `aborted` is the expected result: the server has accepted the insert.
     if (!(error instanceof LabError) || error.detail !== 'aborted') throw error;
   }
 }

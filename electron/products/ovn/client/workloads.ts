@@ -33,13 +33,14 @@ function assertGatewayCanMove({ logical }: LabView, fault: DrillFault): void {
 /**
  * Chooses the two ports to ping between: on both sides of a gateway of the broken node if possible, otherwise on one
  * switch. Both are on running nodes other than the broken one. Returns null if there is no such pair.
- * @param target the broken node
+ * @param brokenNode the broken node
  * @param preferredNode the node to ping from, if it has a port
  */
-function choosePingEndpoints(view: LabView, target: string, preferredNode: string): PingEndpoints | null {
+function choosePingEndpoints(view: LabView, brokenNode: string, preferredNode: string): PingEndpoints | null {
   const { logical, nodes } = view;
   const isUsableNode = (name: string | null) =>
-    name !== target && nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
+    name !== brokenNode && nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
+  // The port of a workload has the empty type.
   const ports = logical.ports
     .filter(
       (port) => port.type === '' && port.up === true && isUsableNode(port.node) && findIpv4Address(port) !== undefined,
@@ -48,15 +49,18 @@ function choosePingEndpoints(view: LabView, target: string, preferredNode: strin
     .filter(({ name }) => /^\w[\w.-]{0,14}$/.test(name))
     .toSorted((a, b) => Number(b.node === preferredNode) - Number(a.node === preferredNode));
   const findRouter = (port: string | undefined) => logical.ports.find(({ name }) => name === port)?.parent;
-  const links = logical.ports.filter(({ type }) => type === 'router');
-  const throughGateways = listMovableGateways(view, target).flatMap(({ port }) => {
-    const outside = links.find(({ peer }) => peer === port)?.parent;
-    const inside = links.filter(({ peer }) => peer !== port && findRouter(peer) === findRouter(port));
+  const portsToRouters = logical.ports.filter(({ type }) => type === 'router');
+  // The `parent` of a port is its switch or router. For each gateway, pair every inner switch of its router with the
+  // switch on its outside.
+  const switchPairsAcrossGateways = listMovableGateways(view, brokenNode).flatMap(({ port }) => {
+    const outside = portsToRouters.find(({ peer }) => peer === port)?.parent;
+    const inside = portsToRouters.filter(({ peer }) => peer !== port && findRouter(peer) === findRouter(port));
     return inside.map(({ parent }) => [parent, outside]);
   });
-  for (const [one, other] of [...throughGateways, ...ports.map(({ parent }) => [parent, parent])])
-    for (const from of ports.filter(({ parent }) => parent === one)) {
-      const to = ports.find(({ parent, node }) => parent === other && node !== from.node);
+  const sameSwitchPairs = ports.map(({ parent }) => [parent, parent]);
+  for (const [fromSwitch, toSwitch] of [...switchPairsAcrossGateways, ...sameSwitchPairs])
+    for (const from of ports.filter(({ parent }) => parent === fromSwitch)) {
+      const to = ports.find(({ parent, node }) => parent === toSwitch && node !== from.node);
       if (to !== undefined)
         return {
           from: { port: from.name, node: from.node ?? '' },
@@ -66,5 +70,6 @@ function choosePingEndpoints(view: LabView, target: string, preferredNode: strin
   return null;
 }
 
+/** Returns the IPv4 address in a port's first entry of addresses, e.g. in `02:00:00:00:00:01 10.0.0.1`. */
 const findIpv4Address = ({ addresses }: LogicalPortView) =>
   / (\d+\.\d+\.\d+\.\d+)(?: |$)/.exec(addresses[0] ?? '')?.[1];

@@ -52,9 +52,9 @@ export class OvsdbContents {
         continue;
       }
       this.edit(table, (row) => {
-        const gone = Object.keys(row).filter((column) => !Object.hasOwn(columns, column));
-        for (const column of gone) if (!isDefault(row[column])) dropped.add(`${table}.${column}`);
-        return omitColumns(row, gone);
+        const droppedColumns = Object.keys(row).filter((column) => !Object.hasOwn(columns, column));
+        for (const column of droppedColumns) if (!isDefault(row[column])) dropped.add(`${table}.${column}`);
+        return omitColumns(row, droppedColumns);
       });
     }
     this.schema = schema;
@@ -84,7 +84,10 @@ export class OvsdbContents {
   }
 }
 
-/** Whether a value is its column's default. A backup also lists the columns that were never set. */
+/**
+ * Whether a value is its column's default: an empty set or map (`['set', []]`), an empty string, 0 or false. A backup
+ * also lists the columns that were never set.
+ */
 const isDefault = (value: Json | undefined): boolean =>
   Array.isArray(value)
     ? Array.isArray(value[1]) && value[1].length === 0

@@ -8,8 +8,9 @@ import type { NorthboundFile } from './read-northbound.ts';
 import { northboundBackupAdvice } from './records.ts';
 
 /**
- * A shell script that links the Northbound database file to `$work/file`. If the user gave a folder, such as
- * `/var/lib/ovn`, the script finds the Northbound among its files.
+ * A shell script that links the Northbound database file to `$work/file`. `$1` is the user's file, or a folder such as
+ * `/var/lib/ovn`, in which the script finds the Northbound by the name in its schema. Output lines that start with
+ * `fix` or `left-out` are parsed by `requireDataDescription`.
  */
 const findNorthboundScript = `
 refuse() { echo "fix $2"; echo "$1" >&2; exit 1; }

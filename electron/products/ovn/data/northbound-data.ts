@@ -71,12 +71,12 @@ export function northboundData({
   socket = '/var/run/ovn/ovnnb_db.sock',
   prefix = '',
 }: NorthboundDataOptions): RecipeData {
-  const backup = (node: string, operator: Operator) =>
+  const readBackup = (node: string, operator: Operator) =>
     operator.read(on(node, ...buildOvsdbBackupArgv(northbound, socket)));
   const readCurrentContents = async ({ workspace, operator }: DataServer) =>
-    parseLabBackup(await backup(workspace.node, operator));
+    parseLabBackup(await readBackup(workspace.node, operator));
 
-  function restore(node: string, name: string, text: string): NodeCommand {
+  function buildRestoreCommand(node: string, name: string, text: string): NodeCommand {
     // With `--no-leader-only`, a server that has meanwhile lost its leadership forwards the transaction.
     const argv = [`${prefix}ovsdb-client`, '--no-leader-only', 'restore', `unix:${socket}`];
     return {
@@ -85,7 +85,7 @@ export function northboundData({
     };
   }
 
-  const sync = (node: string) =>
+  const syncStep = (node: string) =>
     commandsStep(
       'sync',
       'Wait until ovn-northd has updated the Southbound',
@@ -93,24 +93,37 @@ export function northboundData({
       { timeout: timeoutSeconds * 1000, busy: hasNoLeader, explain: () => northdTimeoutExplanation },
     );
 
+  /** Plans a load. It backs up the present Northbound first, which a rollback restores if it has been replaced. */
   function planLoad(context: LoadContext, loaded: OvsdbContents): DataLoad {
     const node = context.writer;
     let previousBackup: string | null = null;
-    const replace = procedure('restore', "Replace the Northbound, and keep the lab's settings", async (operator) => {
-      previousBackup = await backup(node, operator);
-      await context.earlierData.write([Buffer.from(previousBackup)]);
-      await context.noteSwitch(true);
-      await operator.run(restore(node, 'northbound-for-lab.db', loaded.toFile()));
-      return formatDataCounts(countNorthboundObjects(loaded));
-    });
-    const undo = (writer: string) =>
+    const replaceStep = procedure(
+      'restore',
+      "Replace the Northbound, and keep the lab's settings",
+      async (operator) => {
+        previousBackup = await readBackup(node, operator);
+        await context.earlierData.write([Buffer.from(previousBackup)]);
+        await context.noteSwitch(true);
+        await operator.run(buildRestoreCommand(node, 'northbound-for-lab.db', loaded.toFile()));
+        return formatDataCounts(countNorthboundObjects(loaded));
+      },
+    );
+    const rollbackStep = (writer: string) =>
       procedure(rollbackStepId, 'Restore the earlier Northbound', async (operator) => {
-        if (previousBackup === null || getGlobalUuid(previousBackup) === getGlobalUuid(await backup(writer, operator)))
+        if (
+          previousBackup === null ||
+          getGlobalUuid(previousBackup) === getGlobalUuid(await readBackup(writer, operator))
+        )
           return 'it was not replaced';
-        await operator.run(restore(writer, 'earlier-northbound.db', previousBackup));
+        await operator.run(buildRestoreCommand(writer, 'earlier-northbound.db', previousBackup));
         return formatDataCounts(countNorthboundObjects(parseLabBackup(previousBackup)));
       });
-    return { prepare: [], replace: [replace], confirm: [sync(node)], rollBack: (writer) => [undo(writer)] };
+    return {
+      prepare: [],
+      replace: [replaceStep],
+      confirm: [syncStep(node)],
+      rollBack: (writer) => [rollbackStep(writer)],
+    };
   }
 
   return {
@@ -129,15 +142,15 @@ export function northboundData({
     },
     check: async (server, { name }) => {
       const file = await fetchNorthboundFile(server, name);
-      const lab = await readCurrentContents(server);
-      const { contents, format, leftOut } = adaptFileToLab(lab, file);
+      const labContents = await readCurrentContents(server);
+      const { contents, format, leftOut } = adaptFileToLab(labContents, file);
       const description = {
         ...file.description,
         format,
         has: countNorthboundObjects(contents),
-        replaces: countNorthboundObjects(lab),
+        replaces: countNorthboundObjects(labContents),
         leftOut: [...leftOut, ...file.description.leftOut],
-        memoryMiB: idleMiB + estimateLoadMemoryMiB(contents, lab),
+        memoryMiB: idleMiB + estimateLoadMemoryMiB(contents, labContents),
       };
       return { description, plan: (context) => planLoad(context, contents) };
     },
@@ -150,15 +163,16 @@ export function northboundData({
  * @throws LabError 'input/invalid'
  */
 export function adaptFileToLab(
-  lab: OvsdbContents,
+  labContents: OvsdbContents,
   file: NorthboundFile,
 ): { readonly contents: OvsdbContents; readonly format: string; readonly leftOut: readonly OmittedData[] } {
-  const labVersion = lab.schema.version;
+  const labVersion = labContents.schema.version;
   const contents = parseUserNorthbound(file);
   const { version } = contents.schema;
   const kind = isClusteredFile(file.content) ? 'clustered' : 'standalone';
   const format = `${kind} database, schema ${version}${version === labVersion ? '' : `, converted to ${labVersion}`}`;
-  const dropped = [...contents.convert(lab.schema), ...dropUnsupportedRows(contents)].map(sanitiseInput);
-  const unknown = dropped.length === 0 ? [] : [{ what: formatList(dropped), why: `Not in the schema ${labVersion}.` }];
-  return { contents, format, leftOut: [...replaceSiteSettings(contents, lab), ...unknown] };
+  const dropped = [...contents.convert(labContents.schema), ...dropUnsupportedRows(contents)].map(sanitiseInput);
+  const omittedBySchema =
+    dropped.length === 0 ? [] : [{ what: formatList(dropped), why: `Not in the schema ${labVersion}.` }];
+  return { contents, format, leftOut: [...replaceSiteSettings(contents, labContents), ...omittedBySchema] };
 }

@@ -4,22 +4,22 @@ import { OvsdbContents } from './contents.ts';
 import { northboundBackupAdvice, isClusteredFile, parseOvsdbRecords, UnreadableFile } from './records.ts';
 import { ovsdbSchemaShape, listSetColumns } from './schema.ts';
 
-const object = v.record(v.string(), v.unknown());
-const changedRows = v.record(v.string(), v.nullable(object));
+const objectSchema = v.record(v.string(), v.unknown());
+const changedRowsSchema = v.record(v.string(), v.nullable(objectSchema));
 
 /** The data of a log entry: a new schema, a transaction, or both. */
-const entryData = v.tuple([v.nullable(ovsdbSchemaShape), v.nullable(object)]);
-type Entry = v.InferOutput<typeof entryData>;
+const entryDataSchema = v.tuple([v.nullable(ovsdbSchemaShape), v.nullable(objectSchema)]);
+type Entry = v.InferOutput<typeof entryDataSchema>;
 
-const raftHeader = v.object({
+const raftHeaderSchema = v.object({
   prev_term: v.optional(v.number(), 0),
   prev_index: v.optional(v.number(), 0),
-  prev_data: v.optional(entryData),
+  prev_data: v.optional(entryDataSchema),
 });
-const raftRecord = v.object({
+const raftRecordSchema = v.object({
   term: v.optional(v.number(), 0),
   index: v.optional(v.number()),
-  data: v.optional(entryData),
+  data: v.optional(entryDataSchema),
 });
 
 /**
@@ -52,7 +52,7 @@ export function parseOvsdbFile(file: Buffer): OvsdbContents {
 function* standaloneEntries(file: Buffer): Generator<Entry> {
   let isFirst = true;
   for (const record of parseOvsdbRecords(file)) {
-    yield isFirst ? [v.parse(ovsdbSchemaShape, record), null] : [null, v.parse(object, record)];
+    yield isFirst ? [v.parse(ovsdbSchemaShape, record), null] : [null, v.parse(objectSchema, record)];
     isFirst = false;
   }
 }
@@ -73,16 +73,16 @@ export interface RaftEntry {
  */
 export function parseRaftLog(file: Buffer): readonly RaftEntry[] {
   const [first, ...records] = parseOvsdbRecords(file);
-  const { prev_index: start, prev_term: firstTerm, prev_data: snapshot } = v.parse(raftHeader, first);
-  const log: RaftEntry[] = [{ term: firstTerm, index: start, data: snapshot }];
+  const { prev_index: snapshotIndex, prev_term: firstTerm, prev_data: snapshot } = v.parse(raftHeaderSchema, first);
+  const log: RaftEntry[] = [{ term: firstTerm, index: snapshotIndex, data: snapshot }];
   for (const record of records) {
-    const { term, index, data } = v.parse(raftRecord, record);
+    const { term, index, data } = v.parse(raftRecordSchema, record);
     if (index === undefined) continue;
-    if (index <= start || index > start + log.length)
+    if (index <= snapshotIndex || index > snapshotIndex + log.length)
       throw new UnreadableFile(`is damaged: entry ${index} of its Raft log is out of order`, northboundBackupAdvice);
     // An entry with an existing index truncates the log: a new leader has overwritten what an earlier one could not
     // commit.
-    log.length = index - start;
+    log.length = index - snapshotIndex;
     log.push({ term, index, data });
   }
   return log;
@@ -94,8 +94,8 @@ function applyTransaction(contents: OvsdbContents, transaction: Readonly<Record<
     const table = Object.hasOwn(contents.schema.tables, name) ? contents.schema.tables[name] : undefined;
     if (table === undefined)
       throw new UnreadableFile('is damaged: it has rows of a table that is not in its schema', northboundBackupAdvice);
-    const [rows, sets] = [contents.rows(name), listSetColumns(table)];
-    for (const [uuid, columns] of Object.entries(v.parse(changedRows, changes))) {
+    const [rows, setColumns] = [contents.rows(name), listSetColumns(table)];
+    for (const [uuid, columns] of Object.entries(v.parse(changedRowsSchema, changes))) {
       if (columns === null) {
         rows.delete(uuid);
         continue;
@@ -103,7 +103,7 @@ function applyTransaction(contents: OvsdbContents, transaction: Readonly<Record<
       const change = Object.fromEntries(Object.entries(columns).filter(([key]) => !key.startsWith('_'))) as OvsdbRow;
       const old = rows.get(uuid);
       const isDifference = old !== undefined && transaction['_is_diff'] === true;
-      rows.set(uuid, isDifference ? applyRowDiff(old, change, sets) : { ...old, ...change });
+      rows.set(uuid, isDifference ? applyRowDiff(old, change, setColumns) : { ...old, ...change });
     }
   }
 }

@@ -13,7 +13,7 @@ export class UnreadableFile extends Error {
   }
 }
 
-const header = /^OVSDB (JSON|CLUSTER) (\d{1,15}) ([0-9a-f]{40})$/;
+const headerPattern = /^OVSDB (JSON|CLUSTER) (\d{1,15}) ([0-9a-f]{40})$/;
 /** The maximum length of a record header. */
 const maxHeaderBytes = 128;
 
@@ -41,7 +41,7 @@ export function* parseOvsdbRecords(file: Buffer): Generator<unknown> {
       new UnreadableFile(`is ${how}: record ${number}, at byte ${offset}, ${why}`, northboundBackupAdvice);
     const lineEnd = file.subarray(offset, offset + maxHeaderBytes).indexOf('\n');
     if (lineEnd === -1 && file.length - offset < maxHeaderBytes) throw recordError('truncated', 'ends in its header');
-    const [, , length, hash] = header.exec(file.toString('latin1', offset, offset + Math.max(lineEnd, 0))) ?? [];
+    const [, , length, hash] = headerPattern.exec(file.toString('latin1', offset, offset + Math.max(lineEnd, 0))) ?? [];
     if (length === undefined) throw recordError('damaged', 'has no valid header');
     const body = file.subarray(offset + lineEnd + 1, offset + lineEnd + 1 + Number(length));
     if (body.length < Number(length)) throw recordError('truncated', `has ${body.length} of its ${length} bytes`);

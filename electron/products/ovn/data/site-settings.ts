@@ -5,8 +5,8 @@ import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { omitColumns, type OvsdbContents } from './contents.ts';
 import { addLoadedMarker } from './loaded-mark.ts';
 
-const keepsOwn = 'The lab keeps its own.';
-const noCollector = 'Samples would go to the collectors of the real site.';
+const labKeepsOwnReason = 'The lab keeps its own.';
+const noCollectorReason = 'Samples would go to the collectors of the real site.';
 
 interface SiteTable {
   readonly table: string;
@@ -21,8 +21,8 @@ interface SiteTable {
  * chassis send packets to an address of the real site on its own initiative.
  */
 const siteTables: readonly SiteTable[] = [
-  { table: 'Connection', noun: ['listener', 'listeners'], why: keepsOwn },
-  { table: 'SSL', noun: ['TLS configuration', 'TLS configurations'], why: keepsOwn },
+  { table: 'Connection', noun: ['listener', 'listeners'], why: labKeepsOwnReason },
+  { table: 'SSL', noun: ['TLS configuration', 'TLS configurations'], why: labKeepsOwnReason },
   {
     table: 'Mirror',
     noun: ['remote mirror', 'remote mirrors'],
@@ -40,9 +40,9 @@ const siteTables: readonly SiteTable[] = [
     why: 'A node would probe the backends. All backends count as online.',
   },
   { table: 'DHCP_Relay', noun: ['DHCP relay', 'DHCP relays'], why: 'A node would pass requests to the real server.' },
-  { table: 'Sample_Collector', noun: ['sample collector', 'sample collectors'], why: noCollector },
-  { table: 'Sample', noun: ['sampling rule', 'sampling rules'], why: noCollector },
-  { table: 'Sampling_App', noun: ['sampling application', 'sampling applications'], why: noCollector },
+  { table: 'Sample_Collector', noun: ['sample collector', 'sample collectors'], why: noCollectorReason },
+  { table: 'Sample', noun: ['sampling rule', 'sampling rules'], why: noCollectorReason },
+  { table: 'Sampling_App', noun: ['sampling application', 'sampling applications'], why: noCollectorReason },
 ];
 
 /**
@@ -58,11 +58,11 @@ const generatedOptions = ['mac_prefix', 'svc_monitor_mac', 'max_tunid', 'northd_
  * Both arguments have the lab's schema, and `file` is changed in place. Returns what was left out.
  */
 export function replaceSiteSettings(file: OvsdbContents, lab: OvsdbContents): readonly OmittedData[] {
-  const tables = siteTables.flatMap(({ table, noun, why, matches }) => {
+  const omittedTables = siteTables.flatMap(({ table, noun, why, matches }) => {
     const count = file.remove(table, matches);
     return count === 0 ? [] : [{ what: `${count} ${plural(count, ...noun)} (${table})`, why }];
   });
-  const leftOut = [...tables, ...replaceGlobal(file, lab), ...removeDynamicRouting(file)];
+  const leftOut = [...omittedTables, ...replaceGlobal(file, lab), ...removeDynamicRouting(file)];
   removeKeys(file, 'Logical_Switch', 'other_config', (key) => key === 'dhcp_relay_port');
   // These columns report what the real site's chassis have bound. ovn-northd sets them again.
   file.edit('Logical_Switch_Port', (row) => omitColumns(row, ['up']));
@@ -77,15 +77,17 @@ export function replaceSiteSettings(file: OvsdbContents, lab: OvsdbContents): re
  * left out.
  */
 function replaceGlobal(file: OvsdbContents, lab: OvsdbContents): readonly OmittedData[] {
+  // NB_Global has at most one row. These take the UUID and contents of that row, with defaults if it is missing.
   const [[fileId, fileGlobal] = [null, {} as OvsdbRow]] = file.rows('NB_Global');
   const [[labId, labGlobal] = [fileId, {} as OvsdbRow]] = lab.rows('NB_Global');
   const [fileOptions, labOptions] = [readMapColumn(fileGlobal['options']), readMapColumn(labGlobal['options'])];
   // If ports have dynamic addresses, the file's `mac_prefix` is kept. With another prefix, ovn-northd would give them
   // new MAC addresses.
-  const isDynamic = [...file.rows('Logical_Switch_Port').values()].some(
+  const hasDynamicAddresses = [...file.rows('Logical_Switch_Port').values()].some(
     (row) => readStringColumn(row['dynamic_addresses']) !== '',
   );
-  const isTakenFromFile = (key: string) => networkOptions.includes(key) || (key === 'mac_prefix' && isDynamic);
+  const isTakenFromFile = (key: string) =>
+    networkOptions.includes(key) || (key === 'mac_prefix' && hasDynamicAddresses);
   const options = [
     ...[...labOptions].filter(([key]) => !isTakenFromFile(key)),
     ...[...fileOptions].filter(([key]) => isTakenFromFile(key)),
@@ -93,25 +95,27 @@ function replaceGlobal(file: OvsdbContents, lab: OvsdbContents): readonly Omitte
   file.remove('NB_Global');
   if (labId !== null) file.rows('NB_Global').set(labId, addLoadedMarker({ ...labGlobal, options: ['map', options] }));
 
-  const differing = (column: string) =>
+  const listDifferingKeys = (column: string) =>
     [...readMapColumn(fileGlobal[column])]
       .filter(([key, value]) => readMapColumn(labGlobal[column]).get(key) !== value)
       .map(([key]) => key);
-  const names = [
+  const omittedSettings = [
     ...['name', 'ipsec'].filter((column) => Boolean(fileGlobal[column]) && fileGlobal[column] !== labGlobal[column]),
-    ...differing('options')
+    ...listDifferingKeys('options')
       .filter((key) => !isTakenFromFile(key) && !generatedOptions.includes(key))
       .map((key) => `options:${sanitiseInput(key)}`),
-    ...(differing('external_ids').length === 0 ? [] : ['external_ids']),
+    ...(listDifferingKeys('external_ids').length === 0 ? [] : ['external_ids']),
   ];
-  return names.length === 0 ? [] : [{ what: `${formatList(names)} of NB_Global`, why: keepsOwn }];
+  return omittedSettings.length === 0
+    ? []
+    : [{ what: `${formatList(omittedSettings)} of NB_Global`, why: labKeepsOwnReason }];
 }
 
 function removeDynamicRouting(file: OvsdbContents): readonly OmittedData[] {
-  const isDynamic = (key: string) => key.startsWith('dynamic-routing');
+  const isDynamicRoutingKey = (key: string) => key.startsWith('dynamic-routing');
   const count =
-    removeKeys(file, 'Logical_Router', 'options', isDynamic) +
-    removeKeys(file, 'Logical_Router_Port', 'options', isDynamic);
+    removeKeys(file, 'Logical_Router', 'options', isDynamicRoutingKey) +
+    removeKeys(file, 'Logical_Router_Port', 'options', isDynamicRoutingKey);
   const what = `${count} ${plural(count, 'option', 'options')} for dynamic routing`;
   return count === 0 ? [] : [{ what, why: 'A node would add VRFs and routes to its own kernel.' }];
 }

@@ -6,8 +6,9 @@ import { parseRaftLog, parseOvsdbFile } from '../data/read-database.ts';
 import { isClusteredFile, parseOvsdbRecords, UnreadableFile } from '../data/records.ts';
 
 /**
- * Creates a comparer that finds the writes which a survivor lacks by reading OVSDB database files, for recovery from a
- * lost quorum. The engine can read these files even on a stopped node.
+ * Creates a comparer for recovery from a lost quorum. It reads the OVSDB files of two nodes, and finds the writes that
+ * the source has and the survivor (the node whose data will be kept) lacks. The engine can read these files even on a
+ * stopped node.
  * @param getFile returns the path of a database's file by the database's id
  */
 export const createOvsdbFileComparer = (getFile: (id: string) => string): ReplicaComparer => ({
@@ -26,8 +27,8 @@ export const createOvsdbFileComparer = (getFile: (id: string) => string): Replic
 });
 
 /**
- * Describes what only the second database file has, e.g. `3 transactions`. Returns an empty string if there is nothing,
- * and null if a file is damaged.
+ * Describes what only the source's file has, e.g. `3 transactions`. Returns an empty string if there is nothing, and
+ * null if a file is damaged.
  */
 export function describeMissingFileWrites(survivorFile: Buffer, sourceFile: Buffer): string | null {
   try {
@@ -42,29 +43,32 @@ export function describeMissingFileWrites(survivorFile: Buffer, sourceFile: Buff
 }
 
 /**
- * Counts the Raft log entries that only the second file has. Entries with the same index and term are identical. One
- * that a later leader has overwritten was never acknowledged, and does not count.
+ * Counts the Raft log entries that only the source's file has. Entries with the same index and term are identical. An
+ * entry that a later leader has overwritten was never acknowledged, and does not count. The first element of each log
+ * stands for its snapshot.
  */
 function countMissingEntries(survivorFile: Buffer, sourceFile: Buffer): number {
-  const [log, other] = [parseRaftLog(survivorFile), parseRaftLog(sourceFile)];
-  const start = log[0]?.index ?? 0;
-  const last = log.at(-1)?.index ?? 0;
-  const inSnapshot = Math.max(0, (other[0]?.index ?? 0) - last);
-  const later = other.slice(1).filter(({ index, term, data }) => {
-    return data !== undefined && index > start && term > (log[index - start]?.term ?? -1);
+  const [survivorLog, sourceLog] = [parseRaftLog(survivorFile), parseRaftLog(sourceFile)];
+  const firstSurvivorIndex = survivorLog[0]?.index ?? 0;
+  const lastSurvivorIndex = survivorLog.at(-1)?.index ?? 0;
+  const missingInSnapshot = Math.max(0, (sourceLog[0]?.index ?? 0) - lastSurvivorIndex);
+  const missingEntries = sourceLog.slice(1).filter(({ index, term, data }) => {
+    return (
+      data !== undefined && index > firstSurvivorIndex && term > (survivorLog[index - firstSurvivorIndex]?.term ?? -1)
+    );
   });
-  return inSnapshot + later.length;
+  return missingInSnapshot + missingEntries.length;
 }
 
 /**
- * Counts the rows that only the second file has. A standalone file has no log positions, so a row that differs only
- * counts if the second file was written later.
+ * Counts the rows that only the source's file has. A standalone file has no log positions, so a row that differs only
+ * counts if the source's file was written later.
  */
 function countMissingRows(survivorFile: Buffer, sourceFile: Buffer): number {
-  const [survivorContents, other] = [parseOvsdbFile(survivorFile), parseOvsdbFile(sourceFile)];
+  const [survivorContents, sourceContents] = [parseOvsdbFile(survivorFile), parseOvsdbFile(sourceFile)];
   const isLater = getLastWriteTime(sourceFile) > getLastWriteTime(survivorFile);
-  return other.tables.flatMap((table) =>
-    [...other.rows(table)].filter(([uuid, row]) => {
+  return sourceContents.tables.flatMap((table) =>
+    [...sourceContents.rows(table)].filter(([uuid, row]) => {
       const survivorRow = survivorContents.rows(table).get(uuid);
       const differs = ([column, value]: [string, unknown]) =>
         JSON.stringify(survivorRow?.[column]) !== JSON.stringify(value);
@@ -73,7 +77,7 @@ function countMissingRows(survivorFile: Buffer, sourceFile: Buffer): number {
   ).length;
 }
 
-const dated = v.object({ _date: v.number() });
+const datedRecordSchema = v.object({ _date: v.number() });
 
 const getLastWriteTime = (file: Buffer): number =>
-  [...parseOvsdbRecords(file)].findLast((one) => v.is(dated, one))?._date ?? 0;
+  [...parseOvsdbRecords(file)].findLast((one) => v.is(datedRecordSchema, one))?._date ?? 0;

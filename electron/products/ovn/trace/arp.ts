@@ -8,7 +8,10 @@ import { getMulticastMac, type TraceProbe } from './probe.ts';
 import type { OvnTrace } from './simulate.ts';
 import { parseOvnTrace } from './trace-output.ts';
 
-/** Whether an ACL could drop ARP. Most ACLs only match IP, and ruling them out saves a run of ovn-trace. */
+/**
+ * Whether an ACL could drop ARP: it drops packets, and its match mentions ARP, contains a negation or an `||`, or names
+ * no IP protocol. Most ACLs only match IP, and ruling them out saves a run of ovn-trace.
+ */
 const mayDropArp = (acl: Acl) =>
   isDropping(acl) && (/\barp|!(?!=)|\|\|/.test(acl.match) || !/\b(ip[46]?|tcp|udp|sctp|icmp[46]?)\b/.test(acl.match));
 
@@ -21,22 +24,24 @@ export async function explainBlockedArp(
   probe: TraceProbe,
   ovnTrace: OvnTrace,
 ): Promise<string | null> {
-  const { from, next, source, sourceMac, destination } = probe;
+  const { from, next: nextHop, source, sourceMac, destination } = probe;
   const suspects = network.acls.filter((acl) => mayDropArp(acl) && from.owner.acls.includes(acl.id));
   const needsArp = from.port.peer === null && !isIpv6(source) && getMulticastMac(from.owner, destination) === null;
-  if (suspects.length === 0 || !needsArp || 'missing' in next) return null;
+  if (suspects.length === 0 || !needsArp || 'missing' in nextHop) return null;
   const router = listConnectedRouterPorts(indexPortsByName(network), from.owner).find(
-    ({ port }) => port.mac === next.mac,
+    ({ port }) => port.mac === nextHop.mac,
   );
-  const target = (router && listPortIps(router).find((ip) => !isIpv6(ip))) ?? destination;
-  const request = [
+  const nextHopIp = (router && listPortIps(router).find((ip) => !isIpv6(ip))) ?? destination;
+  const arpRequest = [
     `inport==${JSON.stringify(from.port.name)} && eth.src==${sourceMac} && eth.dst==ff:ff:ff:ff:ff:ff`,
-    `arp.op==1 && arp.sha==${sourceMac} && arp.spa==${source} && arp.tpa==${target}`,
+    `arp.op==1 && arp.sha==${sourceMac} && arp.spa==${source} && arp.tpa==${nextHopIp}`,
   ];
-  const [passage] = parseOvnTrace((await ovnTrace(['--no-friendly-names', request.join(' && ')])).output);
+  // The first passage is the request's path through the sender's switch. If it has an output, nothing dropped it.
+  const [passage] = parseOvnTrace((await ovnTrace(['--no-friendly-names', arpRequest.join(' && ')])).output);
   if (passage === undefined || passage.outputs.length > 0) return null;
-  const { matched } = explainPassage(network, { kind: 'switch', ...from }, passage, null, String);
+  const outPort = null;
+  const { matched } = explainPassage(network, { kind: 'switch', ...from }, passage, outPort, String);
   const acl = suspects.find(({ id }) => matched.includes(id));
   if (acl === undefined) return null;
-  return `${formatAclTitle(acl)} drops ARP, so ${getRowTitle(from.port)} only sends this while it still knows the MAC address of ${target}`;
+  return `${formatAclTitle(acl)} drops ARP, so ${getRowTitle(from.port)} only sends this while it still knows the MAC address of ${nextHopIp}`;
 }

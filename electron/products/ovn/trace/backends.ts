@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { SimulatedPath } from './simulate.ts';
 import type { MatchedFlow, DatapathTraversal } from './trace-output.ts';
 
+/** Returns the list in an action such as `ct_lb_mark(backends=10.0.0.1:80,10.0.0.2:80)`, if it has several backends. */
 const parseBackendList = ({ actions }: MatchedFlow) => /^ct_lb\w*\(backends=([^;)]+,[^;)]+)/m.exec(actions)?.[1];
 const findBalancingFlow = (passage: DatapathTraversal | undefined) => passage?.flows.find(parseBackendList);
 
@@ -10,22 +11,27 @@ export const listTracedBackends = ({ passages }: SimulatedPath): readonly string
   passages.flatMap(({ flows }) => flows.flatMap((flow) => parseBackendList(flow) ?? []))[0]?.split(',') ?? [];
 
 /**
- * Validates a run of ovn-trace with `--lb-dst` against the run without it. Returns it, corrected, or null if it
- * misrepresents the path. In a switch, ovn-trace sets the forced destination before the first ACLs, although these
- * really see the virtual address, so the same ACLs must match in both runs. It then bypasses the load balancer, whose
- * flow is restored here.
+ * Validates a run of ovn-trace that was forced to one backend of a load balancer with `--lb-dst`, by comparing it with
+ * the unforced run. Returns the forced run, or null if that run misrepresents the path. A passage is the packet's path
+ * through one switch or router.
+ * In a switch, `--lb-dst` has two side effects. The first ACLs see the backend's address, although they really see the
+ * virtual address, so the same ACLs must match in both runs. And the packet bypasses the load balancer's flow, which is
+ * therefore copied from the unforced run.
  */
 export function validateForcedBackendRun(unforced: SimulatedPath, forced: SimulatedPath): SimulatedPath | null {
   const index = unforced.passages.findIndex(findBalancingFlow);
-  const [flow, forcedPassage] = [findBalancingFlow(unforced.passages[index]), forced.passages[index]];
-  const acls = (passage: DatapathTraversal | undefined) =>
+  const [balancingFlow, forcedPassage] = [findBalancingFlow(unforced.passages[index]), forced.passages[index]];
+  const listAclFlows = (passage: DatapathTraversal | undefined) =>
     passage?.flows.filter(({ stage }) => /^ls_in_acl(_eval)?$/.test(stage));
-  if (flow === undefined || forcedPassage === undefined) return null;
+  if (balancingFlow === undefined || forcedPassage === undefined) return null;
   // Quorate's own emulation of a gateway router, marked by priority 0, always takes the first backend.
-  if (findBalancingFlow(forcedPassage) !== undefined) return flow.priority === 0 ? null : forced;
-  if (index !== 0 || !isDeepStrictEqual(acls(forcedPassage), acls(unforced.passages[index]))) return null;
+  if (findBalancingFlow(forcedPassage) !== undefined) return balancingFlow.priority === 0 ? null : forced;
+  // The forced run has bypassed the load balancer. That can only be corrected in the sender's own switch.
+  const isInSenderSwitch = index === 0;
+  if (!isInSenderSwitch || !isDeepStrictEqual(listAclFlows(forcedPassage), listAclFlows(unforced.passages[index])))
+    return null;
   return {
     ...forced,
-    passages: forced.passages.with(index, { ...forcedPassage, flows: [flow, ...forcedPassage.flows] }),
+    passages: forced.passages.with(index, { ...forcedPassage, flows: [balancingFlow, ...forcedPassage.flows] }),
   };
 }

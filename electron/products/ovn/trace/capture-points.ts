@@ -15,11 +15,11 @@ export function listCapturePoints(
   network: LogicalNetwork,
   probe: TraceProbe,
   hops: readonly TraceHop[],
-  running: readonly FoundNode[],
+  runningNodes: readonly FoundNode[],
 ): readonly PacketCapturePoint[] {
   const { destination, from, to, protocol } = probe;
   const isDestination = (address: string) => isInSubnet(address, destination);
-  const translated = [
+  const translatedAddresses = [
     ...network.routers
       .flatMap(({ nat }) => nat.filter(({ type, externalIp }) => type !== 'snat' && isDestination(externalIp)))
       .map(({ logicalIp }) => logicalIp),
@@ -30,14 +30,15 @@ export function listCapturePoints(
   const isRepliedByRouter =
     protocol === 'icmp' &&
     (to?.kind === 'router' || (hops.at(-1)?.kind === 'router' && hops.at(-1)?.state === 'passed'));
+  // A router has no interface to capture on, so a ping to it is awaited as the reply at the sender's own port.
   const workloads = [...indexPortsByName(network).values()].flatMap((one) => (one.kind === 'switch' ? [one.port] : []));
   const receivers = workloads.filter(
     ({ name, ips }) =>
       (isRepliedByRouter && name === from.port.name) ||
-      ips.some((ip) => [destination, ...translated].some((one) => isInSubnet(one, ip))),
+      ips.some((ip) => [destination, ...translatedAddresses].some((one) => isInSubnet(one, ip))),
   );
-  if (receivers.length === 0) return running.map((node) => ({ node, spot: { address: destination } }));
+  if (receivers.length === 0) return runningNodes.map((node) => ({ node, spot: { address: destination } }));
   return receivers.flatMap(({ name, boundTo }) =>
-    running.filter(({ node }) => node === boundTo?.node).map((node) => ({ node, spot: { port: name } })),
+    runningNodes.filter(({ node }) => node === boundTo?.node).map((node) => ({ node, spot: { port: name } })),
   );
 }

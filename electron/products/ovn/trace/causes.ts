@@ -16,8 +16,9 @@ export function findDisabledRouterBehind(ports: PortsByName, name: string): stri
 }
 
 /**
- * Finds the name of the disabled port or router that stopped a traced packet in its last passage (its way through one
- * switch or router). The flows do not show this, because most of them are simply missing.
+ * Finds the name of the disabled port or router that stopped a traced packet in its last passage (its path through one
+ * switch or router). The flows do not show this cause, because most flows of a disabled port are simply missing. So the
+ * stage at which the packet stopped decides which port is the suspect.
  * @param sent the destination addresses of the packet as it was sent
  */
 export function findDisabledCause(
@@ -25,52 +26,68 @@ export function findDisabledCause(
   passages: readonly DatapathTraversal[],
   sent: { readonly mac: string; readonly ip: string },
 ): string | null {
-  const last = passages.at(-1);
-  const ingress = ports.get(last?.inPort ?? '');
-  if (last === undefined || ingress === undefined) return null;
+  const lastPassage = passages.at(-1);
+  const ingress = ports.get(lastPassage?.inPort ?? '');
+  if (lastPassage === undefined || ingress === undefined) return null;
   const findDisabledPort = (...names: readonly string[]) =>
     names.flatMap((name) => ports.get(name) ?? []).find(isPortDisabled)?.port.name ?? null;
-  const stage = last.flows.at(-1)?.stage ?? '';
-  if (/^lr_in_admission$|^ls_in_\w*port_sec/.test(stage)) return findDisabledPort(last.inPort);
-  if (/^lr_out_delivery$|^ls_out_\w*port_sec/.test(stage)) return findDisabledPort(...last.egress);
-  if (needsMacResolution(last)) {
-    const next = findNextHopPort(ports, last, sent.ip);
-    return next === undefined ? null : (findDisabledPort(next) ?? findDisabledRouterBehind(ports, next));
+  const stage = lastPassage.flows.at(-1)?.stage ?? '';
+  const isStoppedOnEntry = /^lr_in_admission$|^ls_in_\w*port_sec/.test(stage);
+  if (isStoppedOnEntry) return findDisabledPort(lastPassage.inPort);
+  const isStoppedOnExit = /^lr_out_delivery$|^ls_out_\w*port_sec/.test(stage);
+  if (isStoppedOnExit) return findDisabledPort(...lastPassage.egress);
+  if (needsMacResolution(lastPassage)) {
+    const nextHopPort = findNextHopPort(ports, lastPassage, sent.ip);
+    return nextHopPort === undefined
+      ? null
+      : (findDisabledPort(nextHopPort) ?? findDisabledRouterBehind(ports, nextHopPort));
   }
   if (ingress.kind !== 'switch' || !/_l2_(lkup|unknown)$/.test(stage)) return null;
-  const routed = passages.findLast(({ inPort }) => ports.get(inPort)?.kind === 'router');
-  const mac = routed && lastValue(routed, /^eth\.dst = ([\da-f:]+);$/im);
-  const destinationMac = (routed === undefined ? sent.mac : mac)?.toLowerCase();
+  // A switch has found no port for the destination MAC address. The last router on the path, if any, has set that
+  // address.
+  const lastRouterPassage = passages.findLast(({ inPort }) => ports.get(inPort)?.kind === 'router');
+  const macSetByRouter = lastRouterPassage && captureLast(lastRouterPassage, /^eth\.dst = ([\da-f:]+);$/im);
+  const destinationMac = (lastRouterPassage === undefined ? sent.mac : macSetByRouter)?.toLowerCase();
   if (destinationMac === undefined) return null;
-  const next = ingress.owner.ports.find((port) =>
+  const destinationPort = ingress.owner.ports.find((port) =>
     [port.mac, ports.get(port.peer ?? '')?.port.mac].some((one) => one?.toLowerCase() === destinationMac),
   );
-  return next === undefined ? null : (findDisabledPort(next.name) ?? findDisabledRouterBehind(ports, next.name));
+  return destinationPort === undefined
+    ? null
+    : (findDisabledPort(destinationPort.name) ?? findDisabledRouterBehind(ports, destinationPort.name));
 }
 
-const lastValue = ({ flows }: DatapathTraversal, action: RegExp) =>
+/** Returns what the first group of `action` captures in the last flow whose actions match. */
+const captureLast = ({ flows }: DatapathTraversal, action: RegExp) =>
   flows.flatMap(({ actions }) => action.exec(actions)?.[1] ?? []).at(-1);
 
-/** Returns the port to which a router has routed a packet, and the address of the next hop there. */
+/**
+ * Returns the port to which a router has routed a packet (`out`), and the address of the next hop there. The routing
+ * flow sets them with `outport = "lrp0";` and `reg0 = 10.0.0.1;`, or with `reg0 = ip4.dst;` if the destination is the
+ * next hop.
+ */
 export function getRoutingDecision(
   passage: DatapathTraversal,
   destination: string,
 ): { readonly out?: string; readonly address: string } {
-  const out = lastValue(passage, /^outport = "(?:cr-)?(.*)";$/m);
-  const register = lastValue(passage, /^(?:xx)?reg0 = (ip[46]\.dst|[\da-f.:]+);$/m) ?? '';
+  const out = captureLast(passage, /^outport = "(?:cr-)?(.*)";$/m);
+  const register = captureLast(passage, /^(?:xx)?reg0 = (ip[46]\.dst|[\da-f.:]+);$/m) ?? '';
   return { ...(out !== undefined && { out }), address: register.startsWith('ip') ? destination : register };
 }
 
-/** Finds the name of the port that has the next hop of a router, or that leads to the router which has it. */
+/**
+ * Finds the name of the port that has the address of a router's next hop, or that leads to another router with that
+ * address.
+ */
 function findNextHopPort(ports: PortsByName, passage: DatapathTraversal, destination: string): string | undefined {
   const { out, address } = getRoutingDecision(passage, destination);
-  const hasNextHop = (name: string | null) => {
+  const hasNextHopAddress = (name: string | null) => {
     const one = ports.get(name ?? '');
     return one !== undefined && listPortIps(one).some((ip) => isInSubnet(ip, address));
   };
-  if (out === undefined || hasNextHop(ports.get(out)?.port.peer ?? null)) return out;
-  const link = [...ports.values()].find(({ kind, port }) => kind === 'switch' && port.peer === out);
-  return link?.owner.ports.find(({ name, peer }) => hasNextHop(name) || hasNextHop(peer))?.name;
+  if (out === undefined || hasNextHopAddress(ports.get(out)?.port.peer ?? null)) return out;
+  const switchSidePort = [...ports.values()].find(({ kind, port }) => kind === 'switch' && port.peer === out);
+  return switchSidePort?.owner.ports.find(({ name, peer }) => hasNextHopAddress(name) || hasNextHopAddress(peer))?.name;
 }
 
 /** Lists the ACLs of a switch, or the policies of a router, that ovn-trace could not parse and has ignored. */

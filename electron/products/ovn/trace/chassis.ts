@@ -5,37 +5,50 @@ import type { HopDraft } from './draft.ts';
 import type { MatchedFlow, DatapathTraversal } from './trace-output.ts';
 
 /**
- * Finds the node of the gateway chassis on which a router handles a traced packet. `fault` says why that chassis cannot
- * handle it. Both are null for a switch or a distributed router.
+ * Finds the node on which a router handles a traced packet. A distributed router works on every node, but a gateway
+ * works on one chassis only. The gateway is either the whole router (`pinnedTo`), or a gateway port that the packet
+ * uses.
+ * Returns that chassis's `node`, and as `fault` why the chassis cannot handle the packet. Both are null for a switch,
+ * and for a packet that uses no gateway.
+ * @param ingress the port by which the packet enters, with the switch or router that owns it
+ * @param passage the flows that the packet has matched in that switch or router, according to ovn-trace
  */
 export function locateGatewayChassis(
   ingress: OwnedPort,
   passage: DatapathTraversal,
 ): { readonly node: string | null; readonly fault: string | null } {
   if (ingress.kind === 'switch') return { node: null, fault: null };
-  const gateway = ingress.owner.ports.find(({ name }) => name === (passage.gateway ?? findIngressGateway(passage)));
-  const place = ingress.owner.pinnedTo ?? (gateway === undefined ? null : findActiveChassis(gateway));
-  if (place === null)
-    return { node: null, fault: gateway === undefined ? null : `No chassis has claimed the gateway ${gateway.name}` };
-  const why = `Its gateway chassis ${place.chassis} ${place.node === null ? 'does not exist' : 'does not run'}`;
-  return { node: place.node, fault: place.runs ? null : why };
+  const gatewayPort = ingress.owner.ports.find(({ name }) => name === (passage.gateway ?? findIngressGateway(passage)));
+  const host = ingress.owner.pinnedTo ?? (gatewayPort === undefined ? null : findActiveChassis(gatewayPort));
+  if (host === null)
+    return {
+      node: null,
+      fault: gatewayPort === undefined ? null : `No chassis has claimed the gateway ${gatewayPort.name}`,
+    };
+  const why = `Its gateway chassis ${host.chassis} ${host.node === null ? 'does not exist' : 'does not run'}`;
+  return { node: host.node, fault: host.runs ? null : why };
 }
 
-/** Returns the gateway port on whose chassis alone a flow exists. ovn-trace assumes that this condition is true. */
-const getResidentGateway = (flow: MatchedFlow | undefined) =>
+/**
+ * Returns PORT if the match of a flow contains `is_chassis_resident("cr-PORT")`, not negated. Such a flow only applies
+ * on the chassis that hosts the gateway port PORT. ovn-trace always treats this condition as true.
+ */
+const parseResidentGateway = (flow: MatchedFlow | undefined) =>
   /(?<!!)is_chassis_resident\("cr-(.*?)"\)/.exec(flow?.match ?? '')?.[1];
 
 /**
- * Finds the gateway port through which a packet from outside enters. It enters on the gateway's chassis, unless it is
- * for a floating address that is on the node of its port.
+ * Finds the gateway port whose chassis receives a packet from outside OVN. The flow that translates the destination
+ * decides, or else the flow that admits the packet to the router. Returns undefined if that flow is not tied to a
+ * gateway, as for a floating address that the workload's own node serves.
  */
 function findIngressGateway({ flows }: DatapathTraversal): string | undefined {
   const dnat = flows.find(({ stage, actions }) => stage === 'lr_in_dnat' && /^ct_dnat\w*\(/m.test(actions));
-  return getResidentGateway(dnat ?? flows.find(({ stage }) => stage === 'lr_in_admission'));
+  return parseResidentGateway(dnat ?? flows.find(({ stage }) => stage === 'lr_in_admission'));
 }
 
 /**
- * Explains why a router's load balancer may not get a packet from inside, or returns null if it does.
+ * Explains why a packet from inside OVN may miss a router's load balancer: the load balancer only exists on the
+ * gateway's chassis, and another node routes the packet. Returns null if this does not apply.
  * @param routingNode the node that routes the packet, if that is known
  */
 export function explainRemoteLoadBalancer(
@@ -43,20 +56,20 @@ export function explainRemoteLoadBalancer(
   { flows, inPort }: DatapathTraversal,
   routingNode: string | null,
 ): string | null {
-  const name = getResidentGateway(flows.find(({ actions }) => actions.includes('backends=')));
-  const gateway = ingress.kind === 'router' ? ingress.owner.ports.find((port) => port.name === name) : undefined;
-  if (
-    gateway === undefined ||
-    name === inPort ||
-    (routingNode !== null && routingNode === findActiveChassis(gateway)?.node)
-  )
-    return null;
+  const gatewayName = parseResidentGateway(flows.find(({ actions }) => actions.includes('backends=')));
+  const gateway = ingress.kind === 'router' ? ingress.owner.ports.find((port) => port.name === gatewayName) : undefined;
+  if (gateway === undefined) return null;
+  const entersByGateway = gatewayName === inPort;
+  if (entersByGateway) return null;
+  const isRoutedOnGatewayChassis = routingNode !== null && routingNode === findActiveChassis(gateway)?.node;
+  if (isRoutedOnGatewayChassis) return null;
   return `Its load balancer only exists on the chassis of its gateway${routingNode === null ? '' : `, not on ${routingNode}`}. Add it to the sender's switch`;
 }
 
 /**
- * Returns the chassis that carries a gateway's traffic. The nodes choose it by BFD. The Southbound only records their
- * choice, up to an election later if the failed node was its leader.
+ * Returns the chassis that carries the traffic of a gateway port. Normally this is `activeOn`, which the Southbound
+ * records. After a failure, the nodes switch to another chassis at once, using BFD. The Southbound may only record that
+ * after it has elected a new leader. So if the recorded chassis has failed, the first healthy one is returned.
  */
 function findActiveChassis({ activeOn, gateways }: RouterPort): ChassisPlace | null {
   const hasFailed =
@@ -65,22 +78,25 @@ function findActiveChassis({ activeOn, gateways }: RouterPort): ChassisPlace | n
 }
 
 /**
- * Stops the packet where it would change nodes through a tunnel that is down, or that one end lacks. A switch with a
- * localnet port uses no tunnels.
+ * Stops the packet at a hop that it would reach through a broken tunnel: one that is down, or is set up on only one of
+ * the two nodes. A switch with a localnet port (a connection to a physical network) uses no tunnels.
+ * @param drafts the hops of the trace, each with `stops` for whether the packet ends there
  */
 export function stopAtBrokenTunnels(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[],
   drafts: readonly HopDraft[],
 ): readonly HopDraft[] {
-  const bridged = new Set(
+  const localnetSwitchIds = new Set(
     network.switches.filter(({ ports }) => ports.some(({ type }) => type === 'localnet')).map(({ id }) => id),
   );
   let currentNode: string | null = null;
   return drafts.map((draft) => {
     const [from, to] = [currentNode, draft.node];
-    currentNode = bridged.has(draft.id) ? null : (to ?? currentNode);
-    if (from === null || to === null || from === to || draft.stops !== false) return draft;
+    currentNode = localnetSwitchIds.has(draft.id) ? null : (to ?? currentNode);
+    const needsNoTunnel = from === null || to === null || from === to;
+    const mayStopAlready = draft.stops !== false;
+    if (needsNoTunnel || mayStopAlready) return draft;
     const ends = [from, to];
     const state = tunnels.find((one) => ends.includes(one.from) && ends.includes(one.to))?.state;
     if (state !== 'down' && state !== 'half') return draft;
@@ -89,15 +105,22 @@ export function stopAtBrokenTunnels(
   });
 }
 
-/** Stops the packet at a localnet port whose network has no bridge on the node where the packet enters or leaves. */
+/**
+ * Stops the packet at a localnet port if the node that uses this port has no bridge for its physical network. A
+ * localnet port is on no node itself. As the first hop, it is used by the first node on the path, and otherwise by the
+ * last.
+ */
 export function stopAtMissingMappings(network: LogicalNetwork, drafts: readonly HopDraft[]): readonly HopDraft[] {
-  const uplinks = network.switches.flatMap(({ ports }) => ports.filter(({ mappedOn }) => mappedOn !== undefined));
-  // A gateway without a chassis stays in the list as null: it is on no node, and the nodes behind it need no bridge.
+  const localnetPorts = network.switches.flatMap(({ ports }) => ports.filter(({ mappedOn }) => mappedOn !== undefined));
+  // The nodes on the path, in order. A hop that stops the packet on no node, such as a gateway without a chassis,
+  // counts as null. If null is at an end of the list, no bridge is checked at that end.
   const nodes = drafts.filter(({ node, stops }) => node !== null || stops === true).map(({ node }) => node);
+  const [entryNode, exitNode] = [nodes.at(0), nodes.at(-1)];
   return drafts.map((draft, index) => {
-    const [uplink, node] = [uplinks.find(({ id }) => id === draft.id), nodes.at(index === 0 ? 0 : -1)];
-    if (uplink === undefined || node == null || uplink.mappedOn?.includes(node)) return draft;
-    const text = `${node} has no bridge for the network ${uplink.options['network_name'] ?? ''} in its ovn-bridge-mappings`;
+    const localnetPort = localnetPorts.find(({ id }) => id === draft.id);
+    const node = index === 0 ? entryNode : exitNode;
+    if (localnetPort === undefined || node == null || localnetPort.mappedOn?.includes(node)) return draft;
+    const text = `${node} has no bridge for the network ${localnetPort.options['network_name'] ?? ''} in its ovn-bridge-mappings`;
     return { ...draft, text, stops: true };
   });
 }

@@ -22,6 +22,7 @@ export function buildSenderHop(ports: PortsByName, probe: TraceProbe, onlyRules:
     udp: `Sends UDP to ${address}`,
   };
   const text = probe.isAnswer ? `Answers to ${destination}` : textByProtocol[protocol];
+  // If the sending switch port is connected to a router, the packet is that router's own.
   const router = ports.get(port.peer ?? '');
   if (router !== undefined)
     return {
@@ -32,9 +33,10 @@ export function buildSenderHop(ports: PortsByName, probe: TraceProbe, onlyRules:
       text,
       stops: false,
     };
-  const sourceSuffix =
-    port.type === 'localnet' ? ` from ${source}, outside` : port.ips.includes(source) ? '' : ` from ${source}`;
-  return portHop(port, `${text}${sourceSuffix}`, onlyRules);
+  let sourceSuffix = '';
+  if (port.type === 'localnet') sourceSuffix = ` from ${source}, outside`;
+  else if (!port.ips.includes(source)) sourceSuffix = ` from ${source}`;
+  return buildPortHop(port, `${text}${sourceSuffix}`, onlyRules);
 }
 
 /** Builds the last hop of a traced packet, as if it got that far: the port that receives it. */
@@ -44,24 +46,30 @@ export function buildReceiverHop(port: SwitchPort, { isAnswer }: TraceProbe, onl
     port.type === 'localnet'
       ? `Leaves OVN to the network ${provider}`
       : `Receives the ${isAnswer ? 'answer' : 'packet'}`;
-  return portHop(port, text, onlyRules);
+  return buildPortHop(port, text, onlyRules);
 }
 
-function portHop(port: SwitchPort, text: string, onlyRules: boolean): HopDraft {
+/**
+ * Builds the hop of a switch port. If the port does not work, the hop stops the packet, and the reason replaces `text`.
+ */
+function buildPortHop(port: SwitchPort, text: string, onlyRules: boolean): HopDraft {
   const { id, state, boundTo } = port;
   const name = getRowTitle(port);
   if (port.type === 'localport' && state === null && !onlyRules) {
     const unknownText = `${name} is a local port. OVN does not say which nodes have an interface for it`;
     return { ...emptyHopFields, kind: 'port', id, name, text: unknownText, stops: 'maybe' };
   }
-  const faults = {
+  const faultByState = {
     unbound: `${name} is not bound to any node`,
     disabled: `${name} is disabled`,
     down: `${name} is bound, but not up`,
     'node-down': `${name} is on ${boundTo?.node}, which does not run`,
     unknown: `It is unknown whether ${name} is up, because the Southbound does not respond`,
   };
-  const fault = state === null || state === 'up' || (onlyRules && state !== 'disabled') ? null : faults[state];
-  const stops = fault !== null && (state === 'unknown' ? 'maybe' : true);
+  // Disabling a port is part of the rules, whereas the other states are not.
+  const isStateIgnored = onlyRules && state !== 'disabled';
+  const fault = state === null || state === 'up' || isStateIgnored ? null : faultByState[state];
+  let stops: HopDraft['stops'] = false;
+  if (fault !== null) stops = state === 'unknown' ? 'maybe' : true;
   return { ...emptyHopFields, kind: 'port', id, name, node: boundTo?.node ?? null, text: fault ?? text, stops };
 }

@@ -49,8 +49,8 @@ export function findTracePort(ports: PortsByName, field: 'from' | 'to', name: st
 }
 
 /**
- * Resolves the port at which a packet starts, from a name or an address. An address that no port has is outside OVN,
- * behind the localnet port of the switch to which it or the destination belongs.
+ * Resolves the port at which a packet starts, from a name or an address. An address that no port has is outside OVN.
+ * Its packet starts at a localnet port, which connects a switch to a physical network.
  * @throws LabError 'input/*'
  */
 export function resolveSender(
@@ -58,10 +58,11 @@ export function resolveSender(
   ports: PortsByName,
   { from, to }: Pick<TraceInput, 'from' | 'to'>,
 ): SendingPort {
-  const byAddress = () => [...ports.values()].filter((one) => listPortIps(one).some((ip) => isInSubnet(ip, from)));
+  const listPortsWithAddress = () =>
+    [...ports.values()].filter((one) => listPortIps(one).some((ip) => isInSubnet(ip, from)));
   const sender =
     findTracePort(ports, 'from', from) ??
-    requireUnique(byAddress(), 'from', from) ??
+    requireUnique(listPortsWithAddress(), 'from', from) ??
     requireUnique(listIngressPorts(network, ports, from, to), 'from', `a way from ${from}`);
   if (sender === undefined) throw unknownPortError('from', from);
   if (sender.kind === 'router' || sender.port.peer !== null)
@@ -75,22 +76,24 @@ export function resolveSender(
 /** Lists the localnet ports through which a packet from an outside address could enter. */
 function listIngressPorts(network: LogicalNetwork, ports: PortsByName, from: string, to: string): readonly OwnedPort[] {
   if (!isIpAddress(from)) return [];
-  const uplinks = [...ports.values()].flatMap((one) =>
+  const localnetPorts = [...ports.values()].flatMap((one) =>
     one.kind === 'switch' && one.port.type === 'localnet' ? [one] : [],
   );
   const isOnSwitch = ({ subnets }: LogicalSwitch, address: string) => subnets.some((one) => isInSubnet(one, address));
   // An address in the subnet of a switch can only enter through that switch's own localnet port. A free address of an
   // inner switch is more often a typo than a host outside.
   if (network.switches.some((one) => isOnSwitch(one, from)))
-    return uplinks.filter(({ owner }) => isOnSwitch(owner, from));
-  const serves = (logicalSwitch: LogicalSwitch) =>
+    return localnetPorts.filter(({ owner }) => isOnSwitch(owner, from));
+  const hasRouterForDestination = (logicalSwitch: LogicalSwitch) =>
     listConnectedRouterPorts(ports, logicalSwitch).some(({ owner }) =>
       listVirtualAddresses(network, owner).some((one) => isInSubnet(one, to)),
     );
-  const onDestinationSubnet = uplinks.filter(({ owner }) => isOnSwitch(owner, to));
+  // Otherwise prefer a switch with the destination's subnet, then the only localnet port, or one whose router
+  // translates the destination.
+  const onDestinationSubnet = localnetPorts.filter(({ owner }) => isOnSwitch(owner, to));
   return onDestinationSubnet.length > 0
     ? onDestinationSubnet
-    : uplinks.filter(({ owner }) => uplinks.length === 1 || serves(owner));
+    : localnetPorts.filter(({ owner }) => localnetPorts.length === 1 || hasRouterForDestination(owner));
 }
 
 /**
@@ -101,11 +104,11 @@ export function findFreeAddress(
   network: LogicalNetwork,
   ports: PortsByName,
   logicalSwitch: LogicalSwitch,
-  except: string,
+  excludedAddress: string,
 ): string | null {
   const routers = listConnectedRouterPorts(ports, logicalSwitch);
   const taken = new Set([
-    except,
+    excludedAddress,
     ...logicalSwitch.ports.flatMap(({ ips }) => ips),
     ...routers.flatMap((one) => [...listPortIps(one), ...listVirtualAddresses(network, one.owner)]),
   ]);
@@ -114,6 +117,7 @@ export function findFreeAddress(
   return null;
 }
 
+/** Returns the only candidate, or undefined if there is none. Throws a validation error if there are several. */
 function requireUnique(candidates: readonly OwnedPort[], field: string, what: string): OwnedPort | undefined {
   if (candidates.length <= 1) return candidates[0];
   const names = candidates.slice(0, 5).map(({ port, owner }) => `${port.name} on ${getRowTitle(owner)}`);

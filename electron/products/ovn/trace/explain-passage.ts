@@ -21,26 +21,26 @@ interface Finding {
 }
 
 /**
- * Explains a passage, i.e. the flows that a packet matched in one switch or router, in terms of the user's rows. Rows
- * are identified by the contents of their flows. `stage-hint` is unsuitable: equal flows of several switches are one
- * row, whose hint names only one ACL.
+ * Explains a passage, i.e. the flows that a packet matched in one switch or router, in terms of the user's Northbound
+ * rows. A row is identified by the contents of its flow. The flow's `stage-hint` cannot be used for that: OVN merges
+ * identical flows of several switches, and the hint then names only one of their ACLs.
  * @param ingress the port by which the packet entered
- * @param outPort the port by which it left; null if it did not
- * @param title returns the display name of a port
+ * @param outPort the port by which the packet left; null if it was dropped
+ * @param getPortTitle returns the display name of a port
  */
 export function explainPassage(
   network: LogicalNetwork,
   ingress: OwnedPort,
   passage: DatapathTraversal,
   outPort: string | null,
-  title: (port: string) => string,
+  getPortTitle: (port: string) => string,
 ): PassageExplanation {
   const findings = passage.flows.flatMap((flow) => {
     const ruleFinding =
       ingress.kind === 'router'
-        ? routerFinding(ingress.owner, flow, title)
-        : aclFinding(network, ingress.owner.acls, flow);
-    return ruleFinding ?? balancerFinding(network, ingress.owner.loadBalancers, flow) ?? [];
+        ? explainRouterFlow(ingress.owner, flow, getPortTitle)
+        : explainAclFlow(network, ingress.owner.acls, flow);
+    return ruleFinding ?? explainBalancerFlow(network, ingress.owner.loadBalancers, flow) ?? [];
   });
   const matched = [...new Set(findings.flatMap(({ id }) => id ?? []))];
   const last = passage.flows.at(-1);
@@ -51,7 +51,7 @@ export function explainPassage(
   const passed = findings.filter(({ drops }) => drops !== true);
   if (passed.length === 0) {
     const lookup = passage.flows.findLast(({ stage }) => /l2_lkup|l2_unknown/.test(stage));
-    return { text: `Forwards to ${title(outPort)}`, stage: lookup?.stage ?? null, matched };
+    return { text: `Forwards to ${getPortTitle(outPort)}`, stage: lookup?.stage ?? null, matched };
   }
   return {
     text: [...new Set(passed.map(({ text }) => text))].join('. '),
@@ -72,7 +72,9 @@ export const needsMacResolution = ({ flows }: DatapathTraversal): boolean =>
 export const isTtlExpired = ({ flows }: DatapathTraversal): boolean =>
   flows.at(-1)?.match.includes('ip.ttl == {0, 1}') === true;
 
-/** Whether the match of a flow is that of a rule. ovn-northd may put conditions of its own before it. */
+/**
+ * Whether the match of a flow stems from this rule. ovn-northd may put conditions of its own before the rule's match.
+ */
 export const hasRuleMatch = (match: string, rule: Pick<Acl, 'match'>): boolean =>
   match === rule.match || match.endsWith(`(${rule.match})`);
 
@@ -84,19 +86,22 @@ export const formatAclTitle = ({ name, priority, match }: Acl): string =>
  * Finds the ACL behind a flow. The priority of an ACL's flow is its own plus 1000 (ovn-northd(8), "Ingress Table:
  * from-lport ACL evaluation").
  */
-function aclFinding(
+function explainAclFlow(
   network: LogicalNetwork,
   ids: readonly string[],
   { stage, priority, match }: MatchedFlow,
 ): Finding | null {
   const [, side, afterLb] = /^ls_(in|out)_acl(_after_lb)?(?:_eval)?$/.exec(stage) ?? [];
   if (side === undefined) return null;
-  const fits = (acl: Acl) =>
-    getAclStage(acl) === (side === 'out' ? 2 : afterLb === undefined ? 0 : 1) &&
+  // As `getAclStage` numbers them: 0 on ingress, 1 on ingress after load balancing, 2 on egress.
+  const ingressStage = afterLb === undefined ? 0 : 1;
+  const aclStage = side === 'out' ? 2 : ingressStage;
+  const matchesFlow = (acl: Acl) =>
+    getAclStage(acl) === aclStage &&
     acl.priority + 1000 === priority &&
     hasRuleMatch(match, acl) &&
     ids.includes(acl.id);
-  const acl = network.acls.find(fits);
+  const acl = network.acls.find(matchesFlow);
   if (acl === undefined) return null;
   const effect = { drop: 'drops the packet', reject: 'rejects the packet', pass: 'passes it to the next tier' }[
     acl.action
@@ -105,14 +110,15 @@ function aclFinding(
 }
 
 /** Finds the route, policy or NAT rule of a router behind a flow. */
-function routerFinding(
+function explainRouterFlow(
   router: LogicalRouter,
   { stage, priority, match, actions }: MatchedFlow,
-  title: (port: string) => string,
+  getPortTitle: (port: string) => string,
 ): Finding | null {
   const drops = /^drop;$/m.test(actions);
   const [, prefix] = /ip[46]\.(?:dst|src) == ([\da-f.:]+\/\d+)/.exec(match) ?? [];
   if (stage === 'lr_in_ip_routing' && prefix !== undefined) {
+    // A route's prefix without a length is a single address.
     const isMatchedPrefix = (one: string) =>
       (getSubnet(one) ?? `${one}/${one.includes(':') ? 128 : 32}`) === getSubnet(prefix);
     const route = router.routes.find((one) => isMatchedPrefix(one.prefix));
@@ -120,20 +126,19 @@ function routerFinding(
     const via = route?.kind === 'static' && route.nextHop !== null && port !== undefined ? ` via ${route.nextHop}` : '';
     const text = drops
       ? `The route for ${prefix} discards the packet`
-      : `Routes ${prefix} to ${port === undefined ? 'one of several next hops' : title(port)}${via}`;
+      : `Routes ${prefix} to ${port === undefined ? 'one of several next hops' : getPortTitle(port)}${via}`;
     return { id: route?.id ?? null, stage, text, drops };
   }
   const policy = router.policies.find(
     (one) => stage === 'lr_in_policy' && one.priority === priority && one.match === match,
   );
   if (policy !== undefined) {
-    const effect = drops
-      ? 'drops the packet'
-      : policy.action === 'reroute'
-        ? `sends it to ${policy.nextHops.join(' or ')}`
-        : 'allows the packet';
+    let effect = 'allows the packet';
+    if (drops) effect = 'drops the packet';
+    else if (policy.action === 'reroute') effect = `sends it to ${policy.nextHops.join(' or ')}`;
     return { id: policy.id, stage, text: `Policy ${priority} (${match}) ${effect}`, drops };
   }
+  // A NAT action, e.g. `ct_snat(172.16.0.1);` or `ct_dnat_in_czone(10.0.0.5);`.
   const [, kind, address] = /^ct_([sd]nat)(?:_in_czone)?\(([\da-f.:]+)[,)]/m.exec(actions) ?? [];
   if (address === undefined) return null;
   const rule = router.nat.find(({ externalIp, logicalIp }) =>
@@ -149,7 +154,7 @@ function routerFinding(
 }
 
 /** Finds the load balancer behind a flow. A virtual address with a port is preferred over one without. */
-function balancerFinding(
+function explainBalancerFlow(
   network: LogicalNetwork,
   ids: readonly string[],
   { stage, match, actions }: MatchedFlow,
@@ -170,11 +175,8 @@ function balancerFinding(
   if (best === undefined) return null;
   const { balancer, backends } = best;
   const drops = !actions.includes('backends=');
-  const effect = drops
-    ? 'has no backend'
-    : backends.length === 1
-      ? `sends it to ${backends[0]}`
-      : `picks one of its ${backends.length} backends`;
+  const choice = backends.length === 1 ? `sends it to ${backends[0]}` : `picks one of its ${backends.length} backends`;
+  const effect = drops ? 'has no backend' : choice;
   return { id: balancer.id, stage, text: `Load balancer ${getRowTitle(balancer)} ${effect}`, drops };
 }
 

@@ -10,7 +10,11 @@ import type { TraceProbe } from './probe.ts';
 import { appendTraceRun, emulateGatewayDnat, simulatePacket, type OvnTrace, type SimulatedPath } from './simulate.ts';
 import { parseRouterReply, parseUnparsedFlows, type DatapathTraversal } from './trace-output.ts';
 
-/** What ovn-trace and the state of the lab show about a packet and its reply. */
+/**
+ * What ovn-trace and the state of the lab show about a packet and its reply. `hops` is the path of the packet, and
+ * `answer` is that of the reply. `simulation` is the raw output of ovn-trace, and `passages` is that output parsed: the
+ * flows that the packet matched in each switch or router.
+ */
 export type PacketTraceResult = Pick<
   PacketTrace,
   'delivered' | 'verdict' | 'headline' | 'hops' | 'answer' | 'simulation' | 'rulesMayDiffer'
@@ -23,8 +27,10 @@ const maxBackends = 8;
 
 /**
  * Traces a packet and its reply through the logical network, and judges whether they arrive. ovn-trace would pick a
- * load balancer's backend at random, so each backend gets its own run.
+ * load balancer's backend at random, so each backend gets its own run. If the backends have different verdicts, the
+ * overall verdict is `unknown`.
  * @param tunnels the state of the tunnels, or null to judge by the rules alone
+ * @param probe the packet to trace
  */
 export async function tracePacketAndReply(
   network: LogicalNetwork,
@@ -34,21 +40,26 @@ export async function tracePacketAndReply(
 ): Promise<PacketTraceResult> {
   const simulateForward = (run: OvnTrace) =>
     simulatePacket(network, probe, run, (...args) => emulateGatewayDnat(network, ...args));
-  const first = await simulateForward(ovnTrace);
-  const backends = listTracedBackends(first);
+  const unforcedPath = await simulateForward(ovnTrace);
+  const backends = listTracedBackends(unforcedPath);
   const backendResults: (PacketTraceResult & { readonly backend: string })[] = [];
   for (const backend of backends.slice(0, maxBackends)) {
-    const simulated = validateForcedBackendRun(
-      first,
+    const forcedPath = validateForcedBackendRun(
+      unforcedPath,
       await simulateForward((traceArgs) => ovnTrace([`--lb-dst=${backend}`, ...traceArgs])),
     );
-    if (simulated === null) break;
-    backendResults.push({ ...(await judge(network, tunnels, probe, simulated, ovnTrace)), backend });
+    // ovn-trace cannot be forced to a backend faithfully on this path, so the remaining backends are skipped.
+    if (forcedPath === null) break;
+    backendResults.push({ ...(await evaluateSimulatedPath(network, tunnels, probe, forcedPath, ovnTrace)), backend });
   }
   const working = backendResults.filter(({ verdict }) => verdict === 'works');
   // Show the first backend that does not work, if there is one.
   const shown = backendResults.find(({ verdict }) => verdict !== 'works') ?? backendResults[0];
-  const { backend, ...result } = shown ?? { ...(await judge(network, tunnels, probe, first, ovnTrace)), backend: '' };
+  // If no backend was traced on its own, the unforced run is the result.
+  const { backend, ...result } = shown ?? {
+    ...(await evaluateSimulatedPath(network, tunnels, probe, unforcedPath, ovnTrace)),
+    backend: '',
+  };
   const coverageNote =
     backendResults.length < backends.length
       ? ` (followed to ${backendResults.length || 1} of ${backends.length} backends)`
@@ -60,52 +71,71 @@ export async function tracePacketAndReply(
 }
 
 /** Turns the simulated forward path into hops, traces the reply if the packet arrives, and judges both. */
-async function judge(
+async function evaluateSimulatedPath(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[] | null,
   probe: TraceProbe,
   { passages, simulation }: SimulatedPath,
   ovnTrace: OvnTrace,
 ): Promise<PacketTraceResult> {
-  const unparsed = parseUnparsedFlows(simulation?.output ?? '');
-  // ARP is only checked for a packet that is not dropped anyway.
-  const checkedForArp = async (packet: TraceProbe, pathHops: readonly TraceHop[]) => {
+  const unparsedFlows = parseUnparsedFlows(simulation?.output ?? '');
+  // A packet that nothing drops may still never be sent, if an ACL drops the sender's ARP request. The hop of the
+  // sender's switch is then marked as uncertain.
+  const markBlockedArp = async (packet: TraceProbe, pathHops: readonly TraceHop[]) => {
     const why = findStoppingHop(pathHops) === undefined ? await explainBlockedArp(network, packet, ovnTrace) : null;
     if (why === null) return pathHops;
+    const senderSwitchIndex = 1;
     return finaliseHops(
-      pathHops.map((hop, at) => (at === 1 ? { ...hop, text: why, stops: 'maybe' } : { ...hop, stops: false })),
+      pathHops.map((hop, index) =>
+        index === senderSwitchIndex ? { ...hop, text: why, stops: 'maybe' } : { ...hop, stops: false },
+      ),
     );
   };
-  const traced = buildTraceHops(network, tunnels, probe, passages, { unparsed });
-  const hops = await checkedForArp(probe, traced);
+  const hopsBeforeArpCheck = buildTraceHops(network, tunnels, probe, passages, { unparsed: unparsedFlows });
+  const hops = await markBlockedArp(probe, hopsBeforeArpCheck);
   const forwardPath = { probe, passages, hops };
-  const reply = findStoppingHop(hops) === undefined ? buildReplyProbe(network, forwardPath) : null;
+  const replyProbe = findStoppingHop(hops) === undefined ? buildReplyProbe(network, forwardPath) : null;
+  // Whether a trace of the rules alone, which ignores the state of ports, gateways and tunnels, would end differently.
   const rulesMayDiffer =
-    findStoppingHop(traced)?.text !== findStoppingHop(buildTraceHops(network, null, probe, passages))?.text;
-  const judged = (answer: readonly TraceHop[]) => ({
+    findStoppingHop(hopsBeforeArpCheck)?.text !== findStoppingHop(buildTraceHops(network, null, probe, passages))?.text;
+  const buildResult = (replyHops: readonly TraceHop[]) => ({
     hops,
-    answer,
+    answer: replyHops,
     passages,
     rulesMayDiffer,
-    ...judgeOutcome(probe, hops, answer, tunnels === null),
+    ...deriveVerdict(probe, hops, replyHops, tunnels === null),
   });
-  if (reply === null || simulation === null) return { ...judged([]), simulation };
+  if (replyProbe === null || simulation === null) return { ...buildResult([]), simulation };
+  // If a router is pinged, the output already shows its reply inside that router. Normally the reply leaves by the port
+  // on which the ping came, and is traced from there below. If it is dropped or leaves by another port, the trace ends
+  // here.
   const last = hops.at(-1);
   const routerReply = last?.kind === 'router' ? parseRouterReply(simulation.output, last.inPort ?? '') : undefined;
   if (routerReply !== undefined && !routerReply.outputs.includes(routerReply.inPort)) {
-    const doubt = () =>
-      routerReply.outputs.length === 0 ? null : 'It sends its answer another way than the ping came';
-    return { ...judged(buildTraceHops(network, tunnels, reply, [routerReply], { unparsed, doubt })), simulation };
+    const isDroppedByRouter = routerReply.outputs.length === 0;
+    const explainUncertainty = () => (isDroppedByRouter ? null : 'It sends its answer another way than the ping came');
+    return {
+      ...buildResult(
+        buildTraceHops(network, tunnels, replyProbe, [routerReply], {
+          unparsed: unparsedFlows,
+          doubt: explainUncertainty,
+        }),
+      ),
+      simulation,
+    };
   }
-  const replySimulation = await simulatePacket(network, reply, ovnTrace, createNatReversal(network, forwardPath));
-  const doubt = createReplyUncertaintyCheck(network, forwardPath, replySimulation.passages);
-  const answer = checkReplyPassesNat(
+  const replySimulation = await simulatePacket(network, replyProbe, ovnTrace, createNatReversal(network, forwardPath));
+  const explainUncertainty = createReplyUncertaintyCheck(network, forwardPath, replySimulation.passages);
+  const replyHops = checkReplyPassesNat(
     network,
     forwardPath,
-    buildTraceHops(network, tunnels, reply, replySimulation.passages, { unparsed, doubt }),
+    buildTraceHops(network, tunnels, replyProbe, replySimulation.passages, {
+      unparsed: unparsedFlows,
+      doubt: explainUncertainty,
+    }),
   );
   return {
-    ...judged(await checkedForArp(reply, answer)),
+    ...buildResult(await markBlockedArp(replyProbe, replyHops)),
     simulation:
       replySimulation.simulation === null
         ? simulation
@@ -114,13 +144,13 @@ async function judge(
 }
 
 /** Derives the verdict and headline of a trace from where the packet and its reply stop. */
-function judgeOutcome(
+function deriveVerdict(
   { protocol }: TraceProbe,
   hops: readonly TraceHop[],
-  answer: readonly TraceHop[],
+  replyHops: readonly TraceHop[],
   onlyRules: boolean,
 ): Pick<PacketTrace, 'delivered' | 'verdict' | 'headline'> {
-  const [stop, replyStop, last] = [findStoppingHop(hops), findStoppingHop(answer), hops.at(-1)];
+  const [stop, replyStop, last] = [findStoppingHop(hops), findStoppingHop(replyHops), hops.at(-1)];
   if (stop?.state === 'unknown')
     return { delivered: false, verdict: 'unknown', headline: `Not known beyond ${stop.name}` };
   if (stop !== undefined)
@@ -132,12 +162,13 @@ function judgeOutcome(
   const to = last?.kind === 'switch' ? `the ports of ${last.name}` : last?.name;
   const deliveredText = `${onlyRules ? 'The rules let it through' : 'Delivered'} to ${to}`;
   if (replyStop === undefined) return { delivered: true, verdict: 'works', headline: deliveredText };
-  const isKnown = replyStop.state === 'dropped';
-  const replyText = `${protocol === 'udp' ? 'an' : 'the'} answer is ${isKnown ? 'dropped at' : 'not known beyond'} ${replyStop.name}`;
+  const isReplyDropped = replyStop.state === 'dropped';
+  const replyText = `${protocol === 'udp' ? 'an' : 'the'} answer is ${isReplyDropped ? 'dropped at' : 'not known beyond'} ${replyStop.name}`;
   // A lost reply does not fail a UDP trace, because much UDP traffic needs none.
+  const replyVerdict = isReplyDropped ? 'fails' : 'unknown';
   return {
     delivered: true,
-    verdict: protocol === 'udp' ? 'works' : isKnown ? 'fails' : 'unknown',
+    verdict: protocol === 'udp' ? 'works' : replyVerdict,
     headline: `${deliveredText}, but ${replyText}`,
   };
 }

@@ -25,9 +25,11 @@ interface TraceCaveats {
 }
 
 /**
- * Converts ovn-trace's passages (one per switch or router) into the hops that the user sees, and corrects them with the
- * lab's real state. ovn-trace only knows the logical flows: it delivers to unbound ports, and through dead gateways and
- * tunnels.
+ * Converts ovn-trace's passages (the flows matched in one switch or router each) into the hops that the user sees: the
+ * sender, one hop per passage, and the receiver. The hops are corrected with the lab's real state, because ovn-trace
+ * only knows the logical flows: it delivers to unbound ports, and through dead gateways and tunnels.
+ * Each hop starts as a draft, whose `stops` says whether the packet ends there. Finalising marks the hops after the
+ * first stop as not reached.
  * @param tunnels the state of the tunnels, or null to judge by the rules alone
  * @param passages empty if the workload would not find its next hop
  */
@@ -36,11 +38,11 @@ export function buildTraceHops(
   tunnels: readonly TunnelView[] | null,
   probe: TraceProbe,
   passages: readonly DatapathTraversal[],
-  { unparsed = [], doubt = () => null }: TraceCaveats = {},
+  { unparsed = [], doubt: explainUncertainty = () => null }: TraceCaveats = {},
 ): readonly TraceHop[] {
   const ports = indexPortsByName(network);
   const onlyRules = tunnels === null;
-  const isForGroup = getMulticastMac(probe.from.owner, probe.destination) !== null;
+  const isMulticast = getMulticastMac(probe.from.owner, probe.destination) !== null;
   const finalise = (allDrafts: readonly HopDraft[]) =>
     finaliseHops(
       onlyRules ? allDrafts : stopAtMissingMappings(network, stopAtBrokenTunnels(network, tunnels, allDrafts)),
@@ -58,56 +60,62 @@ export function buildTraceHops(
       stops: true,
     });
   }
-  let end: OwnedPort | null = null;
+  let lastExitPort: OwnedPort | null = null;
   for (const [index, passage] of passages.entries()) {
     // Each passage becomes one hop. Its text is overridden if the lab's state or a known gap of ovn-trace applies.
     const ingress = ports.get(passage.inPort);
     if (ingress === undefined) continue;
-    const next = passages[index + 1];
+    const nextPassage = passages[index + 1];
     const destinationOutput = passage.outputs.find((name) => name === probe.to?.port.name);
-    // A packet for a NAT address of the router itself enters it again without an output.
+    // If the packet is flooded, follow the output to its destination. A packet for a NAT address of the router itself
+    // has no output: it enters the router again from the last egress port.
     const outPort =
-      destinationOutput ?? passage.outputs.at(-1) ?? (next === undefined ? null : (passage.egress.at(-1) ?? null));
-    const disabled =
+      destinationOutput ??
+      passage.outputs.at(-1) ??
+      (nextPassage === undefined ? null : (passage.egress.at(-1) ?? null));
+    const disabledCause =
       outPort === null && 'mac' in probe.next
         ? findDisabledCause(ports, passages.slice(0, index + 1), { mac: probe.next.mac, ip: probe.destination })
         : null;
-    const rules = listUnparsedRules(network, ingress, unparsed);
+    const unparsedRules = listUnparsedRules(network, ingress, unparsed);
     const currentNode = onlyRules ? null : (drafts.findLast(({ node }) => node !== null)?.node ?? null);
-    const uncertainty = doubt(passage) ?? explainRemoteLoadBalancer(ingress, passage, currentNode);
+    const uncertainty = explainUncertainty(passage) ?? explainRemoteLoadBalancer(ingress, passage, currentNode);
     const { node, fault } = locateGatewayChassis(ingress, passage);
     const gatewayFault = onlyRules ? null : fault;
-    const outside =
-      disabled === null && gatewayFault === null && needsMacResolution(passage)
+    const continuation =
+      disabledCause === null && gatewayFault === null && needsMacResolution(passage)
         ? continuePastRouter(network, ports, passage, probe, onlyRules)
         : null;
     drafts.push({
       ...buildPassageHop(network, ports, passage, ingress, outPort),
       node,
       ...(gatewayFault === null ? {} : { text: gatewayFault, stops: true }),
-      ...(disabled === null ? {} : { text: `${portTitle(ports, disabled)} is disabled` }),
+      ...(disabledCause === null ? {} : { text: `${portTitle(ports, disabledCause)} is disabled` }),
       ...(uncertainty === null ? {} : { text: uncertainty, stops: 'maybe' }),
-      ...(rules.length === 0 ? {} : { unparsed: rules }),
-      ...outside?.router,
+      ...(unparsedRules.length === 0 ? {} : { unparsed: unparsedRules }),
+      ...continuation?.router,
     });
-    if (isForGroup && outPort !== null)
+    if (isMulticast && outPort !== null)
       return finaliseHops([...drafts.slice(0, -1), ...buildFloodHop(ports, probe, passage, drafts)]);
-    if (outside !== null && outside.rest.length > 0) return finalise([...drafts, ...outside.rest]);
+    if (continuation !== null && continuation.rest.length > 0) return finalise([...drafts, ...continuation.rest]);
     if (isTtlExpired(passage)) drafts = collapseLoop(drafts);
-    end = ports.get(outPort ?? passage.egress.at(-1) ?? '') ?? null;
-    if (destinationOutput !== undefined && end?.kind === 'switch' && end.port.peer === null) break;
+    lastExitPort = ports.get(outPort ?? passage.egress.at(-1) ?? '') ?? null;
+    // The packet has reached the workload that it was sent to. A port with a peer would lead on to a router or switch.
+    if (destinationOutput !== undefined && lastExitPort?.kind === 'switch' && lastExitPort.port.peer === null) break;
   }
-  const destination = end?.kind === 'switch' && end.port.peer === null ? end : probe.to;
-  const last = drafts.at(-1);
-  if (last?.stops === false && last.outPort !== null && end !== destination) {
-    const router = findDisabledRouterBehind(ports, last.outPort);
-    const text = router === null ? `${last.outPort} is not connected to anything` : `${router} is disabled`;
-    drafts[drafts.length - 1] = { ...last, text, stops: true };
+  const destination = lastExitPort?.kind === 'switch' && lastExitPort.port.peer === null ? lastExitPort : probe.to;
+  const lastDraft = drafts.at(-1);
+  // The packet has left the last switch or router, but by a port that leads neither to a workload nor to another
+  // passage.
+  if (lastDraft?.stops === false && lastDraft.outPort !== null && lastExitPort !== destination) {
+    const router = findDisabledRouterBehind(ports, lastDraft.outPort);
+    const text = router === null ? `${lastDraft.outPort} is not connected to anything` : `${router} is disabled`;
+    drafts[drafts.length - 1] = { ...lastDraft, text, stops: true };
   }
   const isGuessed = 'mac' in probe.next && probe.next.isGuessed === true && !probe.isAnswer;
-  if (isGuessed && !onlyRules && last?.stops === false) {
+  if (isGuessed && !onlyRules && lastDraft?.stops === false) {
     const text = `No port has ${probe.destination}. The packet only goes on if a host that OVN does not know has that address`;
-    drafts[drafts.length - 1] = { ...last, text, stops: 'maybe' };
+    drafts[drafts.length - 1] = { ...lastDraft, text, stops: 'maybe' };
   }
   if (destination?.kind === 'switch') drafts.push(buildReceiverHop(destination.port, probe, onlyRules));
   return finalise(drafts);
@@ -122,21 +130,23 @@ function buildFloodHop(
 ): readonly HopDraft[] {
   const names = outputs.map((name) => portTitle(ports, name));
   const shownNames = names.length <= 4 ? names : [...names.slice(0, 3), `${names.length - 3} others`];
-  const ending: Partial<HopDraft> = outputs.includes(probe.from.port.name)
-    ? { text: 'OVN answers the packet itself' }
-    : isDhcpRequest(probe)
-      ? {
-          text: `OVN gives no address, and floods it to ${formatList(shownNames)}. One of these would have to answer`,
-          stops: 'maybe',
-        }
-      : { text: `Floods it to ${formatList(shownNames)}` };
+  let ending: Partial<HopDraft>;
+  if (outputs.includes(probe.from.port.name)) ending = { text: 'OVN answers the packet itself' };
+  else if (isDhcpRequest(probe))
+    ending = {
+      text: `OVN gives no address, and floods it to ${formatList(shownNames)}. One of these would have to answer`,
+      stops: 'maybe',
+    };
+  else ending = { text: `Floods it to ${formatList(shownNames)}` };
   return drafts.slice(-1).map((draft) => ({ ...draft, ...ending, outPort: null }));
 }
 
 /**
- * Continues a trace that ovn-trace has ended where a router resolves a MAC address. Returns null if only ports of OVN
- * could reply, since the router would know their addresses. The rules allow the rest of the path if the next switch has
- * no ACLs, and the sender of a packet will reply to ARP for its own address.
+ * Continues a trace that ovn-trace has ended where a router sends an ARP request for its next hop. Returns changes to
+ * the router's hop as `router`, and the hops after it as `rest`.
+ * Returns null if only ports of OVN could respond to the request, since the router would already know their addresses.
+ * The rest of the path is only added if the next switch has no ACLs, no other router has the next hop, and the response
+ * to the request can be assumed. Otherwise the router's hop is marked as uncertain.
  */
 function continuePastRouter(
   network: LogicalNetwork,
@@ -146,14 +156,19 @@ function continuePastRouter(
   onlyRules: boolean,
 ) {
   const { out = '', address } = getRoutingDecision(passage, probe.destination);
-  const link = [...ports.values()].find(({ port }) => port.peer === out);
-  const next = link?.kind === 'switch' ? link.owner : undefined;
-  const isSender = probe.isAnswer === true && probe.to?.kind === 'switch' && probe.to.owner === next;
-  const exitPort = next?.ports.find((one) => (isSender ? one === probe.to?.port : one.addresses.includes('unknown')));
-  if (link === undefined || next === undefined || exitPort === undefined) return null;
+  const switchSidePort = [...ports.values()].find(({ port }) => port.peer === out);
+  const nextSwitch = switchSidePort?.kind === 'switch' ? switchSidePort.owner : undefined;
+  const isReplyToNextSwitch = probe.isAnswer === true && probe.to?.kind === 'switch' && probe.to.owner === nextSwitch;
+  // A reply leaves by the port of the original sender, and any other packet by the port that accepts unknown addresses.
+  const exitPort = nextSwitch?.ports.find((one) =>
+    isReplyToNextSwitch ? one === probe.to?.port : one.addresses.includes('unknown'),
+  );
+  if (switchSidePort === undefined || nextSwitch === undefined || exitPort === undefined) return null;
   const arpText = `Routes it to ${portTitle(ports, out)}, and asks for the MAC address of ${address}`;
-  const staysInside = findNextHopRouter(network, ports, passage, probe.destination) !== null;
-  if (staysInside || next.acls.length > 0 || !(onlyRules || (isSender && address === probe.destination)))
+  const isNextHopARouter = findNextHopRouter(network, ports, passage, probe.destination) !== null;
+  // The original sender exists, so it will respond to ARP for its own address.
+  const isArpResponseAssumed = onlyRules || (isReplyToNextSwitch && address === probe.destination);
+  if (isNextHopARouter || nextSwitch.acls.length > 0 || !isArpResponseAssumed)
     return {
       router: { text: `${arpText}. The packet only goes on if that host answers`, stops: 'maybe' } as const,
       rest: [],
@@ -161,9 +176,9 @@ function continuePastRouter(
   const hop = {
     ...emptyHopFields,
     kind: 'switch',
-    id: next.id,
-    name: getRowTitle(next),
-    inPort: link.port.name,
+    id: nextSwitch.id,
+    name: getRowTitle(nextSwitch),
+    inPort: switchSidePort.port.name,
     outPort: exitPort.name,
   } as const;
   return {
@@ -176,13 +191,13 @@ function continuePastRouter(
 function collapseLoop(drafts: readonly HopDraft[]): HopDraft[] {
   const last = drafts.at(-1);
   if (last === undefined) return [];
-  const visits = drafts.flatMap(({ inPort }, index) => (inPort === last.inPort ? index : []));
-  if (visits.length === 1) return drafts.with(-1, { ...last, text: 'The TTL runs out' });
-  const round = new Set(drafts.slice(visits.at(-2)).map(({ id }) => id));
-  const routers = drafts.filter(({ id, kind }) => kind === 'router' && round.has(id));
+  const visitIndexes = drafts.flatMap(({ inPort }, index) => (inPort === last.inPort ? index : []));
+  if (visitIndexes.length === 1) return drafts.with(-1, { ...last, text: 'The TTL runs out' });
+  const idsInLoop = new Set(drafts.slice(visitIndexes.at(-2)).map(({ id }) => id));
+  const routers = drafts.filter(({ id, kind }) => kind === 'router' && idsInLoop.has(id));
   const names = [...new Map(routers.map(({ id, name }) => [id, name])).values()];
   const where = names.length === 1 ? `at ${last.name}` : `between ${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
-  return [...drafts.slice(0, visits[1]), { ...last, text: `Loop ${where}, until the TTL runs out` }];
+  return [...drafts.slice(0, visitIndexes[1]), { ...last, text: `Loop ${where}, until the TTL runs out` }];
 }
 
 /** Builds the hop for one passage through a switch or router, from its flows alone. */

@@ -25,7 +25,10 @@ import { findLabRecipe, type Catalogue } from '../../../core/recipes/catalogue.t
 /** The timeouts for observing the databases, and for a program that reads the whole Southbound. */
 const timeoutsMs = { observe: 10_000, command: 60_000 };
 
-/** How long to observe a lab before using its state (see `SettleOptions`). */
+/**
+ * How long to observe a lab before using its state. `warnings` waits for the lab's warnings as well, and `once`
+ * observes the lab a single time (see `SettleOptions`).
+ */
 interface ObserveOptions {
   readonly warnings?: true;
   readonly once?: true;
@@ -138,7 +141,7 @@ export class Networks {
     onlyRules: boolean,
     signal: AbortSignal,
   ): Promise<PacketTraceResult> {
-    const run = async (argv: readonly string[], abortSignal: AbortSignal, node?: string) => {
+    const runOvnTrace = async (argv: readonly string[], abortSignal: AbortSignal, node?: string) => {
       const { stdout, stderr, ...invocation } = await this.#querySouthbound(
         labState,
         'ovn-trace',
@@ -148,21 +151,23 @@ export class Networks {
       );
       return { ...invocation, output: stderr + stdout };
     };
-    const [likelyReply, secondNode, done] = [
-      predictReplyProbe(labState.network, probe),
-      findSecondServer(labState),
-      new AbortController(),
-    ];
+    const likelyReply = predictReplyProbe(labState.network, probe);
+    const secondNode = findSecondServer(labState);
+    const speculationAbort = new AbortController();
     const replyArgs = likelyReply === null ? null : buildInitialTraceArgs(likelyReply);
     // If the speculative run fails, the first server is used instead, and reports its own error.
     const speculativeRun =
-      replyArgs && secondNode && run(replyArgs, AbortSignal.any([signal, done.signal]), secondNode).catch(() => null);
-    const ovnTrace: OvnTrace = async (argv) =>
-      (isDeepStrictEqual(argv, replyArgs) && (await speculativeRun)) || run(argv, signal);
+      replyArgs &&
+      secondNode &&
+      runOvnTrace(replyArgs, AbortSignal.any([signal, speculationAbort.signal]), secondNode).catch(() => null);
+    const ovnTrace: OvnTrace = async (argv) => {
+      const speculativeResult = isDeepStrictEqual(argv, replyArgs) && (await speculativeRun);
+      return speculativeResult || runOvnTrace(argv, signal);
+    };
     try {
       return await tracePacketAndReply(labState.network, onlyRules ? null : labState.view.tunnels, probe, ovnTrace);
     } finally {
-      done.abort();
+      speculationAbort.abort();
       await speculativeRun;
     }
   }
@@ -180,8 +185,8 @@ export class Networks {
     if (from === undefined) return { why: `${name} is not on a running node` };
     if ('missing' in probe.next) return { why: `${name} would not find the MAC address of the next hop` };
     if (probe.next.isGuessed) return { why: `the MAC address of ${probe.destination} is not known` };
-    const posts = listCapturePoints(labState.network, probe, hops, labState.running);
-    return sendPacket(this.dependencies.engine, { probe, nextMac: probe.next.mac, from }, posts, signal);
+    const capturePoints = listCapturePoints(labState.network, probe, hops, labState.running);
+    return sendPacket(this.dependencies.engine, { probe, nextMac: probe.next.mac, from }, capturePoints, signal);
   }
 
   /**
@@ -226,7 +231,8 @@ export class Networks {
 }
 
 /**
- * Finds another server of the Southbound whose Raft log is as far as that of the server that the network is read from.
+ * Finds a second Southbound server whose Raft log has the same last index as the log of the server from which the
+ * network is read.
  */
 function findSecondServer({ view, network }: LabState): string | undefined {
   const servers = view.databases.find(({ id }) => id === 'sb')?.replicas.filter((one) => one.answers && one.connected);

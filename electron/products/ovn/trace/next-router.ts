@@ -8,9 +8,10 @@ import type { PacketHeaders } from './probe.ts';
 import type { DatapathTraversal } from './trace-output.ts';
 
 /**
- * Finds the other router that would reply if the router of this passage sent an ARP request for its next hop, e.g. for
- * a floating address of another project. Returns it as `next`, with the first router's port as `own` and the switch
- * port between them as `link`. Returns null if there is none.
+ * Finds the other router that would respond if a router sent an ARP request for its next hop, e.g. for a floating
+ * address of another project. Returns null if there is none. In the result, `own` is the first router's outgoing port,
+ * `link` is the switch port connected to it, and `next` is the other router's port on that switch.
+ * @param passage the flows that a traced packet has matched in the first router
  */
 export function findNextHopRouter(
   network: LogicalNetwork,
@@ -54,24 +55,30 @@ export function continueToNextRouter(
   packet: PacketHeaders,
   passages: readonly DatapathTraversal[],
 ): TraceContinuation | null {
-  const last = passages.at(-1);
-  const nextHop = last && findNextHopRouter(network, indexPortsByName(network), last, packet.destination);
+  const lastPassage = passages.at(-1);
+  const nextHop = lastPassage && findNextHopRouter(network, indexPortsByName(network), lastPassage, packet.destination);
   const isTranslated = passages.some(({ flows }) =>
     flows.some(({ actions }) => /^ct_([sd]nat|lb)\w*\(/m.test(actions)),
   );
-  if (!last || !nextHop || isTranslated) return null;
+  if (!lastPassage || !nextHop || isTranslated) return null;
   const { own: outPort, link, next } = nextHop;
-  const rule = findSnatRule(outPort.owner, packet.source);
-  const nat = rule && {
+  const snatRule = findSnatRule(outPort.owner, packet.source);
+  // An imitation of the flow that would have applied the rule. It replaces the last flow, which sends the ARP request.
+  const snatFlow = snatRule && {
     stage: 'lr_out_snat',
     priority: 0,
-    match: `ip.src == ${rule.logicalIp} `,
-    actions: `ct_snat(${rule.externalIp});`,
+    match: `ip.src == ${snatRule.logicalIp} `,
+    actions: `ct_snat(${snatRule.externalIp});`,
   };
-  const out = [outPort.port.name];
+  const outPortNames = [outPort.port.name];
   return {
-    passage: { ...last, flows: [...last.flows.slice(0, -1), ...(nat ? [nat] : [])], egress: out, outputs: out },
-    packet: { ...packet, sourceMac: outPort.port.mac, source: rule?.externalIp ?? packet.source },
+    passage: {
+      ...lastPassage,
+      flows: [...lastPassage.flows.slice(0, -1), ...(snatFlow ? [snatFlow] : [])],
+      egress: outPortNames,
+      outputs: outPortNames,
+    },
+    packet: { ...packet, sourceMac: outPort.port.mac, source: snatRule?.externalIp ?? packet.source },
     inPort: link.port.name,
     mac: next.port.mac,
     note: "ovn-trace stops where a router asks for the MAC address of another. Quorate applies the first one's source NAT, and goes on",

@@ -10,21 +10,23 @@ export const frameExitCodes = { nothingCame: 10, noInterface: 11 } as const;
 /** Where a frame is sent or awaited: at the interface of a logical port, or at the interface that has an address. */
 export type InterfaceSelector = { readonly port: string } | { readonly address: string };
 
+/** The Perl code that opens a raw socket on a device. 17 is AF_PACKET, and 3 is SOCK_RAW, or ETH_P_ALL in `bind`. */
 const openSocketProgram = `my ($device, $hex, @rest) = @ARGV; my $bytes = pack "H*", $hex; $| = 1;
 open my $file, "<", "/sys/class/net/$device/ifindex" or die "$device: $!\\n";
 socket my $socket, 17, 3, 0 or die "packet socket: $!\\n";
 bind $socket, pack "S n i x12", 17, 3, scalar <$file> or die "$device: $!\\n";`;
 
 /**
- * The Perl program that sends a frame. It repeats the frame, because Open vSwitch drops the first packets into a tunnel
- * while it resolves the other end.
+ * The Perl program that sends a frame `$rest[0]` times. Repeating is necessary because Open vSwitch drops the first
+ * packets into a tunnel while it resolves the other end.
  */
 const sendProgram = `${openSocketProgram}
 for (1 .. $rest[0]) { send $socket, $bytes, 0 or die "$device: $!\\n"; select undef, undef, undef, 0.1 }`;
 
 /**
- * The Perl program that waits for a frame. It ignores packet types 3 (for another MAC address) and 4 (sent by the node
- * itself). After the end of its input, it waits a little longer for frames in flight.
+ * The Perl program that waits for a frame that has `$bytes` at the offset `$rest[0]`. It selects on its standard input
+ * (descriptor 0) and the socket. It ignores packet types 3 (for another MAC address) and 4 (sent by the node itself).
+ * After the end of its input, it waits for frames in flight until none has come for 0.3 s, and for at most 2 s.
  */
 const waitProgram = `${openSocketProgram}
 print "ready\\n"; my ($all, $limit) = ("", undef); vec($all, $_, 1) = 1 for 0, fileno $socket;
@@ -50,8 +52,11 @@ anywhere() { for space in - $(ls /run/netns 2>/dev/null); do try "$space" "$@"; 
 key=$1 program=$2 line=; shift 2; words=$*`;
 
 /**
- * The script that finds the interface of a logical port. A workload is an internal port, which may have moved into a
- * namespace, or the other end of a veth pair: `7: a@if6: … link-netns vm1`.
+ * The script that finds the interface of the logical port `$key`. `$pair` describes the interface if it is a veth, e.g.
+ * `7: a@if6: … link-netns vm1`. The cases are:
+ * 1. A veth whose other end is in an unnamed namespace, which cannot be entered.
+ * 2. Any other veth: its other end is used.
+ * 3. An internal port of Open vSwitch, which may have moved into any namespace.
  */
 const findPortInterfaceScript = `found=$(ovs-vsctl --timeout=10 --bare --columns=name find interface "external_ids:iface-id=$key")
 name=\${found%%[[:space:]]*}
@@ -63,15 +68,16 @@ case $pair in
 *) [ "$(ovs-vsctl --timeout=10 get interface "$name" type)" != internal ] || anywhere link show dev "$name" ;;
 esac`;
 
+/** Returns the arguments of a command that finds an interface, and runs a Perl program in its namespace. */
 function onInterface(selector: InterfaceSelector, program: string, args: readonly string[]): readonly string[] {
-  const [find, key] =
+  const [findScript, key] =
     'port' in selector
       ? [findPortInterfaceScript, JSON.stringify(selector.port)]
       : ['anywhere address show to "$key"', selector.address];
   return [
     'sh',
     '-ec',
-    [deviceLookupFunctions, find, `exit ${frameExitCodes.noInterface}`].join('\n'),
+    [deviceLookupFunctions, findScript, `exit ${frameExitCodes.noInterface}`].join('\n'),
     'sh',
     key,
     program,

@@ -60,29 +60,35 @@ export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): Tra
     throw invalidTraceInput('port', port === null ? `${protocol.toUpperCase()} needs a port.` : 'A ping has no port.');
   const ports = indexPortsByName(network);
   const from = resolveSender(network, ports, input);
-  const named = findTracePort(ports, 'to', input.to);
-  if (named === undefined && !isIpAddress(input.to)) throw unknownPortError('to', input.to);
-  const targets = named === undefined ? [input.to] : listPortIps(named);
+  const namedDestinationPort = findTracePort(ports, 'to', input.to);
+  if (namedDestinationPort === undefined && !isIpAddress(input.to)) throw unknownPortError('to', input.to);
+  const targets = namedDestinationPort === undefined ? [input.to] : listPortIps(namedDestinationPort);
   if (targets.length === 0)
     throw invalidTraceInput('to', `${input.to} has no IP address.`, 'Give the address to send to.');
   const isDhcp = isDhcpRequest({ protocol, port });
   const sources = listSourceAddresses(network, ports, from, input, isDhcp);
-  const pairs = targets.flatMap((to) =>
+  const sameVersionPairs = targets.flatMap((to) =>
     sources.filter((one) => isIpv6(one) === isIpv6(to)).map((one) => [one, to] as const),
   );
-  const [source, destination] = pairs.find(([one]) => !isIpv6(one)) ?? pairs[0] ?? [];
+  // Prefer IPv4.
+  const [source, destination] = sameVersionPairs.find(([one]) => !isIpv6(one)) ?? sameVersionPairs[0] ?? [];
   const title = getRowTitle(from.port);
   if (source === undefined || destination === undefined)
     throw invalidTraceInput('to', `${title} and ${input.to} have no addresses of the same IP version.`);
   if (isInSubnet(source, destination))
     throw invalidTraceInput('to', `${destination} is the address of ${title} itself.`);
-  const owners = [...ports.values()].filter((one) => listPortIps(one).some((ip) => isInSubnet(ip, destination)));
+  const portsWithDestination = [...ports.values()].filter((one) =>
+    listPortIps(one).some((ip) => isInSubnet(ip, destination)),
+  );
+  const portOnSameSwitch = portsWithDestination.find(({ owner }) => owner === from.owner);
+  const onlyPort = portsWithDestination.length === 1 ? portsWithDestination[0] : undefined;
   return {
     from,
-    to: named ?? owners.find(({ owner }) => owner === from.owner) ?? (owners.length === 1 ? (owners[0] ?? null) : null),
+    to: namedDestinationPort ?? portOnSameSwitch ?? onlyPort ?? null,
     protocol,
     sourceMac: from.port.mac ?? unknownHostMacs.sender,
     source,
+    // Other clients use a port from Linux's ephemeral range.
     sourcePort: isDhcp ? dhcp.client : randomInt(32_768, 61_000),
     destination,
     port,
@@ -139,18 +145,20 @@ export function resolveNextHop(
   { source, destination }: Pick<PacketHeaders, 'source' | 'destination'>,
 ): TraceProbe['next'] {
   const isDestination = (address: string) => isInSubnet(address, destination);
-  const direct =
+  const directMac =
     getMulticastMac(logicalSwitch, destination) ??
     logicalSwitch.ports.find(({ ips, mac }) => mac !== null && ips.some(isDestination))?.mac;
-  if (direct !== undefined && direct !== null) return { mac: direct };
+  if (directMac !== undefined && directMac !== null) return { mac: directMac };
   const routers = listConnectedRouterPorts(ports, logicalSwitch);
-  const answering = routers.find((one) =>
+  const routerWithDestination = routers.find((one) =>
     [...listPortIps(one), ...listVirtualAddresses(network, one.owner)].some(isDestination),
   );
-  const gateway = routers.find(({ port }) => port.networks.some((cidr) => isInSubnet(cidr, source))) ?? routers[0];
+  const defaultGateway =
+    routers.find(({ port }) => port.networks.some((cidr) => isInSubnet(cidr, source))) ?? routers[0];
   const isOnLink = logicalSwitch.subnets.some((subnet) => isInSubnet(subnet, source) && isDestination(subnet));
-  const router = answering ?? (isOnLink ? undefined : gateway);
+  const router = routerWithDestination ?? (isOnLink ? undefined : defaultGateway);
   if (router !== undefined) return { mac: router.port.mac };
+  // A port with the address `unknown` receives the frames for hosts that OVN does not know.
   if (logicalSwitch.ports.some((one) => one !== sendingPort && one.addresses.includes('unknown')))
     return { mac: unknownHostMacs.receiver, isGuessed: true };
   return {
@@ -162,10 +170,11 @@ export function resolveNextHop(
 export function formatMicroflow(probe: PacketHeaders, inPort: string, nextMac: string): string {
   const { protocol, source, destination, isAnswer } = probe;
   const version = isIpv6(source) ? 6 : 4;
-  const [request, reply] = version === 6 ? [128, 129] : [8, 0];
+  const [echoRequestType, echoReplyType] = version === 6 ? [128, 129] : [8, 0];
+  const tcpFlags = { syn: 2, synAck: 18 };
   const transport =
     protocol === 'icmp'
-      ? [`icmp${version}.type==${isAnswer ? reply : request}`]
+      ? [`icmp${version}.type==${isAnswer ? echoReplyType : echoRequestType}`]
       : [`${protocol}.src==${probe.sourcePort}`, `${protocol}.dst==${probe.port}`];
   return [
     `inport==${JSON.stringify(inPort)}`,
@@ -175,6 +184,6 @@ export function formatMicroflow(probe: PacketHeaders, inPort: string, nextMac: s
     `ip${version}.dst==${destination}`,
     'ip.ttl==64',
     ...transport,
-    ...(protocol === 'tcp' ? [`tcp.flags==${isAnswer ? 18 : 2}`] : []),
+    ...(protocol === 'tcp' ? [`tcp.flags==${isAnswer ? tcpFlags.synAck : tcpFlags.syn}`] : []),
   ].join(' && ');
 }

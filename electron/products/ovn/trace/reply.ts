@@ -29,25 +29,19 @@ export interface ForwardPath {
 export function buildReplyProbe(network: LogicalNetwork, { probe, passages, hops }: ForwardPath): TraceProbe | null {
   const ports = indexPortsByName(network);
   const last = hops.at(-1);
-  // A router's own reply starts where it enters the switch before that router.
+  // The reply starts at the port by which the packet left the last switch. This also holds if a router replies.
   const from = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.outPort ?? '');
-  const router = last?.kind === 'router' ? ports.get(last.inPort ?? '') : undefined;
+  const replyingRouter = last?.kind === 'router' ? ports.get(last.inPort ?? '') : undefined;
   if (from?.kind !== 'switch' || from.port === probe.from.port) return null;
-  if (
-    getMulticastMac(probe.from.owner, probe.destination) !== null ||
-    (from.port.peer !== null && router === undefined)
-  )
-    return null;
+  const isMulticast = getMulticastMac(probe.from.owner, probe.destination) !== null;
+  const hasNoReceiver = from.port.peer !== null && replyingRouter === undefined;
+  if (isMulticast || hasNoReceiver) return null;
   const arrived = passages.reduce<PacketHeaders>((packet, passage) => applyTranslations(packet, passage, from), probe);
-  const returnPort = ports.get(
-    ports.get(hops.findLast(({ kind }) => kind === 'switch')?.inPort ?? '')?.port.peer ?? '',
-  );
-  return buildReplyFrom(
-    network,
-    from,
-    { probe, arrived },
-    router === undefined ? null : (returnPort?.port.mac ?? null),
-  );
+  // A router addresses its reply to the previous router on the path, if the last switch was entered from one.
+  const lastSwitchInPort = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.inPort ?? '');
+  const previousRouterPort = ports.get(lastSwitchInPort?.port.peer ?? '');
+  const nextMac = replyingRouter === undefined ? null : (previousRouterPort?.port.mac ?? null);
+  return buildReplyFrom(network, from, { probe, arrived }, nextMac);
 }
 
 /**
@@ -70,6 +64,7 @@ function buildReplyFrom(
   const ports = indexPortsByName(network);
   const reply = {
     protocol: probe.protocol,
+    // The MAC address of the replying router, or else of the port, or else the one to which the packet was sent.
     sourceMac:
       ports.get(from.port.peer ?? '')?.port.mac ?? from.port.mac ?? ('mac' in probe.next ? probe.next.mac : ''),
     source: arrived.destination,
@@ -114,7 +109,9 @@ export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardP
   const ports = indexPortsByName(network);
   const pendingNats: { readonly router: string; readonly inner: string; readonly outer: string }[] = [];
   for (const { inPort, flows } of forwardPath.passages) {
-    const [outer, inner] = [findSnatAddress(flows), pendingNats.at(-1)?.outer ?? forwardPath.probe.source];
+    // `inner` is the source address before this router's NAT, and `outer` is the address after it.
+    const outer = findSnatAddress(flows);
+    const inner = pendingNats.at(-1)?.outer ?? forwardPath.probe.source;
     if (outer !== undefined) pendingNats.push({ router: ports.get(inPort)?.owner.id ?? '', inner, outer });
   }
   return (packet: PacketHeaders, passages: readonly DatapathTraversal[]): MissingTranslation | null => {
@@ -133,8 +130,9 @@ export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardP
 }
 
 /**
- * Returns a function that explains why the flows alone do not decide the fate of the reply in a passage, or returns
- * null if they do.
+ * Returns a function that explains why ovn-trace may be wrong about the reply in a switch, or returns null. There are
+ * two cases: the switch tracks the reply although a stateless ACL let the packet pass untracked, or its ACLs would see
+ * a source address that an earlier router has restored.
  */
 export function createReplyUncertaintyCheck(
   network: LogicalNetwork,
@@ -143,16 +141,18 @@ export function createReplyUncertaintyCheck(
 ) {
   const ports = indexPortsByName(network);
   const matched = new Set(forwardPath.hops.flatMap((hop) => hop.matched));
-  const untracked = network.acls.filter(({ id, action }) => action === 'allow-stateless' && matched.has(id));
-  const translating = listTranslators(ports, forwardPath.passages);
+  const statelessAcls = network.acls.filter(({ id, action }) => action === 'allow-stateless' && matched.has(id));
+  const translators = listTranslators(ports, forwardPath.passages);
   return (passage: DatapathTraversal): string | null => {
     const ingress = ports.get(passage.inPort);
     if (ingress?.kind !== 'switch') return null;
     const isTracked = passage.flows.some(({ match }) => / ct\.rpl|^ct\.rpl/.test(match));
-    if (isTracked && untracked.some(({ id }) => ingress.owner.acls.includes(id)))
+    if (isTracked && statelessAcls.some(({ id }) => ingress.owner.acls.includes(id)))
       return 'An ACL has let the packet pass without connection tracking, so its answer may count as new or invalid here';
-    const before = replyPassages.slice(0, replyPassages.indexOf(passage)).map(({ inPort }) => ports.get(inPort)?.owner);
-    const router = translating.find((one) => one.kind === 'router' && before.includes(one.owner));
+    const earlierOwners = replyPassages
+      .slice(0, replyPassages.indexOf(passage))
+      .map(({ inPort }) => ports.get(inPort)?.owner);
+    const router = translators.find((one) => one.kind === 'router' && earlierOwners.includes(one.owner));
     return router !== undefined && !isTracked && ingress.owner.acls.length > 0
       ? `Its ACLs see the source that ${getRowTitle(router.owner)} gives back to the answer, which ovn-trace does not know`
       : null;
@@ -174,11 +174,11 @@ export function checkReplyPassesNat(
   forwardPath: ForwardPath,
   hops: readonly TraceHop[],
 ): readonly TraceHop[] {
-  const missed = listTranslators(indexPortsByName(network), forwardPath.passages).find(
+  const bypassedTranslator = listTranslators(indexPortsByName(network), forwardPath.passages).find(
     ({ owner }) => !hops.some(({ id }) => id === owner.id),
   );
   const last = hops.at(-1);
-  if (missed === undefined || last?.state !== 'passed') return hops;
-  const text = `The answer has not passed ${getRowTitle(missed.owner)}, so it does not come from ${forwardPath.probe.destination}`;
+  if (bypassedTranslator === undefined || last?.state !== 'passed') return hops;
+  const text = `The answer has not passed ${getRowTitle(bypassedTranslator.owner)}, so it does not come from ${forwardPath.probe.destination}`;
   return hops.with(-1, { ...last, state: 'dropped', text });
 }

@@ -14,7 +14,7 @@ import type { TraceProbe, PacketHeaders } from './probe.ts';
 
 /** How long a command may take to start, and again to exit. */
 const commandTimeoutMs = 20_000;
-const repeats = 15;
+const sendCount = 15;
 
 /** An interface on a node at which the packet may arrive. */
 export interface PacketCapturePoint {
@@ -23,14 +23,14 @@ export interface PacketCapturePoint {
 }
 
 /**
- * What became of a real packet. With `no-sender` or `no-post`, the sending or receiving node has no such interface, so
- * nothing was sent.
+ * What became of a real packet. `no-sender` means that the sending node has no interface for the port, and `no-post`
+ * that none of the capture points exists. In both cases, nothing was sent.
  */
 export type PacketArrival = { readonly at: PacketCapturePoint } | 'lost' | 'no-sender' | 'no-post';
 
-type Nodes = Pick<Engine, 'exec' | 'attach'>;
+type CommandRunner = Pick<Engine, 'exec' | 'attach'>;
 
-const be16 = (value: number) => [value >> 8, value & 0xff];
+const toBigEndian16 = (value: number) => [value >> 8, value & 0xff];
 const macBytes = (mac: string) => mac.split(':').map((part) => parseInt(part, 16));
 
 /**
@@ -38,7 +38,7 @@ const macBytes = (mac: string) => mac.split(':').map((part) => parseInt(part, 16
  * @throws LabError 'command/failed' | 'command/timeout' | 'node/not-running' | 'cancelled'
  */
 export async function sendPacket(
-  engine: Nodes,
+  engine: CommandRunner,
   packet: { readonly probe: TraceProbe; readonly nextMac: string; readonly from: FoundNode },
   capturePoints: readonly PacketCapturePoint[],
   cancel: AbortSignal,
@@ -52,21 +52,22 @@ export async function sendPacket(
   const signal = AbortSignal.any([cancel, done.signal]);
   try {
     const opened = await Promise.all(
-      capturePoints.map((post) => startCapture(engine, post, marker, timeoutMs, signal)),
+      capturePoints.map((point) => startCapture(engine, point, marker, timeoutMs, signal)),
     );
-    const captures = opened.filter((post) => post !== null);
+    const captures = opened.filter((capture) => capture !== null);
     if (captures.length === 0) return 'no-post';
-    const command = buildSendFrameArgv({ port: probe.from.port.name }, frame, repeats);
-    const sent = engine
+    const command = buildSendFrameArgv({ port: probe.from.port.name }, frame, sendCount);
+    const outcome = engine
       .exec(from.id, command, { timeout: timeoutMs, signal })
       .then(async (result): Promise<PacketArrival> => {
         if (result.exitCode === frameExitCodes.noInterface) return 'no-sender';
         if (result.exitCode !== 0) throw failure(`${from.node} could not send the packet.`, result.stderr);
-        for (const post of captures) post.giveUp();
+        for (const capture of captures) capture.giveUp();
         const arrivals = await Promise.all(captures.map(({ arrival }) => arrival));
         return arrivals.find((one) => one !== null) ?? 'lost';
       });
-    return await Promise.race([sent, ...captures.map(async ({ arrival }) => (await arrival) ?? sent)]);
+    // The first arrival ends the wait at once. A capture point without an arrival defers to the overall outcome.
+    return await Promise.race([outcome, ...captures.map(async ({ arrival }) => (await arrival) ?? outcome)]);
   } finally {
     done.abort();
   }
@@ -83,18 +84,18 @@ interface ActiveCapture {
  * interface.
  */
 async function startCapture(
-  engine: Nodes,
-  post: PacketCapturePoint,
+  engine: CommandRunner,
+  point: PacketCapturePoint,
   marker: FrameMarker,
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<ActiveCapture | null> {
-  const { node } = post;
-  const command = await engine.attach(node.id, buildAwaitFrameArgv(post.spot, marker), { tty: false });
-  let printed = '';
-  command.onError((bytes) => (printed += Buffer.from(bytes).toString()));
+  const { node } = point;
+  const command = await engine.attach(node.id, buildAwaitFrameArgv(point.spot, marker), { tty: false });
+  let stderr = '';
+  command.onError((bytes) => (stderr += Buffer.from(bytes).toString()));
   const ready = new Promise<'ready'>((resolve) => command.onData(() => resolve('ready')));
-  const ended = new Promise<number>((resolve, reject) => {
+  const exited = new Promise<number>((resolve, reject) => {
     const stop = (error: LabError) => {
       command.endInput();
       reject(error);
@@ -110,11 +111,11 @@ async function startCapture(
     command.onEnd((code) => {
       clearTimeout(timer);
       if (code === 0 || code === frameExitCodes.nothingCame || code === frameExitCodes.noInterface) resolve(code);
-      else reject(failure(`${node.node} could not wait for the packet.`, printed));
+      else reject(failure(`${node.node} could not wait for the packet.`, stderr));
     });
   });
-  if ((await Promise.race([ready, ended])) === frameExitCodes.noInterface) return null;
-  const arrival = ended.then((code) => (code === 0 ? { at: post } : null));
+  if ((await Promise.race([ready, exited])) === frameExitCodes.noInterface) return null;
+  const arrival = exited.then((code) => (code === 0 ? { at: point } : null));
   // Avoid an unhandled rejection: nothing awaits this promise once another capture point has failed.
   arrival.catch(() => undefined);
   return { arrival, giveUp: () => command.endInput() };
@@ -130,21 +131,40 @@ const failure = (message: string, detail: string) => new LabError('command/faile
 function buildFrame(packet: PacketHeaders, nextMac: string, marker: readonly number[]): Buffer {
   const isV6 = isIpv6(packet.source);
   const addresses = [...getAddressBytes(packet.source), ...getAddressBytes(packet.destination)];
-  const ports = [...be16(packet.sourcePort), ...be16(packet.port ?? 0)];
-  // The IP protocol number, the transport header with its data, and the offset of its checksum.
-  const [number, body, checksumOffset] = (
+  const ports = [...toBigEndian16(packet.sourcePort), ...toBigEndian16(packet.port ?? 0)];
+  // Per protocol: the IP protocol number, the transport header with its data, and the offset of its checksum.
+  // ICMP: type (echo request), code, checksum, identifier, sequence number 1, data.
+  // TCP: ports, sequence number, acknowledgement, header length, SYN flag, window, checksum, urgent pointer.
+  // UDP: ports, length, checksum, data.
+  const [protocolNumber, body, checksumOffset] = (
     {
-      icmp: [isV6 ? 58 : 1, [isV6 ? 128 : 8, 0, 0, 0, ...be16(packet.sourcePort), 0, 1, ...marker], 2],
+      icmp: [isV6 ? 58 : 1, [isV6 ? 128 : 8, 0, 0, 0, ...toBigEndian16(packet.sourcePort), 0, 1, ...marker], 2],
       tcp: [6, [...ports, ...marker, 0, 0, 0, 0, 0x50, 0x02, 0xfa, 0xf0, 0, 0, 0, 0], 16],
-      udp: [17, [...ports, ...be16(8 + marker.length), 0, 0, ...marker], 6],
+      udp: [17, [...ports, ...toBigEndian16(8 + marker.length), 0, 0, ...marker], 6],
     } as const
   )[packet.protocol];
-  const pseudoHeader = number === 1 ? [] : [...addresses, 0, number, ...be16(body.length)];
+  const isIcmpV4 = protocolNumber === 1;
+  const pseudoHeader = isIcmpV4 ? [] : [...addresses, 0, protocolNumber, ...toBigEndian16(body.length)];
   const transport = body.toSpliced(checksumOffset, 2, ...checksum([...pseudoHeader, ...body]));
-  const v4 = [0x45, 0, ...be16(20 + body.length), 0, 0, 0x40, 0, 64, number, 0, 0, ...addresses];
+  // Version and header length, total length, "don't fragment", TTL 64, protocol, and the checksum at offset 10.
+  const ipv4Header = [
+    0x45,
+    0,
+    ...toBigEndian16(20 + body.length),
+    0,
+    0,
+    0x40,
+    0,
+    64,
+    protocolNumber,
+    0,
+    0,
+    ...addresses,
+  ];
+  // The EtherType, followed by the IP header.
   const header = isV6
-    ? [0x86, 0xdd, 0x60, 0, 0, 0, ...be16(body.length), number, 64, ...addresses]
-    : [0x08, 0x00, ...v4.toSpliced(10, 2, ...checksum(v4))];
+    ? [0x86, 0xdd, 0x60, 0, 0, 0, ...toBigEndian16(body.length), protocolNumber, 64, ...addresses]
+    : [0x08, 0x00, ...ipv4Header.toSpliced(10, 2, ...checksum(ipv4Header))];
   return Buffer.from([...macBytes(nextMac), ...macBytes(packet.sourceMac), ...header, ...transport]);
 }
 
@@ -153,5 +173,5 @@ function buildFrame(packet: PacketHeaders, nextMac: string, marker: readonly num
  */
 function checksum(bytes: readonly number[]): number[] {
   const sum = bytes.reduce((total, byte, index) => total + (index % 2 === 0 ? byte << 8 : byte), 0);
-  return be16(0xffff - (sum % 0xffff));
+  return toBigEndian16(0xffff - (sum % 0xffff));
 }

@@ -18,39 +18,43 @@ export function describeSentPacket(
   { destination, protocol }: Pick<PacketHeaders, 'destination' | 'protocol'>,
   arrival: PacketArrival,
 ): SentPacket {
-  const [first, last] = [hops[0], hops.at(-1)];
+  const [firstHop, lastHop] = [hops[0], hops.at(-1)];
   if (arrival === 'no-sender')
-    return describeUnsentPacket(`the node of ${first?.name} has neither an internal port nor a veth pair for it`);
+    return describeUnsentPacket(`the node of ${firstHop?.name} has neither an internal port nor a veth pair for it`);
   if (arrival === 'no-post')
     return describeUnsentPacket(`no running node has an interface where a packet for ${destination} could arrive`);
   const arrived = arrival !== 'lost';
-  const delivered = hops.every(({ state }) => state === 'passed');
-  const agrees = arrived === delivered;
+  const isDeliveredInTrace = hops.every(({ state }) => state === 'passed');
+  const agrees = arrived === isDeliveredInTrace;
   const isUndecided = hops.some(({ state }) => state === 'unknown');
-  // If a ping comes back to its sender, it was replied to. Any other packet that reaches its sender was sent there by
-  // NAT or a load balancer.
-  const pinger = protocol === 'icmp' && !(delivered && last?.kind === 'port') ? first?.id : undefined;
-  const spot = arrival !== 'lost' && 'port' in arrival.at.spot ? arrival.at.spot.port : null;
-  const port = network.switches.flatMap(({ ports }) => ports).find(({ name }) => name === spot);
+  // A ping that is captured at its own sender counts as replied to, unless the trace delivers it to a port. Any other
+  // packet that reaches its sender was sent there by NAT or a load balancer.
+  const pingSenderId =
+    protocol === 'icmp' && !(isDeliveredInTrace && lastHop?.kind === 'port') ? firstHop?.id : undefined;
+  const arrivalPortName = arrival !== 'lost' && 'port' in arrival.at.spot ? arrival.at.spot.port : null;
+  const arrivalPort = network.switches.flatMap(({ ports }) => ports).find(({ name }) => name === arrivalPortName);
   const outcome =
-    arrival === 'lost' ? 'A real packet did not arrive' : `A real packet ${describeArrival(arrival, port, pinger)}`;
+    arrival === 'lost'
+      ? 'A real packet did not arrive'
+      : `A real packet ${describeArrival(arrival, arrivalPort, pingSenderId)}`;
   if (isUndecided) return { arrived, agrees: null, text: `${outcome}.` };
   const matched = new Set(hops.flatMap((hop) => hop.matched));
   const backendAddresses = network.loadBalancers
     .flatMap(({ id, vips }) => (matched.has(id) ? vips : []))
     .flatMap(({ backends }) => (backends.length > 1 ? backends.map((one) => parseEndpoint(one).address) : []));
-  if (delivered && port !== undefined && port.id !== (last?.kind === 'port' ? last.id : pinger)) {
-    const { ips } = port;
+  const expectedPortId = lastHop?.kind === 'port' ? lastHop.id : pingSenderId;
+  if (isDeliveredInTrace && arrivalPort !== undefined && arrivalPort.id !== expectedPortId) {
+    const { ips } = arrivalPort;
     return backendAddresses.some((one) => ips.some((ip) => isInSubnet(one, ip)))
       ? { arrived, agrees: true, text: `${outcome}, another backend of the load balancer.` }
-      : { arrived, agrees: false, text: `${outcome}, although the trace delivers it to ${last?.name}.` };
+      : { arrived, agrees: false, text: `${outcome}, although the trace delivers it to ${lastHop?.name}.` };
   }
   if (agrees) return { arrived, agrees, text: `${outcome}, as the trace says.` };
   const hint =
     backendAddresses.length > 0
       ? 'The load balancer may have picked another backend.'
       : 'The trace follows the Southbound. Check that ovn-controller runs on each node on the way, and that the interfaces are up and have the MAC addresses of their ports.';
-  const replyHint = !arrived && last?.kind === 'router' ? "An ACL may have dropped the router's answer. " : '';
+  const replyHint = !arrived && lastHop?.kind === 'router' ? "An ACL may have dropped the router's answer. " : '';
   const text = `${outcome}, although the trace ${arrived ? 'drops' : 'delivers'} it. ${replyHint}${hint}`;
   return { arrived, agrees, text };
 }
@@ -58,10 +62,10 @@ export function describeSentPacket(
 function describeArrival(
   { at: { node, spot } }: Extract<PacketArrival, object>,
   port: SwitchPort | undefined,
-  pinger: string | undefined,
+  pingSenderId: string | undefined,
 ): string {
   if ('address' in spot) return `arrived at ${spot.address} on ${node.node}`;
-  return port !== undefined && port.id === pinger
+  return port !== undefined && port.id === pingSenderId
     ? 'was answered'
     : `arrived at ${port === undefined ? spot.port : getRowTitle(port)} on ${node.node}`;
 }

@@ -21,8 +21,8 @@ export interface SimulatedPath {
 }
 
 /**
- * An address translation that ovn-trace does not make. The trace resumes with the translated packet entering the router
- * of the passage with index `at` again.
+ * An address translation that ovn-trace does not make. `at` is the index of the passage through the translating router.
+ * The trace resumes with the translated packet entering that router again.
  */
 export interface MissingTranslation {
   readonly at: number;
@@ -70,24 +70,26 @@ export async function simulatePacket(
   let simulation = await ovnTrace(args);
   let passages = parseOvnTrace(simulation.output);
   for (let runs = 1; runs < maxRuns; runs += 1) {
-    const onward = continueToNextRouter(network, packet, passages);
-    if (onward !== null) {
-      packet = onward.packet;
-      const nextRun = await ovnTrace([...options, formatMicroflow(packet, onward.inPort, onward.mac)]);
-      passages = [...passages.with(-1, onward.passage), ...parseOvnTrace(nextRun.output)];
-      simulation = appendTraceRun(simulation, onward.note, nextRun);
+    // First case: ovn-trace has stopped where a router sends an ARP request for another router.
+    const continuation = continueToNextRouter(network, packet, passages);
+    if (continuation !== null) {
+      packet = continuation.packet;
+      const nextRun = await ovnTrace([...options, formatMicroflow(packet, continuation.inPort, continuation.mac)]);
+      passages = [...passages.with(-1, continuation.passage), ...parseOvnTrace(nextRun.output)];
+      simulation = appendTraceRun(simulation, continuation.note, nextRun);
       continue;
     }
+    // Second case: ovn-trace has omitted an address translation. If neither case applies, the path is complete.
     const translation = translate(packet, passages);
-    const router = passages[translation?.at ?? -1];
-    if (translation === null || router === undefined) break;
+    const routerPassage = passages[translation?.at ?? -1];
+    if (translation === null || routerPassage === undefined) break;
     packet = translation.packet;
-    const nextRun = await ovnTrace([...options, formatMicroflow(packet, router.inPort, translation.mac)]);
-    const [reentry = router, ...later] = parseOvnTrace(nextRun.output);
+    const nextRun = await ovnTrace([...options, formatMicroflow(packet, routerPassage.inPort, translation.mac)]);
+    const [reentry = routerPassage, ...laterPassages] = parseOvnTrace(nextRun.output);
     passages = [
       ...passages.slice(0, translation.at),
       { ...reentry, flows: [...translation.flows, ...reentry.flows] },
-      ...later,
+      ...laterPassages,
     ];
     simulation = appendTraceRun(simulation, translation.note, nextRun);
   }
@@ -122,6 +124,7 @@ export function emulateGatewayDnat(
   const translateTo = (to: string, actions: string) => {
     const { address: destination, port } = parseEndpoint(to);
     const match = `ip.dst == ${address} && ${sent.protocol}.dst == ${sent.port}`;
+    // Priority 0 marks the flow as emulated.
     const flow: MatchedFlow = { stage: 'lr_in_dnat', priority: 0, match, actions };
     return {
       at: passages.length - 1,
@@ -134,9 +137,9 @@ export function emulateGatewayDnat(
   for (const { id, protocol, vips } of network.loadBalancers)
     for (const { vip, backends } of ingress.owner.loadBalancers.includes(id) ? vips : []) {
       const { address: virtual, port } = parseEndpoint(vip);
-      const fits =
+      const matchesPacket =
         isInSubnet(virtual, address) && (port === null || (port === sent.port && protocol === sent.protocol));
-      if (fits && backends[0] !== undefined)
+      if (matchesPacket && backends[0] !== undefined)
         return translateTo(backends[0], `ct_lb_mark(backends=${backends.join()});`);
     }
   const rule = ingress.owner.nat.find(({ type, externalIp }) => type !== 'snat' && isInSubnet(externalIp, address));

@@ -28,30 +28,33 @@ const replacementPattern =
   /^(?:(?:arp|nd_ns|icmp[46](?:_error)?|tcp_reset|reject) \{|icmp4\.type = 0;|icmp6\.type = 129;)/;
 
 /**
- * Parses the output of `ovn-trace --detailed --no-friendly-names` (OVN 23.03 and 25.03) into passages. It stops where
- * the packet is replaced by another one, although ovn-trace goes on to trace that.
+ * Parses the output of `ovn-trace --detailed --no-friendly-names` (OVN 23.03 and 25.03) into passages. A line
+ * `ingress(dp="…", inport="vm1")` starts a passage. Each matched flow follows on one line, and then its actions, each
+ * on a line that ends in `;`. Parsing stops where the packet is replaced by another one, although ovn-trace goes on to
+ * trace the new packet.
  * @throws LabError 'source/unreadable' if the packet has not entered any switch
  */
 export function parseOvnTrace(output: string): readonly DatapathTraversal[] {
-  type Open = { -readonly [K in keyof DatapathTraversal]: DatapathTraversal[K] };
-  const passages: Open[] = [];
+  type MutablePassage = { -readonly [K in keyof DatapathTraversal]: DatapathTraversal[K] };
+  const passages: MutablePassage[] = [];
   for (const line of output.split('\n').map((one) => one.trim())) {
-    const last = passages.at(-1);
+    const passage = passages.at(-1);
     const [, inPort] = /^ingress\(dp="[^"]*", inport="(.*)"\)$/.exec(line) ?? [];
     if (inPort !== undefined) passages.push({ inPort, flows: [], egress: [], outputs: [], gateway: null });
-    if (inPort !== undefined || last === undefined) continue;
+    if (inPort !== undefined || passage === undefined) continue;
     const [, egress] = /^egress\(dp=.*, outport="(.*)"\)$/.exec(line) ?? [];
     const [, out] = /^\/\* output to "(.*)", type "\w*" \*\/$/.exec(line) ?? [];
     const [, gateway] = /^\/\* Replacing type "chassisredirect" .* distributed port "(.*)"\. \*\/$/.exec(line) ?? [];
     const flow = parseFlowLine(line);
-    const current = last.flows.at(-1);
-    if (egress !== undefined) last.egress = [...last.egress, egress];
-    else if (out !== undefined) last.outputs = [...last.outputs, out];
-    else if (gateway !== undefined) last.gateway = gateway;
-    else if (flow !== null) last.flows = [...last.flows, flow];
-    else if (current !== undefined && line.endsWith(';')) {
-      last.flows = last.flows.with(-1, { ...current, actions: `${current.actions}${line}\n` });
-      last.gateway = /^outport = "cr-(.*)";$/.exec(line)?.[1] ?? last.gateway;
+    const currentFlow = passage.flows.at(-1);
+    if (egress !== undefined) passage.egress = [...passage.egress, egress];
+    else if (out !== undefined) passage.outputs = [...passage.outputs, out];
+    else if (gateway !== undefined) passage.gateway = gateway;
+    else if (flow !== null) passage.flows = [...passage.flows, flow];
+    else if (currentFlow !== undefined && line.endsWith(';')) {
+      passage.flows = passage.flows.with(-1, { ...currentFlow, actions: `${currentFlow.actions}${line}\n` });
+      // `cr-PORT` is the chassis-redirect port, which sends the packet to the chassis of the gateway PORT.
+      passage.gateway = /^outport = "cr-(.*)";$/.exec(line)?.[1] ?? passage.gateway;
       if (replacementPattern.test(line)) break;
     }
   }
@@ -84,6 +87,7 @@ export const parseUnparsedFlows = (output: string): readonly UnparsedFlow[] =>
     ([, match = '', error = '']) => ({ match, error }),
   );
 
+/** Parses a line such as `8. ls_in_acl (northd.c:6500): ip4, priority 1001, uuid 3f2a`, or `8. ls_in_acl: no match`. */
 function parseFlowLine(line: string): MatchedFlow | null {
   const [, stage, match = '', priority = '0'] =
     /^\d+\. (\w+) \([^)]*\): (.*), priority (\d+), uuid [\da-f]+$/.exec(line) ??

@@ -9,12 +9,12 @@ export interface CapturedRpcRequest {
 }
 
 /**
- * Matches where a message can begin. The order of its keys depends on the processor, and objects inside a message can
- * begin in the same way.
+ * Matches where a message can begin. Any key can come first, because their order depends on the CPU architecture. An
+ * object inside a message can match as well.
  */
-const beginning = /\{"(?:id|method|params|result|error)":/;
-const beforeBeginning = new RegExp(`(?=${beginning.source})`);
-const longestBeginning = '{"method":'.length;
+const messageStartPattern = /\{"(?:id|method|params|result|error)":/;
+const beforeMessageStartPattern = new RegExp(`(?=${messageStartPattern.source})`);
+const maxMessageStartLength = '{"method":'.length;
 
 /**
  * Extracts OVSDB's JSON-RPC messages from a captured TCP stream, for display. They have no separators. The start of
@@ -32,11 +32,14 @@ export class JsonRpcReader implements MessageReader {
   push(bytes: Buffer): readonly ProtocolMessage[] {
     // Decode as Latin-1, because a chunk can end inside a UTF-8 character. Only ASCII parts of a message are shown.
     const text = this.#tail + bytes.toString('latin1');
-    const last = text.lastIndexOf('{');
-    const isUndecided = last >= 0 && text.length - last < longestBeginning && !text.includes('}', last);
-    this.#tail = isUndecided ? text.slice(last) : '';
-    return (isUndecided ? text.slice(0, last) : text)
-      .split(beforeBeginning)
+    const lastBraceIndex = text.lastIndexOf('{');
+    const mayEndInMessageStart =
+      lastBraceIndex >= 0 &&
+      text.length - lastBraceIndex < maxMessageStartLength &&
+      !text.includes('}', lastBraceIndex);
+    this.#tail = mayEndInMessageStart ? text.slice(lastBraceIndex) : '';
+    return (mayEndInMessageStart ? text.slice(0, lastBraceIndex) : text)
+      .split(beforeMessageStartPattern)
       .flatMap((part) => this.#read(part))
       .flatMap((value) => this.#toMessage(value) ?? []);
   }
@@ -46,7 +49,7 @@ export class JsonRpcReader implements MessageReader {
    * @param part text in which a message can only begin at the start
    */
   #read(part: string): readonly unknown[] {
-    if (this.#parser === null && !beginning.test(part)) return [];
+    if (this.#parser === null && !messageStartPattern.test(part)) return [];
     this.#parser ??= new JsonStream();
     try {
       const values = this.#parser.push(part);

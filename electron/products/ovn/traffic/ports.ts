@@ -8,28 +8,31 @@ import { describeRaftMessage } from './raft-messages.ts';
  * Encapsulations).
  */
 const portsOption = 0x010280;
-const ethernet = 0x6558;
+const ethernetProtocolType = 0x6558;
 
 /**
  * Decodes the Geneve header (RFC 8926) of a captured packet. In OVN, the VNI is the tunnel key of a logical switch or
  * router.
  */
 const unwrapGeneve: NonNullable<KnownPort['unwrap']> = (payload) => {
-  const end = 8 + ((payload[0] ?? 0) & 0x3f) * 4;
-  if (payload.length < end || payload.readUInt16BE(2) !== ethernet) return null;
+  // The fixed header has 8 bytes. The low 6 bits of its first byte give the length of the options, in units of 4 bytes.
+  const headerLength = 8 + ((payload[0] ?? 0) & 0x3f) * 4;
+  if (payload.length < headerLength || payload.readUInt16BE(2) !== ethernetProtocolType) return null;
   const labels = [`VNI ${payload.readUIntBE(4, 3)}`];
-  for (let offset = 8; offset + 8 <= end; offset += 4 + (payload.readUInt8(offset + 3) & 0x1f) * 4)
+  // An option has 3 bytes of class and type, a byte whose low 5 bits give the data's length in units of 4 bytes, and
+  // the data. OVN's data is a 15-bit ingress port and a 16-bit egress port.
+  for (let offset = 8; offset + 8 <= headerLength; offset += 4 + (payload.readUInt8(offset + 3) & 0x1f) * 4)
     if (payload.readUIntBE(offset, 3) === portsOption)
       labels.push(`port ${payload.readUInt16BE(offset + 4) & 0x7fff} to ${payload.readUInt16BE(offset + 6)}`);
-  return { text: labels.join(', '), frame: payload.subarray(end) };
+  return { text: labels.join(', '), frame: payload.subarray(headerLength) };
 };
 
 /** Describes a message between a database and its client (RFC 7047). A transaction is shown with its operations. */
 function clientMessage({ method, params }: CapturedRpcRequest): ProtocolMessage {
   const operations =
     method === 'transact' ? params.map((one) => formatMessageField((one as { op?: unknown } | null)?.op)) : [];
-  const text = [...new Set(operations)].filter((word) => word !== '').slice(0, 8);
-  return { name: formatMessageField(method), text: text.join(', '), kind: 'other' };
+  const distinctOperations = [...new Set(operations)].filter((word) => word !== '').slice(0, 8);
+  return { name: formatMessageField(method), text: distinctOperations.join(', '), kind: 'other' };
 }
 
 const tcp = (port: number, name: string, describe: (request: CapturedRpcRequest) => ProtocolMessage): KnownPort => ({

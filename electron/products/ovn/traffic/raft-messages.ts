@@ -3,7 +3,7 @@ import { plural } from '../../../../shared/text/sentences.ts';
 import { formatMessageField, type CapturedRpcRequest } from './json-rpc.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
-type Described = Partial<Omit<ProtocolMessage, 'name' | 'text'>> & { readonly words: readonly string[] };
+type MessageDescription = Partial<Omit<ProtocolMessage, 'name' | 'text'>> & { readonly words: readonly string[] };
 
 const formatTerm = (fields: Fields) =>
   fields['term'] === undefined ? '' : `term ${formatMessageField(fields['term'])}`;
@@ -14,12 +14,14 @@ const formatEntries = (count: number) => `${count} ${plural(count, 'entry', 'ent
  * requests votes, then leads, and then follows or requests pre-votes, which keep the term.
  */
 function describeRole(fields: Fields, role: 'leader' | 'candidate' | 'follower'): NonNullable<ProtocolMessage['role']> {
-  const step = role === 'leader' ? 1 : role === 'candidate' && fields['is_prevote'] !== true ? 0 : 2;
-  const order = 3 * (typeof fields['term'] === 'number' ? fields['term'] : 0) + step;
+  let orderInTerm = 2;
+  if (role === 'leader') orderInTerm = 1;
+  else if (role === 'candidate' && fields['is_prevote'] !== true) orderInTerm = 0;
+  const order = 3 * (typeof fields['term'] === 'number' ? fields['term'] : 0) + orderInTerm;
   return { text: `${role}, ${formatTerm(fields)}`, glyph: role === 'follower' ? 'voter' : role, order };
 }
 
-function appendRequest(fields: Fields): Described {
+function appendRequest(fields: Fields): MessageDescription {
   const count = Array.isArray(fields['log']) ? fields['log'].length : 0;
   const content =
     count === 0 ? 'heartbeat' : `${formatEntries(count)} after ${formatMessageField(fields['prev_log_index'])}`;
@@ -34,7 +36,7 @@ function appendRequest(fields: Fields): Described {
  * Describes an `append_reply`. A refusal does not reveal the role, because a leader also refuses the heartbeat of its
  * predecessor.
  */
-function appendReply(fields: Fields): Described {
+function appendReply(fields: Fields): MessageDescription {
   const { result, comment, n_entries: count } = fields;
   if (result !== 'OK') return { words: [formatMessageField(result), formatMessageField(comment), formatTerm(fields)] };
   const role = describeRole(fields, 'follower');
@@ -44,7 +46,7 @@ function appendReply(fields: Fields): Described {
 
 const preVote = (fields: Fields) => (fields['is_prevote'] === true ? 'pre-vote' : '');
 
-function voteRequest(fields: Fields): Described {
+function voteRequest(fields: Fields): MessageDescription {
   const transfer = fields['leadership_transfer'] === true ? 'leadership transfer' : '';
   const words = [
     preVote(fields),
@@ -59,13 +61,13 @@ function voteRequest(fields: Fields): Described {
  * Describes a `vote_reply`. `vote` is the server that the sender votes for, which need not be the one that requested
  * the vote.
  */
-function voteReply(fields: Fields): Described {
+function voteReply(fields: Fields): MessageDescription {
   const isGranted = fields['vote'] !== undefined && fields['vote'] === fields['to'];
   const decision = isGranted ? 'granted' : `votes for ${formatMessageField(fields['vote']).slice(0, 4)}`;
   return { words: [preVote(fields), decision, formatTerm(fields)], kind: 'election' };
 }
 
-const describers = new Map<string, (fields: Fields) => Described>([
+const describers = new Map<string, (fields: Fields) => MessageDescription>([
   ['append_request', appendRequest],
   ['append_reply', appendReply],
   ['vote_request', voteRequest],

@@ -1,9 +1,11 @@
 import type { ClientScripts } from '../../../core/recipes/troubles/trouble.ts';
 import { clientTimeoutExpression } from '../../../core/recipes/troubles/common.ts';
 
+/** The row of one test write, which is named after its series (`$drill`) and its number (`$n`). */
 const row = 'Address_Set name="q.$drill.$n"';
 
-const names = "--bare --columns=name list Address_Set | sed -n 's/^q[.]\\(.*\\)[.]\\([0-9]*\\)$/\\1 \\2/p'";
+/** The arguments of `ovn-nbctl`, and a filter, that print one line `SERIES NUMBER` for each test write. */
+const listWritesArgs = "--bare --columns=name list Address_Set | sed -n 's/^q[.]\\(.*\\)[.]\\([0-9]*\\)$/\\1 \\2/p'";
 
 /**
  * Returns a script that writes a row and checks that it reaches the Southbound. `--wait` alone would also succeed with
@@ -13,16 +15,18 @@ const write = (timeoutSeconds: number) =>
   `ovn-nbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} --wait=sb create ${row} && [ -n "$(ovn-sbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} find ${row})" ]`;
 
 /**
- * The scripts with which troubles test a lab as a client would: `ovn-nbctl` as it is set up on a chassis. The lab only
- * works if the node's workload also reaches the others.
+ * The scripts with which troubles test a lab as a client would: `ovn-nbctl` as it is set up on a chassis. The script
+ * `works` also pings the other nodes' workloads from this node's workload. The workload of the node with the address
+ * x.x.x.(10 + N) has 10.0.0.N.
  * @param runFolder the folder with the sockets
+ * @param failover how many seconds a failover may take
  */
 export const chassisClient = (runFolder: string, failover: number): ClientScripts => ({
   database: 'nb',
   failover,
   write: write(4),
   has: `[ -n "$(ovn-nbctl --db=unix:${runFolder}/ovnnb_db.sock --no-leader-only --timeout=4 find ${row})" ]`,
-  list: `ovn-nbctl --timeout=${clientTimeoutExpression(4)} ${names}`,
+  list: `ovn-nbctl --timeout=${clientTimeoutExpression(4)} ${listWritesArgs}`,
   works: `ovn-nbctl --timeout=6 --wait=hv sync
 for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -I "vm\${node#node-}" "10.0.0.$((\${other##*.} - 10))"; done`,
 });
@@ -32,6 +36,7 @@ for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -I "vm\$
  * server, their own node's first.
  */
 export function activeBackupClient(runFolder: string): ClientScripts {
+  // Only the active server gets as far as the `abort` of this test transaction. A backup refuses the insert.
   const onActive = (script: string) => `for server in $address \${addresses/$address/}; do
   export OVN_NB_DB=tcp:$server:6641 OVN_SB_DB=tcp:$server:6642
   ovsdb-client --timeout=1 transact "$OVN_NB_DB" '["OVN_Northbound",{"op":"insert","table":"DNS","row":{}},{"op":"abort"}]' | grep -q aborted || continue
@@ -40,5 +45,11 @@ export function activeBackupClient(runFolder: string): ClientScripts {
 done
 echo 'No server is active.' >&2 && exit 1`;
   const { database, has } = chassisClient(runFolder, 0);
-  return { database, failover: 15, write: onActive(write(3)), has, list: onActive(`ovn-nbctl --timeout=4 ${names}`) };
+  return {
+    database,
+    failover: 15,
+    write: onActive(write(3)),
+    has,
+    list: onActive(`ovn-nbctl --timeout=4 ${listWritesArgs}`),
+  };
 }

@@ -9,7 +9,8 @@ export interface DaemonStopCommands {
 }
 
 /**
- * The troubles (staged faults) of northd and of chassis, for recipes whose daemons runit supervises.
+ * The troubles (staged faults) of northd and of chassis, for recipes whose daemons runit supervises. In each, `stage`
+ * causes the fault, `says` is the warning that must appear, and `mend` repairs the fault.
  * @param runFolder the folder with the pid files
  */
 export const daemonTroubles = (runFolder: string, stops: DaemonStopCommands): readonly Trouble[] => [
@@ -29,10 +30,10 @@ const unconfirmedChanges = 'Changes take effect on most nodes, but `ovn-nbctl --
 const findChassisHint = 'Find the chassis whose `nb_cfg` is behind: `ovn-sbctl list Chassis_Private`.';
 
 function northdTroubles(runFolder: string, stops: DaemonStopCommands): readonly Trouble[] {
-  const allNodesTrouble = (how: string, line: string, text: string): Trouble => ({
-    name: `northd-${how}`,
-    title: `northd is ${how} on all nodes`,
-    stage: [{ on: 'all', run: line }],
+  const allNodesTrouble = (state: string, command: string, text: string): Trouble => ({
+    name: `northd-${state}`,
+    title: `northd is ${state} on all nodes`,
+    stage: [{ on: 'all', run: command }],
     says: { about: 'all', texts: [text] },
     expect: 'no-writes',
     leavesNoTrace: true,
@@ -57,25 +58,25 @@ function northdTroubles(runFolder: string, stops: DaemonStopCommands): readonly 
 
 /** The troubles that break the chassis of one follower: stopped daemons and wrong settings. */
 function chassisTroubles(runFolder: string, stops: DaemonStopCommands): readonly Trouble[] {
-  const set = (text: string) => `ovs-vsctl set open . external_ids:${text}`;
+  const setExternalId = (text: string) => `ovs-vsctl set open . external_ids:${text}`;
   const chassisTrouble = (
     name: string,
     title: string,
-    line: string,
+    command: string,
     text: string,
-    more: ExpectedWarning = {},
+    warningOverrides: ExpectedWarning = {},
   ): Trouble => ({
     name,
     title,
-    stage: [{ on: 'follower', run: line }],
-    says: { about: 'follower', code: 'chassis/not-working', texts: [text], ...more },
+    stage: [{ on: 'follower', run: command }],
+    says: { about: 'follower', code: 'chassis/not-working', texts: [text], ...warningOverrides },
     leavesNoTrace: true,
   });
-  const unconfirmed: FaultStep = { on: 'leader', run: 'sleep 2 && ! ovn-nbctl --timeout=3 --wait=hv sync' };
+  const requireSyncTimeout: FaultStep = { on: 'leader', run: 'sleep 2 && ! ovn-nbctl --timeout=3 --wait=hv sync' };
   const bridgeLost = chassisTrouble(
     'bridge-lost',
     'A chassis confirms no change',
-    set('ovn-bridge-remote=unix:/nowhere'),
+    setExternalId('ovn-bridge-remote=unix:/nowhere'),
     'do not reach',
   );
   return [
@@ -115,7 +116,7 @@ function chassisTroubles(runFolder: string, stops: DaemonStopCommands): readonly
       ...chassisTrouble(
         'wrong-encap-ip',
         'A chassis has a wrong ovn-encap-ip',
-        set('ovn-encap-ip=127.0.0.1'),
+        setExternalId('ovn-encap-ip=127.0.0.1'),
         'ovn-encap-ip is 127',
         {
           code: 'tunnel/down',
@@ -131,7 +132,7 @@ function chassisTroubles(runFolder: string, stops: DaemonStopCommands): readonly
       ...chassisTrouble(
         'wrong-remote',
         'A chassis has a wrong ovn-remote',
-        set('ovn-remote=tcp:127.0.0.1:1'),
+        setExternalId('ovn-remote=tcp:127.0.0.1:1'),
         'Its ovn-remote',
         {
           quote: 'refused',
@@ -146,13 +147,28 @@ function chassisTroubles(runFolder: string, stops: DaemonStopCommands): readonly
     chassisTrouble(
       'one-remote',
       'A chassis knows only one server',
-      set(`ovn-remote="$(ovs-vsctl get open . external_ids:ovn-remote | tr -d '"' | cut -d , -f 1)"`),
+      setExternalId(`ovn-remote="$(ovs-vsctl get open . external_ids:ovn-remote | tr -d '"' | cut -d , -f 1)"`),
       'ovn-remote on * lacks',
       { code: 'client/few-addresses' },
     ),
-    chassisTrouble('encap-typo', 'The ovn-encap-type of a chassis has a typo', set('ovn-encap-type=genve'), 'is genve'),
-    chassisTrouble('wrong-bridge', 'A chassis has a wrong ovn-bridge', set('ovn-bridge=br-other'), 'is br-other'),
-    chassisTrouble('new-system-id', 'A chassis has a new system-id', set('system-id=other'), 'Its system-id is other'),
+    chassisTrouble(
+      'encap-typo',
+      'The ovn-encap-type of a chassis has a typo',
+      setExternalId('ovn-encap-type=genve'),
+      'is genve',
+    ),
+    chassisTrouble(
+      'wrong-bridge',
+      'A chassis has a wrong ovn-bridge',
+      setExternalId('ovn-bridge=br-other'),
+      'is br-other',
+    ),
+    chassisTrouble(
+      'new-system-id',
+      'A chassis has a new system-id',
+      setExternalId('system-id=other'),
+      'Its system-id is other',
+    ),
     chassisTrouble(
       'no-encap-type',
       'A chassis has no ovn-encap-type',
@@ -161,7 +177,7 @@ function chassisTroubles(runFolder: string, stops: DaemonStopCommands): readonly
     ),
     {
       ...bridgeLost,
-      stage: [...bridgeLost.stage, unconfirmed],
+      stage: [...bridgeLost.stage, requireSyncTimeout],
       mend: [{ on: 'follower', run: 'ovs-vsctl remove open . external_ids ovn-bridge-remote' }],
     },
   ];

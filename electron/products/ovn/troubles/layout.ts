@@ -1,19 +1,21 @@
 import { fillSmallDisk } from '../../../core/recipes/troubles/common.ts';
 
-type Id = 'nb' | 'sb';
+type DatabaseId = 'nb' | 'sb';
 
 /**
  * What the scripts of troubles need to know about a recipe: where its nodes have OVN's files, and how its users stop
  * and start the Northbound server.
  */
 export interface OvnLayout {
-  /** The folder with sockets and pid files. */
+  /** The run directory, which holds the sockets and pid files. */
   readonly run: string;
   /** The folder with the database files. */
   readonly data: string;
   /** The remote on which the Northbound server listens for clients. */
   readonly remote: string;
+  /** The shell command that stops the Northbound server. */
   readonly stop: string;
+  /** The shell command that starts the Northbound server. */
   readonly start: string;
 }
 
@@ -21,20 +23,21 @@ export interface OvnLayout {
 export const debianOvnFolders = { run: '/var/run/ovn', data: '/var/lib/ovn' } as const;
 
 /** Returns the start of an `ovs-appctl` command for a database server. */
-export const appctlScript = ({ run }: Pick<OvnLayout, 'run'>, id: Id = 'nb'): string =>
+export const appctlScript = ({ run }: Pick<OvnLayout, 'run'>, id: DatabaseId = 'nb'): string =>
   `ovs-appctl -t ${run}/ovn${id}_db.ctl`;
 
 /** Returns a command that sends a signal to the Northbound server. */
-export const signalNorthboundScript = ({ run }: Pick<OvnLayout, 'run'>, name: string): string =>
-  `pkill -${name} -F ${run}/ovnnb_db.pid`;
+export const signalNorthboundScript = ({ run }: Pick<OvnLayout, 'run'>, signal: string): string =>
+  `pkill -${signal} -F ${run}/ovnnb_db.pid`;
 
 /** Returns a command that closes the Northbound server to clients on other nodes. */
 export const removeRemoteScript = (layout: OvnLayout): string =>
   `${appctlScript(layout)} ovsdb-server/remove-remote ${layout.remote}`;
 
 /**
- * Returns a script that moves the Northbound's file to a small file system, and fills that up. It first waits until the
- * server knows its leader again, because by then it has written its new term.
+ * Returns a script that moves the Northbound's file to a small file system (/dev/shm), restarts the server, and fills
+ * that file system. Before filling it, the script waits until the server knows its leader again, because by then the
+ * server has written its new term to the file.
  */
 export const fillNorthboundDiskScript = (layout: OvnLayout): string => `${layout.stop}
 mv ${layout.data}/ovnnb_db.db /dev/shm/ && ln -s /dev/shm/ovnnb_db.db ${layout.data}/
@@ -44,10 +47,16 @@ while [[ $(${appctlScript(layout)} cluster/status OVN_Northbound 2>&1) == *'Lead
 ${fillSmallDisk}`;
 
 /**
- * Returns a script to run on all nodes at once: each leader transfers its leadership to any other server, until the one
- * with this address leads.
+ * Returns a script to run on all nodes at once. Whichever server leads transfers its leadership to an arbitrary other
+ * one, until the server with this address leads.
+ * `$leading` is the leader's id, or `self`. The `grep` finds the leader's line in the status, e.g.
+ * `5d1a (5d1a at ssl:10.0.0.11:6643) (self)`.
  */
-export const moveLeadershipScript = (layout: Pick<OvnLayout, 'run'>, id: Id, address: string): string => `while :; do
+export const moveLeadershipScript = (
+  layout: Pick<OvnLayout, 'run'>,
+  id: DatabaseId,
+  address: string,
+): string => `while :; do
   status=$(${appctlScript(layout, id)} cluster/status OVN_${id === 'nb' ? 'North' : 'South'}bound)
   leading=$(sed -n 's/^Leader: //p' <<<"$status")
   if grep -E "^ +$leading |[(]$leading[)]" <<<"$status" | grep -F ":${address}:"; then break; fi
@@ -55,15 +64,18 @@ export const moveLeadershipScript = (layout: Pick<OvnLayout, 'run'>, id: Id, add
   sleep 1
 done`;
 
-/** A script that writes more than fits into the last block of a database file. */
+/**
+ * A script that makes a server on a full disk fail. A few writes still fit into the last block of the database file, so
+ * it adds 30 switches.
+ */
 export const bulkWriteScript = 'for i in $(seq 30); do ovn-nbctl --timeout=5 ls-add "much-$i" || break; done';
 
 /**
  * Returns a script that replaces the certificate for the key with this path prefix, e.g. `/etc/ovn/node-1`.
  * @param signing options of `openssl req`. Without any, the certificate is self-signed
  */
-export const replaceCertificateScript = (name: string, signing = ''): string =>
-  `openssl req -x509 -key ${name}-privkey.pem -subj /CN=replaced ${signing} -out ${name}-cert.pem && touch ${name}-cert.pem ${name}-privkey.pem`;
+export const replaceCertificateScript = (pathPrefix: string, signing = ''): string =>
+  `openssl req -x509 -key ${pathPrefix}-privkey.pem -subj /CN=replaced ${signing} -out ${pathPrefix}-cert.pem && touch ${pathPrefix}-cert.pem ${pathPrefix}-privkey.pem`;
 
 /** Returns the options of `openssl req` for a certificate that this authority has signed, and that has expired. */
 export const expiredCertificateOptions = (certificate: string, key: string): string =>

@@ -14,7 +14,8 @@ import { dropRoutes, restoreRoutes } from '../../../core/recipes/troubles/verdic
 
 /**
  * The troubles (staged faults, each with the diagnosis that Quorate must give) shared by the recipes whose OVN
- * databases are Raft clusters.
+ * databases are Raft clusters. In each, `stage` causes the fault, `says` is the warning that must appear, `expect` is
+ * what the headline must say about the nodes that the lab can lose, and `mend` repairs the fault.
  */
 export const ovsdbRaftTroubles = (layout: OvnLayout): readonly Trouble[] => [
   ...nodeTroubles(raftRoleNames),

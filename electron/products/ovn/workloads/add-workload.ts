@@ -18,7 +18,7 @@ import {
 } from './workload.ts';
 import { getDemoPortName } from './demo-ports.ts';
 
-const text = { type: 'text', default: '', max: 200 } as const;
+const textParameter = { type: 'text', default: '', max: 200 } as const;
 
 const info: ActionInfo = {
   id: 'add-workload',
@@ -28,20 +28,20 @@ const info: ActionInfo = {
   on: 'node',
   parameters: [
     {
-      ...text,
+      ...textParameter,
       key: 'switch',
       title: 'Logical switch',
       help: 'Its name, as in `ovn-nbctl ls-list` or in Neutron.',
       required: true,
     },
     {
-      ...text,
+      ...textParameter,
       key: 'name',
       title: 'Name of the port',
       help: 'A new one, or one that is not bound yet. Empty: the name of the switch with a number.',
     },
     {
-      ...text,
+      ...textParameter,
       key: 'address',
       title: 'IPv4 address',
       help: 'E.g. 10.1.0.20 or 10.1.0.20/24. Empty: the first free one in the subnet of the switch.',
@@ -109,37 +109,37 @@ function plan({ request, view, node, settings, again }: ActionRequest, prefix: O
 }
 
 /**
- * Plans the steps that let an existing port be bound on this node. A port loaded from a real cloud requests a chassis
- * there, and the child of a trunk is only bound through its parent.
+ * Plans the steps that let an existing port be bound on this node. A port that was loaded from a real cloud may request
+ * a chassis of that cloud (`asksFor`). A port in a trunk is only bound through its parent (`childOf`).
  */
 function planPortRelease(
   { name, alias = name, asksFor, childOf }: LogicalPortView,
   node: string,
   nbctl: (...args: readonly string[]) => NodeCommand,
 ): readonly Step[] {
-  const set = (value: string) => nbctl('set', 'Logical_Switch_Port', name, value);
-  const chassis = (one: string) => set(`options:requested-chassis=${JSON.stringify(one)}`);
+  const setPortColumn = (value: string) => nbctl('set', 'Logical_Switch_Port', name, value);
+  const requestChassis = (one: string) => setPortColumn(`options:requested-chassis=${JSON.stringify(one)}`);
   const steps: Step[] = [];
   if (asksFor !== undefined && asksFor !== node)
     steps.push(
-      commandsStep('chassis', `Let ${alias} ask for ${node} instead of ${asksFor}`, [[chassis(node)]], {
+      commandsStep('chassis', `Let ${alias} ask for ${node} instead of ${asksFor}`, [[requestChassis(node)]], {
         busy: hasNoLeader,
-        undo: [chassis(asksFor)],
+        undo: [requestChassis(asksFor)],
       }),
     );
   if (childOf !== undefined)
     steps.push(
-      commandsStep('trunk', `Take ${alias} out of its trunk`, [[set('parent_name=[]')]], {
+      commandsStep('trunk', `Take ${alias} out of its trunk`, [[setPortColumn('parent_name=[]')]], {
         busy: hasNoLeader,
-        undo: [set(`parent_name=${JSON.stringify(childOf)}`)],
+        undo: [setPortColumn(`parent_name=${JSON.stringify(childOf)}`)],
       }),
     );
   return steps;
 }
 
 /**
- * Plans the removal of the demo's interface if it has lost its port, as it does when a user's file is loaded. The node
- * would otherwise treat packets for that interface's address as its own.
+ * Plans the removal of the demo workload's interface if its logical port no longer exists, as happens when a user's
+ * file is loaded. The node would otherwise treat packets for that interface's address as its own.
  */
 function planDemoLeftoverRemoval(
   ports: readonly LogicalPortView[],
@@ -149,14 +149,16 @@ function planDemoLeftoverRemoval(
   const [demoPort, demoAddress] = [getDemoPortName(node), node.replace('node-', '10.0.0.')];
   if (ports.some(({ name }) => name === demoPort) || !isInSubnet(address, demoAddress)) return [];
   const vsctl = (...args: readonly string[]) => on(node, `${prefix}ovs-vsctl`, '--timeout=20', ...args);
-  const asDeployed = [
+  const demoInterfaceConditions = [
     `name=${demoPort}`,
     `external-ids:iface-id=${demoPort}`,
     `external-ids:quorate-address=${demoAddress}/24`,
   ];
   return [
     procedureStep('leftover', `Check that the demo's ${demoPort} does not keep ${demoAddress}`, async (operator) => {
-      const interfaceName = await operator.run(vsctl('--bare', '--columns=name', 'find', 'interface', ...asDeployed));
+      const interfaceName = await operator.run(
+        vsctl('--bare', '--columns=name', 'find', 'interface', ...demoInterfaceConditions),
+      );
       if (interfaceName === '') return 'It is not there any more.';
       await operator.run(vsctl('--if-exists', 'del-port', 'br-int', demoPort));
       return 'It had no port any more, and was removed.';

@@ -67,8 +67,8 @@ export function buildRepointCommands(
 }
 
 /**
- * Builds the commands that make a server replicate from `source`. The server is a backup, or was active until
- * `holdWrites` made it read-only. Its rows are replaced as soon as the source responds.
+ * Builds the commands that make a server replicate from `source`. The server is either a backup, or an active server
+ * that `holdWrites` has made read-only since `view` was observed. Its rows are replaced as soon as the source responds.
  */
 export function buildFollowCommands(
   view: LabView,
@@ -80,8 +80,8 @@ export function buildFollowCommands(
     return buildRepointCommands(view, node, database, source);
   return [
     buildDemoteCommand(node, database, source),
-    // Holding its writes has already made it a backup, so it only reconnects when its excluded tables are set (see
-    // `buildRepointCommands`).
+    // `holdWrites` has already made the server a backup, so the server only reconnects when its excluded tables are set
+    // (see `buildRepointCommands`).
     ovsdbServerCommand(node, database, 'set-sync-exclude-tables', ''),
   ];
 }
@@ -128,7 +128,10 @@ export interface NorthdNode {
   readonly isSeen: boolean;
 }
 
-/** Lists the running nodes that have northd, or may be about to start it because they are active for the Northbound. */
+/**
+ * Lists the running nodes on which northd runs. Also lists those other than `activeNode` that are active for the
+ * Northbound, because they may be about to start northd.
+ */
 function listNorthdNodes(view: LabView, activeNode: string): readonly NorthdNode[] {
   const active = activeBackupDatabases.flatMap((database) =>
     database.id === 'nb' ? listActiveNodes(view, database) : [],
@@ -155,8 +158,8 @@ export function stopNorthdStep(nodes: readonly NorthdNode[]): readonly Step[] {
 }
 
 /**
- * Plans moving northd to the node with the active Northbound. Returns the nodes on that node's side of any partition on
- * which northd has to stop, and the commands that start it.
+ * Plans moving northd to `nb`, the node with the active Northbound. `stop` lists the nodes on which northd has to stop,
+ * except those that a partition separates from `nb`. `start` has the commands that start northd on `nb`.
  */
 export function planNorthdMove(
   view: LabView,

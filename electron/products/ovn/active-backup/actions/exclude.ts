@@ -47,10 +47,10 @@ export const excludeTablesAction = nodeAction({
 
 function plan(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
-  const north = activeBackupDatabases.filter(({ id }) => id === 'nb');
-  const [database] = north;
+  const northboundOnly = activeBackupDatabases.filter(({ id }) => id === 'nb');
+  const [database] = northboundOnly;
   if (database === undefined) return [];
-  const view = requireRespondingServers(request, node, north);
+  const view = requireRespondingServers(request, node, northboundOnly);
   if (findReplica(findOvnDatabaseView(view, database), node)?.leads === true) {
     throw new LabError('input/invalid', `${node} is active, so it does not replicate.`, {
       field: 'node',
@@ -62,7 +62,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
   const excludesDemoTable = tables.includes(`OVN_Northbound:${demoTable}`);
   const showsEffect = excludesDemoTable && request.settings['show'] === true && active !== undefined;
   const listArgv = ['ovn-nbctl', '--no-leader-only', '--columns=name,addresses', 'list', demoTable];
-  const name = `shown_on_${node.replace('-', '_')}`;
+  const demoRowName = `shown_on_${node.replace('-', '_')}`;
   return [
     commandsStep(
       'exclude',
@@ -78,8 +78,8 @@ function plan(request: NodeActionRequest): readonly Step[] {
       ? [
           commandsStep('write', `Write an ${demoTable} on ${active}`, [
             [
-              on(active, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, name),
-              on(active, 'ovn-nbctl', 'create', demoTable, `name=${name}`, 'addresses=192.0.2.1'),
+              on(active, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, demoRowName),
+              on(active, 'ovn-nbctl', 'create', demoTable, `name=${demoRowName}`, 'addresses=192.0.2.1'),
             ],
           ]),
         ]
@@ -92,8 +92,8 @@ function plan(request: NodeActionRequest): readonly Step[] {
       timeout: 20_000,
       unmet: (latestView) => {
         const excluded = findReplica(findOvnDatabaseView(latestView, database), node)?.sync?.exclude ?? [];
-        const same = excluded.toSorted().join() === tables.toSorted().join();
-        return same ? null : `${node} excludes ${excluded.join(', ') || 'nothing'}`;
+        const isConfirmed = excluded.toSorted().join() === tables.toSorted().join();
+        return isConfirmed ? null : `${node} excludes ${excluded.join(', ') || 'nothing'}`;
       },
       script: [ovsdbServerCommand(node, database, 'get-sync-exclude-tables')],
     },
@@ -101,7 +101,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
       ? []
       : [
           commandsStep('tidy', `Remove the ${demoTable} from the earlier flow`, [
-            [on(active, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, name)],
+            [on(active, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, demoRowName)],
           ]),
         ]),
     ...(showsEffect

@@ -41,10 +41,15 @@ export function compareRowsStep(
     return [{ does: 'replace', database: databaseView, source: node, survivor }];
   });
   const others = formatList([...new Set(replaced.map(({ node }) => node))]);
-  const instead = `Let ${survivor} replicate everything first, or promote the node that has the rows.`;
+  const alternativeAdvice = `Let ${survivor} replicate everything first, or promote the node that has the rows.`;
   return procedureStep(id, `Check that ${survivor} has every write`, async (operator) => {
-    const lost = await runGuard(operator, { changes, copies: ovsdbReplicaComparer, consent, instead });
-    return lost ?? `${survivor} lacks no write of ${others}.`;
+    const lostWrites = await runGuard(operator, {
+      changes,
+      copies: ovsdbReplicaComparer,
+      consent,
+      instead: alternativeAdvice,
+    });
+    return lostWrites ?? `${survivor} lacks no write of ${others}.`;
   });
 }
 
@@ -83,6 +88,7 @@ export function holdWritesStep(servers: readonly DatabaseOnNode[]): StepOf<'comm
 export function saveRowsStep(servers: readonly DatabaseOnNode[], survivor: string): Step {
   return procedureStep('save', `Save the rows that ${survivor} lacks`, async (operator) => {
     const sentences: string[] = [];
+    // E.g. 20270103T012636Z.
     const time = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
     for (const { node, database } of servers) {
       const serverRows = await readOvsdbRows(operator, node, database);

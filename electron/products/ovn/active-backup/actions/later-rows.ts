@@ -13,7 +13,7 @@ export interface RowsWithHistory {
   readonly log: string;
 }
 
-const record = v.looseObject({ _date: v.number(), _comment: v.optional(v.string()) });
+const recordSchema = v.looseObject({ _date: v.number(), _comment: v.optional(v.string()) });
 
 /**
  * Parses a database file for the time at which each row was last inserted, changed or deleted, and the time of the last
@@ -25,7 +25,7 @@ function parseWriteTimes(log: string): { readonly written: ReadonlyMap<string, n
   let compacted = -Infinity;
   // The last line can be incomplete, if the server is writing it.
   for (const line of log.split('\n').filter((one) => one.startsWith('{') && one.endsWith('}'))) {
-    const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), record), line);
+    const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), recordSchema), line);
     if (!parsed.success) continue;
     const { _date: date, _comment: comment, ...tables } = parsed.output;
     if (comment?.startsWith('compact') === true) compacted = date;
@@ -37,16 +37,21 @@ function parseWriteTimes(log: string): { readonly written: ReadonlyMap<string, n
 }
 
 /**
- * Returns the rows that differ between two replicas because of a write on `old`, i.e. that `other` has not written
- * since. A row whose write time was erased by a compaction is dated to that compaction.
+ * Returns the rows that differ between two replicas because of a write on `formerActive`. A differing row does not
+ * count if `currentActive` has written it later. A row whose write time was erased by a compaction is dated to that
+ * compaction.
  */
-export function findLaterWrittenRows(old: RowsWithHistory, other: RowsWithHistory): readonly OvsdbRowDigest[] {
-  const [oldDates, otherDates] = [parseWriteTimes(old.log), parseWriteTimes(other.log)];
-  return [...new Map([...other.rows, ...old.rows])].flatMap(([uuid, row]) => {
-    if (old.rows.get(uuid)?.digest === other.rows.get(uuid)?.digest) return [];
-    const writtenAt = oldDates.written.get(uuid) ?? oldDates.compacted;
-    const isUntouched = writtenAt === -Infinity && !old.rows.has(uuid);
-    return isUntouched || (otherDates.written.get(uuid) ?? -Infinity) > writtenAt ? [] : [row];
+export function findLaterWrittenRows(
+  formerActive: RowsWithHistory,
+  currentActive: RowsWithHistory,
+): readonly OvsdbRowDigest[] {
+  const [formerTimes, currentTimes] = [parseWriteTimes(formerActive.log), parseWriteTimes(currentActive.log)];
+  return [...new Map([...currentActive.rows, ...formerActive.rows])].flatMap(([uuid, row]) => {
+    if (formerActive.rows.get(uuid)?.digest === currentActive.rows.get(uuid)?.digest) return [];
+    const writtenAt = formerTimes.written.get(uuid) ?? formerTimes.compacted;
+    const wasNeverOnFormerActive = writtenAt === -Infinity && !formerActive.rows.has(uuid);
+    const isOverwrittenLater = (currentTimes.written.get(uuid) ?? -Infinity) > writtenAt;
+    return wasNeverOnFormerActive || isOverwrittenLater ? [] : [row];
   });
 }
 

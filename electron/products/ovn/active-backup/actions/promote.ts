@@ -73,8 +73,8 @@ function plan(request: NodeActionRequest): readonly Step[] {
   const promotedDatabases = selectedDatabases.filter(
     (database) => findReplica(findOvnDatabaseView(view, database), node)?.leads !== true,
   );
-  const [first] = promotedDatabases;
-  if (first === undefined) {
+  const [firstDatabase] = promotedDatabases;
+  if (firstDatabase === undefined) {
     const titles = formatList(selectedDatabases.map(({ short }) => short));
     throw new LabError('input/invalid', `${node} is already active for ${titles}.`, {
       field: 'node',
@@ -82,43 +82,51 @@ function plan(request: NodeActionRequest): readonly Step[] {
     });
   }
   const labNode = getActiveBackupNode(request, node);
-  const withOthers = request.settings['others'] === true;
-  if (withOthers)
+  const repointsOthers = request.settings['others'] === true;
+  if (repointsOthers)
     for (const one of promotedDatabases) refuseIsolatedCandidate(view.name, findOvnDatabaseView(view, one), node);
   const partitionedNodes = listNodesBeyondCut(view, node);
-  const responding = withOthers ? listRespondingServers(view, node, promotedDatabases) : [];
-  const replaced = responding.filter((one) => !partitionedNodes.includes(one.node));
-  const partitionedServers = responding.filter((one) => partitionedNodes.includes(one.node));
+  // The servers of the other nodes. Those on this side of any partition will replicate from the promoted node, which
+  // replaces their rows.
+  const respondingServers = repointsOthers ? listRespondingServers(view, node, promotedDatabases) : [];
+  const serversToRepoint = respondingServers.filter((one) => !partitionedNodes.includes(one.node));
+  const partitionedServers = respondingServers.filter((one) => partitionedNodes.includes(one.node));
   // A partitioned server that has also lost its source is compared too, because it may be the better candidate.
-  const compared = [...replaced, ...partitionedServers.filter((one) => hasLostSource(view, one))];
-  const hung = withOthers
+  const serversToCompare = [...serversToRepoint, ...partitionedServers.filter((one) => hasLostSource(view, one))];
+  const hungServers = repointsOthers
     ? listHungServers(view, promotedDatabases).filter((one) => !partitionedNodes.includes(one.node))
     : [];
   const partitionedServerNodes = [...new Set(partitionedServers.map((one) => one.node))];
   const partitionedActiveNodes = partitionedServerNodes.filter((name) =>
     promotedDatabases.some((one) => listActiveNodes(view, one).includes(name)),
   );
-  const others = [...new Set(replaced.map((one) => one.node))];
+  const nodesToRepoint = [...new Set(serversToRepoint.map((one) => one.node))];
   const isCut = (one: DatabaseOnNode) => findReplica(findOvnDatabaseView(view, one.database), one.node)?.cut === true;
-  if (isCut({ node, database: first }) && !replaced.every(isCut))
+  if (isCut({ node, database: firstDatabase }) && !serversToRepoint.every(isCut))
     throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor backups would reach it.`, {
       field: 'node',
       fix: `Reconnect ${node} first.`,
     });
-  const active = predictActiveNodes(request, view, promotedDatabases, labNode);
-  const northd = active === null ? null : planNorthdMove(view, active.nb, active.sb);
+  // Null if a database would not have exactly one active node. northd is then left where it is.
+  const activeAfterPromotion = predictActiveNodes(request, view, promotedDatabases, labNode);
+  const northdMove =
+    activeAfterPromotion === null ? null : planNorthdMove(view, activeAfterPromotion.nb, activeAfterPromotion.sb);
   const currentSources = getCurrentSources(request, view, node);
   const promotedSources = { ...currentSources, ...Object.fromEntries(promotedDatabases.map(({ id }) => [id, null])) };
-  const hostsNorthd = active !== null && active.nb.node === node;
-  const serversToHold = replaced.filter(
+  const hostsNorthd = activeAfterPromotion !== null && activeAfterPromotion.nb.node === node;
+  const serversToHold = serversToRepoint.filter(
     (one) => findReplica(findOvnDatabaseView(view, one.database), one.node)?.leads === true,
   );
-  const consent = getActionConsent('promote', request, selectedDatabases.length === 1 ? { database: first.id } : {});
+  const consent = getActionConsent(
+    'promote',
+    request,
+    selectedDatabases.length === 1 ? { database: firstDatabase.id } : {},
+  );
   return [
     ...unreachableNodesSteps(node, partitionedServerNodes, partitionedActiveNodes),
-    ...(compared.length === 0 ? [] : [compareRowsStep('compare', view, compared, node, consent)]),
-    ...stopNorthdStep(northd?.stop ?? []),
-    ...fenceSteps(hung),
+    ...(serversToCompare.length === 0 ? [] : [compareRowsStep('compare', view, serversToCompare, node, consent)]),
+    ...stopNorthdStep(northdMove?.stop ?? []),
+    ...fenceSteps(hungServers),
     ...(serversToHold.length === 0
       ? []
       : [holdWritesStep(serversToHold), compareRowsStep('compare-again', view, serversToHold, node, consent)]),
@@ -128,41 +136,44 @@ function plan(request: NodeActionRequest): readonly Step[] {
       [
         [
           ...promotedDatabases.map((database) => buildPromoteCommand(node, database)),
-          saveRoles(node, promotedSources, hostsNorthd ? active : null),
+          saveRoles(node, promotedSources, hostsNorthd ? activeAfterPromotion : null),
         ],
       ],
-      { noWayBack: { hadNoEffect: buildBackupCheckCommand(node, first), mustFinish: true } },
+      { noWayBack: { hadNoEffect: buildBackupCheckCommand(node, firstDatabase), mustFinish: true } },
     ),
     commandsStep(
       'follow',
-      `Let ${formatList(others)} replicate from ${node}`,
-      others.map((other) => {
+      `Let ${formatList(nodesToRepoint)} replicate from ${node}`,
+      nodesToRepoint.map((other) => {
         const sources = getCurrentSources(request, view, other);
         // A stopped server was not compared, so it keeps its saved role, and with it its rows.
-        const serversOfNode = replaced.filter((one) => one.node === other);
-        const after = {
+        const serversOfNode = serversToRepoint.filter((one) => one.node === other);
+        const newSources = {
           ...sources,
           ...Object.fromEntries(serversOfNode.map(({ database }) => [database.id, labNode])),
         };
-        const keepsNorthd = active !== null && active.nb.node === other;
+        const keepsNorthd = activeAfterPromotion !== null && activeAfterPromotion.nb.node === other;
         return [
-          ...replaced.flatMap((one) =>
+          ...serversToRepoint.flatMap((one) =>
             one.node === other ? buildFollowCommands(view, other, one.database, labNode) : [],
           ),
-          saveRoles(other, after, keepsNorthd ? active : null),
+          saveRoles(other, newSources, keepsNorthd ? activeAfterPromotion : null),
         ];
       }),
     ),
-    ...(northd === null ? [] : [commandsStep('start-northd', `Start northd on ${active?.nb.node}`, [northd.start])]),
+    ...(northdMove === null
+      ? []
+      : [commandsStep('start-northd', `Start northd on ${activeAfterPromotion?.nb.node}`, [northdMove.start])]),
     {
       kind: 'wait',
       id: 'settled',
       title: `Wait until ${node} is active and the others have all its rows`,
       node,
       timeout: 30_000,
-      unmet: (latestView: LabView) => describeUnfinishedPromotion(latestView, node, promotedDatabases, replaced),
+      unmet: (latestView: LabView) =>
+        describeUnfinishedPromotion(latestView, node, promotedDatabases, serversToRepoint),
       tells: (latestView: LabView) => describeOutcome(latestView, node, promotedDatabases, partitionedActiveNodes),
-      script: [...syncStatusCommands(node), ...others.flatMap(syncStatusCommands)],
+      script: [...syncStatusCommands(node), ...nodesToRepoint.flatMap(syncStatusCommands)],
     } as const,
   ].filter((step) => step.kind !== 'commands' || step.chains.length > 0);
 }
@@ -229,12 +240,12 @@ function describeOutcome(
       return replica !== undefined && !replica.answers;
     }),
   );
-  const split = promotedDatabases
+  const splitDatabases = promotedDatabases
     .filter((database) => listActiveNodes(view, database).length > 1)
     .map(({ short }) => short);
   if (partitionedActiveNodes.length > 0)
     return `${node} is active. ${formatList(partitionedActiveNodes)} is beyond the cut and still active, which is split brain: what it acknowledges never reaches ${node}. After ${quoteRemedy(view.name, { do: 'heal' })}, choose whose rows to keep.`;
-  if (split.length > 0) return `${formatList(split)} is split: another server is still active.`;
+  if (splitDatabases.length > 0) return `${formatList(splitDatabases)} is split: another server is still active.`;
   return unresponsive.length === 0
     ? `${node} is active.`
     : `${node} is active. ${formatList(unresponsive)} did not respond: if a server there was active, it comes back active, which is a split.`;
@@ -265,14 +276,16 @@ function listHungServers(view: LabView, promotedDatabases: readonly OvnDatabase[
  * Returns a step that kills these servers, and starts them again if the action fails. Their files keep every write that
  * they have acknowledged.
  */
-function fenceSteps(hung: readonly DatabaseOnNode[]): readonly Step[] {
-  const nodes = [...new Set(hung.map(({ node }) => node))];
+function fenceSteps(hungServers: readonly DatabaseOnNode[]): readonly Step[] {
+  const nodes = [...new Set(hungServers.map(({ node }) => node))];
   if (nodes.length === 0) return [];
   return [
     commandsStep(
       'fence',
       `Kill the active server on ${formatList(nodes)}, which does not respond`,
-      hung.map(({ node, database }) => [on(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database.id}_db.pid`)]),
+      hungServers.map(({ node, database }) => [
+        on(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database.id}_db.pid`),
+      ]),
       { undo: nodes.map(startWithSavedOptions), undoAtOnce: true, nothingToUndo: () => false },
     ),
   ];

@@ -47,6 +47,7 @@ export const rejoinAsBackupAction = nodeAction({
   plan,
 });
 
+/** Plans the rejoin: make the node's servers read-only, check that no write is lost, and let them replicate. */
 function plan(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
   const view = requireActiveBackupView(request);
@@ -62,25 +63,28 @@ function plan(request: NodeActionRequest): readonly Step[] {
       field: 'node',
       fix: 'Start it, or change its source if it does not replicate.',
     });
-  const returnPlan = planIsolatedRestart(request, databaseViews, {
+  // If the node is stopped, paused or disconnected, it is brought back without its network (`wake`), and only connected
+  // (`reconnect`) once it refuses writes. Such a read-only server is called held. Null if the node needs none of this.
+  const restartPlan = planIsolatedRestart(request, databaseViews, {
     file: { path: ovnCentralOptionsFile, mode: 0o644, edit: (text) => `${text}\n${heldOptions}\n` },
   });
-  if (returnPlan === null && !view.nodes.some(({ name, state }) => name === node && state === 'running'))
+  if (restartPlan === null && !view.nodes.some(({ name, state }) => name === node && state === 'running'))
     throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
   const sourceNames = formatList([...new Set(sources.map(({ source }) => source))]);
   const [nb = null, sb = null] = sources.map(({ source }) => getActiveBackupNode(request, source));
-  const isStopped = returnPlan?.starts !== true && !databaseViews.every((database) => respondsWithRole(database, node));
+  const needsServerStart =
+    restartPlan?.starts !== true && !databaseViews.every((database) => respondsWithRole(database, node));
   const saveSteps = sources.map(({ database, source }) => ({
     ...saveRowsStep([{ node, database }], source),
     id: `save-${database.id}`,
   }));
   return [
-    ...(returnPlan?.wake ?? []),
-    ...(returnPlan?.starts === true ? [respondStep(node)] : []),
+    ...(restartPlan?.wake ?? []),
+    ...(restartPlan?.starts === true ? [respondStep(node)] : []),
     commandsStep('save-held', `Keep ${node} from starting as active`, [
       [
         { ...on(node, 'tee', '-a', ovnCentralOptionsFile), stdin: [heldOptions] },
-        ...(isStopped ? [startWithSavedOptions(node)] : []),
+        ...(needsServerStart ? [startWithSavedOptions(node)] : []),
       ],
     ]),
     // This step has no rollback, unlike in a promotion: another server is already active, so a failure must not let
@@ -89,9 +93,9 @@ function plan(request: NodeActionRequest): readonly Step[] {
       ...holdWritesStep(servers).chains,
       [awaitStart(node), stopNorthd(node)],
     ]),
-    ...(returnPlan === null ? [] : [returnPlan.reconnect]),
+    ...(restartPlan === null ? [] : [restartPlan.reconnect]),
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {
-      const lost = await runGuard(operator, {
+      const lostWrites = await runGuard(operator, {
         changes: sources.flatMap(({ database, source: survivor }) =>
           view.databases
             .filter(({ id }) => id === database.id)
@@ -101,7 +105,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
         consent: getActionConsent('rejoin', request),
         instead: `${node} keeps its rows, and can only be read. Add them on ${sourceNames} first.`,
       });
-      return lost ?? `${sourceNames} lacks no write of ${node}.`;
+      return lostWrites ?? `${sourceNames} lacks no write of ${node}.`;
     }),
     ...(request.settings['force'] === true ? saveSteps : []),
     commandsStep(

@@ -84,7 +84,10 @@ function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
   });
 }
 
-/** Plans both actions. `demotes` selects the node's active servers; otherwise its backups are changed. */
+/**
+ * Plans `demote` or `repoint`. If `demotes` is true, the node's active servers get the new source, and otherwise its
+ * backups do.
+ */
 function planSourceChange(request: NodeActionRequest, demotes: boolean): readonly Step[] {
   const { node } = request;
   const source = getActiveBackupNode(request, resolveOtherNode(request, 'source', node));
@@ -103,6 +106,7 @@ function planSourceChange(request: NodeActionRequest, demotes: boolean): readonl
   for (const database of changedDatabases)
     refuseCutSource(view.name, findOvnDatabaseView(view, database), node, source.node);
   if (demotes) assertOtherActiveServer(view, node, changedDatabases, source.node);
+  // In these cases the node may have the only copy of some rows, so the source must respond and be independent of it.
   if (demotes || changedDatabases.some((database) => listActiveNodes(view, database).length === 0)) {
     requireRespondingServers(request, source.node, changedDatabases);
     assertNoReplicationCycle(view, node, changedDatabases, source.node);
@@ -111,10 +115,13 @@ function planSourceChange(request: NodeActionRequest, demotes: boolean): readonl
     ...getCurrentSources(request, view, node),
     ...Object.fromEntries(changedDatabases.map(({ id }) => [id, source])),
   };
-  const active = predictActiveNodes(request, view, changedDatabases, source);
+  const activeAfterChange = predictActiveNodes(request, view, changedDatabases, source);
   const givesUpNorthd = demotes && changedDatabases.some(({ id }) => id === 'nb');
-  const northd = givesUpNorthd && active !== null ? planNorthdMove(view, active.nb, active.sb) : null;
-  const keepsNorthd = !givesUpNorthd && active !== null && active.nb.node === node;
+  const northdMove =
+    givesUpNorthd && activeAfterChange !== null
+      ? planNorthdMove(view, activeAfterChange.nb, activeAfterChange.sb)
+      : null;
+  const keepsNorthd = !givesUpNorthd && activeAfterChange !== null && activeAfterChange.nb.node === node;
   const servers = changedDatabases.map((database) => ({ node, database }));
   const settings = { source: source.node, database: String(request.settings['database']) };
   // Without an active server, or while it is held read-only, a backup can be the only server that has a write.
@@ -135,7 +142,7 @@ function planSourceChange(request: NodeActionRequest, demotes: boolean): readonl
             getActionConsent('repoint', request, settings),
           ),
         ]),
-    ...stopNorthdStep(northd?.stop ?? []),
+    ...stopNorthdStep(northdMove?.stop ?? []),
     ...(demotes ? [holdWritesStep(servers), saveRowsStep(servers, source.node)] : []),
     commandsStep(
       demotes ? 'demote' : 'repoint',
@@ -143,12 +150,14 @@ function planSourceChange(request: NodeActionRequest, demotes: boolean): readonl
       [
         [
           ...changedDatabases.flatMap((database) => buildFollowCommands(view, node, database, source)),
-          saveRoles(node, sources, keepsNorthd ? active : null),
+          saveRoles(node, sources, keepsNorthd ? activeAfterChange : null),
         ],
       ],
       { noWayBack: { mustFinish: true } },
     ),
-    ...(northd === null ? [] : [commandsStep('start-northd', `Start northd on ${active?.nb.node}`, [northd.start])]),
+    ...(northdMove === null
+      ? []
+      : [commandsStep('start-northd', `Start northd on ${activeAfterChange?.nb.node}`, [northdMove.start])]),
     {
       kind: 'wait',
       id: 'settled',
@@ -171,11 +180,13 @@ function assertOtherActiveServer(
   changedDatabases: readonly OvnDatabase[],
   source: string,
 ): void {
-  const last = changedDatabases.filter((database) => listActiveNodes(view, database).every((name) => name === node));
-  if (last.length === 0) return;
+  const solelyActiveDatabases = changedDatabases.filter((database) =>
+    listActiveNodes(view, database).every((name) => name === node),
+  );
+  if (solelyActiveDatabases.length === 0) return;
   throw new LabError(
     'input/invalid',
-    `${node} is the only active server of ${formatList(last.map(({ short }) => short))}.`,
+    `${node} is the only active server of ${formatList(solelyActiveDatabases.map(({ short }) => short))}.`,
     { field: 'node', fix: `Promote ${source} instead. ${node} then replicates from it.` },
   );
 }
@@ -192,6 +203,7 @@ function assertNoReplicationCycle(
 ): void {
   for (const database of changedDatabases) {
     const upstreamNodes = new Set([source]);
+    // The loop also visits the nodes that it adds, so it follows the chain of sources to its end.
     for (const one of upstreamNodes)
       upstreamNodes.add(findReplica(findOvnDatabaseView(view, database), one)?.sync?.node ?? one);
     if (!upstreamNodes.has(node)) continue;

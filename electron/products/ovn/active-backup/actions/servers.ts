@@ -36,24 +36,24 @@ export const startServersAction = nodeAction({
   plan: (request) => {
     const { node } = request;
     const view = requireActiveBackupView(request);
-    const running = request.found.nodes.some((one) => one.node === node && one.state === 'running');
-    if (!running)
+    const isNodeRunning = request.found.nodes.some((one) => one.node === node && one.state === 'running');
+    if (!isNodeRunning)
       throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
-    const missing = activeBackupDatabases.filter((database) => {
+    const databasesToStart = activeBackupDatabases.filter((database) => {
       const replica = findReplica(findOvnDatabaseView(view, database), node);
       return replica?.answers !== true || replica.kind === 'none';
     });
-    if (missing.length === 0) {
+    if (databasesToStart.length === 0) {
       throw new LabError('input/invalid', `The servers of ${node} are running.`, { field: 'node' });
     }
-    // A stopped server may have been restarted as a second active server, which does not change its saved role. It
-    // would start as a backup and discard its rows, so its file is backed up first.
-    const databasesToBackUp = missing.filter(
+    // A server may have been made a second active server before it stopped, which does not change its saved role. It
+    // would then start as a backup and discard its rows, so its file is backed up first.
+    const databasesToBackUp = databasesToStart.filter(
       (one) =>
         findReplica(findOvnDatabaseView(view, one), node)?.kind === 'stopped' && listActiveNodes(view, one).length > 0,
     );
     return [
-      ...checkFilesSteps(request, missing),
+      ...checkFilesSteps(request, databasesToStart),
       commandsStep('start', `Start the servers of ${node}`, [
         [...databasesToBackUp.map((database) => backUpDatabaseFile(node, database)), startWithSavedOptions(node)],
       ]),
@@ -70,7 +70,7 @@ export const startServersAction = nodeAction({
         },
         tells: (latestView) =>
           formatList(
-            missing.map(
+            databasesToStart.map(
               (one) => `${one.short} ${findReplica(findOvnDatabaseView(latestView, one), node)?.role ?? 'unknown'}`,
             ),
           ),

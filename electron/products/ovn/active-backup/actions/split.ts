@@ -70,8 +70,8 @@ function planRestartAsActive(request: NodeActionRequest, withSource: boolean): r
       affectedDatabases.map(({ id }) => {
         const source = withSource ? sources[id] : null;
         const sync = source === null ? [] : [`--db-${id}-sync-from-addr=${source.address.mgmt}`];
-        const extra = source === null ? [] : ['--', '--active'];
-        return on(node, ovnCtl, ...sync, ...insecureRemoteOptions, `restart_${id}_ovsdb`, ...extra);
+        const activeFlag = source === null ? [] : ['--', '--active'];
+        return on(node, ovnCtl, ...sync, ...insecureRemoteOptions, `restart_${id}_ovsdb`, ...activeFlag);
       }),
     ]),
     activeStep(node, affectedDatabases),
@@ -87,14 +87,14 @@ function activeStep(node: string, affectedDatabases: readonly OvnDatabase[]): St
     node,
     timeout: 20_000,
     unmet: (view) => {
-      const passive = affectedDatabases.find((database) => !listActiveNodes(view, database).includes(node));
-      return passive === undefined ? null : `${passive.short} on ${node} is not active`;
+      const inactiveDatabase = affectedDatabases.find((database) => !listActiveNodes(view, database).includes(node));
+      return inactiveDatabase === undefined ? null : `${inactiveDatabase.short} on ${node} is not active`;
     },
     tells: (view) => {
-      const split = affectedDatabases.filter((database) => listActiveNodes(view, database).length > 1);
-      return split.length === 0
+      const splitDatabases = affectedDatabases.filter((database) => listActiveNodes(view, database).length > 1);
+      return splitDatabases.length === 0
         ? `${node} is active.`
-        : `${formatList(split.map((one) => `${one.short}: ${formatList(listActiveNodes(view, one))}`))} take writes.`;
+        : `${formatList(splitDatabases.map((one) => `${one.short}: ${formatList(listActiveNodes(view, one))}`))} take writes.`;
     },
     script: syncStatusCommands(node),
   };
@@ -120,43 +120,48 @@ export const repairSplitAction = nodeAction({
 function planSplitRepair(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
   const view = requireActiveBackupView(request);
-  const split = getSelectedDatabases(request).filter((database) => listActiveNodes(view, database).length > 1);
-  if (split.length === 0) throw new LabError('input/invalid', 'There is no split.', { field: 'database' });
-  requireRespondingServers(request, node, split);
-  const passive = split.find((database) => findReplica(findOvnDatabaseView(view, database), node)?.leads !== true);
-  if (passive !== undefined) {
-    const names = formatList(listActiveNodes(view, passive), 'or');
-    throw new LabError('input/invalid', `${node} is not active for ${passive.short}.`, {
+  const splitDatabases = getSelectedDatabases(request).filter((database) => listActiveNodes(view, database).length > 1);
+  if (splitDatabases.length === 0) throw new LabError('input/invalid', 'There is no split.', { field: 'database' });
+  requireRespondingServers(request, node, splitDatabases);
+  const inactiveDatabase = splitDatabases.find(
+    (database) => findReplica(findOvnDatabaseView(view, database), node)?.leads !== true,
+  );
+  if (inactiveDatabase !== undefined) {
+    const names = formatList(listActiveNodes(view, inactiveDatabase), 'or');
+    throw new LabError('input/invalid', `${node} is not active for ${inactiveDatabase.short}.`, {
       field: 'node',
       fix: `Keep the rows of ${names}.`,
     });
   }
   const labNode = getActiveBackupNode(request, node);
-  const others = [...new Set(split.flatMap((database) => listActiveNodes(view, database)))].filter(
+  const nodesToDemote = [...new Set(splitDatabases.flatMap((database) => listActiveNodes(view, database)))].filter(
     (name) => name !== node,
   );
-  const active = predictActiveNodes(request, view, split, labNode);
-  const northd = active === null ? null : planNorthdMove(view, active.nb, active.sb);
+  const activeAfterRepair = predictActiveNodes(request, view, splitDatabases, labNode);
+  const northdMove =
+    activeAfterRepair === null ? null : planNorthdMove(view, activeAfterRepair.nb, activeAfterRepair.sb);
   const survivorSources = {
     ...getCurrentSources(request, view, node),
-    ...Object.fromEntries(split.map(({ id }) => [id, null])),
+    ...Object.fromEntries(splitDatabases.map(({ id }) => [id, null])),
   };
-  const discardedServers = split.flatMap((database) =>
+  const discardedServers = splitDatabases.flatMap((database) =>
     listActiveNodes(view, database).flatMap((other) => (other === node ? [] : [{ node: other, database }])),
   );
   for (const one of discardedServers)
     refuseCutSource(view.name, findOvnDatabaseView(view, one.database), one.node, node);
   return [
-    ...stopNorthdStep(northd?.stop ?? []),
+    ...stopNorthdStep(northdMove?.stop ?? []),
     holdWritesStep(discardedServers),
     saveRowsStep(discardedServers, node),
     commandsStep(
       'demote',
-      `Let ${formatList(others)} replicate from ${node}`,
+      `Let ${formatList(nodesToDemote)} replicate from ${node}`,
       [
-        [saveRoles(node, survivorSources, active?.nb.node === node ? active : null)],
-        ...others.map((other) => {
-          const affectedDatabases = split.filter((database) => listActiveNodes(view, database).includes(other));
+        [saveRoles(node, survivorSources, activeAfterRepair?.nb.node === node ? activeAfterRepair : null)],
+        ...nodesToDemote.map((other) => {
+          const affectedDatabases = splitDatabases.filter((database) =>
+            listActiveNodes(view, database).includes(other),
+          );
           const sources = {
             ...getCurrentSources(request, view, other),
             ...Object.fromEntries(affectedDatabases.map(({ id }) => [id, labNode])),
@@ -169,11 +174,11 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
       ],
       { noWayBack: { mustFinish: true } },
     ),
-    ...(active === null || northd === null
+    ...(activeAfterRepair === null || northdMove === null
       ? []
-      : [commandsStep('start-northd', `Start northd on ${active.nb.node}`, [northd.start])]),
+      : [commandsStep('start-northd', `Start northd on ${activeAfterRepair.nb.node}`, [northdMove.start])]),
     {
-      ...activeBackupHealthStep(getActiveBackupNodes(listRepairedNodes(view, node, others), request.subnets)),
+      ...activeBackupHealthStep(getActiveBackupNodes(listRepairedNodes(view, node, nodesToDemote), request.subnets)),
       id: 'settled',
     },
   ];
