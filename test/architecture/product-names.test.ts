@@ -14,6 +14,7 @@ const exceptions: Readonly<Record<string, readonly string[]>> = {
     'electron/cli/labs/network.ts',
     'electron/cli/json/network.ts',
   ],
+  'the OVSDB protocol, which the OVN recipes and our microovn share': ['shared/ovsdb/'],
   'examples in the help': ['electron/cli/program/'],
   'the table of contents of the shipped walkthroughs': ['electron/features/walkthroughs/storage/course.ts'],
   'what users bring: files of other programs, and words that they search for': [

@@ -46,6 +46,8 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   // They describe keys of recipe.yaml to its author.
   'quorate disk --wipe': /folder/,
   'quorate data': /Scripts for/,
+  'quorate recipe test': /Further states that/,
+  'quorate finish': /must be safe to repeat/,
   // Part of how to connect from a shell.
   'quorate exec -n $lab $node -- x config trust add --quiet x$lab': /const token = /,
   'quorate cp --user NAME': /Choose another path/,
@@ -62,10 +64,11 @@ const lines = ['electron', 'renderer', 'shared']
   .filter((path) => /\.(?:ts|svelte)$/.test(path) && !notOnScreens.test(path) && path !== 'shared/verdict/remedy.ts')
   .flatMap((path) =>
     readFileSync(join(root, path), 'utf8')
+      .replaceAll(/<!--[^]*?-->/g, (comment) => comment.replaceAll(/./g, ''))
       .split('\n')
       .map((text, at) => ({ place: `${path}:${at + 1}`, text })),
   )
-  .filter(({ text }) => !/^\s*(?:\/?\*|\/\/|<!--)/.test(text));
+  .filter(({ text }) => !/^\s*(?:\/?\*|\/\/)/.test(text));
 
 test('no warning or error names a command of the command line as the only way', () => {
   const commands = lines.flatMap(({ place, text }) =>

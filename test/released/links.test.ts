@@ -21,7 +21,7 @@ it('reads the faults in the labels of the sidecars of 19e4a0b2', async () => {
   const at = new Date(1000).toISOString();
   const running = { Created: at, State: { Status: 'running', StartedAt: at }, HostConfig: {}, Config: {} };
   const held = await readSidecarFaults(
-    { ask: () => Promise.resolve(running) } as unknown as DockerApi,
+    { withClient: () => Promise.resolve(running) } as unknown as DockerApi,
     sidecars as never,
     nodes,
   );

@@ -15,7 +15,10 @@ function openTerminal(list: () => Promise<readonly { lab: string }[]>) {
   const look = vi.fn(async () => ({ state: 'ready' }));
   const stdout = { isTTY: true, rows: 8, columns: 20, write };
   return {
-    cli: { engine: { at: async () => ({ health: look }), networks: { list } }, stdout } as unknown as EngineCliContext,
+    cli: {
+      engine: { getByTarget: async () => ({ health: look }), networks: { list } },
+      stdout,
+    } as unknown as EngineCliContext,
     screen,
     write,
     look,

@@ -57,10 +57,10 @@ test('a lab with a node that was never started is incomplete, and forming during
 test('refreshes only the node of an event, not the whole lab', async () => {
   await lab.labs.summaries();
   lab.engine.calls.length = 0;
-  const asked = () => lab.engine.calls.filter((call) => /^(list|look)/.test(call));
+  const asked = () => lab.engine.calls.filter((call) => /^(list|inspectNode)/.test(call));
   await lab.engine.nodes.pause(lab.getNodeId('node-1'));
   await vi.waitFor(async () => expect((await lab.labs.summaries())[0]?.nodes[0]?.state).toBe('paused'));
-  expect(asked()).toEqual(['look a-node-1']);
+  expect(asked()).toEqual(['inspectNode a-node-1']);
   await lab.engine.nodes.remove(lab.getNodeId('node-2'));
   await vi.waitFor(async () => expect((await lab.labs.summaries())[0]?.nodes).toHaveLength(1));
   expect(asked().filter((call) => call.startsWith('list'))).toEqual([]);

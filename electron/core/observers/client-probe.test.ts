@@ -45,7 +45,7 @@ function probing(
   const tried: string[] = [];
   const lab = {
     add: (added: Required<ObserverPart>) => (part = added),
-    nodes: { named: (id: string) => ({ id }) },
+    nodes: { findByName: (id: string) => ({ id }) },
     sockets: () => ({ timeoutFactor: 1 }),
     links,
     now: Date.now,

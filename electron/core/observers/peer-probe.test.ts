@@ -15,7 +15,7 @@ async function judged(cutOff: string | null) {
   const named = (id: string) => ({ id, labels: { [labelKeys.addresses]: `{"a-mgmt":"172.28.31.1${id.at(-1)}"}` } });
   const lab = {
     add: (part: unknown) => part,
-    nodes: { named },
+    nodes: { findByName: named },
     sockets: () => ({}),
     links: noLinks,
     now: Date.now,

@@ -89,7 +89,7 @@ describe('findSockets', () => {
     await context('far', 'tcp://far:2376', ['ca.pem', 'cert.pem', 'key.pem']);
     const tls = { ca: 'content of ca.pem', cert: 'content of cert.pem', key: 'content of key.pem' };
     expect((await findEngineCandidates(host())).candidates[0]).toMatchObject({
-      place: 'far',
+      targetName: 'far',
       endpoint: { host: 'far', port: 2376, tls },
     });
     expect((await findTargetCandidates(host(), 'own')).candidates[0]?.text).toBe('/run/user/1000/own.sock');

@@ -5,12 +5,12 @@ import { withChallengeConcealment } from './conceal.ts';
 
 it('destroys a lab although its commands cannot be read, and its result cannot be stored', async () => {
   const [unreachable, full] = [new Error('no response'), new Error('disk full')];
-  const notStored = vi.fn();
+  const reportStoreFailure = vi.fn();
   const challenges = new Challenges({
     records: { list: () => [{ lab: 'quiz', state: 'running', goals: [] }] },
     engine: { list: () => Promise.reject(unreachable) },
     history: { read: () => Promise.resolve({ entries: [] }) },
-    results: { keep: () => Promise.reject(full), notStored },
+    results: { store: () => Promise.reject(full), reportStoreFailure },
   } as unknown as ChallengeDependencies);
   const open = {
     calls: { 'lab.destroy': () => Promise.resolve({ runId: 'a' }) },
@@ -18,5 +18,5 @@ it('destroys a lab although its commands cannot be read, and its result cannot b
   } as unknown as RpcHandlers;
   const { calls } = withChallengeConcealment(open, challenges);
   expect(await calls['lab.destroy']({ lab: 'quiz' }, new AbortController().signal)).toEqual({ runId: 'a' });
-  expect(notStored.mock.calls).toEqual([[unreachable], [full]]);
+  expect(reportStoreFailure.mock.calls).toEqual([[unreachable], [full]]);
 });

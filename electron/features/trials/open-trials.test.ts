@@ -24,14 +24,14 @@ test('tells a running trial from an interrupted one, and ignores that of an earl
   const drill = createTrialRecord('drill', labWith('c1'));
   await expect(open.begin('a', labWith('c1'), drill)).rejects.toThrow('An experiment is running in a.');
   await open.write('a', { ...running, process: { ...process, at: 0 } });
-  expect(await trialIn('c1')).toMatchObject({ runs: false });
+  expect(await trialIn('c1')).toMatchObject({ isRunning: false });
   expect(await trialIn('c2')).toBeNull();
 });
 
 test('does not forget the trial that has replaced one', async () => {
   await open.write('a', createTrialRecord('drill', labWith('c1')));
   await open.forget('a', 'another');
-  expect(await trialIn('c1')).toMatchObject({ runs: true });
+  expect(await trialIn('c1')).toMatchObject({ isRunning: true });
   await open.forget('a');
   expect(await files()).toEqual([]);
 });

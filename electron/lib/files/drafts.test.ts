@@ -19,11 +19,11 @@ beforeEach(({ skip }) => {
 });
 
 /**
- * Runs lines in another process, which has `fs`, `Drafts`, `replaceFile` and the path `file`.
+ * Runs lines in another process, which has `fs`, `FileDrafts`, `replaceFile` and the path `file`.
  * @param limit a line of shell before it
  */
 async function inProcess(lines: string, limit = ':'): Promise<unknown[]> {
-  const contents = `import { Drafts, replaceFile } from './drafts.ts'; const fs = require('fs'), file = ${JSON.stringify(at('file'))}; ${lines}`;
+  const contents = `import { FileDrafts, replaceFile } from './drafts.ts'; const fs = require('fs'), file = ${JSON.stringify(at('file'))}; ${lines}`;
   const built = await build({
     stdin: { contents, resolveDir: import.meta.dirname },
     bundle: true,
@@ -52,7 +52,7 @@ it('leaves a file as it was if the disk is full', async () => {
   expect([read('file'), fs.readdirSync(folder)]).toEqual(['old', ['file']]);
 });
 
-const draft = `const drafts = new Drafts(); fs.writeFileSync(drafts.ofExisting(Buffer.from(file)), 'new and longer');`;
+const draft = `const drafts = new FileDrafts(); fs.writeFileSync(drafts.createForExistingFile(Buffer.from(file)), 'new and longer');`;
 
 it('leaves no draft if its process is killed', async () => {
   expect(await inProcess(`${draft} process.kill(process.pid, 9)`)).toEqual([null, 'SIGKILL']);
@@ -63,7 +63,7 @@ it('leaves no draft if its process is killed', async () => {
 it('completes a file with two names if its process is killed while that is written', async () => {
   fs.linkSync(at('file'), at('twin'));
   const kill = `const write = fs.writeSync; fs.writeSync = (...all) => { write(...all); process.kill(process.pid, 9); };`;
-  expect(await inProcess(`${draft} ${kill} drafts.place()`)).toEqual([null, 'SIGKILL']);
+  expect(await inProcess(`${draft} ${kill} drafts.commit()`)).toEqual([null, 'SIGKILL']);
   await vi.waitUntil(() => fs.readdirSync(folder).length === 2, { timeout: 9000 });
   expect([read('file'), read('twin')]).toEqual(['new and longer', 'new and longer']);
 });
@@ -71,6 +71,6 @@ it('completes a file with two names if its process is killed while that is writt
 it('leaves a file with two names as it was if there is no room for its new end', async () => {
   fs.linkSync(at('file'), at('twin'));
   const full = `const write = fs.writeSync; fs.writeSync = (...all) => { write(...all); throw new Error('full'); };`;
-  expect(await inProcess(`${draft} ${full} try { drafts.place() } finally { drafts.close() }`)).toEqual([1, null]);
+  expect(await inProcess(`${draft} ${full} try { drafts.commit() } finally { drafts.close() }`)).toEqual([1, null]);
   expect([read('file'), fs.readdirSync(folder)]).toEqual(['old', ['file', 'twin']]);
 });

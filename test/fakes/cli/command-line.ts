@@ -43,9 +43,9 @@ export async function runCommandLineInProcess(
         result.code = (await verb({ ...context, json } as unknown as CliContext, verbs)) ?? 0;
       },
       withEngine: async (verb) => {
-        const look = () => (backend.client as CliContext['client']).call('engine.look', {});
+        const detectEngine = () => (backend.client as CliContext['client']).call('engine.look', {});
         const withBackend: EngineCliContext['withBackend'] = (action) => action(context as unknown as CliContext);
-        result.code = await verb({ ...context, look, withBackend } as unknown as EngineCliContext);
+        result.code = await verb({ ...context, detectEngine, withBackend } as unknown as EngineCliContext);
       },
       print: write,
       serve: () => Promise.resolve(),

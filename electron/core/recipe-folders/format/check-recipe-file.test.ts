@@ -39,7 +39,7 @@ it.each([
   ['echo ${leader_address}', 'Did you mean `$leaderAddress`?'],
   ['cat <<EOF\nport: $port\nEOF', '6:13 This script has no variable `$port`. If the `$` is for another program'],
   ['echo "$(echo `echo \\$port`)"', 'This script has no variable `$port`.'],
-  ['echo $drill', 'This script has no variable `$drill`. Only other scripts get it.'],
+  ['echo $drill', 'This script has no variable `$drill`. Only other kinds of script get it.'],
   ['echo $((sise + 1))', '5:15 This script has no variable `$sise`. Did you mean `$size`?'],
   ['echo $((label * 2))', '5:15 `$label` can be any text, and arithmetic would run the commands in it.'],
   ['cat <<EOF\n$((1 + $token))\nEOF', '6:15 `$token` can be any text'],
@@ -78,7 +78,7 @@ it.each([
   [`prepare: ${saves}\njoin: ${uses}\nbootstrap: ${uses}`, []],
   [`bootstrap: ${saves}\njoin: ${uses}`, ['2:30 This script has no variable `$token`. A saved value only reaches']],
   ['join: [{ title: A, run: echo $token, save: token }]', ['A saved value only reaches']],
-  ['databases: { db: { kind: majority, status: echo $leader } }', ['This one has: lab, node, address.']],
+  ['databases: { db: { kind: majority, status: echo $leader } }', ['This one gets: lab, node, address.']],
   [`actions: { a: { title: A, on: lab, ${settings}, steps: [{ title: A, run: echo $size }] } }`, []],
   ['x-a: &a { title: A, run: echo $port }\njoin: [*a, *a]', ['1:31 This script has no variable `$port`.']],
   ['join:\n  - title: A\n    run: ! grep a b', ['3:5 YAML drops the `!` at the start of this script.']],
@@ -97,7 +97,7 @@ it('leaves scripts alone in the recipe that a lab carries', () => {
 
 it.each([
   ['pattern: "*"', 'matches every line'],
-  ['pattern: "^DENIED.*mode$"', 'no regular expression'],
+  ['pattern: "^DENIED.*mode$"', 'not a regular expression'],
   [`pattern: a, command: "echo 'a"`, 'Bash cannot read this command'],
 ])('warns of a cause with %s', (keys, warning) => {
   expect(found(recipeText(`causes: [{ sentence: It fails., ${keys} }]`))).toEqual([expect.stringContaining(warning)]);

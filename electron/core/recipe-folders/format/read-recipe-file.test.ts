@@ -98,7 +98,7 @@ describe('names one mistake, with its place and remedy', () => {
     ['__proto__: { a: 1 }', '1:1 "__proto__" is not a key of a recipe.'],
     ['join: [{ title: A, command: a }]', '1:20 "command" is not a key of a step. Did you mean "run"?'],
     ['join: [{ title: Stop, then go, run: a }]', '1:23 "then go" is not a key of a step. Between braces, a comma'],
-    ['join:\n  - title: A', '2:5 `join.1.run` is missing. Add it (its commands).'],
+    ['join:\n  - title: A', '2:5 `join.1.run` is missing. Add it (the script of the step).'],
     ['join: [start-it]', '1:8 `join.1` must be keys with values, not "start-it". Write `{ title: …, run: … }`.'],
     ['join: { title: A, run: a }', '1:7 `join` must be a list of steps, not a map. Begin each entry with `- `'],
     ['join:\n  - title: A\n    run: [a, b]', '3:10 `join.1.run` must be a script, not a list. Write `|`'],

@@ -18,14 +18,14 @@ const moving = (type: '14' | '15') => bytes(node.replaceAll('ac1c040b', 'ac1c046
 
 test("reads the kernel's messages, even if they arrive in pieces", () => {
   const news = [
-    { address: '127.0.0.1', isThere: true },
-    { address: '172.28.4.11', isThere: true },
+    { address: '127.0.0.1', isPresent: true },
+    { address: '172.28.4.11', isPresent: true },
   ];
   expect(new NetlinkAddressParser().read(bytes(loopback, node, done))).toEqual(news);
   const messages = new NetlinkAddressParser();
   const cut = [...bytes(loopback, node, done)].flatMap((byte) => messages.read(Uint8Array.of(byte)));
   expect(cut).toEqual(news);
-  expect(new NetlinkAddressParser().read(moving('15'))).toEqual([{ address: '172.28.4.100', isThere: false }]);
+  expect(new NetlinkAddressParser().read(moving('15'))).toEqual([{ address: '172.28.4.100', isPresent: false }]);
 });
 
 test('reports an address on each node that did not have it before', () => {

@@ -137,7 +137,7 @@ join $tokn
       'a.md:5:8: `nodes` must be at most 9, not 20. Use 9',
       expect.stringMatching(/^a\.md:6:19: This recipe has no setting "from"\./),
       expect.stringMatching(/^a\.md:7:7: `node` is the node on which commands run/),
-      expect.stringMatching(/^a\.md:12:9: "#node-9" is nothing on the screen\./),
+      expect.stringMatching(/^a\.md:12:9: "#node-9" does not name anything on the screen\./),
       expect.stringMatching(/^a\.md:14:1: There is no node "nod-1"\./),
       'a.md:18:1: There is no command "kil". Did you mean "kill"?',
       expect.stringMatching(/^a\.md:22:1: This check has no condition\./),

@@ -7,21 +7,22 @@ test('reads the connections of a node from /proc/net/tcp', () => {
    1: 0B1F1CAC:A3C4 0D1F1CAC:20FB 02 00000001:00000000 01:00000063 00000000     0        0 513 2 0000000000000000 100 0 0 10 -1
 `;
   expect(parseTcpConnections(text)).toEqual([
-    { local: '0B1F1CAC:A3C2', peer: '172.28.31.12:8443', established: true, resent: 3 },
-    { local: '0B1F1CAC:A3C4', peer: '172.28.31.13:8443', established: false, resent: 0 },
+    { local: '0B1F1CAC:A3C2', peer: '172.28.31.12:8443', established: true, retransmissions: 3 },
+    { local: '0B1F1CAC:A3C4', peer: '172.28.31.13:8443', established: false, retransmissions: 0 },
   ]);
 });
 
 describe('a peer', () => {
-  const connection = (local: string, resent: number, established = true): TcpConnection => ({
+  const connection = (local: string, retransmissions: number, established = true): TcpConnection => ({
     local,
     peer: 'node-2',
     established,
-    retransmissions: resent,
+    retransmissions: retransmissions,
   });
 
   it('is given more attempts while links are slow', () => {
-    const isLost = (resent: number) => new PeerReachability().update([connection('a', resent)], 600).has('node-2');
+    const isLost = (retransmissions: number) =>
+      new PeerReachability().update([connection('a', retransmissions)], 600).has('node-2');
     expect([isLost(2), isLost(5)]).toEqual([false, true]);
   });
 

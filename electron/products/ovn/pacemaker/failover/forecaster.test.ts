@@ -22,7 +22,7 @@ async function exec(_id: string, [program = '', ...words]: readonly string[], { 
 
 const lab = {
   engine: { exec },
-  nodes: { named: () => undefined, stateOf: () => 'running' },
+  nodes: { findByName: () => undefined, getState: () => 'running' },
   sockets: () => ({ timeoutFactor: 1, stream: () => Readable.from([Buffer.from(kept)]) }),
   now: () => Date.now(),
   changed: () => {},
