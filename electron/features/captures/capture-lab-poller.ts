@@ -20,40 +20,43 @@ interface Listeners {
 }
 
 /**
- * `unexplained`: how many polls to wait for the reason why a tap ended, since a destroy removes sidecars before their
- * nodes. `last`: how many more polls follow the loss of the last tap, to report the final reason: a node stops before
- * it is removed, and is removed before its lab.
+ * Numbers of polls.
+ * `unexplained`: how long to wait for the reason why a tap ended. A destroy removes the sidecars before their nodes, so
+ * the reason can appear late.
+ * `last`: how long to go on after the last tap is lost. The reason can still change, because a node stops before it is
+ * removed, and is removed before its lab.
  */
 const extraPolls = { unexplained: 8, last: 2 };
 
 /**
  * Polls the engine during a packet capture, to learn the lab's cut links, its addresses, and which nodes are gone. It
  * does not start the lab's observers, whose own connections would be captured.
+ * A tap is the stream of packets from one capture point. A point is lost when its node stops or is disconnected.
  */
 export class CaptureLabPoller {
   readonly cuts = new CutHistory();
   readonly #closing = new AbortController();
   readonly #addresses = new Map<string, string>();
-  #found: FoundResources;
+  #resources: FoundResources;
 
   constructor(
     private readonly options: CapturePollOptions,
     initial: FoundResources,
   ) {
-    this.#found = initial;
+    this.#resources = initial;
     this.#record(initial, Date.now());
   }
 
   /** The names of all nodes at the last poll. */
   get nodes(): readonly string[] {
-    return this.#found.nodes.map(({ node }) => node);
+    return this.#resources.nodes.map(({ node }) => node);
   }
 
   /** Returns the node that has this IP or Ethernet address, or had it last. */
   readonly findNodeByAddress = (address: string): string | undefined => this.#addresses.get(address);
 
   #record(found: FoundResources, queriedAt: number): void {
-    this.#found = found;
+    this.#resources = found;
     this.cuts.recordPoll(found, { from: queriedAt, to: Date.now() });
     for (const { node, attached, macs = {} } of found.nodes)
       for (const address of [...attached.map((one) => one.address), ...Object.values(macs)])
@@ -65,7 +68,7 @@ export class CaptureLabPoller {
    * @param taps in the order of the points
    */
   follow(taps: readonly PacketTap[], listeners: Listeners): void {
-    this.#follow(taps, listeners).catch((thrown: unknown) => {
+    this.#pollUntilAllPointsAreLost(taps, listeners).catch((thrown: unknown) => {
       if (this.#closing.signal.aborted) return;
       const { code, message } = toWireError(thrown);
       if (code === 'input/unknown') listeners.onEnd('gone', `${this.options.lab} was destroyed.`);
@@ -73,31 +76,36 @@ export class CaptureLabPoller {
     });
   }
 
-  async #follow(taps: readonly PacketTap[], { onNote, onEnd }: Listeners): Promise<void> {
+  async #pollUntilAllPointsAreLost(taps: readonly PacketTap[], { onNote, onEnd }: Listeners): Promise<void> {
     const { points } = this.options;
-    const losses = new Map<CapturePoint, string>();
-    const unexplained = new Map<PacketTap, number>();
-    while (losses.size < points.length) {
+    const lossReasons = new Map<CapturePoint, string>();
+    const pollsSinceTapEnded = new Map<PacketTap, number>();
+    while (lossReasons.size < points.length) {
       await this.#poll(taps);
-      const knownLosses = new Set(losses.values());
+      const knownLosses = new Set(lossReasons.values());
       for (const [index, point] of points.entries()) {
         const tap = taps[index];
-        if (tap === undefined || losses.has(point)) continue;
-        const loss = describeLostCapturePoint(point, this.#found) ?? describeLostInterface(tap);
-        if (loss !== null) {
-          losses.set(point, loss);
+        if (tap === undefined || lossReasons.has(point)) continue;
+        const lossReason = describeLostCapturePoint(point, this.#resources) ?? describeLostInterface(tap);
+        if (lossReason !== null) {
+          lossReasons.set(point, lossReason);
           await tap.stop();
-        } else if (tap.hasEnded) unexplained.set(tap, (unexplained.get(tap) ?? 0) + 1);
-        if (loss === null && unexplained.get(tap) === extraPolls.unexplained)
+        } else if (tap.hasEnded) {
+          // The tap has ended, but the engine does not show a reason yet.
+          pollsSinceTapEnded.set(tap, (pollsSinceTapEnded.get(tap) ?? 0) + 1);
+        }
+        if (lossReason === null && pollsSinceTapEnded.get(tap) === extraPolls.unexplained)
           return onEnd('failed', `The capture on ${point.node} has ended early. ${tap.errorOutput}`.trim());
       }
-      if (losses.size < points.length)
-        for (const loss of new Set(losses.values()))
+      if (lossReasons.size < points.length)
+        for (const loss of new Set(lossReasons.values()))
           if (!knownLosses.has(loss)) onNote(`${loss}. The capture goes on elsewhere.`);
     }
     for (let count = 0; count < extraPolls.last; count++) await this.#poll(taps);
-    if (this.#found.nodes.length === 0) return onEnd('gone', `${this.options.lab} was destroyed.`);
-    const finalLosses = [...losses].map(([point, loss]) => describeLostCapturePoint(point, this.#found) ?? loss);
+    if (this.#resources.nodes.length === 0) return onEnd('gone', `${this.options.lab} was destroyed.`);
+    const finalLosses = [...lossReasons].map(
+      ([point, loss]) => describeLostCapturePoint(point, this.#resources) ?? loss,
+    );
     onEnd('gone', [...new Set(finalLosses)].map((loss) => `${loss}.`).join(' '));
   }
 

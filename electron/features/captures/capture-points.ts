@@ -8,6 +8,7 @@ import type { TapPoint } from './taps/tap.ts';
 
 /** A node's network interface on which a packet capture listens, as it was when the capture began. */
 export interface CapturePoint extends TapPoint {
+  /** The node as the engine listed it when the capture began. */
   readonly found: FoundNode;
   /** The network's name in the engine. */
   readonly fullName: string;
@@ -44,18 +45,22 @@ export function selectCapturePoints(
       return network === undefined ? [] : [{ node: node.node, network, found: node, fullName }];
     }),
   );
-  const absent = nodes.filter((node) => !points.some((point) => point.found === node));
+  const uncapturedNodes = nodes.filter((node) => !points.some((point) => point.found === node));
   const describeAbsence = (node: FoundNode) =>
     canReceivePackets(node) ? `is not connected to ${request.network ?? 'a network of the lab'}` : `is ${node.state}`;
   if (points.length === 0) {
-    const [first] = absent;
+    const [first] = uncapturedNodes;
     if (first === undefined) throw new LabError('node/not-running', `${lab} has no nodes.`);
     const fix = canReceivePackets(first)
       ? `\`quorate reconnect ${lab} ${first.node}\``
       : `\`quorate start ${lab} ${first.node}\``;
-    throw new LabError('node/not-running', absent.map((node) => `${node.node} ${describeAbsence(node)}.`).join(' '), {
-      fix,
-    });
+    throw new LabError(
+      'node/not-running',
+      uncapturedNodes.map((node) => `${node.node} ${describeAbsence(node)}.`).join(' '),
+      {
+        fix,
+      },
+    );
   }
   if (points.length > captureLimits.interfaces)
     throw new LabError(
@@ -65,7 +70,7 @@ export function selectCapturePoints(
     );
   return {
     points,
-    notes: absent.map((node) => `${node.node} ${describeAbsence(node)}, so nothing is captured there.`),
+    notes: uncapturedNodes.map((node) => `${node.node} ${describeAbsence(node)}, so nothing is captured there.`),
   };
 }
 
@@ -78,7 +83,11 @@ function checkRequest({ nodes, link, filter = '' }: CaptureRequest): void {
     });
 }
 
-/** Returns the requested network, or all of the lab's, as a map from the name in the engine to the role. */
+/**
+ * Returns the requested network, or all of the lab's. The map leads from a network's name in the engine to its role,
+ * which is its short name within the lab.
+ * @param role the role or the engine's name of the requested network
+ */
 function selectNetworks(lab: string, found: FoundResources, role: string | undefined): ReadonlyMap<string, string> {
   const allNetworks = found.networks.map(({ name, labels }) => [name, labels[labelKeys.role] ?? name] as const);
   const chosen = allNetworks.filter((names) => role === undefined || names.includes(role));

@@ -68,8 +68,9 @@ export class CaptureStore {
     const serviceMessages = this.#messages.get(service) ?? [];
     this.#messages.set(service, serviceMessages);
     // Insert in order of time, because a message that waited behind a gap in the TCP stream is older than the last one.
-    if (serviceMessages.length < maxMessagesPerService)
-      serviceMessages.splice(serviceMessages.findLastIndex(({ origin }) => origin.micros <= micros) + 1, 0, message);
+    if (serviceMessages.length >= maxMessagesPerService) return;
+    const previousIndex = serviceMessages.findLastIndex(({ origin }) => origin.micros <= micros);
+    serviceMessages.splice(previousIndex + 1, 0, message);
   }
 
   #changed(): void {
@@ -97,6 +98,7 @@ export class CaptureStore {
     return this.#rows.slice(from, from + count);
   }
 
+  /** Builds the sequence diagram of one service's protocol messages. */
   sequence(service: string, shown: Parameters<typeof buildSequenceDiagram>[2]): SequenceDiagram {
     return buildSequenceDiagram(this.#messages.get(service) ?? [], this.capture.cuts, shown);
   }
@@ -106,8 +108,12 @@ export class CaptureStore {
    * @param from 0, or `next` of the previous part
    */
   file(from: number): PcapChunk {
-    let [to, sizeBytes] = [from, 0];
-    while (to < this.#fileChunks.length && sizeBytes < chunkBytes) sizeBytes += this.#fileChunks[to++]?.length ?? 0;
+    let to = from;
+    let sizeBytes = 0;
+    while (to < this.#fileChunks.length && sizeBytes < chunkBytes) {
+      sizeBytes += this.#fileChunks[to]?.length ?? 0;
+      to++;
+    }
     const base64 = Buffer.concat(this.#fileChunks.slice(from, to)).toString('base64');
     return { base64, next: to < this.#fileChunks.length ? to : null };
   }

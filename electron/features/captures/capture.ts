@@ -34,19 +34,19 @@ export class Capture {
   #packets = 0;
   #bytes: number = pcapSizes.header;
   #isFull = false;
-  #cause: EndCause | null = null;
+  #endCause: EndCause | null = null;
   #ending: Promise<CaptureEnd> | null = null;
   readonly #timer: NodeJS.Timeout;
-  readonly #sightings: FrameDeduplicator | null;
+  readonly #deduplicator: FrameDeduplicator | null;
 
   constructor(private readonly parts: RunningCaptureDependencies) {
     const { request, taps, looks, onNote } = parts;
     this.facts = parts.facts;
     this.cuts = looks.cuts;
-    this.#sightings = new Set(taps.map(({ point }) => point.node)).size > 1 ? new FrameDeduplicator() : null;
+    this.#deduplicator = new Set(taps.map(({ point }) => point.node)).size > 1 ? new FrameDeduplicator() : null;
     const { seconds = captureLimits.seconds.usual } = request;
-    const atLimit = () => this.#end({ reason: 'limit', text: `The time limit of ${seconds} s was reached.` });
-    this.#timer = setTimeout(atLimit, seconds * 1000);
+    const endAtTimeLimit = () => this.#end({ reason: 'limit', text: `The time limit of ${seconds} s was reached.` });
+    this.#timer = setTimeout(endAtTimeLimit, seconds * 1000);
     looks.follow(taps, { onNote, onEnd: (reason, text) => this.#end({ reason, text }) });
   }
 
@@ -71,7 +71,7 @@ export class Capture {
   }
 
   #finish(cause: EndCause): Promise<CaptureEnd> {
-    this.#cause ??= cause;
+    this.#endCause ??= cause;
     this.#ending ??= this.#stopTaps(cause);
     return this.#ending;
   }
@@ -84,7 +84,9 @@ export class Capture {
     const failure = results.find((result) => result.status === 'rejected');
     const dropCounts = taps.flatMap(({ dropped }) => dropped ?? []);
     const sum = dropCounts.reduce((a, b) => a + b, 0);
-    const dropped = sum === 0 && dropCounts.length < taps.length ? null : sum;
+    // A sum of zero only proves that nothing was dropped if every tap has reported its count.
+    const isDropCountUnknown = sum === 0 && dropCounts.length < taps.length;
+    const dropped = isDropCountUnknown ? null : sum;
     if (failure === undefined) return { ...cause, dropped };
     return { reason: 'failed', text: `${cause.text} ${toWireError(failure.reason).message}`, dropped };
   }
@@ -97,11 +99,12 @@ export class Capture {
     const { taps, changed } = this.parts;
     try {
       while (!this.#isFull) {
-        const isLast = this.#cause !== null && taps.every(({ hasEnded }) => hasEnded);
+        const haveAllTapsEnded = this.#endCause !== null && taps.every(({ hasEnded }) => hasEnded);
         const { packets, dueIn } = takeOldestPackets(taps, performance.now());
         const batch = packets.filter((packet) => this.#isWanted(packet) && this.#countIfFits(packet));
         if (batch.length > 0) yield batch;
-        if (dueIn === null && isLast) return;
+        // `dueIn` is the time until the next queued packet can be taken, or null if no packet is queued.
+        if (dueIn === null && haveAllTapsEnded) return;
         if (dueIn !== 0 && packets.length === 0) await changed(dueIn ?? 100);
         // Yield to the event loop, so that after a stall of this process all taps can read before a packet counts as
         // overdue.
@@ -114,12 +117,13 @@ export class Capture {
 
   #isWanted(packet: TappedPacket): boolean {
     const { request, facts, looks } = this.parts;
+    // A capture of links only wants packets that go from one of the chosen nodes to another.
     if (request.link === true) {
       const { from, to } = resolveFrameEndpoints(parseFrameHeaders(packet.bytes), facts.nodeAt);
       const nodes = request.nodes.length > 0 ? request.nodes : looks.nodes;
       if (from === to || !nodes.includes(from) || !nodes.includes(to)) return false;
     }
-    return this.#sightings?.isFirst(packet) ?? true;
+    return this.#deduplicator?.isFirst(packet) ?? true;
   }
 
   /** Counts a packet if it fits within the limits, and ends the capture once a limit is reached. */
@@ -127,7 +131,10 @@ export class Capture {
     if (this.#isFull) return false;
     const { bytes = captureLimits.bytes.usual, packets = Infinity } = this.parts.request;
     const fits = this.#bytes + pcapSizes.record + length <= bytes;
-    if (fits) [this.#packets, this.#bytes] = [this.#packets + 1, this.#bytes + pcapSizes.record + length];
+    if (fits) {
+      this.#packets++;
+      this.#bytes += pcapSizes.record + length;
+    }
     this.#isFull = !fits || this.#packets === packets;
     const limitText = fits
       ? `limit of ${packets} ${packets === 1 ? 'packet' : 'packets'}`

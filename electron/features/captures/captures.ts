@@ -16,11 +16,11 @@ const notStoredMessage = 'This capture was not stored in Results.';
 export class Captures {
   readonly #byLab = new Map<string, CaptureStore>();
   /**
-   * For each capture, a promise of why it could not be stored in Results, or of null. It resolves after the capture has
-   * ended.
+   * For each capture, the outcome of storing it in Results, the app's list of finished tests and captures. The promise
+   * resolves after the capture has ended: to the error message, or to null if there was no error.
    */
-  readonly #failures = new WeakMap<CaptureStore, Promise<string | null>>();
-  /** The captures that could not be stored, and whose notes report that. */
+  readonly #storeFailures = new WeakMap<CaptureStore, Promise<string | null>>();
+  /** The captures that could not be stored, and that already have a note about the failure. */
   readonly #unstored = new WeakSet<CaptureStore>();
   /** The progress text of each capture that is still starting, by lab. */
   readonly #starting = new Map<string, string>();
@@ -61,15 +61,15 @@ export class Captures {
     try {
       const work = { signal: AbortSignal.any([signal, this.#closing.signal]), onProgress, onNote };
       const capture = await this.open(lab, request, work);
-      const old = this.#byLab.get(lab);
+      const previous = this.#byLab.get(lab);
       this.#byLab.delete(lab);
-      const store = new CaptureStore(capture, { request, notes }, changed);
-      this.#byLab.set(lab, store);
-      const failure = this.#store(lab, store, onNote);
-      this.#failures.set(store, failure);
+      const captured = new CaptureStore(capture, { request, notes }, changed);
+      this.#byLab.set(lab, captured);
+      const failure = this.#storeWhenEnded(lab, captured, onNote);
+      this.#storeFailures.set(captured, failure);
       this.#pendingStores = Promise.all([this.#pendingStores, failure]).then(() => undefined);
       this.#forgetOld();
-      const storeFailure = await this.#stopAndAwaitStore(old);
+      const storeFailure = await this.#stopAndAwaitStore(previous);
       if (storeFailure !== null) onNote(`The previous capture was not stored in Results. ${storeFailure}`);
     } finally {
       this.#starting.delete(lab);
@@ -77,14 +77,14 @@ export class Captures {
     }
   }
 
-  async #store(lab: string, store: CaptureStore, onNote: (text: string) => void): Promise<string | null> {
-    await store.ended;
+  async #storeWhenEnded(lab: string, captured: CaptureStore, onNote: (text: string) => void): Promise<string | null> {
+    await captured.ended;
     try {
-      if (store.view.packets > 0) await this.storeResult(lab, store);
+      if (captured.view.packets > 0) await this.storeResult(lab, captured);
       return null;
     } catch (thrown) {
       const { message } = toWireError(thrown);
-      this.#unstored.add(store);
+      this.#unstored.add(captured);
       onNote(`${notStoredMessage} ${message}`);
       return message;
     }
@@ -92,12 +92,12 @@ export class Captures {
 
   /**
    * Stops a capture, and waits until it is stored.
-   * @returns why it was not stored, unless its notes have already reported that
+   * @returns the error message if storing fails during this call. Null if it succeeds, or had failed before
    */
-  async #stopAndAwaitStore(store: CaptureStore | undefined): Promise<string | null> {
-    if (store === undefined || this.#unstored.has(store)) return null;
-    await store.stop();
-    return (await this.#failures.get(store)) ?? null;
+  async #stopAndAwaitStore(captured: CaptureStore | undefined): Promise<string | null> {
+    if (captured === undefined || this.#unstored.has(captured)) return null;
+    await captured.stop();
+    return (await this.#storeFailures.get(captured)) ?? null;
   }
 
   #forgetOld(): void {
@@ -110,10 +110,10 @@ export class Captures {
 
   /** Returns the capture with this id. @throws LabError 'input/unknown' if it was replaced or discarded */
   require(id: string): CaptureStore {
-    const store = [...this.#byLab.values()].find((one) => one.id === id);
-    if (store === undefined)
+    const captured = [...this.#byLab.values()].find((one) => one.id === id);
+    if (captured === undefined)
       throw new LabError('input/unknown', 'This capture was replaced or closed.', { field: 'id' });
-    return store;
+    return captured;
   }
 
   /** Stops a lab's capture, whose packets stay available. Does nothing if none is running. */
@@ -127,9 +127,13 @@ export class Captures {
    * @throws LabError if it could not be stored. It then stays until it is dismissed again, so that the user can save it
    */
   async dismiss(lab: string): Promise<void> {
-    const store = this.#byLab.get(lab);
-    const storeFailure = await this.#stopAndAwaitStore(store);
-    if (storeFailure === null) return this.#byLab.get(lab) === store ? this.discard(lab) : undefined;
+    const captured = this.#byLab.get(lab);
+    const storeFailure = await this.#stopAndAwaitStore(captured);
+    if (storeFailure === null) {
+      // A new capture may have replaced this one during the wait, and must not be discarded.
+      const isStillCurrent = this.#byLab.get(lab) === captured;
+      return isStillCurrent ? this.discard(lab) : undefined;
+    }
     this.#notifyListeners(lab);
     throw new LabError('engine/refused', `${notStoredMessage} ${storeFailure}`, {
       fix: 'Save its packets before you close it again.',
@@ -137,10 +141,10 @@ export class Captures {
   }
 
   async discard(lab: string): Promise<void> {
-    const old = this.#byLab.get(lab);
+    const previous = this.#byLab.get(lab);
     this.#byLab.delete(lab);
     this.#notifyListeners(lab);
-    await old?.stop();
+    await previous?.stop();
   }
 
   /** Sends a lab's capture state at once, and after each change. Returns a function that unsubscribes. */

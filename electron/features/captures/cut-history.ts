@@ -37,7 +37,7 @@ const slackMs = 2000;
  */
 export class CutHistory {
   readonly #periods: Period[] = [];
-  #open = new Map<string, Period>();
+  #ongoingPeriods = new Map<string, Period>();
   #lastPollAt = -Infinity;
 
   /**
@@ -45,11 +45,11 @@ export class CutHistory {
    * @param poll when the engine was queried, and when it responded
    */
   recordPoll(found: FoundResources, poll: { readonly from: Millis; readonly to: Millis }): void {
-    const open = new Map<string, Period>();
+    const ongoingPeriods = new Map<string, Period>();
     for (const cut of listCuts(found)) {
       const key = JSON.stringify(cut);
-      const known = this.#open.get(key);
-      const period = known ?? {
+      const knownPeriod = this.#ongoingPeriods.get(key);
+      const period = knownPeriod ?? {
         cut,
         absentBeforeAt: this.#lastPollAt,
         firstSeenAt: poll.to,
@@ -57,18 +57,21 @@ export class CutHistory {
         absentAfterAt: Infinity,
       };
       period.lastSeenAt = poll.from;
-      if (known === undefined && this.#periods.push(period) > maxPeriods) this.#periods.shift();
-      open.set(key, period);
+      if (knownPeriod === undefined) {
+        this.#periods.push(period);
+        if (this.#periods.length > maxPeriods) this.#periods.shift();
+      }
+      ongoingPeriods.set(key, period);
     }
-    for (const [key, period] of this.#open) if (!open.has(key)) period.absentAfterAt = poll.to;
-    this.#open = open;
+    for (const [key, period] of this.#ongoingPeriods) if (!ongoingPeriods.has(key)) period.absentAfterAt = poll.to;
+    this.#ongoingPeriods = ongoingPeriods;
     this.#lastPollAt = poll.from;
   }
 
   /** Whether a packet was sent into a cut. Returns `maybe` near the cut's beginning or end. */
   covers({ micros, network, from, to, ports }: MessageOrigin): 'yes' | 'maybe' | 'no' {
     const at = micros / 1000;
-    const nearby = this.#periods.filter(
+    const matchingPeriods = this.#periods.filter(
       ({ cut, absentBeforeAt, absentAfterAt }) =>
         at >= absentBeforeAt - slackMs &&
         at <= absentAfterAt + slackMs &&
@@ -77,8 +80,10 @@ export class CutHistory {
         (cut.from ?? from) === from &&
         (cut.port === undefined || ports.includes(cut.port)),
     );
-    if (nearby.length === 0) return 'no';
-    return nearby.some(({ firstSeenAt, lastSeenAt }) => at >= firstSeenAt && at <= lastSeenAt) ? 'yes' : 'maybe';
+    if (matchingPeriods.length === 0) return 'no';
+    return matchingPeriods.some(({ firstSeenAt, lastSeenAt }) => at >= firstSeenAt && at <= lastSeenAt)
+      ? 'yes'
+      : 'maybe';
   }
 }
 

@@ -34,12 +34,12 @@ export interface CaptureStartOptions {
 }
 
 /**
- * Starts a packet capture in a lab, and resolves when it listens on all interfaces. If that fails, nothing is left
- * running.
+ * Starts a packet capture in a lab, with one tap (a stream of packets) for each network interface. Resolves when all
+ * taps listen. If the start fails, nothing is left running.
  */
 export type OpenCapture = (lab: string, request: CaptureRequest, work: CaptureStartOptions) => Promise<Capture>;
 
-/** The time for tcpdump to start listening. Its own timeout is this much longer than the requested duration. */
+/** The time that tcpdump gets to start listening. tcpdump is killed after the requested duration plus this time. */
 const startTimeoutSeconds = 120;
 
 /**
@@ -53,9 +53,10 @@ export async function openCapture(
   const find = () => deps.labs.find(lab);
   const found = await find();
   const { points, notes } = selectCapturePoints(lab, found, request);
-  const deployed = readLabRequest(lab, found);
-  const ports = findLabRecipe(deps.recipes, deployed, found)?.ports?.(deployed) ?? [];
+  const labRequest = readLabRequest(lab, found);
+  const ports = findLabRecipe(deps.recipes, labRequest, found)?.ports?.(labRequest) ?? [];
   const openSource = await createSourceOpener(await deps.engine.getForLab(lab), deps, request, work);
+  // Each tap calls `wake` when it has new packets or has ended, which ends the reader's current wait.
   let wake = () => {};
   const started = await Promise.allSettled(
     points.map(
@@ -63,27 +64,27 @@ export async function openCapture(
         new PacketTap({ node: point.node, network: point.network }, await openSource(point), () => wake()),
     ),
   );
-  const taps = started.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+  const taps = started.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   try {
-    for (const one of started) if (one.status === 'rejected') throw one.reason;
+    for (const result of started) if (result.status === 'rejected') throw result.reason;
     await waitUntilListening(taps, work.signal);
   } catch (error) {
     await Promise.allSettled(taps.map((tap) => tap.stop()));
     throw error;
   }
   for (const note of notes) work.onNote(note);
-  const looks = new CaptureLabPoller({ lab, find, points, intervalMs: deps.pollIntervalMs ?? 1000 }, found);
-  const changed = async (timeoutMs: number) => {
+  const poller = new CaptureLabPoller({ lab, find, points, intervalMs: deps.pollIntervalMs ?? 1000 }, found);
+  const waitForTaps = async (timeoutMs: number) => {
     const woken = deferred();
     wake = () => woken.resolve();
     await withFallback(woken.promise, timeoutMs, undefined);
   };
   return new Capture({
     request,
-    facts: { nodeAt: looks.findNodeByAddress, ports },
+    facts: { nodeAt: poller.findNodeByAddress, ports },
     taps,
-    looks,
-    changed,
+    looks: poller,
+    changed: waitForTaps,
     onNote: work.onNote,
   });
 }
@@ -141,12 +142,13 @@ async function waitUntilListening(taps: readonly PacketTap[], signal: AbortSigna
 }
 
 /**
- * Turns the output of a tcpdump that failed to start into an error. tcpdump opens the interface first, and names it in
- * errors about that. All its later errors before it listens are about the filter.
+ * Turns the output of a tcpdump that failed to start into an error. An error about the interface begins like
+ * `tcpdump: eth0: ` or `tcpdump: Couldn't `. Any other error of tcpdump at this stage is about the filter.
  */
 function createStartError({ errorOutput, point }: PacketTap): LabError {
-  const isFilter = errorOutput.startsWith('tcpdump: ') && !/^tcpdump: (\S+: |Couldn't )/.test(errorOutput);
-  if (!isFilter) return new LabError('command/failed', `Cannot capture on ${point.node}.`, { detail: errorOutput });
+  const isFilterError = errorOutput.startsWith('tcpdump: ') && !/^tcpdump: (\S+: |Couldn't )/.test(errorOutput);
+  if (!isFilterError)
+    return new LabError('command/failed', `Cannot capture on ${point.node}.`, { detail: errorOutput });
   const fix = 'Filters are those of `man pcap-filter`, e.g. `tcp port 22` or `not arp`.';
   return new LabError('input/invalid', errorOutput, { field: 'filter', fix });
 }

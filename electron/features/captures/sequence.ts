@@ -16,17 +16,18 @@ function classifyDelivery(
   cuts: Pick<CutHistory, 'covers'>,
 ): MessageRow['fate'] {
   if (resentMicros === null && ackedMicros !== null) return null;
-  const covered = cuts.covers(origin);
-  if (resentMicros === null) return covered === 'yes' ? 'lost' : null;
+  const isInCut = cuts.covers(origin);
+  if (resentMicros === null) return isInCut === 'yes' ? 'lost' : null;
   const isStuck = (ackedMicros ?? Infinity) - origin.micros > stuckMicros;
-  return covered === 'yes' || (covered === 'maybe' && isStuck) ? 'lost' : 'resent';
+  return isInCut === 'yes' || (isInCut === 'maybe' && isStuck) ? 'lost' : 'resent';
 }
 
 /**
  * Builds the rows of a sequence diagram from the protocol messages in a packet capture.
  * @param messages the messages of one service, oldest first
- * @param options `folds`: consecutive routine messages share a row, unless they were lost or announce a new role.
- *   `from`: the index of the first row, by default that of the last `count` rows
+ * @param options `folds`: whether consecutive routine messages, such as heartbeats, collapse into one row (a fold).
+ *   `count`: the number of rows to return. `from`: the index of the first row to return; by default, the last rows are
+ *   returned
  */
 export function buildSequenceDiagram(
   messages: readonly CapturedMessage[],
@@ -35,13 +36,16 @@ export function buildSequenceDiagram(
 ): SequenceDiagram {
   const rows: (MessageRow | FoldRow)[] = [];
   const roles = new Map<string, MessageRow['role']>();
-  for (const seen of messages) {
-    const { micros, from, to, number: packet } = seen.origin;
-    const { role, ...message } = seen.message;
+  for (const captured of messages) {
+    const { micros, from, to, number: packet } = captured.origin;
+    const { role, ...message } = captured.message;
     const knownRole = roles.get(from);
+    // `order` ranks the roles that a node announces over time, so that a late message cannot bring back an old role.
     const isNewRole = role !== undefined && role.text !== knownRole?.text && role.order >= (knownRole?.order ?? 0);
-    roles.set(from, isNewRole ? role : knownRole).set(to, roles.get(to));
-    const fate = classifyDelivery(seen, cuts);
+    roles.set(from, isNewRole ? role : knownRole);
+    // The keys of `roles` become the diagram's parties, so the receiver needs an entry even without a role.
+    roles.set(to, roles.get(to));
+    const fate = classifyDelivery(captured, cuts);
     const row: MessageRow = {
       type: 'message',
       ...message,
@@ -51,18 +55,18 @@ export function buildSequenceDiagram(
       to,
       packet,
       fate,
-      ackedMicros: seen.ackedMicros,
+      ackedMicros: captured.ackedMicros,
     };
     const last = rows.at(-1);
     if (options.folds && last !== undefined && isRoutine(last) && isRoutine(row))
       rows[rows.length - 1] = foldRows(last, row);
     else rows.push(row);
   }
-  const earlier = Math.min(options.from ?? Infinity, Math.max(0, rows.length - options.count));
+  const firstRowIndex = Math.min(options.from ?? Infinity, Math.max(0, rows.length - options.count));
   return {
     parties: [...roles.keys()].toSorted(compareNames),
-    rows: rows.slice(earlier, earlier + options.count),
-    earlier,
+    rows: rows.slice(firstRowIndex, firstRowIndex + options.count),
+    earlier: firstRowIndex,
   };
 }
 

@@ -15,6 +15,7 @@ interface Position {
   readonly inode: string | null;
   /** The byte offset of the first unread line. */
   readonly offset: number;
+  /** The last line that was read. */
   readonly last: LogMark | null;
 }
 
@@ -24,7 +25,10 @@ interface Position {
  */
 export class NodeLogReader {
   readonly #positions = new Map<string, Position>();
-  /** The state in which a stopped or paused node was last read. Its files do not change, so they are read only once. */
+  /**
+   * The container, state and start of that state when a stopped or paused node was last read. The files of such a node
+   * do not change, so they are read only once.
+   */
   #lastStoppedRead: { readonly state: string; readonly notes: readonly LogNote[] } | null = null;
 
   /** @param maxBytesPerFile the most that one poll reads of each file, from its end */
@@ -39,18 +43,19 @@ export class NodeLogReader {
    * poll.
    */
   async poll(node: FoundNode, signal: AbortSignal): Promise<NewLogLines> {
-    const state = node.state === 'running' ? null : `${node.id} ${node.state} ${node.since}`;
-    if (state !== null && state === this.#lastStoppedRead?.state)
+    const stoppedState = node.state === 'running' ? null : `${node.id} ${node.state} ${node.since}`;
+    if (stoppedState !== null && stoppedState === this.#lastStoppedRead?.state)
       return { lines: [], notes: this.#lastStoppedRead.notes, completeFrom: null };
     const lines: (readonly LogLine[])[] = [];
     const notes: LogNote[] = [];
+    // If the size limit made this poll skip lines, the time from which no line is missing.
     let completeFrom: Millis | null = null;
     const addFailureNote = (what: string, thrown: unknown) => {
       const text = `Cannot read ${what} of ${node.node}: ${toWireError(thrown).message}`;
       notes.push({ node: node.node, text, failed: true });
     };
     try {
-      const files = await (state === null
+      const files = await (stoppedState === null
         ? listLogsOfRunningNode(this.engine, node, this.logs, signal)
         : copyLogsOfStoppedNode(this.engine, node, this.logs, this.maxBytesPerFile));
       if (files.length === 0) notes.push({ node: node.node, text: `${node.node} has no log files.`, failed: false });
@@ -62,25 +67,29 @@ export class NodeLogReader {
     } catch (thrown) {
       addFailureNote('the logs', thrown);
     }
-    this.#lastStoppedRead = state === null || notes.some((note) => note.failed) ? null : { state, notes };
+    this.#lastStoppedRead =
+      stoppedState === null || notes.some((note) => note.failed) ? null : { state: stoppedState, notes };
     return { lines: lines.flat(), notes, completeFrom };
   }
 
+  /** Reads the new lines of one file. `isCut` is true if the size limit made it skip unread lines. */
   async #read({ id, node }: FoundNode, { log, inode, size, changedAt, read }: NodeLogFile) {
     const position = this.#positions.get(log.name);
-    const isSameFile =
-      position?.container === id && (position.inode ?? inode) === (inode ?? position.inode) && position.offset <= size;
+    // An unknown inode matches any inode.
+    const isSameInode = inode === null || position?.inode === null || position?.inode === inode;
+    const isSameFile = position?.container === id && isSameInode && position.offset <= size;
     const resumeOffset = isSameFile ? position.offset : 0;
     if (isSameFile && resumeOffset === size) return { lines: [], isCut: false };
     const start = Math.max(resumeOffset, size - this.maxBytesPerFile);
     const text = await read(start);
     // Leave an unterminated last line for the next poll, since it is still being written.
-    const end = text.lastIndexOf('\n') + 1;
-    const partialLine = text.includes('\ufffd', end) ? '' : text.slice(end);
-    const completeLines = text.slice(
-      start > resumeOffset ? text.indexOf('\n') + 1 : 0,
-      text.length - partialLine.length,
-    );
+    const lastLineStart = text.lastIndexOf('\n') + 1;
+    // Invalid UTF-8 (U+FFFD) hides the line's length in bytes, so such a line is passed on at once.
+    const partialLine = text.includes('\ufffd', lastLineStart) ? '' : text.slice(lastLineStart);
+    // After skipped bytes, the text begins in the middle of a line.
+    const hasSkippedBytes = start > resumeOffset;
+    const firstLineStart = hasSkippedBytes ? text.indexOf('\n') + 1 : 0;
+    const completeLines = text.slice(firstLineStart, text.length - partialLine.length);
     const parsedLines = parseLogLines(completeLines, log, {
       node,
       before: isSameFile ? position.last : null,
@@ -98,6 +107,6 @@ export class NodeLogReader {
       offset,
       last,
     });
-    return { lines, isCut: start > resumeOffset && lines.length === parsedLines.length };
+    return { lines, isCut: hasSkippedBytes && lines.length === parsedLines.length };
   }
 }

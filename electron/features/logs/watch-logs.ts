@@ -53,12 +53,16 @@ export function watchLogs(
       const startedAt = Date.now();
       const batch = await logs.poll(signal).catch((thrown: unknown) => {
         const { code, message } = toWireError(thrown);
+        // After the initial poll, only a destroyed lab ends the stream. Any other failure becomes a note.
         if (previousBatch === null || code === 'input/unknown') throw thrown;
         return { ...previousBatch, notes: [{ node: null, text: message, failed: true }] };
       });
-      // Only report a node's note if the previous poll had one too, since a node that is being stopped or replaced is
-      // briefly unreadable.
-      const notes = batch.notes.filter(({ node }) => previousBatch?.notes.some((one) => one.node === node) !== false);
+      // A note reports a problem with reading a node. Only pass it on if the previous poll had a note for that node
+      // too, since a node that is being stopped or replaced is briefly unreadable. The initial poll passes on all
+      // notes.
+      const notes = batch.notes.filter(
+        ({ node }) => previousBatch === null || previousBatch.notes.some((note) => note.node === node),
+      );
       const hasChanges = batch.lines.length > 0 || JSON.stringify(notes) !== JSON.stringify(pushedNotes);
       if (hasChanges && !signal.aborted) push({ ...batch, notes, first: previousBatch === null });
       [previousBatch, pushedNotes] = [{ ...batch, lines: [] }, notes];
@@ -82,13 +86,14 @@ export class LabLogReader {
 
   /** Returns the lines that were added since the last poll. @throws LabError 'input/unknown' | 'engine/unreachable' */
   async poll(signal: AbortSignal): Promise<Omit<LogBatch, 'first'>> {
-    const { lab, node: only, long } = this.input;
+    const { lab, node: onlyNode, long } = this.input;
     const found = await this.deps.labs.find(lab);
     const { logs = [] } = getLabRecipe(this.deps.recipes, readLabRequest(lab, found), found);
     const allNodes = found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
-    const nodes = allNodes.filter(({ node }) => node === (only ?? node));
+    const nodes = allNodes.filter(({ node }) => node === (onlyNode ?? node));
     // A node that was seen before is no error, because it can be missing briefly while it is restored.
-    if (only !== undefined && nodes.length === 0 && !this.#nodes.has(only)) throw unknownNode(lab, only, allNodes);
+    if (onlyNode !== undefined && nodes.length === 0 && !this.#nodes.has(onlyNode))
+      throw unknownNode(lab, onlyNode, allNodes);
     const bytesPerFile = Math.floor(Math.min(budgetBytes.file, budgetBytes.all / (nodes.length * logs.length)));
     const pollNode = (node: FoundNode) => {
       const reader =

@@ -38,8 +38,12 @@ export class CaptureResults {
     const { idOf } = resultKinds.capture;
     await this.results.store('capture', figures, { traffic: conversations.slice(0, maxConversations) });
     await new StateFile(this.#getPcapPath(idOf(figures))).write(capture.wholeFile);
-    const newest = () => this.results.lines.capture.list().slice(0, captureLimits.files);
-    await removeUnlistedFiles(this.#folder, () => newest().map((one) => toSafeFileName(idOf(one))), '.pcap');
+    const listNewestCaptures = () => this.results.lines.capture.list().slice(0, captureLimits.files);
+    await removeUnlistedFiles(
+      this.#folder,
+      () => listNewestCaptures().map((one) => toSafeFileName(idOf(one))),
+      '.pcap',
+    );
   }
 
   /**

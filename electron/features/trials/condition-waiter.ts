@@ -44,7 +44,7 @@ export class ConditionWaiter {
   /**
    * Waits until `isMet` returns true.
    * @throws LabError 'step/timeout' with the message from `describeUnmet`, 'cancelled', or the error passed to
-   *   {@link deadlineAt}
+   *   {@link end}
    */
   async until(
     { signal }: Cancellable,
@@ -66,7 +66,11 @@ export class ConditionWaiter {
   async within(task: Cancellable, timeoutMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
     const deadlineAt = Date.now() + timeoutMs;
     let wasMet = false;
-    await this.until(task, Infinity, String, async () => (wasMet = await isMet()) || Date.now() >= deadlineAt);
+    const isMetOrTimedOut = async () => {
+      wasMet = await isMet();
+      return wasMet || Date.now() >= deadlineAt;
+    };
+    await this.until(task, Infinity, () => '', isMetOrTimedOut);
     return wasMet;
   }
 

@@ -22,7 +22,7 @@ const linkFaultSchema = v.object({
 });
 
 const recordSchema = v.object({
-  /** The default is for records of released versions, which only recorded experiments. */
+  /** Records of released versions have no `kind`, and are always those of experiments. */
   kind: v.optional(v.picklist(['drill', 'experiment', 'proof', 'recipe-test', 'writing']), 'experiment'),
   /** True for an experiment that upgrades all nodes. */
   isUpgrade: v.exactOptional(v.boolean()),
@@ -132,21 +132,21 @@ export class OpenTrials {
    * Stores the record of a trial that begins, or that this process takes over.
    * @throws LabError 'lab/busy'; Error of the file system
    */
-  async begin(lab: string, found: Pick<FoundResources, 'nodes'>, open: TrialRecord): Promise<void> {
-    await this.assertNoOtherTrial(lab, found, open.id);
-    await this.write(lab, open);
+  async begin(lab: string, found: Pick<FoundResources, 'nodes'>, record: TrialRecord): Promise<void> {
+    await this.assertNoOtherTrial(lab, found, record.id);
+    await this.write(lab, record);
   }
 
   /** Replaces the lab's record. @throws Error of the file system */
-  write(lab: string, open: TrialRecord): Promise<void> {
-    return this.files.write(lab, open);
+  write(lab: string, record: TrialRecord): Promise<void> {
+    return this.files.write(lab, record);
   }
 
   /** Removes the record of a lab. @param id if given, the record is only removed if it belongs to this trial */
   async forget(lab: string, id?: string): Promise<void> {
     const stored = await this.files.read(lab);
-    if (id === undefined ? stored !== undefined : v.is(v.object({ id: v.literal(id) }), stored))
-      await this.files.remove(lab);
+    const isMatch = id === undefined ? stored !== undefined : v.is(v.object({ id: v.literal(id) }), stored);
+    if (isMatch) await this.files.remove(lab);
   }
 }
 

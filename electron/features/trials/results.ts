@@ -53,9 +53,10 @@ const livenessPollIntervalMs = 2000;
 
 /**
  * The store behind the Results screen: this user's drills, proofs, experiments, Keep writing sessions and captures.
- * Each result has a line with its figures in one shared file, and a full report in its own file. Results are in the
- * state folder and not in the engine, because they outlive their labs. `recipe-folders/storage/test-results.ts` reads
- * the lines of recipe tests, since a recipe's card shows them.
+ *
+ * A result has two parts: a line with its figures (the key numbers) in a JSON Lines file that all results share, and a
+ * full report in its own file. Both are in the state folder and not in the engine, because results outlive their labs.
+ * The lines of recipe tests are read by `recipe-folders/storage/test-results.ts`.
  */
 export class Results {
   readonly lines: { readonly [K in ResultKind]: ResultLines<ResultFigures<K>> };
@@ -63,9 +64,9 @@ export class Results {
   readonly #deploys: ResultLines<v.InferOutput<typeof deploySchema>>;
   readonly #failureListeners = new Set<(cause: string) => void>();
 
-  /** @param state the absolute path of the state folder */
-  constructor(private readonly state: string) {
-    const file = getResultsFilePath(state);
+  /** @param stateFolder the absolute path of the state folder */
+  constructor(private readonly stateFolder: string) {
+    const file = getResultsFilePath(stateFolder);
     const createLinesEntry = <K extends ResultKind>(kind: K) => {
       const { schema, idOf } = resultKinds[kind];
       return [kind, new ResultLines<ResultFigures<K>>(file, { schema, most: maxResults, keyOf: idOf })] as const;
@@ -78,23 +79,26 @@ export class Results {
 
   /** Returns the results of all kinds, newest first. A run in progress is only listed once it has figures. */
   list(): readonly ResultEntry[] {
-    const runs = new Map(this.unfinished.list().map((run) => [run.result, run]));
+    const unfinishedRuns = new Map(this.unfinished.list().map((run) => [run.result, run]));
+    // A run is taken out of this map when its result has figures, so the map ends up with the runs that have none.
     const withFigures = kinds
       .flatMap((kind) => this.#listWithFigures(kind) as readonly ResultWithFigures[])
       .map((result) => {
         const stop =
-          result.kind === 'writing' ? findWritingInterruption(result.figures) : findEarlyStop(runs.get(result.id));
-        runs.delete(result.id);
+          result.kind === 'writing'
+            ? findWritingInterruption(result.figures)
+            : findEarlyStop(unfinishedRuns.get(result.id));
+        unfinishedRuns.delete(result.id);
         return stop === null ? result : { ...result, stop };
       });
-    const withoutFigures = [...runs.values()].flatMap((run) => {
+    const withoutFigures = [...unfinishedRuns.values()].flatMap((run) => {
       const stop = findEarlyStop(run);
       return stop === null ? [] : [{ kind: run.of, id: run.result, lab: run.lab, at: run.at, figures: null, stop }];
     });
-    const deploys = new Map(this.#deploys.list().map(({ deployed, at }) => [deployed, at]));
+    const deployTimes = new Map(this.#deploys.list().map(({ deployed, at }) => [deployed, at]));
     return [...withFigures, ...withoutFigures]
       .map((result): ResultEntry =>
-        result.at < (deploys.get(result.lab) ?? 0) ? { ...result, ofEarlierLab: true } : result,
+        result.at < (deployTimes.get(result.lab) ?? 0) ? { ...result, ofEarlierLab: true } : result,
       )
       .toSorted((a, b) => b.at - a.at);
   }
@@ -112,7 +116,8 @@ export class Results {
       const hasLiveProcess =
         this.unfinished.list().some((run) => findEarlyStop(run) === null) || this.lines.writing.list().some(isWriting);
       if (hasLiveProcess) pollTimer = setTimeout(poll, livenessPollIntervalMs).unref();
-      const [list, previousJson] = [this.list(), lastJson];
+      const list = this.list();
+      const previousJson = lastJson;
       lastJson = JSON.stringify(list);
       if (lastJson !== previousJson) onList(list);
     };
@@ -184,7 +189,7 @@ export class Results {
     await this.lines.experiment.add(figures);
     await this.#getExperimentFile(report.id).write(JSON.stringify(report));
     const listIds = () => this.lines.experiment.list().map(({ id }) => id);
-    if (listIds().length === maxResults) await removeUnlistedFiles(join(this.state, 'experiments'), listIds);
+    if (listIds().length === maxResults) await removeUnlistedFiles(join(this.stateFolder, 'experiments'), listIds);
   }
 
   /** Stores the interim or final counts of Keep writing. @throws Error of the file system */
@@ -228,7 +233,7 @@ export class Results {
   }
 
   #getReportFolder(kind: ResultKind): string {
-    return join(this.state, 'results', kind);
+    return join(this.stateFolder, 'results', kind);
   }
 
   #getReportFile(kind: ResultKind, id: string): StateFile {
@@ -237,7 +242,7 @@ export class Results {
 
   /** Returns the file of an experiment's report, in the folder that released versions use. */
   #getExperimentFile(id: string): StateFile {
-    return new StateFile(join(this.state, 'experiments', `${id}.json`));
+    return new StateFile(join(this.stateFolder, 'experiments', `${id}.json`));
   }
 }
 

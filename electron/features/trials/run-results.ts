@@ -6,8 +6,8 @@ import type { LiveRun } from '../../core/runs/live-run.ts';
 import type { Results, UnfinishedRun } from './results.ts';
 
 /**
- * Records in {@link Results} how each trial's run ended and which steps it executed. The figures are not stored here: a
- * trial stores them itself, as soon as it has them.
+ * Records in {@link Results} how each trial's run ended and which steps it executed. The figures (the key numbers of a
+ * result) are not stored here: a trial stores them itself, as soon as it has them.
  */
 export class RunResults {
   #pendingWrites: Promise<void> = Promise.resolve();
@@ -25,7 +25,8 @@ export class RunResults {
     if (initialView.kind === 'deploy')
       this.#queue(() => this.results.recordDeploy(initialView.lab, initialView.startedAt));
     if (getRunResultRef(initialView) === null) return;
-    // A run whose drill already has a time is the repair of the node that this drill left broken.
+    // If the drill has already taken place when the run starts, the run only repairs the node that the drill left
+    // broken.
     const isRepair = initialView.drill?.at != null;
     const process = thisProcess();
     let recordedResultId: string | null = null;
@@ -33,7 +34,7 @@ export class RunResults {
       const result = getRunResultRef(view);
       if (result === null || !this.#followed.has(run)) return;
       const { id, lab, startedAt: at, title, error, endedAt } = view;
-      const line = {
+      const runEntry = {
         run: id,
         result: result.id,
         of: result.kind,
@@ -45,10 +46,10 @@ export class RunResults {
       };
       if (endedAt !== null) {
         this.#followed.delete(run);
-        this.#queue(() => (isRepair ? this.#addRepair(view, result) : this.#recordEnd(view, line)));
+        this.#queue(() => (isRepair ? this.#addRepair(view, result) : this.#recordEnd(view, runEntry)));
       } else if (!isRepair && recordedResultId !== result.id) {
         recordedResultId = result.id;
-        this.#queue(() => this.results.unfinished.add({ ...line, state: 'running' }));
+        this.#queue(() => this.results.unfinished.add({ ...runEntry, state: 'running' }));
       }
     };
     this.#followed.set(run, onView);
@@ -61,23 +62,25 @@ export class RunResults {
     return this.#pendingWrites;
   }
 
-  async #recordEnd(view: RunView, line: Omit<UnfinishedRun, 'state'>): Promise<void> {
+  async #recordEnd(view: RunView, runEntry: Omit<UnfinishedRun, 'state'>): Promise<void> {
     const { results } = this;
-    const { of, result } = line;
+    const { of, result } = runEntry;
     const hasFigures = results.list().some(({ id, figures }) => id === result && figures !== null);
     // Store the report first, so that a window that sees the run end can read the whole report.
     await results.storeReport(of, result, { ...pickTrialViews(view), steps: listExecutedSteps(view) });
-    if (view.state === 'done' && hasFigures) return results.unfinished.remove(line.run);
+    // A complete run with figures needs no entry. Every other run stays listed, with the reason why it did not
+    // complete.
+    if (view.state === 'done' && hasFigures) return results.unfinished.remove(runEntry.run);
     const isCancelled = view.state !== 'done' && view.error === undefined;
-    const cause = view.state === 'done' ? describeMissingFigures(view) : line.cause;
-    await results.unfinished.add({ ...line, state: isCancelled ? 'cancelled' : 'failed', cause });
+    const cause = view.state === 'done' ? describeMissingFigures(view) : runEntry.cause;
+    await results.unfinished.add({ ...runEntry, state: isCancelled ? 'cancelled' : 'failed', cause });
   }
 
   async #addRepair(view: RunView, { kind, id }: { readonly kind: TrialKind; readonly id: string }): Promise<void> {
-    const earlier = (await this.results.report(kind, id))?.steps ?? [];
+    const drillSteps = (await this.results.report(kind, id))?.steps ?? [];
     await this.results.storeReport(kind, id, {
       ...pickTrialViews(view),
-      steps: [...earlier, ...listExecutedSteps(view)],
+      steps: [...drillSteps, ...listExecutedSteps(view)],
     });
   }
 

@@ -7,8 +7,8 @@ import type { RollbackFailure } from './trial.ts';
 import type { Cancellable } from './condition-waiter.ts';
 
 /**
- * Runs one part of a lab's rollback. A failure is added to `Trial.left` under the heading `what`, and does not stop the
- * later parts.
+ * Runs one part of a lab's rollback. A failure is added to `TrialSubject.left` under the heading `what`, and does not
+ * stop the later parts.
  * @returns whether the part succeeded
  */
 export type RollbackAttempt = (what: string, part: () => Promise<unknown>) => Promise<boolean>;
@@ -18,7 +18,7 @@ export type RollbackAttempt = (what: string, part: () => Promise<unknown>) => Pr
  * `scripted/run-scripted.ts`.
  */
 export interface TrialSubject {
-  /** The failures of the rollback. */
+  /** The failures of the rollback: what is left to clean up. */
   readonly left: RollbackFailure[];
   /**
    * Stores the record from which `quorate finish` can roll back. Absent for a lab that only exists for its trials,
@@ -100,12 +100,14 @@ async function rollBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan,
   const removeRows = () =>
     stage.work('remove', 'Remove the rows of the clients', (task) => plan.removeRows?.() ?? trial.removeRows(task));
   // Stop the clients first, because ending a fault could let a pending write succeed.
-  if (!(await trial.stopClients())) return trial.end?.(true);
+  const labExists = await trial.stopClients();
+  if (!labExists) return trial.end?.(true);
   const areFaultsEnded = await plan.undo(attempt, isComplete);
   if (plan.check !== undefined) await attempt('The rows could not be read', plan.check.bind(plan));
   const areRowsRemoved =
     plan.hasRows?.() === false || (await attempt('Rows of the clients may be left', removeRows, { isRows: true }));
-  await trial.end?.(areFaultsEnded && (areRowsRemoved || plan.mayLeaveRows?.() === true));
+  const isRolledBack = areFaultsEnded && (areRowsRemoved || plan.mayLeaveRows?.() === true);
+  await trial.end?.(isRolledBack);
 }
 
 /** The body of a run that consists of trials. */

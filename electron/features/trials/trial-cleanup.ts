@@ -36,7 +36,7 @@ export async function planTrialCleanup(
   if (openTrial.isRunning) throw createTrialBusyError(name, openTrial);
   const { record } = openTrial;
   const snapshots = await deps.engine.snapshots.list(name);
-  // A snapshot must be restored first, and restoring it also ends the trial.
+  // If the lab has a snapshot that waits to be restored, that restore comes first, and it also ends the trial.
   if (snapshots.some(needsSnapshotRestore)) return null;
   const proofSnapshot = snapshots.find(isProofSnapshot);
   // An upgrade may have been interrupted after it removed a node's old container and before it created the new one.
@@ -50,15 +50,17 @@ export async function planTrialCleanup(
     {
       isRolledBack: () => trial.isBack,
       conduct: async (stage) => {
-        const actions = new TrialActions(stage, trial, (request) => plans.actionSteps(name, request), false);
-        const disks = new TrialDisks(stage, trial, (node) => planReplace(deps, plans, name, { node, force: false }));
-        const takeover = new FailoverDriver(stage, trial, actions, disks);
+        const force = false;
+        const actions = new TrialActions(stage, trial, (request) => plans.actionSteps(name, request), force);
+        const disks = new TrialDisks(stage, trial, (node) => planReplace(deps, plans, name, { node, force }));
+        const failover = new FailoverDriver(stage, trial, actions, disks);
         await runTrial(stage, trial, {
           schedule: () => Promise.resolve(),
           undo: async (attempt) =>
-            (await attempt('A node cannot come back', () => waitUntilSafeToEndFaults(trial))) && takeover.undo(attempt),
+            (await attempt('A node cannot come back', () => waitUntilSafeToEndFaults(trial))) && failover.undo(attempt),
         });
-        if (trial.left.length > 0) {
+        const hasRollbackFailed = trial.left.length > 0;
+        if (hasRollbackFailed) {
           const fix = `Restoring the snapshot ${proofSnapshot?.name} goes back to before the proof, and discards all later changes.`;
           throw new LabError(
             'engine/refused',

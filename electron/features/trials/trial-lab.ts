@@ -92,6 +92,7 @@ export function subscribeToLabViews(
   onView: (view: LabView) => void,
   onGone: (error: LabError) => void,
 ): () => void {
+  const maxTimeoutMs = 2 ** 31 - 1;
   const stop = new AbortController();
   const unmet = (view: LabView) => {
     onView(view);
@@ -99,7 +100,7 @@ export function subscribeToLabViews(
   };
   // The condition is never met, so this wait serves as a subscription. It also ends if the engine stops responding,
   // which needs no report because the clients notice it too.
-  labs.waitFor(lab, unmet, { timeout: 2 ** 31 - 1, signal: stop.signal }).catch((error: unknown) => {
+  labs.waitFor(lab, unmet, { timeout: maxTimeoutMs, signal: stop.signal }).catch((error: unknown) => {
     if (error instanceof LabError && error.code === 'input/unknown')
       onGone(new LabError('input/unknown', `${lab} was destroyed.`, { field: 'lab' }));
   });

@@ -25,6 +25,7 @@ const remedies = [{ do: 'finish' }] as const;
  * records and rows of interrupted trials.
  */
 export const createTrialRules = (openTrials: OpenTrials, writing: WritingCoordinator): TrialHooks => ({
+  // A lab is abandoned if the recipe test that deployed it was interrupted. Its record lists no containers to compare.
   isAbandoned: async (lab) => {
     const trial = await openTrials.find(lab, () => Promise.resolve({ nodes: [] }));
     return trial?.record.kind === 'recipe-test' && !trial.isRunning;
@@ -36,10 +37,12 @@ export const createTrialRules = (openTrials: OpenTrials, writing: WritingCoordin
     // its lab's lock, because users may want to inject a second fault during it.
     if (trial?.isRunning === true && trial.record.kind === 'experiment') throw createTrialBusyError(lab, trial);
   },
+  // Once the user has changed the lab, an interrupted drill or proof is no longer rolled back.
   changed: async ({ labs }, lab) => {
     const trial = await openTrials.find(lab, () => labs.find(lab));
     if (trial !== null && isDiscardable(trial)) await openTrials.forget(lab, trial.record.id);
   },
+  // Tells Keep writing which kind of run is about to change the lab.
   announce: ({ engine }, lab, kind) => writing.announce(lab, kind, () => engine.list(lab)),
   planLeftoverRowRemoval: async (deps, lab) => {
     if (!(await hasLeftoverRows(deps, writing.open, lab))) return null;
@@ -61,7 +64,8 @@ export async function findTrialWarning(engines: Engines, openTrials: OpenTrials,
   const proof = await findOpenProof(engine, lab);
   if (proof !== null) return buildProofWarning(lab, proof);
   const trial = await openTrials.find(lab, () => engine.list(lab));
-  // The proof's snapshot is gone. Removing it means that the user wants to keep the lab as it is.
+  // A proof's record gives no warning here, because the proof's snapshot is gone. Removing the snapshot means that the
+  // user wants to keep the lab as it is.
   if (trial === null || trial.record.kind === 'proof') return null;
   const { kind } = trial.record;
   const texts = describeOpenTrial(lab, trial);

@@ -46,7 +46,8 @@ export class TrialStage {
       this.#ids.add(id);
       return { ...step, id };
     });
-    await (whole || this.#isUncancellable ? this.conductor.finish(uniqueSteps) : this.conductor.run(uniqueSteps));
+    const mustFinish = whole || this.#isUncancellable;
+    await (mustFinish ? this.conductor.finish(uniqueSteps) : this.conductor.run(uniqueSteps));
   }
 
   /** Runs a function as one step. @throws LabError */
@@ -80,7 +81,11 @@ export class TrialStage {
   async waitForView(timeoutMs: number, unmet: (view: LabView) => string | null): Promise<LabView> {
     let latestView = await this.inspectLab();
     const wait = { timeout: this.scaleTimeout(timeoutMs), signal: new AbortController().signal };
-    await this.deps.labs.waitFor(this.lab, (view) => unmet((latestView = view)), wait);
+    const rememberAndCheck = (view: LabView) => {
+      latestView = view;
+      return unmet(view);
+    };
+    await this.deps.labs.waitFor(this.lab, rememberAndCheck, wait);
     return latestView;
   }
 
@@ -94,7 +99,10 @@ export class TrialStage {
     unmet: (view: LabView) => string | null,
   ): Promise<string | null> {
     let lastUnmet = 'no node responds';
-    const onUnmet = (text: string) => task.note((lastUnmet = text));
+    const onUnmet = (text: string) => {
+      lastUnmet = text;
+      task.note(text);
+    };
     try {
       await this.deps.labs.waitFor(this.lab, unmet, {
         timeout: this.scaleTimeout(timeoutMs),

@@ -32,7 +32,7 @@ export class Trial {
   readonly rows: TrialRows;
   readonly timeline = new FaultTimeline();
   readonly faults: TrialFaults;
-  /** The failures of the rollback. */
+  /** The failures of the rollback: what is left to clean up. */
   readonly left: RollbackFailure[] = [];
   /** Whether the lab is rolled back. False while `quorate finish` would have something to clean up. */
   isBack = true;
@@ -41,6 +41,7 @@ export class Trial {
     readonly deps: RunsDeps,
     readonly lab: TrialLab,
     public record: TrialRecord,
+    /** The store of the records of unfinished trials. */
     readonly open: OpenTrials,
   ) {
     this.name = lab.request.name;
@@ -71,9 +72,9 @@ export class Trial {
     if (failure !== null) throw new LabError('source/silent', failure);
   }
 
-  end(isBack: boolean): Promise<void> {
-    this.isBack = isBack;
-    return isBack ? this.open.forget(this.name, this.record.id) : this.updateRecord({ process: null });
+  end(isRolledBack: boolean): Promise<void> {
+    this.isBack = isRolledBack;
+    return isRolledBack ? this.open.forget(this.name, this.record.id) : this.updateRecord({ process: null });
   }
 
   close(): void {
@@ -110,7 +111,9 @@ export class Trial {
     const database = findWrittenDatabase(this.lab, view);
     if (database === undefined) return [];
     const { leader, leaders } = getQuorum(database);
-    return hasVotes(database) ? (leader === null ? [] : [leader]) : leaders;
+    if (!hasVotes(database)) return leaders;
+    // In a database with elections, only the elected leader counts.
+    return leader === null ? [] : [leader];
   }
 
   /**
@@ -133,6 +136,6 @@ export class Trial {
   }
 }
 
-/** In a sentence or two. */
+/** Describes a rollback failure for users, with its fix if there is one. */
 export const describeRollbackFailure = ({ what, error: { message, fix } }: RollbackFailure): string =>
   `${what}: ${message}${fix === undefined ? '' : ` ${fix}`}`;

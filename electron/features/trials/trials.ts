@@ -66,6 +66,7 @@ export class Trials {
   async repair(runId: string): Promise<StartedRun> {
     const run = this.runs.getRun(runId);
     this.runs.refuseBusy(run.lab);
+    // `after` is the plan that a finished run offers as its continuation.
     const { after: repairPlan } = run;
     if (repairPlan === null) throw new LabError('input/invalid', 'No node of this run is broken.', { field: 'runId' });
     const { kind, lab, title } = repairPlan;

@@ -38,7 +38,7 @@ interface Content {
  * be pushed in order.
  */
 export class PacketDecoder {
-  /** The TCP flows, least recently used first. */
+  /** The TCP flows (a flow is one direction of a connection), least recently used first. */
   readonly #flows = new Map<string, TcpFlow>();
   readonly #conversations = new Map<string, CaptureConversation>();
   #count = 0;
@@ -80,23 +80,26 @@ export class PacketDecoder {
   #readTcp(tcp: FrameHeaders & TcpSegment, knownPort: KnownPort | undefined, origin: MessageOrigin): Content {
     const [from, to] = [`${tcp.from} ${tcp.fromPort}`, `${tcp.to} ${tcp.toPort}`];
     const flow = this.#getFlow(`${from} ${to}`, tcp, knownPort);
+    // An acknowledgement can release messages of the opposite direction that waited behind a gap in its stream.
     const releasedMessages =
       tcp.ack === null ? [] : (this.#flows.get(`${to} ${from}`)?.acknowledge(tcp.ack, origin.micros) ?? []);
     const { isRepeat, messages } = flow.send(tcp, origin);
     const packetMessages = messages.filter((seen) => seen.origin === origin).map(({ message }) => message);
-    const data =
+    const payloadText =
       packetMessages.length > 0
         ? formatMessages(packetMessages)
         : formatPayloadSize(tcp.payload, flow.isTls ? 'TLS' : null);
-    const parts = [tcp.flag, isRepeat ? 'retransmission' : null, tcp.payload.length > 0 ? data : null];
-    const isAck = tcp.payload.length === 0 && tcp.ack !== null && (tcp.flag ?? 'SYN') === 'SYN';
-    const text = [...parts, isAck ? ackText : null].filter((part) => part !== null).join(', ');
+    const parts = [tcp.flag, isRepeat ? 'retransmission' : null, tcp.payload.length > 0 ? payloadText : null];
+    // Nearly every segment has the ACK flag, so the text only mentions it for a bare ACK and a SYN-ACK.
+    const showsAck = tcp.payload.length === 0 && tcp.ack !== null && (tcp.flag === null || tcp.flag === 'SYN');
+    const text = [...parts, showsAck ? ackText : null].filter((part) => part !== null).join(', ');
     return { text, encrypted: flow.isTls, messages: [...releasedMessages, ...messages] };
   }
 
   #getFlow(key: string, tcp: TcpSegment, knownPort: KnownPort | undefined): TcpFlow {
     const existing = this.#flows.get(key);
     const flow = existing?.owns(tcp) === true ? existing : new TcpFlow(tcp, knownPort);
+    // Move the flow to the end of the map, and evict the least recently used flow if there are too many.
     this.#flows.delete(key);
     this.#flows.set(key, flow);
     if (this.#flows.size > limits.flows) this.#flows.delete(this.#flows.keys().next().value ?? '');
@@ -105,22 +108,22 @@ export class PacketDecoder {
 
   #addToConversation(row: PacketRow, encrypted: boolean): void {
     const getKey = ({ from, to, service }: Pick<PacketRow, 'from' | 'to' | 'service'>) => `${from} ${to} ${service}`;
-    const hasRoom = this.#conversations.size < limits.conversations || this.#conversations.has(getKey(row));
-    const { from, to, service } = hasRoom ? row : { from: 'others', to: 'others', service: 'others' };
+    const hasOwnEntry = this.#conversations.size < limits.conversations || this.#conversations.has(getKey(row));
+    const { from, to, service } = hasOwnEntry ? row : { from: 'others', to: 'others', service: 'others' };
     const key = getKey({ from, to, service });
     const totals = this.#conversations.get(key) ?? { encrypted: false, packets: 0, bytes: 0 };
     this.#conversations.set(key, {
       from,
       to,
       service,
-      encrypted: hasRoom && (totals.encrypted || encrypted),
+      encrypted: hasOwnEntry && (totals.encrypted || encrypted),
       packets: totals.packets + 1,
       bytes: totals.bytes + row.bytes,
     });
   }
 }
 
-/** Names a packet's protocol, with the lower of its ports, which is the service's since clients get high ports. */
+/** Names a packet's protocol and port, e.g. `TCP 22`. The lower port is the service's, since clients get high ports. */
 function describeProtocol(headers: FrameHeaders): string {
   return headers.type === 'other' ? headers.protocol : `${headers.type} ${Math.min(headers.fromPort, headers.toPort)}`;
 }

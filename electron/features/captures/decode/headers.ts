@@ -39,6 +39,11 @@ interface Other {
 
 type EthernetPayload = Partial<Pick<Endpoints, 'from' | 'to'>> & (TcpSegment | Udp | Other);
 
+const etherTypes = { ipv4: 0x0800, arp: 0x0806, ipv6: 0x86dd };
+const vlanEtherTypes = [0x8100, 0x88a8];
+const ipProtocols = { icmp: 1, tcp: 6, udp: 17, icmp6: 58 };
+const tcpFlags = { fin: 0x01, syn: 0x02, rst: 0x04, ack: 0x10 };
+
 const other = (protocol: string, text = ''): Other => ({ type: 'other', protocol, text });
 const truncated = (protocol: string) => other(protocol, 'incomplete header');
 const readMac = (bytes: Buffer, offset: number) => bytes.toString('hex', offset, offset + 6).replace(/..(?!$)/g, '$&:');
@@ -58,18 +63,19 @@ export function parseFrameHeaders(frame: Buffer): FrameHeaders {
 function readEthernet(frame: Buffer): EthernetPayload {
   let offset = 12;
   // Skip VLAN tags.
-  while (frame.length >= offset + 2 && [0x8100, 0x88a8].includes(frame.readUInt16BE(offset))) offset += 4;
+  while (frame.length >= offset + 2 && vlanEtherTypes.includes(frame.readUInt16BE(offset))) offset += 4;
   if (frame.length < offset + 2) return truncated('Ethernet');
   const [type, payload] = [frame.readUInt16BE(offset), frame.subarray(offset + 2)];
-  if (type === 0x0800) return readIpv4(payload);
-  if (type === 0x86dd) return readIpv6(payload);
-  return type === 0x0806 ? readArp(payload) : other('Ethernet', `type 0x${type.toString(16).padStart(4, '0')}`);
+  if (type === etherTypes.ipv4) return readIpv4(payload);
+  if (type === etherTypes.ipv6) return readIpv6(payload);
+  return type === etherTypes.arp ? readArp(payload) : other('Ethernet', `type 0x${type.toString(16).padStart(4, '0')}`);
 }
 
 function readArp(bytes: Buffer): EthernetPayload {
   if (bytes.length < 28) return truncated('ARP');
   const [from, to] = [readIpv4Address(bytes, 14), readIpv4Address(bytes, 24)];
-  const text = bytes.readUInt16BE(6) === 1 ? `who has ${to}` : `${from} is at ${readMac(bytes, 8)}`;
+  const isRequest = bytes.readUInt16BE(6) === 1;
+  const text = isRequest ? `who has ${to}` : `${from} is at ${readMac(bytes, 8)}`;
   return { from, to, ...other('ARP', text) };
 }
 
@@ -77,7 +83,8 @@ function readIpv4(bytes: Buffer): EthernetPayload {
   const headerLength = ((bytes[0] ?? 0) & 0x0f) * 4;
   if (headerLength < 20 || bytes.length < headerLength) return truncated('IPv4');
   const endpoints = { from: readIpv4Address(bytes, 12), to: readIpv4Address(bytes, 16) };
-  if ((bytes.readUInt16BE(6) & 0x1fff) !== 0) return { ...endpoints, ...other('IPv4', 'fragment') };
+  const fragmentOffset = bytes.readUInt16BE(6) & 0x1fff;
+  if (fragmentOffset !== 0) return { ...endpoints, ...other('IPv4', 'fragment') };
   // Use the total length, because short frames are padded. It is 0 in a segment of more than 64 KiB, which is split
   // later.
   const payload = bytes.subarray(headerLength, bytes.readUInt16BE(2) || bytes.length);
@@ -87,7 +94,7 @@ function readIpv4(bytes: Buffer): EthernetPayload {
 function readIpv6(bytes: Buffer): EthernetPayload {
   if (bytes.length < 40) return truncated('IPv6');
   const payload = bytes.subarray(40, 40 + bytes.readUInt16BE(4));
-  // Multicast reports have a hop-by-hop options header before their own.
+  // Multicast reports have a hop-by-hop options header (next header 0) before their ICMPv6 header.
   const hasOptions = bytes[6] === 0 && payload.length >= 8;
   const inside = hasOptions
     ? readTransport(payload.readUInt8(0), payload.subarray(8 + 8 * payload.readUInt8(1)))
@@ -112,10 +119,11 @@ const icmp6Types: Readonly<Record<number, string>> = {
 };
 
 function readTransport(protocol: number, bytes: Buffer): TcpSegment | Udp | Other {
-  if (protocol === 6) return readTcp(bytes);
-  if (protocol === 17) return bytes.length < 8 ? truncated('UDP') : { type: 'UDP', ...readPorts(bytes, 8) };
-  if (protocol !== 1 && protocol !== 58) return other('IP', `protocol ${protocol}`);
-  const [name, types] = protocol === 1 ? ['ICMP', icmpTypes] : ['ICMPv6', icmp6Types];
+  if (protocol === ipProtocols.tcp) return readTcp(bytes);
+  if (protocol === ipProtocols.udp)
+    return bytes.length < 8 ? truncated('UDP') : { type: 'UDP', ...readPorts(bytes, 8) };
+  if (protocol !== ipProtocols.icmp && protocol !== ipProtocols.icmp6) return other('IP', `protocol ${protocol}`);
+  const [name, types] = protocol === ipProtocols.icmp ? ['ICMP', icmpTypes] : ['ICMPv6', icmp6Types];
   const [type] = bytes;
   return type === undefined ? truncated(name) : other(name, types[type] ?? `type ${type}`);
 }
@@ -123,14 +131,20 @@ function readTransport(protocol: number, bytes: Buffer): TcpSegment | Udp | Othe
 function readTcp(bytes: Buffer): TcpSegment | Other {
   const headerLength = ((bytes[12] ?? 0) >> 4) * 4;
   if (headerLength < 20 || bytes.length < headerLength) return truncated('TCP');
-  const has = (bit: number) => (bytes.readUInt8(13) & bit) !== 0;
+  const flags = bytes.readUInt8(13);
   return {
     type: 'TCP',
     ...readPorts(bytes, headerLength),
     seq: bytes.readUInt32BE(4),
-    ack: has(0x10) ? bytes.readUInt32BE(8) : null,
-    flag: has(0x04) ? 'RST' : has(0x02) ? 'SYN' : has(0x01) ? 'FIN' : null,
+    ack: (flags & tcpFlags.ack) !== 0 ? bytes.readUInt32BE(8) : null,
+    flag: findMostSignificantFlag(flags),
   };
+}
+
+function findMostSignificantFlag(flags: number): TcpSegment['flag'] {
+  if ((flags & tcpFlags.rst) !== 0) return 'RST';
+  if ((flags & tcpFlags.syn) !== 0) return 'SYN';
+  return (flags & tcpFlags.fin) !== 0 ? 'FIN' : null;
 }
 
 function readPorts(bytes: Buffer, headerLength: number): Ports {

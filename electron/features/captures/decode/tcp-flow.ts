@@ -31,13 +31,14 @@ const maxSequenceDistanceBytes = 2 ** 28;
 export class TcpFlow {
   readonly #stream: TcpStream<MessageOrigin>;
   #reader: MessageReader | null = null;
+  /** The messages that wait for their acknowledgement. `end` is the stream position after a message's last segment. */
   #unacked: { readonly end: number; readonly seen: CapturedMessage }[] = [];
   #lastSegmentEnd = 0;
   #isTls = false;
 
   constructor(
     first: TcpSegment,
-    private readonly known: KnownPort | undefined,
+    private readonly knownPort: KnownPort | undefined,
   ) {
     this.#stream = new TcpStream(dataSeq(first));
   }
@@ -50,6 +51,7 @@ export class TcpFlow {
   /** Whether a segment belongs to this connection, and not to a new one between the same ports. */
   owns(tcp: TcpSegment): boolean {
     if (tcp.flag === 'SYN') return dataSeq(tcp) === this.#stream.firstSeq;
+    // A reset can carry any sequence number.
     return (
       tcp.flag === 'RST' || Math.abs(this.#stream.toPosition(tcp.seq) - this.#lastSegmentEnd) < maxSequenceDistanceBytes
     );
@@ -72,26 +74,27 @@ export class TcpFlow {
     if (isRepeat)
       for (const { end, seen } of this.#unacked)
         if (start < end && end <= this.#lastSegmentEnd) seen.resentMicros = origin.micros;
-    return { isRepeat, messages: this.#read(this.#stream.push(seq, payload, origin)) };
+    return { isRepeat, messages: this.#parseMessages(this.#stream.push(seq, payload, origin)) };
   }
 
   /** Processes an acknowledgement from the other direction. Returns the messages that had waited behind a gap. */
   acknowledge(ack: number, micros: number): readonly CapturedMessage[] {
-    const messages = this.#read(this.#stream.acknowledge(ack));
-    const acked = this.#stream.toPosition(ack);
-    for (const { end, seen } of this.#unacked) if (end <= acked) seen.ackedMicros = micros;
-    this.#unacked = this.#unacked.filter(({ end }) => end > acked);
+    const messages = this.#parseMessages(this.#stream.acknowledge(ack));
+    const ackedPosition = this.#stream.toPosition(ack);
+    for (const { end, seen } of this.#unacked) if (end <= ackedPosition) seen.ackedMicros = micros;
+    this.#unacked = this.#unacked.filter(({ end }) => end > ackedPosition);
     return messages;
   }
 
-  #read(pieces: readonly StreamChunk<MessageOrigin>[]): readonly CapturedMessage[] {
-    const createReader = this.known?.messages;
+  #parseMessages(chunks: readonly StreamChunk<MessageOrigin>[]): readonly CapturedMessage[] {
+    const createReader = this.knownPort?.messages;
     if (createReader === undefined || this.#isTls) return [];
-    return pieces.flatMap(({ bytes, end, followsGap, tag: origin }) => {
+    return chunks.flatMap(({ bytes, end, followsGap, tag: origin }) => {
       if (this.#reader === null || followsGap) this.#reader = createReader();
       return this.#reader.push(bytes).map((message) => {
         const seen = { message, origin, resentMicros: null, ackedMicros: null };
-        if (this.#unacked.push({ end, seen }) > maxUnackedMessages) this.#unacked.shift();
+        this.#unacked.push({ end, seen });
+        if (this.#unacked.length > maxUnackedMessages) this.#unacked.shift();
         return seen;
       });
     });

@@ -18,8 +18,8 @@ const outOfOrderLimits = { bytes: 2 ** 20, segments: 256 };
  */
 export class TcpStream<T> {
   /** The position of the next byte to pass on. */
-  #next = 0;
-  #acked = 0;
+  #nextPosition = 0;
+  #ackedPosition = 0;
   /** The segments that wait for an earlier one, sorted by position. */
   readonly #buffered: { readonly start: number; readonly bytes: Buffer; readonly tag: T }[] = [];
 
@@ -28,14 +28,15 @@ export class TcpStream<T> {
 
   /** Converts a sequence number to a position, which is negative before the first segment. */
   toPosition(seq: number): number {
-    return this.#next + ((seq - this.firstSeq - this.#next) | 0);
+    // `| 0` makes the distance from `#nextPosition` a signed 32-bit number, which undoes a wrap-around.
+    return this.#nextPosition + ((seq - this.firstSeq - this.#nextPosition) | 0);
   }
 
   /** Whether the byte with this sequence number was seen, or was sent before the first segment. */
   has(seq: number): boolean {
     const position = this.toPosition(seq);
     return (
-      position < this.#next ||
+      position < this.#nextPosition ||
       this.#buffered.some(({ start, bytes }) => start <= position && position < start + bytes.length)
     );
   }
@@ -43,10 +44,11 @@ export class TcpStream<T> {
   /** Adds a segment, and returns the chunks that have become readable. */
   push(seq: number, payload: Buffer, tag: T): readonly StreamChunk<T>[] {
     const start = this.toPosition(seq);
-    if (payload.length === 0 || start + payload.length <= this.#next) return [];
+    if (payload.length === 0 || start + payload.length <= this.#nextPosition) return [];
     // Copy a segment that has to wait, so that it does not retain the larger buffer in which it arrived.
-    const bytes = start > this.#next ? Buffer.from(payload) : payload;
-    this.#buffered.splice(this.#buffered.findLastIndex((one) => one.start <= start) + 1, 0, { start, bytes, tag });
+    const bytes = start > this.#nextPosition ? Buffer.from(payload) : payload;
+    const previousIndex = this.#buffered.findLastIndex((segment) => segment.start <= start);
+    this.#buffered.splice(previousIndex + 1, 0, { start, bytes, tag });
     return this.#release();
   }
 
@@ -55,23 +57,25 @@ export class TcpStream<T> {
    * bytes are never retransmitted, so a gap among them is not waited for.
    */
   acknowledge(ack: number): readonly StreamChunk<T>[] {
-    this.#acked = Math.max(this.#acked, this.toPosition(ack));
+    this.#ackedPosition = Math.max(this.#ackedPosition, this.toPosition(ack));
     return this.#release();
   }
 
   #release(): readonly StreamChunk<T>[] {
-    const pieces: StreamChunk<T>[] = [];
+    const chunks: StreamChunk<T>[] = [];
     for (let first = this.#buffered[0]; first !== undefined; first = this.#buffered[0]) {
       const { start, bytes, tag } = first;
-      const followsGap = start > this.#next;
-      if (followsGap && this.#acked < start && !this.#isFull()) break;
+      const followsGap = start > this.#nextPosition;
+      const shouldWaitForGap = followsGap && this.#ackedPosition < start && !this.#isFull();
+      if (shouldWaitForGap) break;
       this.#buffered.shift();
       const end = start + bytes.length;
-      if (end <= this.#next) continue;
-      pieces.push({ bytes: bytes.subarray(Math.max(0, this.#next - start)), end, followsGap, tag });
-      this.#next = end;
+      // Skip a segment whose bytes have all been passed on already.
+      if (end <= this.#nextPosition) continue;
+      chunks.push({ bytes: bytes.subarray(Math.max(0, this.#nextPosition - start)), end, followsGap, tag });
+      this.#nextPosition = end;
     }
-    return pieces;
+    return chunks;
   }
 
   #isFull(): boolean {

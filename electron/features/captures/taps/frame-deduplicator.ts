@@ -18,6 +18,7 @@ interface Entry {
  * sent twice is passed on twice, because one node then sees it twice.
  */
 export class FrameDeduplicator {
+  // Two generations of frames bound the memory: when the recent one is full, it replaces the older one.
   #recent = new Map<string, Entry>();
   #older = new Map<string, Entry>();
 

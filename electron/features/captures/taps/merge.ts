@@ -19,6 +19,7 @@ export function takeOldestPackets(
     const oldest = taps.reduce((a, b) => (getHeadMicros(b) < getHeadMicros(a) ? b : a));
     if (oldest.head === undefined) return { packets, dueIn: null };
     const dueIn = oldest.head.arrivedAt + reorderWindowMs - now;
+    // `head` is a tap's oldest queued packet. Only a running tap with an empty queue could still deliver an older one.
     const isCertainlyOldest = taps.every(({ head, hasEnded }) => head !== undefined || hasEnded);
     // Do not wait if a tap is full, because the kernel would drop packets.
     const isUrgent = taps.some(({ isFull }) => isFull);

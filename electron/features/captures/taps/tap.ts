@@ -39,7 +39,7 @@ export class PacketTap {
   #hasEnded = false;
   #stopping: Promise<void> | null = null;
   #stderr = '';
-  #failure: string | null = null;
+  #parseError: string | null = null;
   readonly #listening = deferred<boolean>();
   readonly #ended = deferred();
 
@@ -51,7 +51,7 @@ export class PacketTap {
   ) {
     const reader = new PcapReader();
     source.onData((bytes) => {
-      if (this.#failure === null) this.#read(reader, bytes);
+      if (this.#parseError === null) this.#read(reader, bytes);
       onChange();
     });
     source.onError((bytes) => (this.#stderr = (this.#stderr + Buffer.from(bytes).toString()).slice(-4000)));
@@ -71,7 +71,7 @@ export class PacketTap {
         this.#queuedBytes += frame.bytes.length + frameOverheadBytes;
       }
     } catch (error) {
-      this.#failure = (error as Error).message;
+      this.#parseError = (error as Error).message;
       this.source.endInput();
     }
     if (reader.hasReadHeader) this.#listening.resolve(true);
@@ -97,7 +97,7 @@ export class PacketTap {
   /** The source's error messages, without its banner and statistics. */
   get errorOutput(): string {
     const lines = this.#stderr.split('\n').filter((line) => !/^(tcpdump: listening on|\d+ packets? )/.test(line));
-    return this.#failure ?? lines.join('\n').trim();
+    return this.#parseError ?? lines.join('\n').trim();
   }
   /** The number of frames that the kernel or switch dropped. Null until the source has reported it. */
   get dropped(): number | null {
@@ -108,8 +108,12 @@ export class PacketTap {
   /** Removes {@link head}. */
   shift(): void {
     this.#queuedBytes -= (this.head?.packet.bytes.length ?? 0) + frameOverheadBytes;
-    if (++this.#headIndex * 2 >= this.#queue.length)
-      [this.#queue, this.#headIndex] = [this.#queue.slice(this.#headIndex), 0];
+    this.#headIndex++;
+    // Compact the array once half of its frames have been taken, which is cheaper than shifting it each time.
+    if (this.#headIndex * 2 >= this.#queue.length) {
+      this.#queue = this.#queue.slice(this.#headIndex);
+      this.#headIndex = 0;
+    }
     if (this.#queuedBytes < maxQueuedBytes / 2) this.#resume();
   }
 

@@ -1,13 +1,15 @@
 /**
  * Runs tcpdump. Arguments: the interface's Ethernet address, the timeout in seconds, and the filter.
  *
- * The interface is found by its Ethernet address, because its name changes when the node is reconnected, and a bridge
- * in the node can have taken its IP address. Such a bridge can also copy the Ethernet address, but has no veth peer
- * (`@`), so it comes last.
+ * The interface is found by its Ethernet address. Its name changes when the node is reconnected, and a bridge in the
+ * node can have taken its IP address. Such a bridge can also copy the Ethernet address, so the script prefers a veth
+ * interface, whose line has an `@`. `sed` takes `eth0` from a line like `2: eth0@if7: <BROADCAST,...`.
  *
- * Closing stdin stops tcpdump, even if Quorate is killed. `timeout` covers a connection that dies without being closed.
- * `-Z root`: tcpdump is not allowed to change its user. `-B`: with `--immediate-mode`, each packet takes 64 KiB of the
- * buffer.
+ * Closing stdin stops tcpdump, even if Quorate is killed: `cat` exits, and `kill` follows. `timeout` covers a
+ * connection that dies without being closed.
+ *
+ * `-Z root`: tcpdump is not allowed to change its user. `-B`: the buffer must be large, because each packet takes 64
+ * KiB of it with `--immediate-mode`.
  */
 const script = `
 links=$(ip -o link show | grep -F "link/ether $1 ")

@@ -19,47 +19,50 @@ export interface HistoryCheckResult extends Pick<
   readonly clients: readonly Omit<ClientSummary, 'server' | 'why'>[];
 }
 
+/** Returns when a write ended. `ms` is when it was sent, counted from the start of the experiment. */
 const getEndMs = ({ ms, took }: Write) => ms + took;
 
 /**
  * Checks an experiment for lost writes and stale reads, by comparing the results that the clients received with the
  * rows that exist at the end. Each write inserts its own row, so this needs no search over orderings, and takes time
  * proportional to the history.
- * @param final null if the rows were not read, which makes the verdict `unknown`
+ * @param finalRead null if the rows were not read, which makes the verdict `unknown`
  * @param durationMs how long the clients wrote
  */
 export function checkHistory(
   history: readonly ClientHistory[],
-  final: FinalRead | null,
+  finalRead: FinalRead | null,
   durationMs: number,
 ): HistoryCheckResult {
   const checked = history.map((client) => {
-    const presentRows = final && (final.get(client.node) ?? new Set<number>());
+    const presentRows = finalRead && (finalRead.get(client.node) ?? new Set<number>());
     const lostWrites = new Set(presentRows === null ? [] : findLostWrites(client.writes, presentRows));
     const isLost = (write: Write) => lostWrites.has(write);
-    const lasting = client.writes.filter((write) => write.result === 'acknowledged' && !isLost(write));
-    return { ...client, isLost, lasting, counts: countWrites(client.writes, presentRows) };
+    const surviving = client.writes.filter((write) => write.result === 'acknowledged' && !isLost(write));
+    return { ...client, isLost, surviving, counts: countWrites(client.writes, presentRows) };
   });
-  const stale = checked.map((client) => (final === null ? [] : findStaleReads(client, checked)));
+  const staleReadsByClient = checked.map((client) => (finalRead === null ? [] : findStaleReads(client, checked)));
   const total = (key: keyof WriteOutcomeCounts) => checked.reduce((sum, { counts }) => sum + (counts[key] ?? 0), 0);
   const [acknowledged, lost] = [total('acknowledged'), total('lost')];
+  const canJudge = finalRead !== null && acknowledged !== 0;
+  const verdictIfJudged = lost > 0 ? 'lost' : 'kept';
   return {
-    verdict: final === null || acknowledged === 0 ? 'unknown' : lost > 0 ? 'lost' : 'kept',
+    verdict: canJudge ? verdictIfJudged : 'unknown',
     writes: {
       acknowledged,
       refused: total('refused'),
       unknown: total('unknown'),
-      lost: final && lost,
-      unknownPresent: final && total('unknownPresent'),
-      refusedPresent: final && total('refusedPresent'),
+      lost: finalRead && lost,
+      unknownPresent: finalRead && total('unknownPresent'),
+      refusedPresent: finalRead && total('refusedPresent'),
     },
     lost: checked.flatMap(({ node, writes, isLost }) => groupLostWrites(node, writes, isLost)),
     gaps: findWriteGaps(
-      checked.flatMap(({ lasting }) => lasting.map(getEndMs)),
+      checked.flatMap(({ surviving }) => surviving.map(getEndMs)),
       durationMs,
     ),
     clients: checked.map(({ node, writes, reads, counts }, index) => {
-      const ages = (stale[index] ?? []).map(({ age }) => age);
+      const ages = (staleReadsByClient[index] ?? []).map(({ age }) => age);
       const failedReads = reads.filter(({ has }) => has === null).length;
       return {
         node,
@@ -70,28 +73,31 @@ export function checkHistory(
         latency: computeLatency(writes),
         reads: reads.length - failedReads,
         failedReads,
-        staleReads: final && ages.length,
+        staleReads: finalRead && ages.length,
         maxAge: ages.length === 0 ? null : ages.reduce((a, b) => Math.max(a, b)),
       };
     }),
     points: checked.flatMap(({ node, writes, isLost }) =>
       writes.map((write) => ({ node, ms: write.ms, took: write.took, result: isLost(write) ? 'lost' : write.result })),
     ),
-    stale: stale.flat(),
+    stale: staleReadsByClient.flat(),
   };
 }
 
 /**
  * Returns a client's stale reads: those that miss a write which was acknowledged before the read began. Only writes
- * that survived to the end (`lasting`) count, because no server should have the lost ones.
+ * that survived to the end (`surviving`) count, because no server should have the lost ones. In a read, `has` holds the
+ * ranges of write numbers that it saw for each writer, or null if it failed.
  */
 function findStaleReads(
   { node, reads }: ClientHistory,
-  writers: readonly { readonly node: string; readonly lasting: readonly Write[] }[],
+  writers: readonly { readonly node: string; readonly surviving: readonly Write[] }[],
 ): readonly StaleRead[] {
   return reads.flatMap(({ ms, has }) => {
     if (has === null) return [];
-    const missing = writers.flatMap((writer) => findFirstMissing(writer.lasting, has[writer.node] ?? []) ?? []);
+    const missing = writers.flatMap((writer) => findFirstMissing(writer.surviving, has[writer.node] ?? []) ?? []);
+    // The age is how long before the read its oldest missing write was acknowledged. It is -Infinity if none is
+    // missing.
     const ageMs = ms - Math.min(...missing.map(getEndMs));
     return ageMs > 0 ? [{ node, ms, age: ageMs }] : [];
   });
@@ -102,12 +108,12 @@ function findStaleReads(
  * before its next write, so that write was also acknowledged first.
  */
 function findFirstMissing(writes: readonly Write[], ranges: readonly (readonly [number, number])[]): Write | undefined {
-  let next = writes[0];
+  let firstUnseen = writes[0];
   for (const [first, last] of ranges) {
-    if (next === undefined || next.n < first) break;
-    if (next.n <= last) next = findFirstAfter(writes, last);
+    if (firstUnseen === undefined || firstUnseen.n < first) break;
+    if (firstUnseen.n <= last) firstUnseen = findFirstAfter(writes, last);
   }
-  return next;
+  return firstUnseen;
 }
 
 /** Returns the first write with a number above `n`, by binary search. */
@@ -127,19 +133,21 @@ function groupLostWrites(
   writes: readonly Write[],
   isLost: (write: Write) => boolean,
 ): HistoryCheckResult['lost'] {
-  const runs: HistoryCheckResult['lost'][number][] = [];
-  let currentRun: HistoryCheckResult['lost'][number] | null = null;
+  const ranges: HistoryCheckResult['lost'][number][] = [];
+  let currentRange: HistoryCheckResult['lost'][number] | null = null;
   for (const write of writes) {
     if (write.result !== 'acknowledged') continue;
     if (!isLost(write)) {
-      currentRun = null;
+      currentRange = null;
       continue;
     }
-    if (currentRun === null)
-      runs.push((currentRun = { node, count: 0, first: write.n, last: 0, from: getEndMs(write), to: 0 }));
-    Object.assign(currentRun, { count: currentRun.count + 1, last: write.n, to: getEndMs(write) });
+    if (currentRange === null) {
+      currentRange = { node, count: 0, first: write.n, last: 0, from: getEndMs(write), to: 0 };
+      ranges.push(currentRange);
+    }
+    Object.assign(currentRange, { count: currentRange.count + 1, last: write.n, to: getEndMs(write) });
   }
-  return runs;
+  return ranges;
 }
 
 /** Returns the periods in which no client had a write acknowledged, if they are long enough to count as a pause. */

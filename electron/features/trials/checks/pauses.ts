@@ -51,11 +51,9 @@ export function measureDowntimeSeconds(history: WriteHistory, faultAt: Millis, n
 
 /** The interruption of writes by a fault. */
 export interface WriteGap {
-  /**
-   * The time of the last acknowledged write before the gap. `first` is that of the first one after it. Each is null if
-   * there is none.
-   */
+  /** The time of the last acknowledged write before the gap, or null if there is none. */
   readonly last: Millis | null;
+  /** The time of the first acknowledged write after the gap, or null if there is none. */
   readonly first: Millis | null;
   /** The milliseconds between `last` and `first`. */
   readonly length: number | null;
@@ -65,9 +63,11 @@ export interface WriteGap {
  * Finds the interruption that a fault caused: the longest gap between two consecutive acknowledged writes that ends
  * after the fault. Gaps in which a write failed or stalled take precedence, because the normal write interval can be
  * longer than a short interruption.
- * `first` is null while the interruption is ongoing: no write was acknowledged after the fault, or writes have been
- * failing for longer than any gap so far. The second case arises because a fault takes effect shortly after its
- * command, and some writes are still acknowledged in between.
+ *
+ * `first` is null while the interruption is ongoing, which is so in two cases:
+ * - No write was acknowledged after the fault.
+ * - Writes have been failing for longer than any gap so far. A fault takes effect shortly after its command, so a few
+ *   writes can still be acknowledged in between.
  */
 export function findLongestWriteGap(history: WriteHistory, faultAt: Millis): WriteGap {
   const times = listAcknowledgementTimes(history);
@@ -82,15 +82,20 @@ export function findLongestWriteGap(history: WriteHistory, faultAt: Millis): Wri
         last,
         first,
         length: first - last,
-        hasTrouble: failedOrStalledTimes.some((sent) => sent >= last && sent <= first),
+        hasFailedOrStalledWrite: failedOrStalledTimes.some((sent) => sent >= last && sent <= first),
       },
     ];
   });
-  const [longest] = gaps.toSorted((a, b) => Number(b.hasTrouble) - Number(a.hasTrouble) || b.length - a.length);
-  const last = times.at(-1) ?? null;
-  const newest = history.writes.findLast(({ result }) => result !== null);
-  const isFailing = newest !== undefined && newest.result !== 'acknowledged';
-  const isOngoing = isFailing && last !== null && (newest.endedAt ?? 0) - last > (longest?.length ?? -1);
-  if (isOngoing || longest === undefined) return { last, first: null, length: null };
-  return { last: longest.last, first: longest.first, length: longest.length };
+  const [longestGap] = gaps.toSorted(
+    (a, b) => Number(b.hasFailedOrStalledWrite) - Number(a.hasFailedOrStalledWrite) || b.length - a.length,
+  );
+  const lastAcknowledgedAt = times.at(-1) ?? null;
+  const newestEndedWrite = history.writes.findLast(({ result }) => result !== null);
+  const isFailing = newestEndedWrite !== undefined && newestEndedWrite.result !== 'acknowledged';
+  const isOngoing =
+    isFailing &&
+    lastAcknowledgedAt !== null &&
+    (newestEndedWrite.endedAt ?? 0) - lastAcknowledgedAt > (longestGap?.length ?? -1);
+  if (isOngoing || longestGap === undefined) return { last: lastAcknowledgedAt, first: null, length: null };
+  return { last: longestGap.last, first: longestGap.first, length: longestGap.length };
 }

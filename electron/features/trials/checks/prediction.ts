@@ -14,7 +14,7 @@ const stableHeadlineTimeoutMs = 45_000;
 
 /**
  * Returns the view as users would see it with no run in progress. During a run, the lab counts as `forming`, and the
- * headline would excuse missing members.
+ * headline would not count missing members as a problem.
  */
 const asIdleView = (view: LabView): LabView => (view.state === 'forming' ? { ...view, state: 'complete' } : view);
 
@@ -36,7 +36,8 @@ export function predictWrites(view: LabView, node: string | null): WritePredicti
 
 /**
  * Compares a prediction with what happened: `too-much` if the headline promised writes that failed, `too-careful` if it
- * ruled out writes that worked, and otherwise `right`.
+ * ruled out writes that worked, and otherwise `right`. `maybe` means that the headline did not rule writes out, so
+ * either outcome is right.
  */
 export function judgePrediction({ predicted, maybe }: WritePrediction, happened: ProofOutcome): ProofJudgement {
   if (predicted) return happened === 'writes' ? 'right' : 'too-much';
@@ -56,29 +57,30 @@ export async function waitForStableHeadline(
 ): Promise<LabView> {
   const getHeadlineKey = (view: LabView) =>
     JSON.stringify([getIdleHeadline(view).text, getIdleHeadline(view).expendable]);
-  let latest = await labs.inspect(lab, { timeout: planInspectTimeoutMs });
+  let latestView = await labs.inspect(lab, { timeout: planInspectTimeoutMs });
   let changedAt = Date.now();
   const changes = new ConditionWaiter(defaultWriteIntervalMs);
   const onView = (view: LabView) => {
-    if (getHeadlineKey(view) !== getHeadlineKey(latest)) changedAt = Date.now();
-    latest = view;
+    if (getHeadlineKey(view) !== getHeadlineKey(latestView)) changedAt = Date.now();
+    latestView = view;
   };
-  const stop = subscribeToLabViews({ labs }, lab, onView, (error) => changes.end(error));
+  const unsubscribe = subscribeToLabViews({ labs }, lab, onView, (error) => changes.end(error));
   const isDecided = () => {
-    const writability = canWrite(asIdleView(latest), []);
+    const writability = canWrite(asIdleView(latestView), []);
     return writability.can || (writability.cause !== 'unknown' && writability.cause !== 'electing');
   };
   const isSteady = () => Date.now() - changedAt >= steady && isDecided();
   // Warnings are debounced, so a check that has just begun to fail only changes the headline some seconds later.
   const isSteadyAfterChecks = async () => {
     const view = await labs.inspect(lab, { timeout: planInspectTimeoutMs, warnings: true });
+    // While a check is still undecided, its view is not used.
     if (view.unsettled !== true) onView(view);
     return isSteady();
   };
   try {
     await changes.within({ signal }, stableHeadlineTimeoutMs + steady, () => isSteady() && isSteadyAfterChecks());
-    return latest;
+    return latestView;
   } finally {
-    stop();
+    unsubscribe();
   }
 }

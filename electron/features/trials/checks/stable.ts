@@ -4,9 +4,9 @@ import { formatList } from '../../../../shared/text/sentences.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 
 /**
- * Returns the node that leads a database or has its active replica, or null.
- * @param ignored a node to ignore in databases without elections. If it is disconnected, it does not know that another
- *   node was promoted
+ * Returns the leader of a database, or its primary if it has no elections. Null if there is none.
+ * @param ignored a node that does not count as the primary. A disconnected primary does not know that another node was
+ *   promoted
  */
 export function findDatabaseLeader(database: DatabaseView, ignored: string | null = null): string | null {
   const electedLeader = getQuorum(database).leader;
@@ -35,16 +35,17 @@ export function describeInstability(view: LabView, database: string, ignored: st
   );
   if (candidate !== undefined) return `${candidate.node} asks for votes.`;
   const { disagreeing, disagreement, leaders } = getQuorum(databaseView);
-  const rivals = leaders.filter((node) => node !== ignored);
-  if (rivals.length > 1) return `${formatList(rivals)} each accept writes.`;
+  const writableNodes = leaders.filter((node) => node !== ignored);
+  if (writableNodes.length > 1) return `${formatList(writableNodes)} each accept writes.`;
   return disagreeing.some((node) => node !== ignored) ? disagreement : null;
 }
 
 /** Returns why a repaired node does not count as recovered yet, or null once it responds and is connected. */
 export function describePendingRepair(view: LabView | null, database: string, node: string): string | null {
   // An auxiliary node such as a load balancer has no replica, so it only needs to respond.
-  const auxiliary = view?.nodes.find(({ name, auxiliary }) => name === node && auxiliary !== undefined);
-  if (auxiliary?.answers.answers === true) return null;
+  const auxiliaryNode = view?.nodes.find(({ name, auxiliary }) => name === node && auxiliary !== undefined);
+  const isAuxiliaryResponding = auxiliaryNode?.answers.answers === true;
+  if (isAuxiliaryResponding) return null;
   const databaseView = view?.databases.find(({ id }) => id === database);
   const replica = databaseView?.replicas.find((one) => one.node === node);
   return replica?.answers === true && replica.connected !== false ? null : `${node} does not respond yet.`;

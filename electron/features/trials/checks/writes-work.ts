@@ -11,16 +11,17 @@ export const steadyWritesMs = 2000;
  * between, as they do on a lossy link.
  */
 export function areWritesWorking(history: WriteHistory, since: Millis, now: Millis): boolean {
-  const newest = history.writes.findLast(({ result }) => result !== null);
+  const newestEndedWrite = history.writes.findLast(({ result }) => result !== null);
   const times = listAcknowledgementTimes(history, since);
   const lastAcknowledgedAt = times.at(-1);
   const pauseThresholdMs = getPauseThresholdMs(history);
   if (
-    newest?.result !== 'acknowledged' ||
+    newestEndedWrite?.result !== 'acknowledged' ||
     lastAcknowledgedAt === undefined ||
     now - lastAcknowledgedAt > pauseThresholdMs
   )
     return false;
+  // The current streak begins with the first acknowledgement after the latest pause.
   const streakStartedAt =
     times.findLast((time, index) => time - (times[index - 1] ?? -Infinity) > pauseThresholdMs) ?? lastAcknowledgedAt;
   return lastAcknowledgedAt - streakStartedAt >= steadyWritesMs;

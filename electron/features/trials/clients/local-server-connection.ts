@@ -35,7 +35,9 @@ export class LocalServerConnection {
   async connect(): Promise<ServerSession> {
     if (this.#session?.open === true) return this.#session;
     if (this.#isClosed) throw new LabError('source/silent', 'The client has ended.');
-    return (this.#opening ??= this.#open().finally(() => (this.#opening = null)));
+    // Concurrent callers share one attempt to connect.
+    this.#opening ??= this.#open().finally(() => (this.#opening = null));
+    return this.#opening;
   }
 
   /** Runs a request on the connection. @throws LabError of the connection */

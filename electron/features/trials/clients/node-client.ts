@@ -74,7 +74,8 @@ export class NodeClient {
     this.#isRunning = true;
     void this.#repeat(() => this.#write());
     if (!reads) return;
-    const reader = (this.#reader = new LocalServerConnection(this.options.client(), this.node));
+    const reader = new LocalServerConnection(this.options.client(), this.node);
+    this.#reader = reader;
     void this.#repeat(() => this.#read(reader));
   }
 
@@ -97,6 +98,7 @@ export class NodeClient {
     }
   }
 
+  /** Sends one write, and records its result. Returns the delay until the next write. */
   async #write(): Promise<number> {
     if (this.areWritesPaused) return delaysMs.write;
     const { history, server, series } = this;
@@ -105,11 +107,13 @@ export class NodeClient {
     const connectFailure = await catchFailureMessage(server.connect());
     if (!this.#isRunning) return 0;
     if (connectFailure !== null) {
-      history.send(n, startedAt)('refused', Date.now(), connectFailure);
+      const recordFailure = history.send(n, startedAt);
+      recordFailure('refused', Date.now(), connectFailure);
       return delaysMs.unconnected;
     }
     const sentAt = Date.now();
     const recordResult = history.send(n, sentAt);
+    // True while a write has no response. If it fails in that state, the server may still have committed it.
     let isInDoubt = false;
     const send = async () => {
       isInDoubt = true;
@@ -117,16 +121,16 @@ export class NodeClient {
       isInDoubt = false;
       return isWritten;
     };
-    // A server only accepts a write if it has the series' mark (the row that registers it). A replica that was promoted
-    // before it had all rows may lack the mark, so write it again. After the stop, the mark is missing because the
-    // cleanup removed it.
-    const sendWithMark = async () => {
+    // A server only accepts a write if it has the series' mark (the row that registers the series). A replica that was
+    // promoted before it had all rows may lack the mark, so write the mark again. Not after the client has stopped:
+    // then the cleanup has removed the mark on purpose.
+    const markAndResend = async () => {
       if (this.#isRunning) await server.query((connection) => connection.mark(series));
       return this.#isRunning && send();
     };
     try {
-      if (!(await send()) && !(await sendWithMark()))
-        throw new LabError('source/unreadable', 'The mark of the client is missing.');
+      const isAcknowledged = (await send()) || (await markAndResend());
+      if (!isAcknowledged) throw new LabError('source/unreadable', 'The mark of the client is missing.');
       recordResult('acknowledged', Date.now());
       // A costly client waits about as long as its write took, so that its processes do not starve the servers on a
       // busy machine.
@@ -135,11 +139,15 @@ export class NodeClient {
         : Math.min(maxCostlyDelayMs, Math.max(delaysMs.write, Date.now() - sentAt));
     } catch (error) {
       const { code, message } = toWireError(error);
-      recordResult(isInDoubt && code !== 'source/unreadable' ? 'unknown' : 'refused', Date.now(), message);
+      const isRefusedByServer = code === 'source/unreadable';
+      recordResult(isInDoubt && !isRefusedByServer ? 'unknown' : 'refused', Date.now(), message);
       return delaysMs.write;
     }
   }
 
+  /**
+   * Reads all rows once, and records which writes of each client they contain. Returns the delay until the next read.
+   */
   async #read(reader: LocalServerConnection): Promise<number> {
     const { series } = this.options;
     let startedAt = Date.now();

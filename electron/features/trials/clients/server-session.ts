@@ -15,6 +15,7 @@ export interface TimedResponse<T> {
 export class ServerSession {
   readonly #connection: TestConnection;
   readonly #pendingRequestTimes: Millis[] = [];
+  /** When the latest response arrived in the client's node. */
   #arrivedAt: Millis | null = null;
   #roleSince: Millis = 0;
   #isClosed = false;
@@ -68,7 +69,7 @@ export class ServerSession {
 
   /**
    * The time since which the server has had a role that can receive writes, or null if it has none. It can still refuse
-   * them.
+   * them. The roles `follower` and `copy` only serve reads.
    */
   get writableSince(): Millis | null {
     return this.open && this.role !== 'follower' && this.role !== 'copy' ? this.#roleSince : null;
@@ -81,7 +82,8 @@ export class ServerSession {
 
   /** Runs a request on the connection, and tracks whether the server responds. @throws LabError of the connection */
   async query<T>(request: (connection: TestConnection) => Promise<T>): Promise<TimedResponse<T>> {
-    const startedAt = (this.lastRequestAt = Date.now());
+    const startedAt = Date.now();
+    this.lastRequestAt = startedAt;
     this.#pendingRequestTimes.push(startedAt);
     try {
       const value = await request(this.#connection);

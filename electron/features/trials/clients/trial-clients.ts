@@ -36,6 +36,7 @@ export interface TrialClientsDependencies {
 export class TrialClients {
   /** Rechecks pending waits on each response to a writer. */
   readonly changes = new ConditionWaiter(defaultWriteIntervalMs);
+  /** The pinned client of each node. */
   readonly onNodes: readonly NodeClient[];
   readonly #writers: SeriesWriter[] = [];
 
@@ -67,8 +68,8 @@ export class TrialClients {
   }
 
   /**
-   * The milliseconds between two writes of a writer. It grows with slow links, because writes sent faster than one
-   * round trip would queue up.
+   * The milliseconds between two writes of a writer: the default interval, plus three more for each step of the links'
+   * timeout factor above 1. Writes that are sent faster than one round trip would queue up.
    */
   get pace(): number {
     return defaultWriteIntervalMs + (this.parts.factors.links - 1) * 3 * defaultWriteIntervalMs;

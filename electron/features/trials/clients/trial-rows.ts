@@ -7,10 +7,12 @@ import type { TrialClients } from './trial-clients.ts';
 import type { SeriesWriter } from './writer.ts';
 
 /**
- * `request`: until any server accepts a request. `copied`: until all servers have a row. `gone`: until no server has
- * any row. `watch`: how long to watch whether the rows of another trial still grow.
+ * `request`: until any server accepts a request.
+ * `replicated`: until all servers have a row.
+ * `removed`: until no server has any row.
+ * `growthCheck`: how long to watch whether the rows of another trial still grow.
  */
-const timeoutsMs = { request: 20_000, copied: 10_000, gone: 90_000, watch: 500 } as const;
+const timeoutsMs = { request: 20_000, replicated: 10_000, removed: 90_000, growthCheck: 500 } as const;
 
 /** A client through which requests can be sent to a server. */
 export interface QueryableServer {
@@ -34,15 +36,18 @@ export class TrialRows {
   constructor(private readonly clients: TrialClients) {}
 
   /**
-   * The clients to send requests through: the writers, which find a server that accepts writes, or without writers each
-   * node's client.
+   * The clients to send requests through. Writers (the clients that follow the leader) are preferred, because they find
+   * a server that accepts writes. Without writers, each node's pinned client is used.
    */
   get #servers(): readonly QueryableServer[] {
     const { writers, onNodes } = this.clients;
     return writers.length > 0 ? writers : onNodes.map(({ server }) => server);
   }
 
-  /** All series to remove. The trial's id is included because released versions used it as their probe series. */
+  /**
+   * All series to remove. The probe series has no writes: writing its mark only tests whether a server accepts writes.
+   * The trial's id is included because released versions used it as their probe series.
+   */
   get #series(): readonly string[] {
     return [...new Set([this.clients.parts.id, this.clients.probe, ...this.clients.series])];
   }
@@ -55,12 +60,12 @@ export class TrialRows {
   async begin(task: Cancellable): Promise<void> {
     for (const { node } of this.#servers) this.cleanUpIfKilled(node);
     const before = await this.#readOtherTrialsRows(task);
-    // Foreign rows that still grow belong to a running trial. Otherwise they are leftovers.
+    // Rows of another trial that still grow belong to a running trial. Otherwise they are leftovers.
     if (before.size > 0) {
-      await new Promise((resolve) => setTimeout(resolve, timeoutsMs.watch));
+      await new Promise((resolve) => setTimeout(resolve, timeoutsMs.growthCheck));
       const after = await this.#readOtherTrialsRows(task);
-      if ([...after].some(([series, rows]) => rows.size > (before.get(series)?.size ?? 0)))
-        throw this.#createBusyError();
+      const hasGrown = [...after].some(([series, rows]) => rows.size > (before.get(series)?.size ?? 0));
+      if (hasGrown) throw this.#createBusyError();
       await this.#queryAnyServer(task, (connection) => connection.cleanUp([...after.keys()]));
     }
     for (const series of this.clients.series) await this.#queryAnyServer(task, (connection) => connection.mark(series));
@@ -87,10 +92,11 @@ export class TrialRows {
   async waitUntilReplicated(task: Cancellable): Promise<boolean> {
     const { changes, onNodes, series } = this.clients;
     const assertHasMark = async ({ server }: { readonly server: QueryableServer }) => {
-      if ((await server.query((connection) => connection.list())).has(series.at(-1) ?? '')) return;
+      const rows = await server.query((connection) => connection.list());
+      if (rows.has(series.at(-1) ?? '')) return;
       throw new LabError('source/silent', 'The mark has not arrived.');
     };
-    const replicated = changes.retry(task, this.clients.scaleTimeout(timeoutsMs.copied), () =>
+    const replicated = changes.retry(task, this.clients.scaleTimeout(timeoutsMs.replicated), () =>
       Promise.all(onNodes.map(assertHasMark)),
     );
     return (await catchFailureMessage(replicated)) === null;
@@ -121,11 +127,11 @@ export class TrialRows {
    */
   async remove(task: Cancellable): Promise<string | null> {
     const { writers, onNodes } = this.clients;
-    // Wait for pending writes first: one that has already found its mark could be committed after the removal.
+    // Wait for pending writes first: a write that has already found its mark could be committed after the removal.
     const failures = [await catchFailureMessage(this.clients.finish(task))];
     for (const writer of writers) failures.push(await this.#removeThroughWriter(task, writer));
     const nodes = onNodes.map(({ node }) => node);
-    if (writers.length === 0) failures.push(await this.removeFromNodes(task, nodes, timeoutsMs.gone));
+    if (writers.length === 0) failures.push(await this.removeFromNodes(task, nodes, timeoutsMs.removed));
     return failures.find((failure) => failure !== null) ?? null;
   }
 
@@ -138,24 +144,25 @@ export class TrialRows {
     const { changes, onNodes, parts } = this.clients;
     const listOwnSeries = async (connection: TestConnection) =>
       [...(await connection.list()).keys()].filter((series) => getSeriesOwner(series) === parts.id);
-    const clear = async (connection: TestConnection) => {
+    const removeOwnRows = async (connection: TestConnection) => {
       const ownSeries = await listOwnSeries(connection);
       if (ownSeries.length === 0) return;
       await connection.cleanUp([...new Set([...this.#series, ...ownSeries])]);
       if ((await listOwnSeries(connection)).length > 0)
         throw new LabError('source/unreadable', 'The server still has them.');
     };
-    // A clean server can still receive rows from one that is not, so all have to be clean in the same round.
-    const round = async () => {
+    // A server without rows can still receive rows from a server that has some, so all have to be clean in the same
+    // round.
+    const removeFromEachNode = async () => {
       const failures = new Map<string, string>();
       for (const { node, server } of onNodes.filter((one) => nodes.includes(one.node))) {
-        const failure = await catchFailureMessage(server.query(clear));
+        const failure = await catchFailureMessage(server.query(removeOwnRows));
         if (failure !== null) failures.set(node, failure);
       }
       const [failure] = failures.values();
       if (failure !== undefined) throw new LabError('source/silent', `${formatList([...failures.keys()])}: ${failure}`);
     };
-    return catchFailureMessage(changes.retry(task, this.clients.scaleTimeout(timeoutMs), round));
+    return catchFailureMessage(changes.retry(task, this.clients.scaleTimeout(timeoutMs), removeFromEachNode));
   }
 
   async #removeThroughWriter(task: Cancellable, writer: SeriesWriter): Promise<string | null> {
@@ -201,6 +208,7 @@ export class TrialRows {
       for (const server of servers) {
         const response = server.query(request);
         const failure = await catchFailureMessage(response);
+        // With a single server, awaiting the response rethrows that server's own error.
         if (failure === null || servers.length === 1) return { node: server.node, value: await response };
         failures.push(`${server.node}: ${failure.replace(/\.$/, '')}`);
       }

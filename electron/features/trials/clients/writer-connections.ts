@@ -36,8 +36,10 @@ interface ConnectionOptions {
 }
 
 /**
- * The connection pool of a trial's `SeriesWriter`. It keeps a connection to every server address, reconnects quickly
- * after a fault, and chooses the servers to write to.
+ * The connection pool of a trial's `SeriesWriter`, the test client that follows the leader. It keeps a connection (a
+ * session) to every server address (a remote), reconnects quickly after a fault, and chooses the servers to write to.
+ * An address belongs either to a fixed node, or to none (`node` is null), like a virtual address that moves between
+ * nodes.
  */
 export class WriterConnections {
   /** The current connections to each address. There are several only until one of them responds. */
@@ -57,12 +59,12 @@ export class WriterConnections {
   /** Connects to each address that has no working connection. Call it every {@link defaultWriteIntervalMs}. */
   connect(): void {
     const { client } = this.options;
-    const writable = this.#isWritable();
+    const hasWritableServer = this.#hasWritableServer();
     for (const remote of client.remotes) {
       const sessions = (this.#sessions.get(remote) ?? []).filter(({ ended }) => !ended);
       this.#sessions.set(remote, sessions);
-      // A server that forwards requests waits for its leader on any connection. More connections would only add reads
-      // to its queue.
+      // Do not reconnect to a server that forwards requests (`forwarder`) or only serves reads (`copy`). Such a server
+      // waits for its leader on any connection, so more connections would only add reads to its queue.
       if (sessions.some((session) => session.open && (session.role === 'forwarder' || session.role === 'copy')))
         continue;
       // After a virtual address has moved, new connections get responses but old ones hang, so a stalled connection
@@ -70,11 +72,12 @@ export class WriterConnections {
       if (sessions.some((session) => session.open && !this.#isStalled(session))) continue;
       this.options.onUnresponsive(remote);
       // Normally dial on every call, because a later connection can succeed while an earlier one still waits for an
-      // address that has moved. Throttle if another server accepts writes, or if the cluster is leaderless: no server
-      // responds then, although its connection works, and each new connection costs its node a process and a handshake.
-      const leaderless = sessions.some((session) => session.open && session.isClustered);
-      if ((writable || leaderless) && Date.now() - (this.#lastDialledAt.get(remote) ?? 0) < reconnectIntervalMs)
-        continue;
+      // address that has moved. Throttle in two cases. First, if another server accepts writes. Second, if the cluster
+      // has no leader: its servers then stall although their connections work, and each new connection costs a node a
+      // process and a handshake.
+      const isStalledWithoutLeader = sessions.some((session) => session.open && session.isClustered);
+      const wasDialledRecently = Date.now() - (this.#lastDialledAt.get(remote) ?? 0) < reconnectIntervalMs;
+      if ((hasWritableServer || isStalledWithoutLeader) && wasDialledRecently) continue;
       const connecting = sessions.filter(({ open }) => !open);
       // Before the first write there is no hurry, and on a busy machine several connections would delay each other.
       if (!this.options.hasWritten() && connecting.length > 0) continue;
@@ -85,9 +88,9 @@ export class WriterConnections {
   }
 
   /**
-   * Returns the connections to try for a write, in order. If all writable ones are stalled, it first lists the
-   * connections still being opened to addresses that belong to no fixed node, so that the next node with such an
-   * address receives the write immediately.
+   * Returns the connections to try for a write, in order. If all writable ones are stalled, the list begins with the
+   * connections to virtual addresses that are still being opened. The next node that gets such an address then receives
+   * the write immediately.
    */
   listWriteTargets(): readonly ServerSession[] {
     const candidates = this.#rankWritableSessions();
@@ -104,7 +107,7 @@ export class WriterConnections {
    * has become leader.
    */
   listSessionsToProbe(): readonly ServerSession[] {
-    if (this.#isWritable()) return [];
+    if (this.#hasWritableServer()) return [];
     const isIdle = ({ oldestPendingAt, lastRequestAt }: ServerSession) =>
       oldestPendingAt === null && Date.now() - lastRequestAt >= reconnectIntervalMs;
     return this.all().filter((session) => session.open && session.role === 'follower' && isIdle(session));
@@ -120,7 +123,7 @@ export class WriterConnections {
     for (const session of this.all()) session.close();
   }
 
-  #isWritable(): boolean {
+  #hasWritableServer(): boolean {
     return this.#rankWritableSessions().some((session) => !this.#isStalled(session));
   }
 
@@ -135,14 +138,14 @@ export class WriterConnections {
       }
       if (session.ended && wasOpen && !this.#closed)
         this.options.onServer('closed', remote, session.endedAt ?? Date.now());
-      this.#updateRole(session);
+      this.#reportNewLeader(session);
       this.options.onChange();
     });
     return session;
   }
 
   /** Reports each new leader once. */
-  #updateRole(session: ServerSession): void {
+  #reportNewLeader(session: ServerSession): void {
     const leads = session.writableSince !== null;
     if (!leads) {
       this.#reportedLeaders.delete(session);
@@ -160,10 +163,9 @@ export class WriterConnections {
    * address that has moved never responds.
    */
   #isReplaceable(session: ServerSession): boolean {
-    return (
-      !session.open ||
-      (session.isClustered || session.remote.node !== null ? session.isUnresponsive : this.#isStalled(session))
-    );
+    if (!session.open) return true;
+    const isMovableAddress = !session.isClustered && session.remote.node === null;
+    return isMovableAddress ? this.#isStalled(session) : session.isUnresponsive;
   }
 
   /** Whether a request has had no response for at least `thresholdMs`, or the last one timed out. */
@@ -181,9 +183,11 @@ export class WriterConnections {
    */
   #rankWritableSessions(): readonly ServerSession[] {
     const now = Date.now();
-    const rank = (session: ServerSession) =>
-      (session.refusedAt !== null && now - session.refusedAt < refusalPenaltyMs ? 1 : 0) +
-      (this.#isStalled(session, slowResponseMs) ? 2 : 0);
+    const rank = (session: ServerSession) => {
+      const hasRefusedRecently = session.refusedAt !== null && now - session.refusedAt < refusalPenaltyMs;
+      const isSlow = this.#isStalled(session, slowResponseMs);
+      return (hasRefusedRecently ? 1 : 0) + (isSlow ? 2 : 0);
+    };
     const acceptedLastWrite = (session: ServerSession) => Number(session.remote === this.#lastAcceptingRemote);
     return this.all()
       .filter(({ writableSince }) => writableSince !== null)

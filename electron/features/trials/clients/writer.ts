@@ -28,10 +28,10 @@ export interface WriterOptions {
 }
 
 /**
- * Limits for clients that start a process for each request (`TestClient.isCostly`). `read`: milliseconds between two
- * reads from one server. `waiting`: the maximum number of pending writes.
+ * Limits for costly clients, which start a process for each request. `readIntervalMs`: the time between two reads from
+ * one server. `pendingWrites`: the maximum number of writes without a result.
  */
-const costlyLimits = { read: 1000, waiting: 10 } as const;
+const costlyLimits = { readIntervalMs: 1000, pendingWrites: 10 } as const;
 
 /**
  * The test client that measures failover (the canary). It writes at a fixed interval, normally 200 ms, to the same
@@ -48,10 +48,12 @@ export class SeriesWriter {
   readonly #connections: WriterConnections;
   readonly #reads = new Map<ServerEndpoint, ReadState['state']>();
   #timer: NodeJS.Timeout | null = null;
-  #writing = false;
+  #isWriting = false;
 
   constructor(private readonly options: WriterOptions) {
-    ({ node: this.node, series: this.series, client: this.client } = options);
+    this.node = options.node;
+    this.series = options.series;
+    this.client = options.client;
     this.history = new WriteHistory(options.pace);
     this.#connections = new WriterConnections({
       ...options,
@@ -63,10 +65,11 @@ export class SeriesWriter {
     });
   }
 
+  /** The outcome of the latest read from each server. A costly client leaves out addresses that belong to no node. */
   get reads(): readonly ReadState[] {
-    const isRead = ([{ node }]: readonly [ServerEndpoint, unknown]) =>
+    const isListed = ([{ node }]: readonly [ServerEndpoint, unknown]) =>
       node !== null || this.options.client.isCostly !== true;
-    return [...this.#reads].filter(isRead).map(([{ node, address }, state]) => ({ node: node ?? address, state }));
+    return [...this.#reads].filter(isListed).map(([{ node, address }, state]) => ({ node: node ?? address, state }));
   }
 
   /**
@@ -85,17 +88,17 @@ export class SeriesWriter {
 
   /** Starts the regular writes. */
   write(): void {
-    this.#writing = true;
+    this.#isWriting = true;
   }
 
   /** Writes once immediately, in addition to the regular writes. */
   writeNow(): void {
-    if (this.#writing) void this.#attemptWrite();
+    if (this.#isWriting) void this.#attemptWrite();
   }
 
   /** Stops the writes. The connections stay open to check the rows and to remove them. */
   stop(): void {
-    this.#writing = false;
+    this.#isWriting = false;
   }
 
   close(): void {
@@ -110,7 +113,7 @@ export class SeriesWriter {
 
   #tick(): void {
     this.#connections.connect();
-    if (!this.#writing) return;
+    if (!this.#isWriting) return;
     if (!this.#isBacklogged()) void this.#attemptWrite();
     if (this.options.reads !== false) for (const session of this.#connections.all()) void this.#read(session);
     // A server that dropped a connection during a partition cannot announce on it that it has become leader. Only a
@@ -127,13 +130,15 @@ export class SeriesWriter {
     if (this.options.client.isCostly !== true) return false;
     const { waiting, roundTrip } = this.history;
     const sinceLastSendMs = Date.now() - (waiting.at(-1)?.sentAt ?? 0);
-    const isSlow = sinceLastSendMs < roundTrip || (waiting.length > 0 && this.history.acknowledged().length === 0);
-    return isSlow || waiting.length >= costlyLimits.waiting;
+    const isWithinRoundTrip = sinceLastSendMs < roundTrip;
+    const awaitsFirstAcknowledgement = waiting.length > 0 && this.history.acknowledged().length === 0;
+    return isWithinRoundTrip || awaitsFirstAcknowledgement || waiting.length >= costlyLimits.pendingWrites;
   }
 
   async #attemptWrite(): Promise<void> {
     const [n, sentAt] = [this.history.sent + 1, Date.now()];
     const recordResult = this.history.send(n, sentAt);
+    // True if the write failed without a refusal, so the server may still have committed it.
     let isInDoubt = false;
     const write = (connection: TestConnection) =>
       this.#write(connection, n).catch((error: unknown) => {
@@ -141,7 +146,7 @@ export class SeriesWriter {
         throw error;
       });
     try {
-      const { at } = await this.#send(write, true);
+      const { at } = await this.#send(write, { isMeasuredWrite: true });
       recordResult('acknowledged', Math.max(at, sentAt));
     } catch (error) {
       recordResult(isInDoubt ? 'unknown' : 'refused', Date.now(), toWireError(error).message);
@@ -151,13 +156,16 @@ export class SeriesWriter {
 
   /**
    * Tries the servers in turn until one accepts the request.
+   * @param isMeasuredWrite if a server does not respond to a measured write, no other server is tried, because the
+   *   first server may have committed the write
    * @throws LabError
-   * @param isWrite whether this is one of the measured writes. If a server does not respond to one, no other server is
-   *   tried, because the first one may have committed it
    */
-  async #send<T>(request: (connection: TestConnection) => Promise<T>, isWrite = false): Promise<TimedResponse<T>> {
+  async #send<T>(
+    request: (connection: TestConnection) => Promise<T>,
+    { isMeasuredWrite = false } = {},
+  ): Promise<TimedResponse<T>> {
     let failure = new LabError('source/silent', this.#describeNoWritableServer());
-    const refusing = new Set<ServerEndpoint>();
+    const refusingServers = new Set<ServerEndpoint>();
     for (const session of this.#connections.listWriteTargets()) {
       try {
         const response = await session.query(request);
@@ -168,25 +176,25 @@ export class SeriesWriter {
       } catch (error) {
         if (!(error instanceof LabError)) throw error;
         failure = error;
-        if (error.code === 'source/unreadable') {
+        if (isRefusal(error)) {
           session.refusedAt = Date.now();
-          if (!session.isClustered) refusing.add(session.remote);
-        } else if (isWrite || error.code !== 'source/silent') throw error;
+          if (!session.isClustered) refusingServers.add(session.remote);
+        } else if (isMeasuredWrite || error.code !== 'source/silent') throw error;
       }
     }
-    throw this.#explainFailure(failure, refusing);
+    throw this.#explainFailure(failure, refusingServers);
   }
 
   /**
    * Rewrites the failure to name the unresponsive servers. They are the real cause, since it is normal for a standby to
    * refuse writes.
    */
-  #explainFailure(failure: LabError, refusing: ReadonlySet<ServerEndpoint>): LabError {
-    const unresponsive = this.options.client.remotes.filter((remote) => !refusing.has(remote));
-    if (refusing.size === 0 || unresponsive.length === 0) return failure;
+  #explainFailure(failure: LabError, refusingServers: ReadonlySet<ServerEndpoint>): LabError {
+    const unresponsive = this.options.client.remotes.filter((remote) => !refusingServers.has(remote));
+    if (refusingServers.size === 0 || unresponsive.length === 0) return failure;
     const names = (remotes: Iterable<ServerEndpoint>) =>
       formatList([...remotes].map(({ node, address }) => node ?? address).toSorted());
-    const message = `${names(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond, and ${names(refusing)} ${plural(refusing.size, 'accepts', 'accept')} no writes.`;
+    const message = `${names(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond, and ${names(refusingServers)} ${plural(refusingServers.size, 'accepts', 'accept')} no writes.`;
     return new LabError('source/silent', message, { cause: failure, detail: failure.message });
   }
 
@@ -196,7 +204,7 @@ export class SeriesWriter {
    */
   async #write(connection: TestConnection, n: number): Promise<void> {
     if (await connection.write(this.series, n)) return;
-    if (this.#writing) {
+    if (this.#isWriting) {
       await connection.mark(this.series);
       if (await connection.write(this.series, n)) return;
     }
@@ -207,7 +215,9 @@ export class SeriesWriter {
     const { onChange, client } = this.options;
     const lastAcknowledged = this.history.acknowledged().at(-1);
     if (!session.open || session.reading || lastAcknowledged === undefined) return;
-    const readIntervalMs = client.isCostly === true ? Math.max(costlyLimits.read, 2 * this.history.roundTrip) : null;
+    const readIntervalMs =
+      client.isCostly === true ? Math.max(costlyLimits.readIntervalMs, 2 * this.history.roundTrip) : null;
+    // A costly client reads less often, and only from read-only replicas (the role `copy`).
     if (readIntervalMs !== null && (session.role !== 'copy' || Date.now() - session.readAt < readIntervalMs)) return;
     session.reading = true;
     session.readAt = Date.now();
@@ -240,6 +250,7 @@ export class SeriesWriter {
   }
 }
 
+/** Whether the server responded with an error, as opposed to not responding ('source/silent'). */
 const isRefusal = (error: unknown) => error instanceof LabError && error.code === 'source/unreadable';
 
 /** Wraps a client so that each server that is sent a mark, and does not refuse it, is added to `marked`. */

@@ -17,16 +17,16 @@ export function watchAddress(
   onArrival: (node: string, at: Millis | null) => void,
 ): () => void {
   const unsubscribers = [...nodes].map(([node, sockets]) => {
-    const messages = new NetlinkAddressParser();
+    const parser = new NetlinkAddressParser();
     /** Whether this node has the address. Null until the node has sent its initial list of addresses. */
     let hasAddress: boolean | null = null;
     // Errors need no handling: a broken node simply sends no more messages.
     return sockets.listen('addresses:', (bytes, at) => {
-      const events = messages.read(bytes);
-      const hadAddress = hasAddress;
+      const events = parser.read(bytes);
+      const isInitialList = hasAddress === null;
       hasAddress ??= false;
       for (const { isPresent } of events.filter((one) => one.address === address)) {
-        if (isPresent && !hasAddress && hadAddress !== null) onArrival(node, at);
+        if (isPresent && !hasAddress && !isInitialList) onArrival(node, at);
         hasAddress = isPresent;
       }
     });
@@ -44,6 +44,7 @@ export function findVirtualAddress(
   { entities }: LabView,
   remotes: readonly ServerEndpoint[],
 ): { readonly name: string; readonly address: string } | null {
+  // A remote without a node is shared by the nodes. The IP address is the second field of e.g. `tcp:10.0.0.100:6641`.
   const sharedAddresses = remotes.flatMap(({ address, node }) => (node === null ? [address.split(':')[1] ?? ''] : []));
   for (const { kind, name, facts } of entities?.entities ?? []) {
     const address = facts.find(({ value }) => sharedAddresses.includes(value))?.value;

@@ -3,7 +3,10 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { PingEndpoints } from '../../../core/recipes/workloads.ts';
 
-/** Whether the data path worked before the fault and is interrupted: one of the last three pings got no reply. */
+/**
+ * Whether the data path (the traffic between two workloads) worked before the fault and is now interrupted: one of the
+ * last three pings got no reply. Each tick is one ping, and its `ms` counts from the fault.
+ */
 export const isDataPathInterrupted = (path: PathView | null): boolean =>
   path !== null &&
   path.ticks.some(({ ms, ok }) => ms < 0 && ok === true) &&
@@ -11,10 +14,12 @@ export const isDataPathInterrupted = (path: PathView | null): boolean =>
 
 /** Returns the longest time after the fault between two replies with a lost ping in between, in milliseconds. */
 function findLongestPingGap(ticks: readonly DrillSample[]): Pick<PathView, 'gap'> {
-  const answered = ticks.flatMap(({ ms, ok }, index) => (ok === true ? [{ ms, index }] : []));
-  const gaps = answered.flatMap(({ ms, index }, position) => {
-    const previous = answered[position - 1];
-    return previous !== undefined && ms > 0 && index - previous.index > 1 ? [ms - previous.ms] : [];
+  const replies = ticks.flatMap(({ ms, ok }, index) => (ok === true ? [{ ms, index }] : []));
+  const gaps = replies.flatMap(({ ms, index }, position) => {
+    const previous = replies[position - 1];
+    if (previous === undefined) return [];
+    const hasLostPingBetween = index - previous.index > 1;
+    return ms > 0 && hasLostPingBetween ? [ms - previous.ms] : [];
   });
   return gaps.length === 0 ? {} : { gap: Math.max(...gaps) };
 }
@@ -78,14 +83,14 @@ export class DataPathMonitor {
     const lines = (this.#partialLine + text).split('\n');
     this.#partialLine = lines.pop() ?? '';
     for (const line of lines) {
-      const [, answered, roundTripMs, missing] =
+      const [, repliedSeq, roundTripMs, missedSeq] =
         /^\d+ bytes from .*icmp_seq=(\d+) .*time=([\d.]+) ms|^no answer yet for icmp_seq=(\d+)/.exec(line) ?? [];
-      const n = Number(answered ?? missing ?? 0);
+      const n = Number(repliedSeq ?? missedSeq ?? 0);
       // A reply that arrives after the next ping was sent is too late: the ping still counts as lost.
       if (n > 0 && !this.#pings.has(n))
         this.#pings.set(n, {
           at: Math.round(this.now() - Number(roundTripMs ?? pingIntervalMs)),
-          ok: answered !== undefined,
+          ok: repliedSeq !== undefined,
         });
     }
     this.onChange();

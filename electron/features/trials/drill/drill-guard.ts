@@ -14,8 +14,11 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Operator } from '../../../core/steps/step.ts';
 
 /**
- * Protects the user's data during a drill on a primary. It compares the replicas before the fault, and again before the
- * old primary is made to follow the promoted node, and refuses a step that would lose writes unless the user forces it.
+ * Protects the user's data during a drill on a primary. It compares the replicas twice: before the fault, and before
+ * the old primary is made to follow the promoted node. It refuses a step that would lose writes, unless the user forces
+ * it.
+ * The candidate is the node that the drill promotes. `canary.byHand` holds the recipe's commands for such a manual
+ * promotion.
  */
 export class DrillGuard {
   readonly #candidate: string | null;
@@ -30,7 +33,7 @@ export class DrillGuard {
     private readonly recipe: Recipe,
     private readonly canary: CanarySpec,
     private readonly drill: DrillRequest,
-    private readonly asked: DrillParameters,
+    private readonly parameters: DrillParameters,
   ) {
     this.#candidate = canary.chooseCandidate?.(drill) ?? null;
     this.#changes = listPlannedChanges(canary, drill, this.#candidate);
@@ -47,7 +50,7 @@ export class DrillGuard {
    * @throws LabError 'input/invalid' if they would, and the drill is not forced
    */
   async beforeFault(operator: Operator): Promise<string> {
-    const { recipe, canary, drill, asked } = this;
+    const { recipe, canary, drill, parameters: asked } = this;
     const digest = this.#candidate === null ? undefined : canary.byHand?.digest;
     const digestBeforeFault = digest === undefined ? null : await tryReadDigest(digest, operator, drill.target);
     const command = [
@@ -63,7 +66,8 @@ export class DrillGuard {
     ];
     const consent = { force: asked.force === true, howToForce: `\`${formatShellLine(command)}\` in a shell` };
     let acceptedLoss = await runGuard(operator, { changes: this.#changes, copies: recipe.copies?.(drill), consent });
-    if (asked.restore && this.#candidate !== null && canary.byHand !== undefined && digest === undefined) {
+    const willRejoinAfterPromotion = asked.restore && this.#candidate !== null && canary.byHand !== undefined;
+    if (willRejoinAfterPromotion && digest === undefined) {
       const what = `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`;
       acceptedLoss ??= acceptLosses([{ what, instead: 'Run the drill without the repair.' }], consent, null);
     }
@@ -81,32 +85,34 @@ export class DrillGuard {
    * @throws LabError 'input/invalid'
    */
   async beforeRejoin(operator: Operator, waitForView: () => Promise<LabView>, isFinalCheck: boolean): Promise<string> {
-    const { recipe, canary, drill, asked } = this;
+    const { recipe, canary, drill, parameters: asked } = this;
     const { byHand } = canary;
     const survivor = this.#candidate;
-    const unchecked = 'Not compared.';
-    if (survivor === null || byHand === undefined) return unchecked;
+    const notComparedText = 'Not compared.';
+    if (survivor === null || byHand === undefined) return notComparedText;
     const view = await waitForView();
     const wasPrimary = drill.view.databases.some(
       (one) => one.id === canary.database && getTally(one).leader === drill.target,
     );
-    const { hold = [], release = [] } =
-      (isFinalCheck && wasPrimary ? byHand.holdWrites?.(drill.target) : undefined) ?? {};
+    // `hold` makes the old primary refuse writes, and `release` undoes that.
+    const writeBlock = isFinalCheck && wasPrimary ? byHand.holdWrites?.(drill.target) : undefined;
+    const { hold = [], release = [] } = writeBlock ?? {};
     for (const command of hold) await operator.run(command);
-    if (asked.force === true) return unchecked;
+    if (asked.force === true) return notComparedText;
     const database = view.databases.find(({ id }) => id === canary.database);
     const comparer = recipe.copies?.({ ...drill, view });
-    if (database === undefined || comparer === undefined) return unchecked;
-    const follow = byHand.follow(drill.target, survivor, true);
-    const canForce = recipe.info.actions.some((one) => one.id === follow.action && hasForceParameter(one));
-    const settings = { ...follow.settings, ...(canForce ? { force: true } : {}) };
+    if (database === undefined || comparer === undefined) return notComparedText;
+    // This action is not run here. A refusal names it as the way to force the change.
+    const followAction = byHand.follow(drill.target, survivor, true);
+    const canForce = recipe.info.actions.some((one) => one.id === followAction.action && hasForceParameter(one));
+    const settings = { ...followAction.settings, ...(canForce ? { force: true } : {}) };
     await runGuard(operator, {
       changes: [{ does: 'replace', database, source: drill.target, survivor }],
       copies:
         byHand.digest === undefined
           ? comparer
           : ignoringTestRows(comparer, byHand.digest, this.digest, byHand.holdWrites !== undefined),
-      consent: { force: false, howToForce: quoteRemedy(view.name, { do: 'action', ...follow, settings }) },
+      consent: { force: false, howToForce: quoteRemedy(view.name, { do: 'action', ...followAction, settings }) },
       instead: `${drill.target} ${isFinalCheck ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
     }).catch(async (error: unknown) => {
       for (const command of release) await operator.run(command);
@@ -126,12 +132,13 @@ function listPlannedChanges(
   return view.databases
     .filter((database) => !hasVotes(database) && getTally(database).leader === target)
     .flatMap((database): readonly GuardedChange[] => {
-      const isManaged = database.promotedBy !== undefined;
+      const hasFailoverManager = database.promotedBy !== undefined;
       // Killing one server leaves the node's other databases alone, unless a failover manager moves them all together.
-      if (fault === 'process' && database.id !== canary.database && !isManaged) return [];
+      if (fault === 'process' && database.id !== canary.database && !hasFailoverManager) return [];
+      // The target comes back as the primary if no other node takes its place.
       const returnsAsItWas = !isReplaced || (fault === 'process' && candidate === null);
       return [
-        ...(isManaged ? [{ does: 'promote', database } as const] : []),
+        ...(hasFailoverManager ? [{ does: 'promote', database } as const] : []),
         ...(candidate === null ? [] : [{ does: 'promote', database, candidate } as const]),
         ...(fault === 'kill' || fault === 'process'
           ? [{ does: 'crash', database, node: target, returnsAsItWas } as const]

@@ -40,6 +40,8 @@ export interface DrillInstruments {
 /**
  * Measures a drill: what the test clients and the lab's observers see around one fault. `DrillRun` calls the methods in
  * the order in which they appear here.
+ * The writer is the test client that follows the leader. A lap is an event on the drill's timeline, such as a new
+ * leader.
  */
 export class DrillMeasurement {
   /** The reason why the clients' rows could not be removed, or null. */
@@ -53,7 +55,7 @@ export class DrillMeasurement {
   #faultAt: Millis | null = null;
   #outcome: DrillOutcome | null = null;
   #stoppedAt: Millis | null = null;
-  #path: DataPathMonitor | null = null;
+  #pings: DataPathMonitor | null = null;
 
   constructor(
     private readonly subject: DrillSubject,
@@ -88,7 +90,7 @@ export class DrillMeasurement {
       ...this.#writes.view(faultAt),
       reads,
       canary: { from, every: history.pace, ticks: toWriteTicks(history, faultAt ?? history.writes[0]?.sentAt ?? 0) },
-      path: this.#path?.view(faultAt) ?? null,
+      path: this.#pings?.view(faultAt) ?? null,
       left: this.cleanupFailure && `The canary's rows are still in ${database.title}: ${this.cleanupFailure}`,
       restored: this.repairedAt !== null,
       ...(this.repairedAt === null ? {} : { restoredAt: this.repairedAt }),
@@ -114,7 +116,7 @@ export class DrillMeasurement {
         ),
       );
     this.#writer.open();
-    this.#path = path?.(() => changes.notify()) ?? null;
+    this.#pings = path?.(() => changes.notify()) ?? null;
     await rows.begin(task).catch((error: unknown) => {
       if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
       throw new LabError(error.code, `The canary could not start: ${error.message}`, { cause: error });
@@ -135,7 +137,8 @@ export class DrillMeasurement {
   async injectFault(task: StepTaskContext, fault: () => Promise<unknown>): Promise<void> {
     const requestedAt = Date.now();
     await this.#waitForWrites(task, () => this.#writer.history.acknowledged(requestedAt).length > 0);
-    const faultAt = (this.#faultAt = Date.now());
+    const faultAt = Date.now();
+    this.#faultAt = faultAt;
     const laps = this.#failover.begin(faultAt, this.#writer.receivesLeaderEvents);
     const injecting = fault();
     task.changed();
@@ -167,20 +170,26 @@ export class DrillMeasurement {
   async measure(task: StepTaskContext): Promise<void> {
     const faultAt = this.#faultAt ?? 0;
     const { history } = this.#writer;
-    const { limit } = this.subject.asked;
-    const describeUnsettled = () => this.#failover.describeUnsettled(this.#path?.view(faultAt) ?? null);
-    const hasEnded = await this.instruments.clients.changes.within(task, faultAt + limit * 1000 - Date.now(), () => {
-      const now = Date.now();
-      const [working, instabilityReason] = [areWritesWorking(history, faultAt, now), describeUnsettled()];
-      task.note(formatDrillProgress(now - faultAt, working, instabilityReason));
-      // A write that hangs can still fail, so it rules out the outcome `uninterrupted` for now.
-      const isCalm =
-        now - faultAt >= timeoutsMs.calm && history.waiting.every(({ sentAt }) => now - sentAt < steadyWritesMs);
-      return working && instabilityReason === null && (isCalm || wasInterrupted(history, faultAt));
-    });
-    this.#outcome = hasEnded ? (wasInterrupted(history, faultAt) ? 'recovered' : 'uninterrupted') : 'limit';
-    this.#path?.close();
-    task.note(formatDrillOutcome(this.#outcome, history, faultAt, limit, describeUnsettled()));
+    const { limit: timeoutSeconds } = this.subject.asked;
+    const describeUnsettled = () => this.#failover.describeUnsettled(this.#pings?.view(faultAt) ?? null);
+    const hasSettledInTime = await this.instruments.clients.changes.within(
+      task,
+      faultAt + timeoutSeconds * 1000 - Date.now(),
+      () => {
+        const now = Date.now();
+        const working = areWritesWorking(history, faultAt, now);
+        const instabilityReason = describeUnsettled();
+        task.note(formatDrillProgress(now - faultAt, working, instabilityReason));
+        // A write that hangs can still fail, so it rules out the outcome `uninterrupted` for now.
+        const isCalm =
+          now - faultAt >= timeoutsMs.calm && history.waiting.every(({ sentAt }) => now - sentAt < steadyWritesMs);
+        return working && instabilityReason === null && (isCalm || wasInterrupted(history, faultAt));
+      },
+    );
+    if (hasSettledInTime) this.#outcome = wasInterrupted(history, faultAt) ? 'recovered' : 'uninterrupted';
+    else this.#outcome = 'limit';
+    this.#pings?.close();
+    task.note(formatDrillOutcome(this.#outcome, history, faultAt, timeoutSeconds, describeUnsettled()));
   }
 
   /**
@@ -203,7 +212,7 @@ export class DrillMeasurement {
   /** Stops all monitors. */
   close(): void {
     for (const stop of this.#unsubscribers.splice(0)) stop();
-    this.#path?.close();
+    this.#pings?.close();
   }
 
   #waitForWrites(task: Cancellable, isMet: () => boolean): Promise<void> {

@@ -13,6 +13,7 @@ export function addWriteEvents(
   faultAt: Millis,
 ): DrillView['laps'] {
   const hasNewLeader = findDrillEvent({ laps: observed }, 'leader') !== undefined;
+  // If no write failed and the leader stayed, nothing was unstable, so the event `settled` is left out.
   if (!wasInterrupted(history, faultAt)) return observed.filter(({ id }) => hasNewLeader || id !== 'settled');
   const { last, first } = findLongestWriteGap(history, faultAt);
   const writeEvents = [

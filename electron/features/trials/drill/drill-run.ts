@@ -99,7 +99,8 @@ export class DrillRun implements TrialConductor {
     const { deps, lab, record, open } = this.trial;
     this.trial = new Trial(deps, lab, { ...record, process: thisProcess() }, open);
     await runTrial(stage, this.trial, {
-      schedule: () => this.#restore(stage),
+      schedule: () => this.#bringBackAndWait(stage),
+      // Only a failed repair leaves faults for `quorate finish`.
       undo: () => Promise.resolve(this.#repairState !== 'failed'),
       hasRows: () => false,
     });
@@ -121,7 +122,7 @@ export class DrillRun implements TrialConductor {
       workStep('read-back', 'Check each acknowledged write', (task) => this.#readBack(task)),
     ]);
     if (!asked.restore || !this.isBroken) return;
-    await this.#restore(stage);
+    await this.#bringBackAndWait(stage);
     // The returning replica can overwrite acknowledged writes, so check them again.
     await stage.work('read-again', 'Check the writes again', (task) => this.#readBack(task));
   }
@@ -129,7 +130,9 @@ export class DrillRun implements TrialConductor {
   #buildFaultStep(): Step {
     const { trial } = this;
     const { subject, drill, fault, guard, promotion } = this.parts;
-    const { by } = fault;
+    // An engine action such as `kill`, or a command to run in the node.
+    const injection = fault.by;
+    const isEngineAction = typeof injection === 'string';
     return workStep(
       'strike',
       fault.title,
@@ -137,9 +140,11 @@ export class DrillRun implements TrialConductor {
         const leaders = [...trial.record.leaders, ...(promotion.candidate === null ? [] : [promotion.candidate])];
         await trial.updateRecord({ hasBegun: true, leaders, digest: guard.digest });
         const node = await trial.faults.prepareNodeFault(subject.target);
-        await drill.injectFault(task, () => (typeof by === 'string' ? node.act(by, onCommand) : this.#runCommand(by)));
+        await drill.injectFault(task, () =>
+          isEngineAction ? node.act(injection, onCommand) : this.#runCommand(injection),
+        );
       },
-      typeof by === 'string' ? [] : formatNodeCommands([by]),
+      isEngineAction ? [] : formatNodeCommands([injection]),
     );
   }
 
@@ -182,11 +187,11 @@ export class DrillRun implements TrialConductor {
 
   async #undo(stage: TrialStage, attempt: RollbackAttempt, isComplete: boolean): Promise<boolean> {
     if (!isComplete && this.isBroken && this.#repairState === 'untried')
-      await attempt('The node was not brought back', () => this.#restore(stage));
+      await attempt('The node was not brought back', () => this.#bringBackAndWait(stage));
     return this.#repairState !== 'failed';
   }
 
-  async #restore(stage: TrialStage): Promise<void> {
+  async #bringBackAndWait(stage: TrialStage): Promise<void> {
     const { database, target } = this.parts.subject;
     await this.#bringBack(stage);
     await stage.work('restore', 'Wait until the cluster is stable', async (task) => {
@@ -206,14 +211,14 @@ export class DrillRun implements TrialConductor {
   async #bringBack(stage: TrialStage): Promise<void> {
     const { subject, drill, fault, guard, promotion } = this.parts;
     const { target, database, asked } = subject;
-    const commands = promotion.rejoin();
+    const rejoinCommands = promotion.rejoin();
     const buildCommandsStep = (id: string, title: string, stepCommands: readonly NodeCommand[]) =>
       procedureStep(id, title, async (operator) => {
         for (const command of stepCommands) await operator.run(command);
         return '';
       });
     const title = `Bring ${target} back`;
-    const wake =
+    const endFaultStep =
       fault.start === undefined
         ? workStep('wake', title, async (_task, onCommand) => {
             // After a cancellation, the failover that the guard relied on may not have happened yet.
@@ -228,17 +233,20 @@ export class DrillRun implements TrialConductor {
         guard.beforeRejoin(operator, waitUntilRecovered, isFinalCheck),
       );
     // The server of a disconnected node is still running, so it is also compared before clients can reach it again.
-    const guardedWake = [
+    const guardedEndFaultSteps = [
       ...(asked.fault === 'cut' ? [buildCompareStep('guard-apart', false)] : []),
-      wake,
+      endFaultStep,
       buildCompareStep('guard-rejoin', true),
     ];
     const steps =
-      commands.length === 0 ? [wake] : [...guardedWake, buildCommandsStep('follow', `Let ${target} follow`, commands)];
+      rejoinCommands.length === 0
+        ? [endFaultStep]
+        : [...guardedEndFaultSteps, buildCommandsStep('follow', `Let ${target} follow`, rejoinCommands)];
     try {
       await stage.run(steps, { whole: true });
     } catch (error) {
-      this.#repairState = toWireError(error).code === 'input/invalid' ? 'refused' : 'failed';
+      const isRefusedByGuard = toWireError(error).code === 'input/invalid';
+      this.#repairState = isRefusedByGuard ? 'refused' : 'failed';
       throw error;
     }
     this.#repairState = 'done';

@@ -7,7 +7,10 @@ import type { RowsBySeries } from '../clients/trial-rows.ts';
 import type { SeriesWriter } from '../clients/writer.ts';
 import type { WriteHistory } from '../write-history.ts';
 
-/** Converts a client's writes to the ticks of a drill's chart, with times relative to the fault. */
+/**
+ * Converts a client's writes to the ticks of a drill's chart (one mark for each write), with times relative to the
+ * fault.
+ */
 export const toWriteTicks = ({ writes }: WriteHistory, faultAt: Millis): readonly DrillSample[] =>
   writes.map(({ sentAt, endedAt, result }) => ({
     ms: sentAt - faultAt,
@@ -41,6 +44,7 @@ export class DrillWrites {
       ...findLost(this.writer),
       ...this.clients.onNodes.flatMap((client) => findLost(client).map((write) => ({ ...write, node: client.node }))),
     ];
+    // An earlier check may have found the same writes, so remove duplicates.
     const lost = new Map(allLost.map((write) => [`${write.node} ${write.n}`, write]));
     this.#lost = [...lost.values()].toSorted((a, b) => a.ms - b.ms || a.n - b.n);
     this.#rows = rows;

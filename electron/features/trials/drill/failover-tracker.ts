@@ -14,7 +14,7 @@ import type { DrillSubject } from './subject.ts';
  */
 export class FailoverTracker {
   #latestView: LabView | null = null;
-  /** The recorded events. Null before the fault. */
+  /** The events on the drill's timeline (laps). Null before the fault. */
   laps: LapRecorder | null = null;
 
   constructor(private readonly subject: DrillSubject) {}
@@ -34,21 +34,26 @@ export class FailoverTracker {
   begin(at: Millis, isToldOfLeaders: boolean): LapRecorder {
     if (this.#latestView === null) throw new LabError('internal', 'The lab was not observed before the fault.');
     const { database, moves } = this.subject;
-    return (this.laps = new LapRecorder(at, database.id, this.#ignoredNode(), this.#latestView, {
-      moves,
-      isToldOfLeaders,
-    }));
+    this.laps = new LapRecorder(at, database.id, this.#ignoredNode(), this.#latestView, { moves, isToldOfLeaders });
+    return this.laps;
   }
 
-  /** Records the server events that the connections of the canary (the drill's writing client) report. */
-  readonly onServer: WriterOptions['onServer'] = (what, { node, address }, at) => {
+  /**
+   * Records the server events that the connections of the canary (the drill's writing client) report. `closed`: a
+   * connection ended. `wrote`: a standalone server accepted a write. `leads`: a cluster has a new leader.
+   */
+  readonly onServer: WriterOptions['onServer'] = (event, { node, address }, at) => {
     const { target, asked } = this.subject;
-    if (what === 'closed') {
+    if (event === 'closed') {
       if (node === null || node === target) this.laps?.add('closed', `Connection to ${node ?? address} closed`, at);
-    } else if (what === 'wrote') {
+    } else if (event === 'wrote') {
       // A server that accepts a write is active, even if no observer has seen that yet.
       if (node !== null && node !== target) this.laps?.recordLeader(node, at, false);
-    } else if (node !== null) this.laps?.recordLeader(node, at, asked.fault === 'process');
+    } else if (node !== null) {
+      // A server whose process was killed restarts, and can be elected again.
+      const mayBeOldLeader = asked.fault === 'process';
+      this.laps?.recordLeader(node, at, mayBeOldLeader);
+    }
   };
 
   /** Records the events that the latest view shows. */
@@ -80,7 +85,8 @@ export class FailoverTracker {
 
   /** Returns what has yet to move off the broken node, such as a gateway, or that pings still fail. Null if neither. */
   #describePendingMove(path: PathView | null): string | null {
-    const [{ moves, target }, view] = [this.subject, this.#latestView];
+    const { moves, target } = this.subject;
+    const view = this.#latestView;
     if (moves[0] === undefined || view === null) return null;
     const pendingMove = moves.find(({ findHost }) => findHost(view) === null || findHost(view) === target);
     if (pendingMove !== undefined) return `The ${pendingMove.kind} ${pendingMove.name} has not moved yet.`;

@@ -16,10 +16,10 @@ export class LapRecorder {
   readonly #initialLeader: string | null;
   readonly #hasLeaders: boolean;
   /** Whether a kernel has reported that an address moved. */
-  #hasArrived = false;
+  #hasAddressArrived = false;
   /** Whether there was a time without a leader. */
   #wasLeaderless = false;
-  readonly #addresses: ReadonlyMap<string, string>;
+  readonly #initialAddressHolders: ReadonlyMap<string, string>;
 
   constructor(
     private readonly faultAt: Millis,
@@ -31,12 +31,12 @@ export class LapRecorder {
      * `moves`: what has to move off the broken node, such as a gateway. `isToldOfLeaders`: the test client reports each
      * new leader, so the views are not used for that.
      */
-    private readonly more: { readonly moves?: readonly FailoverResource[]; readonly isToldOfLeaders?: boolean } = {},
+    private readonly options: { readonly moves?: readonly FailoverResource[]; readonly isToldOfLeaders?: boolean } = {},
   ) {
     const databaseView = initialView.databases.find(({ id }) => id === database);
     this.#initialLeader = databaseView === undefined ? null : findDatabaseLeader(databaseView);
     this.#hasLeaders = databaseView?.traits.leaderless !== true;
-    this.#addresses = mapVirtualAddresses(initialView);
+    this.#initialAddressHolders = mapVirtualAddresses(initialView);
   }
 
   get all(): readonly DrillEvent[] {
@@ -62,8 +62,8 @@ export class LapRecorder {
    * which names the node before it configures the address there. Events before the fault are ignored.
    */
   recordAddressArrival(title: string, at: Millis): void {
-    if (at < this.faultAt || this.#hasArrived) return;
-    this.#hasArrived = true;
+    if (at < this.faultAt || this.#hasAddressArrived) return;
+    this.#hasAddressArrived = true;
     this.drop('address');
     this.add('address', title, at);
   }
@@ -87,9 +87,9 @@ export class LapRecorder {
     const database = view.databases.find(({ id }) => id === this.database);
     if (database !== undefined) this.#recordRoleChanges(database, view.at);
     for (const [name, holders] of mapVirtualAddresses(view))
-      if (holders !== '' && holders !== this.#addresses.get(name))
+      if (holders !== '' && holders !== this.#initialAddressHolders.get(name))
         this.add('address', `${name} is on ${holders}`, view.at);
-    for (const { kind, name, findHost } of this.more.moves ?? []) {
+    for (const { kind, name, findHost } of this.options.moves ?? []) {
       const node = findHost(view) ?? null;
       if (node !== null && node !== this.ignored) this.add(kind, `The ${kind} ${name} is on ${node}`, view.at);
     }
@@ -103,7 +103,7 @@ export class LapRecorder {
       const term = candidate.term === null ? '' : `, term ${candidate.term}`;
       this.add('candidate', `${candidate.node} asks for votes${term}`, at);
     }
-    if (this.more.isToldOfLeaders === true) return;
+    if (this.options.isToldOfLeaders === true) return;
     const leader = findDatabaseLeader(database, this.ignored);
     if (leader === null) this.#wasLeaderless = true;
     else if (leader !== this.ignored) this.recordLeader(leader, at, this.#wasLeaderless);

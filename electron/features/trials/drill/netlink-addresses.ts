@@ -42,6 +42,7 @@ export class NetlinkAddressParser {
 /** Returns the `IFA_LOCAL` attribute of a message as a dotted IPv4 address, or null if it has none. */
 function findLocalAddress(view: DataView, messageOffset: number, length: number): string | null {
   let offset = messageOffset + headerBytes + ifaddrmsgBytes;
+  // Each attribute has a header of 4 bytes (its size and its type, 2 bytes each), followed by its value.
   while (offset + 4 <= messageOffset + length) {
     const size = view.getUint16(offset, true);
     if (size < 4) return null;

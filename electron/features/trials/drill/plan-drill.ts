@@ -58,7 +58,7 @@ export function buildDrillPlan(
   const { recipe, canary, request, view } = lab;
   const database = requireUnsplitDatabase(lab);
   const target = chooseDrillTarget(options, view, database, canary.workloads?.targets);
-  const from = chooseWriterNode(options, view, database, target);
+  const writerNode = chooseWriterNode(options, view, database, target);
   const leader = findDatabaseLeader(database);
   const drillRequest: DrillRequest = { ...lab, nodes: listReplicaNodes(lab), target, fault: options.fault };
   const fault = planDrillFault(options.fault, requireNodeContainer(lab, target), deps.engine, canary);
@@ -76,9 +76,10 @@ export function buildDrillPlan(
     database: { id: database.id, title: database.title },
     target,
     led: target === leader,
-    from,
+    from: writerNode,
     done: fault.done,
     remedy: remedy && (() => [...remedy, ...formatNodeCommands(promotion.rejoin())]),
+    // Without a remedy, a supervisor restarts the killed server, so nothing has to move off the node.
     moves: remedy === null ? [] : (canary.workloads?.listFailovers(view, target) ?? []),
     asked: options,
   };
@@ -87,16 +88,17 @@ export function buildDrillPlan(
     leaders: leader === null ? [] : [leader],
   });
   const trial = new Trial(deps, lab, record, open);
-  const drill = new DrillMeasurement(subject, createInstruments(trial, subject));
+  const measurement = new DrillMeasurement(subject, createInstruments(trial, subject));
   const guard = new DrillGuard(recipe, canary, drillRequest, options);
-  const run = new DrillRun(trial, { subject, drill, fault, promotion, guard, results });
+  const run = new DrillRun(trial, { subject, drill: measurement, fault, promotion, guard, results });
   const runInfo = { kind: 'drill', lab: request.name, title: `Drill: ${fault.title.toLowerCase()}` } as const;
   const buildPlan = (phase: 'conduct' | 'repair'): RunPlan => ({
     ...buildTrialRunPlan(deps, runInfo, {
       conduct: (stage) => run[phase](stage),
       isRolledBack: () => run.isRolledBack(),
     }),
-    drill: () => drill.view(),
+    drill: () => measurement.view(),
+    // While the node is broken, the finished run offers its repair as a second run.
     after: () => (run.isBroken ? buildPlan('repair') : null),
   });
   return buildPlan('conduct');
@@ -104,7 +106,7 @@ export function buildDrillPlan(
 
 function createInstruments(trial: Trial, { target, from }: DrillSubject): DrillInstruments {
   const { deps, name, lab, clients, rows, sockets } = trial;
-  const endpoints = lab.canary.workloads?.ping(lab.view, target, from) ?? null;
+  const pingEndpoints = lab.canary.workloads?.ping(lab.view, target, from) ?? null;
   const virtualAddress = findVirtualAddress(lab.view, clients.parts.createClient(from).remotes);
   return {
     clients,
@@ -117,7 +119,7 @@ function createInstruments(trial: Trial, { target, from }: DrillSubject): DrillI
         return watchAddress(nodes, virtualAddress.address, (node, at) => onArrival(virtualAddress.name, node, at));
       }),
     path:
-      endpoints &&
-      ((onChange) => new DataPathMonitor(endpoints, sockets.forNode(endpoints.from.node), Date.now, onChange)),
+      pingEndpoints &&
+      ((onChange) => new DataPathMonitor(pingEndpoints, sockets.forNode(pingEndpoints.from.node), Date.now, onChange)),
   };
 }

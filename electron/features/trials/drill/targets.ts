@@ -23,7 +23,8 @@ export function chooseDrillTarget(
     database: database.id,
     field: 'target',
   });
-  if (roleDescription !== null && Object.hasOwn(checks, selector)) checks[selector]?.(view, fault);
+  const isSelectedByRole = roleDescription !== null;
+  if (isSelectedByRole && Object.hasOwn(checks, selector)) checks[selector]?.(view, fault);
   if (!isUsable(target))
     throw new LabError('input/invalid', `${target} is already broken: it is not running, or is disconnected.`, {
       field: 'target',
@@ -49,9 +50,9 @@ export function chooseWriterNode(
     .filter(({ kind }) => kind !== 'none')
     .filter(({ node }) => view.nodes.some(({ name, state, cut }) => name === node && state === 'running' && !cut))
     .toSorted((a, b) => Number(a.leads === true) - Number(b.leads === true));
-  const from =
-    usableReplicas.find(({ node }) => node !== target) ?? (options.fault === 'process' ? usableReplicas[0] : undefined);
-  if (from !== undefined) return from.node;
+  const lastResort = options.fault === 'process' ? usableReplicas[0] : undefined;
+  const writerReplica = usableReplicas.find(({ node }) => node !== target) ?? lastResort;
+  if (writerReplica !== undefined) return writerReplica.node;
   throw new LabError(
     'input/invalid',
     `No node other than ${target} is connected and runs with a copy of ${database.title}, so the test client has no node to write from.`,

@@ -46,7 +46,7 @@ export class ExperimentRun implements TrialConductor {
 
   constructor(
     private readonly trial: Trial,
-    private readonly fitted: ResolvedExperiment,
+    private readonly experiment: ResolvedExperiment,
     private readonly parts: ExperimentRunDependencies,
   ) {}
 
@@ -56,7 +56,7 @@ export class ExperimentRun implements TrialConductor {
 
   get view(): ExperimentView {
     if (this.#cachedView === null || Date.now() > this.#cachedView.until) {
-      const value = buildExperimentView(this.trial, this.fitted, this.#progress);
+      const value = buildExperimentView(this.trial, this.experiment, this.#progress);
       this.#cachedView = { value, until: Date.now() + durationsMs.view };
     }
     return this.#cachedView.value;
@@ -67,14 +67,14 @@ export class ExperimentRun implements TrialConductor {
     const { trial, parts } = this;
     const actions = new TrialActions(stage, trial, parts.planAction, parts.force);
     const disks = new TrialDisks(stage, trial, parts.planReplace);
-    const takeover = new FailoverDriver(stage, trial, actions, disks);
+    const failover = new FailoverDriver(stage, trial, actions, disks);
     const waitUntilSafe = async (ending?: EndingFaults) => {
       if (!parts.force) await waitUntilSafeToEndFaults(trial, ending);
     };
-    const steps = new ScheduleStepRunner(stage, trial, {
+    const stepRunner = new ScheduleStepRunner(stage, trial, {
       whenSafe: waitUntilSafe,
       actions,
-      takeover,
+      takeover: failover,
       disks,
       force: parts.force,
       isViewOld: () => Date.now() > (this.#cachedView?.until ?? 0),
@@ -82,8 +82,8 @@ export class ExperimentRun implements TrialConductor {
     await stage.run(this.#buildGuardSteps());
     try {
       await runTrial(stage, trial, {
-        schedule: () => this.#schedule(stage, steps),
-        undo: async (attempt) => (await attempt('A node cannot come back', waitUntilSafe)) && takeover.undo(attempt),
+        schedule: () => this.#schedule(stage, stepRunner),
+        undo: async (attempt) => (await attempt('A node cannot come back', waitUntilSafe)) && failover.undo(attempt),
         check: () => this.#check(stage),
       });
     } finally {
@@ -93,11 +93,12 @@ export class ExperimentRun implements TrialConductor {
   }
 
   #buildGuardSteps(): readonly Step[] {
-    const { steps } = this.fitted;
+    const { steps } = this.experiment;
     const hasStepKind = (...kinds: readonly ScheduleStep['kind'][]) => steps.some(({ kind }) => kinds.includes(kind));
     return buildFaultGuardSteps(
       this.trial.lab,
       {
+        // Without a failover manager, only a `failover` step promotes. With one, any fault can cause a promotion.
         promotes: ({ promotedBy }) =>
           promotedBy === undefined ? hasStepKind('failover') : hasStepKind('node', 'disk', 'link', 'partition'),
         afterFaults: true,
@@ -109,11 +110,11 @@ export class ExperimentRun implements TrialConductor {
     );
   }
 
-  async #schedule(stage: TrialStage, steps: ScheduleStepRunner): Promise<void> {
+  async #schedule(stage: TrialStage, stepRunner: ScheduleStepRunner): Promise<void> {
     try {
       await this.#prepareLinks(stage);
       await this.#startClients(stage);
-      for (const step of this.fitted.steps) await steps.run(step);
+      for (const step of this.experiment.steps) await stepRunner.run(step);
       this.#updateProgress({ complete: true });
     } catch (error) {
       // An 'input/*' error promises that nothing was changed, which does not hold once the schedule has begun.
@@ -126,7 +127,7 @@ export class ExperimentRun implements TrialConductor {
 
   async #prepareLinks(stage: TrialStage): Promise<void> {
     const { deps, name, faults } = this.trial;
-    if (!this.fitted.steps.some(({ kind }) => kind === 'link' || kind === 'partition')) return;
+    if (!this.experiment.steps.some(({ kind }) => kind === 'link' || kind === 'partition')) return;
     // Build the sidecar image in advance, or the first link fault would wait for the build.
     const image = { folder: netImage, tag: await deps.images.tag(netImage) };
     if (deps.engine.traits.hasSidecars === true && !(await deps.engine.images.has(image.tag)))
@@ -136,16 +137,20 @@ export class ExperimentRun implements TrialConductor {
     await faults.prepareLinkFaults((await editLinks(deps, name, (currentLinks) => currentLinks)).links);
   }
 
+  /**
+   * Starts the clients. If the schedule can erase a replica, it first takes a digest of the user's data, which later
+   * shows whether the user has written anything since.
+   */
   async #startClients(stage: TrialStage): Promise<void> {
     const { trial } = this;
     const { lab, rows, clients } = trial;
-    const digestSpec = canEraseData(lab.recipe, this.fitted.steps) ? lab.canary.byHand?.digest : undefined;
+    const digestSpec = canEraseData(lab.recipe, this.experiment.steps) ? lab.canary.byHand?.digest : undefined;
     const digest = digestSpec === undefined ? null : await new UserDataChecker(stage, trial, digestSpec).read();
     await stage.work('clients', `Start a client on ${formatList(trial.record.clients)}`, async (task) => {
       await rows.begin(task);
       await rows.assertNoOtherTrial(task);
-      const isValid = digest !== null && (await rows.waitUntilReplicated(task));
-      await trial.updateRecord({ hasBegun: true, digest: isValid ? digest : null });
+      const isDigestOnAllNodes = digest !== null && (await rows.waitUntilReplicated(task));
+      await trial.updateRecord({ hasBegun: true, digest: isDigestOnAllNodes ? digest : null });
       this.#updateProgress({ at: Date.now() });
       for (const client of clients.onNodes) client.start({ reads: true });
     });
@@ -163,17 +168,19 @@ export class ExperimentRun implements TrialConductor {
   async #readBack(stage: TrialStage, task: StepTaskContext): Promise<RowReadResult> {
     const { trial } = this;
     const view = await stage.inspectLab();
-    const [leader, leaders] = [trial.findLeader(view), trial.listLeaders(view)];
+    const leader = trial.findLeader(view);
+    const leaders = trial.listLeaders(view);
+    const isSplit = leaders.length > 1;
     const servers = trial.clients.onNodes
       .map(({ server }) => server)
-      .filter(({ node }) => leaders.length < 2 || (node === leader && trial.isClientPinned(node)))
+      .filter(({ node }) => !isSplit || (node === leader && trial.isClientPinned(node)))
       .toSorted((a, b) => Number(b.node === leader) - Number(a.node === leader));
     if (servers.length === 0) return { why: `${formatList(leaders)} each accept writes.` };
     return trial.rows.read(task, servers, durationsMs.read);
   }
 
   async #storeReport(): Promise<void> {
-    const { trial, fitted, parts } = this;
+    const { trial, experiment: fitted, parts } = this;
     const { at, read } = this.#progress;
     this.#updateProgress({ read: read ?? (at === null ? null : { why: 'The rows could not be read.' }) });
     await parts.results

@@ -27,11 +27,12 @@ export function previewFirstFault(
       const links = planPartition(view, toStepPartition(step)).links.map((link) => ({ ...link, ...networkField }));
       return { title, links, how: 'partition' };
     }
-    const isLoss =
+    // Every disk fault except `bad` takes the node down.
+    const takesNodesOut =
       step.kind === 'disk'
         ? step.fault.is !== 'bad'
         : step.kind === 'node' && ['kill', 'stop', 'pause', 'cut'].includes(step.action);
-    return isLoss ? { title, lost: step.nodes } : null;
+    return takesNodesOut ? { title, lost: step.nodes } : null;
   } catch (thrown) {
     // A role that cannot be resolved is no error here: the step itself waits for it, and fails if no node gets it.
     if (thrown instanceof LabError) return null;

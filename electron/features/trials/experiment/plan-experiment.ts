@@ -18,14 +18,14 @@ import { resolveExperiment } from './preview.ts';
 export async function planExperiment(
   deps: RunsDeps,
   name: string,
-  named: NamedExperiment,
+  namedExperiment: NamedExperiment,
   dependencies: ExperimentRunDependencies & { readonly open: OpenTrials },
 ): Promise<RunPlan> {
   const lab = await readTrialLab(deps, name);
   await dependencies.open.assertNoOtherTrial(name, lab.found);
-  const fitted = resolveExperiment(deps, lab, named, dependencies.force);
-  const { isUpgrade } = named;
-  const [firstError] = fitted.mistakes;
+  const resolved = resolveExperiment(deps, lab, namedExperiment, dependencies.force);
+  const { isUpgrade } = namedExperiment;
+  const [firstError] = resolved.mistakes;
   // An upgrade's schedule is generated, so report the error without a position in a file.
   if (isUpgrade && firstError !== undefined)
     throw new LabError(
@@ -33,17 +33,17 @@ export async function planExperiment(
       firstError.message,
       firstError.fix === undefined ? {} : { fix: firstError.fix },
     );
-  if (firstError !== undefined) throw combineValidationErrors(fitted.mistakes, fitted.file);
+  if (firstError !== undefined) throw combineValidationErrors(resolved.mistakes, resolved.file);
   const record = createTrialRecord('experiment', lab.found, {
     clients: listServingNodes(lab),
     leaders: listInitialLeaders(lab),
   });
   const run = new ExperimentRun(
     new Trial(deps, lab, { ...record, ...(isUpgrade && { isUpgrade }) }, dependencies.open),
-    fitted,
+    resolved,
     dependencies,
   );
-  const title = `Experiment: ${fitted.experiment.title}`;
+  const title = `Experiment: ${resolved.experiment.title}`;
   return { ...buildTrialRunPlan(deps, { kind: 'experiment', lab: name, title }, run), experiment: () => run.view };
 }
 

@@ -52,10 +52,10 @@ export function resolveExperiment(
  * Whether the steps can overwrite one node's data with another's, through a destructive action or a manual failover.
  */
 export function canEraseData({ canary, info }: Recipe, steps: readonly ScheduleStep[]): boolean {
-  const erases = (id: string) =>
+  const canActionErase = (id: string) =>
     info.actions.some((one) => one.id === id && (hasForceParameter(one) || one.loses !== undefined));
   return steps.some((step) =>
-    step.kind === 'action' ? erases(step.action) : step.kind === 'failover' && canary?.byHand !== undefined,
+    step.kind === 'action' ? canActionErase(step.action) : step.kind === 'failover' && canary?.byHand !== undefined,
   );
 }
 
@@ -71,7 +71,8 @@ export async function previewExperiment(
 ): Promise<ExperimentPreview> {
   const named = await readExperimentSource(source);
   const lab = await readTrialLab(deps, name);
-  const { steps, mistakes } = resolveExperiment(deps, lab, named, true);
+  const force = true;
+  const { steps, mistakes } = resolveExperiment(deps, lab, named, force);
   return {
     ...toExperimentCard(named),
     steps: steps.map(

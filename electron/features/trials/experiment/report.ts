@@ -7,7 +7,10 @@ import type { RowReadResult } from '../clients/trial-rows.ts';
 import { findWrittenDatabase } from '../trial-lab.ts';
 import { describeRollbackFailure, type Trial } from '../trial.ts';
 
-/** The maximum number of points of one kind in a lane of the plot, which is roughly the plot's width in pixels. */
+/**
+ * The maximum number of points of one kind in each client's row of the plot, which is roughly the plot's width in
+ * pixels.
+ */
 const maxPlotPoints = 600;
 
 /** How far a running experiment has progressed. */
@@ -15,17 +18,22 @@ export interface ExperimentProgress {
   /** When the clients began to write; `stoppedAt` is when they stopped. Each is null until then. */
   at: Millis | null;
   stoppedAt: Millis | null;
+  /** Whether the schedule has run to its end. */
   complete: boolean;
+  /** The final read of the clients' rows. Null until then. */
   read: RowReadResult | null;
 }
 
 /** Builds an experiment's full report: its view, plus every write and read of every client. */
 export function buildExperimentReport(
   trial: Trial,
-  fitted: ResolvedExperiment,
+  resolved: ResolvedExperiment,
   progress: ExperimentProgress,
 ): ExperimentReport {
-  return { ...buildExperimentView(trial, fitted, progress), history: collectClientHistories(trial, progress.at ?? 0) };
+  return {
+    ...buildExperimentView(trial, resolved, progress),
+    history: collectClientHistories(trial, progress.at ?? 0),
+  };
 }
 
 /**
@@ -41,10 +49,10 @@ export function buildExperimentView(
   const { request, view } = trial.lab;
   const durationMs = at === null ? 0 : (stoppedAt ?? Date.now()) - at;
   const history = collectClientHistories(trial, at ?? 0);
-  const final = read !== null && 'found' in read ? read : null;
+  const finalRead = read !== null && 'found' in read ? read : null;
   const rowsByNode =
-    final &&
-    new Map(trial.clients.onNodes.map(({ node, series }) => [node, final.found.get(series) ?? new Set<number>()]));
+    finalRead &&
+    new Map(trial.clients.onNodes.map(({ node, series }) => [node, finalRead.found.get(series) ?? new Set<number>()]));
   const checked = checkHistory(history, rowsByNode, durationMs);
   const unknownReason = read !== null && 'why' in read ? read.why : 'No write was acknowledged.';
   const toPlotSlot = (ms: number) => Math.floor((ms / Math.max(durationMs, 1)) * maxPlotPoints);
@@ -71,7 +79,7 @@ export function buildExperimentView(
       const client = trial.clients.onNodes[index];
       return { ...summary, server: client?.server.remote.address ?? '', why: client?.history.why ?? null };
     }),
-    readFrom: final === null ? [] : [final.node],
+    readFrom: finalRead === null ? [] : [finalRead.node],
     points: keepLargestPerKey(checked.points, ({ node, result, ms }) => `${node} ${result} ${toPlotSlot(ms)}`, 'took'),
     stale: keepLargestPerKey(checked.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
     left: trial.left.map(describeRollbackFailure),
@@ -93,16 +101,16 @@ function listNonDefaultSettings(trial: Trial): readonly string[] {
   return [...changed, ...(listLabLinks(view).length === 0 ? [] : ['bad links'])];
 }
 
-/** Returns, for each key, the item with the largest `value` field. */
+/** Returns one item for each key: the item with the largest number in `field`. */
 function keepLargestPerKey<K extends string, T extends Record<K, number>>(
   items: readonly T[],
   getKey: (item: T) => string,
-  value: K,
+  field: K,
 ) {
   const largestByKey = new Map<string, T>();
   for (const item of items) {
     const key = getKey(item);
-    if (item[value] > (largestByKey.get(key)?.[value] ?? -1)) largestByKey.set(key, item);
+    if (item[field] > (largestByKey.get(key)?.[field] ?? -1)) largestByKey.set(key, item);
   }
   return [...largestByKey.values()];
 }

@@ -31,10 +31,12 @@ export class RoleResolver {
     const { stage, trial } = this;
     const selectors = step.nodes.map((selector) => this.#aliases.get(selector) ?? selector);
     let nodes = selectors;
-    const unmet = (view: LabView) => {
+    // Stores the resolved names in `nodes`, or returns why they cannot be resolved yet.
+    const tryResolve = (view: LabView) => {
       const context = {
         database: trial.lab.canary.database,
         sides: listPartitionSides(trial, view),
+        // In a split brain, the role `leader` means this node.
         inSplit: trial.findLeader(view),
       };
       try {
@@ -47,7 +49,8 @@ export class RoleResolver {
     };
     if (selectors.some((selector) => findRole(selector, trial.lab.recipe.info.databases) !== undefined)) {
       // Inspect the lab first, because the cached view could be from before the previous fault.
-      const unmetReason = unmet(await stage.inspectLab()) && (await stage.waitFor(task, roleTimeoutMs, unmet));
+      const unmetReason =
+        tryResolve(await stage.inspectLab()) && (await stage.waitFor(task, roleTimeoutMs, tryResolve));
       if (unmetReason !== null) throw new LabError('step/timeout', `After ${roleTimeoutMs / 1000} s: ${unmetReason}`);
     }
     if (step.as !== undefined && nodes[0] !== undefined) this.#aliases.set(step.as, nodes[0]);

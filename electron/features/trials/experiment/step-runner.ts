@@ -92,8 +92,8 @@ export class ScheduleStepRunner {
   }
 
   /**
-   * Ends all faults and repairs a split brain. As an administrator would, it pauses the clients of an old primary until
-   * that follows the new one.
+   * Ends all faults and repairs a split brain. As an administrator would, it pauses the clients of each old primary
+   * until the old primary follows the new one.
    */
   async #recover(title: string): Promise<void> {
     const { stage, trial } = this;
@@ -118,6 +118,7 @@ export class ScheduleStepRunner {
   async #wait(task: StepTaskContext, durationMs: number): Promise<void> {
     const { changes } = this.trial.clients;
     const wakeTimer = setTimeout(() => changes.notify(), durationMs);
+    // This condition is never met, so the wait takes its full duration.
     const refreshView = () => {
       if (this.parts.isViewOld()) task.changed();
       return false;
@@ -131,6 +132,7 @@ export class ScheduleStepRunner {
    */
   async #injectLinkFault(step: LinkStep, onCommand: EngineCallRecorder): Promise<void> {
     const { deps, name, timeline } = this.trial;
+    // An edit that changes nothing reads the current link faults.
     const before = (await editLinks(deps, name, (currentLinks) => currentLinks)).links;
     timeline.recordLinkChange(await this.#applyLinkStep(step, onCommand), {
       title: describeScheduleStep(step, []),

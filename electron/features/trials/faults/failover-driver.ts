@@ -29,8 +29,10 @@ export function listPartitionSides({ record }: Trial, view: LabView): readonly (
 
 /**
  * Acts as the administrator during an experiment: promotes a standby when the leader is lost, makes the old leader
- * follow when it returns, and restores the lab at the end. For products with automatic failover, it only waits for
- * them.
+ * follow when it returns, and restores the lab at the end. For products with automatic failover, it only waits.
+ *
+ * `canary.byHand` holds the recipe's actions for a manual failover, and is absent if failover is automatic. In a split
+ * brain, the survivor is the leader whose data stays, and the other leaders are its rivals.
  */
 export class FailoverDriver {
   constructor(
@@ -65,8 +67,8 @@ export class FailoverDriver {
   }
 
   /**
-   * Runs an experiment's `failover` step: promotes the best standby if the product fails over manually (`byHand`), and
-   * otherwise waits for writes. A timeout is a result, not an error.
+   * Runs an experiment's `failover` step: promotes the best standby if the product fails over manually, and otherwise
+   * waits for writes. A timeout is a result, not an error.
    * @throws LabError of the promotion
    */
   async failover(title: string): Promise<void> {
@@ -75,13 +77,13 @@ export class FailoverDriver {
     if (byHand === undefined) return stage.work('failover', title, (task) => this.#awaitWrites(task));
     const rankedNodes = await stage.work('failover', title, (task) => this.#rankCandidates(task));
     const view = await stage.inspectLab();
-    // The promotion's guard also compares with a disconnected leader, whose own client has continued to write. Those
-    // test rows must not block it, so run it with the data check that allows for them.
-    const isCut = view.nodes.some(({ name, cut }) => cut === true && name === trial.findLeader(view));
+    // A disconnected leader has test rows that the candidate lacks, because its own client has continued to write. The
+    // promotion's guard would refuse because of them. `actions.run` forces the promotion if only test rows are at risk.
+    const isLeaderCut = view.nodes.some(({ name, cut }) => cut === true && name === trial.findLeader(view));
     for (const node of rankedNodes) {
       try {
         const input = { action: byHand.promote, node };
-        return await (isCut ? this.actions.run(input) : this.actions.runUnchecked(input));
+        return await (isLeaderCut ? this.actions.run(input) : this.actions.runUnchecked(input));
       } catch (error) {
         // A standby can have received more data than it shows, in which case the guard refuses to promote another one.
         // Try the next candidate.
@@ -96,7 +98,8 @@ export class FailoverDriver {
    */
   async startServers(): Promise<void> {
     const { record, lab } = this.trial;
-    const affectedNodes = record.leaders.length > 1 ? record.clients : record.broken;
+    const hasPromoted = record.leaders.length > 1;
+    const affectedNodes = hasPromoted ? record.clients : record.broken;
     if (affectedNodes.length === 0 || lab.canary.startServer === undefined) return;
     const view = await this.stage.inspectLab();
     const isRunning = (node: string) => view.nodes.some(({ name, state }) => name === node && state === 'running');
@@ -141,18 +144,20 @@ export class FailoverDriver {
       const survivor = trial.findLeader(view);
       if (survivor === null) return;
       const rivals = trial.listLeaders(view).filter((node) => node !== survivor);
+      // After a promotion, these followers still replicate from another node than the survivor.
+      const hasPromoted = trial.record.leaders.length > 1;
       const strayFollowers = (findWrittenDatabase(trial.lab, view)?.replicas ?? []).flatMap(
         ({ node, answers, leads, sync }) =>
-          trial.record.leaders.length > 1 && answers && leads === false && sync?.node !== survivor ? [node] : [],
+          hasPromoted && answers && leads === false && sync?.node !== survivor ? [node] : [],
       );
       const node = [...rivals, ...strayFollowers].find(
         (one) => !handledNodes.has(one) && trial.record.clients.includes(one),
       );
       if (node === undefined) return;
       handledNodes.add(node);
-      const leads = rivals.includes(node);
-      await this.actions.run(byHand.follow(node, survivor, leads), {
-        nodes: leads ? rivals : [node],
+      const isRival = rivals.includes(node);
+      await this.actions.run(byHand.follow(node, survivor, isRival), {
+        nodes: isRival ? rivals : [node],
         survivor,
       });
     }
@@ -191,12 +196,12 @@ export class FailoverDriver {
     const candidates = trial.clients.onNodes.filter(
       ({ node }) => otherSide.includes(node) && standbys.some((one) => one.node === node),
     );
-    const counted = candidates.map(async ({ node, server }) => {
+    const rowCounts = candidates.map(async ({ node, server }) => {
       const rows = await server.query((connection) => connection.list()).catch(ignoreLabError);
       const trialSeries = [...(rows ?? [])].filter(([series]) => getSeriesOwner(series) === trial.record.id);
       return { node, count: trialSeries.reduce((sum, [, numbers]) => sum + numbers.size, 0) };
     });
-    const rankedNodes = (await Promise.all(counted)).toSorted((a, b) => b.count - a.count).map(({ node }) => node);
+    const rankedNodes = (await Promise.all(rowCounts)).toSorted((a, b) => b.count - a.count).map(({ node }) => node);
     const [best] = rankedNodes;
     task.note(best === undefined ? 'no standby can take over' : `no standby there has more rows than ${best}`);
     return rankedNodes;
@@ -205,21 +210,22 @@ export class FailoverDriver {
   async #awaitWrites(task: StepTaskContext): Promise<void> {
     const { stage, trial } = this;
     const startedAt = Date.now();
-    const [nodes = []] = listPartitionSides(trial, await stage.inspectLab());
-    const clients = trial.clients.onNodes.filter(({ node }) => nodes.includes(node));
+    const [largestSide = []] = listPartitionSides(trial, await stage.inspectLab());
+    const clients = trial.clients.onNodes.filter(({ node }) => largestSide.includes(node));
     const timeoutMs = stage.scaleTimeout(timeoutsMs.election);
     const listWritingNodes = () =>
       clients.filter(({ history }) => areWritesWorking(history, startedAt, Date.now())).map(({ node }) => node);
     let writingNodes: readonly string[] = [];
     await trial.clients.changes.within(task, timeoutMs, () => {
       task.changed();
-      return (writingNodes = listWritingNodes()).length > 0;
+      writingNodes = listWritingNodes();
+      return writingNodes.length > 0;
     });
     const successNote = `${formatList(writingNodes)} can write`;
     task.note(
       writingNodes.length > 0
         ? successNote
-        : `no write within ${timeoutMs / 1000} s on ${nodes.length} ${plural(nodes.length, 'node', 'nodes')}`,
+        : `no write within ${timeoutMs / 1000} s on ${largestSide.length} ${plural(largestSide.length, 'node', 'nodes')}`,
     );
   }
 }

@@ -17,8 +17,12 @@ const faultsEndedBy: Readonly<Partial<Record<Cause, readonly NodeAction[]>>> = {
   reconnect: ['cut'],
 };
 
-/** Records when each fault and action of an experiment began and ended, for the chart in its report. */
+/**
+ * Records when each fault and action of an experiment began and ended, for the chart in its report. Each is a span with
+ * three times: `from` when its injection began, `inPlace` when it had taken effect, and `to` when it ended.
+ */
 export class FaultTimeline {
+  /** `cause` is what was done to a node, or the link faults that were added, or null for an action of the recipe. */
   readonly #entries: { readonly span: FaultSpan; readonly cause: Cause | readonly LabLink[] | null }[] = [];
 
   /** Returns the recorded spans. @param originAt the time to which their times are relative */
@@ -43,7 +47,9 @@ export class FaultTimeline {
       ({ span }) => span.kind === 'node' && span.to === null && span.nodes[0] === node,
     );
     for (const { span, cause } of ongoing) if (faultsEndedBy[action]?.some((ended) => ended === cause)) span.to = now;
-    if (['start', 'resume', 'reconnect'].includes(action) || ongoing.some(({ cause }) => cause === action)) return;
+    const isRepair = ['start', 'resume', 'reconnect'].includes(action);
+    const isAlreadyInPlace = ongoing.some(({ cause }) => cause === action);
+    if (isRepair || isAlreadyInPlace) return;
     const to = action === 'restart' ? now : null;
     this.#entries.push({ span: { kind: 'node', title, nodes: [node], from, inPlace: now, to }, cause: action });
   }
@@ -64,8 +70,10 @@ export class FaultTimeline {
   ): void {
     const isAmong = (candidates: readonly LabLink[]) => (link: LabLink) =>
       candidates.some((one) => isDeepStrictEqual(one, link));
-    for (const { span, cause } of this.#entries)
-      if (typeof cause === 'object' && cause?.some(isAmong(links)) === false) span.to ??= endedAt;
+    for (const { span, cause: addedLinks } of this.#entries) {
+      const isLinkSpan = typeof addedLinks === 'object' && addedLinks !== null;
+      if (isLinkSpan && !addedLinks.some(isAmong(links))) span.to ??= endedAt;
+    }
     const cause = added === undefined ? [] : links.filter((link) => !isAmong(added.before)(link));
     if (added === undefined || cause.length === 0) return;
     const nodes = [...new Set(cause.flatMap(({ from, to }) => [from, to]))].toSorted();

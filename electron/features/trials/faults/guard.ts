@@ -35,17 +35,19 @@ export function listFaultChanges(
   return view.databases.flatMap((database): readonly GuardedChange[] => {
     const { leaders, voting } = getTally(database);
     // In a leaderless database all members are alike, so checking one is enough.
-    const writers = database.traits.leaderless === true ? voting.slice(0, 1) : leaders;
-    const isPromoted = !hasVotes(database) && promotes(database);
-    // A schedule ends its faults itself, at a point where the guard cannot refuse, so check the old primary's return in
-    // advance.
-    const returning =
-      isPromoted && promoteOptions.afterFaults === true && database.promotedBy !== undefined ? leaders : [];
-    const after = listFailoverReadyNodes(database);
+    const writableNodes = database.traits.leaderless === true ? voting.slice(0, 1) : leaders;
+    const canPromote = !hasVotes(database) && promotes(database);
+    // An experiment ends its faults itself, at a point where the guard can no longer refuse. So check in advance that
+    // the old primary can return and follow (`reunite`) after a failover manager has promoted another node.
+    const hasFailoverManager = database.promotedBy !== undefined;
+    const returningPrimaries = canPromote && promoteOptions.afterFaults === true && hasFailoverManager ? leaders : [];
+    const candidates = listFailoverReadyNodes(database);
     return [
-      ...(isPromoted ? [{ does: 'promote', database, ...promoteOptions } as const] : []),
-      ...returning.map((node) => ({ does: 'reunite', database, node, after }) as const),
-      ...(crashes ? writers.map((node) => ({ does: 'crash', database, node, returnsAsItWas: true }) as const) : []),
+      ...(canPromote ? [{ does: 'promote', database, ...promoteOptions } as const] : []),
+      ...returningPrimaries.map((node) => ({ does: 'reunite', database, node, after: candidates }) as const),
+      ...(crashes
+        ? writableNodes.map((node) => ({ does: 'crash', database, node, returnsAsItWas: true }) as const)
+        : []),
     ];
   });
 }

@@ -42,16 +42,16 @@ export class TrialActions {
     const { lab } = this.trial;
     const info = lab.recipe.info.actions.find(({ id }) => id === input.action);
     const hasOwnGuard = info !== undefined && hasForceParameter(info);
-    if (!hasOwnGuard && lab.canary.byHand?.replaceCopies.includes(input.action) !== true)
-      return this.runUnchecked(input);
-    const releaseSteps =
-      hasOwnGuard && !this.force && info.repairs === 'old primary' ? await this.#blockWrites(input.node) : [];
+    const overwritesReplicas = lab.canary.byHand?.replaceCopies.includes(input.action) === true;
+    if (!hasOwnGuard && !overwritesReplicas) return this.runUnchecked(input);
+    const mayForceDemotion = hasOwnGuard && !this.force && info.repairs === 'old primary';
+    const unblockSteps = mayForceDemotion ? await this.#blockWrites(input.node) : [];
     try {
       await this.#runChecked(input, hasOwnGuard, replaced);
     } catch (error) {
       // Unblocking writes fails if the action has left the server stopped. The failed step shows that, and the first
       // error is the one to report.
-      await catchFailureMessage(this.stage.run(releaseSteps, { whole: true }));
+      await catchFailureMessage(this.stage.run(unblockSteps, { whole: true }));
       throw error;
     }
   }
@@ -65,9 +65,11 @@ export class TrialActions {
     const { stage, trial } = this;
     const commands = node === undefined ? undefined : trial.lab.canary.byHand?.holdWrites?.(node);
     const view = await stage.inspectLab();
-    const [leaders, usable] = [trial.listLeaders(view), listUsableNodes(view)];
-    if (commands === undefined || leaders.length < 2 || !leaders.some((one) => one === node && usable.includes(one)))
-      return [];
+    const leaders = trial.listLeaders(view);
+    const usable = listUsableNodes(view);
+    const isSplit = leaders.length > 1;
+    const isUsableLeader = leaders.some((leader) => leader === node && usable.includes(leader));
+    if (commands === undefined || !isSplit || !isUsableLeader) return [];
     await stage.run([commandsStep('hold', `Refuse writes on ${node}`, [commands.hold])], { whole: true });
     return [commandsStep('release', `Accept writes on ${node} again`, [commands.release])];
   }
@@ -100,7 +102,8 @@ export class TrialActions {
     if (node !== null && input.action === trial.lab.canary.byHand?.promote)
       await trial.updateRecord({ leaders: [...trial.record.leaders, node] });
     await trial.timeline.recordAction(title, node, () => stage.run(steps, { whole: true }));
-    if (steps.some(({ kind }) => kind === 'nodes')) await trial.trackReplacedContainers();
+    const hasCreatedContainers = steps.some(({ kind }) => kind === 'nodes');
+    if (hasCreatedContainers) await trial.trackReplacedContainers();
   }
 
   async #describeDataAtRisk(input: ActionInput, replaced: ReplacedReplicas | undefined): Promise<string | null> {
@@ -116,8 +119,9 @@ export class TrialActions {
     const view = await stage.inspectLab();
     const info = trial.lab.recipe.info.actions.find(({ id }) => id === action);
     if (info?.repairs === 'old primary' && node !== undefined) {
-      const [survivor = null, secondRival] = trial.listLeaders(view).filter((one) => one !== node);
-      return { nodes: [node], survivor: secondRival === undefined ? survivor : null };
+      // The survivor is only known if exactly one other node leads.
+      const [survivor = null, furtherLeader] = trial.listLeaders(view).filter((one) => one !== node);
+      return { nodes: [node], survivor: furtherLeader === undefined ? survivor : null };
     }
     // Include disconnected nodes, which commands still reach, and nodes that the user has brought back meanwhile.
     const running = listUsableNodes({ nodes: view.nodes.map((one) => ({ ...one, cut: false })) });

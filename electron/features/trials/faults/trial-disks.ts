@@ -28,6 +28,7 @@ export class TrialDisks {
   async break(nodes: readonly string[], fault: DiskFault, force: boolean): Promise<void> {
     const { stage, trial } = this;
     const steps = await buildDiskFaultSteps(trial.deps, trial.name, { nodes, fault, force });
+    // The guards are the steps of the kind `procedure`. They run first, so that a refusal leaves nothing in the record.
     const guards = steps.filter(({ kind }) => kind === 'procedure');
     await stage.run(guards);
     // Any disk fault can make a server exit, so record the nodes as broken.
@@ -65,6 +66,7 @@ export class TrialDisks {
   async replaceWiped(): Promise<void> {
     const { stage, trial } = this;
     for (const node of new Set(trial.record.wiped)) {
+      // A replacement can consist of several plans: `becomes` returns the next one.
       let plan: RunPlan | undefined = await this.planReplace(node);
       for (; plan !== undefined; plan = await plan.becomes?.()) {
         await stage.run(plan.steps, { whole: true });

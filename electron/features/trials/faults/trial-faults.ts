@@ -39,12 +39,12 @@ export class TrialFaults {
 
   constructor(
     private readonly lab: BreakableLab,
-    private readonly notes: FaultRecordStore,
+    private readonly store: FaultRecordStore,
   ) {}
 
   /** Whether {@link end} has any fault to check. */
   get hasRecordedFaults(): boolean {
-    const { broken, links } = this.notes.record;
+    const { broken, links } = this.store.record;
     return broken.length > 0 || links !== null || this.#undos.length > 0;
   }
 
@@ -54,8 +54,8 @@ export class TrialFaults {
    * @throws LabError
    */
   async prepareNodeFault(node: string): Promise<BreakableNode> {
-    const { broken } = this.notes.record;
-    if (!broken.includes(node)) await this.notes.updateRecord({ broken: [...broken, node] });
+    const { broken } = this.store.record;
+    if (!broken.includes(node)) await this.store.updateRecord({ broken: [...broken, node] });
     const target = await this.lab.node(node);
     if (target === null) throw new LabError('engine/not-found', `${node} does not exist.`);
     return target;
@@ -76,7 +76,7 @@ export class TrialFaults {
    * @param existingLinks the user's link faults, which each {@link heal} restores
    */
   async prepareLinkFaults(existingLinks: readonly LabLink[]): Promise<void> {
-    if (this.notes.record.links === null) await this.notes.updateRecord({ links: existingLinks });
+    if (this.store.record.links === null) await this.store.updateRecord({ links: existingLinks });
   }
 
   /**
@@ -89,7 +89,7 @@ export class TrialFaults {
 
   /** Restores the link faults from before the trial, except those that have expired. */
   async heal(onCommand = ignoreCommand): Promise<void> {
-    const links = this.notes.record.links?.filter(({ until }) => until === undefined || until > Date.now());
+    const links = this.store.record.links?.filter(({ until }) => until === undefined || until > Date.now());
     if (links !== undefined) await this.lab.putLinks(links, onCommand);
   }
 
@@ -98,7 +98,8 @@ export class TrialFaults {
     const healing = this.heal(onCommand);
     // Heal the links first, because a node that starts has its link faults applied again.
     await Promise.allSettled([healing]);
-    await waitForAll([healing, ...this.notes.record.broken.map((node) => this.#bringBack(node, onCommand))]);
+    // `healing` is awaited again, so that its failure is thrown only after the nodes were tried.
+    await waitForAll([healing, ...this.store.record.broken.map((node) => this.#bringBack(node, onCommand))]);
     for (let undo = this.#undos.pop(); undo !== undefined; undo = this.#undos.pop()) await undo();
   }
 

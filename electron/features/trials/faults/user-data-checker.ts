@@ -7,15 +7,15 @@ import type { Trial } from '../trial.ts';
 import type { ReplicaDigester } from '../../../core/recipes/guard/replica-comparer.ts';
 
 /**
- * Determines whether overwriting a node's replica would lose anything but the test clients' rows. It would not if the
- * digest of its other data equals the digest that all nodes had at the start of the trial, or the digest on the node
- * that replaces it.
+ * Determines whether overwriting a node's replica would lose anything but the test clients' rows. It compares digests
+ * of the user's data, which leave those rows out. Nothing is lost if the replica's digest equals the one that all nodes
+ * had at the start of the trial, or the one on the node that replaces it.
  */
 export class UserDataChecker {
   constructor(
     private readonly stage: TrialStage,
     private readonly trial: Trial,
-    private readonly digest: ReplicaDigester,
+    private readonly digester: ReplicaDigester,
   ) {}
 
   /**
@@ -26,7 +26,7 @@ export class UserDataChecker {
     const [leader = ''] = this.trial.record.leaders;
     let digest: string | null = null;
     const read = async (operator: Operator) => {
-      digest = await tryReadDigest(this.digest, operator, leader);
+      digest = await tryReadDigest(this.digester, operator, leader);
       return digest === null ? `${leader} cannot be read.` : '';
     };
     await this.stage.run([procedureStep('own-data', "Take a digest of the lab's own data", read)]);
@@ -47,21 +47,20 @@ export class UserDataChecker {
     let reason: string | null = null;
     const compare = async (operator: Operator) => {
       const onlyTestRows = await Promise.all(
-        nodes.map((source) => hasOnlyTestRows(this.digest, operator, { source, survivor }, initialDigest)),
+        nodes.map((source) => hasOnlyTestRows(this.digester, operator, { source, survivor }, initialDigest)),
       );
-      const changed = nodes.filter((_, index) => onlyTestRows[index] === false);
-      const unknown = nodes.filter(
+      const changedNodes = nodes.filter((_, index) => onlyTestRows[index] === false);
+      const uncertainNodes = nodes.filter(
         (_, index) => onlyTestRows[index] === null || (onlyTestRows[index] === false && initialDigest === null),
       );
-      if (unknown.length > 0)
-        reason = `It is unknown whether ${formatList(unknown)} got other writes than those of the clients.`;
-      else if (changed.length > 0) reason = `${formatList(changed)} got other writes than those of the clients.`;
+      if (uncertainNodes.length > 0)
+        reason = `It is unknown whether ${formatList(uncertainNodes)} got other writes than those of the clients.`;
+      else if (changedNodes.length > 0)
+        reason = `${formatList(changedNodes)} got other writes than those of the clients.`;
       // A leader whose writes cannot be blocked may still receive some after the comparison.
       for (const source of writableLeaders) {
-        const risk =
-          reason === null &&
-          survivor !== null &&
-          (await explainConcurrentWriteRisk(this.digest, operator, { source, survivor }));
+        if (reason !== null || survivor === null) break;
+        const risk = await explainConcurrentWriteRisk(this.digester, operator, { source, survivor });
         if (typeof risk === 'string') reason = `${risk}.`;
       }
       return reason ?? 'Only the rows of the clients.';

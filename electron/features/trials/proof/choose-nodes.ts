@@ -14,9 +14,11 @@ export function rankWriterNodes(view: LabView, database: string, killed: readonl
   const leader = writtenDatabase === undefined ? null : findDatabaseLeader(writtenDatabase);
   const { reachedBy } = replicas.find(({ node }) => node === leader) ?? {};
   const rank = (name: string) => {
-    if (name !== leader && reachedBy?.includes(name) === false) return 3;
-    const replica = replicas.find(({ node, kind, answers }) => node === name && kind !== 'none' && answers);
-    return replica === undefined ? 2 : Number(replica.leads === true);
+    const isCutOffFromLeader = name !== leader && reachedBy?.includes(name) === false;
+    if (isCutOffFromLeader) return 3;
+    const respondingReplica = replicas.find(({ node, kind, answers }) => node === name && kind !== 'none' && answers);
+    if (respondingReplica === undefined) return 2;
+    return respondingReplica.leads === true ? 1 : 0;
   };
   return view.nodes
     .filter(

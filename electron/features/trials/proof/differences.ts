@@ -28,20 +28,21 @@ const pairDatabases = (before: LabView, after: LabView): readonly (readonly [Dat
 
 /**
  * Describes a change that restarting the killed node will not undo, so that the proof has to restore its snapshot. Null
- * if there is none. A promotion counts, because the promoted replica can be missing rows of the user, and so does a
- * vote that moved to another node. An election does not: the new leader has all rows, and a restore would not bring the
- * old one back.
+ * if there is none.
+ * - A promotion counts, because the promoted replica can be missing rows of the user.
+ * - A vote that moved to another node counts.
+ * - An election does not count: the new leader has all rows, and a restore would not bring the old leader back.
  */
 export function describePersistentChange(before: LabView, after: LabView): string | null {
   for (const [old, database] of pairDatabases(before, after)) {
     const roleFlag = hasVotes(database) ? 'votes' : 'leads';
-    const isNew = (node: string) =>
+    const lackedRoleBefore = (node: string) =>
       old.replicas.some((replica) => replica.node === node && replica[roleFlag] === false);
-    const moved = database.replicas.find(
-      (replica) => replica.answers && replica[roleFlag] === true && isNew(replica.node),
+    const replicaWithNewRole = database.replicas.find(
+      (replica) => replica.answers && replica[roleFlag] === true && lackedRoleBefore(replica.node),
     );
-    if (moved !== undefined)
-      return `${moved.node} ${roleFlag === 'votes' ? 'got a vote in' : 'took over'} ${database.title}`;
+    if (replicaWithNewRole !== undefined)
+      return `${replicaWithNewRole.node} ${roleFlag === 'votes' ? 'got a vote in' : 'took over'} ${database.title}`;
   }
   return null;
 }
@@ -61,12 +62,12 @@ export function describeRemainingOutage(before: LabView, after: LabView): string
 }
 
 /**
- * Like {@link describeRemainingOutage}, but a new warning or a missing entity counts too, since a restore could repair
- * it.
+ * Like {@link describeRemainingOutage}, but a new warning counts too, and so does a missing entity (an object that the
+ * product manages, such as a virtual address). A restore could repair either.
  */
 export function describeIncompleteRecovery(before: LabView, after: LabView): string | null {
   const [warning] = subtractWarnings(after.warnings, before.warnings);
-  const missing = listEntities(before).find((old) => !listEntities(after).some((one) => isSame(old, one)));
+  const missing = listEntities(before).find((old) => !listEntities(after).some((one) => isSameEntity(old, one)));
   return (
     describeRemainingOutage(before, after) ??
     warning?.message.replace(/\.$/, '') ??
@@ -113,7 +114,7 @@ function listLinkChanges(before: LabView, after: LabView): readonly string[] {
 function listDatabaseChanges(old: DatabaseView, database: DatabaseView): readonly string[] {
   const [oldLeader, newLeader] = [findDatabaseLeader(old), findDatabaseLeader(database)];
   const { title, replicas } = database;
-  const servers = replicas.flatMap(({ node, answers, kind }) => {
+  const serverChanges = replicas.flatMap(({ node, answers, kind }) => {
     const earlier = old.replicas.find((replica) => replica.node === node);
     if (earlier === undefined || earlier.answers === answers || kind === 'none') return [];
     return [`${title} on ${node} ${answers ? 'responds again' : 'does not respond any more'}.`];
@@ -122,14 +123,14 @@ function listDatabaseChanges(old: DatabaseView, database: DatabaseView): readonl
     ...(oldLeader === newLeader
       ? []
       : [`${title} is led by ${newLeader ?? 'no node'}. It was led by ${oldLeader ?? 'none'}.`]),
-    ...servers,
+    ...serverChanges,
   ];
 }
 
 function listEntityChanges(old: EntityView, view: LabView): readonly string[] {
   // If the entities could not be listed, nothing is known about this one.
   if (view.entities?.answers !== true) return [];
-  const entity = listEntities(view).find((one) => isSame(old, one));
+  const entity = listEntities(view).find((one) => isSameEntity(old, one));
   const name = `The ${old.kind} ${old.name}`;
   if (entity === undefined) return [`${name} is gone.`];
   const describeState = ({ state, on }: EntityView) =>
@@ -141,7 +142,7 @@ function listEntityChanges(old: EntityView, view: LabView): readonly string[] {
 }
 
 const listEntities = ({ entities }: LabView) => entities?.entities ?? [];
-const isSame = (a: EntityView, b: EntityView) => a.kind === b.kind && a.name === b.name;
+const isSameEntity = (a: EntityView, b: EntityView) => a.kind === b.kind && a.name === b.name;
 
 /**
  * Returns the warnings in `these` that are not in `others`. Messages are not compared, because they contain numbers

@@ -11,7 +11,7 @@ export interface ClientsWithRows {
   readonly rows: TrialRows;
 }
 
-/** Adds a writer on a node, and starts connecting it. It does not write yet. */
+/** Adds a writer (a test client that follows the leader) on a node, and starts connecting it. It does not write yet. */
 export function openWriter({ clients, rows }: ClientsWithRows, node: string): SeriesWriter {
   const writer = clients.addWriter(node);
   rows.cleanUpIfKilled(node);

@@ -28,11 +28,9 @@ const durationsMs = {
    * replicas.
    */
   steady: 2000,
-  /**
-   * The timeout for the first write from a node if the headline says that writes work. `unpromised` applies if it says
-   * that they do not.
-   */
+  /** The timeout for the first write from a node, if the headline promises that writes work. */
   promised: 20_000,
+  /** The same timeout, if the headline does not promise that. */
   unpromised: 4000,
 } as const;
 
@@ -50,6 +48,7 @@ export class KillMeasurement {
   readonly #unwatch: () => void;
   #before: LabView;
   #latestView: LabView;
+  /** The writes that were acknowledged by this time must survive the kill. */
   #writtenAt: Millis = 0;
   #killedAt: Millis | null = null;
   #persistentChange: string | null = null;
@@ -107,10 +106,11 @@ export class KillMeasurement {
     const isPromised = prediction.predicted;
     const timeoutMs = isPromised ? durationsMs.promised : durationsMs.unpromised;
     const startedAt = Date.now();
-    const failed: { readonly writer: SeriesWriter; readonly why: string }[] = [];
-    for (const from of rankWriterNodes(view, canary.database, [this.node]).slice(0, maxWriterNodes)) {
-      task.note(`from ${from}`);
-      const writer = (this.#writer = openWriter(writing, from));
+    const failedAttempts: { readonly writer: SeriesWriter; readonly why: string }[] = [];
+    for (const writerNode of rankWriterNodes(view, canary.database, [this.node]).slice(0, maxWriterNodes)) {
+      task.note(`from ${writerNode}`);
+      const writer = openWriter(writing, writerNode);
+      this.#writer = writer;
       let why = await awaitFirstWrite(writing, writer, task, timeoutMs);
       writer.stop();
       if (why === null) {
@@ -123,15 +123,16 @@ export class KillMeasurement {
         if (why === null) return true;
         writer.stop();
       }
-      failed.push({ writer, why });
+      failedAttempts.push({ writer, why });
     }
-    // Only a follower's failure refutes a headline that promises writes. A client can depend on the server of its own
-    // node, and a leader need not accept clients from its own address, so other failures prove nothing about clients on
-    // the node that was left out.
+    // No node could write, and one failure (the witness) becomes the result. If the headline promises writes, only a
+    // follower's failure refutes it. Other clients can fail for reasons of their own: a client can depend on the server
+    // of its node, and a leader need not accept clients from its own address.
     const replicas = findWrittenDatabase(this.lab, view)?.replicas ?? [];
     const followers = replicas.filter(({ answers, leads }) => answers && leads !== true).map(({ node }) => node);
     const witness =
-      failed.find(({ writer }) => followers.includes(writer.node)) ?? (isPromised ? undefined : failed[0]);
+      failedAttempts.find(({ writer }) => followers.includes(writer.node)) ??
+      (isPromised ? undefined : failedAttempts[0]);
     if (witness === undefined) return false;
     this.#result = {
       node: this.node,
@@ -165,25 +166,24 @@ export class KillMeasurement {
     const prediction = predictWrites(this.#before, this.node);
     const { predicted } = prediction;
     const { hold: holdMs, failover: failoverMs } = getObservationTimes(this.#before);
-    const timeoutMs = clients.scaleTimeout(
-      Math.max(holdMs, predicted ? recoverySeconds * 1000 : Math.min(failoverMs, recoverySeconds * 1000)),
-    );
+    const waitForWritesMs = predicted ? recoverySeconds * 1000 : Math.min(failoverMs, recoverySeconds * 1000);
+    const timeoutMs = clients.scaleTimeout(Math.max(holdMs, waitForWritesMs));
     let workedAt = 0;
     const isRecovered = () => {
       const now = Date.now();
-      const works = areWritesWorking(writer.history, killedAt, now);
-      if (works) workedAt = now;
-      task.note(`${works ? 'writes work' : 'waiting for writes'}, ${Math.floor((now - killedAt) / 1000)} s`);
-      return works && now - killedAt >= clients.scaleTimeout(holdMs) && this.#describeOtherOutage() === null;
+      const areWorking = areWritesWorking(writer.history, killedAt, now);
+      if (areWorking) workedAt = now;
+      task.note(`${areWorking ? 'writes work' : 'waiting for writes'}, ${Math.floor((now - killedAt) / 1000)} s`);
+      return areWorking && now - killedAt >= clients.scaleTimeout(holdMs) && this.#describeOtherOutage() === null;
     };
     const hasRecovered = await clients.changes.within(task, timeoutMs, isRecovered);
     const downtimeSeconds = measureDowntimeSeconds(writer.history, killedAt, Date.now());
     const outage = hasRecovered ? null : this.#describeOtherOutage();
-    const works = Date.now() - workedAt < steadyWritesMs;
+    const workedUntilEnd = Date.now() - workedAt < steadyWritesMs;
     writer.stop();
     const firstWriteTimeoutMs = predicted ? durationsMs.promised : durationsMs.unpromised;
-    const failure = works
-      ? await this.#failureOverNetwork(writer, task, firstWriteTimeoutMs)
+    const failure = workedUntilEnd
+      ? await this.#confirmWritesFromFollower(writer, task, firstWriteTimeoutMs)
       : describeWriteFailure(writer);
     const read =
       failure === null ? await countLostWritesUntil(writing, writer, this.#writtenAt, task) : { why: failure };
@@ -194,7 +194,8 @@ export class KillMeasurement {
       ...prediction,
       happened,
       judgement: judgePrediction(prediction, happened),
-      secondsWithoutWrites: works && failure !== null ? secondsSince(killedAt) : downtimeSeconds,
+      // If only the leader's own client can write, all other clients have been without writes since the kill.
+      secondsWithoutWrites: workedUntilEnd && failure !== null ? secondsSince(killedAt) : downtimeSeconds,
       from: writer.node,
       why,
     };
@@ -211,7 +212,11 @@ export class KillMeasurement {
    * client on a follower.
    * @returns why no follower can write; null if one can, if there is none, or if no confirmation is needed
    */
-  async #failureOverNetwork({ node }: SeriesWriter, task: TaskProgress, timeoutMs: number): Promise<string | null> {
+  async #confirmWritesFromFollower(
+    { node }: SeriesWriter,
+    task: TaskProgress,
+    timeoutMs: number,
+  ): Promise<string | null> {
     const { database } = this.lab.canary;
     const writtenDatabase = findWrittenDatabase(this.lab, this.#latestView);
     // If every server accepts writes, a client needs no route to the leader.
@@ -222,12 +227,12 @@ export class KillMeasurement {
       voting.includes(one),
     );
     let failure: string | null = null;
-    for (const from of followers.slice(0, maxWriterNodes)) {
-      const witness = openWriter(this.writing, from);
-      const why = await awaitFirstWrite(this.writing, witness, task, timeoutMs);
-      witness.stop();
+    for (const writerNode of followers.slice(0, maxWriterNodes)) {
+      const followerWriter = openWriter(this.writing, writerNode);
+      const why = await awaitFirstWrite(this.writing, followerWriter, task, timeoutMs);
+      followerWriter.stop();
       if (why === null) return null;
-      failure ??= `Only a client on ${node} itself can write. From ${from}: ${why}`;
+      failure ??= `Only a client on ${node} itself can write. From ${writerNode}: ${why}`;
     }
     return failure;
   }
@@ -266,13 +271,15 @@ function classifyOutcome(
 }
 
 /**
- * Returns two durations after a kill, in milliseconds. `hold`: until then a successful write proves nothing, because a
- * cluster manager takes seconds to notice a loss and may only then stop the database. `failover`: how long to wait for
- * writes that were not predicted.
+ * Returns two durations after a kill, in milliseconds.
+ * `hold`: for this long a successful write proves nothing, because a failover manager takes seconds to notice a loss
+ * and may only then stop the database.
+ * `failover`: how long to wait for writes that were not predicted.
  */
 function getObservationTimes({ databases }: LabView): { readonly hold: number; readonly failover: number } {
-  if (databases.some(({ promotedBy }) => promotedBy !== undefined)) return { hold: 15_000, failover: 40_000 };
+  const hasFailoverManager = databases.some(({ promotedBy }) => promotedBy !== undefined);
+  if (hasFailoverManager) return { hold: 15_000, failover: 40_000 };
   if (!databases.some(hasVotes)) return { hold: 4000, failover: 6000 };
-  const timers = databases.map(({ electionTimer }) => (electionTimer === null ? 20_000 : 3 * electionTimer));
-  return { hold: 4000, failover: Math.max(10_000, ...timers) };
+  const electionWaitsMs = databases.map(({ electionTimer }) => (electionTimer === null ? 20_000 : 3 * electionTimer));
+  return { hold: 4000, failover: Math.max(10_000, ...electionWaitsMs) };
 }

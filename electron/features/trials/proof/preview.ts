@@ -21,6 +21,7 @@ import { readTrialLab, type TrialLab } from '../trial-lab.ts';
  * @throws LabError 'input/invalid' if its recipe has no test client
  */
 export async function readLabWithWarnings(deps: RunsDeps, name: string): Promise<TrialLab> {
+  // This waits for the checks behind the warnings, so that the view that is read next includes them.
   await deps.labs.inspect(name, { timeout: planInspectTimeoutMs, warnings: true });
   return readTrialLab(deps, name);
 }
@@ -51,21 +52,21 @@ export async function previewProof(
   deps: RunsDeps,
   name: string,
   { nodes: requestedNodes, force = false }: Omit<ProofParameters, 'limit'>,
-  open: OpenTrials,
+  openTrials: OpenTrials,
 ): Promise<ProofPreview> {
   const { nodes: allNodes } = await deps.labs.find(name);
-  const unknown = requestedNodes.find((one) => !allNodes.some(({ node }) => node === one));
-  if (unknown !== undefined) throw unknownNode(name, unknown, allNodes);
+  const unknownName = requestedNodes.find((one) => !allNodes.some(({ node }) => node === one));
+  if (unknownName !== undefined) throw unknownNode(name, unknownName, allNodes);
   await refuseDuringProof(deps.engine, name);
-  await open.assertNoOtherTrial(name, { nodes: allNodes });
+  await openTrials.assertNoOtherTrial(name, { nodes: allNodes });
   refuseUnsaveable(deps.engine, name, allNodes);
   const lab = await readLabWithWarnings(deps, name);
   const { view, canary, found, recipe } = lab;
   if (!force) await assertReplicated(deps, lab);
-  const held = await findHeldDaemons(deps.engine, found);
+  const stoppedOrPausedDaemons = await findHeldDaemons(deps.engine, found);
   const { nodes, skipped } = chooseNodesToKill(view, canary.database, {
     asked: requestedNodes,
-    troubled: held.map(({ node }) => node),
+    troubled: stoppedOrPausedDaemons.map(({ node }) => node),
   });
   if (nodes.length === 0)
     throw new LabError('input/invalid', `${name} has no node that a proof could kill.`, {
@@ -79,6 +80,6 @@ export async function previewProof(
     database,
     nodes,
     skipped,
-    held: held.map(describeHeldDaemon),
+    held: stoppedOrPausedDaemons.map(describeHeldDaemon),
   };
 }

@@ -41,11 +41,17 @@ import { KillMeasurement } from './kill-measurement.ts';
 import { buildProofConsent, previewProof, readLabWithWarnings } from './preview.ts';
 
 /**
- * `steady`: how long a headline must be unchanged. `started` and `restored`: the time for the lab to work as before,
- * after a node's start and after a restore. `reconnected`: the time for its daemons to reconnect. `nextLook`: the poll
- * interval for that.
+ * `steady`: how long a headline must be unchanged.
+ * `started`, `restored`: the time for the lab to work as before, after a node's start and after a restore.
+ * `reconnected`: the time for the lab's daemons to reconnect. `pollInterval`: how often that is checked.
  */
-const durationsMs = { steady: 2000, started: 90_000, restored: 180_000, reconnected: 30_000, nextLook: 500 } as const;
+const durationsMs = {
+  steady: 2000,
+  started: 90_000,
+  restored: 180_000,
+  reconnected: 30_000,
+  pollInterval: 500,
+} as const;
 
 interface ProofStores {
   readonly open: OpenTrials;
@@ -59,10 +65,10 @@ interface ProofStores {
 export async function planProof(
   deps: RunsDeps,
   run: Parameters<typeof buildTrialRunPlan>[1],
-  asked: ProofParameters,
+  parameters: ProofParameters,
   stores: ProofStores,
 ): Promise<RunPlan> {
-  const proof = new ProofRun(await previewProof(deps, run.lab, asked, stores.open), asked, stores);
+  const proof = new ProofRun(await previewProof(deps, run.lab, parameters, stores.open), parameters, stores);
   return { ...buildTrialRunPlan(deps, run, proof), proof: () => proof.view };
 }
 
@@ -75,14 +81,15 @@ export async function planProof(
 class ProofRun implements TrialConductor {
   view: ProofView;
   readonly #snapshot: SnapshotId;
+  /** The lab before the first kill. `afresh` is its view from newly started observers. */
   #initialState: (ObservedLabState & { readonly afresh: LabView }) | null = null;
   /** Whether the lab is in its initial state, apart from the snapshot that is still to be removed. */
   #isRolledBack = true;
 
-  /** @param asked `limit`: the seconds in which writes must work again after a kill */
+  /** @param parameters `limit`: the seconds in which writes must work again after a kill */
   constructor(
     { lab, headline, database, nodes, skipped }: ProofPreview,
-    private readonly asked: Pick<ProofParameters, 'limit' | 'force'>,
+    private readonly parameters: Pick<ProofParameters, 'limit' | 'force'>,
     private readonly stores: ProofStores,
   ) {
     const emptyProgress = { current: null, trials: [], judgement: null, restarted: [], restores: [], changes: null };
@@ -112,12 +119,13 @@ class ProofRun implements TrialConductor {
     try {
       await stage.run([takeSnapshotStep(deps, lab, this.#snapshot.name, { ...owner, notesKills: true })]);
       for (const node of this.view.nodes) {
-        const failsAlready = this.view.trials.some(({ happened }) => happened === 'no-first-write');
-        if (failsAlready) this.#skip({ node, why: 'clients cannot write' });
+        const didWritesFailBeforeKill = this.view.trials.some(({ happened }) => happened === 'no-first-write');
+        if (didWritesFailBeforeKill) this.#skip({ node, why: 'clients cannot write' });
         else await this.#runKillTrial(stage, node);
       }
       this.#updateView({ judgement: findWorstJudgement(this.view.trials) });
     } finally {
+      // If the lab could not be rolled back, the snapshot stays for `quorate finish`.
       if (this.#isRolledBack)
         await stage.runUncancellable(() => this.#finish(stage, { recipe: lab.request.recipe, at }));
     }
@@ -135,7 +143,7 @@ class ProofRun implements TrialConductor {
         promotes: (one) => one.promotedBy !== undefined && getTally(one).leaders.some((node) => killed.includes(node)),
         crashes: true,
       },
-      buildProofConsent(this.view.lab, this.asked.force === true),
+      buildProofConsent(this.view.lab, this.parameters.force === true),
     );
   }
 
@@ -158,9 +166,11 @@ class ProofRun implements TrialConductor {
     try {
       await runTrial(stage, trial, {
         schedule: () => this.#schedule(stage, trial, kill),
-        undo: async () =>
-          (restoreReason =
-            kill.persistentChange ?? (kill.isKilled ? await this.#restartNode(stage, trial, kill) : null)) === null,
+        undo: async () => {
+          restoreReason = kill.persistentChange;
+          if (restoreReason === null && kill.isKilled) restoreReason = await this.#restartNode(stage, trial, kill);
+          return restoreReason === null;
+        },
         hasRows: () => restoreReason === null && trial.clients.writers.length > 0,
       });
     } finally {
@@ -188,7 +198,7 @@ class ProofRun implements TrialConductor {
           await kill.injectKill(() => target.act('kill', onCommand));
         }),
         workStep(`watch:${node}`, `Write without ${node}, and read back`, async (task) =>
-          task.note(formatTrialCells(await kill.watch(task, this.asked.limit)).happened),
+          task.note(formatTrialCells(await kill.watch(task, this.parameters.limit)).happened),
         ),
       ]);
     if (kill.result === null) this.#skip({ node, why: 'no other node could write before the kill' });
@@ -211,6 +221,7 @@ class ProofRun implements TrialConductor {
         return startFailure;
       }
       this.#updateView({ restarted: [...this.view.restarted, node].toSorted(compareNames) });
+      // A persistent change ends the wait at once, because the snapshot has to be restored anyway.
       const unmet = (view: LabView) =>
         kill.persistentChange === null ? describeIncompleteRecovery(kill.before, view) : null;
       const missing = await stage.waitFor(task, durationsMs.started, unmet);
@@ -221,8 +232,8 @@ class ProofRun implements TrialConductor {
 
   async #restore(stage: TrialStage, node: string, reason: string): Promise<void> {
     const steps = await planRestoreSteps(stage.deps, this.#snapshot);
-    const restore = `The snapshot was restored after the trial of ${node}, because ${reason}.`;
-    this.#updateView({ restores: [...this.view.restores, restore] });
+    const restoreNote = `The snapshot was restored after the trial of ${node}, because ${reason}.`;
+    this.#updateView({ restores: [...this.view.restores, restoreNote] });
     // A timeout is no failure: something that only worked until the next restart never comes back, and the result lists
     // it.
     const settle = async (task: StepTaskContext) =>
@@ -279,7 +290,7 @@ const inspectWithNewObservers = ({ deps, lab }: TrialStage): Promise<LabView> =>
  * no failure: the comparison that follows lists what has changed.
  */
 async function waitUntilReconnected(stage: TrialStage, task: StepTaskContext, initial: LabView): Promise<void> {
-  await new ConditionWaiter(durationsMs.nextLook).within(
+  await new ConditionWaiter(durationsMs.pollInterval).within(
     task,
     stage.scaleTimeout(durationsMs.reconnected),
     async () => {

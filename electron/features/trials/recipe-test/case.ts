@@ -12,6 +12,7 @@ export interface CaseContext<R extends RecipeUnderTest = RecipeUnderTest> {
   /** The id of the case. */
   readonly id: string;
   readonly recipe: R;
+  /** Deploys and holds the lab in which the case runs. */
   readonly bench: LabFixture;
   /** Skips the kills after which the headline promises nothing. They take longest, and can only end in a warning. */
   readonly quick: boolean;
@@ -47,7 +48,9 @@ export type FolderCase = RecipeTestCase<RecipeFile>;
 
 /**
  * Builds a check that either passes or fails.
- * @param failure what happened instead of the claim; null if the claim held
+ * @param what what is checked
+ * @param claimed the expected outcome
+ * @param failure what happened instead; null if the outcome was as expected
  */
 export function buildCheck(
   what: string,

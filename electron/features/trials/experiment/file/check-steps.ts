@@ -42,9 +42,9 @@ export function checkStepsWithoutLab(
   return collectStepErrors(steps, (step, aliases, report) => {
     // Recipes choose the names of their auxiliary nodes, so an unknown name is only reported if it resembles a known
     // one.
-    const known = [...Object.keys(generalRoleNames), ...aliases];
-    for (const selector of step.nodes.filter((one) => !known.includes(one) && !isRole(one))) {
-      const suggestion = didYouMean(selector, known);
+    const knownNames = [...Object.keys(generalRoleNames), ...aliases];
+    for (const selector of step.nodes.filter((one) => !knownNames.includes(one) && !isRole(one))) {
+      const suggestion = didYouMean(selector, knownNames);
       if (suggestion !== null)
         report('nodes', `There is no node "${truncateUserInput(selector)}".`, `Did you mean "${suggestion}"?`);
     }
@@ -74,11 +74,12 @@ export function checkStepsAgainstLab(
       (selector) => findRole(selector, databases) === undefined && ![...usable, ...aliases].includes(selector),
     );
     for (const selector of unusableNodes) {
-      const known = `Use ${[...listRoleNames(databases), ...aliases, ...usable].join(', ')}.`;
+      const choicesFix = `Use ${[...listRoleNames(databases), ...aliases, ...usable].join(', ')}.`;
       if (nodeNames.includes(selector))
         report('nodes', `${selector} is not running, or is disconnected.`, 'Bring it back first.');
-      else report('nodes', `${view.name} has no node "${truncateUserInput(selector)}".`, known);
+      else report('nodes', `${view.name} has no node "${truncateUserInput(selector)}".`, choicesFix);
     }
+    // `follower` may appear several times, because each mention resolves to another node.
     const isFollower = (selector: string) =>
       findRole(selector, databases) === 'follower' && !aliases.includes(selector);
     const duplicate = step.nodes.find((selector, at) => !isFollower(selector) && step.nodes.indexOf(selector) !== at);
@@ -156,21 +157,23 @@ function checkDisk(
 function checkAction(step: ActionStep, { recipe, request, force }: StepValidationContext, report: ReportError): void {
   const errors = new ErrorCollector();
   const actionInput = { action: step.action, node: step.nodes[0], settings: step.settings };
+  // The step's nodes were checked already, so the action accepts them whether they are names, roles or aliases.
   const nodes = [...step.nodes, 'leader', 'follower'];
   errors.of(() => {
+    // The key of the step under which an error in each part of the input is reported.
     const fields = { action: 'do', node: 'nodes', settings: 'with' };
     const { info, settings } = readRequestedAction(recipe.info, nodes, actionInput, fields);
-    const consent = 'Start the experiment with `--force` if you accept that.';
+    const forceHint = 'Start the experiment with `--force` if you accept that.';
     // An experiment file can come from anybody, so it cannot give consent on the user's behalf.
     if (!force && settings[forceParameter.key] === true)
       report(
         `with.${forceParameter.key}`,
         'With "force", this action can erase your own data.',
-        `Remove it: the rows of the clients need none. Or: ${consent}`,
+        `Remove it: the rows of the clients need none. Or: ${forceHint}`,
       );
     const isGuarded = hasForceParameter(info) || recipe.canary?.byHand?.replaceCopies.includes(info.id) === true;
     if (!force && info.loses !== undefined && !isGuarded)
-      report('do', `"${info.id}" loses something: ${info.loses}`, consent);
+      report('do', `"${info.id}" loses something: ${info.loses}`, forceHint);
     recipe.actions.find((one) => one.info.id === info.id)?.check?.({ request, settings });
   }, undefined);
   for (const { field = 'do', message, fix } of errors.all) report(field.replace(/^settings\./, 'with.'), message, fix);

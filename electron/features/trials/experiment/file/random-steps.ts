@@ -27,30 +27,38 @@ export function generateRandomSteps(
     nodes: [],
   });
   // Target the leader half of the time, because its faults reveal the most.
-  const target = () => [randomBelow(2) === 0 ? 'leader' : pickRandom(nodes)];
-  const shape = (name: 'isolate' | 'one-way' | 'bridge' | 'ring') => (): ScheduleStep => ({
+  const pickTarget = () => [randomBelow(2) === 0 ? 'leader' : pickRandom(nodes)];
+  const partitionWithShape = (name: 'isolate' | 'one-way' | 'bridge' | 'ring') => (): ScheduleStep => ({
     kind: 'partition',
     shape: name,
     sizes: [],
-    nodes: name === 'ring' ? [] : target(),
+    nodes: name === 'ring' ? [] : pickTarget(),
   });
-  const onNode = (action: 'kill' | 'pause') => (): ScheduleStep => ({ kind: 'node', action, nodes: target() });
+  const nodeFault = (action: 'kill' | 'pause') => (): ScheduleStep => ({ kind: 'node', action, nodes: pickTarget() });
   const badLinks = (): ScheduleStep => ({
     kind: 'link',
     fault: { delayMs: pickRandom([20, 50, 200]), loss: pickRandom([0, 5, 20]) },
     oneWay: false,
     nodes: [],
   });
-  const ifEnoughMembers = (members: number, ...draws: (() => ScheduleStep)[]) => (nodes.length >= members ? draws : []);
-  const kinds = [
-    onNode('kill'),
-    ...(canPause ? [onNode('pause')] : []),
-    ...ifEnoughMembers(2, shape('isolate'), shape('isolate'), shape('one-way'), badLinks),
-    ...ifEnoughMembers(3, shape('bridge')),
-    ...ifEnoughMembers(4, shape('ring')),
+  const ifEnoughMembers = (members: number, ...generators: (() => ScheduleStep)[]) =>
+    nodes.length >= members ? generators : [];
+  // `isolate` is listed twice, so that it is drawn twice as often.
+  const faultGenerators = [
+    nodeFault('kill'),
+    ...(canPause ? [nodeFault('pause')] : []),
+    ...ifEnoughMembers(
+      2,
+      partitionWithShape('isolate'),
+      partitionWithShape('isolate'),
+      partitionWithShape('one-way'),
+      badLinks,
+    ),
+    ...ifEnoughMembers(3, partitionWithShape('bridge')),
+    ...ifEnoughMembers(4, partitionWithShape('ring')),
   ];
   const rounds = Array.from({ length: faultCount }, (): readonly ScheduleStep[] => [
-    pickRandom(kinds)(),
+    pickRandom(faultGenerators)(),
     wait(2, 4),
     { kind: 'failover', nodes: [] },
     wait(2, 5),

@@ -49,9 +49,10 @@ export interface ExperimentFile {
 export function isExperimentFile(text: string, name: string): boolean {
   if (/\.experiment\.(?:ya?ml|json)$/i.test(name)) return true;
   if (!/\b(?:experiment|steps|seed)["']? ?:/.test(text)) return false;
+  // `map` is null if the YAML is invalid. A key is then recognised at the start of a line.
   const { map } = new YamlText(text);
-  const has = (key: string) => map?.has(key) ?? new RegExp(`^${key} ?:`, 'm').test(text);
-  return !has('recipe') && ['experiment', 'steps', 'seed'].some(has);
+  const hasKey = (key: string) => map?.has(key) ?? new RegExp(`^${key} ?:`, 'm').test(text);
+  return !hasKey('recipe') && ['experiment', 'steps', 'seed'].some(hasKey);
 }
 
 const emptyExperiment: Experiment = { title: '', description: '', schedule: { steps: [] } };

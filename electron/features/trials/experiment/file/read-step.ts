@@ -30,20 +30,20 @@ export const scheduleStepShape: YamlShape<ScheduleStep | null> = {
   read: readStep,
 };
 
-function readStep(tree: YamlTree, spot: ValueLocation): ScheduleStep | null {
+function readStep(tree: YamlTree, location: ValueLocation): ScheduleStep | null {
   const refuse = (message: string, fix: string) => {
-    spot.found.reportUnreadable(spot.path, tree.at, [message, fix]);
+    location.found.reportUnreadable(location.path, tree.at, [message, fix]);
     return null;
   };
   const entries = tree.kind === 'map' ? [...tree.entries].filter(([key]) => !isExtensionKey(key)) : [];
   const keys = entries.map(([key]) => key);
   const stepName = tree.kind === 'leaf' && !isEmptyValue(tree) ? tree.text : keys[0];
   if (stepName === undefined) return refuse('This is not a step.', 'Write one such as `- wait: 5s` or `- heal`.');
-  const plain = plainStepNames.find((name) => name === stepName);
-  if (plain !== undefined) {
-    const isAlone = entries.every(([key, { value }]) => key === plain && isEmptyValue(value));
-    if (isAlone) return { kind: plain, nodes: [], places: { step: tree.at } };
-    return refuse(`\`${plain}\` takes nothing else.`, `Write \`- ${plain}\`.`);
+  const singleWordStep = plainStepNames.find((name) => name === stepName);
+  if (singleWordStep !== undefined) {
+    const isAlone = entries.every(([key, { value }]) => key === singleWordStep && isEmptyValue(value));
+    if (isAlone) return { kind: singleWordStep, nodes: [], places: { step: tree.at } };
+    return refuse(`\`${singleWordStep}\` takes nothing else.`, `Write \`- ${singleWordStep}\`.`);
   }
   // `link` takes precedence, because `cut` is both a step and a key of a `link` step.
   const mainKey = keys.includes('link') ? 'link' : (keys.find((key) => stepKinds.has(key)) ?? stepName);
@@ -51,10 +51,10 @@ function readStep(tree: YamlTree, spot: ValueLocation): ScheduleStep | null {
   if (kind === undefined)
     return refuse(`"${sanitiseInput(stepName)}" is not a step.`, suggestKnownWord(stepName, allStepNames, 'The steps'));
   if (tree.kind !== 'map') return refuse(`\`${stepName}\` has no value.`, `Write \`- ${stepName}: …\`.`);
-  const parsed = kind.read(withoutOtherSteps(tree, kind, spot), spot);
+  const parsed = kind.read(withoutOtherSteps(tree, kind, location), location);
   if (parsed === null) return null;
-  checkAlias(parsed, spot);
-  return { ...parsed, places: collectPositions(mainKey, spot) };
+  checkAlias(parsed, location);
+  return { ...parsed, places: collectPositions(mainKey, location) };
 }
 
 /** Reports and removes keys that name another step, which usually means that a `- ` is missing in the YAML. */
@@ -75,8 +75,8 @@ function withoutOtherSteps(
 function checkAlias({ as, nodes }: NonNullable<ParsedStep>, { path, found: findings }: ValueLocation): void {
   if (as === undefined) return;
   if (nodes.length !== 1) findings.refuse([...path, 'as'], ['`as` is for a step with one node.']);
-  // An alias must not be a role. These two are exempt because files for released versions may use them; the alias then
-  // wins over the role.
+  // An alias must not be a role. `replica` and `gateway` are exempt, because files for released versions may use them
+  // as aliases. The alias then wins over the role.
   if (findRole(as) !== undefined && !['replica', 'gateway'].includes(as))
     findings.refuse([...path, 'as'], [`"${as}" is a role.`, `Write \`as: old-${as}\`.`], 0);
 }

@@ -97,8 +97,8 @@ export function describeScheduleStep(step: ScheduleStep, actions: readonly Pick<
     case 'partition':
       return `${describePartitionRequest(toStepPartition(step))}${describeScope(step)}`;
     case 'link': {
-      const pair = step.oneWay ? `Link from ${first} to ${second}` : `Link between ${first} and ${second}`;
-      return `${second === undefined ? 'All links' : pair}${describeScope(step.fault)}: ${describeLinkEffect(step.fault)}`;
+      const linkTitle = step.oneWay ? `Link from ${first} to ${second}` : `Link between ${first} and ${second}`;
+      return `${second === undefined ? 'All links' : linkTitle}${describeScope(step.fault)}: ${describeLinkEffect(step.fault)}`;
     }
     case 'action': {
       const title = actionTitle(

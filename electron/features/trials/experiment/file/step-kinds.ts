@@ -29,23 +29,24 @@ type ReportError = (key: string, message: string, fix?: string) => null;
 
 /**
  * Defines the schema and parser of one kind of step, which is identified by its first key.
- * @param convert receives the values that are present and valid
+ * @param convert turns the values that are present and valid into a step. `location.found` collects the validation
+ *   errors, and its `wasRead` is false for a key whose value was already reported as invalid
  */
 function defineStepKind<K extends SectionDefinition['keys']>(
   keys: K,
   convert: (
     values: WrittenValues<ReturnType<typeof section<K>>['blank']>,
     refuse: ReportError,
-    spot: ValueLocation,
+    location: ValueLocation,
   ) => ParsedStep,
 ): YamlShape<ParsedStep> {
-  return refineShape(section(`a step with \`${Object.keys(keys)[0]}\``, keys), null, (values, spot) => {
+  return refineShape(section(`a step with \`${Object.keys(keys)[0]}\``, keys), null, (values, location) => {
     const refuse: ReportError = (key, message, fix) => {
-      spot.found.refuse([...spot.path, key], [message, fix], 0);
+      location.found.refuse([...location.path, key], [message, fix], 0);
       return null;
     };
-    const written = pickWrittenValues(values, spot);
-    const parsed = convert(written, refuse, spot);
+    const written = pickWrittenValues(values, location);
+    const parsed = convert(written, refuse, location);
     const { as } = written as { readonly as?: string };
     return parsed === null || as === undefined ? parsed : { ...parsed, as };
   });
@@ -99,22 +100,29 @@ const partition = defineStepKind(
     as,
     network,
   },
-  ({ partition: given, on, network }, refuse) => {
-    if (given === undefined) return null;
+  ({ partition: shapeOrSidesValue, on, network }, refuse) => {
+    if (shapeOrSidesValue === undefined) return null;
     const common = { kind: 'partition', ...(network === undefined ? {} : { network }) } as const;
-    const shape = partitionShapes.find((name) => name === given);
+    const shape = partitionShapes.find((name) => name === shapeOrSidesValue);
     if (shape !== undefined && shape !== 'ring') return { ...common, shape, sizes: [], nodes: [on ?? 'leader'] };
-    if (shape === undefined && typeof given === 'string' && didYouMean(given, partitionShapes) !== null)
+    const isMisspeltShape =
+      shape === undefined &&
+      typeof shapeOrSidesValue === 'string' &&
+      didYouMean(shapeOrSidesValue, partitionShapes) !== null;
+    if (isMisspeltShape)
       return refuse(
         'partition',
-        `"${sanitiseInput(given)}" is not a shape.`,
-        suggestKnownWord(given, partitionShapes, 'The shapes'),
+        `"${sanitiseInput(shapeOrSidesValue)}" is not a shape.`,
+        suggestKnownWord(shapeOrSidesValue, partitionShapes, 'The shapes'),
       );
     if (on !== undefined) refuse('on', '`on` is for the shapes isolate, bridge and one-way.');
+    // The only shape left here is `ring`, which has no node of its own.
     if (shape !== undefined) return { ...common, shape, sizes: [], nodes: [] };
     // A string has the syntax of the command line, where spaces separate the sides: `node-1 node-2,node-3`.
     const sides =
-      typeof given === 'string' ? given.replaceAll(/ ?, ?/g, ',').split(/[ |]+/).map(splitNodeNames) : given;
+      typeof shapeOrSidesValue === 'string'
+        ? shapeOrSidesValue.replaceAll(/ ?, ?/g, ',').split(/[ |]+/).map(splitNodeNames)
+        : shapeOrSidesValue;
     if (sides.flat().length === 0) return refuse('partition', '`partition` names no node.');
     return { ...common, shape: 'groups', sizes: sides.map(({ length }) => length), nodes: sides.flat() };
   },
@@ -203,6 +211,7 @@ const disk = defineStepKind(
     };
     const hasPersistentFault = Object.keys(faults).length > 0;
     if (hasPersistentFault && wipe === true) return refuse('wipe', '`wipe` cannot be used with another fault.');
+    // An invalid value of `slow` has its own error, so it does not also count as a missing fault.
     if (!hasPersistentFault && wipe !== true)
       return found.wasRead([...path, 'slow'])
         ? refuse('disk', '`disk` needs a fault.', 'Add `slow: 300ms`, or `full`, `errors` or `wipe` with `true`.')
